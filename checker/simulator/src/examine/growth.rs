@@ -1,7 +1,7 @@
 //! The state of nodes must not grow with the number of operations: this module compares a run with few operations and
 //! one with many.
 
-use super::experiment::{Cause, Failure, FaultChoice, Input, Watch};
+use super::experiment::{Cause, Failure, FaultChoice, Input, Outcome, Watch};
 use super::inquiry::{Ending, Inquiry};
 use crate::label::shorten;
 use crate::plan::Fault;
@@ -16,6 +16,8 @@ const PROMISE: &str = "what a node holds does not grow with the number of operat
 const MANY: usize = 1_000;
 /// A long run has this many times the operations of a short one.
 const SHARE: usize = 10;
+/// Growth must go on in a run that is this many times longer again. A list that grows doubles its capacity in that time.
+const LONGER: usize = 3;
 /// More additional bytes per operation than this count as growth. A number that is never forgotten takes eight.
 const SLOPE: usize = 2;
 
@@ -66,6 +68,7 @@ impl Inquiry<'_> {
             let most = grown.max_by_key(|(_, grown)| *grown);
             if let Some((node, grown)) = most
                 && grown > SLOPE * (many - few)
+                && !self.levels_off(many, &faults, node, more[node] + grown / 2)
             {
                 let (noun, name) = (&settings.noun, &settings.names[node]);
                 let text = format!(
@@ -81,6 +84,21 @@ impl Inquiry<'_> {
             }
         }
         None
+    }
+
+    /// Returns whether a node stays within `limit` bytes in a run that is longer still. An emptied list keeps its
+    /// capacity, so one burst that the short run lacked looks like growth, and so does a cache that is filling up.
+    fn levels_off(&mut self, many: usize, faults: &FaultChoice, node: usize, limit: usize) -> bool {
+        let outcome = self.weigh(&self.many(LONGER * many, faults));
+        outcome.failure.is_none() && outcome.held.get(node).is_some_and(|held| *held <= limit)
+    }
+
+    fn weigh(&mut self, input: &Input) -> Outcome {
+        let watch = Watch {
+            state: true,
+            ..Watch::default()
+        };
+        self.run(input, Run::Plan, watch)
     }
 
     /// Returns the state of a node after this many operations, if known. It shows what the node has failed to discard.
@@ -121,11 +139,7 @@ impl Inquiry<'_> {
         faults: &FaultChoice,
     ) -> Result<Vec<usize>, Box<Verdict>> {
         let input = self.many(operations, faults);
-        let watch = Watch {
-            state: true,
-            ..Watch::default()
-        };
-        let outcome = self.run(&input, Run::Plan, watch);
+        let outcome = self.weigh(&input);
         let Some(failure) = outcome.failure else {
             return Ok(outcome.held);
         };

@@ -5,7 +5,7 @@ use super::outcomes::{copier, value_is_everywhere};
 use super::{broken, replay, verdict, verdict_of_seed};
 use crate::record::Verdict;
 use crate::scenario::Ready;
-use crate::{Faults, ms, scenario};
+use crate::{Call, Context, Faults, Node, NodeId, ms, scenario};
 
 fn within(bug: Bug, messages: f64) -> Ready<Copier> {
     copier(bug)
@@ -126,4 +126,46 @@ fn a_node_that_only_fails_after_many_operations_is_told_as_failed() {
         Verdict::Crashed(story) => assert_eq!(story.operations.len(), 150, "{story}"),
         other => panic!("it was {other}"),
     }
+}
+
+/// Keeps every call until it has a batch of this size.
+#[derive(Debug)]
+struct Batcher(usize, Vec<Call>);
+
+impl Node for Batcher {
+    type Message = ();
+    type Timer = ();
+    type Request = ();
+    type Response = ();
+
+    fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, (): ()) {
+        self.1.push(call);
+        if self.1.len() == self.0 {
+            self.1.clear();
+        }
+        ctx.reply(call, ());
+    }
+
+    fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, (): ()) {}
+}
+
+#[test]
+fn the_capacity_of_an_emptied_list_is_not_growth() {
+    let batches_of = |size| {
+        scenario(move |_| Batcher(size, Vec::new()))
+            .nodes(1)
+            .workload(|w| {
+                for _ in 0..w.size() {
+                    w.ask(0, PRIMARY, ());
+                }
+            })
+            .state_is_bounded_at([PRIMARY])
+            .ready(|_| {})
+    };
+    assert_eq!(verdict(&batches_of(600)).0, Verdict::Passed);
+    assert!(
+        broken(&batches_of(usize::MAX))
+            .promise
+            .contains("does not grow")
+    );
 }
