@@ -157,22 +157,62 @@ impl<'a> Value<'a> {
     }
 }
 
-/// Makes a label fit into `room` characters: first without field names, then without `Some`, then cut off.
+/// Makes a label fit into `room` characters. It is cut off only if it is still too long after [`condense`].
 pub(crate) fn fit(label: &str, room: usize) -> String {
+    shorten(&condense(label, room), room)
+}
+
+/// Removes words from a label until it fits into `room` characters, but keeps every value. The names of fields go
+/// first, then `Some`, then the names of types that only hold numbers.
+pub fn condense(label: &str, room: usize) -> String {
     if label.chars().count() <= room {
         return label.to_owned();
     }
-    let values: Vec<&str> = label
-        .split(' ')
-        .map(|word| word.split_once('=').map_or(word, |(_, value)| value))
-        .collect();
-    let mut label = values.join(" ");
-    while label.chars().count() > room
-        && let Some(shorter) = without_some(&label)
-    {
-        label = shorter;
+    let mut label = without_field_names(label);
+    // Each step reads the whole label, and no number of steps makes a snapshot fit.
+    for _ in 0..room {
+        let shorter = without_some(&label).or_else(|| without_type_name(&label));
+        match shorter {
+            Some(shorter) if label.chars().count() > room => label = shorter,
+            _ => break,
+        }
     }
-    shorten(&label, room)
+    label
+}
+
+/// Removes every `name=` outside brackets. Inside them, it is the key of a map.
+fn without_field_names(label: &str) -> String {
+    let mut depth = 0;
+    let words = label.split(' ').map(|word| {
+        let field = word.split_once('=');
+        let field = field.filter(|(name, _)| depth == 0 && name.chars().all(is_in_name));
+        depth += word.matches(['(', '[', '{']).count();
+        depth = depth.saturating_sub(word.matches([')', ']', '}']).count());
+        field.map_or(word, |(_, value)| value)
+    });
+    words.collect::<Vec<_>>().join(" ")
+}
+
+/// Replaces the first value like `EntryId(2, 5)` by `(2, 5)`. The label's first word stays: it is the variant.
+fn without_type_name(label: &str) -> Option<String> {
+    label.match_indices('(').find_map(|(bracket, _)| {
+        let (named, rest) = label.split_at(bracket);
+        let before = named.trim_end_matches(is_in_name);
+        let (inside, _) = rest[1..].split_once(')')?;
+        let is_number = |part: &str| part.trim_start_matches('n').parse::<u64>().is_ok();
+        let holds_numbers = inside.contains(", ") && inside.split(", ").all(is_number);
+        (holds_numbers && !before.is_empty() && before != named).then(|| [before, rest].concat())
+    })
+}
+
+fn is_in_name(letter: char) -> bool {
+    letter.is_alphanumeric() || letter == '_'
+}
+
+/// Returns the text of each field of a struct, from its `Debug` text.
+pub(crate) fn fields(mut debug: &str) -> Vec<String> {
+    let parts = Value::parse(&mut debug).parts;
+    parts.iter().map(|(_, value)| value.term("")).collect()
 }
 
 /// Replaces the first `Some(value)` by its value.
@@ -247,6 +287,16 @@ mod tests {
         assert_eq!(fit("Replicate key=x value=2", 8), "Replica…");
         assert_eq!(fit("Value(Some(a))", 12), "Value(a)");
         assert_eq!(fit("Value(Some((1, 2)), 3)", 16), "Value((1, 2), 3)");
+    }
+
+    #[test]
+    fn keys_and_variants_stay_when_types_go() {
+        assert_eq!(fit("Counted words={a=1, b=2}", 20), "Counted {a=1, b=2}");
+        assert_eq!(
+            fit("Append after=EntryId(1, 2) entries=[Put(x, 1)]", 25),
+            "Append (1, 2) [Put(x, 1)]"
+        );
+        assert_eq!(fit("Stored(1, 2)", 10), "Stored(1,…");
     }
 
     #[test]

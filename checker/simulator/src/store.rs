@@ -96,7 +96,7 @@ impl<N: Node> Store for Typed<N> {
 
     fn label_message(&self, message: Handle) -> String {
         let name = label::type_name::<N::Message>();
-        label::shorten(
+        label::fit(
             &label::compact(&self.show_message(message), name),
             label::LONGEST,
         )

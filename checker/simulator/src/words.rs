@@ -4,7 +4,7 @@ use crate::fingerprint::fingerprint;
 use crate::label::label;
 use crate::plan::{Fault, MessageKey, TimerKey};
 use crate::time::micros_in_words;
-use crate::trace::{Trace, TraceEventKind, TraceMessage, TraceSpanKind};
+use crate::trace::{Trace, TraceEventKind, TraceMessage, TraceSpan, TraceSpanKind};
 use crate::{NodeId, Time};
 
 /// Everything that is needed to name things: the nodes' names, and the messages by their keys.
@@ -188,6 +188,27 @@ impl Names<'_> {
                 let parts: Vec<&str> = parts.iter().map(String::as_str).collect();
                 format!("the clock of {node} {}", and(&parts))
             }
+        }
+    }
+
+    /// Describes the clocks whose speed a check has changed, in one sentence: a check that steers an election changes many.
+    pub fn changed_clocks(&self, planned: &[Fault]) -> Option<String> {
+        let spans = &self.trace?.spans;
+        let is_changed = |id: &NodeId| {
+            let is_skewed = |span: &TraceSpan| matches!(span.what, TraceSpanKind::Skewed { node, .. } if node == id.index());
+            let is_planned =
+                |fault: &Fault| matches!(fault, Fault::Skew { node, .. } if node == id);
+            spans.iter().any(is_skewed) && !planned.iter().any(is_planned)
+        };
+        let changed: Vec<NodeId> = (0..self.nodes.len())
+            .map(NodeId::new)
+            .filter(is_changed)
+            .collect();
+        let nodes = self.nodes(&changed);
+        match changed.len() {
+            0 => None,
+            1 => Some(format!("the clock of {nodes} runs at the wrong speed")),
+            _ => Some(format!("the clocks of {nodes} run at the wrong speed")),
         }
     }
 

@@ -309,3 +309,27 @@ fn a_partition_has_its_row_between_the_events_of_the_same_moment() {
     let place = |text: &str| rows.iter().position(|row| row.contains(text));
     assert!(place("before") < place("cut") && place("cut") < place("after"));
 }
+
+#[test]
+fn a_label_that_does_not_fit_on_its_arrow_stands_beside_it() {
+    let mut trace = everything();
+    trace.messages[0].label = "RequestVote term=107".to_owned();
+    let text = draw(&trace).join("\n");
+    assert!(text.contains("─▶│ RequestVote term=107"), "{text}");
+}
+
+#[test]
+fn the_event_that_last_changed_a_field_is_shown_however_old_it_is() {
+    let timers = (0..50).map(|number| What::Timer {
+        timer: format!("Beat({number})"),
+    });
+    let mut trace = only(timers.chain([What::Reply { call: 0 }]));
+    for (beats, event) in trace.events.iter_mut().enumerate() {
+        event.state = Some(format!("Node {{ beats: {beats}, leads: {} }}", beats >= 7));
+    }
+    let text = draw(&trace).join("\n");
+    assert!(
+        text.contains("Beat(7)") && !text.contains("Beat(8)"),
+        "{text}"
+    );
+}

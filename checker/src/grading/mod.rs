@@ -37,7 +37,7 @@ pub use outcome::{Graded, Outcome, ScenarioResult};
 pub use scenario::ScenarioRun;
 pub use secret::fresh_secret;
 pub use settings::{Confine, Launch, Settings};
-pub use told::told;
+pub use told::{story_size, told};
 
 /// Builds the suite of `package`, a member of the workspace in `root`.
 ///

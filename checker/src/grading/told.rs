@@ -1,5 +1,7 @@
 //! Chooses which of several failures to show in full.
 
+use simulator::record::Story;
+
 use super::artifact::story;
 use super::outcome::{Kind, Outcome, ScenarioResult};
 
@@ -14,13 +16,7 @@ pub fn told(results: &[ScenarioResult]) -> Option<&ScenarioResult> {
 
 /// The failure with the smallest rank is shown.
 fn rank(outcome: &Outcome) -> (u8, [usize; 3]) {
-    let size = story(outcome).map_or([0; 3], |story| {
-        [
-            story.faults.len(),
-            story.operations.len(),
-            story.diagram.len(),
-        ]
-    });
+    let size = story(outcome).map_or([0; 3], story_size);
     let group = match outcome.kind() {
         Kind::NotImplemented => 0,
         Kind::NoVerdict | Kind::CourseFault | Kind::Passed => 3,
@@ -28,4 +24,11 @@ fn rank(outcome: &Outcome) -> (u8, [usize; 3]) {
         _ => 2,
     };
     (group, size)
+}
+
+/// The numbers of faults, operations and rows in a story. The header of its diagram and the remarks below are not rows.
+pub fn story_size(story: &Story) -> [usize; 3] {
+    let is_row = |line: &&String| !line.trim_start_matches(['⋮', ' ']).starts_with('(');
+    let rows = story.diagram.iter().skip(1).filter(is_row).count();
+    [story.faults.len(), story.operations.len(), rows]
 }

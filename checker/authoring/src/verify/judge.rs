@@ -147,16 +147,12 @@ fn wrong(observed: &Observed) -> (Vec<String>, String) {
                         count(operations as u64, "operation")
                     ));
                 }
-                reasons.extend(
-                    stories::not_shown(&story.faults, &story.diagram)
-                        .into_iter()
-                        .map(|fault| {
-                            format!(
-                                "the diagram of `{}` does not show that {fault}",
-                                run.result.test
-                            )
-                        }),
-                );
+                reasons.extend(stories::not_shown(story).into_iter().map(|item| {
+                    format!(
+                        "the diagram of `{}` does not show that {item}",
+                        run.result.test
+                    )
+                }));
                 sizes.push((faults as u64, operations as u64));
             }
             Caught::Without(how) if others.contains(&how) => {}

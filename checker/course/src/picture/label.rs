@@ -1,5 +1,6 @@
 //! Measures texts, and shortens them to fit.
 
+use simulator::diagram::condense;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::escape::visible;
@@ -18,7 +19,7 @@ pub fn columns(pixels: f64) -> usize {
     (pixels / COLUMN).max(0.0) as usize
 }
 
-/// `text` as a label on one line, with at most `room` columns. If it is too long, removes the names of fields, then cuts it
+/// `text` as a label on one line, with at most `room` columns. If it is too long, removes what says least, then cuts it
 /// off. `ending` is cut only if it is too long by itself.
 pub fn fit(text: &str, ending: &str, room: usize) -> String {
     let text = one_line(text);
@@ -26,20 +27,10 @@ pub fn fit(text: &str, ending: &str, room: usize) -> String {
         return format!("{text}{ending}");
     }
     let left = room.saturating_sub(ending.width());
-    let values: Vec<&str> = text
-        .split(' ')
-        .map(|word| match word.split_once('=') {
-            Some((name, value))
-                if name
-                    .chars()
-                    .all(|letter| letter.is_alphanumeric() || letter == '_') =>
-            {
-                value
-            }
-            _ => word,
-        })
-        .collect();
-    cut(&format!("{}{ending}", cut(&values.join(" "), left)), room)
+    cut(
+        &format!("{}{ending}", cut(&condense(&text, left), left)),
+        room,
+    )
 }
 
 /// Cuts `text` to at most `room` columns, with an ellipsis at the end.

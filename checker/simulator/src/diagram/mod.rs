@@ -17,15 +17,18 @@
 //! # Ok::<(), serde_json::Error>(())
 //! ```
 
+mod blame;
 mod moments;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 use crate::Time;
+pub use crate::label::condense;
 use crate::label::{fit, shorten};
 use crate::time::micros_in_words;
 use crate::trace::{Fate, Trace, TraceEventKind, TraceMessage, TraceSpanKind};
-pub(crate) use moments::listed_calls;
+pub(crate) use blame::listed_calls;
 use moments::{Moment, What, choose, moments};
 
 /// The maximum width of a diagram, in columns. A report indents it by four and stays within 80.
@@ -496,13 +499,30 @@ fn arrow(row: &mut Row, from: usize, to: usize, label: &str, tip: Tip) {
     } else {
         (tip_at + 1, inside - tip_at - 2)
     };
-    let label = fit(label, room);
-    let start = start + (room - label.chars().count()) / 2;
-    for (cell, character) in line.iter_mut().skip(start).zip(label.chars()) {
-        *cell = character;
-    }
     row.put(left + 1, &line.iter().collect::<String>());
     row.put(from, if rightwards { "├" } else { "┤" });
+    put_label(
+        row,
+        label,
+        left + 1 + start..left + 1 + start + room,
+        left..right + 1,
+    );
+}
+
+/// Writes a label on the shaft of its arrow. If that would cut off a value, writes it on the side with more room.
+fn put_label(row: &mut Row, label: &str, shaft: Range<usize>, arrow: Range<usize>) {
+    let width = |text: &str| text.chars().count();
+    let before = arrow.start.saturating_sub(TIME + 3);
+    let after = row.cells.len().saturating_sub(arrow.end + 1);
+    if width(&condense(label, shaft.len())) <= shaft.len() || before.max(after) <= shaft.len() {
+        let label = fit(label, shaft.len());
+        row.put(shaft.start + (shaft.len() - width(&label)) / 2, &label);
+    } else if after >= before.min(width(label)) {
+        row.put(arrow.end, &format!(" {} ", fit(label, after)));
+    } else {
+        let label = format!(" {} ", fit(label, before));
+        row.put(arrow.start - width(&label), &label);
+    }
 }
 
 /// Adds a note to the right of a column, if there is room.

@@ -3,8 +3,11 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::blame::{
+    Wrong, decisive, explaining, listed_calls, named_calls, named_nodes, rested_on, wrong_answer,
+};
 use crate::Time;
-use crate::trace::{Fate, Trace, TraceCall, TraceEvent, TraceEventKind, TraceSpanKind};
+use crate::trace::{Fate, Trace, TraceEventKind, TraceSpanKind};
 use crate::world::SCRIPT;
 
 /// The usual number of rows. A diagram has more only if the story needs them.
@@ -17,8 +20,6 @@ const EXPLAINING: usize = 3;
 const HEAD: usize = 8;
 /// A check may make a thousand calls after those of the clients. This many of the latest ones are shown.
 const LATEST_CALLS: usize = 2;
-/// If only the check makes calls, a story lists this many of them.
-const LISTED_CALLS: usize = 4;
 /// If clients make more calls than this, those that repeat an earlier one can be left out.
 const FEW_CALLS: usize = 6;
 
@@ -165,7 +166,7 @@ pub(super) fn moments(trace: &Trace) -> Vec<Moment<'_>> {
             event: span.events_before,
             what: What::Begins(&span.what),
         });
-        if has_rows && span.until < trace.end {
+        if has_rows && (span.until < trace.end || span.events_until < trace.events.len()) {
             moments.push(Moment {
                 at: span.until,
                 event: span.events_until,
@@ -213,9 +214,10 @@ pub(super) fn choose(trace: &Trace, moments: &[Moment<'_>]) -> BTreeSet<usize> {
     // Counts the occurrences: the first, the second, and so on.
     let times: Vec<usize> = moments.iter().map(&mut count).collect();
     let is_new: Vec<bool> = times.iter().map(|times| *times == 1).collect();
+    let decisive = decisive(trace, wrong);
+    let rested_on = rested_on(trace, wrong);
     let wrong = wrong.event();
     let named = named_calls(trace, wrong);
-    let decisive = decisive(trace, wrong);
     let on_disk = last_on_disk(moments);
     let is_needed = |index: &usize| match &moments[*index].what {
         What::Event(TraceEventKind::Deliver { .. } | TraceEventKind::Timer { .. }, _)
@@ -258,7 +260,8 @@ pub(super) fn choose(trace: &Trace, moments: &[Moment<'_>]) -> BTreeSet<usize> {
             .collect();
     }
     let explains = explaining(trace, wrong);
-    let mut others: Vec<(bool, bool, Reverse<usize>, usize)> = Vec::new();
+    let accused = named_nodes(trace);
+    let mut others = Vec::new();
     for (index, moment) in moments.iter().enumerate() {
         if needed.binary_search(&index).is_ok() {
             continue;
@@ -267,44 +270,32 @@ pub(super) fn choose(trace: &Trace, moments: &[Moment<'_>]) -> BTreeSet<usize> {
             What::Lost(message) => !matches!(trace.messages[message].fate, Fate::NodeDown(_)),
             _ => explains.contains(&moment.event),
         };
+        let is_ground = matches!(moment.what, What::Event(..)) && rested_on.contains(&moment.event);
         // A second occurrence shows that something repeats. After that, only rows that explain something are useful.
-        if explains || times[index] <= 2 {
+        if is_ground || explains || times[index] <= 2 {
+            let is_among_accused = moment
+                .nodes(trace)
+                .iter()
+                .all(|node| accused.contains(node));
             let near = Reverse(distance(&needed, index));
-            others.push((explains, is_new[index], near, index));
+            others.push((
+                is_ground,
+                explains,
+                is_new[index],
+                is_among_accused,
+                near,
+                index,
+            ));
         }
     }
     others.sort_by(|one, other| other.cmp(one));
     let room = ENOUGH
         .saturating_sub(needed.len())
         .max(EXPLAINING)
+        .max(others.iter().filter(|(is_ground, ..)| *is_ground).count())
         .min(MOST - needed.len());
     let others = others.into_iter().take(room).map(|(.., index)| index);
     needed.iter().copied().chain(others).collect()
-}
-
-/// Returns the calls that a story lists and draws if the check made them all. The most important are those that the failure
-/// names, then the last one, then the earlier call that it repeats, then the latest.
-pub(crate) fn listed_calls(trace: &Trace) -> BTreeSet<usize> {
-    let calls = &trace.calls;
-    // Saying that one call is missing takes as much room as listing it.
-    if calls.len() <= LISTED_CALLS + 1 {
-        return (0..calls.len()).collect();
-    }
-    let last = calls.len() - 1;
-    let repeated = calls[..last]
-        .iter()
-        .rposition(|call| call.request == calls[last].request);
-    let named = named_calls(trace, wrong_answer(trace).event())
-        .into_iter()
-        .rev();
-    let mut listed = BTreeSet::new();
-    for call in named.chain([last]).chain(repeated).chain((0..last).rev()) {
-        listed.insert(call);
-        if listed.len() == LISTED_CALLS {
-            break;
-        }
-    }
-    listed
 }
 
 /// Returns the distance to the nearest of these.
@@ -342,116 +333,6 @@ fn outline(trace: &Trace, moment: &Moment<'_>) -> String {
     }
 }
 
-/// The event with the wrong answer, as far as it is known.
-#[derive(Clone, Copy)]
-enum Wrong {
-    /// The text of the broken promise marks this answer.
-    Marked(usize),
-    /// The last answer of the first node that the text names, or the last answer of any node.
-    Guessed(usize),
-    Unknown,
-}
-
-impl Wrong {
-    fn event(self) -> Option<usize> {
-        match self {
-            Wrong::Marked(event) | Wrong::Guessed(event) => Some(event),
-            Wrong::Unknown => None,
-        }
-    }
-}
-
-fn wrong_answer(trace: &Trace) -> Wrong {
-    let replies = || {
-        let events = trace.events.iter().enumerate().rev();
-        events.filter_map(|(index, event)| match event.what {
-            TraceEventKind::Reply { call } => Some((index, &trace.calls[call])),
-            _ => None,
-        })
-    };
-    let marked = seen(trace).into_iter().find(|line| line.starts_with('✗'));
-    if let Some(line) = marked
-        && let Some((event, _)) = replies().find(|(_, call)| is_named(trace, call, &line))
-    {
-        return Wrong::Marked(event);
-    }
-    let text = seen(trace).join(" ");
-    let names = text.split(|letter: char| !letter.is_alphanumeric() && letter != '-');
-    let accused = names
-        .filter_map(|name| trace.nodes.iter().position(|node| node == name))
-        .next();
-    let of_accused = replies().find(|(_, call)| Some(call.node) == accused);
-    match of_accused.or_else(|| replies().next()) {
-        Some((event, _)) => Wrong::Guessed(event),
-        None => Wrong::Unknown,
-    }
-}
-
-/// Returns the text of the broken promise, line by line, with single spaces.
-fn seen(trace: &Trace) -> Vec<String> {
-    let text = trace
-        .events
-        .iter()
-        .rev()
-        .find_map(|event| match &event.what {
-            TraceEventKind::Violation { text } => Some(text.as_str()),
-            _ => None,
-        });
-    let lines = text.unwrap_or_default().lines();
-    lines
-        .map(|line| line.split_whitespace().collect::<Vec<_>>().join(" "))
-        .collect()
-}
-
-/// Returns whether a line of a history is about this call: `4 ms – 8 ms client 1 → n3 …`.
-fn is_named(trace: &Trace, call: &TraceCall, line: &str) -> bool {
-    let Some(answered) = call.answered else {
-        return false;
-    };
-    let node = &trace.nodes[call.node];
-    let times = format!("{} – {answered} ", call.called);
-    line.trim_start_matches(['✗', ' ']).starts_with(&times) && line.contains(&format!("→ {node} "))
-}
-
-/// Returns the calls that the text of the broken promise lists, and the call that got the wrong answer.
-fn named_calls(trace: &Trace, wrong: Option<usize>) -> BTreeSet<usize> {
-    let lines = seen(trace);
-    let is_listed = |call: &TraceCall| lines.iter().any(|line| is_named(trace, call, line));
-    let calls = trace.calls.iter().enumerate();
-    let listed = calls
-        .filter(|(_, call)| is_listed(call))
-        .map(|(index, _)| index);
-    let answered = wrong.and_then(|wrong| match trace.events[wrong].what {
-        TraceEventKind::Reply { call } => Some(call),
-        _ => None,
-    });
-    listed.chain(answered).collect()
-}
-
-/// Returns the event that the node was handling when it gave the wrong answer, and the last one right before the end.
-fn decisive(trace: &Trace, wrong: Option<usize>) -> BTreeSet<usize> {
-    let last_of = |before: usize, matches: &dyn Fn(&TraceEvent) -> bool| {
-        trace.events[..before].iter().rposition(matches)
-    };
-    let handles = |event: &TraceEvent| {
-        matches!(
-            event.what,
-            TraceEventKind::Deliver { .. }
-                | TraceEventKind::Timer { .. }
-                | TraceEventKind::Request { .. }
-        )
-    };
-    let answered = wrong.and_then(|wrong| {
-        let node = trace.events[wrong].node;
-        last_of(wrong, &|event| event.node == node && handles(event))
-    });
-    let last = last_of(trace.events.len(), &|event| {
-        matches!(event.what, TraceEventKind::Deliver { .. })
-    });
-    let ending = last.filter(|last| Some(trace.events[*last].at) == trace.violation);
-    answered.into_iter().chain(ending).collect()
-}
-
 /// Returns the last disk access of each node before it crashed, by the places of the moments.
 fn last_on_disk(moments: &[Moment<'_>]) -> BTreeSet<usize> {
     let crashes = moments.iter().enumerate();
@@ -465,30 +346,4 @@ fn last_on_disk(moments: &[Moment<'_>]) -> BTreeSet<usize> {
         moments[..index].iter().rposition(is_its)
     };
     crashes.filter_map(last).collect()
-}
-
-/// Returns the events that led to the wrong answer: those that changed its node, the messages that caused them, and so
-/// on.
-fn explaining(trace: &Trace, last: Option<usize>) -> BTreeSet<usize> {
-    // For each node, the last of its events that matters.
-    let mut until: Vec<Option<usize>> = vec![None; trace.nodes.len()];
-    match last.and_then(|last| Some((last, trace.events[last].node?))) {
-        Some((last, node)) => until[node] = Some(last),
-        None => until.fill(Some(trace.events.len())),
-    }
-    let mut explaining = BTreeSet::new();
-    for (index, event) in trace.events.iter().enumerate().rev() {
-        let Some(node) = event.node else { continue };
-        let matters = until[node].is_some_and(|until| index <= until);
-        let is_cause = until[node] == Some(index);
-        if !matters || !(is_cause || event.state.is_some()) {
-            continue;
-        }
-        explaining.insert(index);
-        if let TraceEventKind::Deliver { message } = event.what {
-            let message = &trace.messages[message];
-            until[message.from] = until[message.from].max(message.cause);
-        }
-    }
-    explaining
 }

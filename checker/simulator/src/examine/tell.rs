@@ -50,6 +50,7 @@ pub(crate) fn tell(finding: Finding<'_>) -> Story {
     let faults = in_order
         .into_iter()
         .map(|fault| names.fault(fault))
+        .chain(names.changed_clocks(planned))
         .collect();
     let operations = match settings.is_written {
         true => Vec::new(),

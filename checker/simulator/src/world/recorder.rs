@@ -22,6 +22,8 @@ pub(crate) struct Recorder {
     open: Vec<TraceSpan>,
     /// How many more events to record, so that a message storm does not fill the memory.
     events_left: usize,
+    /// The event that a node is handling, if there was no room for it. It is added if it leads to an answer or a failure.
+    skipped: Option<TraceEvent>,
 }
 
 impl Recorder {
@@ -44,6 +46,7 @@ impl Recorder {
             handled,
             open: Vec::new(),
             events_left: events,
+            skipped: None,
         }
     }
 
@@ -57,27 +60,34 @@ impl Recorder {
                 | TraceEventKind::Timer { .. }
         );
         // Events that stories mention are always recorded, however long the run was.
-        let is_landmark = matches!(
+        let is_outcome = matches!(
             what,
-            TraceEventKind::Crash { .. }
-                | TraceEventKind::Restart
-                | TraceEventKind::Request { .. }
-                | TraceEventKind::Reply { .. }
-                | TraceEventKind::Heal
-                | TraceEventKind::Violation { .. }
+            TraceEventKind::Reply { .. } | TraceEventKind::Violation { .. }
         );
+        let is_landmark = match what {
+            TraceEventKind::Crash { .. }
+            | TraceEventKind::Restart
+            | TraceEventKind::Request { .. }
+            | TraceEventKind::Heal => true,
+            TraceEventKind::Deliver { message } => self.trace.messages[message].delayed.is_some(),
+            _ => is_outcome,
+        };
         let is_recorded = self.events_left > 0 || is_landmark;
         if let (Some(node), true) = (node, handles) {
             self.handled[node.index()] = is_recorded.then_some(self.trace.events.len());
         }
+        let event = TraceEvent {
+            at,
+            node: node.map(NodeId::index),
+            what,
+            state: None,
+        };
         if is_recorded {
             self.events_left = self.events_left.saturating_sub(1);
-            self.trace.events.push(TraceEvent {
-                at,
-                node: node.map(NodeId::index),
-                what,
-                state: None,
-            });
+            let cause = self.skipped.take().filter(|_| is_outcome);
+            self.trace.events.extend(cause.into_iter().chain([event]));
+        } else if handles {
+            self.skipped = Some(event);
         }
     }
 

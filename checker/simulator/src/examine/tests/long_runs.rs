@@ -49,3 +49,16 @@ fn a_long_run_gives_signs_of_life() {
     broken(&echoing());
     assert!(signs.get() >= 2);
 }
+
+#[test]
+fn a_long_story_shows_the_last_event_and_lists_a_changed_clock() {
+    let story = broken(&scenario(|_| Echo).nodes(2).ready(|sim| {
+        sim.drift(NodeId::new(1), 1_000);
+        sim.request(NodeId::new(0), ());
+        sim.run_for(secs(5));
+        panic!("it never ends");
+    }));
+    let is_last = |row: &String| row.contains("5000.0 ms") && row.contains('◀');
+    assert!(story.diagram.iter().any(is_last), "{story}");
+    assert_eq!(story.faults, ["the clock of n1 runs at the wrong speed"]);
+}
