@@ -195,7 +195,6 @@ fn an_outdated_command_has_no_effect() {
         .promise("a command is not carried out after one of its session with a greater number")
         .check(|sim| {
             let (record, nodes) = (&mut Record::default(), sim.nodes());
-            record.ask(sim, &nodes, once(1, 1, put("a")));
             // The client has given up on number 2. It arrives after all, right behind number 3.
             let leader = record.await_leader(sim, &nodes);
             let third = sim.request(leader, once(1, 3, put("c")));
@@ -208,7 +207,7 @@ fn an_outdated_command_has_no_effect() {
                 "Expected x to be \"c\", because command 2 must not be carried out after command 3; it was \"b\"."
             );
             record.watch(sim, ms(10));
-            for late in [once(1, 1, put("a")), once(1, 4, put("d"))] {
+            for late in [once(1, 3, put("c")), once(1, 4, put("d"))] {
                 let answer = sim.ask(leader, late.clone(), SOON);
                 assert!(
                     matches!(answer, Ok(Response::Outdated | Response::Value(_))),
@@ -351,13 +350,13 @@ fn reads_write_nothing() {
             let before = sim.disk_writes();
             for _ in 0..3 {
                 record.ask(sim, &nodes, read());
+                sim.run_for(ms(20));
+                let written = sim.disk_writes() - before;
+                assert!(
+                    written == 0,
+                    "Expected no writes to any disk, because there have been only reads, and no command for a second; the number of writes is {written}."
+                );
             }
-            sim.run_for(ms(20));
-            let written = sim.disk_writes() - before;
-            assert!(
-                written == 0,
-                "Expected no writes to any disk, because there have been only reads, and no command for a second; the number of writes is {written}."
-            );
             record.ask(sim, &nodes, Request::Read(String::new()));
             settles(record, sim);
         });
@@ -396,7 +395,6 @@ fn a_replaced_leader_returns_no_stale_value() {
         .faults(Faults::none().duplication(0.3))
         .check(|sim| {
             let (record, nodes) = (&mut Record::default(), sim.nodes());
-            record.carry_out(sim, &nodes, put("a"));
             let (old, _) = record.ask(sim, &nodes, read());
             let others = without(&nodes, old);
             let (minority, majority) = ([old, others[0]], &others[1..]);
@@ -468,7 +466,7 @@ fn a_slow_clock_causes_no_stale_read() {
         .seeds(200)
         .check(|sim| {
             let (record, nodes) = (&mut Record::default(), sim.nodes());
-            let old = record.carry_out(sim, &nodes, put("a"));
+            let old = record.await_leader(sim, &nodes);
             for node in sim.nodes() {
                 sim.drift(node, if node == old { -DRIFT } else { DRIFT });
             }
