@@ -27,6 +27,7 @@ fn carry_out(command: Option<Command>, color: Color) -> Result<Exit> {
         Some(Command::List) => commands::list(&course()?, &mut out()),
         Some(Command::Quiz(args)) => commands::quiz(&course()?, &args, &mut out()),
         Some(Command::Hint(args)) => commands::hint(&course()?, &args, &mut out()),
+        Some(Command::Debrief(args)) => commands::debrief(&course()?, &args, &mut out()),
         Some(Command::Solution(args)) => commands::solution(&course()?, &args, &mut out()),
         Some(Command::Reset(args)) => commands::reset(&course()?, &args, &mut out()),
         Some(Command::Continue(args)) => commands::continue_exercise(&course()?, &args, &mut out()),

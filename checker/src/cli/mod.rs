@@ -55,6 +55,8 @@ pub enum Command {
     List,
     /// Show the next hint for an exercise
     Hint(HintArgs),
+    /// Show the debrief of an exercise you have passed
+    Debrief(DebriefArgs),
     /// Show the annotated solution to an exercise you have passed
     Solution(SolutionArgs),
     /// Restore an exercise to its original state and back up your code
@@ -90,6 +92,14 @@ pub struct HintArgs {
     /// Show the hint for this scenario instead: its name, or any unique prefix of it
     #[arg(long, value_name = "NAME")]
     pub scenario: Option<String>,
+}
+
+/// `debrief`.
+#[derive(Clone, Debug, PartialEq, Eq, Args)]
+pub struct DebriefArgs {
+    /// The exercise's id, or any unique prefix of it [default: the current exercise]
+    #[arg(value_name = "EXERCISE")]
+    pub exercise: Option<String>,
 }
 
 /// `run`.

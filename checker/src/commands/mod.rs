@@ -2,6 +2,7 @@
 
 mod completions;
 mod continue_exercise;
+mod debrief;
 mod doctor;
 mod hint;
 mod list;
@@ -13,6 +14,7 @@ mod solution;
 
 pub use completions::completions;
 pub use continue_exercise::{continue_exercise, offer};
+pub use debrief::debrief;
 pub use doctor::doctor;
 pub use hint::{hint, open_hint};
 pub use list::list;

@@ -2,6 +2,7 @@
 
 use unicode_width::UnicodeWidthStr;
 
+use crate::quiz::terminal;
 use course::text::wrap;
 
 /// The width of the report, in columns.
@@ -30,6 +31,14 @@ pub fn row(left: &str, right: &str) -> Vec<String> {
 /// `  Label     text`, with continuation lines indented to the text.
 pub fn field(label: &str, text: &str) -> Vec<String> {
     hanging(&format!("  {label:<10}"), &" ".repeat(LABELED), text)
+}
+
+/// Like [`field`], for a text in Markdown.
+pub fn markdown(label: &str, text: &str) -> Vec<String> {
+    terminal::hanging(
+        &format!("  {label:<10}"),
+        terminal::lines(text, WIDTH - LABELED),
+    )
 }
 
 /// A label and a text that must stay on one line so that it can be copied. If it is long, it gets its own line.

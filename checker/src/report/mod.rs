@@ -1,6 +1,7 @@
 //! Reports the result of grading an exercise, for people and for programs.
 
 mod bar;
+mod debrief;
 mod json;
 pub mod junit;
 mod layout;
@@ -16,6 +17,7 @@ use crate::grading::Graded;
 use course::model::{Edition, Exercise};
 
 pub use bar::Bar;
+pub use debrief::debrief;
 pub use json::{FORMAT, json};
 pub use junit::junit;
 pub use outcome::in_full;

@@ -3,13 +3,13 @@
 use colored::{Color, Colorize};
 use simulator::record::{Explored, Extent};
 
-use super::layout::{row, verbatim};
+use super::layout::row;
 use super::outcome::{has_plan, headline, in_full, replay_command};
-use super::{Next, Report};
+use super::{Next, Report, debrief};
 use crate::grading::outcome::Kind;
 use crate::grading::outcome::{Graded, Outcome, ScenarioResult};
 use crate::grading::{points, told};
-use course::model::Edition;
+use course::book;
 use course::text::count;
 
 /// The whole result of an exercise: one line per passed scenario, one failure in full, one line per other failure, the
@@ -171,11 +171,9 @@ fn edit(report: &Report<'_>) -> Vec<String> {
 
 fn passed(report: &Report<'_>) -> Vec<String> {
     let mut lines = vec![String::new()];
-    if report.edition == Edition::Authors {
-        let solution = format!("cargo checker solution {}", report.exercise.id);
-        lines.extend(verbatim("Compare", &solution));
-        lines.push(String::new());
-    }
+    // A damaged page must not spoil a pass. `debrief` and `verify` say what is wrong with it.
+    let page = book::debrief::read(report.root, report.exercise).unwrap_or_default();
+    lines.extend(debrief(report.root, report.edition, report.exercise, &page));
     lines.push(match report.next {
         Next::Done | Next::Elsewhere => "Passed. Continue with `cargo checker`.".to_owned(),
         Next::Watching => "Passed. Press n for the next exercise.".to_owned(),

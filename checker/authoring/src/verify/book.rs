@@ -2,18 +2,27 @@
 
 use super::check::{Line, failed, holds, line, reasons};
 use crate::record::{self, Mode};
+use course::book::debrief;
 use course::book::links::{self, PAGES};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
 use course::problem::Problem;
 
-/// The check that readers can reach every page, and everything that pages point to. `None` if the course has no book.
+/// The check that readers can reach every page, everything that pages point to, and the answers to what exercises ask them
+/// to predict. `None` if the course has no book.
 pub fn pages(course: &Course) -> Option<Line> {
     if !course.root.join(PAGES).exists() {
         return None;
     }
-    let problems = links::check(&course.root).err().unwrap_or_default();
+    let mut problems = links::check(&course.root).err().unwrap_or_default();
+    // Otherwise, a page that cannot be read would be reported twice.
+    if problems.is_empty() {
+        let debriefs = course
+            .exercises()
+            .map(|exercise| debrief::read(&course.root, exercise));
+        problems.extend(debriefs.filter_map(Result::err));
+    }
     let reasons = problems.iter().map(Problem::to_string).collect();
     Some(line(
         "pages",

@@ -68,7 +68,7 @@ pub struct Primary {
 /// A backup: has a copy. Add what it has to remember.
 #[derive(Debug, Default)]
 pub struct Backup {
-    // Its copy belongs here, with anything else that it needs to know about the copy.
+    // Its copy belongs here.
 }
 
 impl Replica {
@@ -140,23 +140,19 @@ impl Primary {
     /// A client writes. Sooner or later, answer with `ctx.reply(call, Response::Stored)`.
     fn on_put(&mut self, ctx: &mut Context<Replica>, call: Call, key: String, value: u64) {
         let _ = (ctx, call, key, value);
-        todo!(
-            "store the value, send it to the backups, and set a timer in case one does not answer"
-        )
+        todo!("get the write to every node")
     }
 
-    /// A backup has a write. The write may still be waiting, or the backup may have acknowledged it before.
+    /// A backup says that it has the write with this number.
     fn on_have(&mut self, ctx: &mut Context<Replica>, from: NodeId, number: u64) {
         let _ = (ctx, from, number);
-        todo!("note that this backup has the write; if all backups have it now, answer the client")
+        todo!("answer the client once its write is safe")
     }
 
-    /// Some backup has not acknowledged the write in time. Is it down or slow, or was a message lost? There is no telling.
+    /// The timer for this write has fired.
     fn on_copy_again(&mut self, ctx: &mut Context<Replica>, number: u64) {
         let _ = (ctx, number);
-        todo!(
-            "send the write again to every backup that has not acknowledged it, and keep doing so"
-        )
+        todo!("make sure that the write is answered in the end")
     }
 }
 
@@ -170,12 +166,12 @@ impl Backup {
     /// A client reads from this backup.
     fn on_get(&self, ctx: &mut Context<Replica>, call: Call, key: &str) {
         let _ = (ctx, call, key);
-        todo!("answer at once from this backup's own copy")
+        todo!("answer the read")
     }
 
-    /// The primary sends a write. It may be new, or stored already, or so late that a newer write has overtaken it.
+    /// The primary sends a write.
     fn on_copy(&mut self, ctx: &mut Context<Replica>, number: u64, key: String, value: u64) {
         let _ = (ctx, number, key, value);
-        todo!("store the value unless there is a newer one, then acknowledge the write")
+        todo!("do what a backup must do with a write")
     }
 }

@@ -78,7 +78,7 @@ pub struct Primary {
 /// A backup: has a copy. Add what it has to remember.
 #[derive(Debug, Default)]
 pub struct Backup {
-    // Its copy belongs here, with anything else that it needs to know about the copy.
+    // Its copy belongs here.
     // BEGIN SOLUTION
     /// Everything in here is also on the disk, and synced.
     copy: BTreeMap<String, Version>,
@@ -172,7 +172,7 @@ impl Node for Replica {
 impl Primary {
     /// A client writes. Sooner or later, answer with `ctx.reply(call, Response::Stored)`.
     fn on_put(&mut self, ctx: &mut Context<Replica>, call: Call, key: String, value: u64) {
-        // BEGIN SOLUTION store the value, send it to the backups, and set a timer in case one does not answer
+        // BEGIN SOLUTION get the write to every node
         // STUB: let _ = (ctx, call, key, value);
         self.copy.insert(key.clone(), value);
         self.writes += 1;
@@ -188,9 +188,9 @@ impl Primary {
         // END SOLUTION
     }
 
-    /// A backup has a write. The write may still be waiting, or the backup may have acknowledged it before.
+    /// A backup says that it has the write with this number.
     fn on_have(&mut self, ctx: &mut Context<Replica>, from: NodeId, number: u64) {
-        // BEGIN SOLUTION note that this backup has the write; if all backups have it now, answer the client
+        // BEGIN SOLUTION answer the client once its write is safe
         // STUB: let _ = (ctx, from, number);
         // If it is not there, every backup already has it, and this acknowledgment is late or a duplicate.
         let Some(waiting) = self.waiting.get_mut(&number) else {
@@ -207,9 +207,9 @@ impl Primary {
         // END SOLUTION
     }
 
-    /// Some backup has not acknowledged the write in time. Is it down or slow, or was a message lost? There is no telling.
+    /// The timer for this write has fired.
     fn on_copy_again(&mut self, ctx: &mut Context<Replica>, number: u64) {
-        // BEGIN SOLUTION send the write again to every backup that has not acknowledged it, and keep doing so
+        // BEGIN SOLUTION make sure that the write is answered in the end
         // STUB: let _ = (ctx, number);
         self.send_copies(ctx, number);
         // END SOLUTION
@@ -259,16 +259,16 @@ impl Backup {
 
     /// A client reads from this backup.
     fn on_get(&self, ctx: &mut Context<Replica>, call: Call, key: &str) {
-        // BEGIN SOLUTION answer at once from this backup's own copy
+        // BEGIN SOLUTION answer the read
         // STUB: let _ = (ctx, call, key);
         let value = self.copy.get(key).map(|version| version.value);
         ctx.reply(call, answer(value));
         // END SOLUTION
     }
 
-    /// The primary sends a write. It may be new, or stored already, or so late that a newer write has overtaken it.
+    /// The primary sends a write.
     fn on_copy(&mut self, ctx: &mut Context<Replica>, number: u64, key: String, value: u64) {
-        // BEGIN SOLUTION store the value unless there is a newer one, then acknowledge the write
+        // BEGIN SOLUTION do what a backup must do with a write
         // STUB: let _ = (ctx, number, key, value);
         let newer = self
             .copy

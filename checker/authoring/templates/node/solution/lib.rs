@@ -97,7 +97,7 @@ impl Replica {
 
     /// Another node sends the largest number that it knows.
     fn on_tell(&mut self, ctx: &mut Context<Self>, from: NodeId, number: u64) {
-        // BEGIN SOLUTION remember the number if it is the largest so far, and answer with `Have`
+        // BEGIN SOLUTION learn what another node has been told
         // STUB: let _ = (ctx, from, number);
         // A late message brings a smaller number, which must not replace a larger one.
         self.largest = self.largest.max(number);
@@ -119,7 +119,7 @@ impl Replica {
 
     /// Some nodes may not have the largest number: the message to them may have been lost, or their answer.
     fn tell_again(&mut self, ctx: &mut Context<Self>) {
-        // BEGIN SOLUTION send the number to these nodes, and set a timer if there are any
+        // BEGIN SOLUTION make sure that these nodes learn the number
         // STUB: let _ = ctx;
         for &peer in &self.lacking {
             ctx.send(peer, Message::Tell(self.largest));

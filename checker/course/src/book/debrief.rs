@@ -1,0 +1,96 @@
+//! Reads what an exercise's page folds away until the reader has passed, so that the terminal can show the same text.
+
+use std::ops::Range;
+use std::path::Path;
+
+use pulldown_cmark::{Event, Tag};
+
+use super::links::PAGES;
+use super::markdown::events;
+use crate::model::Exercise;
+use crate::problem::{Code, Problem};
+use crate::source::{Source, TEXT_LIMIT};
+
+const LESSON: &str = "<details class=\"debrief\">";
+const PREDICT: &str = "**Predict";
+
+/// What a reader is told after passing an exercise. All texts are Markdown.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Debrief {
+    /// What the exercise has shown, in a few lines.
+    pub lesson: Option<String>,
+    /// The *predict* boxes of the page, in order.
+    pub predictions: Vec<Prediction>,
+}
+
+/// A *predict* box.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Prediction {
+    /// What the box asks.
+    pub question: String,
+    /// What its fold says.
+    pub answer: String,
+}
+
+/// The debrief of an exercise in the course in `root`. It is empty if the exercise has no page.
+///
+/// # Errors
+/// If the page cannot be read, or has a *predict* box without an answer.
+pub fn read(root: &Path, exercise: &Exercise) -> Result<Debrief, Problem> {
+    let Some(page) = &exercise.page else {
+        return Ok(Debrief::default());
+    };
+    let path = root.join(PAGES).join(page);
+    parse(&Source::read(
+        &path,
+        &exercise.relative(root, &path),
+        TEXT_LIMIT,
+    )?)
+}
+
+fn parse(page: &Source) -> Result<Debrief, Problem> {
+    let mut debrief = Debrief::default();
+    for (event, span) in events(&page.text) {
+        let rest = &page.text[span.start..];
+        match event {
+            Event::Start(Tag::HtmlBlock) if rest.starts_with(LESSON) => {
+                debrief.lesson = folded(rest)
+            }
+            Event::Start(Tag::BlockQuote(_)) => debrief.predictions.extend(prediction(page, span)?),
+            _ => {}
+        }
+    }
+    Ok(debrief)
+}
+
+/// The quote at `span`, if it is a *predict* box.
+fn prediction(page: &Source, span: Range<usize>) -> Result<Option<Prediction>, Problem> {
+    let lines: Vec<&str> = page.text[span.clone()].lines().map(unquoted).collect();
+    let quote = lines.join("\n");
+    let title = quote.split_once(PREDICT);
+    let Some((_, text)) = title.and_then(|(_, title)| title.split_once("**")) else {
+        return Ok(None);
+    };
+    let (question, fold) = text.split_once("<details").unwrap_or((text, ""));
+    let answer = folded(fold).ok_or_else(|| {
+        Problem::new(Code::MissingKey, "this box has no answer")
+            .at(page, span, "")
+            .help(
+                "end it with `<details>`, `<summary>Answer</summary>`, the answer and `</details>`",
+            )
+    })?;
+    let question = question.trim().to_owned();
+    Ok(Some(Prediction { question, answer }))
+}
+
+fn unquoted(line: &str) -> &str {
+    let line = line.strip_prefix('>').unwrap_or(line);
+    line.strip_prefix(' ').unwrap_or(line)
+}
+
+/// What the first fold in `text` hides.
+fn folded(text: &str) -> Option<String> {
+    let (fold, _) = text.split_once("</details>")?;
+    let hidden = fold.split_once("</summary>")?.1.trim();
+    (!hidden.is_empty()).then(|| hidden.to_owned())
+}

@@ -1,0 +1,49 @@
+//! What follows a pass: the lesson, the answers to the page's questions, and what to try next.
+
+use std::fs;
+use std::path::Path;
+
+use super::layout::{field, markdown, verbatim};
+use course::book::debrief::Debrief;
+use course::model::{Edition, Exercise};
+
+/// The debrief of an exercise in the course in `root`. An empty line follows each part.
+pub fn debrief(root: &Path, edition: Edition, exercise: &Exercise, page: &Debrief) -> Vec<String> {
+    let mut parts = Vec::new();
+    parts.extend(page.lesson.iter().map(|lesson| markdown("Debrief", lesson)));
+    for prediction in &page.predictions {
+        let question = markdown("Question", &prediction.question);
+        parts.push([question, markdown("Answer", &prediction.answer)].concat());
+    }
+    if edition == Edition::Authors {
+        let mut lines = verbatim(
+            "Compare",
+            &format!("cargo checker solution {}", exercise.id),
+        );
+        lines.extend(another_design(root, exercise).unwrap_or_default());
+        parts.push(lines);
+    }
+    let parts = parts.into_iter();
+    parts
+        .flat_map(|part| part.into_iter().chain([String::new()]))
+        .collect()
+}
+
+/// The first design in `right/`, with the first sentence of its documentation.
+fn another_design(root: &Path, exercise: &Exercise) -> Option<Vec<String>> {
+    let entries = fs::read_dir(exercise.solution.join("right")).ok()?;
+    let paths = entries.flatten().map(|entry| entry.path());
+    let path = paths
+        .filter(|path| path.extension().is_some_and(|end| end == "rs"))
+        .min()?;
+    let code = fs::read_to_string(&path).ok()?;
+    let about: Vec<&str> = code
+        .lines()
+        .map_while(|line| line.strip_prefix("//! "))
+        .collect();
+    let mut lines = verbatim("See also", &exercise.relative(root, &path));
+    if let Some(sentence) = about.join(" ").split_inclusive(". ").next() {
+        lines.extend(field("", sentence));
+    }
+    Some(lines)
+}
