@@ -1,8 +1,7 @@
 //! A register that refuses: every call is answered in time, with the right answer or with one that says that there is none.
 //!
 //! You know from `quorum-register` how a node asks a majority and has it store something. Here, that is given. You write
-//! what a node does with a call from beginning to end: which nodes it asks, when it asks again, when it can answer, and
-//! what it can truthfully say when the time is up.
+//! what a node does with a call from beginning to end.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -104,10 +103,10 @@ struct Operation {
 /// The phase of an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Phase {
-    /// The node asks which versions a majority has. It has told no other node a new value.
+    /// The node asks which versions a majority has.
     Asking,
     /// The node asks a majority to store the result.
-    #[expect(dead_code, reason = "not yet used")]
+    #[allow(dead_code, reason = "unused until you write your part")]
     Storing,
 }
 
@@ -177,7 +176,7 @@ impl Replica {
     }
 
     /// Asks the nodes that have not answered in the operation's current phase, for the first time or again.
-    #[expect(dead_code, reason = "not yet used")]
+    #[allow(dead_code, reason = "unused until you write your part")]
     fn ask(&self, ctx: &mut Context<Self>, number: u64) {
         let Some(operation) = self.operations.get(&number) else {
             return;
@@ -232,9 +231,7 @@ impl Replica {
     /// A client has sent a request. Its operation is in `self.operations`, in the first phase; only this node has answered.
     fn begin(&mut self, ctx: &mut Context<Self>, number: u64) {
         let _ = (ctx, number);
-        todo!(
-            "ask the other nodes which version they have, and make sure that this node asks again and answers in time"
-        )
+        todo!("start the operation; its client needs an answer by the deadline")
     }
 
     /// A majority has answered `Ask`. The newest version that it has is in the operation's `version`.
@@ -242,9 +239,7 @@ impl Replica {
         let _ = ctx;
         let found = self.operations.get(&number);
         let _ = found.map(|operation| (operation.request, operation.version.value));
-        todo!(
-            "decide what a majority has to store (a write makes a new version, a read keeps what it found), and begin the second phase"
-        )
+        todo!("move on to the second phase")
     }
 
     /// A majority has stored the operation's `version`.
@@ -252,15 +247,13 @@ impl Replica {
         let _ = ctx;
         let done = self.operations.get(&number);
         let _ = done.map(|operation| (operation.call, operation.version.value));
-        todo!("answer the client, and forget the operation")
+        todo!("finish the operation")
     }
 
     /// Some time has passed since this node last asked the others.
     fn ask_again(&mut self, ctx: &mut Context<Self>, number: u64) {
         let _ = (ctx, number);
-        todo!(
-            "if the operation still needs answers, ask the nodes that have not answered, and keep asking"
-        )
+        todo!("keep the operation going")
     }
 
     /// The deadline has come, and the operation is not over.
@@ -268,6 +261,6 @@ impl Replica {
         let _ = ctx;
         let late = self.operations.get(&number);
         let _ = late.map(|operation| operation.phase);
-        todo!("give an answer that is certain to be true, and make sure that it stays true")
+        todo!("give the client a true answer")
     }
 }

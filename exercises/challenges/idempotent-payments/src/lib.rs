@@ -1,8 +1,6 @@
 //! A payment service: a payment happens once, whatever is lost and however often a client retries.
 //!
-//! There is always a moment when the bank has charged and the service does not know it yet, and the service can crash at
-//! that moment. So before it sends a charge, it stores the payment and a reference for the bank. Then it sends the charge
-//! with that reference until it knows the outcome.
+//! Only the bank can move money. The service stands between the bank and its clients, and can crash at any moment.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -27,10 +25,10 @@ pub enum Timer {
     },
 }
 
-/// What the service knows about the payment with a key. It is stored on disk. Add what must survive a crash.
+/// What the service knows about the payment with a key. Add what you need.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Entry {
-    /// The first payment that arrived with the key. If a request has a different one, its client has made a mistake.
+    /// The payment that the key belongs to.
     payment: Payment,
     /// The outcome, once it is known.
     outcome: Option<Outcome>,
@@ -95,37 +93,33 @@ impl Payments {
         let _ = ctx;
     }
 
-    /// A client requests a payment. The request can be new, a retry, or one whose key belongs to a different payment.
+    /// A client requests a payment.
     fn pay(&mut self, ctx: &mut ServiceContext<Self>, call: Call, key: String, payment: Payment) {
         let _ = (ctx, Response::KeyTaken, Response::Paid, Response::Declined);
         let outcome = None;
         self.book.insert(key.clone(), Entry { payment, outcome });
         self.waiting.entry(key).or_default().push(call);
-        todo!(
-            "look up what is known about this key; if nothing is, store what you are going to do, then do it"
-        )
+        todo!("make sure that the payment happens once, and that the client gets a true answer")
     }
 
     /// A client asks for the outcome of a payment. This never starts one.
     fn find(&mut self, ctx: &mut ServiceContext<Self>, call: Call, key: String) {
         let _ = (ctx, call, key, Response::NotSeen);
-        todo!("answer with the outcome once it is known; what if there is no such payment?")
+        todo!("tell the client what happened to the payment")
     }
 
-    /// Sends the bank the charge for a payment whose outcome is unknown, for the first time or again.
+    /// Sends the bank the charge for a payment.
     fn ask_bank(&mut self, ctx: &mut ServiceContext<Self>, key: &str) {
         let (reference, payment) = (0, self.book[key].payment);
         ctx.send(BANK, Message::Charge { reference, payment });
         let key = key.to_owned();
         ctx.set_timer(PATIENCE, Timer::AskAgain { key });
-        todo!(
-            "send the charge, and make sure that it is sent again if no answer comes; with which reference?"
-        )
+        todo!("get an outcome from the bank; the lines above are only a start")
     }
 
-    /// The bank reports the outcome of a charge. The service may know it already.
+    /// The bank reports the outcome of a charge.
     fn on_outcome(&mut self, ctx: &mut ServiceContext<Self>, reference: u64, outcome: Outcome) {
         let _ = (ctx, reference, outcome, &self.waiting);
-        todo!("find the payment, store its outcome, and answer every call that is waiting for it")
+        todo!("settle the payment")
     }
 }

@@ -1,10 +1,7 @@
 //! Two-phase commit: a trip is booked at every participant or at none, no matter which node crashes, or when.
 //!
 //! First phase: the coordinator asks all participants whether they can take the trip, and each of them votes. Second phase:
-//! the coordinator decides, and tells them. In between, a participant that voted yes is *in doubt*: it holds the places that
-//! it has promised, and cannot decide alone.
-//!
-//! You will need the rule that you know from `quorum-register`: write, sync, then answer.
+//! the coordinator decides, and tells them. In between, a participant that voted yes is *in doubt*.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -216,9 +213,7 @@ impl Coordinator {
     /// The decision on this trip, if there is one. Clients ask for it, but only for booked trips, and you can use it, too.
     fn decision(&self, trip: u64) -> Option<Decision> {
         let _ = trip;
-        todo!(
-            "return the decision, even from before a crash; what if a trip was still undecided when you crashed?"
-        )
+        todo!("say what was decided about the trip")
     }
 
     /// A client books a trip. Answer it with `ctx.reply(call, response)`, now or later.
@@ -226,33 +221,33 @@ impl Coordinator {
         let voting = Voting { call };
         self.voting.insert(trip.number, voting);
         let _ = ctx;
-        todo!("ask all participants to vote, and set a timer in case one does not answer")
+        todo!("begin the first phase")
     }
 
-    /// A participant votes on a trip. The trip may already be decided, perhaps even before the last crash.
+    /// A participant votes on a trip.
     fn on_vote(&mut self, ctx: &mut Context<Site>, from: NodeId, trip: u64, yes: bool) {
         let _ = (ctx, from, yes, Self::decide);
         let waits = self.voting.get(&trip);
         let _ = waits.map(|voting| voting.call);
-        todo!("record the vote; decide once there are enough votes to commit or to abort")
+        todo!("take the vote into account")
     }
 
     /// Not every participant has voted in time.
     fn on_votes_overdue(&mut self, ctx: &mut Context<Site>, trip: u64) {
         let _ = (ctx, trip);
-        todo!("decide, or ask again")
+        todo!("make sure that the trip is decided in the end")
     }
 
-    /// Ends the vote on a trip, unless it is already over.
+    /// Ends the vote on a trip.
     fn decide(&mut self, ctx: &mut Context<Site>, trip: u64, decision: Decision) {
         let _ = (ctx, trip, decision);
-        todo!("save the decision so that it survives a crash; tell the client and the participants")
+        todo!("make the decision final, and make it known")
     }
 
     /// A participant is in doubt about a trip.
     fn on_ask(&mut self, ctx: &mut Context<Site>, from: NodeId, trip: u64) {
         let _ = (ctx, from, self.decision(trip));
-        todo!("tell it the decision, if there is one")
+        todo!("help the participant, if you can")
     }
 }
 
@@ -281,26 +276,22 @@ impl Participant {
         }
     }
 
-    /// The coordinator asks for a vote. The request may be late or a duplicate.
+    /// The coordinator asks for a vote.
     fn on_prepare(&mut self, ctx: &mut Context<Site>, trip: Trip) {
         let places = trip.places_at(ctx.id());
         let _ = (places, self.free());
-        todo!("vote, unless that is no longer needed; sync a yes before you send it")
+        todo!("vote on the trip")
     }
 
-    /// The coordinator reports a decision. The message may be late or a duplicate, or about a trip that this participant has
-    /// never heard of.
+    /// The coordinator reports a decision.
     fn on_decided(&mut self, ctx: &mut Context<Site>, trip: u64, decision: Decision) {
         let _ = (ctx, trip, decision);
-        todo!(
-            "if the trip was in doubt, carry out the decision, and save it so that it survives a crash"
-        )
+        todo!("carry out the decision")
     }
 
-    /// This participant voted yes some time ago and has not heard the decision. Was the message lost, or is the coordinator
-    /// down? Has the other participant heard? It cannot know.
+    /// This participant voted yes some time ago and has not heard the decision.
     fn on_decision_overdue(&mut self, ctx: &mut Context<Site>, trip: u64) {
         let _ = (ctx, trip);
-        todo!("ask for the decision, and keep asking until you get it")
+        todo!("make sure that the doubt ends")
     }
 }

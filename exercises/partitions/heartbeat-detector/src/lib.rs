@@ -18,14 +18,13 @@ use api::{Request, Response};
 /// The time between two heartbeats of a node.
 pub const BEAT: Duration = Duration::from_millis(100);
 
-/// How long a node waits for a peer that it has never suspected. Choose a value between `FORGIVEN` and `DETECTED`.
-/// Remember that a node does not see when a silence begins, only when the last heartbeat before it arrived.
+/// How long a node waits for a peer that it has never suspected. Change it as you like.
 pub const PATIENCE: Duration = Duration::from_millis(400);
 
 /// What nodes send each other. Change it as you like.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
-    /// I am alive. Add what the receiver needs to tell an old heartbeat from a new one.
+    /// I am alive.
     Heartbeat {},
 }
 
@@ -84,29 +83,27 @@ impl Node for Detector {
 }
 
 impl Detector {
-    /// The node starts, for the first time or after a crash. It suspects no peer yet, but watches them all from now on.
+    /// The node starts, for the first time or after a crash.
     fn start(&mut self, ctx: &mut Context<Self>) {
         let _ = ctx;
-        todo!("start sending heartbeats, and start waiting for each peer")
+        todo!("get the detector going")
     }
 
     /// The next heartbeat is due.
     fn on_beat(&mut self, ctx: &mut Context<Self>) {
         let _ = ctx;
-        todo!("tell all the others that this node is alive, and schedule the next heartbeat")
+        todo!("let the others know that this node is alive")
     }
 
-    /// A heartbeat arrives: the peer was alive when it sent this.
+    /// A heartbeat arrives.
     fn on_heartbeat(&mut self, ctx: &mut Context<Self>, from: NodeId, heartbeat: Message) {
         let _ = (ctx, from, heartbeat);
-        todo!(
-            "ignore an old heartbeat; otherwise trust the peer, learn from any mistake, and wait for its next one"
-        )
+        todo!("update what this node believes about the peer")
     }
 
     /// This node has not heard from a peer for as long as its patience lasts.
     fn on_silence(&mut self, ctx: &mut Context<Self>, peer: NodeId) {
         let _ = (ctx, peer);
-        todo!("suspect the peer")
+        todo!("draw a conclusion from the silence")
     }
 }

@@ -1,8 +1,7 @@
 //! A register that refuses: every call is answered in time, with the right answer or with one that says that there is none.
 //!
 //! You know from `quorum-register` how a node asks a majority and has it store something. Here, that is given. You write
-//! what a node does with a call from beginning to end: which nodes it asks, when it asks again, when it can answer, and
-//! what it can truthfully say when the time is up.
+//! what a node does with a call from beginning to end.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -108,11 +107,11 @@ struct Operation {
 /// The phase of an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Phase {
-    /// The node asks which versions a majority has. It has told no other node a new value.
+    /// The node asks which versions a majority has.
     Asking,
     /// The node asks a majority to store the result.
     // BEGIN SOLUTION
-    // STUB: #[expect(dead_code, reason = "not yet used")]
+    // STUB: #[allow(dead_code, reason = "unused until you write your part")]
     // END SOLUTION
     Storing,
 }
@@ -184,7 +183,7 @@ impl Replica {
 
     /// Asks the nodes that have not answered in the operation's current phase, for the first time or again.
     // BEGIN SOLUTION
-    // STUB: #[expect(dead_code, reason = "not yet used")]
+    // STUB: #[allow(dead_code, reason = "unused until you write your part")]
     // END SOLUTION
     fn ask(&self, ctx: &mut Context<Self>, number: u64) {
         let Some(operation) = self.operations.get(&number) else {
@@ -239,7 +238,7 @@ impl Replica {
 impl Replica {
     /// A client has sent a request. Its operation is in `self.operations`, in the first phase; only this node has answered.
     fn begin(&mut self, ctx: &mut Context<Self>, number: u64) {
-        // BEGIN SOLUTION ask the other nodes which version they have, and make sure that this node asks again and answers in time
+        // BEGIN SOLUTION start the operation; its client needs an answer by the deadline
         // STUB: let _ = (ctx, number);
         self.ask(ctx, number);
         ctx.set_timer(PATIENCE, Timer::AskAgain { number });
@@ -250,7 +249,7 @@ impl Replica {
 
     /// A majority has answered `Ask`. The newest version that it has is in the operation's `version`.
     fn majority_has_answered(&mut self, ctx: &mut Context<Self>, number: u64) {
-        // BEGIN SOLUTION decide what a majority has to store (a write makes a new version, a read keeps what it found), and begin the second phase
+        // BEGIN SOLUTION move on to the second phase
         // STUB: let _ = ctx;
         // STUB: let found = self.operations.get(&number);
         // STUB: let _ = found.map(|operation| (operation.request, operation.version.value));
@@ -277,7 +276,7 @@ impl Replica {
 
     /// A majority has stored the operation's `version`.
     fn majority_has_stored(&mut self, ctx: &mut Context<Self>, number: u64) {
-        // BEGIN SOLUTION answer the client, and forget the operation
+        // BEGIN SOLUTION finish the operation
         // STUB: let _ = ctx;
         // STUB: let done = self.operations.get(&number);
         // STUB: let _ = done.map(|operation| (operation.call, operation.version.value));
@@ -294,7 +293,7 @@ impl Replica {
 
     /// Some time has passed since this node last asked the others.
     fn ask_again(&mut self, ctx: &mut Context<Self>, number: u64) {
-        // BEGIN SOLUTION if the operation still needs answers, ask the nodes that have not answered, and keep asking
+        // BEGIN SOLUTION keep the operation going
         // STUB: let _ = (ctx, number);
         if self.operations.contains_key(&number) {
             self.ask(ctx, number);
@@ -305,7 +304,7 @@ impl Replica {
 
     /// The deadline has come, and the operation is not over.
     fn time_is_up(&mut self, ctx: &mut Context<Self>, number: u64) {
-        // BEGIN SOLUTION give an answer that is certain to be true, and make sure that it stays true
+        // BEGIN SOLUTION give the client a true answer
         // STUB: let _ = ctx;
         // STUB: let late = self.operations.get(&number);
         // STUB: let _ = late.map(|operation| operation.phase);

@@ -1,10 +1,7 @@
 //! Two-phase commit: a trip is booked at every participant or at none, no matter which node crashes, or when.
 //!
 //! First phase: the coordinator asks all participants whether they can take the trip, and each of them votes. Second phase:
-//! the coordinator decides, and tells them. In between, a participant that voted yes is *in doubt*: it holds the places that
-//! it has promised, and cannot decide alone.
-//!
-//! You will need the rule that you know from `quorum-register`: write, sync, then answer.
+//! the coordinator decides, and tells them. In between, a participant that voted yes is *in doubt*.
 //!
 //! SOLUTION: This is the protocol from J. Gray, "Notes on data base operating systems", 1978, in the *presumed abort*
 //! SOLUTION: variant from C. Mohan, B. Lindsay and R. Obermarck, "Transaction management in the R* distributed database
@@ -244,7 +241,7 @@ impl Coordinator {
 
     /// The decision on this trip, if there is one. Clients ask for it, but only for booked trips, and you can use it, too.
     fn decision(&self, trip: u64) -> Option<Decision> {
-        // BEGIN SOLUTION return the decision, even from before a crash; what if a trip was still undecided when you crashed?
+        // BEGIN SOLUTION say what was decided about the trip
         // STUB: let _ = trip;
         if self.voting.contains_key(&trip) {
             // Do not say abort: the trip may still be committed.
@@ -269,7 +266,7 @@ impl Coordinator {
         };
         // END SOLUTION
         self.voting.insert(trip.number, voting);
-        // BEGIN SOLUTION ask all participants to vote, and set a timer in case one does not answer
+        // BEGIN SOLUTION begin the first phase
         // STUB: let _ = ctx;
         for participant in PARTICIPANTS {
             ctx.send(participant, Message::Prepare { trip });
@@ -279,9 +276,9 @@ impl Coordinator {
         // END SOLUTION
     }
 
-    /// A participant votes on a trip. The trip may already be decided, perhaps even before the last crash.
+    /// A participant votes on a trip.
     fn on_vote(&mut self, ctx: &mut Context<Site>, from: NodeId, trip: u64, yes: bool) {
-        // BEGIN SOLUTION record the vote; decide once there are enough votes to commit or to abort
+        // BEGIN SOLUTION take the vote into account
         // STUB: let _ = (ctx, from, yes, Self::decide);
         // STUB: let waits = self.voting.get(&trip);
         // STUB: let _ = waits.map(|voting| voting.call);
@@ -302,7 +299,7 @@ impl Coordinator {
 
     /// Not every participant has voted in time.
     fn on_votes_overdue(&mut self, ctx: &mut Context<Site>, trip: u64) {
-        // BEGIN SOLUTION decide, or ask again
+        // BEGIN SOLUTION make sure that the trip is decided in the end
         // STUB: let _ = (ctx, trip);
         // The coordinator is still free to abort. A participant that has voted yes, or still will, is told the decision or
         // asks for it.
@@ -310,9 +307,9 @@ impl Coordinator {
         // END SOLUTION
     }
 
-    /// Ends the vote on a trip, unless it is already over.
+    /// Ends the vote on a trip.
     fn decide(&mut self, ctx: &mut Context<Site>, trip: u64, decision: Decision) {
-        // BEGIN SOLUTION save the decision so that it survives a crash; tell the client and the participants
+        // BEGIN SOLUTION make the decision final, and make it known
         // STUB: let _ = (ctx, trip, decision);
         let Some(voting) = self.voting.remove(&trip) else {
             return;
@@ -334,7 +331,7 @@ impl Coordinator {
 
     /// A participant is in doubt about a trip.
     fn on_ask(&mut self, ctx: &mut Context<Site>, from: NodeId, trip: u64) {
-        // BEGIN SOLUTION tell it the decision, if there is one
+        // BEGIN SOLUTION help the participant, if you can
         // STUB: let _ = (ctx, from, self.decision(trip));
         if let Some(decision) = self.decision(trip) {
             ctx.send(from, Message::Decided { trip, decision });
@@ -377,9 +374,9 @@ impl Participant {
         }
     }
 
-    /// The coordinator asks for a vote. The request may be late or a duplicate.
+    /// The coordinator asks for a vote.
     fn on_prepare(&mut self, ctx: &mut Context<Site>, trip: Trip) {
-        // BEGIN SOLUTION vote, unless that is no longer needed; sync a yes before you send it
+        // BEGIN SOLUTION vote on the trip
         // STUB: let places = trip.places_at(ctx.id());
         // STUB: let _ = (places, self.free());
         let (trip, places) = (trip.number, trip.places_at(ctx.id()));
@@ -399,10 +396,9 @@ impl Participant {
         // END SOLUTION
     }
 
-    /// The coordinator reports a decision. The message may be late or a duplicate, or about a trip that this participant has
-    /// never heard of.
+    /// The coordinator reports a decision.
     fn on_decided(&mut self, ctx: &mut Context<Site>, trip: u64, decision: Decision) {
-        // BEGIN SOLUTION if the trip was in doubt, carry out the decision, and save it so that it survives a crash
+        // BEGIN SOLUTION carry out the decision
         // STUB: let _ = (ctx, trip, decision);
         let Some(&Standing::InDoubt { places }) = self.trips.get(&trip) else {
             return;
@@ -416,10 +412,9 @@ impl Participant {
         // END SOLUTION
     }
 
-    /// This participant voted yes some time ago and has not heard the decision. Was the message lost, or is the coordinator
-    /// down? Has the other participant heard? It cannot know.
+    /// This participant voted yes some time ago and has not heard the decision.
     fn on_decision_overdue(&mut self, ctx: &mut Context<Site>, trip: u64) {
-        // BEGIN SOLUTION ask for the decision, and keep asking until you get it
+        // BEGIN SOLUTION make sure that the doubt ends
         // STUB: let _ = (ctx, trip);
         // It cannot commit, because the other participant may have voted no. It cannot abort, because both may have voted
         // yes, and the other may already know of the commit. So it holds the places and asks, for as long as it takes.

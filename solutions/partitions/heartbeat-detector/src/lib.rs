@@ -22,8 +22,7 @@ use api::{Request, Response};
 /// The time between two heartbeats of a node.
 pub const BEAT: Duration = Duration::from_millis(100);
 
-/// How long a node waits for a peer that it has never suspected. Choose a value between `FORGIVEN` and `DETECTED`.
-/// Remember that a node does not see when a silence begins, only when the last heartbeat before it arrived.
+/// How long a node waits for a peer that it has never suspected. Change it as you like.
 // BEGIN SOLUTION
 // STUB: pub const PATIENCE: Duration = Duration::from_millis(400);
 // A silence of 400 ms must be forgiven. The next heartbeat then arrives up to 400 ms + BEAT after the last one, and each
@@ -34,7 +33,7 @@ pub const PATIENCE: Duration = Duration::from_millis(700);
 /// What nodes send each other. Change it as you like.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
-    /// I am alive. Add what the receiver needs to tell an old heartbeat from a new one.
+    /// I am alive.
     Heartbeat {
         // BEGIN SOLUTION
         /// How many times the sender has started. After a crash, this grows and `number` starts over.
@@ -123,9 +122,9 @@ impl Node for Detector {
 }
 
 impl Detector {
-    /// The node starts, for the first time or after a crash. It suspects no peer yet, but watches them all from now on.
+    /// The node starts, for the first time or after a crash.
     fn start(&mut self, ctx: &mut Context<Self>) {
-        // BEGIN SOLUTION start sending heartbeats, and start waiting for each peer
+        // BEGIN SOLUTION get the detector going
         // STUB: let _ = ctx;
         let starts: u64 = ctx.disk().read("starts").unwrap_or_default();
         self.start = starts + 1;
@@ -146,7 +145,7 @@ impl Detector {
 
     /// The next heartbeat is due.
     fn on_beat(&mut self, ctx: &mut Context<Self>) {
-        // BEGIN SOLUTION tell all the others that this node is alive, and schedule the next heartbeat
+        // BEGIN SOLUTION let the others know that this node is alive
         // STUB: let _ = ctx;
         self.number += 1;
         let (start, number) = (self.start, self.number);
@@ -156,9 +155,9 @@ impl Detector {
         // END SOLUTION
     }
 
-    /// A heartbeat arrives: the peer was alive when it sent this.
+    /// A heartbeat arrives.
     fn on_heartbeat(&mut self, ctx: &mut Context<Self>, from: NodeId, heartbeat: Message) {
-        // BEGIN SOLUTION ignore an old heartbeat; otherwise trust the peer, learn from any mistake, and wait for its next one
+        // BEGIN SOLUTION update what this node believes about the peer
         // STUB: let _ = (ctx, from, heartbeat);
         let Message::Heartbeat { start, number } = heartbeat;
         let Some(peer) = self.peers.get_mut(&from) else {
@@ -182,7 +181,7 @@ impl Detector {
 
     /// This node has not heard from a peer for as long as its patience lasts.
     fn on_silence(&mut self, ctx: &mut Context<Self>, peer: NodeId) {
-        // BEGIN SOLUTION suspect the peer
+        // BEGIN SOLUTION draw a conclusion from the silence
         // STUB: let _ = (ctx, peer);
         ctx.note(format!("suspects {peer}"));
         self.suspects.insert(peer);
