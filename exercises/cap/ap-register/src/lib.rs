@@ -82,28 +82,24 @@ impl Replica {
     /// nothing until you write to it.
     fn start(&mut self, ctx: &mut Context<Self>) {
         let _ = ctx;
-        todo!(
-            "read back what is on the disk, and make sure that this node regularly tells the others what it has"
-        )
+        todo!("get the node going")
     }
 
     /// A client writes a value. Answer it now: `ctx.reply(call, Response::Written)`.
     fn write(&mut self, ctx: &mut Context<Self>, call: Call, value: u64) {
         let _ = (ctx, call, value);
-        todo!(
-            "make a version newer than all that this node has seen; answer once a crash can no longer lose it"
-        )
+        todo!("accept the write")
     }
 
-    /// Another node tells this one what it has. That may be newer than this node's copy, the same, or older.
+    /// Another node tells this one what it has.
     fn on_have(&mut self, ctx: &mut Context<Self>, from: NodeId, version: Version) {
         let _ = (ctx, from, version);
-        todo!("keep the other node's version or your own copy: whichever every node would keep")
+        todo!("bring the two nodes closer to agreement")
     }
 
     /// The timer has fired.
     fn tell(&mut self, ctx: &mut Context<Self>) {
         let _ = ctx;
-        todo!("tell the others what this node has, and set the timer again")
+        todo!("make sure that the others catch up")
     }
 }

@@ -202,7 +202,7 @@ impl Replica {
 }
 
 /// How many of `nodes` nodes an answer at this level must rest on.
-#[expect(dead_code, reason = "not yet used")]
+#[allow(dead_code, reason = "unused until you write your part")]
 fn needed(level: Level, nodes: usize) -> usize {
     let _ = (level, nodes);
     todo!("return that number for each level")
@@ -215,24 +215,20 @@ impl Replica {
         let _ = ctx;
         let begun = self.operations.get(&number);
         let _ = begun.map(|operation| operation.request);
-        todo!(
-            "give a write its version, and keep it at this node; ask the others; answer if this node is enough"
-        )
+        todo!("start the operation")
     }
 
-    /// A node says what it has. The read that asked may still be waiting, or already be over.
+    /// A node says what it has.
     fn on_have(&mut self, ctx: &mut Context<Self>, from: NodeId, number: u64, version: Version) {
         let _ = (ctx, from, number, version.value);
-        todo!(
-            "note the sender, and its version if that is the newest so far; answer the client if that is enough"
-        )
+        todo!("answer the read once its level is met")
     }
 
-    /// A node has stored a version. The write that asked for it may still be waiting, or already be over.
+    /// A node has stored a version.
     fn on_stored(&mut self, ctx: &mut Context<Self>, from: NodeId, number: u64) {
         let _ = (ctx, from);
         let stored = self.operations.get(&number);
         let _ = stored.map(|operation| operation.version.value);
-        todo!("note the sender; answer the client if that is enough")
+        todo!("answer the write once its level is met")
     }
 }

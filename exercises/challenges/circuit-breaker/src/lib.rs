@@ -18,7 +18,7 @@ pub struct Breaker {
     state: State,
 }
 
-/// Permission to make a call. It is handed back when the call has ended. Add what the breaker has to know about it then.
+/// Permission to make a call. It is handed back when the call has ended. Change it as you like.
 #[derive(Debug)]
 pub struct Permit {}
 
@@ -44,16 +44,12 @@ impl Breaker {
     pub fn ask(&mut self, now: Time) -> Option<Permit> {
         let _ = (now, self.policy, State::HalfOpen {});
         let _ = (&mut self.state, Permit {});
-        todo!(
-            "check whether an open breaker is half-open by now; then decide according to the state"
-        )
+        todo!("let the call through, or refuse it")
     }
 
     /// A call that was let through has ended.
     pub fn ended(&mut self, permit: Permit, outcome: Outcome, now: Time) {
         let _ = (permit, outcome, now, State::Open {});
-        todo!(
-            "if the state has not changed since the call was let through, count the result and act on it"
-        )
+        todo!("take the result into account")
     }
 }

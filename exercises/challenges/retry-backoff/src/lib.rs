@@ -39,32 +39,32 @@ impl Retrier {
         }
     }
 
-    /// An attempt was answered: the budget grows, unless it is full.
+    /// An attempt was answered.
     fn answered(&mut self) {
         let _ = self.policy.budget;
-        todo!("count the answer, up to a full budget")
+        todo!("credit the budget")
     }
 
     /// Takes one retry from the budget, if there is one.
     fn take_from_budget(&mut self) -> bool {
-        todo!("if a whole retry is left, take it and return true")
+        todo!("pay for a retry, if the budget allows it")
     }
 
     /// Returns the longest possible wait after the attempt with this number.
     fn ceiling(&self, number: u32) -> Duration {
         let _ = (number, self.policy.base, self.policy.cap);
-        todo!("double the base for every attempt after the first, up to the cap")
+        todo!("return the ceiling for this attempt")
     }
 
     /// Draws how long to wait after the attempt with this number.
     fn wait(&self, number: u32, random: &mut Random) -> Duration {
         let _ = (number, random, self.ceiling(number));
-        todo!("draw a random time from zero to the ceiling")
+        todo!("choose the wait")
     }
 }
 
 /// Whether another attempt can help, and does no harm.
 fn may_help(outcome: Outcome, effect: Effect) -> bool {
     let _ = (outcome, effect);
-    todo!("decide for every outcome and, where it matters, for every effect")
+    todo!("decide whether to try again")
 }

@@ -1,11 +1,9 @@
 //! Causal broadcast: every node hears everything that is said, and none hears an answer before its question.
 //!
-//! Three nodes hold a conversation. What a client says at one node travels to the others in messages, and some messages take
-//! longer than others. So an answer can arrive before its question. A node has to notice that something is missing, and make
-//! the answer wait until the question arrives.
+//! Three nodes hold a conversation. What a client says at one node travels to the others in messages, and some messages
+//! take longer than others. So an answer can arrive before its question.
 //!
-//! This exercise builds on `primary-backup` (send a message again until it is acknowledged) and on `vector-clocks` (keep a
-//! count for each node).
+//! This exercise builds on `primary-backup` and on `vector-clocks`.
 
 use std::time::Duration;
 
@@ -98,28 +96,24 @@ impl Member {
     /// A client says something at this node.
     fn on_say(&mut self, ctx: &mut Context<Self>, text: String) {
         let _ = (ctx, text);
-        todo!(
-            "hear the line at once, send it to the other nodes with what they need, and set a timer in case one does not get it"
-        )
+        todo!("make sure that every node hears the line")
     }
 
-    /// A line arrives. It might be the next one, one that was heard long ago, or one that arrives too early.
+    /// A line arrives.
     fn on_post(&mut self, ctx: &mut Context<Self>, speaker: NodeId, post: Post) {
         let _ = (ctx, speaker, post);
-        todo!(
-            "acknowledge the line; if it is new, let it wait for everything it comes after; then hear the lines that waited for it"
-        )
+        todo!("hear the line once, and after its causes")
     }
 
-    /// Another node acknowledges a line of this node, perhaps not for the first time.
+    /// Another node acknowledges a line of this node.
     fn on_have(&mut self, ctx: &mut Context<Self>, from: NodeId, number: u64) {
         let _ = (ctx, from, number);
-        todo!("record that the sender has the line; once every node has it, stop sending it")
+        todo!("take the acknowledgment into account")
     }
 
     /// Some node has not acknowledged this line in time.
     fn on_post_again(&mut self, ctx: &mut Context<Self>, number: u64) {
         let _ = (ctx, number);
-        todo!("send the line again to the nodes that have not acknowledged it, and keep doing so")
+        todo!("make sure that the line gets through")
     }
 }

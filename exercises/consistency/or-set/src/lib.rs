@@ -32,27 +32,27 @@ impl OrSet {
         OrSet { node }
     }
 
-    /// Adds an element to this copy. This is a separate add, even if the element is already there.
+    /// Adds an element to this copy.
     pub fn add(&mut self, element: &str) {
         let _ = (self.node, element);
-        todo!("record an add that can be told apart from every other add on any node")
+        todo!("add the element")
     }
 
     /// Cancels the adds of this element that this copy knows of.
     pub fn remove(&mut self, element: &str) {
         let _ = element;
-        todo!("cancel every known add of the element, and record that for the other copies")
+        todo!("remove the element")
     }
 
     /// The elements of the set, as far as this copy knows.
     pub fn elements(&self) -> BTreeSet<String> {
-        todo!("return every element with a known add that was not canceled")
+        todo!("list the elements")
     }
 
     /// Makes this copy know of everything that either copy knows of. It still belongs to its own node.
     pub fn merge(&mut self, other: &OrSet) {
         let _ = other;
-        todo!("combine the adds and removes that the two copies know of")
+        todo!("combine what the two copies know")
     }
 }
 
@@ -131,16 +131,16 @@ impl Member {
     /// nothing until you write something to it.
     fn start(&mut self, ctx: &mut Context<Self>) {
         let _ = ctx;
-        todo!("read the copy from the disk, if there is one, and start to gossip")
+        todo!("get the node going")
     }
 
     /// A client has changed this node's copy, and gets its answer right after this call.
     fn changed(&mut self, ctx: &mut Context<Self>) {
         let _ = (ctx, &self.set);
-        todo!("make sure that the change survives a crash")
+        todo!("do what the answer `Done` requires")
     }
 
-    /// Another node's copy arrives. It might be older than one that has already arrived.
+    /// Another node's copy arrives.
     fn on_copy(&mut self, ctx: &mut Context<Self>, from: NodeId, copy: &OrSet) {
         let _ = (ctx, from, copy);
         todo!("learn what the other copy knows")
@@ -149,6 +149,6 @@ impl Member {
     /// It is time to send this node's copy to the other nodes.
     fn gossip(&mut self, ctx: &mut Context<Self>) {
         let _ = ctx;
-        todo!("send this copy to the other nodes, and do so again later, forever")
+        todo!("make sure that the others catch up")
     }
 }

@@ -20,7 +20,7 @@ impl VectorClock {
     /// Records that `process`, whose clock this is, does something by itself.
     pub fn tick(&mut self, process: ProcessId) {
         let _ = process;
-        todo!("advance the clock by one event of this process")
+        todo!("record the event")
     }
 
     /// Records that `process`, whose clock this is, sends a message. Sending is an event too.
@@ -28,14 +28,14 @@ impl VectorClock {
     /// Returns what the message carries. The process that receives the message passes it to [`VectorClock::receive`].
     pub fn send(&mut self, process: ProcessId) -> VectorClock {
         let _ = process;
-        todo!("advance the clock, and return what the receiver has to know")
+        todo!("record the event, and return what the receiver has to know")
     }
 
     /// Records that `process`, whose clock this is, receives a message. The message carries the other clock. Receiving is an
     /// event too.
     pub fn receive(&mut self, process: ProcessId, message: &VectorClock) {
         let _ = (process, message);
-        todo!("learn what the message knows, and advance the clock")
+        todo!("record the event")
     }
 
     /// Makes this clock know of every event that either clock knows of. Merging is not an event.
@@ -47,6 +47,6 @@ impl VectorClock {
     /// Returns how this clock relates to the other.
     pub fn compare(&self, other: &VectorClock) -> Causality {
         let _ = other;
-        todo!("find out whether either clock knows of everything that the other knows of")
+        todo!("tell which event happened before the other, if either did")
     }
 }

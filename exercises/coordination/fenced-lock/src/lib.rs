@@ -246,20 +246,16 @@ impl Lock {
         let _ = ctx;
     }
 
-    /// A worker requests the lock. The request can be new, repeated, or a late duplicate. You need not answer a worker that
-    /// has to wait, because it will ask again.
+    /// A worker requests the lock. You need not answer a worker that has to wait, because it will ask again.
     fn on_acquire(&mut self, ctx: &mut Context<Process>, from: NodeId, attempt: u64) {
         let _ = (ctx, from, attempt, LEASE);
-        todo!(
-            "grant the lock for a lease, with a new token, unless another worker may still hold it"
-        )
+        todo!("grant the lock to one worker at a time")
     }
 
-    /// A worker releases the lock. It may hold the lock, it may have lost the lock to another worker after its lease
-    /// expired, or this may be a late duplicate.
+    /// A worker releases the lock.
     fn on_release(&mut self, ctx: &mut Context<Process>, from: NodeId, token: u64) {
         let _ = (ctx, from, token);
-        todo!("if the lease with this token is the current one, free the lock")
+        todo!("let the next worker have the lock")
     }
 }
 
@@ -272,11 +268,10 @@ impl Store {
     /// A worker reads the document. It will change the document and write it back.
     fn on_read(&mut self, ctx: &mut Context<Process>, from: NodeId, token: u64) {
         let _ = (ctx, from, token);
-        todo!("answer with the document; from now on, who else may write it?")
+        todo!("serve the read")
     }
 
-    /// A worker writes the document. It may hold the lock, it may have lost the lock without knowing it, or it may repeat a
-    /// write because it got no answer.
+    /// A worker writes the document.
     fn on_write(
         &mut self,
         ctx: &mut Context<Process>,
@@ -285,9 +280,7 @@ impl Store {
         document: Vec<u64>,
     ) {
         let _ = (ctx, from, token, document, &self.document);
-        todo!(
-            "write the document or refuse it; what must you answer if this write was already carried out?"
-        )
+        todo!("write the document or refuse it, and say truthfully which")
     }
 }
 
@@ -301,9 +294,7 @@ impl Worker {
     fn on_append(&mut self, ctx: &mut Context<Process>, call: Call, line: u64, takes: Duration) {
         let work = Work::new(call, line, takes, 1);
         let _ = (ctx, work.call, work.takes);
-        todo!(
-            "start the work by requesting the lock, with a number that no attempt of this worker has had"
-        )
+        todo!("start the work; the lines above are only a sketch")
     }
 
     /// Sends the message that has no answer yet, for the first time or again, and sets a timer to repeat it. You need not
@@ -328,42 +319,38 @@ impl Worker {
         ctx.set_timer(PATIENCE, Timer::AskAgain);
     }
 
-    /// This worker gets the lock. If the message is late, the grant can be for an earlier attempt.
+    /// The lock sends a grant.
     fn on_granted(&mut self, ctx: &mut Context<Process>, attempt: u64, token: u64) {
         let _ = (ctx, attempt, token);
         let step = Step::Reading { token };
         let _ = self.work.as_mut().map(|work| work.step = step);
-        todo!("if the worker is waiting for exactly this grant, request the document")
+        todo!("move on to reading")
     }
 
-    /// The store sends the document. If the message is late, it can be the answer to an earlier request.
+    /// The store sends the document.
     fn on_contents(&mut self, ctx: &mut Context<Process>, token: u64, document: Vec<u64>) {
         let _ = Step::Working { token, document };
         ctx.set_timer(LEASE, Timer::WorkDone);
-        todo!(
-            "if the worker is waiting for exactly this answer, let it work for as long as the line takes"
-        )
+        todo!("work for as long as the line takes")
     }
 
-    /// The worker has worked long enough. Does it still hold the lock? It cannot know.
+    /// The worker has worked long enough.
     fn on_worked(&mut self, ctx: &mut Context<Process>) {
         let revised = self.work.as_ref().and_then(Work::revised);
         let step = revised.map(|(token, document)| Step::Writing { token, document });
         let _ = (ctx, step);
-        todo!("send the document to the store, with the new line at its end")
+        todo!("move on to writing")
     }
 
     /// The store has written the document that the worker sent with this token.
     fn on_written(&mut self, ctx: &mut Context<Process>, token: u64) {
         let _ = (ctx, token);
-        todo!(
-            "if the worker is waiting for exactly this answer, release the lock and answer the client"
-        )
+        todo!("finish the work")
     }
 
     /// The store has written nothing with this token and never will.
     fn on_refused(&mut self, ctx: &mut Context<Process>, token: u64) {
         let _ = (ctx, token);
-        todo!("if this is the token of the current work, answer the client")
+        todo!("give up the work")
     }
 }

@@ -1,5 +1,5 @@
-//! How Raft elects a leader: a node that has not heard from a leader for too long requests a vote from every node, and leads
-//! if a majority votes for it. Each node has one vote per term, and keeps it on its disk.
+//! How Raft elects a leader: a node that has not heard from a leader for too long requests a vote from every node, and
+//! leads if a majority votes for it. Each node has one vote per term.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -131,55 +131,44 @@ impl Server {
     /// Starts waiting for a leader's message again.
     fn restart_election_timer(&mut self, ctx: &mut Context<Self>) {
         ctx.set_timer(ms(ELECTION_TIMEOUT.start), Timer::Election);
-        todo!("set the election timer; what happens if all nodes wait equally long?")
+        todo!("set the election timer")
     }
 
-    /// There is a newer term than this node's. The node's role in its own term is over, even if it was the leader.
+    /// There is a newer term than this node's.
     fn enter_term(&mut self, ctx: &mut Context<Self>, term: u64) {
         let _ = (ctx, term);
-        todo!(
-            "become a follower in that term, in which this node has not voted yet and knows no leader"
-        )
+        todo!("move to that term")
     }
 
     /// The node has not heard from a leader for too long, or its election has not ended in time.
     fn on_election_timeout(&mut self, ctx: &mut Context<Self>) {
         let _ = (ctx, Content::RequestVote, Role::Candidate, &self.votes);
-        todo!(
-            "become a candidate in a new term: vote for yourself, request votes, and make sure to try again"
-        )
+        todo!("try to become the leader")
     }
 
-    /// A node wants to lead in `term`, which is this node's term or an older one. If it was newer, this node has already
-    /// moved to it.
+    /// A node wants to lead in `term`.
     fn on_request_vote(&mut self, ctx: &mut Context<Self>, from: NodeId, term: u64) {
         let _ = (ctx, from, term, Content::Vote);
-        todo!(
-            "vote for it, or do not answer; what must be on your disk before it can count on your vote?"
-        )
+        todo!("vote for it, or do not answer")
     }
 
-    /// A node has voted for this one in `term`, which may be over by now.
+    /// A node has voted for this one in `term`.
     fn on_vote(&mut self, ctx: &mut Context<Self>, from: NodeId, term: u64) {
         let _ = (ctx, from, term, Role::Leader, HEARTBEAT, Timer::Heartbeat);
-        todo!(
-            "check whether the vote counts; once you have the votes of a majority, lead, and let the other nodes know"
-        )
+        todo!("lead once you are elected")
     }
 
-    /// A node says that it leads in `term`, which may be over by now.
+    /// A node says that it leads in `term`.
     fn on_heartbeat(&mut self, ctx: &mut Context<Self>, from: NodeId, term: u64) {
         let _ = term;
         self.follow(ctx, from);
-        todo!(
-            "if it leads in your term, follow it and restart the timer; what if you are a candidate in it?"
-        )
+        todo!("take the heartbeat into account")
     }
 
     /// It is time for the leader's next heartbeat.
     fn on_heartbeat_timeout(&mut self, ctx: &mut Context<Self>) {
         self.broadcast(ctx, Content::Heartbeat);
-        todo!("send a heartbeat, and make sure that you send the next one")
+        todo!("keep the other nodes following you")
     }
 
     /// This node knows who leads in its term, perhaps itself. There is nothing to do here or below.

@@ -229,9 +229,7 @@ impl Server {
     /// A client sends a command.
     fn on_command(&mut self, ctx: &mut Context<Self>, call: Call, command: Command) {
         let _ = (ctx, call, command);
-        todo!(
-            "refuse the command, or add it to your log and send it to the other nodes; when do you answer?"
-        )
+        todo!("carry out the command once it cannot be lost, or refuse it")
     }
 
     /// Adds an entry to the end of the log. It survives a crash only after the next sync.
@@ -265,7 +263,7 @@ impl Server {
     }
 
     /// The leader of this node's term sends the entries that follow `previous` in its log, and says how many entries are
-    /// committed. The message may be late, or a duplicate.
+    /// committed.
     fn on_append(
         &mut self,
         ctx: &mut Context<Self>,
@@ -279,7 +277,7 @@ impl Server {
         let _ = (Self::add, Self::truncate, Self::commit);
     }
 
-    /// A node says that its log is equal to this leader's up to this index. The message may be late, or a duplicate.
+    /// A node says that its log is equal to this leader's up to this index.
     fn on_stored(&mut self, ctx: &mut Context<Self>, from: NodeId, index: usize) {
         let _ = (ctx, from, index);
     }

@@ -7,7 +7,7 @@ use api::{EntryId, Term};
 /// Returns whether a node with this log may vote for a candidate whose log ends with the entry `last`.
 pub fn votes_for(log: &[Term], last: EntryId) -> bool {
     let _ = (log, last);
-    todo!("compare the ends of the two logs")
+    todo!("decide whether the candidate may have the vote")
 }
 
 /// A follower with this log receives `entries`, which come right after the entry `previous` in the leader's log.
@@ -24,5 +24,5 @@ pub fn append(log: &mut Vec<Term>, previous: EntryId, entries: &[Term]) -> Optio
 /// leader's.
 pub fn committed(log: &[Term], term: Term, committed: usize, stored: &[usize]) -> usize {
     let _ = (log, term, committed, stored);
-    todo!("find the last entry that a majority has, and decide whether it counts")
+    todo!("say how much of the log can no longer be lost")
 }

@@ -240,22 +240,19 @@ impl Server {
     /// This node may have carried out more commands. If it keeps too many of them, it takes a snapshot and removes them.
     fn shorten_log(&mut self, ctx: &mut Context<Self>) {
         let _ = (ctx, MOST_KEPT, self.snapshot);
-        todo!("take a snapshot if the log is too long; what does a crash leave on the disk?")
+        todo!("keep the log short")
     }
 
     /// This leader no longer has all entries that the node needs.
     fn send_snapshot(&mut self, ctx: &mut Context<Self>, to: NodeId) {
         let _ = (ctx, to, |last, store| Content::Snapshot { last, store });
-        todo!("send a snapshot; what do you send next, and what if the snapshot is lost?")
+        todo!("help the node to catch up")
     }
 
-    /// The leader of this node's term sends its store, which has all commands up to the entry `last`. The message may be late,
-    /// or a duplicate.
+    /// The leader of this node's term sends its store, which has all commands up to the entry `last`.
     fn on_snapshot(&mut self, ctx: &mut Context<Self>, from: NodeId, last: EntryId, store: Store) {
         let _ = (ctx, from, last, store);
-        todo!(
-            "install the snapshot, unless you have more; what happens to your log, and to the calls that wait?"
-        )
+        todo!("catch up, and lose nothing that the leader counts on")
     }
 }
 
@@ -324,7 +321,7 @@ impl Server {
     }
 
     /// The leader of this node's term sends the entries that follow `previous` in its log, and says how many entries are
-    /// committed. The message may be late, or a duplicate.
+    /// committed.
     fn on_append(
         &mut self,
         ctx: &mut Context<Self>,
@@ -357,7 +354,7 @@ impl Server {
         self.commit(ctx, committed.min(equal));
     }
 
-    /// A node says that its log is equal to this leader's up to this index. The message may be late, or a duplicate.
+    /// A node says that its log is equal to this leader's up to this index.
     fn on_stored(&mut self, ctx: &mut Context<Self>, from: NodeId, index: usize) {
         if self.role != Role::Leader {
             return;

@@ -320,8 +320,7 @@ impl Server {
         self.send(ctx, to, Content::Snapshot { last, machine });
     }
 
-    /// The leader of this node's term sends its machine, which has all commands up to the entry `last`. The message may be late,
-    /// or a duplicate.
+    /// The leader of this node's term sends its machine, which has all commands up to the entry `last`.
     fn on_snapshot(
         &mut self,
         ctx: &mut Context<Self>,
@@ -411,7 +410,7 @@ impl Server {
     }
 
     /// The leader of this node's term sends the entries that follow `previous` in its log, and says how many entries are
-    /// committed. The message may be late, or a duplicate.
+    /// committed.
     fn on_append(
         &mut self,
         ctx: &mut Context<Self>,
@@ -449,7 +448,7 @@ impl Server {
         self.commit(ctx, committed.min(equal));
     }
 
-    /// A node says that its log is equal to this leader's up to this index. The message may be late, or a duplicate.
+    /// A node says that its log is equal to this leader's up to this index.
     fn on_stored(&mut self, ctx: &mut Context<Self>, from: NodeId, index: usize) {
         if self.role != Role::Leader {
             return;

@@ -82,9 +82,7 @@ impl Claim {
     /// Whether this claim replaces `other`, a claim about the same node, no matter which of them arrived first.
     pub fn overrides(self, other: Claim) -> bool {
         let _ = (self.incarnation, other.status);
-        todo!(
-            "decide which claim is newer, and which one counts if both are about the same incarnation"
-        )
+        todo!("rank the two claims")
     }
 }
 
@@ -172,37 +170,32 @@ impl Member {
     /// A round begins. The first one begins when the node starts.
     fn on_round(&mut self, ctx: &mut Context<Self>) {
         let _ = (ctx, self.pinged, ROUND, Status::Suspect);
-        todo!(
-            "suspect a silent node; ping a member, and sometimes an address off the list; set the timer again"
-        )
+        todo!("carry out one round")
     }
 
     /// Another node asks whether this one is running. The claims in its message have been learned already.
     fn on_ping(&mut self, ctx: &mut Context<Self>, from: NodeId) {
         let _ = (ctx, from);
-        todo!("answer with what this node knows")
+        todo!("answer the ping")
     }
 
     /// Another node says that it is running. The claims in its message have been learned already.
     fn on_ack(&mut self, from: NodeId) {
         let _ = from;
-        todo!("note that the pinged node has answered")
+        todo!("take the answer into account")
     }
 
-    /// This node hears a claim about some node, possibly itself. The claim may be known already, or older than the
-    /// known one.
+    /// This node hears a claim about some node.
     fn learn(&mut self, ctx: &mut Context<Self>, node: NodeId, claim: Claim) {
         let _ = (ctx, node, SUSPICION, self.table.contains_key(&node));
         let _ = claim.overrides(claim);
-        todo!(
-            "keep the newer claim; give a suspected node time to deny it; deny false claims about this node"
-        )
+        todo!("take the claim into account")
     }
 
     /// The time that a suspected node had to deny the suspicion is over.
     fn on_suspicion(&mut self, ctx: &mut Context<Self>, node: NodeId, incarnation: u64) {
         let _ = (ctx, node, incarnation, Status::Dead);
-        todo!("declare the node dead if it has not denied the suspicion")
+        todo!("draw a conclusion about the node")
     }
 }
 

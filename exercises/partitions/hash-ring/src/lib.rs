@@ -22,13 +22,13 @@ impl Ring {
     /// Adds a machine that is not a member. With capacity two, it takes twice as many keys as with capacity one.
     pub fn join(&mut self, machine: MachineId, capacity: u64) {
         let _ = (machine, capacity);
-        todo!("put the machine on the circle, at many places for each unit of its capacity")
+        todo!("give the machine its fair share of the keys")
     }
 
     /// Removes a machine that is a member.
     pub fn leave(&mut self, machine: MachineId) {
         let _ = machine;
-        todo!("take all places of the machine off the circle")
+        todo!("hand the machine's keys to the others")
     }
 
     /// The machine that owns the key. `None` only if there are no members. You do not need to change this.
@@ -39,8 +39,6 @@ impl Ring {
     /// The machines that hold this many copies of the key, the owner first.
     pub fn holders(&self, key: &str, copies: usize) -> Vec<MachineId> {
         let _ = (key, copies);
-        todo!(
-            "walk around the circle once, from the place of the key, and take each machine that you have not met yet"
-        )
+        todo!("list the holders of the key")
     }
 }

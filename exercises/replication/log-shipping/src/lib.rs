@@ -146,23 +146,22 @@ impl Leader {
         todo!("send the change to the followers")
     }
 
-    /// A follower has applied the log up to this position, or had when it sent this message.
+    /// A follower reports its position.
     fn on_applied(&mut self, from: NodeId, position: u64) {
         let _ = (from, position);
-        todo!("note how far the follower has come")
+        todo!("take the report into account")
     }
 
-    /// It is time to check whether a follower is behind. It may not have received a change, or its confirmation may
-    /// not have arrived.
+    /// It is time to check whether a follower is behind.
     fn catch_up(&mut self, ctx: &mut Context<Replica>) {
         let _ = ctx;
-        todo!("send every follower the part of the log that it is not known to have applied")
+        todo!("make sure that every follower catches up")
     }
 
     /// A client asks how far behind a follower is. Answer it at once.
     fn on_lag(&self, ctx: &mut Context<Replica>, call: Call, follower: NodeId) {
         let _ = (ctx, call, follower);
-        todo!("answer with the number of changes that the follower is not known to have applied")
+        todo!("answer with the lag")
     }
 }
 
@@ -176,15 +175,12 @@ impl Follower {
     /// A client reads from this follower, and wants the number at this position or a later one.
     fn on_read(&mut self, ctx: &mut Context<Replica>, call: Call, at_least: u64) {
         let _ = (ctx, call, at_least, &self.waiting);
-        todo!("answer if the log is applied that far, otherwise let the read wait")
+        todo!("give the client a number that is recent enough")
     }
 
-    /// The leader sends a part of the log. It may be the next part, a part that has already been applied, or a later
-    /// part, because a message in between was lost or is late.
+    /// The leader sends a part of the log.
     fn on_entries(&mut self, ctx: &mut Context<Replica>, first: u64, changes: Vec<Change>) {
         let _ = (ctx, first, changes);
-        todo!(
-            "apply what comes next, and nothing else; then answer reads, and tell the leader your position"
-        )
+        todo!("follow the log")
     }
 }

@@ -1,8 +1,7 @@
 //! A register without a leader: every operation asks a majority, and any two majorities have a node in common.
 //!
-//! Each node holds a copy of one value. The node that gets a client's request does the work: it asks a majority of the
-//! nodes which version they have, and has a majority store the result before it answers. Meanwhile, a minority can be
-//! down, slow or cut off.
+//! Each node holds a copy of one value. The node that gets a client's request does the work, with the help of a majority.
+//! Meanwhile, a minority can be down, slow or cut off.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -131,40 +130,32 @@ impl Replica {
         let number = 1;
         let _ = ctx;
         self.operations.insert(number, Operation { call, request });
-        todo!(
-            "give the operation a number, remember it, and ask the other nodes which version they have"
-        )
+        todo!("start the operation; the lines above are only a sketch")
     }
 
-    /// A node has answered `Ask`. The operation may be waiting for this answer, may be in its second phase, or may be over.
+    /// A node has answered `Ask`.
     fn on_have(&mut self, ctx: &mut Context<Self>, from: NodeId, number: u64, version: Version) {
         let _ = (ctx, from, version);
         let waits = self.operations.get(&number);
         let _ = waits.map(|operation| (operation.call, operation.request));
-        todo!(
-            "note which version it has; once a majority has answered, have a majority store the result"
-        )
+        todo!("move the operation on once you know enough")
     }
 
-    /// A node asks this one to store a version. It may be newer than the version here, the same, or older.
+    /// A node asks this one to store a version.
     fn on_store(&mut self, ctx: &mut Context<Self>, from: NodeId, number: u64, version: Version) {
         let _ = (ctx, from, number, version);
-        todo!(
-            "store it unless the version here is newer; confirm it, but only once a crash cannot undo it"
-        )
+        todo!("answer with a `Stored` that is true")
     }
 
-    /// A node has answered `Store`. The operation may be waiting for this answer, or may be over.
+    /// A node has answered `Store`.
     fn on_stored(&mut self, ctx: &mut Context<Self>, from: NodeId, number: u64) {
         let _ = (ctx, from, number);
-        todo!("note that it has stored the version; once a majority has, answer the client")
+        todo!("answer the client once that is safe")
     }
 
     /// Not enough nodes have answered in time. Are they down or slow, or were messages lost? This node cannot tell.
     fn on_ask_again(&mut self, ctx: &mut Context<Self>, number: u64) {
         let _ = (ctx, number);
-        todo!(
-            "if the operation still needs answers, ask the nodes that have not answered, and keep asking"
-        )
+        todo!("keep the operation going")
     }
 }

@@ -36,39 +36,37 @@ impl Balancer {
         picked
     }
 
-    /// The health checker has checked a server. It reports every result, even if nothing has changed.
+    /// The health checker has checked a server.
     pub fn checked(&mut self, server: ServerId, health: Health) {
         let _ = (server, health);
-        todo!("remember whether the server can be picked from now on")
+        todo!("take the report into account")
     }
 
     /// A request has been sent to this server.
     fn sent_to(&mut self, server: ServerId) {
         let _ = server;
-        todo!("count one more outstanding request")
+        todo!("take the new request into account")
     }
 
     /// A request that was sent to this server has ended.
     pub fn ended(&mut self, server: ServerId, outcome: Outcome) {
         let _ = (server, outcome);
-        todo!("subtract one outstanding request")
+        todo!("take the end of the request into account")
     }
 
     /// Takes turns among the servers that are up.
     fn in_turn(&mut self) -> Option<ServerId> {
-        todo!("pick the next server that is up, and continue after it next time")
+        todo!("pick the server whose turn it is")
     }
 
     /// Picks a server with the fewest outstanding requests among those that are up. Servers that tie take turns.
     fn least_outstanding(&mut self) -> Option<ServerId> {
-        todo!(
-            "find the smallest number of outstanding requests, and pick the next server that has it"
-        )
+        todo!("pick the least busy server")
     }
 
     /// Draws two servers that are up, and picks the one with fewer outstanding requests.
     fn two_choices(&mut self, random: &mut Random) -> Option<ServerId> {
         let _ = random;
-        todo!("draw two different servers that are up, and compare them")
+        todo!("pick the less busy of two random servers")
     }
 }

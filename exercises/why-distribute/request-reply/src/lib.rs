@@ -114,26 +114,26 @@ impl Stub {
     /// The client sends a request. Answer it, now or later, with `ctx.reply(call, response)`.
     fn on_call(&mut self, ctx: &mut Context<Peer>, call: Call, request: Request) {
         let _ = (ctx, call, request);
-        todo!("remember the call, send it to the server, and set a timer in case no answer comes")
+        todo!("get the request to the server")
     }
 
-    /// An answer arrives from the server. It may be for the waiting call, or a late one for an earlier call.
+    /// An answer arrives from the server.
     fn on_answer(&mut self, ctx: &mut Context<Peer>, number: u64, response: Response) {
         let _ = (ctx, number, response, self.waiting);
-        todo!("reply to the waiting call, if this answer belongs to it")
+        todo!("give the client its answer")
     }
 
-    /// No answer came in time. Was the request lost, or the answer, or is one of them delayed? The stub cannot know.
+    /// No answer came in time.
     fn on_ask_again(&mut self, ctx: &mut Context<Peer>) {
         let _ = ctx;
-        todo!("if a call is still waiting, retry it, and keep retrying until it is answered")
+        todo!("make sure that the call is answered in the end")
     }
 }
 
 impl Server {
-    /// A request arrives from a stub. It may be new, or one that has arrived before.
+    /// A request arrives from a stub.
     fn on_ask(&mut self, ctx: &mut Context<Peer>, from: NodeId, number: u64, request: Request) {
         let _ = (ctx, from, number, request, self.total);
-        todo!("carry out the request, unless that has already been done; answer it either way")
+        todo!("serve the request; each call counts exactly once")
     }
 }

@@ -127,13 +127,10 @@ impl Coordinator {
     /// A client wants these lines counted. Sooner or later, answer with `ctx.reply(call, Response::Counted(words))`.
     fn on_count(&mut self, ctx: &mut Context<Machine>, call: Call, lines: Lines) {
         let _ = (ctx, call, lines);
-        todo!(
-            "give each worker its part of the lines, and set a timer in case a worker does not answer"
-        )
+        todo!("spread the work over the workers")
     }
 
-    /// A worker has counted some lines. They may be a missing part, a part whose result has already arrived, or a part of a
-    /// job that was answered long ago.
+    /// A worker has counted some lines.
     fn on_counted(
         &mut self,
         ctx: &mut Context<Machine>,
@@ -143,14 +140,12 @@ impl Coordinator {
         words: Words,
     ) {
         let _ = (ctx, from, job, lines, words);
-        todo!(
-            "add the words if this part was missing; if no part is missing now, answer the client"
-        )
+        todo!("gather the result, and answer the client once the count is complete")
     }
 
     /// The workers have had enough time. Is one of them down or slow, or was a message lost? There is no telling.
     fn on_overdue(&mut self, ctx: &mut Context<Machine>, job: u64) {
         let _ = (ctx, job);
-        todo!("give each part that is still missing to another worker, and wait again")
+        todo!("make sure that the count is answered in time")
     }
 }

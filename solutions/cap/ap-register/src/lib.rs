@@ -100,7 +100,7 @@ impl Replica {
     /// The node starts, for the first time or after a crash. Its memory is empty. Its disk holds what was synced, which is
     /// nothing until you write to it.
     fn start(&mut self, ctx: &mut Context<Self>) {
-        // BEGIN SOLUTION read back what is on the disk, and make sure that this node regularly tells the others what it has
+        // BEGIN SOLUTION get the node going
         // STUB: let _ = ctx;
         self.version = ctx.disk().read("version").unwrap_or_default();
         // A crash clears timers, and this node may be the only one that has what it acknowledged before the crash.
@@ -110,7 +110,7 @@ impl Replica {
 
     /// A client writes a value. Answer it now: `ctx.reply(call, Response::Written)`.
     fn write(&mut self, ctx: &mut Context<Self>, call: Call, value: u64) {
-        // BEGIN SOLUTION make a version newer than all that this node has seen; answer once a crash can no longer lose it
+        // BEGIN SOLUTION accept the write
         // STUB: let _ = (ctx, call, value);
         // Larger than every counter that this node has seen, whichever node chose it. This is Lamport's rule: it makes a
         // write win over all those that its client could know of. A timestamp would not do: another node's clock may be
@@ -128,9 +128,9 @@ impl Replica {
         // END SOLUTION
     }
 
-    /// Another node tells this one what it has. That may be newer than this node's copy, the same, or older.
+    /// Another node tells this one what it has.
     fn on_have(&mut self, ctx: &mut Context<Self>, from: NodeId, version: Version) {
-        // BEGIN SOLUTION keep the other node's version or your own copy: whichever every node would keep
+        // BEGIN SOLUTION bring the two nodes closer to agreement
         // STUB: let _ = (ctx, from, version);
         let _ = from;
         self.keep(ctx, version);
@@ -139,7 +139,7 @@ impl Replica {
 
     /// The timer has fired.
     fn tell(&mut self, ctx: &mut Context<Self>) {
-        // BEGIN SOLUTION tell the others what this node has, and set the timer again
+        // BEGIN SOLUTION make sure that the others catch up
         // STUB: let _ = ctx;
         // Do so even if nothing has changed: this node cannot know whether its last message reached everyone.
         ctx.broadcast(Message::Have {

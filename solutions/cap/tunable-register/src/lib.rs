@@ -204,7 +204,7 @@ impl Replica {
 
 /// How many of `nodes` nodes an answer at this level must rest on.
 // BEGIN SOLUTION
-// STUB: #[expect(dead_code, reason = "not yet used")]
+// STUB: #[allow(dead_code, reason = "unused until you write your part")]
 // END SOLUTION
 fn needed(level: Level, nodes: usize) -> usize {
     // BEGIN SOLUTION return that number for each level
@@ -222,7 +222,7 @@ impl Replica {
     /// A client has sent a request. Its operation is in `self.operations`, with this node's copy as its version and this
     /// node in `heard`.
     fn begin(&mut self, ctx: &mut Context<Self>, number: u64) {
-        // BEGIN SOLUTION give a write its version, and keep it at this node; ask the others; answer if this node is enough
+        // BEGIN SOLUTION start the operation
         // STUB: let _ = ctx;
         // STUB: let begun = self.operations.get(&number);
         // STUB: let _ = begun.map(|operation| operation.request);
@@ -244,9 +244,9 @@ impl Replica {
         // END SOLUTION
     }
 
-    /// A node says what it has. The read that asked may still be waiting, or already be over.
+    /// A node says what it has.
     fn on_have(&mut self, ctx: &mut Context<Self>, from: NodeId, number: u64, version: Version) {
-        // BEGIN SOLUTION note the sender, and its version if that is the newest so far; answer the client if that is enough
+        // BEGIN SOLUTION answer the read once its level is met
         // STUB: let _ = (ctx, from, number, version.value);
         let Some(operation) = self.operations.get_mut(&number) else {
             return;
@@ -259,9 +259,9 @@ impl Replica {
         // END SOLUTION
     }
 
-    /// A node has stored a version. The write that asked for it may still be waiting, or already be over.
+    /// A node has stored a version.
     fn on_stored(&mut self, ctx: &mut Context<Self>, from: NodeId, number: u64) {
-        // BEGIN SOLUTION note the sender; answer the client if that is enough
+        // BEGIN SOLUTION answer the write once its level is met
         // STUB: let _ = (ctx, from);
         // STUB: let stored = self.operations.get(&number);
         // STUB: let _ = stored.map(|operation| operation.version.value);

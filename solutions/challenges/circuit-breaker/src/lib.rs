@@ -27,7 +27,7 @@ pub struct Breaker {
     // END SOLUTION
 }
 
-/// Permission to make a call. It is handed back when the call has ended. Add what the breaker has to know about it then.
+/// Permission to make a call. It is handed back when the call has ended. Change it as you like.
 #[derive(Debug)]
 pub struct Permit {
     // BEGIN SOLUTION
@@ -80,7 +80,7 @@ impl Breaker {
 
     /// A client wants to make a call. Returns a permit if it may.
     pub fn ask(&mut self, now: Time) -> Option<Permit> {
-        // BEGIN SOLUTION check whether an open breaker is half-open by now; then decide according to the state
+        // BEGIN SOLUTION let the call through, or refuse it
         // STUB: let _ = (now, self.policy, State::HalfOpen {});
         // STUB: let _ = (&mut self.state, Permit {});
         // Nothing wakes the breaker when the wait is over. It notices at the next call, and before that, nobody can tell the
@@ -112,7 +112,7 @@ impl Breaker {
 
     /// A call that was let through has ended.
     pub fn ended(&mut self, permit: Permit, outcome: Outcome, now: Time) {
-        // BEGIN SOLUTION if the state has not changed since the call was let through, count the result and act on it
+        // BEGIN SOLUTION take the result into account
         // STUB: let _ = (permit, outcome, now, State::Open {});
         // A call may have been waiting for its timeout since long before the breaker opened. Its result says how the server
         // was then, so it must not close the breaker, open it, or prolong the wait.

@@ -49,9 +49,9 @@ impl Retrier {
         }
     }
 
-    /// An attempt was answered: the budget grows, unless it is full.
+    /// An attempt was answered.
     fn answered(&mut self) {
-        // BEGIN SOLUTION count the answer, up to a full budget
+        // BEGIN SOLUTION credit the budget
         // STUB: let _ = self.policy.budget;
         // Only answers fill the budget. So a client whose calls all fail soon stops retrying, and the server gets only the
         // calls themselves. And the budget never grows beyond full: otherwise, what a good day had saved would be spent in
@@ -64,7 +64,7 @@ impl Retrier {
 
     /// Takes one retry from the budget, if there is one.
     fn take_from_budget(&mut self) -> bool {
-        // BEGIN SOLUTION if a whole retry is left, take it and return true
+        // BEGIN SOLUTION pay for a retry, if the budget allows it
         let cost = u64::from(self.policy.budget.answers_for_one);
         match self.saved.checked_sub(cost) {
             Some(rest) => {
@@ -78,7 +78,7 @@ impl Retrier {
 
     /// Returns the longest possible wait after the attempt with this number.
     fn ceiling(&self, number: u32) -> Duration {
-        // BEGIN SOLUTION double the base for every attempt after the first, up to the cap
+        // BEGIN SOLUTION return the ceiling for this attempt
         // STUB: let _ = (number, self.policy.base, self.policy.cap);
         // After a day of attempts, no integer type can hold the power of two. If the ceiling is cut off after every
         // doubling, it always fits. And even one nanosecond grows beyond any cap long before the 64th attempt.
@@ -90,7 +90,7 @@ impl Retrier {
 
     /// Draws how long to wait after the attempt with this number.
     fn wait(&self, number: u32, random: &mut Random) -> Duration {
-        // BEGIN SOLUTION draw a random time from zero to the ceiling
+        // BEGIN SOLUTION choose the wait
         // STUB: let _ = (number, random, self.ceiling(number));
         // Apply the cap first, then draw. The other way around, nearly every wait would be drawn above the cap, and every
         // client would wait for exactly the cap. Draw from zero, not from half the ceiling: the wider the retries are
@@ -103,7 +103,7 @@ impl Retrier {
 
 /// Whether another attempt can help, and does no harm.
 fn may_help(outcome: Outcome, effect: Effect) -> bool {
-    // BEGIN SOLUTION decide for every outcome and, where it matters, for every effect
+    // BEGIN SOLUTION decide whether to try again
     // STUB: let _ = (outcome, effect);
     match outcome {
         Outcome::Answered => false,

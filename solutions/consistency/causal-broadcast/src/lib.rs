@@ -1,11 +1,9 @@
 //! Causal broadcast: every node hears everything that is said, and none hears an answer before its question.
 //!
-//! Three nodes hold a conversation. What a client says at one node travels to the others in messages, and some messages take
-//! longer than others. So an answer can arrive before its question. A node has to notice that something is missing, and make
-//! the answer wait until the question arrives.
+//! Three nodes hold a conversation. What a client says at one node travels to the others in messages, and some messages
+//! take longer than others. So an answer can arrive before its question.
 //!
-//! This exercise builds on `primary-backup` (send a message again until it is acknowledged) and on `vector-clocks` (keep a
-//! count for each node).
+//! This exercise builds on `primary-backup` and on `vector-clocks`.
 //!
 //! SOLUTION: This is CBCAST by K. Birman, A. Schiper and P. Stephenson, "Lightweight causal and atomic group multicast",
 //! SOLUTION: 1991. Messages carry a vector clock that counts only the lines that were said. Unlike in `vector-clocks`,
@@ -134,7 +132,7 @@ impl Member {
 
     /// A client says something at this node.
     fn on_say(&mut self, ctx: &mut Context<Self>, text: String) {
-        // BEGIN SOLUTION hear the line at once, send it to the other nodes with what they need, and set a timer in case one does not get it
+        // BEGIN SOLUTION make sure that every node hears the line
         // STUB: let _ = (ctx, text);
         let speaker = ctx.id();
         // Copied now and never updated: this line does not come after anything heard later, even if it is sent again.
@@ -154,9 +152,9 @@ impl Member {
         // END SOLUTION
     }
 
-    /// A line arrives. It might be the next one, one that was heard long ago, or one that arrives too early.
+    /// A line arrives.
     fn on_post(&mut self, ctx: &mut Context<Self>, speaker: NodeId, post: Post) {
-        // BEGIN SOLUTION acknowledge the line; if it is new, let it wait for everything it comes after; then hear the lines that waited for it
+        // BEGIN SOLUTION hear the line once, and after its causes
         // STUB: let _ = (ctx, speaker, post);
         // Acknowledge even a line that is too early: it waits in memory from now on, so it need not be sent again. And
         // acknowledge a line that was heard before: the first acknowledgment might have been lost.
@@ -169,9 +167,9 @@ impl Member {
         // END SOLUTION
     }
 
-    /// Another node acknowledges a line of this node, perhaps not for the first time.
+    /// Another node acknowledges a line of this node.
     fn on_have(&mut self, ctx: &mut Context<Self>, from: NodeId, number: u64) {
-        // BEGIN SOLUTION record that the sender has the line; once every node has it, stop sending it
+        // BEGIN SOLUTION take the acknowledgment into account
         // STUB: let _ = (ctx, from, number);
         if let Some(line) = self.unacknowledged.get_mut(&number) {
             line.missing.remove(&from);
@@ -185,7 +183,7 @@ impl Member {
 
     /// Some node has not acknowledged this line in time.
     fn on_post_again(&mut self, ctx: &mut Context<Self>, number: u64) {
-        // BEGIN SOLUTION send the line again to the nodes that have not acknowledged it, and keep doing so
+        // BEGIN SOLUTION make sure that the line gets through
         // STUB: let _ = (ctx, number);
         self.send_posts(ctx, number);
         // END SOLUTION

@@ -67,9 +67,9 @@ impl OrSet {
         // END SOLUTION
     }
 
-    /// Adds an element to this copy. This is a separate add, even if the element is already there.
+    /// Adds an element to this copy.
     pub fn add(&mut self, element: &str) {
-        // BEGIN SOLUTION record an add that can be told apart from every other add on any node
+        // BEGIN SOLUTION add the element
         // STUB: let _ = (self.node, element);
         self.adds += 1;
         let tag = Tag {
@@ -86,7 +86,7 @@ impl OrSet {
 
     /// Cancels the adds of this element that this copy knows of.
     pub fn remove(&mut self, element: &str) {
-        // BEGIN SOLUTION cancel every known add of the element, and record that for the other copies
+        // BEGIN SOLUTION remove the element
         // STUB: let _ = element;
         // An add without a tag in this copy has not been seen, and is not affected.
         if let Some(tags) = self.added.get(element) {
@@ -97,7 +97,7 @@ impl OrSet {
 
     /// The elements of the set, as far as this copy knows.
     pub fn elements(&self) -> BTreeSet<String> {
-        // BEGIN SOLUTION return every element with a known add that was not canceled
+        // BEGIN SOLUTION list the elements
         let mut elements = BTreeSet::new();
         for (element, tags) in &self.added {
             // One tag that was not removed is enough.
@@ -111,7 +111,7 @@ impl OrSet {
 
     /// Makes this copy know of everything that either copy knows of. It still belongs to its own node.
     pub fn merge(&mut self, other: &OrSet) {
-        // BEGIN SOLUTION combine the adds and removes that the two copies know of
+        // BEGIN SOLUTION combine what the two copies know
         // STUB: let _ = other;
         for (element, tags) in &other.added {
             self.added.entry(element.clone()).or_default().extend(tags);
@@ -197,7 +197,7 @@ impl Member {
     /// The node starts, for the first time or after a crash. Its memory is empty. Its disk holds what was synced, which is
     /// nothing until you write something to it.
     fn start(&mut self, ctx: &mut Context<Self>) {
-        // BEGIN SOLUTION read the copy from the disk, if there is one, and start to gossip
+        // BEGIN SOLUTION get the node going
         // STUB: let _ = ctx;
         if let Some(set) = ctx.disk().read("set") {
             // The whole copy, including the removed tags and the number of adds. If a tag were reused, it could be one that
@@ -210,14 +210,14 @@ impl Member {
 
     /// A client has changed this node's copy, and gets its answer right after this call.
     fn changed(&mut self, ctx: &mut Context<Self>) {
-        // BEGIN SOLUTION make sure that the change survives a crash
+        // BEGIN SOLUTION do what the answer `Done` requires
         // STUB: let _ = (ctx, &self.set);
         ctx.disk().write("set", &self.set);
         ctx.disk().sync();
         // END SOLUTION
     }
 
-    /// Another node's copy arrives. It might be older than one that has already arrived.
+    /// Another node's copy arrives.
     fn on_copy(&mut self, ctx: &mut Context<Self>, from: NodeId, copy: &OrSet) {
         // BEGIN SOLUTION learn what the other copy knows
         // STUB: let _ = (ctx, from, copy);
@@ -230,7 +230,7 @@ impl Member {
 
     /// It is time to send this node's copy to the other nodes.
     fn gossip(&mut self, ctx: &mut Context<Self>) {
-        // BEGIN SOLUTION send this copy to the other nodes, and do so again later, forever
+        // BEGIN SOLUTION make sure that the others catch up
         // STUB: let _ = ctx;
         // Send to every node, every time, whether or not anything is new. This is wasteful but safe: if a message is lost,
         // the next one says everything that it said.

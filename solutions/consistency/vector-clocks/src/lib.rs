@@ -36,7 +36,7 @@ pub struct VectorClock {
 impl VectorClock {
     /// Records that `process`, whose clock this is, does something by itself.
     pub fn tick(&mut self, process: ProcessId) {
-        // BEGIN SOLUTION advance the clock by one event of this process
+        // BEGIN SOLUTION record the event
         // STUB: let _ = process;
         *self.events.entry(process).or_default() += 1;
         // END SOLUTION
@@ -46,7 +46,7 @@ impl VectorClock {
     ///
     /// Returns what the message carries. The process that receives the message passes it to [`VectorClock::receive`].
     pub fn send(&mut self, process: ProcessId) -> VectorClock {
-        // BEGIN SOLUTION advance the clock, and return what the receiver has to know
+        // BEGIN SOLUTION record the event, and return what the receiver has to know
         // STUB: let _ = process;
         // Tick first: the receiver must know of the sending too.
         self.tick(process);
@@ -57,7 +57,7 @@ impl VectorClock {
     /// Records that `process`, whose clock this is, receives a message. The message carries the other clock. Receiving is an
     /// event too.
     pub fn receive(&mut self, process: ProcessId, message: &VectorClock) {
-        // BEGIN SOLUTION learn what the message knows, and advance the clock
+        // BEGIN SOLUTION record the event
         // STUB: let _ = (process, message);
         // Without the tick, a receiver that knew nothing else would have the same timestamp as the sending.
         self.merge(message);
@@ -81,7 +81,7 @@ impl VectorClock {
 
     /// Returns how this clock relates to the other.
     pub fn compare(&self, other: &VectorClock) -> Causality {
-        // BEGIN SOLUTION find out whether either clock knows of everything that the other knows of
+        // BEGIN SOLUTION tell which event happened before the other, if either did
         // STUB: let _ = other;
         // This is a partial order: a clock that is not before the other need not be after it.
         match (self.is_within(other), other.is_within(self)) {

@@ -294,10 +294,9 @@ impl Lock {
         // END SOLUTION
     }
 
-    /// A worker requests the lock. The request can be new, repeated, or a late duplicate. You need not answer a worker that
-    /// has to wait, because it will ask again.
+    /// A worker requests the lock. You need not answer a worker that has to wait, because it will ask again.
     fn on_acquire(&mut self, ctx: &mut Context<Process>, from: NodeId, attempt: u64) {
-        // BEGIN SOLUTION grant the lock for a lease, with a new token, unless another worker may still hold it
+        // BEGIN SOLUTION grant the lock to one worker at a time
         // STUB: let _ = (ctx, from, attempt, LEASE);
         if self
             .released
@@ -334,10 +333,9 @@ impl Lock {
         // END SOLUTION
     }
 
-    /// A worker releases the lock. It may hold the lock, it may have lost the lock to another worker after its lease
-    /// expired, or this may be a late duplicate.
+    /// A worker releases the lock.
     fn on_release(&mut self, ctx: &mut Context<Process>, from: NodeId, token: u64) {
-        // BEGIN SOLUTION if the lease with this token is the current one, free the lock
+        // BEGIN SOLUTION let the next worker have the lock
         // STUB: let _ = (ctx, from, token);
         if let Some(lease) = self.lease
             && lease.token == token
@@ -372,7 +370,7 @@ impl Store {
 
     /// A worker reads the document. It will change the document and write it back.
     fn on_read(&mut self, ctx: &mut Context<Process>, from: NodeId, token: u64) {
-        // BEGIN SOLUTION answer with the document; from now on, who else may write it?
+        // BEGIN SOLUTION serve the read
         // STUB: let _ = (ctx, from, token);
         if self.written.get(&from) == Some(&token) {
             // A late duplicate: the worker has written since. `Refused` would tell it that nothing was written.
@@ -393,8 +391,7 @@ impl Store {
         // END SOLUTION
     }
 
-    /// A worker writes the document. It may hold the lock, it may have lost the lock without knowing it, or it may repeat a
-    /// write because it got no answer.
+    /// A worker writes the document.
     fn on_write(
         &mut self,
         ctx: &mut Context<Process>,
@@ -402,7 +399,7 @@ impl Store {
         token: u64,
         document: Vec<u64>,
     ) {
-        // BEGIN SOLUTION write the document or refuse it; what must you answer if this write was already carried out?
+        // BEGIN SOLUTION write the document or refuse it, and say truthfully which
         // STUB: let _ = (ctx, from, token, document, &self.document);
         let answer = if self.written.get(&from) == Some(&token) {
             // Already written, though others may have written since. `Refused` would be false.
@@ -442,7 +439,7 @@ impl Worker {
 
     /// The client requests a line. The worker is not working on another one.
     fn on_append(&mut self, ctx: &mut Context<Process>, call: Call, line: u64, takes: Duration) {
-        // BEGIN SOLUTION start the work by requesting the lock, with a number that no attempt of this worker has had
+        // BEGIN SOLUTION start the work; the lines above are only a sketch
         // STUB: let work = Work::new(call, line, takes, 1);
         // STUB: let _ = (ctx, work.call, work.takes);
         // No earlier attempt may have had this number, not even one from before a crash: the lock might still remember it.
@@ -476,9 +473,9 @@ impl Worker {
         ctx.set_timer(PATIENCE, Timer::AskAgain);
     }
 
-    /// This worker gets the lock. If the message is late, the grant can be for an earlier attempt.
+    /// The lock sends a grant.
     fn on_granted(&mut self, ctx: &mut Context<Process>, attempt: u64, token: u64) {
-        // BEGIN SOLUTION if the worker is waiting for exactly this grant, request the document
+        // BEGIN SOLUTION move on to reading
         // STUB: let _ = (ctx, attempt, token);
         // STUB: let step = Step::Reading { token };
         // STUB: let _ = self.work.as_mut().map(|work| work.step = step);
@@ -492,9 +489,9 @@ impl Worker {
         // END SOLUTION
     }
 
-    /// The store sends the document. If the message is late, it can be the answer to an earlier request.
+    /// The store sends the document.
     fn on_contents(&mut self, ctx: &mut Context<Process>, token: u64, document: Vec<u64>) {
-        // BEGIN SOLUTION if the worker is waiting for exactly this answer, let it work for as long as the line takes
+        // BEGIN SOLUTION work for as long as the line takes
         // STUB: let _ = Step::Working { token, document };
         // STUB: ctx.set_timer(LEASE, Timer::WorkDone);
         if let Some(work) = &mut self.work
@@ -507,9 +504,9 @@ impl Worker {
         // END SOLUTION
     }
 
-    /// The worker has worked long enough. Does it still hold the lock? It cannot know.
+    /// The worker has worked long enough.
     fn on_worked(&mut self, ctx: &mut Context<Process>) {
-        // BEGIN SOLUTION send the document to the store, with the new line at its end
+        // BEGIN SOLUTION move on to writing
         // STUB: let revised = self.work.as_ref().and_then(Work::revised);
         // STUB: let step = revised.map(|(token, document)| Step::Writing { token, document });
         // STUB: let _ = (ctx, step);
@@ -526,7 +523,7 @@ impl Worker {
 
     /// The store has written the document that the worker sent with this token.
     fn on_written(&mut self, ctx: &mut Context<Process>, token: u64) {
-        // BEGIN SOLUTION if the worker is waiting for exactly this answer, release the lock and answer the client
+        // BEGIN SOLUTION finish the work
         // STUB: let _ = (ctx, token);
         self.finish(ctx, token, Response::Done);
         // END SOLUTION
@@ -534,7 +531,7 @@ impl Worker {
 
     /// The store has written nothing with this token and never will.
     fn on_refused(&mut self, ctx: &mut Context<Process>, token: u64) {
-        // BEGIN SOLUTION if this is the token of the current work, answer the client
+        // BEGIN SOLUTION give up the work
         // STUB: let _ = (ctx, token);
         self.finish(ctx, token, Response::Lost);
         // END SOLUTION

@@ -1,5 +1,5 @@
-//! How Raft elects a leader: a node that has not heard from a leader for too long requests a vote from every node, and leads
-//! if a majority votes for it. Each node has one vote per term, and keeps it on its disk.
+//! How Raft elects a leader: a node that has not heard from a leader for too long requests a vote from every node, and
+//! leads if a majority votes for it. Each node has one vote per term.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -140,7 +140,7 @@ impl Server {
 
     /// Starts waiting for a leader's message again.
     fn restart_election_timer(&mut self, ctx: &mut Context<Self>) {
-        // BEGIN SOLUTION set the election timer; what happens if all nodes wait equally long?
+        // BEGIN SOLUTION set the election timer
         // STUB: ctx.set_timer(ms(ELECTION_TIMEOUT.start), Timer::Election);
         // A new random timeout each time: if two candidates have split the votes, one of them will be first next time.
         let timeout = ctx.random().within(ELECTION_TIMEOUT);
@@ -148,9 +148,9 @@ impl Server {
         // END SOLUTION
     }
 
-    /// There is a newer term than this node's. The node's role in its own term is over, even if it was the leader.
+    /// There is a newer term than this node's.
     fn enter_term(&mut self, ctx: &mut Context<Self>, term: u64) {
-        // BEGIN SOLUTION become a follower in that term, in which this node has not voted yet and knows no leader
+        // BEGIN SOLUTION move to that term
         // STUB: let _ = (ctx, term);
         if self.role == Role::Leader {
             ctx.cancel_timer(Timer::Heartbeat);
@@ -167,7 +167,7 @@ impl Server {
 
     /// The node has not heard from a leader for too long, or its election has not ended in time.
     fn on_election_timeout(&mut self, ctx: &mut Context<Self>) {
-        // BEGIN SOLUTION become a candidate in a new term: vote for yourself, request votes, and make sure to try again
+        // BEGIN SOLUTION try to become the leader
         // STUB: let _ = (ctx, Content::RequestVote, Role::Candidate, &self.votes);
         self.enter_term(ctx, self.term + 1);
         self.role = Role::Candidate;
@@ -181,10 +181,9 @@ impl Server {
         // END SOLUTION
     }
 
-    /// A node wants to lead in `term`, which is this node's term or an older one. If it was newer, this node has already
-    /// moved to it.
+    /// A node wants to lead in `term`.
     fn on_request_vote(&mut self, ctx: &mut Context<Self>, from: NodeId, term: u64) {
-        // BEGIN SOLUTION vote for it, or do not answer; what must be on your disk before it can count on your vote?
+        // BEGIN SOLUTION vote for it, or do not answer
         // STUB: let _ = (ctx, from, term, Content::Vote);
         if term < self.term {
             // The sender is behind. It will hear of the newer term from the leader of that term, or from the next candidate.
@@ -209,9 +208,9 @@ impl Server {
         // END SOLUTION
     }
 
-    /// A node has voted for this one in `term`, which may be over by now.
+    /// A node has voted for this one in `term`.
     fn on_vote(&mut self, ctx: &mut Context<Self>, from: NodeId, term: u64) {
-        // BEGIN SOLUTION check whether the vote counts; once you have the votes of a majority, lead, and let the other nodes know
+        // BEGIN SOLUTION lead once you are elected
         // STUB: let _ = (ctx, from, term, Role::Leader, HEARTBEAT, Timer::Heartbeat);
         if self.role != Role::Candidate || term < self.term {
             return;
@@ -230,9 +229,9 @@ impl Server {
         // END SOLUTION
     }
 
-    /// A node says that it leads in `term`, which may be over by now.
+    /// A node says that it leads in `term`.
     fn on_heartbeat(&mut self, ctx: &mut Context<Self>, from: NodeId, term: u64) {
-        // BEGIN SOLUTION if it leads in your term, follow it and restart the timer; what if you are a candidate in it?
+        // BEGIN SOLUTION take the heartbeat into account
         // STUB: let _ = term;
         // STUB: self.follow(ctx, from);
         if term < self.term {
@@ -249,7 +248,7 @@ impl Server {
 
     /// It is time for the leader's next heartbeat.
     fn on_heartbeat_timeout(&mut self, ctx: &mut Context<Self>) {
-        // BEGIN SOLUTION send a heartbeat, and make sure that you send the next one
+        // BEGIN SOLUTION keep the other nodes following you
         // STUB: self.broadcast(ctx, Content::Heartbeat);
         self.broadcast(ctx, Content::Heartbeat);
         ctx.set_timer(HEARTBEAT, Timer::Heartbeat);

@@ -245,7 +245,7 @@ impl Server {
 
     /// A client sends a command.
     fn on_command(&mut self, ctx: &mut Context<Self>, call: Call, command: Command) {
-        // BEGIN SOLUTION refuse the command, or add it to your log and send it to the other nodes; when do you answer?
+        // BEGIN SOLUTION carry out the command once it cannot be lost, or refuse it
         // STUB: let _ = (ctx, call, command);
         if self.role != Role::Leader {
             ctx.reply(call, Response::Refused);
@@ -291,7 +291,7 @@ impl Server {
     }
 
     /// The leader of this node's term sends the entries that follow `previous` in its log, and says how many entries are
-    /// committed. The message may be late, or a duplicate.
+    /// committed.
     fn on_append(
         &mut self,
         ctx: &mut Context<Self>,
@@ -335,7 +335,7 @@ impl Server {
         // END SOLUTION
     }
 
-    /// A node says that its log is equal to this leader's up to this index. The message may be late, or a duplicate.
+    /// A node says that its log is equal to this leader's up to this index.
     fn on_stored(&mut self, ctx: &mut Context<Self>, from: NodeId, index: usize) {
         // BEGIN SOLUTION
         // STUB: let _ = (ctx, from, index);
@@ -411,7 +411,7 @@ impl Server {
 
     /// Starts waiting for a leader's message again.
     fn restart_election_timer(&mut self, ctx: &mut Context<Self>) {
-        // BEGIN EARLIER set the election timer; what happens if all nodes wait equally long?
+        // BEGIN EARLIER set the election timer
         // STUB: ctx.set_timer(ms(ELECTION_TIMEOUT.start), Timer::Election);
         // A new random timeout each time: if two candidates have split the votes, one of them will be first next time.
         let timeout = ctx.random().within(ELECTION_TIMEOUT);
@@ -421,7 +421,7 @@ impl Server {
 
     /// There is a newer term than this node's. The node's role in its own term is over, even if it was the leader.
     fn enter_term(&mut self, ctx: &mut Context<Self>, term: u64) {
-        // BEGIN EARLIER become a follower in that term, in which this node has not voted yet and knows no leader
+        // BEGIN EARLIER move to that term
         // STUB: let _ = (ctx, term);
         if self.role == Role::Leader {
             ctx.cancel_timer(Timer::Heartbeat);
@@ -438,7 +438,7 @@ impl Server {
 
     /// The node has not heard from a leader for too long, or its election has not ended in time.
     fn on_election_timeout(&mut self, ctx: &mut Context<Self>) {
-        // BEGIN EARLIER become a candidate in a new term: vote for yourself, request votes, and make sure to try again
+        // BEGIN EARLIER try to become the leader
         // STUB: let _ = (ctx, Role::Candidate, &self.votes, Self::last_entry, Self::broadcast);
         self.enter_term(ctx, self.term + 1);
         self.role = Role::Candidate;
@@ -455,7 +455,7 @@ impl Server {
 
     /// A node wants to lead in this node's term. The last entry of its log is `last`.
     fn on_request_vote(&mut self, ctx: &mut Context<Self>, from: NodeId, last: EntryId) {
-        // BEGIN EARLIER vote for it, or do not answer; what must be on your disk before it can count on your vote?
+        // BEGIN EARLIER vote for it, or do not answer
         // STUB: let _ = (ctx, from, last, Content::Vote, Self::may_lead);
         // The request may be a duplicate. Answering the same candidate twice is still one vote.
         if self.voted_for.is_some_and(|candidate| candidate != from) || !self.may_lead(last) {
@@ -472,7 +472,7 @@ impl Server {
 
     /// A node has voted for this one.
     fn on_vote(&mut self, ctx: &mut Context<Self>, from: NodeId) {
-        // BEGIN EARLIER check whether the vote counts; once you have the votes of a majority, lead, and let the other nodes know
+        // BEGIN EARLIER lead once you are elected
         // STUB: let _ = (ctx, from, Role::Leader, HEARTBEAT, Timer::Heartbeat, Self::on_elected);
         if self.role != Role::Candidate {
             return;
@@ -494,7 +494,7 @@ impl Server {
 
     /// This node has heard from the leader of its term.
     fn on_heartbeat(&mut self, ctx: &mut Context<Self>, from: NodeId) {
-        // BEGIN EARLIER follow it and restart the timer; what if you are a candidate?
+        // BEGIN EARLIER take the heartbeat into account
         // STUB: self.follow(ctx, from);
         // If this node was a candidate in the same term, it has lost.
         self.role = Role::Follower;
@@ -505,7 +505,7 @@ impl Server {
 
     /// It is time for the leader's next heartbeat.
     fn on_heartbeat_timeout(&mut self, ctx: &mut Context<Self>) {
-        // BEGIN EARLIER send a heartbeat, and make sure that you send the next one
+        // BEGIN EARLIER keep the other nodes following you
         // STUB: self.send_log(ctx);
         self.send_log(ctx);
         ctx.set_timer(HEARTBEAT, Timer::Heartbeat);

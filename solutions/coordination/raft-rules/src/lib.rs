@@ -13,7 +13,7 @@ use api::{EntryId, Term};
 
 /// Returns whether a node with this log may vote for a candidate whose log ends with the entry `last`.
 pub fn votes_for(log: &[Term], last: EntryId) -> bool {
-    // BEGIN SOLUTION compare the ends of the two logs
+    // BEGIN SOLUTION decide whether the candidate may have the vote
     // STUB: let _ = (log, last);
     // Tuples are compared from left to right, so the index matters only if the terms are the same.
     let own_term = log.last().copied().unwrap_or(0);
@@ -50,7 +50,7 @@ pub fn append(log: &mut Vec<Term>, previous: EntryId, entries: &[Term]) -> Optio
 /// It was `committed` so far. For each follower, `stored` has the index up to which its log is known to be the same as the
 /// leader's.
 pub fn committed(log: &[Term], term: Term, committed: usize, stored: &[usize]) -> usize {
-    // BEGIN SOLUTION find the last entry that a majority has, and decide whether it counts
+    // BEGIN SOLUTION say how much of the log can no longer be lost
     // STUB: let _ = (log, term, committed, stored);
     let mut stored: Vec<usize> = stored.iter().copied().chain([log.len()]).collect();
     stored.sort_unstable();

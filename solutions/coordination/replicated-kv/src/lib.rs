@@ -411,7 +411,7 @@ impl Server {
 
     /// This node may have carried out more commands. If it keeps too many of them, it takes a snapshot and removes them.
     fn shorten_log(&mut self, ctx: &mut Context<Self>) {
-        // BEGIN EARLIER take a snapshot if the log is too long; what does a crash leave on the disk?
+        // BEGIN EARLIER keep the log short
         // STUB: let _ = (ctx, MOST_KEPT, self.snapshot);
         let most = MOST_KEPT + self.machine.store.values.len() / 10;
         if self.committed - self.snapshot.index >= most {
@@ -435,7 +435,7 @@ impl Server {
 
     /// This leader no longer has all entries that the node needs.
     fn send_snapshot(&mut self, ctx: &mut Context<Self>, to: NodeId) {
-        // BEGIN EARLIER send a snapshot; what do you send next, and what if the snapshot is lost?
+        // BEGIN EARLIER help the node to catch up
         // STUB: let _ = (ctx, to, |last, machine| Content::Snapshot { last, machine });
         // The store is at least as new as the snapshot on the disk.
         let last = self.entry(self.committed);
@@ -448,8 +448,7 @@ impl Server {
         // END EARLIER
     }
 
-    /// The leader of this node's term sends its machine, which has all commands up to the entry `last`. The message may be late,
-    /// or a duplicate.
+    /// The leader of this node's term sends its machine, which has all commands up to the entry `last`.
     fn on_snapshot(
         &mut self,
         ctx: &mut Context<Self>,
@@ -457,7 +456,7 @@ impl Server {
         last: EntryId,
         machine: Machine,
     ) {
-        // BEGIN EARLIER install the snapshot, unless you have more; what happens to your log, and to the calls that wait?
+        // BEGIN EARLIER catch up, and lose nothing that the leader counts on
         // STUB: let _ = (ctx, from, last, machine);
         if last.index > self.committed {
             let is_here = last.index <= self.last_index() && self.entry(last.index) == last;
@@ -514,7 +513,7 @@ impl Server {
 
     /// Replicates an action, if this node leads. The call is answered when the action is committed.
     fn propose(&mut self, ctx: &mut Context<Self>, call: Call, action: Action) {
-        // BEGIN EARLIER refuse the command, or add it to your log and send it to the other nodes; when do you answer?
+        // BEGIN EARLIER carry out the command once it cannot be lost, or refuse it
         // STUB: let _ = (ctx, call, action);
         if self.role != Role::Leader {
             ctx.reply(call, Response::Refused);
@@ -558,7 +557,7 @@ impl Server {
     }
 
     /// The leader of this node's term sends the entries that follow `previous` in its log, and says how many entries are
-    /// committed. The message may be late, or a duplicate.
+    /// committed.
     fn on_append(
         &mut self,
         ctx: &mut Context<Self>,
@@ -600,7 +599,7 @@ impl Server {
         // END EARLIER
     }
 
-    /// A node says that its log is equal to this leader's up to this index. The message may be late, or a duplicate.
+    /// A node says that its log is equal to this leader's up to this index.
     fn on_stored(&mut self, ctx: &mut Context<Self>, from: NodeId, index: usize) {
         // BEGIN EARLIER
         // STUB: let _ = (ctx, from, index);
@@ -680,7 +679,7 @@ impl Server {
 
     /// Starts waiting for a leader's message again.
     fn restart_election_timer(&mut self, ctx: &mut Context<Self>) {
-        // BEGIN EARLIER set the election timer; what happens if all nodes wait equally long?
+        // BEGIN EARLIER set the election timer
         // STUB: ctx.set_timer(ms(ELECTION_TIMEOUT.start), Timer::Election);
         // A new random timeout each time: if two candidates have split the votes, one of them will be first next time.
         let timeout = ctx.random().within(ELECTION_TIMEOUT);
@@ -696,7 +695,7 @@ impl Server {
             ctx.reply(read.call, Response::Refused);
         }
         // END SOLUTION
-        // BEGIN EARLIER become a follower in that term, in which this node has not voted yet and knows no leader
+        // BEGIN EARLIER move to that term
         // STUB: let _ = (ctx, term);
         if self.role == Role::Leader {
             ctx.cancel_timer(Timer::Heartbeat);
@@ -713,7 +712,7 @@ impl Server {
 
     /// The node has not heard from a leader for too long, or its election has not ended in time.
     fn on_election_timeout(&mut self, ctx: &mut Context<Self>) {
-        // BEGIN EARLIER become a candidate in a new term: vote for yourself, request votes, and make sure to try again
+        // BEGIN EARLIER try to become the leader
         // STUB: let _ = (ctx, Role::Candidate, &self.votes, Self::last_entry, Self::broadcast);
         self.enter_term(ctx, self.term + 1);
         self.role = Role::Candidate;
@@ -730,7 +729,7 @@ impl Server {
 
     /// A node wants to lead in this node's term. The last entry of its log is `last`.
     fn on_request_vote(&mut self, ctx: &mut Context<Self>, from: NodeId, last: EntryId) {
-        // BEGIN EARLIER vote for it, or do not answer; what must be on your disk before it can count on your vote?
+        // BEGIN EARLIER vote for it, or do not answer
         // STUB: let _ = (ctx, from, last, Content::Vote, Self::may_lead);
         // The request may be a duplicate. Answering the same candidate twice is still one vote.
         if self.voted_for.is_some_and(|candidate| candidate != from) || !self.may_lead(last) {
@@ -747,7 +746,7 @@ impl Server {
 
     /// A node has voted for this one.
     fn on_vote(&mut self, ctx: &mut Context<Self>, from: NodeId) {
-        // BEGIN EARLIER check whether the vote counts; once you have the votes of a majority, lead, and let the other nodes know
+        // BEGIN EARLIER lead once you are elected
         // STUB: let _ = (ctx, from, Role::Leader, HEARTBEAT, Timer::Heartbeat, Self::on_elected);
         if self.role != Role::Candidate {
             return;
@@ -769,7 +768,7 @@ impl Server {
 
     /// This node has heard from the leader of its term.
     fn on_heartbeat(&mut self, ctx: &mut Context<Self>, from: NodeId) {
-        // BEGIN EARLIER follow it and restart the timer; what if you are a candidate?
+        // BEGIN EARLIER take the heartbeat into account
         // STUB: self.follow(ctx, from);
         // If this node was a candidate in the same term, it has lost.
         self.role = Role::Follower;
@@ -784,7 +783,7 @@ impl Server {
         // The last round may have been lost.
         self.check_lead(ctx);
         // END SOLUTION
-        // BEGIN EARLIER send a heartbeat, and make sure that you send the next one
+        // BEGIN EARLIER keep the other nodes following you
         // STUB: self.send_log(ctx);
         self.send_log(ctx);
         ctx.set_timer(HEARTBEAT, Timer::Heartbeat);

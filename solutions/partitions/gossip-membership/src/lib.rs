@@ -82,7 +82,7 @@ pub struct Member {
 impl Claim {
     /// Whether this claim replaces `other`, a claim about the same node, no matter which of them arrived first.
     pub fn overrides(self, other: Claim) -> bool {
-        // BEGIN SOLUTION decide which claim is newer, and which one counts if both are about the same incarnation
+        // BEGIN SOLUTION rank the two claims
         // STUB: let _ = (self.incarnation, other.status);
         // A larger incarnation is the node's own answer to everything that was said about it before. Within one incarnation,
         // bad news is newer: a node goes from alive to suspect to dead, and never back.
@@ -174,7 +174,7 @@ impl Node for Member {
 impl Member {
     /// A round begins. The first one begins when the node starts.
     fn on_round(&mut self, ctx: &mut Context<Self>) {
-        // BEGIN SOLUTION suspect a silent node; ping a member, and sometimes an address off the list; set the timer again
+        // BEGIN SOLUTION carry out one round
         // STUB: let _ = (ctx, self.pinged, ROUND, Status::Suspect);
         if let Some(silent) = self.pinged.take()
             && let Some(&Claim { incarnation, .. }) = self.table.get(&silent)
@@ -212,7 +212,7 @@ impl Member {
 
     /// Another node asks whether this one is running. The claims in its message have been learned already.
     fn on_ping(&mut self, ctx: &mut Context<Self>, from: NodeId) {
-        // BEGIN SOLUTION answer with what this node knows
+        // BEGIN SOLUTION answer the ping
         // STUB: let _ = (ctx, from);
         // Even if the table says that the sender is dead: that is how the sender hears of it, and can deny it.
         ctx.send(from, Message::Ack(self.table.clone()));
@@ -221,7 +221,7 @@ impl Member {
 
     /// Another node says that it is running. The claims in its message have been learned already.
     fn on_ack(&mut self, from: NodeId) {
-        // BEGIN SOLUTION note that the pinged node has answered
+        // BEGIN SOLUTION take the answer into account
         // STUB: let _ = from;
         if self.pinged == Some(from) {
             self.pinged = None;
@@ -229,10 +229,9 @@ impl Member {
         // END SOLUTION
     }
 
-    /// This node hears a claim about some node, possibly itself. The claim may be known already, or older than the
-    /// known one.
+    /// This node hears a claim about some node.
     fn learn(&mut self, ctx: &mut Context<Self>, node: NodeId, claim: Claim) {
-        // BEGIN SOLUTION keep the newer claim; give a suspected node time to deny it; deny false claims about this node
+        // BEGIN SOLUTION take the claim into account
         // STUB: let _ = (ctx, node, SUSPICION, self.table.contains_key(&node));
         // STUB: let _ = claim.overrides(claim);
         let known = self.table.get(&node);
@@ -262,7 +261,7 @@ impl Member {
 
     /// The time that a suspected node had to deny the suspicion is over.
     fn on_suspicion(&mut self, ctx: &mut Context<Self>, node: NodeId, incarnation: u64) {
-        // BEGIN SOLUTION declare the node dead if it has not denied the suspicion
+        // BEGIN SOLUTION draw a conclusion about the node
         // STUB: let _ = (ctx, node, incarnation, Status::Dead);
         // If the node has denied the suspicion, the table has a larger incarnation, and this changes nothing.
         let status = Status::Dead;

@@ -43,7 +43,7 @@ impl Ring {
 
     /// Adds a machine that is not a member. With capacity two, it takes twice as many keys as with capacity one.
     pub fn join(&mut self, machine: MachineId, capacity: u64) {
-        // BEGIN SOLUTION put the machine on the circle, at many places for each unit of its capacity
+        // BEGIN SOLUTION give the machine its fair share of the keys
         // STUB: let _ = (machine, capacity);
         for number in 0..PLACES * capacity {
             self.places.insert(place(machine, number), machine);
@@ -53,7 +53,7 @@ impl Ring {
 
     /// Removes a machine that is a member.
     pub fn leave(&mut self, machine: MachineId) {
-        // BEGIN SOLUTION take all places of the machine off the circle
+        // BEGIN SOLUTION hand the machine's keys to the others
         // STUB: let _ = machine;
         // Find them by their machine. Computing them again would take its capacity, which is known only when it joins.
         self.places.retain(|_, whose| *whose != machine);
@@ -67,7 +67,7 @@ impl Ring {
 
     /// The machines that hold this many copies of the key, the owner first.
     pub fn holders(&self, key: &str, copies: usize) -> Vec<MachineId> {
-        // BEGIN SOLUTION walk around the circle once, from the place of the key, and take each machine that you have not met yet
+        // BEGIN SOLUTION list the holders of the key
         // STUB: let _ = (key, copies);
         let start = hash(key);
         // Once around: to the end, and then from the beginning to where the walk started. There are no other

@@ -169,9 +169,9 @@ impl Leader {
         // END SOLUTION
     }
 
-    /// A follower has applied the log up to this position, or had when it sent this message.
+    /// A follower reports its position.
     fn on_applied(&mut self, from: NodeId, position: u64) {
-        // BEGIN SOLUTION note how far the follower has come
+        // BEGIN SOLUTION take the report into account
         // STUB: let _ = (from, position);
         let known = self.applied.entry(from).or_default();
         // A message that was overtaken reports less than the leader already knows.
@@ -179,10 +179,9 @@ impl Leader {
         // END SOLUTION
     }
 
-    /// It is time to check whether a follower is behind. It may not have received a change, or its confirmation may
-    /// not have arrived.
+    /// It is time to check whether a follower is behind.
     fn catch_up(&mut self, ctx: &mut Context<Replica>) {
-        // BEGIN SOLUTION send every follower the part of the log that it is not known to have applied
+        // BEGIN SOLUTION make sure that every follower catches up
         // STUB: let _ = ctx;
         for &follower in ctx.peers().iter() {
             let applied = self.applied_by(follower);
@@ -198,7 +197,7 @@ impl Leader {
 
     /// A client asks how far behind a follower is. Answer it at once.
     fn on_lag(&self, ctx: &mut Context<Replica>, call: Call, follower: NodeId) {
-        // BEGIN SOLUTION answer with the number of changes that the follower is not known to have applied
+        // BEGIN SOLUTION answer with the lag
         // STUB: let _ = (ctx, call, follower);
         // What was sent does not count, only what the follower has confirmed.
         let lag = self.log.len() as u64 - self.applied_by(follower);
@@ -225,17 +224,16 @@ impl Follower {
 
     /// A client reads from this follower, and wants the number at this position or a later one.
     fn on_read(&mut self, ctx: &mut Context<Replica>, call: Call, at_least: u64) {
-        // BEGIN SOLUTION answer if the log is applied that far, otherwise let the read wait
+        // BEGIN SOLUTION give the client a number that is recent enough
         // STUB: let _ = (ctx, call, at_least, &self.waiting);
         self.waiting.entry(at_least).or_default().push(call);
         self.answer_reads(ctx);
         // END SOLUTION
     }
 
-    /// The leader sends a part of the log. It may be the next part, a part that has already been applied, or a later
-    /// part, because a message in between was lost or is late.
+    /// The leader sends a part of the log.
     fn on_entries(&mut self, ctx: &mut Context<Replica>, first: u64, changes: Vec<Change>) {
-        // BEGIN SOLUTION apply what comes next, and nothing else; then answer reads, and tell the leader your position
+        // BEGIN SOLUTION follow the log
         // STUB: let _ = (ctx, first, changes);
         let before = self.state.position;
         for (position, change) in (first..).zip(changes) {

@@ -1,8 +1,7 @@
 //! A register without a leader: every operation asks a majority, and any two majorities have a node in common.
 //!
-//! Each node holds a copy of one value. The node that gets a client's request does the work: it asks a majority of the
-//! nodes which version they have, and has a majority store the result before it answers. Meanwhile, a minority can be
-//! down, slow or cut off.
+//! Each node holds a copy of one value. The node that gets a client's request does the work, with the help of a majority.
+//! Meanwhile, a minority can be down, slow or cut off.
 
 use std::collections::BTreeMap;
 // BEGIN SOLUTION
@@ -182,7 +181,7 @@ impl Replica {
 
     /// A client has sent a request. Answer it, now or later, with `ctx.reply(call, response)`.
     fn begin(&mut self, ctx: &mut Context<Self>, call: Call, request: Request) {
-        // BEGIN SOLUTION give the operation a number, remember it, and ask the other nodes which version they have
+        // BEGIN SOLUTION start the operation; the lines above are only a sketch
         // STUB: let number = 1;
         // STUB: let _ = ctx;
         // STUB: self.operations.insert(number, Operation { call, request });
@@ -203,9 +202,9 @@ impl Replica {
         // END SOLUTION
     }
 
-    /// A node has answered `Ask`. The operation may be waiting for this answer, may be in its second phase, or may be over.
+    /// A node has answered `Ask`.
     fn on_have(&mut self, ctx: &mut Context<Self>, from: NodeId, number: u64, version: Version) {
-        // BEGIN SOLUTION note which version it has; once a majority has answered, have a majority store the result
+        // BEGIN SOLUTION move the operation on once you know enough
         // STUB: let _ = (ctx, from, version);
         // STUB: let waits = self.operations.get(&number);
         // STUB: let _ = waits.map(|operation| (operation.call, operation.request));
@@ -245,9 +244,9 @@ impl Replica {
         // END SOLUTION
     }
 
-    /// A node asks this one to store a version. It may be newer than the version here, the same, or older.
+    /// A node asks this one to store a version.
     fn on_store(&mut self, ctx: &mut Context<Self>, from: NodeId, number: u64, version: Version) {
-        // BEGIN SOLUTION store it unless the version here is newer; confirm it, but only once a crash cannot undo it
+        // BEGIN SOLUTION answer with a `Stored` that is true
         // STUB: let _ = (ctx, from, number, version);
         self.keep(ctx, version);
         // Confirm even if the version here is newer: an operation that asks this node will find that one, which is just
@@ -256,9 +255,9 @@ impl Replica {
         // END SOLUTION
     }
 
-    /// A node has answered `Store`. The operation may be waiting for this answer, or may be over.
+    /// A node has answered `Store`.
     fn on_stored(&mut self, ctx: &mut Context<Self>, from: NodeId, number: u64) {
-        // BEGIN SOLUTION note that it has stored the version; once a majority has, answer the client
+        // BEGIN SOLUTION answer the client once that is safe
         // STUB: let _ = (ctx, from, number);
         let majority = majority(ctx);
         let Some(operation) = self.operations.get_mut(&number) else {
@@ -280,7 +279,7 @@ impl Replica {
 
     /// Not enough nodes have answered in time. Are they down or slow, or were messages lost? This node cannot tell.
     fn on_ask_again(&mut self, ctx: &mut Context<Self>, number: u64) {
-        // BEGIN SOLUTION if the operation still needs answers, ask the nodes that have not answered, and keep asking
+        // BEGIN SOLUTION keep the operation going
         // STUB: let _ = (ctx, number);
         self.ask(ctx, number);
         // END SOLUTION

@@ -72,9 +72,9 @@ impl Balancer {
         picked
     }
 
-    /// The health checker has checked a server. It reports every result, even if nothing has changed.
+    /// The health checker has checked a server.
     pub fn checked(&mut self, server: ServerId, health: Health) {
-        // BEGIN SOLUTION remember whether the server can be picked from now on
+        // BEGIN SOLUTION take the report into account
         // STUB: let _ = (server, health);
         // Nothing else changes. When a server goes down, its outstanding requests stay outstanding: each of them will end
         // and be reported. And turns continue where they were. Otherwise, frequent changes of health would give the
@@ -85,7 +85,7 @@ impl Balancer {
 
     /// A request has been sent to this server.
     fn sent_to(&mut self, server: ServerId) {
-        // BEGIN SOLUTION count one more outstanding request
+        // BEGIN SOLUTION take the new request into account
         // STUB: let _ = server;
         self.servers[server.0].outstanding += 1;
         // END SOLUTION
@@ -93,7 +93,7 @@ impl Balancer {
 
     /// A request that was sent to this server has ended.
     pub fn ended(&mut self, server: ServerId, outcome: Outcome) {
-        // BEGIN SOLUTION subtract one outstanding request
+        // BEGIN SOLUTION take the end of the request into account
         // STUB: let _ = (server, outcome);
         // However the request ended, the server is no longer busy with it. If only answers were counted down, a server that
         // once failed would look busy forever.
@@ -105,14 +105,14 @@ impl Balancer {
 
     /// Takes turns among the servers that are up.
     fn in_turn(&mut self) -> Option<ServerId> {
-        // BEGIN SOLUTION pick the next server that is up, and continue after it next time
+        // BEGIN SOLUTION pick the server whose turn it is
         self.next_with(|_| true)
         // END SOLUTION
     }
 
     /// Picks a server with the fewest outstanding requests among those that are up. Servers that tie take turns.
     fn least_outstanding(&mut self) -> Option<ServerId> {
-        // BEGIN SOLUTION find the smallest number of outstanding requests, and pick the next server that has it
+        // BEGIN SOLUTION pick the least busy server
         // Look only at servers that are up. A server that is down will soon have the fewest of all, because its
         // requests fail: without this filter, the balancer would send everything to the one server that cannot do the
         // work.
@@ -128,7 +128,7 @@ impl Balancer {
 
     /// Draws two servers that are up, and picks the one with fewer outstanding requests.
     fn two_choices(&mut self, random: &mut Random) -> Option<ServerId> {
-        // BEGIN SOLUTION draw two different servers that are up, and compare them
+        // BEGIN SOLUTION pick the less busy of two random servers
         // STUB: let _ = random;
         // Draw only from servers that are up. Drawing from all servers until you have two that are up takes longer the
         // fewer are up, and never ends if only one is.

@@ -126,7 +126,7 @@ impl Node for Peer {
 impl Stub {
     /// The client sends a request. Answer it, now or later, with `ctx.reply(call, response)`.
     fn on_call(&mut self, ctx: &mut Context<Peer>, call: Call, request: Request) {
-        // BEGIN SOLUTION remember the call, send it to the server, and set a timer in case no answer comes
+        // BEGIN SOLUTION get the request to the server
         // STUB: let _ = (ctx, call, request);
         self.calls += 1;
         self.waiting = Some((call, self.calls, request));
@@ -134,9 +134,9 @@ impl Stub {
         // END SOLUTION
     }
 
-    /// An answer arrives from the server. It may be for the waiting call, or a late one for an earlier call.
+    /// An answer arrives from the server.
     fn on_answer(&mut self, ctx: &mut Context<Peer>, number: u64, response: Response) {
-        // BEGIN SOLUTION reply to the waiting call, if this answer belongs to it
+        // BEGIN SOLUTION give the client its answer
         // STUB: let _ = (ctx, number, response, self.waiting);
         // Compare the numbers: a late answer to an earlier call must not be mistaken for the answer to this one.
         if let Some((call, waiting, _)) = self.waiting
@@ -149,9 +149,9 @@ impl Stub {
         // END SOLUTION
     }
 
-    /// No answer came in time. Was the request lost, or the answer, or is one of them delayed? The stub cannot know.
+    /// No answer came in time.
     fn on_ask_again(&mut self, ctx: &mut Context<Peer>) {
-        // BEGIN SOLUTION if a call is still waiting, retry it, and keep retrying until it is answered
+        // BEGIN SOLUTION make sure that the call is answered in the end
         // STUB: let _ = ctx;
         // It is the same call, so it keeps its number. That is how the server recognizes it.
         self.ask(ctx);
@@ -170,9 +170,9 @@ impl Stub {
 }
 
 impl Server {
-    /// A request arrives from a stub. It may be new, or one that has arrived before.
+    /// A request arrives from a stub.
     fn on_ask(&mut self, ctx: &mut Context<Peer>, from: NodeId, number: u64, request: Request) {
-        // BEGIN SOLUTION carry out the request, unless that has already been done; answer it either way
+        // BEGIN SOLUTION serve the request; each call counts exactly once
         // STUB: let _ = (ctx, from, number, request, self.total);
         let response = match self.last.get(&from) {
             // A late duplicate: the stub has made a newer call since, so it no longer waits for this answer.

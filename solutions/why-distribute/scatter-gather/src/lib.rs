@@ -155,7 +155,7 @@ impl Node for Machine {
 impl Coordinator {
     /// A client wants these lines counted. Sooner or later, answer with `ctx.reply(call, Response::Counted(words))`.
     fn on_count(&mut self, ctx: &mut Context<Machine>, call: Call, lines: Lines) {
-        // BEGIN SOLUTION give each worker its part of the lines, and set a timer in case a worker does not answer
+        // BEGIN SOLUTION spread the work over the workers
         // STUB: let _ = (ctx, call, lines);
         self.started += 1;
         let job = self.started;
@@ -178,8 +178,7 @@ impl Coordinator {
         // END SOLUTION
     }
 
-    /// A worker has counted some lines. They may be a missing part, a part whose result has already arrived, or a part of a
-    /// job that was answered long ago.
+    /// A worker has counted some lines.
     fn on_counted(
         &mut self,
         ctx: &mut Context<Machine>,
@@ -188,7 +187,7 @@ impl Coordinator {
         lines: Lines,
         words: Words,
     ) {
-        // BEGIN SOLUTION add the words if this part was missing; if no part is missing now, answer the client
+        // BEGIN SOLUTION gather the result, and answer the client once the count is complete
         // STUB: let _ = (ctx, from, job, lines, words);
         // It does not matter which worker sent it: any of them would return the same result.
         let _ = from;
@@ -214,7 +213,7 @@ impl Coordinator {
 
     /// The workers have had enough time. Is one of them down or slow, or was a message lost? There is no telling.
     fn on_overdue(&mut self, ctx: &mut Context<Machine>, job: u64) {
-        // BEGIN SOLUTION give each part that is still missing to another worker, and wait again
+        // BEGIN SOLUTION make sure that the count is answered in time
         // STUB: let _ = (ctx, job);
         let Some(waiting) = self.jobs.get_mut(&job) else {
             return;
