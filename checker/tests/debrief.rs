@@ -28,6 +28,10 @@ fn students_get_it_without_solutions() {
     course
         .write(PAGE_FILE, PAGE)
         .write(".faultline/progress.toml", PASSED);
+    course.write(
+        "exercises/basics/doubling/hunt.json",
+        r#"{"format":1,"cases":[]}"#,
+    );
     insta::assert_snapshot!("students", session(&course, &[DEBRIEF]));
 }
 

@@ -335,6 +335,14 @@ fn all_that_pages_of_this_course_point_to_is_there() {
     }
 }
 
+#[test]
+fn every_exercise_of_this_course_has_a_debrief_and_answers_its_questions() {
+    for exercise in course::read(&root()).unwrap().exercises() {
+        let debrief = course::book::debrief::read(&root(), exercise).unwrap();
+        assert!(debrief.lesson.is_some(), "`{}` has no debrief", exercise.id);
+    }
+}
+
 /// The rows of CONTRIBUTING.md's tables under "What is taught where": ideas, page.
 fn taught() -> Vec<[String; 2]> {
     let text = fs::read_to_string(root().join("CONTRIBUTING.md")).unwrap();

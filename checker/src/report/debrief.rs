@@ -23,10 +23,30 @@ pub fn debrief(root: &Path, edition: Edition, exercise: &Exercise, page: &Debrie
         lines.extend(another_design(root, exercise).unwrap_or_default());
         parts.push(lines);
     }
+    parts.push(games(exercise));
     let parts = parts.into_iter();
     parts
         .flat_map(|part| part.into_iter().chain([String::new()]))
         .collect()
+}
+
+/// The commands that a pass unlocks.
+fn games(exercise: &Exercise) -> Vec<String> {
+    let id = &exercise.id;
+    let mut lines = Vec::new();
+    if exercise.folder.join("hunt.json").exists() {
+        lines.extend(verbatim("Hunt", &format!("cargo checker hunt {id}")));
+        lines.extend(field("", "Read the story of a failure, and name its bug."));
+    }
+    lines.extend(verbatim(
+        "Sabotage",
+        &format!("cargo checker sabotage {id}"),
+    ));
+    lines.extend(field(
+        "",
+        "Break a copy of your code, and predict what fails.",
+    ));
+    lines
 }
 
 /// The first design in `right/`, with the first sentence of its documentation.

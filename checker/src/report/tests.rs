@@ -295,6 +295,17 @@ fn wholes() -> Vec<(&'static str, Graded)> {
 }
 
 #[test]
+fn a_script_does_not_count_its_one_run() {
+    let mut results = results([Outcome::Passed, Outcome::Passed, Outcome::Passed]);
+    results[0].effort = Effort {
+        schedules: 1,
+        ..Effort::default()
+    };
+    let told = with_report(&Graded::Ran(results), Kind::Node, Next::Done, text);
+    assert_snapshot!("text-scripted", told);
+}
+
+#[test]
 fn whole_exercises_as_text_json_and_junit() {
     for (name, graded) in wholes() {
         let told = with_report(&graded, Kind::Node, Next::Done, text);

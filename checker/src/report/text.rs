@@ -1,7 +1,7 @@
 //! The report for people.
 
 use colored::{Color, Colorize};
-use simulator::record::{Explored, Extent};
+use simulator::record::{Effort, Explored, Extent};
 
 use super::layout::row;
 use super::outcome::{has_plan, headline, in_full, replay_command};
@@ -54,7 +54,7 @@ fn ran(report: &Report<'_>, results: &[ScenarioResult]) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for result in results {
         if result.outcome == Outcome::Passed {
-            let right = format!("{} · {}", runs(result), count(result.points, "point"));
+            let right = effort_and_points(result);
             lines.extend(styled(
                 row(&format!("✓ {}", result.title), &right),
                 Kind::Passed,
@@ -113,21 +113,25 @@ fn failure(report: &Report<'_>, result: &ScenarioResult) -> Vec<String> {
     lines
 }
 
-fn runs(result: &ScenarioResult) -> String {
-    // A scripted scenario has neither schedules nor seeds, and runs once.
-    let runs = count(
-        (result.effort.schedules + result.effort.seeds).max(1),
-        "run",
-    );
-    match result.effort.explored {
-        None => runs,
-        Some(Explored { states, extent, .. }) => {
-            let states = count(states, "state");
-            match extent {
-                Extent::Everything => format!("{runs}, all {states}"),
-                Extent::States | Extent::Memory => format!("{runs}, the first {states}"),
-            }
-        }
+/// How much was tried, and the points that it earned.
+fn effort_and_points(result: &ScenarioResult) -> String {
+    let Effort {
+        schedules,
+        seeds,
+        explored,
+        ..
+    } = result.effort;
+    // A script or a plan has only one run. Beside thousands, "1 run" would look as if the search had broken off.
+    let runs = (schedules > 1 || seeds > 0).then(|| count(schedules + seeds, "run"));
+    let states = explored.map(|Explored { states, extent, .. }| match extent {
+        Extent::Everything => format!("all {}", count(states, "state")),
+        Extent::States | Extent::Memory => format!("the first {}", count(states, "state")),
+    });
+    let tried: Vec<String> = runs.into_iter().chain(states).collect();
+    let points = count(result.points, "point");
+    match tried.is_empty() {
+        true => points,
+        false => format!("{} · {points}", tried.join(", ")),
     }
 }
 

@@ -53,6 +53,8 @@ async function opened(path, { theme = "light", width = 1280, ...options } = {}) 
   return { page, complaints, close: () => context.close() };
 }
 
+const unfold = (page) => page.locator("details.spoiler, details.debrief").evaluateAll((all) => all.forEach((fold) => (fold.open = true)));
+
 // The first page on which there is such a thing.
 async function withA(selector) {
   for (const path of PAGES) {
@@ -73,6 +75,7 @@ for (const path of PAGES)
     for (const theme of THEMES)
       test(`${path} at ${width} pixels, ${theme}`, async () => {
         const { page, complaints, close } = await opened(path, { theme, width });
+        await unfold(page);
         await screenshot(page, `${path.replaceAll("/", "-").replace(".html", "")}-${width}-${theme}`);
         assert.equal(await page.locator("main h1").count(), 1, "a page has one title");
         assert.equal(await overflow(page), 0, "nothing is wider than the page");
@@ -169,6 +172,21 @@ test("a picture is stepped through with the mouse", async () => {
   assert.ok(next >= 0, names.join(", "));
   await buttons.nth(next).click();
   assert.equal(await figure.getAttribute("data-at"), "0");
+  await close();
+});
+
+test("traps, answers and the debrief are folded, open without JavaScript, and are printed", async () => {
+  const { page, close } = await opened("replication/primary-backup.html", { javaScriptEnabled: false });
+  const shown = (fold) => fold.locator("p").first().evaluate((text) => text.checkVisibility());
+  for (const selector of ["details.spoiler:has(figure.fl)", "blockquote details", "details.debrief"]) {
+    const fold = page.locator(selector).first();
+    await page.emulateMedia({ media: "print" });
+    assert.ok(await shown(fold), `${selector} is printed`);
+    await page.emulateMedia({ media: "screen" });
+    assert.ok(!(await shown(fold)), `${selector} is folded`);
+    await fold.locator("summary").first().click();
+    assert.ok(await shown(fold), `${selector} opens`);
+  }
   await close();
 });
 
