@@ -160,14 +160,26 @@ pub(super) fn decisive(trace: &Trace, wrong: Wrong) -> BTreeSet<usize> {
     answered.into_iter().chain(ending).collect()
 }
 
-/// Returns what the wrong answer rested on: for each field of its node, the event that last changed the field. Without an
-/// answer, that node is the first one that the broken promise names.
+/// Returns what the wrong answer rested on. If it is not certain which answer that is, this looks at two nodes: the first
+/// one that the broken promise names, and the one that answered last.
 pub(super) fn rested_on(trace: &Trace, wrong: Wrong) -> BTreeSet<usize> {
-    let (node, events) = match wrong {
-        Wrong::Marked(wrong) => (trace.events[wrong].node, &trace.events[..=wrong]),
-        Wrong::Guessed(wrong) => (trace.events[wrong].node, &trace.events[..]),
-        Wrong::Unknown => (named_nodes(trace).first().copied(), &trace.events[..]),
-    };
+    if let Wrong::Marked(wrong) = wrong {
+        return last_changes(trace, trace.events[wrong].node, wrong + 1);
+    }
+    let is_reply = |event: &&TraceEvent| matches!(event.what, TraceEventKind::Reply { .. });
+    let answered = trace
+        .events
+        .iter()
+        .rfind(is_reply)
+        .and_then(|reply| reply.node);
+    let nodes = BTreeSet::from([named_nodes(trace).first().copied(), answered]);
+    let changes = |node| last_changes(trace, node, trace.events.len());
+    nodes.into_iter().flat_map(changes).collect()
+}
+
+/// Returns, for each field of a node, the last event before `end` that changed it.
+fn last_changes(trace: &Trace, node: Option<usize>, end: usize) -> BTreeSet<usize> {
+    let events = &trace.events[..end];
     let its = events
         .iter()
         .enumerate()

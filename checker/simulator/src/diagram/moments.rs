@@ -189,10 +189,15 @@ pub(super) fn moments(trace: &Trace) -> Vec<Moment<'_>> {
 
 /// Returns the places of the moments that get a row.
 pub(super) fn choose(trace: &Trace, moments: &[Moment<'_>]) -> BTreeSet<usize> {
-    // Saying that two rows are missing takes almost as much room as showing them.
-    if moments.len() <= ENOUGH + 2 {
+    let chosen = most_telling(trace, moments);
+    // Saying that three rows are missing takes almost as much room as showing them.
+    if moments.len() <= MOST.min(chosen.len().max(ENOUGH) + 3) {
         return (0..moments.len()).collect();
     }
+    chosen
+}
+
+fn most_telling(trace: &Trace, moments: &[Moment<'_>]) -> BTreeSet<usize> {
     let of_clients = trace
         .calls
         .iter()
