@@ -115,10 +115,15 @@ impl Signs {
 
     /// How much two failures look alike, from 0 to 1.
     fn likeness(&self, other: &Signs) -> f64 {
+        let promise = self.outcome == other.outcome && self.promise == other.promise;
+        (f64::from(u8::from(promise)) + 4.0 * self.story_likeness(other)) / 5.0
+    }
+
+    /// The same without their promises, for failures of different scenarios.
+    fn story_likeness(&self, other: &Signs) -> f64 {
         if self.outcome != other.outcome {
             return 0.0;
         }
-        let promise = f64::from(u8::from(self.promise == other.promise));
         let said = overlap(&set(&self.said), &set(&other.said));
         let faults = overlap(&self.faults, &other.faults);
         let (fewer, more) = (
@@ -127,7 +132,7 @@ impl Signs {
         );
         let operations = (fewer + 1) as f64 / (more + 1) as f64;
         // What was said tells mistakes apart better than anything else.
-        (promise + 2.0 * said + faults + operations) / 5.0
+        (2.0 * said + faults + operations) / 4.0
     }
 }
 
@@ -171,7 +176,13 @@ impl Seen {
     ) -> Option<&'k str> {
         let mut alike: Vec<(f64, &Mistake)> = known
             .iter()
-            .map(|mistake| (self.likeness(mistake), mistake))
+            .map(|mistake| {
+                (
+                    self.likeness(mistake)
+                        .midpoint(self.explains(mistake, test)),
+                    mistake,
+                )
+            })
             .collect();
         alike.retain(|(likeness, _)| *likeness >= CLEAR);
         alike.sort_by(|(one, _), (other, _)| other.total_cmp(one));
@@ -190,6 +201,19 @@ impl Seen {
                 || exercise.hint(name).is_some_and(|hint| fits(hint, faults))
         };
         names.into_iter().find(makes_sense)
+    }
+
+    /// How much the failure of `test` looks like any failure of a mistake, from 0 to 1. Code often has two bugs, and the
+    /// hint must be about the one in the story.
+    fn explains(&self, mistake: &Mistake, test: &str) -> f64 {
+        let Some(told) = self.failures.get(test) else {
+            return 0.0;
+        };
+        let alike = mistake
+            .failures
+            .values()
+            .map(|signs| told.story_likeness(signs));
+        alike.fold(0.0, f64::max)
     }
 
     /// How much of the way in which a mistake fails is seen here, from 0 to 1.
@@ -413,6 +437,27 @@ mod tests {
             hint(&[("all_agree", another)], "all_agree").as_deref(),
             Some("all_agree")
         );
+    }
+
+    #[test]
+    fn with_two_bugs_each_story_gets_the_hint_of_its_own() {
+        let failures = [
+            (
+                "all_agree",
+                signs("all agree", "n1 answers 3", &[Fault::Duplicate]),
+            ),
+            (
+                "writes_last",
+                signs("writes last", "4 is gone", &[Fault::Crash]),
+            ),
+        ];
+        let known = [
+            seen(&failures[..1]).known("counts-twice"),
+            seen(&failures[1..]).known("never-syncs"),
+        ];
+        let hints = ["all_agree", "writes_last"]
+            .map(|test| seen(&failures).hint(&exercise(), &known, test));
+        assert_eq!(hints, [Some("counts-twice"), Some("never-syncs")]);
     }
 
     #[test]
