@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::label::fields;
-use crate::trace::{Trace, TraceCall, TraceEvent, TraceEventKind};
+use crate::trace::{Fate, Trace, TraceCall, TraceEvent, TraceEventKind};
 
 /// If only the check makes calls, a story lists this many of them.
 const LISTED_CALLS: usize = 4;
@@ -227,4 +227,23 @@ pub(super) fn explaining(trace: &Trace, last: Option<usize>) -> BTreeSet<usize> 
         }
     }
     explaining
+}
+
+/// Returns the arrivals that go with a fault: the original of each duplicate, and the first retry of each lost message.
+pub(super) fn twins(trace: &Trace) -> BTreeSet<usize> {
+    let hit = trace
+        .messages
+        .iter()
+        .filter(|hit| hit.copy_of.is_some() || hit.fate == Fate::Lost);
+    hit.filter_map(|hit| {
+        trace.events.iter().position(|event| {
+            let TraceEventKind::Deliver { message } = event.what else {
+                return false;
+            };
+            let twin = &trace.messages[message];
+            (twin.from, twin.to, &twin.contents) == (hit.from, hit.to, &hit.contents)
+                && twin.sent >= hit.sent
+        })
+    })
+    .collect()
 }

@@ -29,7 +29,7 @@ use crate::label::{fit, shorten};
 use crate::time::micros_in_words;
 use crate::trace::{Fate, Trace, TraceEventKind, TraceMessage, TraceSpanKind};
 pub(crate) use blame::listed_calls;
-use moments::{Moment, What, choose, moments};
+use moments::{Moment, What, choose, has_ended, moments};
 
 /// The maximum width of a diagram, in columns. A report indents it by four and stays within 80.
 pub const WIDTH: usize = 76;
@@ -424,7 +424,7 @@ fn lifelines(trace: &Trace, layout: &Layout, at: Time) -> Row {
     for (index, column) in layout.nodes.iter().enumerate() {
         let Some(column) = *column else { continue };
         let trouble = trace.spans.iter().find_map(|span| {
-            let now = span.from <= at && at < span.until;
+            let now = span.from <= at && (at < span.until || !has_ended(trace, span));
             match span.what {
                 TraceSpanKind::Down { node } if now && node == index => Some("░"),
                 TraceSpanKind::Paused { node } if now && node == index => Some("┊"),

@@ -4,10 +4,11 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::blame::{
-    Wrong, decisive, explaining, listed_calls, named_calls, named_nodes, rested_on, wrong_answer,
+    Wrong, decisive, explaining, listed_calls, named_calls, named_nodes, rested_on, twins,
+    wrong_answer,
 };
 use crate::Time;
-use crate::trace::{Fate, Trace, TraceEventKind, TraceSpanKind};
+use crate::trace::{Fate, Trace, TraceEventKind, TraceSpan, TraceSpanKind};
 use crate::world::SCRIPT;
 
 /// The usual number of rows. A diagram has more only if the story needs them.
@@ -166,7 +167,7 @@ pub(super) fn moments(trace: &Trace) -> Vec<Moment<'_>> {
             event: span.events_before,
             what: What::Begins(&span.what),
         });
-        if has_rows && (span.until < trace.end || span.events_until < trace.events.len()) {
+        if has_rows && has_ended(trace, span) {
             moments.push(Moment {
                 at: span.until,
                 event: span.events_until,
@@ -185,6 +186,11 @@ pub(super) fn moments(trace: &Trace) -> Vec<Moment<'_>> {
         (moment.at, ends, moment.event, is_event)
     });
     moments
+}
+
+/// Returns whether a fault ended before the run did.
+pub(super) fn has_ended(trace: &Trace, span: &TraceSpan) -> bool {
+    span.until < trace.end || span.events_until < trace.events.len()
 }
 
 /// Returns the places of the moments that get a row.
@@ -220,7 +226,7 @@ fn most_telling(trace: &Trace, moments: &[Moment<'_>]) -> BTreeSet<usize> {
     let times: Vec<usize> = moments.iter().map(&mut count).collect();
     let is_new: Vec<bool> = times.iter().map(|times| *times == 1).collect();
     let decisive = decisive(trace, wrong);
-    let rested_on = rested_on(trace, wrong);
+    let rested_on = &rested_on(trace, wrong) | &twins(trace);
     let wrong = wrong.event();
     let named = named_calls(trace, wrong);
     let on_disk = last_on_disk(moments);
