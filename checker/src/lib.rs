@@ -19,6 +19,7 @@ pub mod progress;
 pub mod quiz;
 pub mod report;
 pub mod rooms;
+pub mod sabotage;
 pub mod scratch;
 pub mod stub;
 pub mod watch;

@@ -5,6 +5,7 @@ use std::process::ExitCode;
 
 use checker::cli::{Cli, Command, RunArgs};
 use checker::color::Color;
+use checker::quiz::ask::at_desk;
 use checker::rooms::{self, Room};
 use checker::{commands, program, watch};
 use clap::Parser;
@@ -29,6 +30,10 @@ fn carry_out(command: Option<Command>, color: Color) -> Result<Exit> {
         Some(Command::Hint(args)) => commands::hint(&course()?, &args, &mut out()),
         Some(Command::Debrief(args)) => commands::debrief(&course()?, &args, &mut out()),
         Some(Command::Solution(args)) => commands::solution(&course()?, &args, &mut out()),
+        Some(Command::Hunt(args)) => at_desk(|desk| commands::hunt(&course()?, &args, desk)),
+        Some(Command::Sabotage(args)) => {
+            at_desk(|desk| commands::sabotage(&course()?, &args, color, desk))
+        }
         Some(Command::Reset(args)) => commands::reset(&course()?, &args, &mut out()),
         Some(Command::Continue(args)) => commands::continue_exercise(&course()?, &args, &mut out()),
         Some(Command::Completions { shell }) => commands::completions(shell, &mut out()),

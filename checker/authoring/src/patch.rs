@@ -7,7 +7,7 @@ use course::problem::{Code, Problem, did_you_mean};
 use course::source::Source;
 use course::table::At;
 
-const HEADERS: [&str; 4] = ["Bug", "Caught-by", "Breaks", "Hint"];
+const HEADERS: [&str; 5] = ["Bug", "Caught-by", "Breaks", "Hint", "Hunt"];
 
 /// The maximum number of lines in a hunk. No file of a course is longer.
 const LINES: usize = 1_000_000;
@@ -23,6 +23,8 @@ pub struct WrongPatch {
     pub caught_by: Vec<At<String>>,
     /// The promise that it breaks: words quoted from the contract.
     pub breaks: Option<At<String>>,
+    /// How its story points to this bug. If this is present, the bug is a question in the hunt.
+    pub hunt: Option<String>,
     hint: Option<At<String>>,
     body: usize,
     hunks: Vec<Range<usize>>,
@@ -57,6 +59,7 @@ pub fn parse(source: &Source) -> Result<WrongPatch, Vec<Problem>> {
             caught_by: head.caught_by,
             breaks: head.breaks,
             hint: head.hint,
+            hunt: head.hunt,
             body: lines[body].1.start,
             hunks,
         }),
@@ -222,10 +225,12 @@ struct Head {
     caught_by: Vec<At<String>>,
     breaks: Option<At<String>>,
     hint: Option<At<String>>,
+    hunt: Option<String>,
 }
 
 fn head(source: &Source, lines: &Lines, problems: &mut Vec<Problem>) -> Option<Head> {
     let (mut bug, mut caught_by, mut breaks, mut hint) = (None, None, None, None);
+    let mut hunt = None;
     for (line, span) in lines {
         // Lines that git writes above a diff.
         if line.trim().is_empty() || line.starts_with("diff ") || line.starts_with("index ") {
@@ -256,11 +261,12 @@ fn head(source: &Source, lines: &Lines, problems: &mut Vec<Problem>) -> Option<H
             }
             ("Breaks", Some((promise, _))) => breaks = Some((promise.to_owned(), span.clone())),
             ("Hint", Some((name, _))) => hint = Some((name.to_owned(), span.clone())),
+            ("Hunt", Some((explanation, _))) => hunt = Some(explanation.to_owned()),
             ("Bug", value @ Some(_)) => bug = value,
             ("Caught-by", value @ Some(_)) => caught_by = value,
             _ => {
                 let advice = did_you_mean(key, HEADERS).unwrap_or_else(|| {
-                    "above the diff, write only `Bug: …`, `Caught-by: …`, `Breaks: …` and `Hint: …`".to_owned()
+                    "above the diff, write only `Bug: …`, `Caught-by: …`, `Breaks: …`, `Hint: …` and `Hunt: …`".to_owned()
                 });
                 problems.push(
                     header("unknown line in the header of the patch".to_owned()).help(advice),
@@ -281,6 +287,7 @@ fn head(source: &Source, lines: &Lines, problems: &mut Vec<Problem>) -> Option<H
         caught_by: names(source, caught_by, start, problems),
         breaks,
         hint,
+        hunt,
     })
 }
 

@@ -7,6 +7,7 @@ use std::fs;
 use std::io::{BufRead, BufReader};
 use std::process::{Command, Stdio};
 
+use course::hunt::Hunt;
 use support::{Course, root};
 
 /// A course without exercises around the real simulator. Its folder stays, because building the simulator takes longest.
@@ -74,8 +75,41 @@ fn a_new_exercise_is_sound() {
     insta::assert_snapshot!("new-recorded", course.run(&["wrong", "record"]));
     let told = course.run(&["verify", "gaps"]);
     assert!(told.contains("✓ hints: the records of"), "{told}");
+    a_hunt_has_one_right_answer(&course);
     a_run_on_a_page_is_compared(&course);
     a_broken_solution_becomes_a_patch(&course);
+}
+
+/// Goes on with the course of the other test, so that nothing has to be built twice.
+fn a_hunt_has_one_right_answer(course: &Course) {
+    let patch = "solutions/queues/outbox/wrong/takes-the-last.patch";
+    let file = "exercises/queues/outbox/hunt.json";
+    let unmarked = course.read(patch);
+    course.write(
+        patch,
+        format!("Hunt: The smaller number comes last.\n{unmarked}"),
+    );
+    let record = || course.run(&["record", "outbox"]);
+    let mut told = vec![record(), record()];
+    course.replace(patch, "comes last", "wins");
+    told.push(course.run(&["record", "outbox", "--check"]));
+
+    let mut hunt: Hunt = serde_json::from_str(&course.read(file)).unwrap();
+    let case = &mut hunt.cases[0];
+    told.extend(
+        case.survivors
+            .iter()
+            .map(|bug| format!("survivor: {}\n", bug.slug)),
+    );
+    case.survivors[0] = case.culprit.clone();
+    course.write(file, serde_json::to_string(&hunt).unwrap());
+    let verified = course.run(&["verify", "outbox"]);
+    let (_, failed) = verified.split_once("✗ hunt").expect(&verified);
+    told.extend(failed.split("  ✓").next().map(str::to_owned));
+
+    course.write(patch, unmarked);
+    told.push(record());
+    insta::assert_snapshot!("new-hunt", told.concat());
 }
 
 /// Goes on with the course of the other test, so that nothing has to be built twice.

@@ -9,6 +9,7 @@ pub mod error;
 pub mod exercise;
 pub mod exit;
 pub mod form;
+pub mod hunt;
 pub mod id;
 pub mod leftovers;
 pub mod lexer;

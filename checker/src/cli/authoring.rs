@@ -21,7 +21,7 @@ pub enum AuthoringCommand {
         #[command(subcommand)]
         command: WrongCommand,
     },
-    /// For authors: record the runs shown in the book and the quizzes
+    /// For authors: record the runs shown in the book, quizzes and hunts
     Record(RecordArgs),
     /// For authors: generate the schemas that let editors complete manifest keys
     Schema(SchemaArgs),

@@ -59,6 +59,10 @@ pub enum Command {
     Debrief(DebriefArgs),
     /// Show the annotated solution to an exercise you have passed
     Solution(SolutionArgs),
+    /// After a pass: read the story of a failure, and name its bug
+    Hunt(HuntArgs),
+    /// After a pass: break a copy of your code, and predict what fails
+    Sabotage(SabotageArgs),
     /// Restore an exercise to its original state and back up your code
     Reset(ResetArgs),
     /// Start an exercise with your own code from an earlier one
@@ -140,6 +144,22 @@ pub struct SolutionArgs {
     /// Show the solution even if you have not passed the exercise
     #[arg(long)]
     pub reveal: bool,
+}
+
+/// `hunt`.
+#[derive(Clone, Debug, PartialEq, Eq, Args)]
+pub struct HuntArgs {
+    /// The exercise's id, or any unique prefix of it [default: the current exercise]
+    #[arg(value_name = "EXERCISE")]
+    pub exercise: Option<String>,
+}
+
+/// `sabotage`.
+#[derive(Clone, Debug, PartialEq, Eq, Args)]
+pub struct SabotageArgs {
+    /// The exercise's id, or any unique prefix of it [default: the current exercise]
+    #[arg(value_name = "EXERCISE")]
+    pub exercise: Option<String>,
 }
 
 /// `reset`.

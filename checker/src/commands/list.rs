@@ -8,6 +8,7 @@ use crate::progress::{self, Day, Progress};
 use crate::quiz;
 use course::error::Result;
 use course::exit::Exit;
+use course::hunt;
 use course::leftovers::{Leftover, leftovers};
 use course::model::{Course, Edition, Exercise};
 use course::quiz::{Quiz, load};
@@ -42,6 +43,9 @@ pub fn list(course: &Course, out: &mut dyn Write) -> Result<Exit> {
                 " "
             };
             writeln!(out, "{marker} {}", row(exercise, &progress, ids).trim_end())?;
+            if let Some(games) = games(course, exercise, &progress) {
+                writeln!(out, "{:15}{games}", "")?;
+            }
         }
     }
     writeln!(out)?;
@@ -136,6 +140,24 @@ fn row(exercise: &Exercise, progress: &Progress, ids: usize) -> String {
         "{state}{}  {title}{points:>14}{minutes:>8}",
         fit(&exercise.id, ids)
     )
+}
+
+/// The scores of hunt and sabotage, once there are any. A malformed hunt counts as empty.
+fn games(course: &Course, exercise: &Exercise, progress: &Progress) -> Option<String> {
+    let record = progress.record(&exercise.id);
+    if record.hunted.is_empty() && record.sabotaged.is_empty() {
+        return None;
+    }
+    let cases = hunt::read(&course.root, exercise).unwrap_or_default();
+    let hunt = match cases.len() {
+        0 => String::new(),
+        all => format!("hunt {}/{all} · ", record.bugs_found(&cases)),
+    };
+    let done = record.scenarios_sabotaged(exercise);
+    Some(format!(
+        "{hunt}sabotage {done}/{}",
+        exercise.scenarios.len()
+    ))
 }
 
 fn exercise_file(course: &Course, exercise: &Exercise) -> String {

@@ -5,11 +5,13 @@ mod continue_exercise;
 mod debrief;
 mod doctor;
 mod hint;
+mod hunt;
 mod list;
 mod quiz;
 mod replay;
 mod reset;
 mod run;
+mod sabotage;
 mod solution;
 
 pub use completions::completions;
@@ -17,14 +19,16 @@ pub use continue_exercise::{continue_exercise, offer};
 pub use debrief::debrief;
 pub use doctor::doctor;
 pub use hint::{hint, open_hint};
+pub use hunt::hunt;
 pub use list::list;
 pub use quiz::quiz;
 pub use replay::replay;
 pub use reset::reset;
 pub use run::run;
+pub use sabotage::sabotage;
 pub use solution::solution;
 
-use crate::progress::Progress;
+use crate::progress::{self, Progress, Record};
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 
@@ -35,6 +39,25 @@ fn chosen<'c>(course: &'c Course, name: Option<&str>, progress: &Progress) -> Re
         None => progress
             .current(course)
             .ok_or_else(|| Error::Usage(NO_EXERCISE.to_owned())),
+    }
+}
+
+/// The chosen exercise and its record, for a `game` that needs a pass.
+fn passed<'c>(
+    course: &'c Course,
+    name: Option<&str>,
+    game: &str,
+) -> Result<(&'c Exercise, Record)> {
+    let progress = progress::read(&course.root)?;
+    let exercise = chosen(course, name, &progress)?;
+    let id = &exercise.id;
+    match progress.record(id) {
+        record if record.passed() => Ok((exercise, record)),
+        _ => Err(Error::Usage(format!(
+            "you have not passed `{id}` yet\n\
+             {game} comes after a pass. Run `cargo checker run {id}`,\n\
+             or name an exercise that you have passed."
+        ))),
     }
 }
 

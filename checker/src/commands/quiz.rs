@@ -1,7 +1,6 @@
 //! `quiz`: asks questions about the ideas in a chapter, and asks them again when they are due.
 
-use std::env;
-use std::io::{self, IsTerminal, Write};
+use std::io::{self, Write};
 use std::path::Path;
 
 use colored::Colorize;
@@ -9,7 +8,7 @@ use colored::Colorize;
 use crate::cli::QuizArgs;
 use crate::files;
 use crate::progress::{self, Day, Progress};
-use crate::quiz::ask::{Desk, NARROWEST, Reader, WIDEST, ask};
+use crate::quiz::ask::{Desk, Reader, ask, width};
 use crate::quiz::select::{Wanted, comes_back, select};
 use crate::quiz::summary::{Closing, words};
 use crate::quiz::{anki, schedule, terminal};
@@ -152,10 +151,6 @@ fn sit(
         return nothing(&quizzes, &progress, wanted, today, again, out);
     }
 
-    let reader = match io::stdin().is_terminal() && io::stdout().is_terminal() {
-        true => Reader::Person,
-        false => Reader::Pipe,
-    };
     let width = width();
     let title = title(&quizzes, questions.len(), wanted);
     writeln!(out, "{}", wrap(&title, width).join("\n").bold())?;
@@ -163,7 +158,7 @@ fn sit(
     let mut desk = Desk {
         input: &mut io::stdin().lock(),
         out: &mut *out,
-        reader,
+        reader: Reader::detect(),
         width,
     };
     let mut save = |question: &course::quiz::Question, verdict| {
@@ -192,7 +187,7 @@ fn sit(
     Ok(Exit::AllPassed)
 }
 
-const KEYS: &str = "Type the number of an answer. ? shows a hint, s (or Enter) skips, q quits. Every answer is saved immediately.";
+pub const KEYS: &str = "Type the number of an answer. ? shows a hint, s (or Enter) skips, q quits. Every answer is saved immediately.";
 
 /// Reports malformed quizzes; the others can still be asked.
 fn left_out(loaded: &Loaded, out: &mut dyn Write) -> Result<()> {
@@ -278,16 +273,4 @@ fn say(text: &str, out: &mut dyn Write) -> Result<()> {
         writeln!(out, "{line}")?;
     }
     Ok(())
-}
-
-/// The columns of the terminal, limited to a readable width.
-fn width() -> usize {
-    let columns = match io::stdout().is_terminal() {
-        true => crossterm::terminal::size().map_or(WIDEST, |(columns, _)| usize::from(columns)),
-        false => env::var("COLUMNS")
-            .ok()
-            .and_then(|columns| columns.parse().ok())
-            .unwrap_or(WIDEST),
-    };
-    columns.clamp(NARROWEST, WIDEST)
 }

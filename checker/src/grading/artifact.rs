@@ -79,7 +79,7 @@ pub fn draw(root: &Path, exercise: &Exercise, result: &mut ScenarioResult) -> io
 }
 
 /// The text above the picture of a failure, if it has a run to show.
-fn about(exercise: &Exercise, result: &ScenarioResult) -> Option<About> {
+pub fn about(exercise: &Exercise, result: &ScenarioResult) -> Option<About> {
     let seen = match &result.outcome {
         Outcome::Broken(_) => "Broken",
         Outcome::Storm(_) => "Storm",

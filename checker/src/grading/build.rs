@@ -71,7 +71,8 @@ pub async fn build(
     })
 }
 
-const CONTRACT_ADVICE: &str = "\
+/// What follows the compiler's messages if only the suite does not compile.
+pub const CONTRACT_ADVICE: &str = "\
 Your code compiles, but the suite does not compile against it.
 Restore the original public names, types and signatures. `cargo checker reset`
 brings back the original file and backs up yours.

@@ -28,8 +28,8 @@ use course::model::{Exercise, Scenario};
 
 use crate::processes::block_on;
 
-pub use artifact::{draw, draw_run, saved_picture, saved_plan, saved_trace, slug, story};
-pub use build::Build;
+pub use artifact::{about, draw, draw_run, saved_picture, saved_plan, saved_trace, slug, story};
+pub use build::{Build, CONTRACT_ADVICE};
 pub use event::{Event, Reached};
 pub use exercise::{exit, points};
 pub use mistakes::give_hints;

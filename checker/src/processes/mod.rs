@@ -4,6 +4,7 @@ mod capture;
 mod group;
 mod interruption;
 mod join;
+mod keyboard;
 
 use std::io;
 
@@ -13,6 +14,7 @@ pub use capture::{Capture, PIECE};
 pub use group::Group;
 pub use interruption::{Interruption, block_on};
 pub use join::join_all;
+pub use keyboard::Keyboard;
 
 /// The error for a program that could not be started or read from; `doing` says what failed, such as `start cargo`.
 pub fn failed(doing: &str, error: io::Error) -> Error {

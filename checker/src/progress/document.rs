@@ -1,6 +1,6 @@
 //! Writes progress into the text that it was read from.
 
-use toml_edit::{Datetime, DocumentMut, Item, Table, TableLike, TomlError, value};
+use toml_edit::{Array, Datetime, DocumentMut, Item, Table, TableLike, TomlError, value};
 
 use super::date::Day;
 use super::model::{Card, Progress, Record};
@@ -46,6 +46,11 @@ fn write_record(table: &mut dyn TableLike, record: &Record) {
         .and_then(|date| date.parse::<Datetime>().ok())
     {
         set(table, "passed-at", value(date));
+    }
+    for (key, names) in [("hunted", &record.hunted), ("sabotaged", &record.sabotaged)] {
+        if !names.is_empty() {
+            set(table, key, value(Array::from_iter(names)));
+        }
     }
 }
 
@@ -115,6 +120,8 @@ mod tests {
             best: 4,
             passed_at: Some("2026-01-31T12:00:00Z".to_owned()),
             hints: 1,
+            hunted: ["floods".to_owned()].into(),
+            sabotaged: ["a".to_owned(), "b".to_owned()].into(),
         };
         let card = Card {
             question: "51d1e8a3c1f5a4b2".to_owned(),
@@ -143,6 +150,8 @@ mod tests {
         best = 4
         hints = 1
         passed-at = 2026-01-31T12:00:00Z
+        hunted = ["floods"]
+        sabotaged = ["a", "b"]
 
         [quiz.retried-add]
         box = 2

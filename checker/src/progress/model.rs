@@ -1,7 +1,8 @@
 //! Progress, as the rest of the program uses it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use course::hunt::Case;
 use course::model::{Course, Exercise};
 
 use super::date::{self, Day};
@@ -44,12 +45,28 @@ pub struct Record {
     pub passed_at: Option<String>,
     /// How many hints of the ladder are open.
     pub hints: u64,
+    /// The bugs found in its hunt, by the names of their patches.
+    pub hunted: BTreeSet<String>,
+    /// The scenarios that a sabotage broke as predicted, by the names of their tests.
+    pub sabotaged: BTreeSet<String>,
 }
 
 impl Record {
     /// Whether it has ever passed.
     pub fn passed(&self) -> bool {
         self.passed_at.is_some()
+    }
+
+    /// How many of these cases are solved. Bugs that have left the hunt do not count.
+    pub fn bugs_found(&self, cases: &[Case]) -> usize {
+        let slugs = cases.iter().map(|case| &case.culprit.slug);
+        slugs.filter(|slug| self.hunted.contains(*slug)).count()
+    }
+
+    /// How many of the exercise's scenarios were sabotaged.
+    pub fn scenarios_sabotaged(&self, exercise: &Exercise) -> usize {
+        let tests = exercise.scenarios.iter().map(|scenario| &scenario.test);
+        tests.filter(|test| self.sabotaged.contains(*test)).count()
     }
 }
 

@@ -1,5 +1,7 @@
 //! Reads the progress file.
 
+use std::collections::BTreeSet;
+
 use toml_edit::{DocumentMut, TomlError};
 
 use super::date::Day;
@@ -97,11 +99,18 @@ fn number(table: &Table, key: &str, most: u64) -> u64 {
         .map_or(0, |(number, _)| number)
 }
 
+fn names(table: &Table, key: &str) -> BTreeSet<String> {
+    let names = table.has(key).then(|| table.texts(key)).flatten();
+    names.into_iter().flatten().map(|(name, _)| name).collect()
+}
+
 fn record(table: &Table) -> Record {
     Record {
         attempts: number(table, "attempts", i64::MAX as u64),
         best: u32::try_from(number(table, "best", u64::from(u32::MAX))).unwrap_or(u32::MAX),
         passed_at: table.optional_date("passed-at").map(|(date, _)| date),
         hints: number(table, "hints", 1_000),
+        hunted: names(table, "hunted"),
+        sabotaged: names(table, "sabotaged"),
     }
 }

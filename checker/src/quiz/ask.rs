@@ -1,14 +1,16 @@
 //! Asks questions line by line, in the same way at a terminal, over a pipe and for a screen reader.
 
 use std::collections::BTreeSet;
-use std::io::{self, BufRead, Write};
+use std::env;
+use std::io::{self, BufRead, BufReader, IsTerminal, Write};
 
 use colored::Colorize;
 
 use super::schedule::{Standing, Verdict};
 use super::select::Asked;
 use super::terminal::{code, hanging, lines};
-use course::error::Result;
+use crate::processes::Keyboard;
+use course::error::{Error, Result};
 use course::quiz::grade::{self, Answer, DOES_NOT_COMPILE, Input, Judgment};
 use course::quiz::model::{Choice, Kind, ProgramResult, Question, Right};
 use course::quiz::stamp;
@@ -39,6 +41,38 @@ pub enum Reader {
     Person,
     /// A pipe or a file.
     Pipe,
+}
+
+impl Reader {
+    /// Who answers on standard input.
+    pub fn detect() -> Reader {
+        match io::stdin().is_terminal() && io::stdout().is_terminal() {
+            true => Reader::Person,
+            false => Reader::Pipe,
+        }
+    }
+}
+
+/// Holds a dialog on standard input and output.
+pub fn at_desk<T>(dialog: impl FnOnce(&mut Desk) -> T) -> T {
+    dialog(&mut Desk {
+        input: &mut BufReader::new(Keyboard),
+        out: &mut io::stdout(),
+        reader: Reader::detect(),
+        width: width(),
+    })
+}
+
+/// The columns of the terminal, limited to a readable width.
+pub fn width() -> usize {
+    let columns = match io::stdout().is_terminal() {
+        true => crossterm::terminal::size().map_or(WIDEST, |(columns, _)| usize::from(columns)),
+        false => env::var("COLUMNS")
+            .ok()
+            .and_then(|columns| columns.parse().ok())
+            .unwrap_or(WIDEST),
+    };
+    columns.clamp(NARROWEST, WIDEST)
 }
 
 /// The outcome of a question.
@@ -285,7 +319,8 @@ impl Desk<'_> {
         }
     }
 
-    fn text(&mut self, markdown: &str) -> Result<()> {
+    /// Shows a text, wrapped to the width.
+    pub(crate) fn text(&mut self, markdown: &str) -> Result<()> {
         self.lines(lines(markdown, self.width))
     }
 
@@ -303,7 +338,7 @@ impl Desk<'_> {
     }
 
     /// Asks for a line; `None` at the end of the input. Input from a pipe is printed as if it had been typed.
-    fn line(&mut self, label: &str) -> Result<Option<String>> {
+    pub(crate) fn line(&mut self, label: &str) -> Result<Option<String>> {
         write!(self.out, "{label}")?;
         self.out.flush()?;
         let line = read_line(self.input)?;
@@ -343,11 +378,8 @@ fn read_line(input: &mut dyn BufRead) -> Result<Option<String>> {
             Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
             Err(error) => {
                 let advice = "Run the command in a terminal, or pipe in one answer per line.";
-                return Err(course::error::Error::system(
-                    "read your answer",
-                    error,
-                    advice,
-                ));
+                let failed = |error| Error::system("read your answer", error, advice);
+                return Err(error.downcast().unwrap_or_else(failed));
             }
         };
         if buffer.is_empty() {

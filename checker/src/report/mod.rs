@@ -6,6 +6,7 @@ mod json;
 pub mod junit;
 mod layout;
 mod outcome;
+mod sabotage;
 mod story;
 #[cfg(test)]
 mod tests;
@@ -21,6 +22,7 @@ pub use debrief::debrief;
 pub use json::{FORMAT, json};
 pub use junit::junit;
 pub use outcome::in_full;
+pub use sabotage::sabotage;
 pub use text::{replay, text};
 
 /// The contents of a report.

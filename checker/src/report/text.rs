@@ -104,7 +104,7 @@ fn ran(report: &Report<'_>, results: &[ScenarioResult]) -> Vec<String> {
     lines
 }
 
-fn failure(report: &Report<'_>, result: &ScenarioResult) -> Vec<String> {
+pub fn failure(report: &Report<'_>, result: &ScenarioResult) -> Vec<String> {
     let kind = result.outcome.kind();
     let title = format!("{} {} · {}", kind.mark(), report.exercise.id, result.title);
     let mut lines = styled(row(&title, &headline(&result.outcome)), kind);
@@ -186,7 +186,7 @@ fn passed(report: &Report<'_>) -> Vec<String> {
 }
 
 /// Adds color, which only repeats what the mark and the words already say.
-fn styled(lines: Vec<String>, kind: Kind) -> Vec<String> {
+pub fn styled(lines: Vec<String>, kind: Kind) -> Vec<String> {
     let color = match kind {
         Kind::Passed => Color::Green,
         Kind::NotImplemented => Color::Cyan,
@@ -199,6 +199,6 @@ fn styled(lines: Vec<String>, kind: Kind) -> Vec<String> {
         .collect()
 }
 
-fn joined(lines: Vec<String>) -> String {
+pub fn joined(lines: Vec<String>) -> String {
     lines.join("\n") + "\n"
 }

@@ -1,9 +1,10 @@
 //! Grades the current exercise on every save, and responds to keys in the meantime.
 //!
 //! `session` is the event loop, `picture` renders the screen, `terminal` restores the reader's terminal at the end, and
-//! `changes` detects saves.
+//! `changes` detects saves. A `game` takes over the terminal between two sessions.
 
 mod changes;
+mod game;
 mod picture;
 mod session;
 mod terminal;
@@ -38,5 +39,8 @@ pub fn watch(course: &Course, color: Color) -> Result<Exit> {
                 "Use `cargo checker run` instead.",
             )
         })?;
-    runtime.block_on(session::run(course, color))
+    while let Some((game, exercise)) = runtime.block_on(session::run(course, color))? {
+        game.play(course, exercise, color)?;
+    }
+    Ok(Exit::AllPassed)
 }

@@ -8,6 +8,9 @@ use course::text::count;
 /// The keys and their actions.
 const KEYS: &str = "n next   h hint   l list   r replay   o picture   enter check again   q quit";
 
+/// The keys that a pass adds.
+const GAMES: &str = "b bug hunt   s sabotage";
+
 /// What the body shows.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum View {
@@ -22,7 +25,13 @@ pub enum View {
 }
 
 /// Renders the whole screen.
-pub fn draw(course: &Course, exercise: &Exercise, view: &View, checking: bool) -> String {
+pub fn draw(
+    course: &Course,
+    exercise: &Exercise,
+    view: &View,
+    checking: bool,
+    passed: bool,
+) -> String {
     let body = match view {
         View::Checking => format!("Checking {}…\n", exercise.id),
         View::Verdict(text) => text.clone(),
@@ -34,8 +43,12 @@ pub fn draw(course: &Course, exercise: &Exercise, view: &View, checking: bool) -
         View::Aside(_) | View::Skip if checking => format!("Checking {}…\n", exercise.id),
         _ => String::new(),
     };
+    let games = match passed {
+        true => format!("{}\n", GAMES.dimmed()),
+        false => String::new(),
+    };
     format!(
-        "{}\n\n{body}{behind}\n{}\n",
+        "{}\n\n{body}{behind}\n{games}{}\n",
         header(course, exercise),
         KEYS.dimmed()
     )

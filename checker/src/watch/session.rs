@@ -6,8 +6,9 @@ use std::pin::Pin;
 use crossterm::event::{Event as Input, KeyCode, KeyEventKind, KeyModifiers};
 
 use super::changes::Changes;
+use super::game::Game;
 use super::picture::{View, draw};
-use super::terminal::{Terminal, inputs};
+use super::terminal::{Inputs, Terminal};
 use crate::color::Color;
 use crate::commands;
 use crate::grading::{self, Graded, ScenarioResult, Settings, cancellable};
@@ -16,14 +17,13 @@ use crate::processes::Interruption;
 use crate::progress;
 use crate::report::{self, Bar, Next, Report};
 use course::error::{Error, Result};
-use course::exit::Exit;
 use course::model::{Course, Edition, Exercise};
 
-/// Watches until the reader quits.
+/// Watches until the reader quits, or asks for a game with the exercise.
 ///
 /// # Errors
 /// If the terminal or the progress file cannot be used.
-pub async fn run(course: &Course, color: Color) -> Result<Exit> {
+pub async fn run(course: &Course, color: Color) -> Result<Option<(Game, &Exercise)>> {
     let Some(exercise) = progress::read(&course.root)?.current(course) else {
         return Err(Error::Usage(NO_EXERCISE.to_owned()));
     };
@@ -37,7 +37,7 @@ pub async fn run(course: &Course, color: Color) -> Result<Exit> {
     // This must come first: from here on, the terminal is restored however this process ends.
     let mut interruption = Interruption::listen().map_err(unusable)?;
     let terminal = Terminal::borrow().map_err(unusable)?;
-    let mut inputs = inputs();
+    let mut inputs = Inputs::start();
     let mut session = Session::begin(course, exercise, color, terminal)?;
     loop {
         let step = tokio::select! {
@@ -51,8 +51,14 @@ pub async fn run(course: &Course, color: Color) -> Result<Exit> {
             () = session.changes.next() => session.check()?,
             result = finished(&mut session.job) => session.verdict(result)?,
         };
-        if step == Step::Leave {
-            return Ok(Exit::AllPassed);
+        match step {
+            Step::Stay => {}
+            Step::Leave => return Ok(None),
+            Step::Start(game) => {
+                inputs.stop();
+                session.terminal.show("")?;
+                return Ok(Some((game, session.exercise)));
+            }
         }
     }
 }
@@ -62,6 +68,7 @@ pub async fn run(course: &Course, color: Color) -> Result<Exit> {
 enum Step {
     Stay,
     Leave,
+    Start(Game),
 }
 
 /// A task that runs in the background. Dropping it kills the processes it has started.
@@ -170,6 +177,8 @@ impl<'c> Session<'c> {
         }
         match (&self.view, key.code) {
             (_, KeyCode::Char('q')) => Ok(Step::Leave),
+            (_, KeyCode::Char('b')) if self.has_passed()? => Ok(Step::Start(Game::Hunt)),
+            (_, KeyCode::Char('s')) if self.has_passed()? => Ok(Step::Start(Game::Sabotage)),
             (View::Skip, KeyCode::Char('n')) => self.next(),
             (
                 View::Aside(_) | View::Skip,
@@ -325,7 +334,8 @@ impl<'c> Session<'c> {
     }
 
     fn show_again(&mut self) -> Result<Step> {
-        let text = draw(self.course, self.exercise, &self.view, self.job.is_some());
+        let (checking, passed) = (self.job.is_some(), self.has_passed()?);
+        let text = draw(self.course, self.exercise, &self.view, checking, passed);
         self.terminal.show(&text)?;
         Ok(Step::Stay)
     }

@@ -3,7 +3,8 @@
 use std::io::{self, Write};
 use std::panic;
 use std::sync::Once;
-use std::thread;
+use std::thread::{self, JoinHandle};
+use std::time::Duration;
 
 use crossterm::cursor::MoveTo;
 use crossterm::event::{self, Event};
@@ -41,17 +42,42 @@ impl Drop for Terminal {
     }
 }
 
-/// The reader's input. Ends when the terminal is closed.
-pub fn inputs() -> UnboundedReceiver<Event> {
-    let (sender, inputs) = unbounded_channel();
-    thread::spawn(move || {
-        while let Ok(input) = event::read() {
-            if sender.send(input).is_err() {
-                break;
+/// The reader's input.
+pub struct Inputs {
+    events: UnboundedReceiver<Event>,
+    reader: JoinHandle<()>,
+}
+
+/// How often the thread that reads keys checks whether it should stop.
+const TURN: Duration = Duration::from_millis(100);
+
+impl Inputs {
+    /// Starts reading.
+    pub fn start() -> Inputs {
+        let (sender, events) = unbounded_channel();
+        let reader = thread::spawn(move || {
+            while !sender.is_closed()
+                && let Ok(is_ready) = event::poll(TURN)
+            {
+                if is_ready && !event::read().is_ok_and(|input| sender.send(input).is_ok()) {
+                    break;
+                }
             }
-        }
-    });
-    inputs
+        });
+        Inputs { events, reader }
+    }
+
+    /// The next input; `None` when the terminal is closed.
+    pub async fn recv(&mut self) -> Option<Event> {
+        self.events.recv().await
+    }
+
+    /// Stops reading, so that a prompt or an editor gets every key.
+    pub fn stop(self) {
+        drop(self.events);
+        // A thread that has panicked reads nothing either.
+        let _ = self.reader.join();
+    }
 }
 
 fn give_back() {

@@ -107,7 +107,7 @@ test("every link leads to a page and to a place on it", async () => {
 });
 
 test("a quiz is answered with the mouse", async () => {
-  const { page, complaints, close } = await withA(".quiz-question input[type=radio]");
+  const { page, complaints, close } = await withA("main > .quiz .quiz-question input[type=radio]");
   const question = page.locator(".quiz-question", { has: page.locator("input[type=radio]") }).first();
   const status = question.locator(".quiz-status");
   await question.locator(".quiz-check").click();
@@ -126,7 +126,7 @@ test("a quiz is answered with the mouse", async () => {
 });
 
 test("a quiz is answered with the keyboard, which turns no page", async () => {
-  const { page, path, close } = await withA(".quiz-question input[type=radio]");
+  const { page, path, close } = await withA("main > .quiz .quiz-question input[type=radio]");
   const question = page.locator(".quiz-question", { has: page.locator("input[type=radio]") }).first();
   const status = question.locator(".quiz-status");
   await question.locator("input").first().focus();
@@ -141,6 +141,32 @@ test("a quiz is answered with the keyboard, which turns no page", async () => {
   assert.equal(page.url(), `${site}/${path}`);
   await close();
 });
+
+for (const javaScriptEnabled of [true, false])
+  test(`a hunt is folded away, and works ${javaScriptEnabled ? "with" : "without"} JavaScript`, async () => {
+    const { page, complaints, close } = await opened("replication/primary-backup.html", { javaScriptEnabled, width: 400 });
+    const hunt = page.locator("main > details.hunt");
+    assert.equal(await hunt.innerText(), "After you pass: hunt 3 bugs");
+    await hunt.locator("> summary").click();
+    const question = hunt.locator(".quiz-question").first();
+    assert.ok(await question.locator("figure.fl svg").first().isVisible());
+    assert.equal(await overflow(page), 0);
+    const answer = question.locator(".quiz-answer");
+    assert.equal(await answer.innerText(), "Answer");
+    if (javaScriptEnabled) {
+      const choose = async (text) => {
+        await question.locator("label", { hasText: text }).click();
+        await question.locator(".quiz-check").click();
+        return question.locator(".quiz-status p").innerText();
+      };
+      assert.equal(await choose("the oldest waiting write"), "✗ Not right. Try again, or open the answer.");
+      assert.equal(await choose("Counts acknowledgments"), "✓ Right.");
+    } else await answer.locator("summary").click();
+    assert.match(await answer.innerText(), /^\d is right: Counts acknowledgments, so one backup that acknowledges twice counts as two$/m);
+    await screenshot(page, `hunt-${javaScriptEnabled ? "answered" : "without-javascript"}`);
+    assert.deepEqual(complaints, []);
+    await close();
+  });
 
 test("a picture is stepped through with the keyboard, which turns no page", async () => {
   const { page, complaints, path, close } = await withA("figure.fl");
@@ -221,7 +247,7 @@ test("the page that is printed has every chapter", async () => {
 });
 
 test("without JavaScript answers and pictures are there", async () => {
-  const quiz = await withA(".quiz-question");
+  const quiz = await withA("main > .quiz .quiz-question");
   await quiz.close();
   const { page, close } = await opened(quiz.path, { javaScriptEnabled: false });
   const answer = page.locator("details.quiz-answer").first();

@@ -72,6 +72,7 @@ pub fn gathered(course: &Course, revealed: &[&Exercise]) -> Result<Files> {
             gatherer.required(&format!("{folder}/Cargo.toml"));
             gatherer.required(&format!("{folder}/exercise.toml"));
             gatherer.optional(&format!("{folder}/{}", mistakes::FILE));
+            gatherer.optional(&format!("{folder}/{}", course::hunt::FILE));
             gatherer.required(&format!("{folder}/tests/grade.rs"));
             let library = format!("{folder}/src/lib.rs");
             gatherer.insert(&library, stub.clone());

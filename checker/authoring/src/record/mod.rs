@@ -2,13 +2,15 @@
 //!
 //! Every `{{#trace …}}` on a page and every `trace = …` in a quiz (`wanted`) is really run (`run`), so a page shows
 //! what the simulator does. The recordings go to `book/traces`, with the same bytes on every machine (`lines`). The
-//! player that shows them is copied into the book as well.
+//! player that shows them is copied into the book as well. The questions of an exercise's `hunt` go into its own folder.
 
+mod hunt;
 mod lines;
+pub mod replay;
 mod run;
 mod wanted;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fs;
 use std::io::{ErrorKind, Write};
 use std::path::Path;
@@ -49,7 +51,9 @@ pub fn record(
         true => Vec::new(),
         false => run::run_all(course, &wanted)?,
     };
-    let mut files = BTreeMap::new();
+    let mut exercises: Vec<_> = course.exercises().collect();
+    exercises.retain(|exercise| only.as_ref().is_none_or(|id| *id == exercise.id));
+    let mut files = hunt::files(course, &exercises)?;
     for (reference, trace) in wanted.keys().zip(&traces) {
         let json = serde_json::to_string(trace).map_err(std::io::Error::from)?;
         files.insert(reference.file(), lines::lines(&json));
@@ -67,7 +71,13 @@ pub fn record(
         }
         writeln!(out, "{}  {name}", found.words(mode))?;
     }
-    for name in unneeded(course, only.as_deref(), &files.keys().collect()) {
+    let mut unneeded = unneeded(course, only.as_deref(), &files.keys().collect());
+    let hunts = exercises
+        .iter()
+        .map(|exercise| hunt::file(course, exercise));
+    unneeded
+        .extend(hunts.filter(|name| !files.contains_key(name) && course.root.join(name).exists()));
+    for name in unneeded {
         changed += 1;
         if mode == Mode::Write {
             remove(&course.root.join(&name), &name)?;

@@ -74,28 +74,11 @@ impl<'c> Recorder<'c> {
                 variants.extend(variant::variant(exercise, code));
             }
         }
-        let workspace = workspace(course, &variants)?;
-        meanwhile(&format!(
-            "Building {}. The first time takes longest.",
-            count(variants.len() as u64, "implementation")
-        ));
-        let built = build::build(&workspace, &variants)?;
+        let built = suites(course, &variants)?;
         let exchange = tempfile::tempdir().map_err(|error| {
             Error::system("create a temporary folder", error, "Free some space there.")
         })?;
-        let mut suites = BTreeMap::new();
-        for (variant, built) in variants.iter().zip(built) {
-            match built {
-                Built::Ready { suite, .. } => {
-                    suites.insert(whose_of(variant), suite);
-                }
-                Built::Failed { messages } => {
-                    return Err(Error::DoesNotBuild {
-                        messages: messages.join("\n"),
-                    });
-                }
-            }
-        }
+        let suites = variants.iter().map(whose_of).zip(built).collect();
         meanwhile(&format!("Recording {}.", count(wanted.len() as u64, "run")));
         Ok(Recorder {
             course,
@@ -228,6 +211,28 @@ impl<'c> Recorder<'c> {
     }
 }
 
+/// Builds the suites of these implementations, in the same order.
+pub fn suites(course: &Course, variants: &[Variant]) -> Result<Vec<PathBuf>> {
+    if variants.is_empty() {
+        return Ok(Vec::new());
+    }
+    let workspace = workspace(course, variants)?;
+    meanwhile(&format!(
+        "Building {}. The first time takes longest.",
+        count(variants.len() as u64, "implementation")
+    ));
+    let suite = |built| match built {
+        Built::Ready { suite, .. } => Ok(suite),
+        Built::Failed { messages } => Err(Error::DoesNotBuild {
+            messages: messages.join("\n"),
+        }),
+    };
+    build::build(&workspace, variants)?
+        .into_iter()
+        .map(suite)
+        .collect()
+}
+
 fn whose_of(variant: &Variant) -> Whose {
     let slug = match variant.kind {
         Kind::Wrong(_) => variant.name().strip_prefix("wrong/").map(str::to_owned),
@@ -237,7 +242,7 @@ fn whose_of(variant: &Variant) -> Whose {
 }
 
 /// The source of an implementation.
-fn code(course: &Course, exercise: &Exercise, slug: Option<&str>) -> Result<Code> {
+pub fn code(course: &Course, exercise: &Exercise, slug: Option<&str>) -> Result<Code> {
     let path = exercise.solution_file();
     let solution = Source::read(&path, &exercise.relative(&course.root, &path), TEXT_LIMIT)?;
     let Some(slug) = slug else {
@@ -255,7 +260,7 @@ fn code(course: &Course, exercise: &Exercise, slug: Option<&str>) -> Result<Code
     })
 }
 
-fn patch_file(course: &Course, exercise: &Exercise, slug: &str) -> Result<Source, Problem> {
+pub fn patch_file(course: &Course, exercise: &Exercise, slug: &str) -> Result<Source, Problem> {
     let path: &Path = &exercise
         .solution
         .join("wrong")
@@ -278,7 +283,7 @@ fn unknown() -> Error {
     Error::Usage("the course changed while it was being read\nRun the command again.".to_owned())
 }
 
-fn exchange_failed(error: io::Error) -> Error {
+pub fn exchange_failed(error: io::Error) -> Error {
     let advice = "Check that you can write to the temporary folder and that it is not full, then run the command again.";
     Error::system("pass data to or from a suite", error, advice)
 }

@@ -9,6 +9,7 @@ pub mod build;
 pub mod check;
 mod counterexamples;
 mod files;
+mod hunt;
 pub mod judge;
 mod language;
 pub mod leaks;
@@ -70,6 +71,7 @@ pub fn verify(course: &Course, exercises: &[&Exercise], out: &mut dyn Write) -> 
             .filter_map(|(variant, _, observed)| Some((*variant, (*observed)?)))
             .collect();
         found.lines.extend(mistakes::check(exercise, &seen));
+        found.lines.extend(hunt::check(course, exercise, &mine)?);
         found.lines.extend(lint::check(course, exercise, &linted)?);
         found.lines.push(language::check(course, exercise));
         if let Ok(files) = &edition {

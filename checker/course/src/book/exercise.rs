@@ -1,7 +1,7 @@
-//! The box that presents an exercise on a page.
+//! The box that presents an exercise on a page, and its hunt.
 
 use crate::model::Exercise;
-use crate::quiz::{escape, inline};
+use crate::quiz::{self, Quiz, escape, inline};
 use crate::text::count;
 
 /// The box, as HTML without empty lines. Its anchor contains an underscore, so it cannot collide with the anchor of a
@@ -52,4 +52,19 @@ pub fn html(exercise: &Exercise) -> String {
     ]);
     // mdBook would expand a directive in a title.
     lines.join("\n").replace("{{", "&#123;&#123;") + "\n"
+}
+
+/// The hunt, as a block of HTML; empty if it has no questions. It is folded away, because its answers name the traps.
+pub fn hunt(exercise: &Exercise, hunt: &Quiz) -> String {
+    if hunt.questions.is_empty() {
+        return String::new();
+    }
+    let id = escape(&exercise.id);
+    let bugs = count(hunt.questions.len() as u64, "bug");
+    format!(
+        "\n\n<details class=\"hunt\">\n<summary>After you pass: hunt {bugs}</summary>\n\
+         <p>Each story comes from a solution with one bug. <code>cargo checker hunt {id}</code> asks the same \
+         questions in the terminal, and keeps your score.</p>\n{}</details>\n",
+        quiz::html(hunt)
+    )
 }

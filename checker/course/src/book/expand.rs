@@ -19,6 +19,8 @@ pub struct Expansion<'c> {
     /// The place of each quiz and each exercise's box. Each can appear only once in the book: they have anchors, and all
     /// pages can be printed as one.
     taken: BTreeMap<String, String>,
+    /// The hunts of the exercises on the current page, which go at its end.
+    hunts: String,
 }
 
 impl<'c> Expansion<'c> {
@@ -27,6 +29,7 @@ impl<'c> Expansion<'c> {
         Expansion {
             shelf: Shelf::new(root),
             taken: BTreeMap::new(),
+            hunts: String::new(),
         }
     }
 
@@ -49,6 +52,7 @@ impl<'c> Expansion<'c> {
             }
         }
         text.push_str(&page.text[rest..]);
+        text.push_str(&std::mem::take(&mut self.hunts));
         if problems.is_empty() {
             return Ok(text);
         }
@@ -70,6 +74,11 @@ impl<'c> Expansion<'c> {
             Directive::Exercise { id } => {
                 self.once(page, placed, format!("the exercise `{id}`"))?;
                 let exercise = self.shelf.exercise(id).map_err(place)?;
+                let hunt = self
+                    .shelf
+                    .hunt(&exercise)
+                    .map_err(|problem| vec![problem])?;
+                self.hunts.push_str(&exercise::hunt(&exercise, &hunt));
                 Ok(exercise::html(&exercise))
             }
             Directive::Quiz { chapter } => {

@@ -4,6 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use super::reference::{Reference, TRACE_LIMIT};
+use crate::hunt;
 use crate::model::{Chapter, Edition, Exercise};
 use crate::problem::{Code, Problem, did_you_mean};
 use crate::quiz::{self, Quiz};
@@ -35,6 +36,14 @@ impl<'c> Shelf<'c> {
     pub fn exercise(&self, id: &str) -> Result<Exercise, Missing> {
         let chapter = self.chapter_of(id)?;
         crate::read_exercise(self.root, &chapter, id).map_err(Missing::There)
+    }
+
+    /// The hunt of an exercise, as a quiz. It has no questions if there is no hunt.
+    ///
+    /// # Errors
+    /// If its file is malformed.
+    pub fn hunt(&self, exercise: &Exercise) -> Result<Quiz, Problem> {
+        Ok(hunt::quiz(exercise, &hunt::read(self.root, exercise)?))
     }
 
     /// The quiz of a chapter.
@@ -166,7 +175,7 @@ fn folders(folder: &Path) -> Vec<String> {
 }
 
 /// The names of the patches in a folder, without their extension, sorted.
-fn patches(folder: &Path) -> Vec<String> {
+pub fn patches(folder: &Path) -> Vec<String> {
     let Ok(entries) = fs::read_dir(folder) else {
         return Vec::new();
     };

@@ -1,0 +1,229 @@
+//! The hunt of an exercise: stories of wrong implementations, as a quiz that asks which bug causes each.
+//!
+//! `cargo checker record` writes it into the exercise's folder. It has no code, so the students' edition includes it.
+
+use std::path::Path;
+
+use serde::{Deserialize, Serialize};
+use simulator::diagram;
+use simulator::plan::Plan;
+use simulator::trace::Trace;
+
+use crate::book::reference::{Reference, Run, TRACE_LIMIT};
+use crate::model::Exercise;
+use crate::picture::can_be_drawn;
+use crate::problem::{Code, Problem};
+use crate::quiz::model::{Choice, Choices, Kind, Order, Recording, Right, Truth};
+use crate::quiz::width::CODE;
+use crate::quiz::{Question, Quiz};
+use crate::source::Source;
+use crate::text::fit;
+use crate::words::capitalized;
+
+/// The name of the file in the exercise's folder.
+pub const FILE: &str = "hunt.json";
+
+/// The format of the file that this version writes and reads.
+pub const FORMAT: u32 = 1;
+
+/// The file.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Hunt {
+    /// The format number, [`FORMAT`].
+    pub format: u32,
+    /// One case per question.
+    pub cases: Vec<Case>,
+}
+
+/// A run that breaks one wrong implementation, and that some others survive.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Case {
+    /// The right answer.
+    pub culprit: Bug,
+    /// The wrong answers.
+    pub survivors: Vec<Bug>,
+    /// How the story points to the culprit, in Markdown.
+    pub explanation: String,
+    /// The promise that was broken.
+    pub promise: String,
+    /// What the check found instead.
+    pub broken: String,
+    /// The faults and operations, in words.
+    pub steps: Vec<String>,
+    /// The plan that replays the run.
+    pub plan: Plan,
+    /// The picture of the run.
+    pub picture: Picture,
+}
+
+/// A wrong implementation, without its code.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Bug {
+    /// The name of its patch.
+    pub slug: String,
+    /// What is wrong, in Markdown.
+    pub text: String,
+}
+
+/// The picture of a run.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Picture {
+    /// The whole run, which readers of the book can step through.
+    Trace(Trace),
+    /// Lines of text: the table of a function, or the diagram of a run that is too large to keep.
+    Text(Vec<String>),
+}
+
+/// The cases of an exercise; none if it has no hunt.
+///
+/// # Errors
+/// If the file cannot be read, or is not a hunt in this version's format.
+pub fn read(root: &Path, exercise: &Exercise) -> Result<Vec<Case>, Problem> {
+    let path = exercise.folder.join(FILE);
+    let name = exercise.relative(root, &path);
+    let source = match Source::read(&path, &name, TRACE_LIMIT) {
+        Err(problem) if problem.code == Code::FileMissing => return Ok(Vec::new()),
+        read => read?,
+    };
+    let problem = match serde_json::from_str::<Hunt>(&source.text) {
+        Ok(hunt) if hunt.format == FORMAT => return Ok(hunt.cases),
+        Ok(Hunt { format, .. }) => Problem::new(
+            Code::Format,
+            format!(
+                "format {format} of hunts is not supported; this checker reads format {FORMAT}"
+            ),
+        ),
+        Err(error) => Problem::new(Code::Json, format!("this is not a hunt: {error}")),
+    };
+    let help = format!("restore it, or run `cargo checker record {}`", exercise.id);
+    Err(problem.in_file(name).help(help))
+}
+
+/// The cases as questions, in the same order.
+pub fn quiz(exercise: &Exercise, cases: &[Case]) -> Quiz {
+    let questions = cases.iter().zip(1..);
+    Quiz {
+        chapter: exercise.chapter.clone(),
+        title: exercise.title.clone(),
+        questions: questions
+            .map(|(case, number)| case.question(exercise, number))
+            .collect(),
+    }
+}
+
+const PROMPT: &str = "Which bug causes this?";
+
+const HINT: &str = "\
+Find the first step at which your own code would act differently. Then ask of each bug: does this run give it a chance \
+to show?";
+
+const SURVIVES: &str =
+    "Code with that bug survives this very run. It takes another one to catch it.";
+
+impl Case {
+    fn question(&self, exercise: &Exercise, number: usize) -> Question {
+        let why = SURVIVES.to_owned();
+        let wrong = |bug: &Bug| bug.choice(Truth::Wrong { why: why.clone() });
+        let mut all = vec![self.culprit.choice(Truth::Right)];
+        all.extend(self.survivors.iter().map(wrong));
+        Question {
+            // No id in a quiz file has an underscore.
+            id: format!("hunt_{}-{number}", exercise.id),
+            setting: Some(self.story()),
+            prompt: match &self.picture {
+                Picture::Text(lines) if !lines.is_empty() => {
+                    format!("{PROMPT}\n\n{}", fenced(lines))
+                }
+                _ => PROMPT.to_owned(),
+            },
+            recording: self.recording(exercise),
+            kind: Kind::Choice(Choices {
+                right: Right::One,
+                order: Order::Shuffled,
+                all,
+            }),
+            explanation: self.explanation.clone(),
+            hint: Some(HINT.to_owned()),
+            tags: Vec::new(),
+        }
+    }
+
+    /// The story in Markdown.
+    fn story(&self) -> String {
+        let broken = paragraphs(&self.broken);
+        let steps = self.steps.iter();
+        let steps: String = steps
+            .map(|step| format!("1. {}\n", literal(step)))
+            .collect();
+        let promise = literal(&self.promise);
+        format!("**Promise:** {promise}\n\n**Broken:** {broken}\n\n{steps}")
+    }
+
+    fn recording(&self, exercise: &Exercise) -> Option<Recording> {
+        let Picture::Trace(trace) = &self.picture else {
+            return None;
+        };
+        let (id, scenario, slug) = (&exercise.id, &self.plan.scenario, &self.culprit.slug);
+        can_be_drawn(trace).then(|| Recording {
+            name: format!("{id}/{scenario} wrong={slug}"),
+            file: format!("exercises/{}/{id}/{FILE}", exercise.chapter),
+            reference: Reference {
+                exercise: id.clone(),
+                scenario: scenario.clone(),
+                run: Run::Wrong {
+                    slug: slug.clone(),
+                    seed: None,
+                },
+            },
+            diagram: diagram::draw(trace),
+            trace: Some(trace.clone()),
+        })
+    }
+}
+
+impl Bug {
+    fn choice(&self, truth: Truth) -> Choice {
+        Choice {
+            text: capitalized(&self.text),
+            truth,
+        }
+    }
+}
+
+fn fenced(lines: &[impl AsRef<str>]) -> String {
+    let fitted = lines.iter().map(|line| fit(line.as_ref(), CODE));
+    let text: String = fitted
+        .map(|line| line.trim_end().to_owned() + "\n")
+        .collect();
+    format!("```\n{text}```")
+}
+
+/// One paragraph per line. Indented lines are the rows of a table, and stay aligned.
+fn paragraphs(text: &str) -> String {
+    let is_row = |line: &str| line.starts_with([' ', '✗']);
+    let lines: Vec<&str> = text.lines().collect();
+    let blocks = lines.chunk_by(|one, next| is_row(one) && is_row(next));
+    let blocks = blocks.map(|block| match block {
+        [line] if !is_row(line) => literal(line),
+        rows => fenced(rows),
+    });
+    blocks.collect::<Vec<_>>().join("\n\n")
+}
+
+/// Markdown that shows a story's text as it is. Only backticks keep their meaning.
+fn literal(text: &str) -> String {
+    let (mut markdown, mut is_code) = (String::new(), false);
+    for char in text.chars() {
+        if char == '`' {
+            is_code = !is_code;
+        } else if !is_code && char.is_ascii_punctuation() {
+            markdown.push('\\');
+        }
+        markdown.push(char);
+    }
+    markdown
+}

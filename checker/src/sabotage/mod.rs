@@ -1,0 +1,13 @@
+//! The parts of `cargo checker sabotage`.
+//!
+//! The reader's file is only ever read. The reader edits a copy, which is graded in a scratch workspace. So there is
+//! nothing to put back, however the process ends.
+
+mod diff;
+mod editor;
+mod prediction;
+mod victim;
+
+pub use editor::Editor;
+pub use prediction::Prediction;
+pub use victim::Victim;

@@ -1,0 +1,169 @@
+//! The copy of a solution that the reader sabotages.
+
+use std::fs;
+use std::path::{MAIN_SEPARATOR_STR, Path, PathBuf};
+
+use super::diff;
+use crate::grading::{self, Build, Event, Graded, ScenarioResult, Settings};
+use crate::scratch::{Package, Workspace};
+use crate::stub::without_api_path;
+use crate::{files, progress};
+use course::error::{Error, Result};
+use course::model::{Course, Exercise};
+
+/// The copy of a solution that the reader sabotages.
+#[derive(Debug)]
+pub struct Victim<'c> {
+    course: &'c Course,
+    exercise: &'c Exercise,
+    original: String,
+}
+
+impl<'c> Victim<'c> {
+    /// Copies the reader's code. Replaces an earlier copy, which may be of older code.
+    ///
+    /// # Errors
+    /// If the code cannot be read, or the copy cannot be written.
+    pub fn new(course: &'c Course, exercise: &'c Exercise) -> Result<Victim<'c>> {
+        let original = own_code(exercise)?;
+        let victim = Victim {
+            course,
+            exercise,
+            original,
+        };
+        victim.restore()?;
+        Ok(victim)
+    }
+
+    /// Its file.
+    pub fn path(&self) -> PathBuf {
+        let folder = progress::folder(&self.course.root).join("sabotage");
+        folder.join(format!("{}.rs", self.exercise.id))
+    }
+
+    /// Its file, relative to the course's folder.
+    pub fn name(&self) -> String {
+        self.exercise.relative(&self.course.root, &self.path())
+    }
+
+    /// Undoes all changes.
+    ///
+    /// # Errors
+    /// If it cannot be written.
+    pub fn restore(&self) -> Result<()> {
+        write(&self.path(), &self.original)
+    }
+
+    /// The lines that the reader has changed, ready to show.
+    ///
+    /// # Errors
+    /// If it cannot be read.
+    pub fn changes(&self) -> Result<Vec<String>> {
+        Ok(diff::changes(&self.original, &read(&self.path())?))
+    }
+
+    /// Whether the reader's own file has changed since it was copied.
+    pub fn has_original_changed(&self) -> bool {
+        own_code(self.exercise).is_ok_and(|code| code != self.original)
+    }
+
+    /// Runs all scenarios. Saves no plans, which would replace those of the reader's own failures.
+    ///
+    /// # Errors
+    /// If the course does not build, or if the reader interrupts it.
+    pub fn grade(&self, settings: &Settings, on_event: &dyn Fn(Event)) -> Result<Graded> {
+        let suite = match grading::build(
+            &self.workspace()?,
+            &self.package(),
+            settings.color,
+            on_event,
+        )? {
+            Build::Ready { suite } => suite,
+            Build::DoesNotCompile { messages } => {
+                // `reset` would replace the reader's solution, not the copy.
+                let messages = messages.replace(grading::CONTRACT_ADVICE, CONTRACT_ADVICE);
+                return Ok(Graded::DoesNotCompile { messages });
+            }
+            Build::Broken { messages } => return Err(Error::DoesNotBuild { messages }),
+        };
+        let Exercise {
+            folder, scenarios, ..
+        } = self.exercise;
+        on_event(Event::Built {
+            scenarios: scenarios.len(),
+        });
+        let mut results = grading::run_suite(&suite, folder, scenarios, settings, on_event)?;
+        // The reader knows what the bug is.
+        results.iter_mut().for_each(|result| result.hint.clear());
+        Ok(Graded::Ran(results))
+    }
+
+    /// Draws a failure, and returns the path of the picture. `None` if there is none; the story is enough then.
+    pub fn draw(&self, result: &ScenarioResult) -> Option<PathBuf> {
+        let trace = grading::story(&result.outcome)?.trace.as_ref()?;
+        let mut about = grading::about(self.exercise, result)?;
+        about.commands.clear();
+        for (_, text) in &mut about.told {
+            *text = self.with_real_paths(text);
+        }
+        grading::draw_run(&self.course.root, self.exercise, "sabotage", trace, &about).ok()
+    }
+
+    /// The text with the files that the reader knows, instead of those in the scratch workspace.
+    pub fn with_real_paths(&self, text: &str) -> String {
+        let folder = self
+            .exercise
+            .relative(&self.course.root, &self.exercise.folder);
+        let replace = |text: String, separator: &str| {
+            let package = ["packages", &self.package()].join(separator);
+            text.replace(&[&package, "src", "lib.rs"].join(separator), &self.name())
+                .replace(&package, &folder)
+        };
+        ["/", MAIN_SEPARATOR_STR]
+            .into_iter()
+            .fold(text.to_owned(), replace)
+    }
+
+    fn package(&self) -> String {
+        format!("{}--sabotage", self.exercise.id)
+    }
+
+    /// Writes the scratch workspace, and returns its folder.
+    fn workspace(&self) -> Result<PathBuf> {
+        let target = self.course.root.join("target");
+        let root = target.join("faultline").join(self.package());
+        // The course's target folder already has the simulator.
+        write(
+            &root.join(".cargo/config.toml"),
+            "build.target-dir = \"../..\"\n",
+        )?;
+        let package = Package {
+            exercise: self.exercise,
+            name: &self.package(),
+            code: &read(&self.path())?,
+            is_optimized: true,
+        };
+        let workspace = Workspace { root, target };
+        workspace.write(self.course, &[package])?;
+        Ok(workspace.root)
+    }
+}
+
+fn own_code(exercise: &Exercise) -> Result<String> {
+    Ok(without_api_path(&read(&exercise.learner_file())?))
+}
+
+fn read(path: &Path) -> Result<String> {
+    let advice = "Restore the file, then try again.";
+    fs::read_to_string(path)
+        .map_err(|error| Error::system(format!("read `{}`", path.display()), error, advice))
+}
+
+fn write(path: &Path, text: &str) -> Result<()> {
+    let advice = "Check that you can write to the folder and that the disk is not full.";
+    fs::create_dir_all(path.parent().unwrap_or(path))
+        .and_then(|()| files::swap(path, text))
+        .map_err(|error| Error::system(format!("write `{}`", path.display()), error, advice))
+}
+
+const CONTRACT_ADVICE: &str = "The suite needs the original public names, types and signatures.\n";
