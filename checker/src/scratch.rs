@@ -78,7 +78,8 @@ impl Workspace {
         let library = library.canonicalize().ok()?;
         let place = library.strip_prefix(course.root.canonicalize().ok()?);
         let link = self.root.join(place.ok()?);
-        if fs::read_link(&link).ok().as_ref() != Some(&library) {
+        // The link to a library around this one may already lead here.
+        if link.canonicalize().ok().as_ref() != Some(&library) {
             fs::create_dir_all(link.parent()?).ok()?;
             let _ = fs::remove_file(&link);
             symlink(&library, &link).ok()?;

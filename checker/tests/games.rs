@@ -88,6 +88,19 @@ fn every_sabotage_has_an_outcome() {
     assert!(replay.contains("no saved failure"), "{replay}");
 }
 
+/// Otherwise, the first sabotage in the students' edition would build the simulator once more.
+#[test]
+fn a_library_inside_another_keeps_its_place_in_the_scratch_workspace() {
+    let scratch = passed();
+    let read = |file| fs::read_to_string(scratch.root().join(file)).unwrap();
+    let libraries = "dependencies.outer.path = 'outer'\ndependencies.inner.path = 'outer/inner'\n";
+    scratch.write("Cargo.toml", &(read("Cargo.toml") + libraries));
+    scratch.write("outer/inner/Cargo.toml", "");
+    told(game(&scratch, &["sabotage"], &replacing("41"), "e\n1\n"));
+    let manifest = read("target/faultline/answer--sabotage/Cargo.toml");
+    assert!(manifest.contains("--sabotage/outer/inner"), "{manifest}");
+}
+
 #[test]
 #[ignore = "starts a hundred builds"]
 fn the_solution_survives_a_hundred_kills() {
