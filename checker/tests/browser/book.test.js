@@ -169,8 +169,8 @@ for (const javaScriptEnabled of [true, false])
   });
 
 test("a picture is stepped through with the keyboard, which turns no page", async () => {
-  const { page, complaints, path, close } = await withA("figure.fl");
-  const figure = page.locator("figure.fl").first();
+  const { page, complaints, path, close } = await withA("main > figure.fl");
+  const figure = page.locator("main > figure.fl").first();
   const at = async () => Number(await figure.getAttribute("data-at"));
   await figure.locator(".fl-stage").focus();
   for (let step = 0; step < 3; step++) await page.keyboard.press("ArrowRight");
@@ -190,8 +190,8 @@ test("a picture is stepped through with the keyboard, which turns no page", asyn
 });
 
 test("a picture is stepped through with the mouse", async () => {
-  const { page, close } = await withA("figure.fl");
-  const figure = page.locator("figure.fl").first();
+  const { page, close } = await withA("main > figure.fl");
+  const figure = page.locator("main > figure.fl").first();
   const buttons = figure.locator(".fl-bar button");
   const names = await buttons.evaluateAll((all) => all.map((button) => button.title || button.ariaLabel || button.textContent));
   const next = names.findIndex((name) => /next|forward|▶$/i.test(name));
@@ -240,7 +240,7 @@ test("the page that is printed has every chapter", async () => {
   assert.deepEqual(titles.filter((title) => !printed.includes(title)), []);
   const all = await ids(page);
   assert.deepEqual(all.filter((id, at) => all.indexOf(id) !== at), [], "ids are used once");
-  assert.ok(await page.locator("figure.fl svg").first().isVisible());
+  assert.ok(await page.locator("main > figure.fl svg").first().isVisible());
   assert.equal(await page.locator(".fl-bar >> visible=true").count(), 0, "nobody can press a printed button");
   assert.deepEqual(complaints.filter((text) => !text.includes("print")), []);
   await close();
@@ -254,9 +254,9 @@ test("without JavaScript answers and pictures are there", async () => {
   await answer.locator("summary").click();
   assert.ok(await answer.locator("p").first().isVisible());
   await close();
-  const picture = await withA("figure.fl");
+  const picture = await withA("main > figure.fl");
   await picture.close();
   const second = await opened(picture.path, { javaScriptEnabled: false });
-  assert.ok(await second.page.locator("figure.fl svg").first().isVisible());
+  assert.ok(await second.page.locator("main > figure.fl svg").first().isVisible());
   await second.close();
 });

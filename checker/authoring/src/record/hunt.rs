@@ -128,9 +128,11 @@ fn new_case(
             .unfit("no single run shows how it breaks a promise")
             .into());
     };
-    // Bugs that share a hint have the same cause, and a story can hardly tell them apart.
-    others.retain(|other| other.patch.hint() != culprit.patch.hint());
-    others.sort_by_cached_key(|other| Reverse(other.plausibility(culprit, &story)));
+    others.sort_by_cached_key(|other| {
+        // Bugs that share a hint often have the same cause, and a story can hardly tell them apart. They come last.
+        let is_akin = other.patch.hint() == culprit.patch.hint();
+        (is_akin, Reverse(other.plausibility(culprit, &story)))
+    });
     let mut survivors = Vec::new();
     for (other, suite) in others.iter().zip(build(course, &others)?) {
         if survives(course, exercise, &suite, &story)? {
@@ -140,7 +142,7 @@ fn new_case(
             return Ok(culprit.case(story, &survivors));
         }
     }
-    let why = format!("fewer than {SURVIVORS} bugs with other hints survive its plan");
+    let why = format!("fewer than {SURVIVORS} other bugs survive its plan");
     Err(culprit.unfit(&why).into())
 }
 
