@@ -49,7 +49,8 @@ async function opened(path, { theme = "light", width = 1280, ...options } = {}) 
   page.on("pageerror", (error) => complaints.push(String(error)));
   page.on("request", (request) => request.url().startsWith(site) || request.url().startsWith("data:") || complaints.push(request.url()));
   page.on("response", (response) => response.ok() || complaints.push(`${response.status()} ${response.url()}`));
-  await page.goto(`${site}/${path}`);
+  // The printed page is the whole book. The limit only keeps a failure from hanging.
+  await page.goto(`${site}/${path}`, { timeout: 300_000 });
   return { page, complaints, close: () => context.close() };
 }
 
