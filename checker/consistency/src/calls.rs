@@ -32,28 +32,16 @@ pub(crate) enum Source {
     Nobody,
 }
 
-/// What is known about which of two writes is newer, in addition to causality or instead of it.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Recency {
-    /// Nothing is known.
-    Causality,
-    /// A write that was answered before another one was made is older.
-    RealTime,
-    /// Only these pairs count: the first is older than the second.
-    Given(Vec<(usize, usize)>),
-}
-
 /// Calls in the order in which they were made. A call is its index here.
 #[derive(Clone, Debug)]
 pub(crate) struct Calls {
     pub(crate) list: Vec<AccessCall>,
     /// For each call, the last call of the same client that was answered before it was made.
     pub(crate) previous: Vec<Option<usize>>,
-    pub(crate) recency: Recency,
 }
 
 impl Calls {
-    pub(crate) fn new(list: Vec<AccessCall>, recency: Recency) -> Calls {
+    pub(crate) fn new(list: Vec<AccessCall>) -> Calls {
         let mut last: Vec<(usize, usize)> = Vec::new();
         let previous = (0..list.len())
             .map(|index| {
@@ -69,11 +57,7 @@ impl Calls {
                 previous
             })
             .collect();
-        Calls {
-            list,
-            previous,
-            recency,
-        }
+        Calls { list, previous }
     }
 
     /// Keeps only these calls, and the writes whose values they read.
@@ -95,16 +79,7 @@ impl Calls {
                 call
             })
             .collect();
-        let recency = match &self.recency {
-            Recency::Given(pairs) => Recency::Given(
-                pairs
-                    .iter()
-                    .filter_map(|&(older, newer)| Some((number(older)?, number(newer)?)))
-                    .collect(),
-            ),
-            other => other.clone(),
-        };
-        (Calls::new(list, recency), kept)
+        (Calls::new(list), kept)
     }
 
     /// Returns the write whose value this call read.

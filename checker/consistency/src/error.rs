@@ -4,7 +4,7 @@ use std::error::Error;
 use std::fmt;
 
 use super::{AccessCall, Label};
-use crate::Guarantee;
+use crate::tell::sentence;
 use simulator::Time;
 use simulator::history::telling::{caller, moment, wrapped};
 
@@ -14,7 +14,7 @@ use simulator::history::telling::{caller, moment, wrapped};
 pub enum ConsistencyError {
     /// The reads and writes are not consistent.
     Violated(Inconsistency),
-    /// The suite made calls that this check cannot judge.
+    /// The history has calls that this check cannot judge.
     Unsuited(Unsuited),
 }
 
@@ -30,42 +30,15 @@ impl fmt::Display for ConsistencyError {
 impl Error for ConsistencyError {}
 
 /// A proof that reads and writes are not consistent.
-///
-/// ```
-/// use consistency::{Access, Accesses, BadPattern, Causality, ConsistencyError};
-/// use simulator::history::{CallOutcome, CallRecord, History};
-/// use simulator::{NodeId, Time};
-///
-/// let history = History::new(vec![CallRecord {
-///     client: 0,
-///     node: NodeId::new(0),
-///     request: 'x',
-///     called: Time::ZERO,
-///     outcome: CallOutcome::Answered { response: 3, at: Time::ZERO },
-/// }]);
-/// let accesses = Accesses::of(&history, |key, value| Some(Access::Read { key: *key, value: value.copied() }));
-/// let Err(ConsistencyError::Violated(violation)) = accesses.causal(Causality::Plain) else {
-///     panic!("nobody wrote 3");
-/// };
-/// assert_eq!(violation.pattern(), BadPattern::ThinAirRead);
-/// assert_eq!(violation.marked(), 0);
-/// assert_eq!(violation.enough(), [0]);
-/// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Inconsistency {
-    pub(crate) pattern: BadPattern,
     pub(crate) marked: usize,
     pub(crate) enough: Vec<usize>,
     pub(crate) text: String,
 }
 
 impl Inconsistency {
-    /// Returns the pattern that the check found.
-    pub fn pattern(&self) -> BadPattern {
-        self.pattern
-    }
-
-    /// Returns the place of the call marked ✗ in [`History::calls`](simulator::history::History::calls).
+    /// Returns the place of the call that shows the violation in [`History::calls`](simulator::history::History::calls).
     pub fn marked(&self) -> usize {
         self.marked
     }
@@ -83,53 +56,7 @@ impl fmt::Display for Inconsistency {
     }
 }
 
-/// A pattern that cannot occur in a consistent history. The patterns of causal consistency are named as in A.
-/// Bouajjani, C. Enea, R. Guerraoui and J. Hamza, "On verifying causal consistency", POPL 2017, sections 5 and 6.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum BadPattern {
-    /// A read returns a value that no call wrote.
-    ThinAirRead,
-    /// Causality has a cycle: each call needs the next one, and the last needs the first.
-    CyclicCo,
-    /// A read returns the initial value, although a write comes before the read in causal order.
-    WriteCoInitRead,
-    /// A read returns a value, although a write that replaced it comes before the read in causal order.
-    WriteCoRead,
-    /// Causal convergence: two reads need opposite orders of concurrent writes.
-    CyclicCf,
-    /// Causal memory: a client reads the initial value, although it has seen a write.
-    WriteHbInitRead,
-    /// Causal memory: one client's reads need opposite orders of concurrent writes.
-    CyclicHb,
-    /// A client does not see a write that this guarantee promises, but an older one.
-    Session(Guarantee),
-}
-
-/// Why a history cannot be judged. This is not the fault of the code under test. Its `Display` says what to change.
-///
-/// ```
-/// use consistency::{Access, Accesses, Causality, ConsistencyError};
-/// use simulator::history::{CallRecord, CallOutcome, History};
-/// use simulator::{NodeId, Time};
-///
-/// let write = |client| CallRecord {
-///     client,
-///     node: NodeId::new(0),
-///     request: 7,
-///     called: Time::ZERO,
-///     outcome: CallOutcome::<()>::Unknown,
-/// };
-/// let history = History::new(vec![write(0), write(1)]);
-/// let accesses = Accesses::of(&history, |value, _| Some(Access::Write { key: 'x', value: *value }));
-/// let Err(ConsistencyError::Unsuited(unsuited)) = accesses.causal(Causality::Plain) else {
-///     panic!("nobody can tell which 7 is read");
-/// };
-/// assert_eq!(unsuited.calls(), [0, 1]);
-/// assert_eq!(unsuited.to_string(), "\
-/// The suite has to be changed, not the code that it tests: client 0 at 0 ms and
-/// client 1 at 0 ms both write 'x'=7, and nobody can tell which of them is read.
-/// Let each write to a key write a value that no other one writes.");
-/// ```
+/// Why a history cannot be judged. Its `Display` says what to change.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Unsuited {
     calls: [usize; 2],
@@ -147,8 +74,8 @@ impl Unsuited {
             one,
             other,
             &format!(
-                "{} at {} and {} at {} both write {}, and nobody can tell which of them is read. \
-                 Let each write to a key write a value that no other one writes.",
+                "{} at {} and {} at {} both write {}, so a read cannot show which write it saw. \
+                 Give each write to a key a value of its own.",
                 caller(one.client),
                 moment(one.called),
                 caller(other.client),
@@ -163,8 +90,8 @@ impl Unsuited {
             one,
             other,
             &format!(
-                "{} makes a call at {} before the one that it made at {} is answered at {}, and nobody \
-                 can tell which of them comes first. Let another client make the second one.",
+                "{} makes a call at {}, but its call from {} is not answered until {}. \
+                 A client makes one call at a time.",
                 caller(one.client),
                 moment(other.called),
                 moment(one.called),
@@ -173,23 +100,10 @@ impl Unsuited {
         )
     }
 
-    pub(crate) fn no_order(labels: [&Label; 2], calls: [&AccessCall; 2]) -> Unsuited {
-        let [one, other] = labels.map(Label::version);
-        Unsuited::new(
-            calls[0],
-            calls[1],
-            &format!(
-                "{one} and {other} are each said to be older than the other one, directly or by way of others. \
-                 Let newer_by give an order."
-            ),
-        )
-    }
-
     fn new(one: &AccessCall, other: &AccessCall, why: &str) -> Unsuited {
-        let text = format!("The suite has to be changed, not the code that it tests: {why}");
         Unsuited {
             calls: [one.place, other.place],
-            text: wrapped(&text).join("\n"),
+            text: wrapped(&sentence(why)).join("\n"),
         }
     }
 }

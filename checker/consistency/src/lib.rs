@@ -19,37 +19,14 @@ use std::hash::Hash;
 
 use simulator::history::History;
 
-pub(crate) use calls::{AccessCall, Calls, Kind, Recency, Source};
+pub(crate) use calls::{AccessCall, Calls, Kind, Source};
 pub use causal::Causality;
-pub use error::{BadPattern, ConsistencyError, Inconsistency, Unsuited};
+pub use error::{ConsistencyError, Inconsistency, Unsuited};
 pub(crate) use relation::{Cycle, Relation, causes};
 pub use session::Guarantee;
 pub(crate) use words::{Description, Inferred, Words};
 
 /// What a call read or wrote. A suite derives it from its requests and responses, see [`Accesses::of`].
-///
-/// ```
-/// use consistency::Access;
-///
-/// enum Request { Put(char, u32), Get(char) }
-/// enum Response { Stored, Found(Option<u32>), NotStored, TimedOut }
-///
-/// let access = |request: &Request, response: Option<&Response>| match (request, response) {
-///     (Request::Put(key, value), Some(Response::NotStored)) => {
-///         Some(Access::FailedWrite { key: *key, value: *value })
-///     }
-///     (Request::Put(key, value), Some(Response::TimedOut)) => {
-///         Some(Access::PossibleWrite { key: *key, value: *value })
-///     }
-///     (Request::Put(key, value), _) => Some(Access::Write { key: *key, value: *value }),
-///     (Request::Get(key), Some(Response::Found(value))) => Some(Access::Read { key: *key, value: *value }),
-///     (Request::Get(_), _) => None,
-/// };
-/// assert_eq!(
-///     access(&Request::Get('x'), Some(&Response::Found(None))),
-///     Some(Access::Read { key: 'x', value: None }),
-/// );
-/// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Access<K, V> {
     /// A read that was answered.
@@ -59,25 +36,11 @@ pub enum Access<K, V> {
         /// The value that was found, or `None` for the initial value, which no call may write.
         value: Option<V>,
     },
-    /// A write that happened. If the call was not answered, it counts as a [`PossibleWrite`](Access::PossibleWrite).
+    /// A write. If the call was not answered, it may have happened, may still happen, or may never happen.
     Write {
         /// The key that was written.
         key: K,
         /// The value. No other write to this key may write the same value.
-        value: V,
-    },
-    /// A write that may have happened, may still happen, or may never happen, regardless of the answer.
-    PossibleWrite {
-        /// The key that was written.
-        key: K,
-        /// The value. No other write to this key may write the same value.
-        value: V,
-    },
-    /// A write that certainly did not happen, according to its answer.
-    FailedWrite {
-        /// The key of the write.
-        key: K,
-        /// The value. Another call may write it again.
         value: V,
     },
 }
@@ -114,27 +77,19 @@ pub enum Access<K, V> {
 ///         }
 ///         (Request::Get(_), _) => None,
 ///     })
-///     .causal(Causality::Plain)
+///     .causal(Causality::Memory)
 ///     .unwrap_err();
 /// assert_eq!(violation.to_string(), "\
-/// Causality is broken: client 2 read photo as it was before any write at 9 ms, but
+/// Causality is broken: client 2 read the initial value of photo at 9 ms, but
 /// photo=1 comes before that.
-///     0 ms – 1 ms  client 0 → n0  Put(\"photo\", 1) → Stored
-///     2 ms – 3 ms  client 1 → n1  Get(\"photo\") → Found(Some(1))
-///     4 ms – 5 ms  client 1 → n1  Put(\"album\", 2) → Stored
-///     6 ms – 7 ms  client 2 → n2  Get(\"album\") → Found(Some(2))
-///   ✗ 8 ms – 9 ms  client 2 → n2  Get(\"photo\") → Found(None)
 /// Client 1 had read photo=1 when it wrote album=2.
 /// Client 2 had read album=2.");
 /// ```
 #[derive(Clone, Debug)]
-pub struct Accesses<'h, Q, R, V> {
-    pub(crate) history: &'h History<Q, R>,
+pub struct Accesses {
     pub(crate) calls: Calls,
     /// What each call read or wrote, in words.
     labels: Vec<Label>,
-    /// The value of each write.
-    written: Vec<Option<V>>,
     unsuited: Option<Unsuited>,
 }
 
@@ -144,11 +99,9 @@ pub(crate) struct Label {
     key: String,
     /// `None` for the initial value.
     value: Option<String>,
-    /// The place in the history of a failed write of this value.
-    failed_write: Option<usize>,
 }
 
-impl<'h, Q, R, V> Accesses<'h, Q, R, V> {
+impl Accesses {
     /// Translates the calls into reads and writes. The closure gets each request with its response, or `None` if the
     /// outcome is unknown. It returns `None` for calls that are neither reads nor writes. If the outcome of a call is
     /// unknown, a write counts as one that may have happened, and a read does not count.
@@ -158,78 +111,17 @@ impl<'h, Q, R, V> Accesses<'h, Q, R, V> {
     /// answered or given up. Otherwise every check fails with [`ConsistencyError::Unsuited`]. This also applies to the
     /// calls that the check itself makes at the end of a run with `Simulation::request`, which count as one client's
     /// calls.
-    pub fn of<K>(
-        history: &'h History<Q, R>,
+    pub fn of<Q, R, K, V>(
+        history: &History<Q, R>,
         access: impl Fn(&Q, Option<&R>) -> Option<Access<K, V>>,
-    ) -> Accesses<'h, Q, R, V>
+    ) -> Accesses
     where
         K: Clone + Eq + Hash + Debug,
         V: Clone + Eq + Hash + Debug,
     {
         Builder::new().build(history, access)
     }
-}
 
-impl<Q, R, V> Accesses<'_, Q, R, V> {
-    /// For session guarantees, also treats a write as older than another one to the same key if it was answered before
-    /// the other was made. Use this for a store that promises to order writes as it acknowledges them, such as one with
-    /// a single primary. Default: only causality says which of two writes is older.
-    pub fn newer_in_real_time(mut self) -> Self {
-        self.calls.recency = Recency::RealTime;
-        self
-    }
-
-    /// For session guarantees, lets only `is_older` decide which of two writes to the same key is older. Use this if
-    /// the suite knows the order of versions, because responses reveal it or because every key has one writer.
-    /// `is_older` gets two values and returns whether the first is certainly older. It must define an order, without
-    /// cycles.
-    pub fn newer_by(mut self, is_older: impl Fn(&V, &V) -> bool) -> Self {
-        let mut pairs = Vec::new();
-        for (older, value) in self.written.iter().enumerate() {
-            let Some(value) = value else { continue };
-            for newer in self.calls.other_writes_to_key_of(older) {
-                if self.written[newer]
-                    .as_ref()
-                    .is_some_and(|other| is_older(value, other))
-                {
-                    pairs.push((older, newer));
-                }
-            }
-        }
-        let mut after = vec![Vec::new(); self.written.len()];
-        for &(older, newer) in &pairs {
-            after[newer].push(older);
-        }
-        match Relation::closure(after) {
-            Ok(order) => {
-                let writes = |newer| {
-                    self.calls
-                        .other_writes_to_key_of(newer)
-                        .map(move |older| (older, newer))
-                };
-                let all = (0..self.written.len()).flat_map(writes);
-                let pairs = all
-                    .filter(|&(older, newer)| order.is_before(older, newer))
-                    .collect();
-                self.calls.recency = Recency::Given(pairs);
-            }
-            Err(Cycle(cycle)) => {
-                let [one, other] = [cycle[0], cycle[cycle.len() - 1]];
-                let list = &self.calls.list;
-                let unsuited = || {
-                    Unsuited::no_order(
-                        [&self.labels[one], &self.labels[other]],
-                        [&list[one], &list[other]],
-                    )
-                };
-                self.unsuited.get_or_insert_with(unsuited);
-            }
-        }
-        self
-    }
-}
-
-impl<Q: Debug, R: Debug, V> Accesses<'_, Q, R, V> {
     /// Looks for a violation, reduces it to as few calls as possible, and explains it.
     pub(crate) fn check<F>(
         &self,
@@ -247,11 +139,7 @@ impl<Q: Debug, R: Debug, V> Accesses<'_, Q, R, V> {
             numbers.iter().map(|&call| &self.labels[call]).collect(),
         );
         let description = describe(&words, &finding);
-        Err(ConsistencyError::Violated(tell::tell(
-            self.history,
-            &words,
-            description,
-        )))
+        Err(ConsistencyError::Violated(tell::tell(&words, description)))
     }
 }
 
@@ -260,8 +148,6 @@ struct Builder<K, V> {
     keys: HashMap<K, u32>,
     /// The call that wrote each value to a key.
     writers: HashMap<(u32, V), usize>,
-    /// The places of failed writes.
-    failed: HashMap<(u32, V), usize>,
     list: Vec<AccessCall>,
     labels: Vec<Label>,
     /// The value that each call wrote or read.
@@ -274,7 +160,6 @@ impl<K: Clone + Eq + Hash + Debug, V: Clone + Eq + Hash + Debug> Builder<K, V> {
         Builder {
             keys: HashMap::new(),
             writers: HashMap::new(),
-            failed: HashMap::new(),
             list: Vec::new(),
             labels: Vec::new(),
             values: Vec::new(),
@@ -282,26 +167,20 @@ impl<K: Clone + Eq + Hash + Debug, V: Clone + Eq + Hash + Debug> Builder<K, V> {
         }
     }
 
-    fn build<'h, Q, R>(
+    fn build<Q, R>(
         mut self,
-        history: &'h History<Q, R>,
+        history: &History<Q, R>,
         access: impl Fn(&Q, Option<&R>) -> Option<Access<K, V>>,
-    ) -> Accesses<'h, Q, R, V> {
+    ) -> Accesses {
         for (place, call) in history.calls().enumerate() {
             let answered = call.outcome.answered_at();
             let Some(access) = access(&call.request, call.outcome.response()) else {
                 continue;
             };
-            let (key, value, kind, answered) = match access {
+            let (key, value, kind) = match access {
                 Access::Read { .. } if answered.is_none() => continue,
-                Access::Read { key, value } => (key, value, Kind::Read(Source::Start), answered),
-                Access::Write { key, value } => (key, Some(value), Kind::Write, answered),
-                Access::PossibleWrite { key, value } => (key, Some(value), Kind::Write, None),
-                Access::FailedWrite { key, value } => {
-                    let key = self.number(key);
-                    self.failed.insert((key, value), place);
-                    continue;
-                }
+                Access::Read { key, value } => (key, value, Kind::Read(Source::Start)),
+                Access::Write { key, value } => (key, Some(value), Kind::Write),
             };
             let label = Label::new(&key, value.as_ref());
             let key = self.number(key);
@@ -316,17 +195,9 @@ impl<K: Clone + Eq + Hash + Debug, V: Clone + Eq + Hash + Debug> Builder<K, V> {
             self.add(call, label, value);
         }
         self.find_sources();
-        let mut written = self.values;
-        for (call, value) in self.list.iter().zip(&mut written) {
-            if call.kind != Kind::Write {
-                *value = None;
-            }
-        }
         Accesses {
-            history,
-            calls: Calls::new(self.list, Recency::Causality),
+            calls: Calls::new(self.list),
             labels: self.labels,
-            written,
             unsuited: self.unsuited,
         }
     }
@@ -357,7 +228,7 @@ impl<K: Clone + Eq + Hash + Debug, V: Clone + Eq + Hash + Debug> Builder<K, V> {
     }
 
     fn find_sources(&mut self) {
-        for ((call, value), label) in self.list.iter_mut().zip(&self.values).zip(&mut self.labels) {
+        for (call, value) in self.list.iter_mut().zip(&self.values) {
             let (Kind::Read(source), Some(value)) = (&mut call.kind, value) else {
                 continue;
             };
@@ -366,9 +237,6 @@ impl<K: Clone + Eq + Hash + Debug, V: Clone + Eq + Hash + Debug> Builder<K, V> {
                 Some(&writer) => Source::Write(writer),
                 None => Source::Nobody,
             };
-            if *source == Source::Nobody {
-                label.failed_write = self.failed.get(&version).copied();
-            }
         }
     }
 }

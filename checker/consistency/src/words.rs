@@ -2,7 +2,7 @@
 
 use std::fmt::Debug;
 
-use super::{BadPattern, Calls, Label, Recency};
+use super::{Calls, Label};
 use simulator::history::telling::{caller, moment, shortened};
 
 /// The maximum length of a key or value.
@@ -20,17 +20,14 @@ impl Label {
         Label {
             key: text(format!("{key:?}")),
             value: value.map(|value| shortened(&format!("{value:?}"), LONGEST)),
-            failed_write: None,
         }
     }
 
-    /// Returns `x=1`, or `1` if the key is `()`.
+    /// Returns `x=1`.
     pub(crate) fn version(&self) -> String {
         match &self.value {
-            Some(value) if self.key == "()" => value.clone(),
             Some(value) => format!("{}={value}", self.key),
-            None if self.key == "()" => "what was there before any write".to_owned(),
-            None => format!("{} as it was before any write", self.key),
+            None => format!("the initial value of {}", self.key),
         }
     }
 }
@@ -73,11 +70,6 @@ impl<'a> Words<'a> {
         }
     }
 
-    /// Returns the place in the history of a failed write of the same value.
-    pub(crate) fn failed_write(&self, call: usize) -> Option<usize> {
-        self.labels[call].failed_write
-    }
-
     /// Explains the path from a write to something that depends on it, with one sentence per step.
     pub(crate) fn tell_way(&self, way: &[usize], inferred: &[Inferred]) -> Vec<String> {
         let mut sentences = Vec::new();
@@ -96,19 +88,9 @@ impl<'a> Words<'a> {
                     None if is_read => {
                         sentences.push(format!("{who} had read {old} when it wrote {new}."))
                     }
-                    None if self.calls.before(call).any(|earlier| earlier == write) => {
+                    None => {
                         sentences.push(format!("{who} had written {old} when it wrote {new}."));
                     }
-                    None => sentences.push(match self.calls.recency {
-                        Recency::Given(_) => {
-                            format!("{old} is older than {new}, as the suite says.")
-                        }
-                        Recency::Causality | Recency::RealTime => format!(
-                            "{old} was answered at {}, before {new} was asked for at {}.",
-                            self.at(write),
-                            moment(self.calls.list[call].called),
-                        ),
-                    }),
                 }
                 write = call;
                 is_read = false;
@@ -139,12 +121,12 @@ impl<'a> Words<'a> {
         if sentences.is_empty() {
             let knew = knew.trim_end_matches('.');
             sentences.push(format!(
-                "{knew} when it read {new}: so to it, {new} is the newer one."
+                "{knew} when it read {new}, so it sees {new} as newer."
             ));
         } else {
             sentences.push(knew);
             sentences.push(format!(
-                "So {who} knew {old} when it read {new}: so to it, {new} is the newer one."
+                "So {who} knew {old} when it read {new}, so it sees {new} as newer."
             ));
         }
         sentences
@@ -172,7 +154,6 @@ impl<'a> Words<'a> {
 
 /// The explanation of a violation.
 pub(crate) struct Description {
-    pub(crate) pattern: BadPattern,
     pub(crate) headline: String,
     /// The call to mark.
     pub(crate) marked: usize,

@@ -14,12 +14,14 @@ use crate::source::Source;
 /// The minimum number of hints in a ladder: a nudge, an idea, a sketch.
 pub const HINTS: usize = 3;
 
-const KINDS: [(&str, Kind); 3] = [
+const KINDS: [(&str, Kind); 5] = [
     ("node", Kind::Node),
     ("function", Kind::Function),
     ("break-it", Kind::BreakIt),
+    ("history", Kind::History),
+    ("scenario", Kind::Scenario),
 ];
-const KIND_NAMES: [&str; 3] = [KINDS[0].0, KINDS[1].0, KINDS[2].0];
+const KIND_NAMES: [&str; 5] = [KINDS[0].0, KINDS[1].0, KINDS[2].0, KINDS[3].0, KINDS[4].0];
 
 const MINUTES: RangeInclusive<u64> = 1..=6_000;
 const POINTS: RangeInclusive<u64> = 1..=1_000;
@@ -37,7 +39,8 @@ pub static EXERCISE: Form = Form {
             "kind",
             Value::Word(&KIND_NAMES),
             "What the learner writes: `node`, an actor under faults; `function`, functions and types, tested with \
-             generated inputs; `break-it`, a plan of faults that breaks a given design.",
+             generated inputs; `break-it`, a plan of faults that breaks a given design; `history`, histories of calls; \
+             `scenario`, a scenario that judges given designs.",
         ),
         required(
             "minutes",
@@ -187,8 +190,9 @@ fn kind(top: &Table) -> Option<Kind> {
             Code::BadValue,
             format!("unknown kind `{}`", written.escape_debug()),
         );
-        let advice = did_you_mean(&written, KIND_NAMES)
-            .unwrap_or_else(|| "write `node`, `function` or `break-it`".to_owned());
+        let advice = did_you_mean(&written, KIND_NAMES).unwrap_or_else(|| {
+            "write `node`, `function`, `break-it`, `history` or `scenario`".to_owned()
+        });
         top.report(problem.at(top.source(), span, "").help(advice));
     }
     kind

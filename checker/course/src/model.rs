@@ -93,6 +93,10 @@ pub enum Kind {
     Function,
     /// A plan of faults that breaks a given design.
     BreakIt,
+    /// Histories that keep one consistency model and break another.
+    History,
+    /// A scenario that tells wrong designs from right ones.
+    Scenario,
 }
 
 /// A scenario that grades an exercise.
@@ -181,6 +185,8 @@ impl Kind {
             Kind::Node => "a node under faults",
             Kind::Function => "functions and types",
             Kind::BreakIt => "a plan of faults that breaks a given design",
+            Kind::History => "histories, written by hand",
+            Kind::Scenario => "a scenario that judges given designs",
         }
     }
 }

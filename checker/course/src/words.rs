@@ -29,6 +29,7 @@ pub fn lead_in(story: &Story, faults_are_possible: bool) -> String {
         _ => story.operations.len(),
     };
     match story.run {
+        Run::Answer => "Your answer:".to_owned(),
         Run::Written => plan(faults),
         Run::Example => "No single run shows this. Here is a short one, as an example:".to_owned(),
         _ => enough(

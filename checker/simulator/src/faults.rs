@@ -192,6 +192,14 @@ impl Faults {
         self
     }
 
+    /// Returns why these faults cannot be drawn for this many nodes, if they cannot.
+    pub(crate) fn flaw(&self, nodes: usize) -> Option<String> {
+        let mut lists = self.crash_of.iter().chain(&self.pause_of);
+        lists.any(|list| list.is_empty() || list.iter().any(|node| node.index() >= nodes)).then(|| {
+            format!("`crashes_of` and `pauses_of` take one or more of the {nodes} nodes, counted from n0.")
+        })
+    }
+
     /// Returns the kinds of faults that may occur.
     pub(crate) fn declared(&self) -> Kinds {
         let mut kinds = Kinds::default();

@@ -15,14 +15,15 @@ use crate::fingerprint::fingerprint;
 use crate::orders::{self, Orders};
 use crate::plan::{PLAN_FORMAT, Plan};
 use crate::record::{
-    JOURNAL_VARIABLE, Line, MEMORY_VARIABLE, PLAN_VARIABLE, RECORD_FORMAT, SECRET_VARIABLE,
+    Effort, JOURNAL_VARIABLE, Line, MEMORY_VARIABLE, PLAN_VARIABLE, RECORD_FORMAT, SECRET_VARIABLE,
     SEED_VARIABLE, SEEDS_VARIABLE, TOKEN_VARIABLE, TRACE_VARIABLE, UNSHRUNK_VARIABLE, Verdict,
 };
+use crate::trace::Trace;
 use crate::world::{Announcement, Journal};
 use crate::{memory, pulse};
 
 /// The salt for all seeds if there is no secret. It never changes, so the same code always gets the same verdict.
-const USUAL_SALT: u64 = 0x0fa1_71f1_e000_0001;
+pub(crate) const USUAL_SALT: u64 = 0x0fa1_71f1_e000_0001;
 /// The default memory limit of a suite, in bytes.
 const USUAL_MEMORY: usize = 1 << 30;
 
@@ -41,7 +42,23 @@ pub(crate) fn scenario_name() -> String {
 /// Examines the scenario and reports the result: in the record file if there is one, and with a panic if the promise
 /// was broken, like any test.
 pub(crate) fn conclude(experiment: &dyn Experiment) {
-    let scenario = &experiment.settings().scenario;
+    let judge = |order: &Order, reporter: Reporter| {
+        let journal = reporter
+            .journal_after
+            .map(|after| (after, reporter.record.clone().journal()));
+        examine(experiment, order, &mut reporter.progress(), journal)
+    };
+    report(&experiment.settings().scenario, judge, |order| {
+        trace(experiment, order)
+    });
+}
+
+/// Reports the verdict of `judge`. If the scenario passes and a trace is wanted, it comes from `passing`.
+pub(crate) fn report(
+    scenario: &str,
+    judge: impl FnOnce(&Order, Reporter) -> (Verdict, Effort),
+    passing: impl FnOnce(&Order) -> Option<Trace>,
+) {
     let (orders, record) = Orders::take(scenario);
     memory::limit(orders.number(MEMORY_VARIABLE).unwrap_or(USUAL_MEMORY));
     let record = Record::new(record);
@@ -49,18 +66,18 @@ pub(crate) fn conclude(experiment: &dyn Experiment) {
     record.write(&Line::Started {
         format: RECORD_FORMAT,
         token: token.clone(),
-        scenario: scenario.clone(),
+        scenario: scenario.to_owned(),
     });
     let (verdict, effort) = match order(&orders) {
         Ok(order) => {
-            let mut progress = progress(&record);
             let alive = record.clone();
             pulse::listen(move || alive.write(&Line::Running));
-            let journal = orders
-                .number(JOURNAL_VARIABLE)
-                .map(|after| (after, record.clone().journal()));
-            let examined = examine(experiment, &order, &mut progress, journal);
-            write_trace(experiment, &orders, &order, &examined.0);
+            let reporter = Reporter {
+                record: record.clone(),
+                journal_after: orders.number(JOURNAL_VARIABLE),
+            };
+            let examined = judge(&order, reporter);
+            write_trace(&orders, &examined.0, || passing(&order));
             examined
         }
         Err(problem) => (Verdict::SuiteFault(problem), Default::default()),
@@ -82,22 +99,50 @@ pub(crate) fn conclude(experiment: &dyn Experiment) {
     }
 }
 
-/// Reports progress, but no more often than the checker reads it. This is the only real clock here, and no verdict
-/// depends on it.
-fn progress(record: &Record) -> impl FnMut(Line) {
-    const PAUSE: Duration = Duration::from_millis(2);
-    let mut last: Option<Instant> = None;
-    move |line| {
-        if record.is_open() && last.is_none_or(|last| last.elapsed() >= PAUSE) {
-            last = Some(Instant::now());
-            record.write(&line);
+/// Tells the checker what a scenario is doing.
+#[derive(Clone)]
+pub(crate) struct Reporter {
+    record: Record,
+    /// The number of runs after which callbacks are announced, if they are.
+    journal_after: Option<u64>,
+}
+
+impl Reporter {
+    /// Calls a learner's function that is not a node's callback. If it never returns, the checker can name it.
+    pub fn announcing<T>(&self, function: &str, call: impl FnOnce() -> T) -> T {
+        if self.journal_after.is_none() {
+            return call();
+        }
+        self.record.write(&Line::Entering {
+            node: String::new(),
+            callback: function.to_owned(),
+            with: String::new(),
+            at: String::new(),
+            run: String::new(),
+        });
+        let result = call();
+        self.record.write(&Line::Left);
+        result
+    }
+
+    /// Reports progress, but no more often than the checker reads it. This is the only real clock here, and no verdict
+    /// depends on it.
+    pub fn progress(&self) -> impl FnMut(Line) + use<> {
+        const PAUSE: Duration = Duration::from_millis(2);
+        let record = self.record.clone();
+        let mut last: Option<Instant> = None;
+        move |line| {
+            if record.is_open() && last.is_none_or(|last| last.elapsed() >= PAUSE) {
+                last = Some(Instant::now());
+                record.write(&line);
+            }
         }
     }
 }
 
 /// Writes the trace of the requested run if one is wanted. It comes from the story, or from one more run if no promise
 /// was broken.
-fn write_trace(experiment: &dyn Experiment, orders: &Orders, order: &Order, verdict: &Verdict) {
+fn write_trace(orders: &Orders, verdict: &Verdict, passing: impl FnOnce() -> Option<Trace>) {
     let Some(path) = orders.path(TRACE_VARIABLE) else {
         return;
     };
@@ -105,7 +150,7 @@ fn write_trace(experiment: &dyn Experiment, orders: &Orders, order: &Order, verd
         Verdict::Broken(story) | Verdict::Crashed(story) | Verdict::Storm(story) => {
             story.trace.clone()
         }
-        Verdict::Passed => trace(experiment, order),
+        Verdict::Passed => passing(),
         Verdict::NotImplemented(_) | Verdict::NotDeterministic(_) | Verdict::SuiteFault(_) => None,
     };
     if let Some(text) = seen.and_then(|seen| serde_json::to_string(&seen).ok()) {

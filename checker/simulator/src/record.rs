@@ -204,6 +204,8 @@ pub enum Run {
     Script,
     /// The run of a plan that a learner wrote; see [`break_it`](crate::break_it()).
     Written,
+    /// No run at all: an answer that a learner wrote; see [`task`](crate::task()).
+    Answer,
     /// A short run that only illustrates a failure of many runs together, such as a state that grows.
     Example,
 }

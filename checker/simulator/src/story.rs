@@ -35,6 +35,7 @@ impl fmt::Display for Story {
             writeln!(f, "            {}:{}", place.file, place.line)?;
         }
         match self.run {
+            Run::Answer => {}
             Run::Written => writeln!(f, "\n  The plan:")?,
             _ if self.run == Run::Example => writeln!(
                 f,
@@ -58,6 +59,7 @@ impl fmt::Display for Story {
             | Run::Plan
             | Run::Example
             | Run::Script
+            | Run::Answer
             | Run::Written => Ok(()),
         }
     }

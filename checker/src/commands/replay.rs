@@ -197,8 +197,8 @@ fn runs<'e>(
     };
     let mut runs = Vec::new();
     for scenario in scenarios {
-        // In a break-it exercise, the reader writes the plan: run the current one, not a saved one.
-        let is_kept = args.seed.is_none() && exercise.kind != Kind::BreakIt;
+        // In the other kinds of exercise, the reader writes what happens: run that, not a saved plan.
+        let is_kept = args.seed.is_none() && matches!(exercise.kind, Kind::Node | Kind::Function);
         let plan = saved(scenario).filter(|_| is_kept);
         if let Some(path) = &plan {
             check_saved(&course.root, exercise, path)?;

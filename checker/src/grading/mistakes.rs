@@ -174,6 +174,9 @@ impl Seen {
         known: &'k [Mistake],
         test: &'k str,
     ) -> Option<&'k str> {
+        if matches!(exercise.kind, Kind::History | Kind::Scenario) {
+            return self.hint_by_promise(exercise, known, test).or(Some(test));
+        }
         let mut alike: Vec<(f64, &Mistake)> = known
             .iter()
             .map(|mistake| {
@@ -214,6 +217,29 @@ impl Seen {
             .values()
             .map(|signs| told.story_likeness(signs));
         alike.fold(0.0, f64::max)
+    }
+
+    /// The hint of a mistake that breaks the same promise, and no other. This is for exercises in which each scenario is a
+    /// puzzle of its own: what fails in the others says nothing about this one.
+    fn hint_by_promise<'k>(
+        &self,
+        exercise: &Exercise,
+        known: &'k [Mistake],
+        test: &str,
+    ) -> Option<&'k str> {
+        let promise = &self.failures.get(test)?.promise;
+        let alike = known.iter().filter(|mistake| {
+            mistake
+                .failures
+                .values()
+                .all(|signs| signs.promise == *promise)
+        });
+        alike.map(|mistake| mistake.hint.as_str()).find(|hint| {
+            exercise
+                .scenarios
+                .iter()
+                .all(|scenario| scenario.test != *hint)
+        })
     }
 
     /// How much of the way in which a mistake fails is seen here, from 0 to 1.

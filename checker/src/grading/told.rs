@@ -2,6 +2,8 @@
 
 use simulator::record::Story;
 
+use simulator::record::Run;
+
 use super::artifact::story;
 use super::outcome::{Kind, Outcome, ScenarioResult};
 
@@ -16,6 +18,10 @@ pub fn told(results: &[ScenarioResult]) -> Option<&ScenarioResult> {
 
 /// The failure with the smallest rank is shown.
 fn rank(outcome: &Outcome) -> (u8, [usize; 3]) {
+    // Readers write answers one by one, so a wrong one must not hide behind those that they have not written yet.
+    if story(outcome).is_some_and(|story| story.run == Run::Answer) {
+        return (0, [0; 3]);
+    }
     let size = story(outcome).map_or([0; 3], story_size);
     let group = match outcome.kind() {
         Kind::NotImplemented => 0,

@@ -29,15 +29,15 @@ pub fn run(run: Run) -> String {
         Run::Schedule { schedule } => format!("schedule {schedule}"),
         Run::Explored { state } => format!("explored state {state}"),
         Run::Plan => "saved plan".to_owned(),
-        Run::Script | Run::Written | Run::Example => String::new(),
+        Run::Script | Run::Written | Run::Answer | Run::Example => String::new(),
     }
 }
 
 /// The story, without its headline.
 pub fn told(exercise: &Exercise, story: &Story, told: Told, next: Next) -> Vec<String> {
     let mut lines = match told {
-        // The learner wrote the plan, so it has a task instead of a promise.
-        Told::Promise if story.run == Run::Written => [
+        // The learner wrote a plan or an answer, which has a task instead of a promise.
+        Told::Promise if matches!(story.run, Run::Written | Run::Answer) => [
             field("Task", &story.promise),
             field("Instead", &story.broken),
         ]
@@ -57,6 +57,9 @@ pub fn told(exercise: &Exercise, story: &Story, told: Told, next: Next) -> Vec<S
             "Where"
         };
         lines.extend(verbatim(label, &format!("{}:{}", place.file, place.line)));
+    }
+    if story.run == Run::Answer && story.diagram.is_empty() {
+        return lines;
     }
     lines.push(String::new());
     let (faults, operations) = (story.faults.len(), story.operations.len());

@@ -190,6 +190,15 @@ test("traps, answers and the debrief are folded, open without JavaScript, and ar
   await close();
 });
 
+test("an exercise's box leads to the signatures in the simulator's source", async () => {
+  const { page, close } = await opened("consistency/referee.html");
+  await page.locator(".exercise a", { hasText: "What a node can use" }).click();
+  await page.waitForURL(`${site}/node-reference.html`);
+  const term = page.locator("dt", { hasText: "fn within" });
+  assert.equal(await term.innerText(), "fn within(&mut self, range: Range<u64>) -> u64");
+  await close();
+});
+
 test("search finds a word", async () => {
   const { page, complaints, close } = await opened("welcome.html");
   await page.keyboard.press("s");

@@ -241,7 +241,7 @@ fn designs<'c>(
     } else {
         let needed: &[&str] = match exercise.kind {
             model::Kind::Node => &[NOTHING, REFUSAL],
-            model::Kind::Function | model::Kind::BreakIt => &[NOTHING],
+            _ => &[NOTHING],
         };
         let missing = needed
             .iter()

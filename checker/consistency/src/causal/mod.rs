@@ -4,18 +4,13 @@ mod convergence;
 mod memory;
 mod words;
 
-use simulator::suite_is_at_fault;
-use std::fmt::Debug;
-
-use crate::{
-    Accesses, BadPattern, Calls, ConsistencyError, Cycle, Inferred, Relation, Source, causes,
-};
+use crate::{Accesses, Calls, ConsistencyError, Cycle, Inferred, Relation, Source, causes};
 
 pub(crate) use words::describe;
 
 /// The kinds of causal consistency. They differ in what they promise about concurrent writes.
 ///
-/// In all of them, a call *comes before* another one in causal order in three cases: it is an earlier call of the same
+/// In both, a call *comes before* another one in causal order in three cases: it is an earlier call of the same
 /// client, it wrote the value that the other call read, or it comes before a call that comes before the other one. (A
 /// call with an unknown outcome directly precedes only the calls that read its value.)
 ///
@@ -40,16 +35,11 @@ pub(crate) use words::describe;
 ///     Some(value) => Some(Access::Write { key: (), value: *value }),
 ///     None => Some(Access::Read { key: (), value: *response? }),
 /// });
-/// assert!(accesses.causal(Causality::Plain).is_ok());
 /// assert!(accesses.causal(Causality::Memory).is_ok());
 /// assert!(accesses.causal(Causality::Convergence).is_err());
 /// ```
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Causality {
-    /// Promises nothing about concurrent writes: for each read by itself, some order of the calls before it explains
-    /// its value and keeps causal order (CC in Bouajjani and others, POPL 2017). A client may see concurrent writes in
-    /// one order now and in another one later. All kinds of causal consistency include this promise.
-    Plain,
     /// Each client sees concurrent writes in an order of its own, which never changes. For each client, one order of
     /// all writes and its own reads explains all values that it read and keeps causal order. This is *causal memory*
     /// (M. Ahamad, G. Neiger, J. E. Burns, P. Kohli and P. W. Hutto, "Causal memory: definitions, implementation, and
@@ -104,48 +94,20 @@ pub(crate) enum Finding {
     },
 }
 
-impl Finding {
-    pub(crate) fn pattern(&self) -> BadPattern {
-        match self {
-            Finding::ThinAirRead { .. } => BadPattern::ThinAirRead,
-            Finding::CyclicCo { .. } => BadPattern::CyclicCo,
-            Finding::InitRead { .. } => BadPattern::WriteCoInitRead,
-            Finding::OldRead { .. } => BadPattern::WriteCoRead,
-            Finding::CyclicCf { .. } => BadPattern::CyclicCf,
-            Finding::HbInitRead { .. } => BadPattern::WriteHbInitRead,
-            Finding::CyclicHb { .. } => BadPattern::CyclicHb,
-        }
-    }
-}
-
-impl<Q: Debug, R: Debug, V> Accesses<'_, Q, R, V> {
+impl Accesses {
     /// Checks whether the reads and writes are causally consistent. A history is, if and only if it has none of the
-    /// [patterns](BadPattern) that are forbidden for this kind (Bouajjani, Enea, Guerraoui and Hamza, POPL 2017,
-    /// theorems 2 to 4 in the order of [`Causality`]'s variants). The check therefore always finds an answer, in
-    /// polynomial time.
+    /// patterns that are forbidden for this kind (A. Bouajjani, C. Enea, R. Guerraoui and J. Hamza, "On verifying causal
+    /// consistency", POPL 2017). The check therefore always finds an answer, in polynomial time.
     ///
     /// A [sequentially consistent](simulator::history::Translated::sequential) history is causally consistent in every
     /// sense. [`Memory`](Causality::Memory) and [`Convergence`](Causality::Convergence) both imply
-    /// [`Plain`](Causality::Plain) and all [session guarantees](Accesses::session), but neither implies the other.
+    /// all [session guarantees](Accesses::session), but neither implies the other.
     ///
     /// # Errors
     /// [`ConsistencyError::Violated`] if they are not, with a reason to show to a reader;
-    /// [`ConsistencyError::Unsuited`] if the suite made calls that cannot be judged, see [`Accesses::of`].
+    /// [`ConsistencyError::Unsuited`] if there are calls that cannot be judged, see [`Accesses::of`].
     pub fn causal(&self, kind: Causality) -> Result<(), ConsistencyError> {
         self.check(|calls| find(calls, kind), words::describe)
-    }
-
-    /// Panics with the reason unless the reads and writes are causally consistent.
-    ///
-    /// # Panics
-    /// If [`causal`](Accesses::causal) returns an error, with its text.
-    #[track_caller]
-    pub fn assert_causal(&self, kind: Causality) {
-        match self.causal(kind) {
-            Ok(()) => {}
-            Err(ConsistencyError::Violated(inconsistency)) => panic!("{inconsistency}"),
-            Err(ConsistencyError::Unsuited(unsuited)) => suite_is_at_fault(&unsuited),
-        }
     }
 }
 
@@ -156,7 +118,6 @@ fn find(calls: &Calls, kind: Causality) -> Option<Finding> {
         Err(finding) => return Some(finding),
     };
     let found = match kind {
-        Causality::Plain => None,
         Causality::Memory => memory::find(calls),
         Causality::Convergence => convergence::find(calls, &causality),
     };

@@ -9,7 +9,7 @@ pub(crate) fn describe(words: &Words<'_>, finding: &Finding) -> Description {
     let (headline, marked, reasons) = match finding {
         Finding::ThinAirRead { read } => thin_air(words, *read),
         Finding::CyclicCo { cycle } => (
-            "Causality is broken: none of these calls can have been the first, for each comes \
+            "Causality is broken: none of these calls can have been the first, because each comes \
              after another one."
                 .to_owned(),
             words.last_read(),
@@ -80,7 +80,6 @@ pub(crate) fn describe(words: &Words<'_>, finding: &Finding) -> Description {
         ),
     };
     Description {
-        pattern: finding.pattern(),
         headline,
         marked,
         reasons,
@@ -98,18 +97,9 @@ fn broken(words: &Words<'_>, read: usize) -> String {
 
 fn thin_air(words: &Words<'_>, read: usize) -> (String, usize, Vec<String>) {
     let (who, version, at) = (words.who(read), words.version(read), words.at(read));
-    match words.failed_write(read) {
-        None => (
-            format!("{who} read {version} at {at}, which nobody wrote."),
-            read,
-            Vec::new(),
-        ),
-        Some(_) => (
-            format!(
-                "{who} read {version} at {at}, which nobody may see: its write was answered as not done."
-            ),
-            read,
-            Vec::new(),
-        ),
-    }
+    (
+        format!("{who} read {version} at {at}, which nobody wrote."),
+        read,
+        Vec::new(),
+    )
 }

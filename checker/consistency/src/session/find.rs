@@ -2,7 +2,7 @@
 
 use super::Guarantee;
 use crate::causal::{self, causality};
-use crate::{Calls, Cycle, Recency, Relation, Source, causes};
+use crate::{Calls, Cycle, Relation};
 
 /// The result of the check, in terms of the calls.
 pub(crate) enum Finding {
@@ -31,16 +31,9 @@ pub(crate) enum Finding {
 pub(crate) struct Demand {
     pub(crate) older: usize,
     pub(crate) newer: usize,
-    pub(crate) because: Demanded,
-}
-
-/// The reason for a demand.
-#[derive(Clone, Debug)]
-pub(crate) enum Demanded {
     /// This read returned the newer write, and must not miss the older one.
-    ByRead { read: usize, because: Because },
-    /// The newer write was made later by the same client, or by a client that had read the older one.
-    ByWrite,
+    pub(crate) read: usize,
+    pub(crate) because: Because,
 }
 
 /// Why a read must not miss a write.
@@ -59,13 +52,8 @@ pub(crate) fn find(calls: &Calls, guarantee: Guarantee) -> Option<Finding> {
         Ok(causality) => causality,
         Err(finding) => return Some(Finding::Causality(finding)),
     };
-    let older = match older(calls) {
-        Ok(older) => older,
-        Err(cycle) => return Some(Finding::Causality(causal::Finding::CyclicCo { cycle })),
-    };
-    let by_write = demands_of_writes(calls, guarantee);
     for client in calls.clients() {
-        let mut demands = match demands_of_reads(calls, client, guarantee) {
+        let demands = match demands_of_reads(calls, client, guarantee) {
             Ok(demands) => demands,
             Err(nothing) => {
                 return Some(Finding::Nothing {
@@ -76,13 +64,12 @@ pub(crate) fn find(calls: &Calls, guarantee: Guarantee) -> Option<Finding> {
                 });
             }
         };
-        demands.extend(by_write.iter().cloned());
-        let mut after = older.after().to_vec();
+        let mut after = known.after().to_vec();
         for demand in &demands {
             after[demand.newer].push(demand.older);
         }
         if let Err(cycle) = Relation::closure(after) {
-            let (demands, ways) = contradiction(&cycle, &demands, &older);
+            let (demands, ways) = contradiction(&cycle, &demands, &known);
             return Some(Finding::Contradiction {
                 client,
                 demands,
@@ -92,75 +79,6 @@ pub(crate) fn find(calls: &Calls, guarantee: Guarantee) -> Option<Finding> {
         }
     }
     None
-}
-
-/// Returns what is known about which write is older.
-fn older(calls: &Calls) -> Result<Relation, Cycle> {
-    let after = match &calls.recency {
-        Recency::Causality => causes(calls),
-        Recency::RealTime => {
-            let mut after = causes(calls);
-            for (call, before) in after.iter_mut().enumerate() {
-                if calls.is_write(call) {
-                    before.extend(just_before_in_real_time(calls, call));
-                }
-            }
-            after
-        }
-        Recency::Given(pairs) => {
-            let mut after = vec![Vec::new(); calls.list.len()];
-            for &(older, newer) in pairs {
-                after[newer].push(older);
-            }
-            after
-        }
-    };
-    Relation::closure(after)
-}
-
-/// Returns the writes that were answered before this one was made, without those that come before another one of them.
-fn just_before_in_real_time(calls: &Calls, call: usize) -> Vec<usize> {
-    let is_before = |earlier: usize, later: usize| {
-        calls.list[earlier]
-            .answered
-            .is_some_and(|answered| answered < calls.list[later].called)
-    };
-    let mut before: Vec<usize> = (0..call)
-        .filter(|&other| calls.is_write(other) && is_before(other, call))
-        .collect();
-    if let Some(&last) = before.last() {
-        before.retain(|&other| !is_before(other, last));
-    }
-    before
-}
-
-/// Returns which writes must be newer because they were made later. Where causality counts, this is already known.
-fn demands_of_writes(calls: &Calls, guarantee: Guarantee) -> Vec<Demand> {
-    if !matches!(calls.recency, Recency::Given(_)) {
-        return Vec::new();
-    }
-    let mut demands = Vec::new();
-    // A write that may have happened certainly did if a call read it.
-    let has_happened = |write: &usize| {
-        calls.list[*write].answered.is_some()
-            || calls
-                .reads()
-                .any(|(_, source)| source == Source::Write(*write))
-    };
-    let writes = (0..calls.list.len()).filter(|&call| calls.is_write(call));
-    for newer in writes.filter(has_happened) {
-        for older in followed(calls, newer, guarantee) {
-            if calls.list[older].key == calls.list[newer].key {
-                let because = Demanded::ByWrite;
-                demands.push(Demand {
-                    older,
-                    newer,
-                    because,
-                });
-            }
-        }
-    }
-    demands
 }
 
 /// Returns the writes that a client must not miss once it has seen this write.
@@ -231,10 +149,8 @@ fn demands_of_reads(
                     Some(newer) if newer != older => demands.push(Demand {
                         older,
                         newer,
-                        because: Demanded::ByRead {
-                            read: call,
-                            because,
-                        },
+                        read: call,
+                        because,
                     }),
                     Some(_) => {}
                 }

@@ -3,9 +3,6 @@
 mod find;
 mod words;
 
-use simulator::suite_is_at_fault;
-use std::fmt::Debug;
-
 use crate::{Accesses, ConsistencyError};
 
 /// A promise to each client that uses several replicas in turn (D. B. Terry, A. J. Demers, K. Petersen, M. J.
@@ -66,7 +63,8 @@ impl Guarantee {
         Guarantee::WritesFollowReads,
     ];
 
-    fn name(self) -> &'static str {
+    /// Returns its name, capitalized.
+    pub fn name(self) -> &'static str {
         match self {
             Guarantee::ReadYourWrites => "Read your writes",
             Guarantee::MonotonicReads => "Monotonic reads",
@@ -76,46 +74,23 @@ impl Guarantee {
     }
 }
 
-impl<Q: Debug, R: Debug, V> Accesses<'_, Q, R, V> {
+impl Accesses {
     /// Checks whether the reads and writes keep a session guarantee. A suite sees only requests and responses, not
-    /// replicas or versions. Which of two writes to the same key is *older* must therefore follow from the calls:
-    ///
-    /// - A write is older than the writes that come after it in causal order: those that the same client made after
-    ///   this one was answered, those of a client that had read it, and so on. The initial value is older than every
-    ///   write.
-    /// - After [`newer_in_real_time`](Accesses::newer_in_real_time), a write is also older than all writes that any
-    ///   client made after this one was answered.
-    /// - After [`newer_by`](Accesses::newer_by), only the order that the suite gives counts.
+    /// replicas or versions. Which of two writes to the same key is *older* must therefore follow from the calls.
+    /// A write is older than the writes that come after it in causal order: those that the same client made later, those
+    /// of a client that had read it, and so on. The initial value is older than every write.
     ///
     /// If neither of two writes is known to be older, different clients may see them in different orders, but each
     /// client must see them in one order only. If causality has a cycle, or a read returns a value that no call wrote,
     /// no guarantee is kept.
     ///
-    /// Without `newer_in_real_time` and `newer_by`, causal memory and causal convergence imply all four guarantees.
-    /// Plain causal consistency implies only read your writes, because it lets a client see concurrent writes in one
-    /// order now and in another one later (see [`Causality::Plain`](super::Causality::Plain)). With
-    /// `newer_in_real_time`, linearizability implies all four, but sequential consistency does not.
-    ///
     /// # Errors
     /// [`ConsistencyError::Violated`] if they do not, with a reason to show to a reader; [`ConsistencyError::Unsuited`]
-    /// if the suite made calls that cannot be judged, see [`Accesses::of`].
+    /// if there are calls that cannot be judged, see [`Accesses::of`].
     pub fn session(&self, guarantee: Guarantee) -> Result<(), ConsistencyError> {
         self.check(
             |calls| find::find(calls, guarantee),
             |words, finding| words::describe(words, finding, guarantee),
         )
-    }
-
-    /// Panics with the reason unless the session guarantee is kept.
-    ///
-    /// # Panics
-    /// If [`session`](Accesses::session) returns an error, with its text.
-    #[track_caller]
-    pub fn assert_session(&self, guarantee: Guarantee) {
-        match self.session(guarantee) {
-            Ok(()) => {}
-            Err(ConsistencyError::Violated(inconsistency)) => panic!("{inconsistency}"),
-            Err(ConsistencyError::Unsuited(unsuited)) => suite_is_at_fault(&unsuited),
-        }
     }
 }

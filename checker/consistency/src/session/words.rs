@@ -1,9 +1,9 @@
 //! How to explain a broken session guarantee.
 
 use super::Guarantee;
-use super::find::{Because, Demand, Demanded, Finding};
+use super::find::{Because, Demand, Finding};
 use crate::causal;
-use crate::{BadPattern, Description, Recency, Relation, Words};
+use crate::{Description, Relation, Words};
 use simulator::history::telling::caller;
 
 pub(crate) fn describe(words: &Words<'_>, finding: &Finding, guarantee: Guarantee) -> Description {
@@ -52,7 +52,6 @@ pub(crate) fn describe(words: &Words<'_>, finding: &Finding, guarantee: Guarante
         }
     };
     Description {
-        pattern: BadPattern::Session(guarantee),
         headline,
         marked,
         reasons,
@@ -70,54 +69,30 @@ fn alone(
     let Demand {
         older,
         newer,
+        read,
         because,
-    } = demand;
-    match because {
-        Demanded::ByRead { read, because } => {
-            let mut reasons = explain(words, *older, *because, causality);
-            let prefix = match words.calls.recency {
-                Recency::Given(_) => String::new(),
-                Recency::Causality | Recency::RealTime => {
-                    format!("{} is older: ", words.version(*newer))
-                }
-            };
-            reasons.extend(prefixed(prefix, words.tell_way(known, &[])));
-            let headline = format!(
-                "{name} is broken: {} {}.",
-                returned(words, *read),
-                after(words, *older, *because)
-            );
-            (headline, *read, reasons)
-        }
-        Demanded::ByWrite => {
-            let mut reasons = words.tell_way(&causality.way(*older, *newer), &[]);
-            reasons.extend(words.tell_way(known, &[]));
-            let headline = format!(
-                "{name} is broken: {} wrote {} after {}, and yet it is the older one.",
-                words.who(*newer),
-                words.version(*newer),
-                words.version(*older),
-            );
-            (headline, *newer, reasons)
-        }
-    }
+    } = *demand;
+    let mut reasons = explain(words, older, because, causality);
+    let prefix = format!("{} is older: ", words.version(newer));
+    reasons.extend(prefixed(prefix, words.tell_way(known, &[])));
+    let headline = format!(
+        "{name} is broken: {} {}.",
+        returned(words, read),
+        after(words, older, because)
+    );
+    (headline, read, reasons)
 }
 
 /// Explains one of several demands that contradict each other.
 fn several(words: &Words<'_>, demand: &Demand, causality: &Relation) -> Vec<String> {
     let newer = words.version(demand.newer);
-    match &demand.because {
-        Demanded::ByRead { read, because } => {
-            let mut reasons = explain(words, demand.older, *because, causality);
-            reasons.push(format!(
-                "{} {}: so to it, {newer} is the newer one.",
-                returned(words, *read),
-                knowing(words, demand.older, *because)
-            ));
-            reasons
-        }
-        Demanded::ByWrite => words.tell_way(&causality.way(demand.older, demand.newer), &[]),
-    }
+    let mut reasons = explain(words, demand.older, demand.because, causality);
+    reasons.push(format!(
+        "{} {}, so it sees {newer} as newer.",
+        returned(words, demand.read),
+        knowing(words, demand.older, demand.because)
+    ));
+    reasons
 }
 
 fn returned(words: &Words<'_>, read: usize) -> String {

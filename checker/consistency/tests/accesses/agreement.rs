@@ -2,12 +2,12 @@
 
 use std::fmt::Debug;
 
-use consistency::{BadPattern, Causality, ConsistencyError, Guarantee, Inconsistency};
-use rand::{RngExt, SeedableRng};
+use consistency::{Causality, ConsistencyError, Guarantee, Inconsistency};
+use rand::SeedableRng;
 use rand_xoshiro::Xoshiro256PlusPlus;
 use simulator::history::History;
 
-use super::brute_force::{Known, is_causal, is_causal_in_some_order, keeps};
+use super::brute_force::{is_causal, keeps};
 use super::generate::{
     BACK_AND_FORTH, CHAIN, CHAIN_OF_ONE_KEY, ONE_AFTER_THE_OTHER, PLOTS, Plot, ReadsAndWrites,
     Replicas, Request, Response, accesses, answered_at_random, executed, with_one_value_changed,
@@ -20,6 +20,9 @@ const MOST_HISTORIES: usize = 100_000;
 const AT_LEAST: usize = 1_000;
 /// At least so many of them must be wrong not only for reasons that all kinds of consistency have in common.
 const AT_LEAST_OWN: usize = 500;
+/// How the explanations of those common reasons put it.
+const THIN_AIR: &str = "which nobody wrote";
+const CYCLE: &str = "none of these calls can have been the first";
 
 const REPLICAS: [Replicas; 6] = [
     Replicas::One,
@@ -34,7 +37,7 @@ const REPLICAS: [Replicas; 6] = [
 struct Tally {
     right: usize,
     wrong: usize,
-    patterns: Vec<(BadPattern, usize)>,
+    own: usize,
 }
 
 impl Tally {
@@ -54,34 +57,17 @@ impl Tally {
             Err(ConsistencyError::Violated(violation)) => {
                 assert!(!expected, "{violation}\n{history:#?}");
                 self.wrong += 1;
-                self.count(violation.pattern());
+                let text = violation.to_string();
+                self.own += usize::from(!text.contains(THIN_AIR) && !text.contains(CYCLE));
                 check_explanation(history, &violation, is_right);
             }
             Err(ConsistencyError::Unsuited(unsuited)) => panic!("{unsuited}\n{history:#?}"),
         }
     }
 
-    fn count(&mut self, pattern: BadPattern) {
-        match self
-            .patterns
-            .iter_mut()
-            .find(|(other, _)| *other == pattern)
-        {
-            Some((_, count)) => *count += 1,
-            None => self.patterns.push((pattern, 1)),
-        }
-    }
-
     /// Whether there are enough of both kinds.
     fn is_enough(&self) -> bool {
-        let in_common = [BadPattern::ThinAirRead, BadPattern::CyclicCo];
-        let own = self
-            .patterns
-            .iter()
-            .filter(|(pattern, _)| !in_common.contains(pattern));
-        self.right >= AT_LEAST
-            && self.wrong >= AT_LEAST
-            && own.map(|(_, count)| count).sum::<usize>() >= AT_LEAST_OWN
+        self.right >= AT_LEAST && self.wrong >= AT_LEAST && self.own >= AT_LEAST_OWN
     }
 }
 
@@ -105,7 +91,7 @@ fn check_explanation(
         context()
     );
     assert!(!is_right(&only(history, enough)), "{}", context());
-    let is_thin_air = violation.pattern() == BadPattern::ThinAirRead;
+    let is_thin_air = text.contains(THIN_AIR);
     for one in enough {
         let others: Vec<usize> = enough
             .iter()
@@ -167,11 +153,6 @@ fn check_causal(kind: Causality, seed: u64) {
 }
 
 #[test]
-fn plain_causal_consistency_agrees_with_its_definition() {
-    check_causal(Causality::Plain, 21);
-}
-
-#[test]
 fn causal_memory_agrees_with_its_definition() {
     check_causal(Causality::Memory, 22);
 }
@@ -181,49 +162,14 @@ fn causal_convergence_agrees_with_its_definition() {
     check_causal(Causality::Convergence, 23);
 }
 
-#[test]
-fn no_larger_causal_order_explains_more() {
-    let mut random = Xoshiro256PlusPlus::seed_from_u64(24);
-    let mut wrong = 0;
-    for _ in 0..1_500 {
-        let history = match random.random_range(0..2) {
-            0 => answered_at_random(&mut random, PLOTS),
-            _ => executed(&mut random, PLOTS, Replicas::Careless),
-        };
-        let first: Vec<usize> = (0..history.len().min(4)).collect();
-        let history = only(&history, &first);
-        let expected = is_causal_in_some_order(&history);
-        assert_eq!(
-            is_causal(&history, Causality::Plain),
-            expected,
-            "{history:#?}"
-        );
-        wrong += usize::from(!expected);
-    }
-    assert!(wrong > 100, "{wrong}");
-}
-
 fn check_session(guarantee: Guarantee, seed: u64, plots: &[Plot]) {
-    for (number, known) in [Known::Causality, Known::RealTime, Known::ByValue]
-        .into_iter()
-        .enumerate()
-    {
-        check(
-            seed + 10 * number as u64,
-            plots,
-            |history| {
-                let accesses = accesses(history);
-                match known {
-                    Known::Causality => accesses,
-                    Known::RealTime => accesses.newer_in_real_time(),
-                    Known::ByValue => accesses.newer_by(|one, other| one < other),
-                }
-                .session(guarantee)
-            },
-            |history| keeps(history, guarantee, known),
-            (guarantee, known),
-        );
-    }
+    check(
+        seed,
+        plots,
+        |history| accesses(history).session(guarantee),
+        |history| keeps(history, guarantee),
+        guarantee,
+    );
 }
 
 #[test]

@@ -45,15 +45,6 @@ impl Operation {
     }
 }
 
-/// What is known about older and newer, besides causality or instead of it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Known {
-    Causality,
-    RealTime,
-    /// Smaller values are older.
-    ByValue,
-}
-
 /// The operations with each choice of the writes that may have happened.
 pub fn choices(history: &ReadsAndWrites) -> Vec<Vec<Operation>> {
     let mut choices = vec![Vec::new()];
@@ -61,7 +52,6 @@ pub fn choices(history: &ReadsAndWrites) -> Vec<Vec<Operation>> {
         let answered = call.outcome.answered_at();
         let response = call.outcome.response();
         let (key, action, answered, is_certain) = match (call.request, response) {
-            (_, Some(Response::Refused)) => continue,
             (Request::Read(key), Some(Response::Value(value))) => {
                 (key, Action::Read(*value), answered, true)
             }
@@ -168,19 +158,6 @@ fn reads(operations: &[Operation]) -> Vec<usize> {
         .collect()
 }
 
-/// Plain causal consistency under one causal order: each read by itself is explained by some order of what comes before
-/// it.
-pub fn is_explained(operations: &[Operation], order: &Order) -> bool {
-    reads(operations).into_iter().all(|read| {
-        let these: Vec<usize> = (0..operations.len())
-            .filter(|&other| other == read || order[other][read])
-            .collect();
-        some_order(&these, order, &mut Vec::new(), &mut |row| {
-            is_right(operations, row, read)
-        })
-    })
-}
-
 /// Causal memory: for each client, some order of its operations and all writes explains all its reads.
 fn is_memory(operations: &[Operation], order: &Order) -> bool {
     operations.iter().all(|one| {
@@ -217,52 +194,10 @@ fn is_convergent(operations: &[Operation], order: &Order) -> bool {
 pub fn is_causal(history: &ReadsAndWrites, kind: Causality) -> bool {
     choices(history).iter().any(|operations| {
         causal_order(operations).is_some_and(|order| match kind {
-            Causality::Plain => is_explained(operations, &order),
             Causality::Memory => is_memory(operations, &order),
             Causality::Convergence => is_convergent(operations, &order),
         })
     })
-}
-
-/// Plain causal consistency by trying every partial order that contains the clients' own, however large.
-pub fn is_causal_in_some_order(history: &ReadsAndWrites) -> bool {
-    choices(history).iter().any(|operations| {
-        let order = operations
-            .iter()
-            .map(|one| {
-                operations
-                    .iter()
-                    .map(|other| one.is_earlier(other))
-                    .collect()
-            })
-            .collect();
-        close(order).is_some_and(|order| {
-            let mut tried = Vec::new();
-            grow(operations, order, &mut tried)
-        })
-    })
-}
-
-fn grow(operations: &[Operation], order: Order, tried: &mut Vec<Order>) -> bool {
-    if tried.contains(&order) {
-        return false;
-    }
-    if is_explained(operations, &order) && values_are_written(operations) {
-        return true;
-    }
-    tried.push(order.clone());
-    for one in 0..operations.len() {
-        for other in 0..operations.len() {
-            if !order[one][other] && one != other {
-                let mut larger = order.clone();
-                larger[one][other] = true;
-                if close(larger).is_some_and(|larger| grow(operations, larger, tried)) {
-                    return true;
-                }
-            }
-        }
-    }
-    false
 }
 
 fn values_are_written(operations: &[Operation]) -> bool {
@@ -326,13 +261,13 @@ fn must_follow(
     }
 }
 
-pub fn keeps(history: &ReadsAndWrites, guarantee: Guarantee, known: Known) -> bool {
+pub fn keeps(history: &ReadsAndWrites, guarantee: Guarantee) -> bool {
     choices(history)
         .iter()
-        .any(|operations| keeps_with(operations, guarantee, known))
+        .any(|operations| keeps_with(operations, guarantee))
 }
 
-fn keeps_with(operations: &[Operation], guarantee: Guarantee, known: Known) -> bool {
+fn keeps_with(operations: &[Operation], guarantee: Guarantee) -> bool {
     let size = operations.len();
     let Some(causality) = causal_order(operations) else {
         return false;
@@ -340,31 +275,11 @@ fn keeps_with(operations: &[Operation], guarantee: Guarantee, known: Known) -> b
     if !values_are_written(operations) {
         return false;
     }
-    let mut older = vec![vec![false; size]; size];
-    for (one, earlier) in operations.iter().enumerate() {
-        for (other, later) in operations.iter().enumerate() {
-            let in_time = earlier.is_write()
-                && later.is_write()
-                && earlier.answered.is_some_and(|at| at < later.called);
-            older[one][other] = match (known, earlier.action, later.action) {
-                (Known::Causality, ..) => causality[one][other],
-                (Known::RealTime, ..) => causality[one][other] || in_time,
-                (Known::ByValue, Action::Write(a), Action::Write(b)) => {
-                    earlier.key == later.key && a < b
-                }
-                (Known::ByValue, ..) => false,
-            };
-        }
-    }
-    // What is known for a client's calls only matters to writes.
-    let Some(older) = close(older) else {
-        return false;
-    };
     let writes: Vec<usize> = (0..size)
         .filter(|&index| operations[index].is_write())
         .collect();
     operations.iter().all(|client| {
-        some_order(&writes, &older, &mut Vec::new(), &mut |row| {
+        some_order(&writes, &causality, &mut Vec::new(), &mut |row| {
             let position = |write: usize| row.iter().position(|&other| other == write);
             let is_about_one_key =
                 |one: usize, other: usize| operations[one].key == operations[other].key;

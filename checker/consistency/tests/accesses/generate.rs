@@ -17,27 +17,17 @@ pub enum Request {
 pub enum Response {
     Value(Option<u32>),
     Done,
-    /// It may have happened.
-    TimedOut,
-    /// It did not happen.
-    Refused,
 }
 
 pub type ReadsAndWrites = History<Request, Response>;
 
 /// What a suite would say of them.
-pub fn accesses(history: &ReadsAndWrites) -> Accesses<'_, Request, Response, u32> {
+pub fn accesses(history: &ReadsAndWrites) -> Accesses {
     Accesses::of(history, |request, response| match (*request, response) {
         (Request::Read(key), Some(Response::Value(value))) => {
             Some(Access::Read { key, value: *value })
         }
         (Request::Read(_), _) => None,
-        (Request::Write(key, value), Some(Response::TimedOut)) => {
-            Some(Access::PossibleWrite { key, value })
-        }
-        (Request::Write(key, value), Some(Response::Refused)) => {
-            Some(Access::FailedWrite { key, value })
-        }
         (Request::Write(key, value), _) => Some(Access::Write { key, value }),
     })
 }
@@ -148,11 +138,6 @@ fn requests(random: &mut Xoshiro256PlusPlus, plots: &[Plot]) -> Vec<CallRecord<R
             let outcome = if random.random_bool(0.05) {
                 CallOutcome::Unknown
             } else {
-                let response = match random.random_range(0..40) {
-                    0 => Response::TimedOut,
-                    1 => Response::Refused,
-                    _ => response,
-                };
                 CallOutcome::Answered {
                     response,
                     at: Time::from_micros(answered),
@@ -295,15 +280,7 @@ pub fn executed(
             }
         }
         let happens = match record.outcome {
-            CallOutcome::Unknown
-            | CallOutcome::Answered {
-                response: Response::TimedOut,
-                ..
-            } => random.random_bool(0.5),
-            CallOutcome::Answered {
-                response: Response::Refused,
-                ..
-            } => false,
+            CallOutcome::Unknown => random.random_bool(0.5),
             CallOutcome::Answered { .. } => true,
         };
         match record.request {

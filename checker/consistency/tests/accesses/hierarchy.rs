@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use consistency::{Causality, Guarantee};
 use rand::SeedableRng;
 use rand_xoshiro::Xoshiro256PlusPlus;
-use simulator::Time;
 use simulator::history::key_value_map::{Answer, Operation};
-use simulator::history::{CallOutcome, History, KeyValueMap, Meaning};
+use simulator::history::{CallOutcome, CallRecord, History, KeyValueMap, Meaning};
+use simulator::{NodeId, Time};
 
 use super::generate::{
     PLOTS, ReadsAndWrites, Replicas, Request, Response, accesses, answered_at_random, executed,
@@ -20,11 +20,9 @@ const HISTORIES: usize = 10_000;
 struct Verdicts {
     linearizable: bool,
     sequential: bool,
-    plain: bool,
     memory: bool,
     convergent: bool,
     sessions: [bool; 4],
-    sessions_in_real_time: [bool; 4],
 }
 
 impl Verdicts {
@@ -36,33 +34,26 @@ impl Verdicts {
                     Request::Write(key, value) => Operation::Put(key, value),
                 })
             },
-            |request, response| match (request, response) {
-                (_, Response::Value(value)) => Meaning::Answered(Answer::Value(*value)),
-                (_, Response::Done) => Meaning::Answered(Answer::Done),
-                (Request::Read(_), _) | (_, Response::TimedOut) => Meaning::MayHaveHappened,
-                (Request::Write(..), Response::Refused) => Meaning::DidNotHappen,
+            |_, response| match response {
+                Response::Value(value) => Meaning::Answered(Answer::Value(*value)),
+                Response::Done => Meaning::Answered(Answer::Done),
             },
         );
         let accesses = accesses(history);
         let sessions = Guarantee::ALL.map(|guarantee| accesses.session(guarantee).is_ok());
-        let [plain, memory, convergent] =
-            [Causality::Plain, Causality::Memory, Causality::Convergence]
-                .map(|kind| accesses.causal(kind).is_ok());
-        let accesses = accesses.newer_in_real_time();
+        let [memory, convergent] =
+            [Causality::Memory, Causality::Convergence].map(|kind| accesses.causal(kind).is_ok());
         Verdicts {
             linearizable: as_map.linearizable(KeyValueMap::empty()).is_ok(),
             sequential: as_map.sequential(KeyValueMap::empty()).is_ok(),
-            plain,
             memory,
             convergent,
             sessions,
-            sessions_in_real_time: Guarantee::ALL
-                .map(|guarantee| accesses.session(guarantee).is_ok()),
         }
     }
 
     /// What holds of every history.
-    fn implications(&self) -> [(&'static str, bool, bool); 10] {
+    fn implications(&self) -> [(&'static str, bool, bool); 5] {
         let all_sessions = self.sessions == [true; 4];
         [
             (
@@ -72,35 +63,14 @@ impl Verdicts {
             ),
             ("sequential → memory", self.sequential, self.memory),
             ("sequential → convergence", self.sequential, self.convergent),
-            ("memory → plain", self.memory, self.plain),
-            ("convergence → plain", self.convergent, self.plain),
             ("memory → sessions", self.memory, all_sessions),
             ("convergence → sessions", self.convergent, all_sessions),
-            ("plain → read your writes", self.plain, self.sessions[0]),
-            (
-                "linearizable → sessions in real time",
-                self.linearizable,
-                self.sessions_in_real_time == [true; 4],
-            ),
-            (
-                "sessions in real time → sessions",
-                self.sessions_in_real_time == [true; 4],
-                all_sessions,
-            ),
         ]
     }
 
     /// What does not, although one might think so; the rarer ones are among the examples.
-    fn no_implications(&self) -> [(&'static str, bool, bool); 3] {
-        [
-            ("memory → convergence", self.memory, self.convergent),
-            ("plain → monotonic reads", self.plain, self.sessions[1]),
-            (
-                "sequential → sessions in real time",
-                self.sequential,
-                self.sessions_in_real_time == [true; 4],
-            ),
-        ]
+    fn no_implications(&self) -> [(&'static str, bool, bool); 1] {
+        [("memory → convergence", self.memory, self.convergent)]
     }
 }
 
@@ -159,7 +129,7 @@ fn each_promise_implies_the_weaker_ones_and_no_others() {
         seen_apart.values().all(|count| *count > 0),
         "{seen_apart:?}"
     );
-    assert_eq!(seen_apart.len(), 13);
+    assert_eq!(seen_apart.len(), 6);
 }
 
 #[test]
@@ -173,4 +143,65 @@ fn replicas_keep_what_they_promise() {
         let convergent = Verdicts::of(&executed(&mut random, PLOTS, Replicas::CausalConvergent));
         assert!(convergent.convergent, "{convergent:?}");
     }
+}
+
+/// All histories of this many calls on two keys, up to the names of clients and values. The calls are listed client by
+/// client and follow each other: only linearizability depends on their times.
+fn all_histories(calls: usize) -> impl Iterator<Item = ReadsAndWrites> {
+    // A call may begin a new client. It has a key, and reads the value of some place or the initial one. Its own place
+    // stands for a write.
+    let choices = 4 * (calls + 1);
+    (0..choices.pow(calls as u32))
+        .step_by(2)
+        .map(move |number| {
+            let mut client = 0;
+            let records = (0..calls).map(|place| {
+                let choice = number / choices.pow(place as u32) % choices;
+                client += choice % 2;
+                let (key, source) = (choice / 2 % 2, choice / 4);
+                let (request, response) = match source == place {
+                    true => (Request::Write(key, place as u32), Response::Done),
+                    false => (
+                        Request::Read(key),
+                        Response::Value((source < calls).then_some(source as u32)),
+                    ),
+                };
+                let [called, at] = [0, 1].map(|end| Time::from_micros(2 * place as u64 + end));
+                CallRecord {
+                    client,
+                    node: NodeId::new(0),
+                    request,
+                    called,
+                    outcome: CallOutcome::Answered { response, at },
+                }
+            });
+            History::new(records.collect())
+        })
+}
+
+/// The exercise `between-models` tells learners that these numbers cannot be beaten.
+#[test]
+fn separating_two_models_takes_this_many_calls() {
+    let mut fewest = [None; 7];
+    for history in (1..=4).flat_map(all_histories) {
+        let is = Verdicts::of(&history);
+        let only = |broken| is.sessions == [0, 1, 2, 3].map(|guarantee| guarantee != broken);
+        let separated = [
+            is.sequential && !is.linearizable,
+            only(0),
+            only(1),
+            only(2),
+            only(3),
+            is.memory && !is.convergent,
+            is.memory && is.convergent && !is.sequential,
+        ];
+        for (fewest, separated) in fewest.iter_mut().zip(separated) {
+            *fewest = fewest.or(separated.then_some(history.len()));
+        }
+    }
+    // Breaking only writes follow reads takes five.
+    assert_eq!(
+        fewest,
+        [Some(2), Some(2), Some(3), Some(4), None, Some(4), Some(4)]
+    );
 }

@@ -14,6 +14,11 @@ pub enum Directive {
         /// Its id.
         id: String,
     },
+    /// The public functions of a module of the simulator.
+    Api {
+        /// Its name, in kebab-case.
+        module: String,
+    },
     /// The quiz of a chapter.
     Quiz {
         /// The chapter's id.
@@ -31,7 +36,7 @@ pub enum Directive {
 /// The start of every directive.
 pub const OPEN: &str = "{{#";
 const CLOSE: &str = "}}";
-const OURS: [&str; 3] = ["exercise", "quiz", "trace"];
+const OURS: [&str; 4] = ["api", "exercise", "quiz", "trace"];
 /// The directives of mdBook, which mdBook expands itself.
 const MDBOOKS: [&str; 5] = [
     "include",
@@ -78,6 +83,10 @@ fn inside(text: &str) -> Result<Option<Directive>, Misfit> {
         "exercise" => {
             let id = only(arguments, end, "exercise", "primary-backup")?;
             Ok(Some(Directive::Exercise { id }))
+        }
+        "api" => {
+            let module = only(arguments, end, "api", "node-id")?;
+            Ok(Some(Directive::Api { module }))
         }
         "quiz" => {
             let chapter = only(arguments, end, "quiz", "replication")?;
@@ -181,6 +190,7 @@ fn only(arguments: &[Word], end: usize, name: &str, example: &str) -> Result<Str
 
 fn noun_with_article(name: &str) -> &'static str {
     match name {
+        "api" => "a module",
         "quiz" => "a chapter",
         _ => "an exercise",
     }

@@ -5,8 +5,9 @@ use crate::quiz::{escape, inline};
 use crate::text::count;
 
 /// The box, as HTML without empty lines. Its anchor contains an underscore, so it cannot collide with the anchor of a
-/// heading.
-pub fn html(exercise: &Exercise) -> String {
+/// heading. `page` is the path of its page in the course.
+pub fn html(exercise: &Exercise, page: &str) -> String {
+    let top = "../".repeat(page.trim_start_matches("book/src/").matches('/').count());
     let id = escape(&exercise.id);
     let folder = format!("exercises/{}/{id}", escape(&exercise.chapter));
     let minutes = count(exercise.minutes, "minute");
@@ -47,6 +48,10 @@ pub fn html(exercise: &Exercise) -> String {
         format!(
             "<p>Or run <code>cargo checker</code> alone, which grades your code every time you save. Stuck? \
              <code>cargo checker hint {id}</code></p>"
+        ),
+        format!(
+            "<p>Reference: <a href=\"{top}node-reference.html\">What a node can use</a> · \
+             <a href=\"{top}your-own-scenario.html\">Writing your own scenario</a></p>"
         ),
         "</section>".to_owned(),
     ]);

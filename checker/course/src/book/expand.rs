@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use super::directive::Directive;
-use super::exercise;
 use super::pages::{Placed, directives};
 use super::reference::Reference;
 use super::shelf::{Missing, Shelf};
+use super::{api, exercise};
 use crate::picture::{Caption, figure};
 use crate::problem::{Code, Problem};
 use crate::quiz;
@@ -15,6 +15,7 @@ use crate::source::Source;
 
 /// Expands the pages of one book.
 pub struct Expansion<'c> {
+    root: &'c Path,
     shelf: Shelf<'c>,
     /// The place of each quiz and each exercise's box. Each can appear only once in the book: they have anchors, and all
     /// pages can be printed as one.
@@ -25,6 +26,7 @@ impl<'c> Expansion<'c> {
     /// Creates an expansion for the course in `root`.
     pub fn new(root: &'c Path) -> Expansion<'c> {
         Expansion {
+            root,
             shelf: Shelf::new(root),
             taken: BTreeMap::new(),
         }
@@ -70,8 +72,10 @@ impl<'c> Expansion<'c> {
             Directive::Exercise { id } => {
                 self.once(page, placed, format!("the exercise `{id}`"))?;
                 let exercise = self.shelf.exercise(id).map_err(place)?;
-                Ok(exercise::html(&exercise))
+                Ok(exercise::html(&exercise, &page.name))
             }
+            Directive::Api { module } => api::read(self.root, module)
+                .map_err(|problem| named_in(page, placed, vec![problem])),
             Directive::Quiz { chapter } => {
                 self.once(page, placed, format!("the quiz `{chapter}`"))?;
                 let quiz = self.shelf.quiz(chapter).map_err(place)?;

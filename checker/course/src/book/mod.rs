@@ -4,6 +4,7 @@
 //! [`preprocess()`] replaces them on all pages that mdBook sends, and [`links`] checks that everything that pages link to
 //! exists. A directive reads only the files that it names, so a broken exercise breaks only the pages that show it.
 
+mod api;
 pub mod debrief;
 pub mod directive;
 mod exercise;

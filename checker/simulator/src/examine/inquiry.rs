@@ -400,7 +400,7 @@ fn same(first: &Outcome, second: &Outcome) -> bool {
 }
 
 /// Returns the verdict on a failure without a story: a `todo!()` was reached, or the suite cannot judge the run.
-fn without_story(failure: &Failure) -> Option<Verdict> {
+pub(crate) fn without_story(failure: &Failure) -> Option<Verdict> {
     match failure.cause {
         Cause::NotImplemented => {}
         Cause::Suite => return Some(Verdict::SuiteFault(failure.text.clone())),
@@ -429,6 +429,7 @@ pub(crate) fn in_words(run: Run) -> String {
         Run::Plan => "the saved plan".to_owned(),
         Run::Script => "the script".to_owned(),
         Run::Example => "an example".to_owned(),
+        Run::Answer => "the answer".to_owned(),
         Run::Written => "the plan".to_owned(),
     }
 }

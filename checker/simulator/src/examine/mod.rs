@@ -21,5 +21,5 @@ pub(crate) use experiment::{
     Watch, classify,
 };
 pub(crate) use explore::Explorable;
-pub(crate) use inquiry::{Order, Which, examine};
+pub(crate) use inquiry::{Order, Which, examine, without_story};
 pub(crate) use repeat::trace;

@@ -4,7 +4,7 @@
 //! |---|---|---|
 //! | linearizability | [`Translated::linearizable`] | any model |
 //! | sequential consistency | [`Translated::sequential`] | any model |
-//! | causal consistency, of three kinds | `Accesses::causal` in the package `consistency` | reads and writes |
+//! | causal consistency, of two kinds | `Accesses::causal` in the package `consistency` | reads and writes |
 //! | session guarantees | `Accesses::session` in the same package | reads and writes |
 //!
 //! Each promise implies the ones below it; the exceptions are noted in their descriptions. A failed check shows a few

@@ -1,6 +1,5 @@
 //! Sequential consistency: one order of all calls, regardless of time.
 
-use crate::panics::suite_is_at_fault;
 use std::error::Error;
 use std::fmt::{self, Debug};
 
@@ -103,22 +102,6 @@ impl<Q: Debug, R: Debug, O, A> Translated<'_, Q, R, O, A> {
         M: Model<Operation = O, Answer = A>,
     {
         self.sequential_within(DEFAULT_STEPS, model).map(|_| ())
-    }
-
-    /// Panics with the reason unless the history is sequentially consistent.
-    ///
-    /// # Panics
-    /// If [`sequential`](Translated::sequential) returns an error, with its text.
-    #[track_caller]
-    pub fn assert_sequential<M>(&self, model: M)
-    where
-        M: Model<Operation = O, Answer = A>,
-    {
-        match self.sequential(model) {
-            Ok(()) => {}
-            Err(SequentialError::Violated(violation)) => panic!("{violation}"),
-            Err(SequentialError::Undecided(undecided)) => suite_is_at_fault(&undecided),
-        }
     }
 
     /// The same as [`sequential`](Translated::sequential), with at most this many steps. Returns the number of steps

@@ -283,14 +283,3 @@ were too many for 3 steps. Use fewer clients or fewer calls per client,
 leave fewer outcomes unknown, or allow more steps (sequential_within).",
     );
 }
-
-#[test]
-#[should_panic(expected = "Expected 1.")]
-fn an_assertion_panics_with_the_reason() {
-    History::new(vec![call(0, (0, 1), Put("x", 1), Stored)])
-        .translate(
-            |_| Some(counter::Operation::Add(1)),
-            |_, _| Meaning::Answered(2),
-        )
-        .assert_sequential(Counter::starting_with(0));
-}

@@ -1,0 +1,139 @@
+//! The public functions and constants in a source file of the simulator, as Markdown.
+//!
+//! The file is read line by line, so it must be formatted by rustfmt.
+
+use std::path::Path;
+
+use crate::problem::Problem;
+use crate::source::{Source, TEXT_LIMIT};
+
+/// The reference for a module of the simulator, whose name is in kebab-case.
+pub fn read(root: &Path, module: &str) -> Result<String, Problem> {
+    let name = format!("checker/simulator/src/{}.rs", module.replace('-', "_"));
+    Ok(markdown(
+        &Source::read(&root.join(&name), &name, TEXT_LIMIT)?.text,
+    ))
+}
+
+/// The description of the first public type, and a definition list of signatures with their descriptions.
+fn markdown(source: &str) -> String {
+    let (mut text, mut comment) = (String::new(), Vec::new());
+    let mut is_hidden = false;
+    let mut lines = source.lines();
+    while let Some(line) = lines.next() {
+        if line.starts_with("impl") {
+            is_hidden = !is_public(source, line);
+        } else if line == "}" {
+            is_hidden = false;
+        }
+        let line = line.trim();
+        if let Some(words) = line.strip_prefix("///") {
+            comment.push(words.trim());
+        } else if line.starts_with("pub struct ") && text.is_empty() {
+            text += &format!("{}\n\n", prose(&comment));
+        } else if !is_hidden && (line.starts_with("pub fn ") || line.starts_with("pub const ")) {
+            text += &format!(
+                "`{}`\n: {}\n\n",
+                signature(line, &mut lines),
+                prose(&comment)
+            );
+        }
+        if line.is_empty() || line.ends_with(['{', ';']) && !line.starts_with("///") {
+            comment.clear();
+        }
+    }
+    text
+}
+
+/// Whether the first line of an `impl` block names a public type of the file.
+fn is_public(source: &str, header: &str) -> bool {
+    let is_gap = |letter: char| !letter.is_alphanumeric();
+    let types = source
+        .lines()
+        .filter_map(|line| line.strip_prefix("pub struct "));
+    let mut names = types.filter_map(|rest| rest.split(is_gap).next());
+    names.any(|name| header.split(is_gap).any(|word| word == name))
+}
+
+/// The signature that begins in `first`, on one line.
+fn signature<'s>(first: &str, rest: &mut impl Iterator<Item = &'s str>) -> String {
+    let mut text = first.trim_start_matches("pub ").to_owned();
+    while !text.ends_with(['{', ';'])
+        && let Some(line) = rest.next()
+    {
+        text = format!("{text} {}", line.trim());
+    }
+    let end = match text.ends_with(';') {
+        true => text.find(" = "),
+        false => text.rfind(" {"),
+    };
+    text[..end.unwrap_or(text.len())]
+        .replace("( ", "(")
+        .replace(", )", ")")
+}
+
+/// A doc comment up to its first example, as one paragraph without rustdoc's links.
+fn prose(comment: &[&str]) -> String {
+    let lines = comment.iter().take_while(|line| !line.starts_with("```"));
+    let lines: Vec<&str> = lines.copied().filter(|line| !line.is_empty()).collect();
+    let text = lines
+        .join(" ")
+        .replace("# Panics If", "Panics if")
+        .replace("# Errors If", "Fails if");
+    let mut parts = text.split("(crate::");
+    let first = parts.next().into_iter();
+    let unlinked: String = first
+        .chain(parts.filter_map(|part| Some(part.split_once(')')?.1)))
+        .collect();
+    unlinked.replace("[`", "`").replace("`]", "`")
+}
+
+#[cfg(test)]
+mod tests {
+    const SOURCE: &str = "\
+/// A [`Clock`](crate::Clock).
+///
+/// ```
+/// example();
+/// ```
+#[derive(
+    Clone,
+)]
+pub struct Clock<T>(T);
+
+impl Inner {
+    /// Hidden.
+    pub fn fork(&self) {
+    }
+}
+
+impl<T> Clock<T> {
+    /// The start.
+    pub const ZERO: u64 = 0;
+    /// Sets it;
+    /// see [`ms`].
+    ///
+    /// # Panics
+    /// If it is late.
+    #[inline]
+    pub fn set(
+        &mut self,
+        to: T,
+    ) -> impl Iterator<Item = T> {
+    }
+
+    /// Hidden.
+    pub(crate) fn tick(&self) {
+    }
+}
+";
+
+    #[test]
+    fn only_public_items_are_listed_with_whole_signatures() {
+        assert_eq!(
+            super::markdown(SOURCE),
+            "A `Clock`.\n\n`const ZERO: u64`\n: The start.\n\n\
+             `fn set(&mut self, to: T) -> impl Iterator<Item = T>`\n: Sets it; see `ms`. Panics if it is late.\n\n"
+        );
+    }
+}
