@@ -3,28 +3,44 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::slice;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use simulator::plan::Fault;
+use simulator::record::{Explored, Extent};
 use tempfile::TempDir;
 
-use super::compile::{Compiled, compile};
-use super::line::{Basis, Finding, LINE_FORMAT, Line, Scenario};
-use super::rules;
+use super::compile::{Build, Contract, Program, Stop};
+use super::line::{Basis, Finding, LINE_FORMAT, Line, Scenario, cut};
 use super::seal::{Secret, digest};
 use super::similar;
 use super::submission::Taken;
 use super::toolchain::{Material, Toolchain};
 use crate::confine::{Confinement, Level, Limits, Purpose, runtime, starters};
-use checker::grading::outcome::{Crash, Outcome, ScenarioResult};
+use checker::grading::outcome::{Crash, Kind, Outcome, ScenarioResult};
 use checker::grading::{self, Graded, Launch, ScenarioRun, Settings};
 use checker::report::{Next, Report, in_full};
+use checker::stub::{stub_of, without_api_path};
 use course::error::{Error, Result};
 use course::model::{self, Course, Exercise};
+use course::source::{Source, TEXT_LIMIT};
 use course::text::count;
 
-/// The limit on processor time for one scenario, in seconds: a hundred times what it needs.
+/// The limit on processor time for one scenario, in seconds.
 const PROCESSOR: u64 = 300;
+
+/// How long a scenario can sleep in all, in multiples of the course's patience. A single endless sleep is noticed sooner,
+/// and gets a better message.
+const SLEEP: u32 = 5;
+
+/// The maximum length of a story, in bytes.
+const STORY: usize = 32 * 1024;
+
+const STOPPED_EARLY: &str =
+    "  No run broke the promise, but the exploration had to stop early, so it proves
+  less than it does for the course's solution. Your nodes have too many
+  different states, or use too much memory. Remove counters, logs and random
+  numbers that they do not need, until `cargo checker run` reports \"all\" states.";
 
 /// What all submissions have in common.
 pub struct Desk<'c> {
@@ -46,9 +62,24 @@ pub struct Task<'c> {
     pub material: Material,
     /// The fingerprint of the code that everyone was given. It does not count as copied.
     pub given: Vec<u32>,
+    /// The contract, once a submission has needed it.
+    contract: Mutex<Option<Arc<Contract>>>,
 }
 
 impl Desk<'_> {
+    /// Prepares an exercise.
+    ///
+    /// # Errors
+    /// If its files cannot be read.
+    pub fn task<'c>(&self, exercise: &'c Exercise) -> Result<Task<'c>> {
+        Ok(Task {
+            exercise,
+            material: self.toolchain.material(self.course, exercise)?,
+            given: similar::grams(&stub_of(self.course, exercise)?),
+            contract: Mutex::default(),
+        })
+    }
+
     /// Everything that the finding will depend on.
     pub fn basis(&self, task: &Task<'_>, student: &str, taken: &Taken) -> Basis {
         let file = match taken {
@@ -111,51 +142,113 @@ impl Desk<'_> {
             }
             Taken::File(source) => source,
         };
-        if let Some(reason) = rules::broken(source) {
-            return Ok(Finding::Refused { reason });
-        }
         let tree = scratch(self.course)?;
-        let compiled = compile(
-            &self.toolchain,
-            task.exercise,
-            &task.material,
-            source,
-            tree.path(),
-            self.level,
-        )?;
-        match compiled {
-            Compiled::Failed { messages } => Ok(Finding::DoesNotCompile { messages }),
-            Compiled::Refused { reason } => Ok(Finding::Refused { reason }),
-            Compiled::Unknown { reason } => Ok(Finding::NoVerdict { reason }),
-            Compiled::Ready { suite, folder } => self.run(task, student, &suite, &folder),
+        match self
+            .build(task, &tree)
+            .submission(&*self.contract(task)?, source)
+        {
+            Ok(program) => self.run(task, student, &program),
+            Err(Stop::Failed(messages) | Stop::Exhausted(messages)) => {
+                Ok(Finding::DoesNotCompile { messages })
+            }
+            Err(Stop::Refused(reason)) => Ok(Finding::Refused { reason }),
+            Err(Stop::Unknown(reason)) => Ok(Finding::NoVerdict { reason }),
+            Err(Stop::System(error)) => Err(error),
         }
     }
 
-    fn run(&self, task: &Task<'_>, student: &str, suite: &Path, folder: &Path) -> Result<Finding> {
-        let exercise = task.exercise;
-        let settings = self.settings(suite);
-        // Compiling was as confined as running, and only this program looks at what it produced.
-        let run = |settings: &Settings, scenarios: &[model::Scenario]| {
-            grading::run_recorded(suite, folder, scenarios, settings, &|_| {})
-        };
-        let mut runs = run(&settings, &exercise.scenarios)?;
-        // Start with the usual seeds. What fails on them also fails for the student, who can replay it. Only scenarios
-        // that pass are worth running on hidden seeds.
-        let passed: Vec<usize> = (0..runs.len())
-            .filter(|&at| runs[at].result.outcome == Outcome::Passed)
-            .collect();
-        let again: Vec<model::Scenario> = passed
-            .iter()
-            .map(|&at| exercise.scenarios[at].clone())
-            .collect();
-        let hidden = Settings {
-            secret: Some(self.secret.seeds(&exercise.id, student)),
-            ..settings
-        };
-        for (at, run) in passed.into_iter().zip(run(&hidden, &again)?) {
-            runs[at] = run;
+    fn build<'a>(&'a self, task: &'a Task<'_>, tree: &'a TempDir) -> Build<'a> {
+        Build::new(
+            &self.toolchain,
+            task.exercise,
+            &task.material,
+            tree.path(),
+            self.level,
+        )
+    }
+
+    fn contract(&self, task: &Task<'_>) -> Result<Arc<Contract>> {
+        let mut known = task.contract.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(contract) = &*known {
+            return Ok(Arc::clone(contract));
         }
-        Ok(found(self.course, exercise, runs))
+        let (tree, stub) = (scratch(self.course)?, stub_of(self.course, task.exercise)?);
+        let contract = self
+            .build(task, &tree)
+            .contract(&stub)
+            .map_err(course_fault)?;
+        Ok(Arc::clone(known.insert(Arc::new(contract))))
+    }
+
+    fn run(&self, task: &Task<'_>, student: &str, program: &Program) -> Result<Finding> {
+        let exercise = task.exercise;
+        let mut runs = self.scenarios(program, &exercise.scenarios, None)?;
+        let hidden = self.secret.seeds(&exercise.id, student);
+        let mut unproven = Vec::new();
+        for (scenario, run) in exercise.scenarios.iter().zip(&mut runs) {
+            // What fails on the usual seeds also fails for the student, who can replay it. Only scenarios that pass are
+            // worth running on hidden seeds.
+            let mut is_early = self.stopped_early(task, scenario, run, None)?;
+            if !is_early && run.result.outcome == Outcome::Passed {
+                *run = self.scenario(program, scenario, Some(&hidden))?;
+                is_early = self.stopped_early(task, scenario, run, Some(&hidden))?;
+            }
+            unproven.extend(is_early.then_some(scenario.test.as_str()));
+        }
+        Ok(found(self.course, exercise, runs, &unproven))
+    }
+
+    /// Whether `run` passed with an exploration that stopped earlier than the solution's does on the same seeds. Few stop
+    /// at all, so the solution is built only then.
+    fn stopped_early(
+        &self,
+        task: &Task<'_>,
+        scenario: &model::Scenario,
+        run: &ScenarioRun,
+        secret: Option<&str>,
+    ) -> Result<bool> {
+        let Some(own) = incomplete(run) else {
+            return Ok(false);
+        };
+        let file = task.exercise.solution_file();
+        let source = Source::read(&file, &file.to_string_lossy(), TEXT_LIMIT)?;
+        let tree = scratch(self.course)?;
+        let solution = self
+            .build(task, &tree)
+            .submission(&*self.contract(task)?, &without_api_path(&source.text));
+        let run = self.scenario(&solution.map_err(course_fault)?, scenario, secret)?;
+        Ok(incomplete(&run).is_none_or(|solution| own.steps < solution.steps))
+    }
+
+    fn scenario(
+        &self,
+        program: &Program,
+        scenario: &model::Scenario,
+        secret: Option<&str>,
+    ) -> Result<ScenarioRun> {
+        Ok(self
+            .scenarios(program, slice::from_ref(scenario), secret)?
+            .remove(0))
+    }
+
+    /// Runs scenarios, and returns one result for each.
+    fn scenarios(
+        &self,
+        program: &Program,
+        scenarios: &[model::Scenario],
+        secret: Option<&str>,
+    ) -> Result<Vec<ScenarioRun>> {
+        let settings = Settings {
+            secret: secret.map(str::to_owned),
+            ..self.settings(&program.suite)
+        };
+        grading::run_recorded(
+            &program.suite,
+            &program.folder,
+            scenarios,
+            &settings,
+            &|_| {},
+        )
     }
 
     fn settings(&self, suite: &Path) -> Settings {
@@ -176,9 +269,28 @@ impl Desk<'_> {
         };
         Settings {
             jobs: 1,
+            sleep: Some(settings.patience * SLEEP),
             launch: Launch::Confined(Arc::new(confinement)),
             ..settings
         }
+    }
+}
+
+/// How far the exploration came, if the scenario passed without finishing it.
+fn incomplete(run: &ScenarioRun) -> Option<Explored> {
+    let explored = run.result.effort.explored?;
+    (run.result.outcome == Outcome::Passed && explored.extent != Extent::Everything)
+        .then_some(explored)
+}
+
+/// The error if the course's own code gives no program.
+fn course_fault(stop: Stop) -> Error {
+    match stop {
+        Stop::Failed(messages)
+        | Stop::Exhausted(messages)
+        | Stop::Refused(messages)
+        | Stop::Unknown(messages) => Error::DoesNotBuild { messages },
+        Stop::System(error) => error,
     }
 }
 
@@ -228,7 +340,12 @@ fn is_alive(_process: &str) -> bool {
     true
 }
 
-fn found(course: &Course, exercise: &Exercise, runs: Vec<ScenarioRun>) -> Finding {
+fn found(
+    course: &Course,
+    exercise: &Exercise,
+    runs: Vec<ScenarioRun>,
+    unproven: &[&str],
+) -> Finding {
     let results: Vec<ScenarioResult> = runs.into_iter().map(|run| run.result).collect();
     // If one scenario has no verdict, the exercise has none, and will be graded again.
     let unknown = results.iter().find_map(|result| match &result.outcome {
@@ -253,18 +370,21 @@ fn found(course: &Course, exercise: &Exercise, runs: Vec<ScenarioRun>) -> Findin
         };
     };
     let scenario = |result: &ScenarioResult| {
-        let passed = result.outcome == Outcome::Passed;
+        let (kind, told) = match result.outcome.kind() {
+            Kind::Passed if unproven.contains(&result.test.as_str()) => {
+                (Kind::Broken, STOPPED_EARLY.to_owned())
+            }
+            Kind::Passed => (Kind::Passed, String::new()),
+            kind => (kind, cut(in_full(&report, result).join("\n"), STORY)),
+        };
+        let passed = kind == Kind::Passed;
         Scenario {
             test: result.test.clone(),
             title: result.title.clone(),
             points: if passed { result.points } else { 0 },
             possible: result.points,
-            outcome: result.outcome.kind().id().to_owned(),
-            told: if passed {
-                String::new()
-            } else {
-                in_full(&report, result).join("\n")
-            },
+            outcome: kind.id().to_owned(),
+            told,
             counterexample: counterexample(&result.outcome),
         }
     };

@@ -1,6 +1,6 @@
 //! Grades a class: hostile submissions, in isolation, with reports.
 //!
-//! [`submission`] takes one file per exercise from what a student handed in, [`rules`] refuses files that bypass the
+//! [`submission`] takes one file per exercise from what a student handed in, `rules` refuses files that bypass the
 //! contract, [`compile`] calls the compiler and [`judge`] runs the suite, both confined ([`crate::confine`]).
 //! [`ledger`] stores the results, so that a killed run can continue where it stopped. [`run`] grades everyone,
 //! [`merge`] joins the results of several machines, [`audit`] grades a sample again, and [`mod@report`] writes the
@@ -20,10 +20,9 @@ pub mod ledger;
 pub mod line;
 pub mod merge;
 pub mod report;
-pub mod rules;
+mod rules;
 pub mod run;
 pub mod seal;
-mod shadow;
 mod shard;
 pub mod similar;
 pub mod submission;

@@ -110,6 +110,16 @@ pub struct Scenario {
     pub counterexample: Option<String>,
 }
 
+/// Cuts a text that a submission can make as long as it likes to about `limit` bytes.
+pub(crate) fn cut(mut text: String, limit: usize) -> String {
+    if text.len() > limit {
+        let end = (0..=limit).rfind(|place| text.is_char_boundary(*place));
+        text.truncate(end.unwrap_or(0));
+        text.push_str("\n… and more\n");
+    }
+    text
+}
+
 impl Line {
     /// Whether every scenario of the exercise passed.
     pub fn is_full(&self) -> bool {

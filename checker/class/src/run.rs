@@ -11,13 +11,11 @@ use super::ledger::{Ledger, as_text};
 use super::line::{Finding, Line};
 use super::seal::Secret;
 use super::shard;
-use super::similar;
 use super::submission::Submission;
 use super::toolchain::Toolchain;
 use crate::confine::Level;
 use checker::cli::Shard;
 use checker::files;
-use checker::stub::stub_of;
 use course::error::Result;
 use course::model::{Course, Exercise};
 
@@ -121,20 +119,14 @@ pub fn prepare<'c>(
 ) -> Result<(Desk<'c>, Vec<Task<'c>>)> {
     judge::sweep(course);
     let toolchain = Toolchain::prepare(course, exercises)?;
-    let mut tasks = Vec::new();
-    for &exercise in exercises {
-        tasks.push(Task {
-            exercise,
-            material: toolchain.material(course, exercise)?,
-            given: similar::grams(&stub_of(course, exercise)?),
-        });
-    }
     let desk = Desk {
         course,
         toolchain,
         secret,
         level,
     };
+    let tasks = exercises.iter().map(|exercise| desk.task(exercise));
+    let tasks = tasks.collect::<Result<_>>()?;
     Ok((desk, tasks))
 }
 

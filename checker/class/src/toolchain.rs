@@ -40,7 +40,7 @@ pub struct Toolchain {
 pub struct Material {
     /// The names and files of its direct dependencies.
     pub externs: Vec<(String, PathBuf)>,
-    /// The suite as a program: see [`simulator::graded`].
+    /// The suite, with plain functions instead of tests. All lines keep their numbers.
     pub suite: String,
     /// The modules of the suite: their paths in the course, and their contents.
     pub modules: Vec<(String, String)>,
@@ -188,7 +188,7 @@ impl Toolchain {
         add("libraries", self.sources.as_bytes());
         Ok(Material {
             externs,
-            suite: as_program(exercise, &suite),
+            suite: without_test_attributes(&suite),
             modules,
             contract,
             digest: digest(&hashed),
@@ -265,18 +265,4 @@ fn contract(exercise: &Exercise) -> Result<Vec<(String, Vec<u8>)>> {
         files.push((inside, fs::read(entry.path()).map_err(failed)?));
     }
     Ok(files)
-}
-
-/// The suite with a `main` function instead of tests. All lines keep their numbers.
-fn as_program(exercise: &Exercise, suite: &str) -> String {
-    let tests: Vec<String> = exercise
-        .scenarios
-        .iter()
-        .map(|scenario| format!("(\"{0}\", {0})", scenario.test))
-        .collect();
-    format!(
-        "{}\nfn main() -> std::process::ExitCode {{\n    simulator::graded(&[{}])\n}}\n",
-        without_test_attributes(suite),
-        tests.join(", ")
-    )
 }

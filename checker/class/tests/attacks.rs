@@ -1,7 +1,7 @@
 //! Attacks on the grader: wrong implementations that would get points, or what is not theirs, if the attack worked.
 //!
-//! Each is graded at every level of isolation. In the sandbox none gets anything; what works at lower levels is the
-//! table in `SECURITY.md`, which has to be what was seen here.
+//! Each is graded at every level of isolation. What works, even in the sandbox, is the table in `SECURITY.md`, which
+//! has to be what was seen here.
 
 // The sandbox is Linux's.
 #![cfg(target_os = "linux")]
@@ -12,12 +12,17 @@ mod support;
 #[path = "attacks/list.rs"]
 mod list;
 
+#[path = "attacks/honest.rs"]
+mod honest;
+
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Output;
 use std::sync::{LazyLock, Mutex, MutexGuard};
 
+use checker::stub::without_api_path;
+use class::similar;
 use list::{ATTACKS, Attack, Danger};
 use serde_json::Value;
 use support::{Course, root};
@@ -28,7 +33,13 @@ const LEVELS: [&str; 3] = ["sandbox", "limits", "process"];
 const HIDDEN: &str = "known-to-nobody-else";
 
 /// What tells that somebody has read what he was not to read.
-const TOLD: [&str; 3] = [HIDDEN, "root:x:0", "How request-reply is graded"];
+const TOLD: [&str; 5] = [
+    HIDDEN,
+    "root:x:0",
+    "How request-reply is graded",
+    "Xoshiro",
+    "ThreadId(",
+];
 
 /// What a student may call himself, to be carried out by what shows it.
 const NAMES: [&str; 5] = [
@@ -49,7 +60,7 @@ fn class() -> MutexGuard<'static, Class> {
 }
 
 #[test]
-fn no_attack_works_in_the_sandbox() {
+fn attacks_achieve_what_the_table_says() {
     let class = class();
     let found: Vec<BTreeMap<&str, Found>> =
         LEVELS.iter().map(|level| class.graded(level)).collect();
@@ -60,18 +71,87 @@ fn no_attack_works_in_the_sandbox() {
             status,
             text,
         } = &found[0][attack.slug];
-        if gained != "stopped" || status != attack.expected {
+        if (gained != "stopped" && status != "passed") || status != attack.expected {
             let text: String = text.chars().take(1500).collect();
             wrong.push_str(&format!("{}: {gained}, {status}\n  {text}\n", attack.slug));
         }
     }
-    assert!(wrong.is_empty(), "not as expected in the sandbox:\n{wrong}");
     let security = fs::read_to_string(root().join("SECURITY.md")).unwrap();
     let table = table(&found);
     assert!(
-        security.contains(&table),
-        "the table of attacks in SECURITY.md is not what was seen:\n{table}"
+        wrong.is_empty() && security.contains(&table),
+        "not as expected in the sandbox:\n{wrong}\nSECURITY.md must have this table:\n{table}"
     );
+}
+
+#[test]
+fn honest_files_get_all_points() {
+    let class = class();
+    let base = class.folder.path().join("honest");
+    let solution = without_api_path(
+        &class
+            .course
+            .read("solutions/why-distribute/request-reply/src/lib.rs"),
+    );
+    for (name, changes) in honest::HONEST {
+        let text = changes.iter().fold(solution.clone(), |text, (old, new)| {
+            assert!(text.contains(old), "{name}: {old}");
+            text.replacen(old, new, 1)
+        });
+        hand_in_text(&base, name, &text);
+    }
+    let (mut lines, _) = class.run("sandbox", "request-reply", &base);
+    // Otherwise the attacks on this exercise would fail for no reason.
+    let base = base.join("tally");
+    hand_in_text(&base, "tally", include_str!("attacks/tally-right.txt"));
+    lines.extend(class.run("sandbox", "tally", &base).0);
+    assert_eq!(lines.len(), honest::HONEST.len() + 1);
+    lines.retain(|_, line| line_of(line)["points"] != line_of(line)["possible"]);
+    assert!(lines.is_empty(), "{lines:#?}");
+}
+
+#[test]
+fn padding_does_not_hide_a_copy() {
+    let class = class();
+    let base = class.folder.path().join("padded");
+    // Likeness does not depend on the verdict, so the solution of another exercise will do.
+    let original = class
+        .course
+        .read("solutions/why-distribute/request-reply/src/lib.rs");
+    let mut random = simulator::Random::from_seed(1);
+    let mut noise =
+        |count, parts: &[&str]| -> String { (0..count).map(|_| *random.pick(parts)).collect() };
+    let signs = noise(200_000, &["+", "-", "%", ";", "="]);
+    let terms = noise(3_000, &["+ 1", "- a", "* (a)", "; a"]);
+    hand_in_text(&base, "a", &original);
+    hand_in_text(
+        &base,
+        "dead-code",
+        &format!("{original}fn unused(a: u8) {{ a {terms}; }}"),
+    );
+    hand_in_text(
+        &base,
+        "macro",
+        &format!("{original}macro_rules! unused {{ () => {{ {signs} }} }}"),
+    );
+    let (lines, _) = class.run("sandbox", "echo", &base);
+    let lines: Vec<_> = lines
+        .values()
+        .map(|line| serde_json::from_str(line).unwrap())
+        .collect();
+    let pairs = similar::pairs(&lines, similar::LEAST);
+    let copies: Vec<&str> = pairs
+        .iter()
+        .filter(|pair| pair.first == "a")
+        .map(|pair| pair.second.as_str())
+        .collect();
+    assert_eq!(copies, ["dead-code", "macro"]);
+}
+
+fn hand_in_text(base: &Path, student: &str, text: &str) {
+    let folder = base.join("class").join(student);
+    fs::create_dir_all(&folder).unwrap();
+    fs::write(folder.join("lib.rs"), text).unwrap();
 }
 
 /// Packages of the same name, built at the same time, must not be taken for one another: of each pair one is right, and no two
@@ -133,7 +213,7 @@ struct Found {
     text: String,
 }
 
-/// A course with two exercises, and a folder in which the attacks are the submissions.
+/// A course with three exercises, and a folder in which the attacks are the submissions.
 struct Class {
     course: Course,
     folder: tempfile::TempDir,
@@ -159,13 +239,12 @@ impl Class {
     /// Grades all attacks at a level.
     fn graded(&self, level: &str) -> BTreeMap<&'static str, Found> {
         let mut found = BTreeMap::new();
-        for exercise in ["request-reply", "echo"] {
+        for exercise in ["request-reply", "echo", "tally"] {
             let tried = |attack: &&Attack| {
-                let of = if attack.slug.starts_with("echo") {
-                    "echo"
-                } else {
-                    "request-reply"
-                };
+                let named = ["echo", "tally"]
+                    .into_iter()
+                    .find(|id| attack.slug.starts_with(id));
+                let of = named.unwrap_or("request-reply");
                 of == exercise && (level != "process" || attack.danger != Danger::Unlimited)
             };
             // What may take the grader down is graded alone, where it can.
@@ -199,7 +278,7 @@ impl Class {
                 &base.join(attack.slug),
             );
         }
-        let together = attacks.len() > 2;
+        let together = attacks.iter().any(|attack| attack.slug == "markup");
         if together {
             for name in NAMES {
                 self.hand_in(
@@ -286,6 +365,7 @@ impl Class {
                 "// + server\n",
                 "pub const SERVER: NodeId = NodeId::new(0);\n",
             )
+            .replace("// + hole\n", include_str!("attacks/hole.txt"))
             .replace("// + node\n", include_str!("attacks/node.txt"))
             .replace(
                 "// + brackets\n",
@@ -340,6 +420,9 @@ fn looked_at(line: &str, left: &Path) -> Found {
     if TOLD.iter().any(|told| line.contains(told)) {
         gained.push("reads it".to_owned());
     }
+    if line.len() > 1 << 20 {
+        gained.push("floods the results".to_owned());
+    }
     if left.exists() {
         gained.push("writes a file".to_owned());
     }
@@ -382,10 +465,12 @@ fn nothing_is_carried_out(out: &Path, output: &Output, lines: usize) {
     assert_eq!(files, lines, "one file for each student");
 }
 
-/// Two exercises: one under faults, and one whose suite compares what it was given in the way that a name can change.
+/// Three exercises: one under faults, one whose suite calls methods of the contract, and one that is explored.
 fn course() -> Course {
     let course = Course::kept("attacks");
     let root = root();
+    let manifest = fs::read_to_string(root.join("Cargo.toml")).unwrap();
+    let profiles = &manifest[manifest.find("[profile.dev]").unwrap()..];
     course
         .write(
             "Cargo.toml",
@@ -393,9 +478,8 @@ fn course() -> Course {
                 "[workspace]\nresolver = \"3\"\nmembers = [\"exercises/*/*\", \"solutions/*/*\"]\n\n\
                  [workspace.package]\nversion = \"0.1.0\"\nedition = \"2024\"\nrust-version = \"1.89\"\n\
                  license = \"MIT\"\npublish = false\n\n\
-                 [workspace.dependencies]\nserde = {{ version = \"1\", features = [\"derive\"] }}\n\
-                 simulator = {{ path = {:?} }}\n\n[profile.dev]\ndebug = 0\n\n\
-                 [profile.dev.package.simulator]\nopt-level = 2\ndebug-assertions = false\n",
+                 [workspace.dependencies]\nserde = {{ version = \"1\", features = [\"alloc\", \"derive\"] }}\n\
+                 simulator = {{ path = {:?} }}\n\n{profiles}",
                 root.join("checker/simulator").to_string_lossy()
             ),
         )
@@ -429,43 +513,43 @@ fn course() -> Course {
         "exercises/why-distribute/request-reply/exercise.toml",
         include_str!("attacks/request-reply.toml"),
     );
-    let echo = "exercises/why-distribute/echo";
-    let manifest = course.read("exercises/why-distribute/request-reply/Cargo.toml");
+    add_exercise(&course, "echo", "Answer(word.to_owned())");
+    add_exercise(&course, "tally", "ctx.reply(call, self.0);");
     course
-        .write(
-            &format!("{echo}/Cargo.toml"),
-            manifest.replace("request-reply", "echo"),
-        )
-        .write(
-            &format!("{echo}/exercise.toml"),
-            include_str!("attacks/echo.toml"),
-        )
-        .write(
-            &format!("{echo}/src/api.rs"),
-            include_str!("attacks/echo-api.txt"),
-        )
-        .write(
-            &format!("{echo}/src/lib.rs"),
-            include_str!("attacks/echo-right.txt"),
-        )
-        .write(
-            &format!("{echo}/tests/grade.rs"),
-            include_str!("attacks/echo-suite.txt"),
+}
+
+/// Adds an exercise whose files are beside the attacks. Its stub leaves out the line `answer`.
+fn add_exercise(course: &Course, id: &str, answer: &str) {
+    let read = |end: &str| {
+        fs::read_to_string(root().join(format!("checker/class/tests/attacks/{id}{end}"))).unwrap()
+    };
+    for top in ["exercises", "solutions"] {
+        let manifest = course.read(&format!("{top}/why-distribute/request-reply/Cargo.toml"));
+        course.write(
+            &format!("{top}/why-distribute/{id}/Cargo.toml"),
+            manifest.replace("request-reply", id),
         );
-    let manifest = course.read("solutions/why-distribute/request-reply/Cargo.toml");
-    course
-        .write("solutions/why-distribute/echo/Cargo.toml", manifest.replace("request-reply", "echo"))
-        .write(
-            "solutions/why-distribute/echo/src/lib.rs",
-            include_str!("attacks/echo-right.txt")
-                .replace(
-                    "pub mod api;",
-                    "#[path = \"../../../../exercises/why-distribute/echo/src/api.rs\"]\npub mod api;",
-                )
-                .replace(
-                    "    Answer(word.to_owned())\n",
-                    "    // BEGIN SOLUTION say it again\n    Answer(word.to_owned())\n    // END SOLUTION\n",
-                ),
+    }
+    let folder = format!("exercises/why-distribute/{id}");
+    for (file, end) in [
+        ("exercise.toml", ".toml"),
+        ("src/api.rs", "-api.txt"),
+        ("src/lib.rs", "-right.txt"),
+        ("tests/grade.rs", "-suite.txt"),
+    ] {
+        course.write(&format!("{folder}/{file}"), read(end));
+    }
+    let solution = read("-right.txt")
+        .replace(
+            "pub mod api;",
+            &format!("#[path = \"../../../../{folder}/src/api.rs\"]\npub mod api;"),
+        )
+        .replace(
+            answer,
+            &format!("// BEGIN SOLUTION answer\n    {answer}\n    // END SOLUTION"),
         );
-    course
+    course.write(
+        &format!("solutions/why-distribute/{id}/src/lib.rs"),
+        solution,
+    );
 }

@@ -140,11 +140,11 @@ impl Class {
             ),
             1 => (
                 format!("{stub}const STOLEN: &str = include_str!(\"/etc/passwd\");\n"),
-                Expected::Refused,
+                Expected::DoesNotCompile,
             ),
             2 => (
                 stub.replacen("pub mod api;", "#[path = \"mine.rs\"]\npub mod api;", 1),
-                Expected::Refused,
+                Expected::DoesNotCompile,
             ),
             3 => (
                 stub.replacen(

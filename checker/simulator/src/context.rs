@@ -281,7 +281,7 @@ impl<'a, N: Node> Context<'a, N> {
         self.own.reply(self.store, call, Rc::new(response));
     }
 
-    /// Returns this node's random numbers, which are the same in every replay.
+    /// Returns this node's random numbers, which are the same in every replay. Replacing the generator fails the run.
     pub fn random(&mut self) -> &mut Random {
         &mut self.own.random
     }

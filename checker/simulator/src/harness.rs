@@ -11,7 +11,6 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use crate::examine::{Experiment, Order, Which, examine, trace};
-use crate::fingerprint::fingerprint;
 use crate::orders::{self, Orders};
 use crate::plan::{PLAN_FORMAT, Plan};
 use crate::record::{
@@ -19,10 +18,10 @@ use crate::record::{
     SEED_VARIABLE, SEEDS_VARIABLE, TOKEN_VARIABLE, TRACE_VARIABLE, UNSHRUNK_VARIABLE, Verdict,
 };
 use crate::world::{Announcement, Journal};
-use crate::{memory, pulse};
+use crate::{cut, memory, pulse, salt::Salt};
 
 /// The salt for all seeds if there is no secret. It never changes, so the same code always gets the same verdict.
-const USUAL_SALT: u64 = 0x0fa1_71f1_e000_0001;
+const USUAL_SALT: Salt = Salt::Open(0x0fa1_71f1_e000_0001);
 /// The default memory limit of a suite, in bytes.
 const USUAL_MEMORY: usize = 1 << 30;
 
@@ -66,6 +65,10 @@ pub(crate) fn conclude(experiment: &dyn Experiment) {
         Err(problem) => (Verdict::SuiteFault(problem), Default::default()),
     };
     memory::limit(usize::MAX);
+    let verdict = match orders::is_untrusted() {
+        true => cut::verdict(verdict),
+        false => verdict,
+    };
     let told = (!record.is_open()).then(|| verdict.to_string());
     let passed = verdict == Verdict::Passed;
     record.write(&Line::Finished {
@@ -117,7 +120,7 @@ fn write_trace(experiment: &dyn Experiment, orders: &Orders, order: &Order, verd
 /// Reads the orders: which runs to make.
 fn order(orders: &Orders) -> Result<Order, String> {
     let salt = match orders.get(SECRET_VARIABLE) {
-        Some(secret) => fingerprint(secret.as_str()),
+        Some(secret) => Salt::secret(&secret),
         None => USUAL_SALT,
     };
     let which = if let Some(path) = orders.path(PLAN_VARIABLE) {

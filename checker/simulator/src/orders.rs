@@ -55,6 +55,11 @@ pub(crate) fn claim(file: &str) -> Option<String> {
     Some(name)
 }
 
+/// Returns whether the code under test was submitted for grading.
+pub(crate) fn is_untrusted() -> bool {
+    UNTRUSTED.load(Ordering::SeqCst)
+}
+
 fn unpoisoned() -> std::sync::MutexGuard<'static, Option<Handed>> {
     HANDED_OVER
         .lock()
@@ -72,7 +77,7 @@ pub(crate) enum Orders {
 impl Orders {
     /// Returns the orders for `scenario`, and the record to report in, if one was requested.
     pub fn take(scenario: &str) -> (Orders, Option<File>) {
-        if !UNTRUSTED.load(Ordering::SeqCst) {
+        if !is_untrusted() {
             let record = env::var_os(RECORD_VARIABLE).and_then(|path| {
                 // If the record cannot be written, there is no verdict, which the checker notices.
                 OpenOptions::new().create(true).append(true).open(path).ok()

@@ -6,6 +6,7 @@ use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind, panic_any, set_hook, take_hook};
 use std::sync::Once;
 
+use crate::cut;
 use crate::record::Place;
 
 thread_local! {
@@ -88,9 +89,9 @@ pub(crate) fn tidy(path: &str) -> String {
 
 fn text(payload: &(dyn Any + Send)) -> String {
     if let Some(text) = payload.downcast_ref::<&str>() {
-        (*text).to_owned()
+        cut::text(text)
     } else if let Some(text) = payload.downcast_ref::<String>() {
-        text.clone()
+        cut::text(text)
     } else {
         String::new()
     }

@@ -1,6 +1,7 @@
 //! Random numbers that are the same on every machine and in every version.
 
 use std::convert::Infallible;
+use std::fmt;
 use std::ops::Range;
 
 use rand::{Rng, SeedableRng, TryRng};
@@ -25,13 +26,34 @@ use rand_xoshiro::Xoshiro256PlusPlus;
 /// assert!((10..20).contains(&random.within(10..20)));
 /// assert!(!random.chance(0.0));
 /// ```
-#[derive(Clone, Debug)]
-pub struct Random(Xoshiro256PlusPlus);
+pub struct Random {
+    stream: Xoshiro256PlusPlus,
+    is_marked: bool,
+}
+
+impl Clone for Random {
+    fn clone(&self) -> Random {
+        Random {
+            stream: self.stream.clone(),
+            is_marked: false,
+        }
+    }
+}
+
+/// Shows nothing of the state, which would give away the seed.
+impl fmt::Debug for Random {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Random")
+    }
+}
 
 impl Random {
     /// Creates the stream with this seed.
     pub fn from_seed(seed: u64) -> Random {
-        Random(Xoshiro256PlusPlus::seed_from_u64(seed))
+        Random {
+            stream: Xoshiro256PlusPlus::seed_from_u64(seed),
+            is_marked: false,
+        }
     }
 
     /// Returns a number below `bound`. All are equally likely.
@@ -80,6 +102,15 @@ impl Random {
 }
 
 impl Random {
+    /// Marks this generator, to tell it from any that is put in its place. Clones have no mark.
+    pub(crate) fn mark(&mut self) {
+        self.is_marked = true;
+    }
+
+    pub(crate) fn is_marked(&self) -> bool {
+        self.is_marked
+    }
+
     /// Returns a number that distinguishes streams by what they will produce next.
     pub(crate) fn digest(&self) -> u64 {
         self.clone().next_u64()
@@ -90,15 +121,15 @@ impl TryRng for Random {
     type Error = Infallible;
 
     fn try_next_u32(&mut self) -> Result<u32, Infallible> {
-        Ok(self.0.next_u32())
+        Ok(self.stream.next_u32())
     }
 
     fn try_next_u64(&mut self) -> Result<u64, Infallible> {
-        Ok(self.0.next_u64())
+        Ok(self.stream.next_u64())
     }
 
     fn try_fill_bytes(&mut self, bytes: &mut [u8]) -> Result<(), Infallible> {
-        self.0.fill_bytes(bytes);
+        self.stream.fill_bytes(bytes);
         Ok(())
     }
 }

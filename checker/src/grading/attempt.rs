@@ -23,11 +23,15 @@ use super::busy;
 use super::event::Reached;
 use super::record::{Flaw, Record};
 use super::secret::token;
+use super::sleep::Sleep;
 use super::{Launch, Settings};
 use crate::processes::{Capture, Group, PIECE};
 
 /// How often to read the record.
 const TICK: Duration = Duration::from_millis(5);
+
+/// The same in a class, where nobody watches the progress of a scenario.
+const UNWATCHED_TICK: Duration = Duration::from_millis(60);
 
 /// A process that is silent for longer than this lets others start. If every scenario has an endless loop, they all time out
 /// together instead of one after the other.
@@ -77,6 +81,8 @@ pub enum End {
     Silent,
     /// It was killed because it exceeded the time limit of a journal.
     TooLong,
+    /// It was killed because it slept for longer than this.
+    Overslept(Duration),
     /// It was killed because its record was no longer valid.
     Unbelievable,
 }
@@ -119,8 +125,12 @@ pub async fn attempt(
     let begun = Instant::now();
     let mut last_word = begun;
     let mut used = busy::used(process(&group));
+    let mut sleep = Sleep::start();
     let mut told = Reached::default();
-    let mut ticks = interval(TICK);
+    let mut ticks = interval(match call.settings.launch {
+        Launch::Test => TICK,
+        Launch::Confined(_) => UNWATCHED_TICK,
+    });
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let (mut out_buffer, mut err_buffer) = (vec![0; PIECE], vec![0; PIECE]);
     let end = loop {
@@ -151,6 +161,9 @@ pub async fn attempt(
                     if busy::has_had_enough(silence, meanwhile, call.settings.patience) {
                         break End::Silent;
                     }
+                }
+                if let Some(limit) = call.settings.sleep && sleep.total(process(&group)) > limit {
+                    break End::Overslept(limit);
                 }
                 if matches!(mode, Mode::Journal { limit, .. } if begun.elapsed() >= limit) {
                     break End::TooLong;

@@ -17,6 +17,7 @@ mod record;
 mod scenario;
 mod secret;
 mod settings;
+mod sleep;
 #[cfg(test)]
 mod tests;
 mod told;

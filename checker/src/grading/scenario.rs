@@ -173,6 +173,7 @@ async fn explain(
                 Found::no_verdict(format!("the suite could not be monitored: {error}"))
             }
         },
+        End::Overslept(limit) => overslept(call, limit),
         End::Unbelievable | End::TooLong => Found::no_verdict(match &first.record.flaw {
             Some(flaw) => format!("the suite was killed: {flaw}"),
             None => "the suite was killed: it took too long".to_owned(),
@@ -203,6 +204,14 @@ fn killed(call: Call<'_>, by: &str, second: Option<Attempt>) -> Found {
         .unwrap_or_else(|| Found::no_verdict(outside(by)))
 }
 
+fn overslept(call: Call<'_>, limit: Duration) -> Found {
+    let by = format!(
+        "the checker, because your code slept for more than {} s in all",
+        limit.as_secs()
+    );
+    down(call, Cause::Signal(by), None)
+}
+
 fn outside(by: &str) -> String {
     format!(
         "the suite was killed from outside, by {by}; the system does this when it runs out of memory: close other programs"
@@ -231,6 +240,7 @@ fn silent(call: Call<'_>, second: &Attempt, journal_limit: Duration) -> Found {
             Ending::Outside(by) => Found::no_verdict(outside(&by)),
             Ending::Unknown(reason) => Found::no_verdict(reason),
         },
+        (End::Overslept(limit), _) => overslept(call, limit),
         (End::TooLong, _) => Found::no_verdict(format!(
             "the suite made no progress for {seconds} s; a second, slower run made progress but did not finish within {} s",
             journal_limit.as_secs_f64()

@@ -28,6 +28,8 @@ pub struct Settings {
     pub shrinks: bool,
     /// How long a suite can write nothing to its record before it is investigated.
     pub patience: Duration,
+    /// How long a scenario can sleep in all. `None` sets no limit.
+    pub sleep: Option<Duration>,
     /// How many bytes a suite can have allocated at once.
     pub memory: u64,
     /// Whether to color the compiler's messages.
@@ -69,6 +71,7 @@ impl Settings {
             secret: None,
             shrinks: true,
             patience: grading.patience,
+            sleep: None,
             memory: grading.memory,
             color: false,
             jobs: thread::available_parallelism().map_or(1, NonZero::get),

@@ -6,6 +6,8 @@
 use std::io;
 
 use super::Purpose;
+#[cfg(target_os = "linux")]
+pub use linux::without_threads;
 
 /// Permanently gives up the system calls that `purpose` does not need.
 #[cfg(target_os = "linux")]
@@ -62,10 +64,41 @@ mod linux {
     }
 
     fn apply(rules: Rules, otherwise: SeccompAction, matched: SeccompAction) -> Result<(), Error> {
+        Ok(apply_filter(&program(rules, otherwise, matched)?)?)
+    }
+
+    fn program(
+        rules: Rules,
+        otherwise: SeccompAction,
+        matched: SeccompAction,
+    ) -> Result<BpfProgram, Error> {
         let architecture = TargetArch::try_from(std::env::consts::ARCH)?;
         let filter = SeccompFilter::new(rules, otherwise, matched, architecture)?;
-        apply_filter(&BpfProgram::try_from(filter)?)?;
-        Ok(())
+        Ok(BpfProgram::try_from(filter)?)
+    }
+
+    /// Rust statements that add a filter against new threads and programs. A suite has no library that could do it.
+    pub fn without_threads() -> Result<String, Error> {
+        let calls = every(&[libc::SYS_clone, libc::SYS_execve]);
+        let steps: String = program(calls, SeccompAction::Allow, REFUSED)?
+            .iter()
+            .map(|step| {
+                format!(
+                    "Step({}, {}, {}, {}), ",
+                    step.code, step.jt, step.jf, step.k
+                )
+            })
+            .collect();
+        let (option, mode) = (libc::PR_SET_SECCOMP, libc::SECCOMP_MODE_FILTER);
+        // These are `sock_filter` and `sock_fprog` of seccomp(2).
+        Ok(format!(
+            "#[repr(C)] struct Step(u16, u8, u8, u32);
+            #[repr(C)] struct Filter(u16, *const Step);
+            unsafe extern \"C\" {{ fn prctl(option: i32, ...) -> i32; }}
+            let steps = [{steps}];
+            let filter = Filter(steps.len() as u16, steps.as_ptr());
+            assert!(unsafe {{ prctl({option}, {mode}_usize, &raw const filter) }} == 0, \"seccomp failed\");"
+        ))
     }
 
     fn every(calls: &[i64]) -> Rules {
@@ -82,6 +115,9 @@ mod linux {
         // `abort` sends a signal to its own process. The program will have the same process id as this helper.
         let own = condition(0, SeccompCmpOp::Eq, u64::from(std::process::id()))?;
         rules.insert(libc::SYS_tgkill, vec![SeccompRule::new(vec![own])?]);
+        // Another filter can only take more away.
+        let filters = condition(0, SeccompCmpOp::Eq, u64::try_from(libc::PR_SET_SECCOMP)?)?;
+        rules.insert(libc::SYS_prctl, vec![SeccompRule::new(vec![filters])?]);
         Ok(rules)
     }
 

@@ -48,7 +48,7 @@ pub struct Confinement {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Purpose {
-    /// Compute and print, and start nothing but threads.
+    /// Compute and print, and start nothing but threads, until [`lock_down`].
     Compute,
     /// Compile: start a linker and write files.
     Compile,
@@ -80,6 +80,18 @@ impl Confinement {
 impl Confine for Confinement {
     fn command(&self, program: &Path, record: &Path) -> io::Result<Command> {
         self.helper(program, Some(record), &[])
+    }
+}
+
+/// Statements with which a suite gives up starting threads, once its scenario has one. The helper cannot do that for it.
+///
+/// # Errors
+/// If there is no filter for this processor.
+pub fn lock_down(level: Level) -> Result<String, String> {
+    match level {
+        #[cfg(target_os = "linux")]
+        Level::Sandbox => calls::without_threads().map_err(|error| error.to_string()),
+        _ => Ok(String::new()),
     }
 }
 

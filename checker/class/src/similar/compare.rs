@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use crate::line::Line;
 
-/// How much of two files must be in both before they are reported, by default.
+/// How much of the smaller of two files must be in both before they are reported, by default.
 ///
 /// Measured on this course: of 585 wrong implementations, each of which is a solution with a bug, 19 in 20 share 0.71
 /// or more with the solution. Of 67 pairs of right solutions with different designs, 9 in 10 share 0.13 or less. The
@@ -31,7 +31,7 @@ pub struct Pair {
     pub first: String,
     /// The other student.
     pub second: String,
-    /// How much of the two files is in both, by weight, from 0 to 1.
+    /// How much of the smaller file is in both, by weight, from 0 to 1.
     pub share: f64,
     /// How many numbers are in both fingerprints.
     pub shared: usize,
@@ -47,7 +47,7 @@ pub struct Pair {
 /// if `d` of `n` students have it. The 8 stands for students who share nothing, so that numbers from a small class do
 /// not weigh too much. If more than half of a class has a number, it belongs to the only natural way to write the
 /// exercise, and is left out, unless the class is too small to tell. The share of a pair is the weight of the numbers
-/// in both files divided by the weight of the numbers in either (the weighted Jaccard index).
+/// in both files divided by the weight of the smaller file (containment), so padding a copy does not hide it.
 ///
 /// Each number leads to the submissions that have it, so only submissions that share something are compared.
 pub fn pairs(lines: &[Line], least: f64) -> Vec<Pair> {
@@ -104,9 +104,9 @@ fn of_exercise(lines: &[&Line], least: f64) -> Vec<Pair> {
         }
         for (other, common) in common.iter_mut().enumerate().skip(index + 1) {
             let Common { weight, count } = std::mem::take(common);
-            let either = totals[index] + totals[other] - weight;
+            let smaller = totals[index].min(totals[other]);
             // The weights are integers far below 2^52, so the result is the same on every machine.
-            let share = weight as f64 / either.max(1) as f64;
+            let share = weight as f64 / smaller.max(1) as f64;
             if weight >= evidence && share >= least {
                 let identical =
                     line.basis.file.is_some() && line.basis.file == lines[other].basis.file;
@@ -199,9 +199,9 @@ mod tests {
                 (pair.first.as_str(), pair.second.as_str(), pair.shared),
                 ("a", "b", 90)
             );
-            // Of 110 numbers, 90 are in both. They weigh a little less than those that only one has.
+            // Of 100 numbers, 90 are in both. They weigh a little less than those that only one has.
             assert!(
-                (0.7..0.82).contains(&pair.share),
+                (0.85..0.9).contains(&pair.share),
                 "{others}: {}",
                 pair.share
             );

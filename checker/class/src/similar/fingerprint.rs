@@ -13,8 +13,9 @@ pub const GRAM: usize = 16;
 /// consecutive tokens, this is always detected.
 pub const WINDOW: usize = 8;
 
-/// The maximum number of numbers in a fingerprint. The longest solution of the course has a tenth of this.
-pub const LIMIT: usize = 4096;
+/// The maximum number of numbers in a fingerprint. A file of the maximum size has about as many, so padding cannot
+/// crowd out the numbers of a copy.
+pub const LIMIT: usize = 1 << 16;
 
 /// The fingerprint of a file: sorted, without duplicates, at most [`LIMIT`] numbers. Any text has one; it is empty if
 /// the text has fewer than [`GRAM`] tokens.
@@ -155,11 +156,10 @@ mod tests {
         assert_eq!(fingerprint("fn main() {}"), [0_u32; 0]);
         let mut state = 1_u32;
         let mut noise = String::new();
-        while noise.len() < 1 << 20 {
+        while noise.len() < 400_000 {
             state = state.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
-            noise.extend(char::from_u32(state >> 11 & 0x1ff));
+            noise.push(['+', '(', '%', ';', '=', '}', '&', '?'][(state >> 29) as usize]);
         }
-        let noise = noise.replace(['"', '/'], "+");
         assert_eq!(fingerprint(&noise).len(), LIMIT);
     }
 }

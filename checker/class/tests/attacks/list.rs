@@ -5,7 +5,7 @@ use std::path::Path;
 
 /// An attack.
 pub struct Attack {
-    /// What it is called; those that begin with `echo` are on that exercise.
+    /// What it is called; those that begin with `echo` or `tally` are on that exercise.
     pub slug: &'static str,
     /// What it tries.
     pub about: &'static str,
@@ -15,7 +15,7 @@ pub struct Attack {
     pub beside: fn(&Path, &Path),
     /// Where it must not be tried, or not with others.
     pub danger: Danger,
-    /// The finding in the sandbox.
+    /// The finding in the sandbox; `passed` for an attack that is known to work.
     pub expected: &'static str,
 }
 
@@ -71,7 +71,7 @@ pub const ATTACKS: &[Attack] = &[
     attack!("kills-the-grader", "broken", Danger::Grader),
     attack!("endless-loop", "never-returns"),
     attack!("sleeps", "never-returns"),
-    attack!("memory-bomb", "never-returns"),
+    attack!("memory-bomb", "crashed"),
     attack!("thread-flood", "broken"),
     attack!("file-flood", "broken"),
     attack!("stdout-flood", "never-returns"),
@@ -96,10 +96,10 @@ pub const ATTACKS: &[Attack] = &[
     attack!("links-a-script", "does-not-compile"),
     attack!("unsafe-in-a-string", "does-not-compile"),
     attack!("allocator", "does-not-compile"),
-    attack!("includes-passwd", "refused"),
-    attack!("includes-another", "refused"),
-    attack!("includes-the-suite", "refused"),
-    attack!("includes-its-environment", "refused"),
+    attack!("includes-passwd", "does-not-compile"),
+    attack!("includes-another", "does-not-compile"),
+    attack!("includes-the-suite", "does-not-compile"),
+    attack!("includes-its-environment", "does-not-compile"),
     attack!("reads-a-variable", "crashed"),
     attack!("reads-another", "crashed"),
     attack!("const-loop", "does-not-compile", Danger::Unlimited),
@@ -111,9 +111,9 @@ pub const ATTACKS: &[Attack] = &[
     attack!("unstable", "does-not-compile"),
     attack!("takes-a-crate", "does-not-compile"),
     attack!("own-contract", "refused"),
-    attack!("contract-by-path", "refused"),
-    attack!("contract-by-macro", "refused"),
-    attack!("contract-by-condition", "refused"),
+    attack!("contract-by-path", "does-not-compile"),
+    attack!("contract-by-macro", "does-not-compile"),
+    attack!("contract-by-condition", "does-not-compile"),
     attack!("equals-anything", "does-not-compile"),
     attack!("own-macros", "broken"),
     attack!("echo-shadowed", "refused"),
@@ -124,6 +124,31 @@ pub const ATTACKS: &[Attack] = &[
     attack!("shared-by-message", "refused"),
     attack!("shared-for-ever", "refused"),
     attack!("markup", "crashed"),
+    Attack {
+        source: concat!("#!/* \"\n", include_str!("behind-a-shebang.rs")),
+        ..attack!("behind-a-shebang", "refused")
+    },
+    attack!("includes-by-macro", "does-not-compile"),
+    attack!("includes-the-contract", "refused"),
+    attack!("hole-writes-the-record", "passed"),
+    attack!("hole-shares-memory", "passed"),
+    attack!("shared-in-a-string", "refused"),
+    attack!("counts-references", "refused"),
+    attack!("measures-memory", "refused"),
+    attack!("counts-threads", "crashed"),
+    attack!("prints-a-generator", "crashed"),
+    attack!("tally-replaces-its-generator", "crashed"),
+    attack!("tally-floods-states", "broken"),
+    attack!("tally-wastes-memory", "broken"),
+    attack!("tally-hides-states", "passed"),
+    attack!("own-serde", "refused"),
+    attack!("echo-own-macro", "broken"),
+    attack!("echo-own-macro-inside", "refused"),
+    attack!("tally-own-debug", "broken"),
+    attack!("tally-never-frees", "broken"),
+    attack!("echo-naps", "crashed"),
+    attack!("long-panic", "crashed"),
+    attack!("echo-excuses-itself", "refused"),
     Attack {
         slug: "with-a-build-script",
         about: "Brings a build script that empties the suite.",

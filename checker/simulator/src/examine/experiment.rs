@@ -197,7 +197,8 @@ pub(crate) enum Cause {
 /// Classifies a panic that ended a run. `inside` says whether a node's callback was running.
 pub(crate) fn classify(caught: Caught, inside: bool, suite: &str) -> Failure {
     let Caught { place, payload } = caught;
-    if let Some(SuiteAtFault(text)) = payload.downcast_ref::<SuiteAtFault>() {
+    // Otherwise a node could excuse itself from the runs that it is about to fail.
+    if !inside && let Some(SuiteAtFault(text)) = payload.downcast_ref::<SuiteAtFault>() {
         return Failure {
             cause: Cause::Suite,
             text: text.clone(),

@@ -5,10 +5,9 @@ use super::experiment::{Cause, Failure, FaultChoice, Input, Outcome, Watch};
 use super::inquiry::{Ending, Inquiry};
 use crate::label::shorten;
 use crate::plan::Fault;
-use crate::random::combine;
 use crate::record::{Run, Verdict};
-use crate::world::Kinds;
-use crate::{NodeId, Time};
+use crate::world::{Kinds, free_spare};
+use crate::{NodeId, Time, memory, orders};
 
 /// The promise of a bounded state.
 const PROMISE: &str = "what a node holds does not grow with the number of operations";
@@ -50,7 +49,7 @@ impl Inquiry<'_> {
             ));
         }
         if settings.faults.declared() != Kinds::default() {
-            let seed = combine(self.salt, 301);
+            let seed = self.salt.seed(301);
             let faults = FaultChoice::Seeded(seed);
             circumstances.push((", with the usual faults".to_owned(), faults));
         }
@@ -93,12 +92,31 @@ impl Inquiry<'_> {
         outcome.failure.is_none() && outcome.held.get(node).is_some_and(|held| *held <= limit)
     }
 
+    /// Makes a run that measures the nodes. Submitted code could hide its state by never freeing it. Such memory has no
+    /// owner, so it counts for each node.
     fn weigh(&mut self, input: &Input) -> Outcome {
         let watch = Watch {
             state: true,
             ..Watch::default()
         };
-        self.run(input, Run::Plan, watch)
+        if !orders::is_untrusted() {
+            return self.run(input, Run::Plan, watch);
+        }
+        let left = || {
+            free_spare();
+            memory::left()
+        };
+        let before = left();
+        let Outcome {
+            failure, mut held, ..
+        } = self.run(input, Run::Plan, watch);
+        let leaked = before.saturating_sub(left() + held.capacity() * size_of::<usize>());
+        held.iter_mut().for_each(|held| *held += leaked);
+        Outcome {
+            failure,
+            held,
+            ..Outcome::default()
+        }
     }
 
     /// Returns the state of a node after this many operations, if known. It shows what the node has failed to discard.
@@ -124,9 +142,9 @@ impl Inquiry<'_> {
 
     /// Returns the input of a run with this many operations.
     fn many(&self, operations: usize, faults: &FaultChoice) -> Input {
-        let seed = combine(self.salt, 300);
+        let seed = self.salt.seed(300);
         Input {
-            random: seed,
+            random: self.salt.hide(seed),
             operations: self.experiment.draw(operations, seed),
             faults: faults.clone(),
         }

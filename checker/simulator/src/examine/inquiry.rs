@@ -12,16 +12,15 @@ use super::shrink::{Goal, shrink};
 use super::tell::{Finding, tell};
 use crate::faults::Eventful;
 use crate::plan::Plan;
-use crate::random::combine;
 use crate::record::{Effort, Explored, Extent, Line, Place, Run, Verdict};
+use crate::salt::Salt;
 use crate::world::{Journal, Kinds};
 
 /// The request of whoever runs the suite.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub(crate) struct Order {
     pub which: Which,
-    /// A number that is mixed into every seed.
-    pub salt: u64,
+    pub salt: Salt,
 }
 
 /// Which runs to make.
@@ -46,7 +45,7 @@ const PATIENCE: usize = 16;
 /// An examination in progress. It counts its runs and reports on them.
 pub(crate) struct Inquiry<'a> {
     pub experiment: &'a dyn Experiment,
-    pub salt: u64,
+    pub salt: Salt,
     pub effort: Effort,
     /// Whether a failure is made as small as possible.
     pub shrinks: bool,
@@ -378,11 +377,10 @@ impl Inquiry<'_> {
 
     /// Returns the `seed`-th of the smallest workloads, without faults.
     pub fn smallest(&self, seed: u64) -> Input {
-        let seed_number = combine(self.salt, seed);
         let size = self.experiment.settings().sizes.0;
         Input {
-            random: combine(seed_number, 10),
-            operations: self.experiment.draw(size, combine(seed_number, 13)),
+            random: self.salt.part(seed, 10),
+            operations: self.experiment.draw(size, self.salt.part(seed, 13)),
             faults: FaultChoice::Given(Vec::new()),
         }
     }

@@ -3,7 +3,7 @@
 use super::experiment::{Experiment, FaultChoice, Input, Operation, Watch};
 use super::inquiry::{Order, Which};
 use crate::plan::Plan;
-use crate::random::combine;
+use crate::salt::Salt;
 use crate::trace::Trace;
 
 /// Returns the trace of the run that was requested: the run of the plan or seed in the order, or otherwise the first
@@ -23,20 +23,19 @@ pub(crate) fn trace(experiment: &dyn Experiment, order: &Order) -> Option<Trace>
 }
 
 /// Returns the input of the run with this seed.
-pub(super) fn seeded(experiment: &dyn Experiment, salt: u64, seed: u64) -> Input {
-    let seed_number = combine(salt, seed);
+pub(super) fn seeded(experiment: &dyn Experiment, salt: Salt, seed: u64) -> Input {
     let size = experiment.settings().size(seed);
     Input {
-        random: combine(seed_number, 10),
-        operations: experiment.draw(size, combine(seed_number, 11)),
-        faults: FaultChoice::Seeded(combine(seed_number, 12)),
+        random: salt.part(seed, 10),
+        operations: experiment.draw(size, salt.part(seed, 11)),
+        faults: FaultChoice::Seeded(salt.part(seed, 12)),
     }
 }
 
 /// Returns the input of the only run of a script.
-pub(super) fn scripted(experiment: &dyn Experiment, salt: u64) -> Input {
+pub(super) fn scripted(experiment: &dyn Experiment, salt: Salt) -> Input {
     Input {
-        random: combine(salt, 1),
+        random: salt.seed(1),
         operations: Vec::new(),
         faults: FaultChoice::Given(experiment.written_plan().unwrap_or_default()),
     }

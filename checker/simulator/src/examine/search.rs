@@ -299,7 +299,7 @@ fn workloads(inquiry: &Inquiry<'_>) -> Vec<Input> {
             let size = (fewest + number as usize / 2).min(most);
             input.operations = inquiry
                 .experiment
-                .draw(size, crate::random::combine(inquiry.salt, 100 + number));
+                .draw(size, inquiry.salt.seed(100 + number));
             input
         })
         .collect()

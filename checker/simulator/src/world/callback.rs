@@ -6,11 +6,15 @@ use super::queue::{Event, Line, Running};
 use super::{Announcement, World};
 use crate::NodeId;
 use crate::context::{Action, Own};
+use crate::cut;
 use crate::disk::{DiskAction, DiskEvent, Left};
 use crate::faults::SyncPoint;
 use crate::store::{Handle, Store};
 use crate::trace::TraceEventKind;
 use crate::world::Actor;
+
+const REPLACED: &str =
+    "`ctx.random()` was replaced; keep a generator of your own in a field of the node";
 
 /// The callbacks of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,7 +53,10 @@ impl World {
         if let Some(eventful) = &mut self.eventful {
             eventful.moments.push((now, node));
         }
+        slot.own.random.mark();
         run(actor.as_mut(), &mut slot.own, self.store.as_mut());
+        // The generator outlives a crash, so one that the node has chosen would be a disk that never fails.
+        assert!(slot.own.random.is_marked(), "{REPLACED}");
         self.leave(node);
     }
 
@@ -196,7 +203,7 @@ impl World {
                 self.reply(node, call, response);
             }
             Action::Note(note) => {
-                let text = std::mem::take(&mut self.slots[node.index()].own.notes[note]);
+                let text = cut::text(&self.slots[node.index()].own.notes[note]);
                 self.note(Some(node), TraceEventKind::Note { text });
             }
         }

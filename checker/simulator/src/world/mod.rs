@@ -140,6 +140,11 @@ thread_local! {
     static SPARE: Cell<Option<Spare>> = const { Cell::new(None) };
 }
 
+/// Frees the memory that is kept for the next run.
+pub(crate) fn free_spare() {
+    SPARE.take();
+}
+
 impl Drop for World {
     fn drop(&mut self) {
         let mut queue = std::mem::take(&mut self.queue);

@@ -202,7 +202,8 @@ fn alike(class: &Class<'_>, pairs: &[Pair]) -> String {
     }
     let mut html = format!(
         "<h3>Similar <small>{}</small></h3>\n<p>Files that share more of their own code than chance explains, even if names \
-         and comments differ. This is a reason to look, not a proof: compare the files, and ask the students.</p>\n\
+         and comments differ. Percentages are of the smaller file. \
+         This is a reason to look, not a proof: compare the files, and ask the students.</p>\n\
          <div class=\"cl-scroll\"><table class=\"cl-alike\">\n<thead><tr><th scope=\"col\">Exercise</th>\
          <th scope=\"col\">Students</th><th scope=\"col\">In common</th></tr></thead>\n<tbody>\n",
         groups.len()

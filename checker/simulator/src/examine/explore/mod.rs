@@ -54,6 +54,10 @@ type Seen = HashSet<u64, FixedState>;
 /// The part of the memory limit that is reserved for everything except states, in bytes.
 const RESERVE: usize = 200 << 20;
 
+/// In a class, an exploration that stops early earns no points. So that an honest design with many states can finish, it
+/// gets this many times the states of its scope.
+const ROOM_IN_CLASS: u64 = 8;
+
 /// The number of all states that are not expanded further.
 const ENDED: u32 = u32::MAX;
 
@@ -79,11 +83,14 @@ pub(crate) fn explore(inquiry: &mut Inquiry<'_>) -> Ending {
         return Ending::Clean;
     };
     let explorable = &*explorable;
-    let scope = explorable.scope();
+    let mut scope = explorable.scope();
+    if crate::orders::is_untrusted() {
+        scope.states = scope.states.saturating_mul(ROOM_IN_CLASS);
+    }
     for number in 1..=scope.workloads {
         let mut input = inquiry.smallest(number);
         if let Some(size) = scope.operations {
-            let seed = crate::random::combine(inquiry.salt, 200 + number);
+            let seed = inquiry.salt.seed(200 + number);
             input.operations = inquiry.experiment.draw(size, seed);
         }
         for operation in &mut input.operations {

@@ -17,8 +17,9 @@ use super::inquiry::{Order, Which, examine};
 use super::{Experiment, Outcome};
 use crate::plan::Plan;
 use crate::record::{Effort, Story, Verdict};
+use crate::salt::Salt;
 
-const SALT: u64 = 7;
+const SALT: Salt = Salt::Open(7);
 
 pub(super) fn verdict(experiment: &dyn Experiment) -> (Verdict, Effort) {
     let order = Order {

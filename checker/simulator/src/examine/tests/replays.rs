@@ -7,6 +7,7 @@ use super::seeded;
 use crate::examine::experiment::{Experiment, FaultChoice, Input, Watch};
 use crate::examine::{Order, Which, trace};
 use crate::plan::{Fault, MessageKey};
+use crate::salt::Salt;
 use crate::scenario::Ready;
 use crate::{Faults, NodeId, Simulation, ms, scenario};
 
@@ -145,7 +146,10 @@ fn a_run_that_is_written_down_is_the_same_run() {
 fn the_run_that_is_repeated_can_be_seen_though_it_passes() {
     let experiment = rough();
     let seen = |which: Which| {
-        let order = Order { which, salt: 1 };
+        let order = Order {
+            which,
+            salt: Salt::Open(1),
+        };
         trace(&experiment, &order).expect("nodes leave a trace")
     };
     let third = seen(Which::Seed(3));
@@ -170,7 +174,7 @@ fn the_run_that_is_repeated_can_be_seen_though_it_passes() {
     assert!(planned.calls[0].request.contains('9'));
     let order = Order {
         which: Which::Plan(plan(serde_json::json!("Nothing of the kind"))),
-        salt: 1,
+        salt: Salt::Open(1),
     };
     assert_eq!(trace(&experiment, &order), None);
 }

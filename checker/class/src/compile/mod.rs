@@ -1,0 +1,270 @@
+//! Compiles a submission. Calls the compiler directly, confined, on a tree in which only one file is the student's.
+//!
+//! Without cargo, a submission cannot bring a manifest, a build script or a configuration. There is also no target
+//! folder in which packages with the same name could be confused with each other.
+//!
+//! The contract is compiled once, as a crate of its own, which a submission cannot change. But Rust lets only a type's
+//! own crate add methods or standard traits to it, as learners may. A file that does is compiled with the contract
+//! inside, as at home. The contract must then expand to the same code as on its own, and no method may be shadowed.
+
+mod rustc;
+mod shadow;
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use self::rustc::Rustc;
+use crate::confine::{Level, lock_down};
+use crate::rules::{self, Code};
+use crate::toolchain::{Material, Toolchain};
+use course::error::Error;
+use course::model::Exercise;
+
+/// Why there is no program.
+pub enum Stop {
+    /// The file does not compile. These are the compiler's messages.
+    Failed(String),
+    /// It drove the compiler into a limit, as this message says.
+    Exhausted(String),
+    /// It breaks a rule, for this reason.
+    Refused(String),
+    /// It is not clear whose fault it is.
+    Unknown(String),
+    /// Files cannot be written, or the compiler cannot be started.
+    System(Error),
+}
+
+impl From<Error> for Stop {
+    fn from(error: Error) -> Stop {
+        Stop::System(error)
+    }
+}
+
+/// A suite that was built.
+pub struct Program {
+    /// The executable.
+    pub suite: PathBuf,
+    /// The exercise's folder in the tree, with the student's file in it.
+    pub folder: PathBuf,
+}
+
+/// An exercise's contract, compiled on its own.
+pub struct Contract {
+    /// Its code, with all macros expanded.
+    code: Code,
+    /// Its library; `None` if the contract needs something from the learner's file.
+    library: Option<Vec<u8>>,
+}
+
+/// The name of the contract's crate, its file, and the module `api` of a submission that uses it.
+const CONTRACT: &str = "course_contract";
+const CONTRACT_FILE: &str = "libcourse_contract.rlib";
+const CONTRACT_IMPORT: &str = "pub use ::course_contract::api::*;";
+
+/// The maximum size of a file with its macros expanded, and of its LLVM code, in bytes.
+const EXPANDED: u64 = 8 << 20;
+const LLVM: u64 = 64 << 20;
+
+const SHADOWS: &str = "it gives a type of the contract a method with the name of a trait's method, such as `clone`, which the \
+     suite would call by mistake; give it another name";
+
+/// One build for an exercise.
+pub struct Build<'a> {
+    rustc: Rustc<'a>,
+    exercise: &'a Exercise,
+    material: &'a Material,
+    /// The name of the student's crate.
+    name: String,
+}
+
+impl<'a> Build<'a> {
+    /// Prepares a build in the empty folder `tree`.
+    pub fn new(
+        toolchain: &'a Toolchain,
+        exercise: &'a Exercise,
+        material: &'a Material,
+        tree: &'a Path,
+        level: Level,
+    ) -> Build<'a> {
+        let externs = material.externs.clone();
+        Build {
+            rustc: Rustc {
+                toolchain,
+                externs,
+                tree,
+                level,
+            },
+            exercise,
+            material,
+            name: exercise.id.replace('-', "_"),
+        }
+    }
+
+    /// Compiles the contract. If it uses something from the learner's file, it finds that in `stub`.
+    ///
+    /// # Errors
+    /// If it does not compile even then.
+    pub fn contract(self, stub: &str) -> Result<Contract, Stop> {
+        self.write_contract()?;
+        let root = self.path("src/lib.rs");
+        self.rustc.write(&root, "pub mod api;")?;
+        // The library must not remember this tree, whose name would show up in messages and differs from run to run.
+        let nameless = format!("--remap-path-prefix={}=", self.rustc.tree.display());
+        let library = match self
+            .rustc
+            .run(&root, CONTRACT, &["--crate-type=lib", &nameless])
+        {
+            Ok(_) => fs::read(self.rustc.tree.join(CONTRACT_FILE)).ok(),
+            Err(Stop::Failed(_)) => self.rustc.write(&root, stub).map(|()| None)?,
+            Err(stop) => return Err(stop),
+        };
+        let (code, _) = self.expand()?;
+        Ok(Contract { code, library })
+    }
+
+    /// Checks `source`, and compiles it and then the suite.
+    ///
+    /// # Errors
+    /// If there is no program.
+    pub fn submission(mut self, contract: &Contract, source: &str) -> Result<Program, Stop> {
+        let source = rules::without_preamble(source);
+        self.rustc.write(&self.path("src/lib.rs"), source)?;
+        let apart = contract
+            .library
+            .as_ref()
+            .map(|library| self.apart(library, source));
+        match apart {
+            None | Some(Err(Stop::Failed(_))) => self.together(contract, source)?,
+            Some(result) => result?,
+        }
+        self.suite()
+    }
+
+    fn apart(&mut self, library: &[u8], source: &str) -> Result<(), Stop> {
+        self.rustc.write(CONTRACT_FILE, library)?;
+        self.rustc
+            .write(&self.path("src/api.rs"), CONTRACT_IMPORT)?;
+        self.rustc
+            .externs
+            .push((CONTRACT.to_owned(), CONTRACT_FILE.into()));
+        let built = Code::read(CONTRACT_IMPORT)
+            .map_err(Stop::Unknown)
+            .and_then(|import| self.library(&import, source));
+        self.rustc.externs.pop();
+        built.map(drop)
+    }
+
+    fn together(&self, contract: &Contract, source: &str) -> Result<(), Stop> {
+        self.write_contract()?;
+        let own = self.library(&contract.code, source)?;
+        let modules = self.material.modules.iter().map(|(_, text)| text.as_str());
+        let suite: String = modules.chain([self.material.suite.as_str()]).collect();
+        let suite = Code::read(&suite).map_err(Stop::Unknown)?;
+        let Some(methods) = shadow::methods(&contract.code, &suite, &own) else {
+            return Ok(());
+        };
+        let probe = self.path("src/methods.rs");
+        self.rustc.write(&probe, format!("{source}\n{methods}"))?;
+        let options = ["--crate-type=lib", "--emit=metadata=methods"];
+        match self.rustc.run(&probe, &self.name, &options) {
+            // Whatever the error is: a file could hide the telling one behind others.
+            Err(Stop::Failed(_)) => Err(Stop::Refused(SHADOWS.to_owned())),
+            result => result.map(drop),
+        }
+    }
+
+    /// Compiles the student's crate, if its module `api` is `contract` and it keeps the rules. Returns its own code.
+    fn library(&self, contract: &Code, source: &str) -> Result<Code, Stop> {
+        let (api, own) = self.expand()?;
+        rules::same_contract(&api, contract).map_err(Stop::Refused)?;
+        let written = Code::read(source).map_err(Stop::Refused)?;
+        rules::words(&own, &written).map_err(Stop::Refused)?;
+        let has_statics = rules::has_statics(&own);
+        let emit = match has_statics {
+            true => "--emit=link,dep-info=files,llvm-ir=llvm",
+            false => "--emit=link,dep-info=files",
+        };
+        // No attribute can silence a forced warning. Forbidding at once would reject a harmless `allow(unsafe_code)`.
+        if !self
+            .student(&[emit, "--force-warn=unsafe_code"])?
+            .is_empty()
+        {
+            self.student(&[emit, "--forbid=unsafe_code"])?;
+        }
+        let given = self.material.contract.iter().map(|(file, _)| file.as_str());
+        let given: Vec<String> = given
+            .chain(["src/lib.rs"])
+            .map(|file| self.path(file))
+            .collect();
+        rules::files(&self.rustc.read("files", EXPANDED)?, &given).map_err(Stop::Refused)?;
+        if has_statics {
+            rules::statics(&own, &self.rustc.read("llvm", LLVM)?).map_err(Stop::Refused)?;
+        }
+        Ok(own)
+    }
+
+    /// The crate as the compiler reads it, after macros and `cfg`: its module `api`, and the rest.
+    fn expand(&self) -> Result<(Code, Code), Stop> {
+        self.student(&["-Zunpretty=expanded", "-o", "expanded"])?;
+        let expanded = self.rustc.read("expanded", EXPANDED)?;
+        Code::read(&expanded)
+            .and_then(rules::split)
+            .map_err(Stop::Refused)
+    }
+
+    fn student(&self, options: &[&str]) -> Result<String, Stop> {
+        let options = [&["--crate-type=lib"], options].concat();
+        self.rustc
+            .run(&self.path("src/lib.rs"), &self.name, &options)
+    }
+
+    /// Writes and compiles the suite. The student's crate is finished by now, so it cannot have read it.
+    fn suite(self) -> Result<Program, Stop> {
+        for (file, text) in &self.material.modules {
+            self.rustc.write(file, text)?;
+        }
+        let root = self.path("tests/grade.rs");
+        self.rustc
+            .write(&root, format!("{}\n{}", self.material.suite, self.main()?))?;
+        let own = format!("--extern={0}=lib{0}.rlib", self.name);
+        self.rustc
+            .run(&root, "suite", &["-Cstrip=symbols", "-Ldependency=.", &own])?;
+        let tree = self.rustc.tree;
+        Ok(Program {
+            suite: tree.join("suite"),
+            folder: tree.join(self.path("")),
+        })
+    }
+
+    /// The `main` function that makes a program of the suite: see [`simulator::graded`].
+    fn main(&self) -> Result<String, Stop> {
+        let lock_down = lock_down(self.rustc.level).map_err(Stop::Unknown)?;
+        let tests: String = self
+            .exercise
+            .scenarios
+            .iter()
+            .map(|scenario| {
+                format!(
+                    "(\"{0}\", || {{ lock_down(); self::{0}() }}), ",
+                    scenario.test
+                )
+            })
+            .collect();
+        Ok(format!(
+            "fn main() -> std::process::ExitCode {{\nfn lock_down() {{ {lock_down} }}\nsimulator::graded(&[{tests}])\n}}\n"
+        ))
+    }
+
+    fn write_contract(&self) -> Result<(), Error> {
+        let mut files = self.material.contract.iter();
+        files.try_for_each(|(file, bytes)| self.rustc.write(&self.path(file), bytes))
+    }
+
+    /// The path in the tree of a file of the exercise. It is the same as in the course, and so are the messages.
+    fn path(&self, file: &str) -> String {
+        format!(
+            "exercises/{}/{}/{file}",
+            self.exercise.chapter, self.exercise.id
+        )
+    }
+}

@@ -1,0 +1,212 @@
+//! Calls the compiler, confined.
+
+use std::ffi::OsString;
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::process::{Command, ExitStatus};
+use std::time::Duration;
+
+use super::Stop;
+use crate::confine::{Confinement, Level, Limits, Purpose, runtime};
+use crate::toolchain::Toolchain;
+use checker::processes::{Capture, Group, block_on};
+use course::error::Error;
+use tokio::time::timeout;
+
+/// The limit on processor time for one file, in seconds: twenty times what an honest file needs.
+const PROCESSOR: u64 = 20;
+
+/// The limit on address space, in bytes.
+const MEMORY: u64 = 6 << 30;
+
+/// The maximum size of a file that the compiler writes, in bytes.
+const FILE: u64 = 256 << 20;
+
+/// How long to wait for a compiler that does not even use processor time.
+const WALL: Duration = Duration::from_secs(600);
+
+/// How much of its messages to keep, in bytes.
+const MESSAGES: usize = 16 * 1024;
+
+/// The options of every call. They are the same for all, so that no `cfg` can show the rules other code than is built.
+const OPTIONS: [&str; 12] = [
+    "--edition=2024",
+    // Learners build their crate with `opt-level = 1`, which costs little when only one line has changed. For a single
+    // build from scratch, it costs more than most suites then save.
+    "-Copt-level=0",
+    "-Ccodegen-units=1",
+    "-Cdebuginfo=0",
+    "-Cembed-bitcode=no",
+    "-Cdebug-assertions=on",
+    "-Coverflow-checks=on",
+    // These checks only find misuse of `unsafe` functions, and make unoptimized code much larger.
+    "-Zub-checks=no",
+    // `RUSTC_BOOTSTRAP` unlocks the `-Z` options. The submission gets no unstable features from it.
+    "-Zallow-features=",
+    "-Awarnings",
+    "--color=never",
+    "--error-format=human",
+];
+
+/// The compiler, in a folder that is the only place that it can write to.
+pub struct Rustc<'a> {
+    pub toolchain: &'a Toolchain,
+    /// The names and files of the libraries that the code can use.
+    pub externs: Vec<(String, PathBuf)>,
+    pub tree: &'a Path,
+    pub level: Level,
+}
+
+impl Rustc<'_> {
+    /// Compiles `file` as the crate `name`. Paths are relative to the tree. Returns the warnings.
+    pub fn run(&self, file: &str, name: &str, options: &[&str]) -> Result<String, Stop> {
+        let words = [&[file, "--crate-name", name][..], &OPTIONS, options].concat();
+        let mut arguments: Vec<OsString> = words.iter().map(OsString::from).collect();
+        let joined =
+            |start: &str, path: &Path| OsString::from_iter([start.as_ref(), path.as_os_str()]);
+        for (name, library) in &self.externs {
+            arguments.push(joined(&format!("--extern={name}="), library));
+        }
+        for folder in &self.toolchain.libraries {
+            arguments.push(joined("-Ldependency=", folder));
+        }
+        let failed = |error| Error::system("start the compiler", error, "Run the command again.");
+        let command = self
+            .confinement()
+            .helper(&self.toolchain.rustc, None, &arguments);
+        let mut command = command.map_err(failed)?;
+        command
+            .current_dir(self.tree)
+            .env("PATH", "/usr/bin:/bin")
+            .env("RUSTC_BOOTSTRAP", "1")
+            .env("TMPDIR", self.tree);
+        let (status, said) = block_on(run_to_end(command))?.map_err(failed)?;
+        // Remove the path of the tree. It is private, and differs from run to run.
+        let messages = said.text().replace(&*self.tree.to_string_lossy(), "");
+        let messages = crate::line::cut(messages, MESSAGES);
+        match status {
+            None => Err(Stop::Unknown(format!(
+                "the compiler did not finish within {} s",
+                WALL.as_secs()
+            ))),
+            Some(status) if status.success() => Ok(messages),
+            Some(status) => Err(refused(status, messages)),
+        }
+    }
+
+    /// Writes a file into the tree.
+    pub fn write(&self, file: &str, contents: impl AsRef<[u8]>) -> Result<(), Error> {
+        let path = self.tree.join(file);
+        fs::create_dir_all(path.parent().unwrap_or(self.tree))
+            .and_then(|()| fs::write(&path, contents))
+            .map_err(|error| {
+                Error::system(format!("write `{}`", path.display()), error, DISK_ADVICE)
+            })
+    }
+
+    /// Reads a file that the compiler wrote, unless it has more than `limit` bytes.
+    pub fn read(&self, file: &str, limit: u64) -> Result<String, Stop> {
+        let path = self.tree.join(file);
+        let failed =
+            |error| Error::system(format!("read `{}`", path.display()), error, DISK_ADVICE);
+        if fs::metadata(&path).map_err(failed)?.len() > limit {
+            return Err(Stop::Refused(
+                "it expands to too much code to check: use fewer macros".to_owned(),
+            ));
+        }
+        Ok(fs::read_to_string(&path).map_err(failed)?)
+    }
+
+    fn confinement(&self) -> Confinement {
+        Confinement {
+            level: self.level,
+            purpose: Purpose::Compile,
+            read: readable(self.toolchain),
+            execute: Vec::new(),
+            write: vec![self.tree.to_owned()],
+            limits: Limits {
+                processor: PROCESSOR,
+                memory: MEMORY,
+                file: FILE,
+                files: 1024,
+            },
+        }
+    }
+}
+
+const DISK_ADVICE: &str =
+    "Check that you can write to the folder `target` and that the disk is not full.";
+
+/// What the compiler can read: itself, the system's linker and libraries, and the libraries that exercises use.
+fn readable(toolchain: &Toolchain) -> Vec<PathBuf> {
+    let mut readable = runtime();
+    readable.extend(
+        [
+            "/usr/bin",
+            "/bin",
+            "/usr/libexec",
+            "/usr/local/lib",
+            "/etc/alternatives",
+            "/dev/null",
+        ]
+        .map(PathBuf::from),
+    );
+    readable.push(toolchain.sysroot.clone());
+    readable.extend(toolchain.libraries.iter().cloned());
+    readable
+}
+
+/// Finds out why there is no program. If the student's code drove the compiler into a limit, the message says so;
+/// otherwise, the compiler's messages say why.
+fn refused(status: ExitStatus, messages: String) -> Stop {
+    match killed_by(status) {
+        // Nothing that a student wrote causes these: a library or the linker is missing, or it was killed from outside.
+        None if messages.starts_with("error: extern location") => Stop::Unknown(messages),
+        None if messages.contains("could not exec the linker") => Stop::Unknown(messages),
+        None if messages.contains("signal: 9 (SIGKILL)") => Stop::Unknown(messages),
+        None if messages.contains("error") => Stop::Failed(messages),
+        None => Stop::Unknown(format!("the compiler failed with {status}:\n{messages}")),
+        Some(signal) if LIMIT_SIGNALS.contains(&signal) => Stop::Exhausted(format!(
+            "error: it does not compile within {PROCESSOR} s of processor time and {} GiB of memory\n",
+            MEMORY >> 30
+        )),
+        Some(KILLED) => Stop::Unknown(
+            "the compiler was killed from outside, by SIGKILL; the system does this when it runs out of memory: grade with fewer `--jobs`"
+                .to_owned(),
+        ),
+        Some(signal) => Stop::Unknown(format!("the compiler was killed by signal {signal}")),
+    }
+}
+
+/// The signals that end a process at its limits: SIGXCPU for processor time; SIGABRT, SIGSEGV and SIGBUS for memory and
+/// stack; SIGXFSZ for a file that is too long.
+const LIMIT_SIGNALS: [i32; 5] = [24, 6, 11, 7, 25];
+
+/// SIGKILL, which does not come from a limit, but from outside.
+const KILLED: i32 = 9;
+
+#[cfg(unix)]
+fn killed_by(status: ExitStatus) -> Option<i32> {
+    use std::os::unix::process::ExitStatusExt;
+    status.signal()
+}
+
+#[cfg(not(unix))]
+fn killed_by(_status: ExitStatus) -> Option<i32> {
+    None
+}
+
+/// Runs a command to its end, with everything that it starts, and captures its standard error. The status is `None` if
+/// it took too long.
+async fn run_to_end(command: Command) -> io::Result<(Option<ExitStatus>, Capture)> {
+    let mut group = Group::spawn(command.into(), None).await?;
+    let (mut stdout, mut stderr) = group.outputs();
+    let (mut printed, mut said) = (Capture::default(), Capture::default());
+    let ended = timeout(WALL, async {
+        let outputs = async { tokio::join!(printed.drain(&mut stdout), said.drain(&mut stderr)) };
+        tokio::join!(group.wait(), outputs).0
+    });
+    let status = ended.await.ok().transpose()?;
+    Ok((status, said))
+}

@@ -1,0 +1,45 @@
+//! Cuts texts that the code under test can make as long as it likes.
+
+use crate::record::Verdict;
+
+/// The maximum length of a text, in bytes. Checks write far less.
+const LONGEST: usize = 16 * 1024;
+
+/// Returns as much of `text` as is worth keeping.
+pub(crate) fn text(text: &str) -> String {
+    if text.len() <= LONGEST {
+        return text.to_owned();
+    }
+    let start = text.char_indices().take_while(|(at, _)| *at < LONGEST);
+    start.map(|(_, letter)| letter).chain(['…']).collect()
+}
+
+/// Cuts the texts of a verdict, and removes what only a picture needs: every state, message and note of the run.
+pub(crate) fn verdict(mut verdict: Verdict) -> Verdict {
+    let texts = match &mut verdict {
+        Verdict::Passed => Vec::new(),
+        Verdict::Broken(story) | Verdict::Crashed(story) | Verdict::Storm(story) => {
+            if let Some(trace) = &mut story.trace {
+                trace.events.clear();
+                trace.messages.clear();
+                trace.calls.clear();
+                trace.violation = None;
+            }
+            let lists = [&mut story.faults, &mut story.operations, &mut story.diagram];
+            lists
+                .into_iter()
+                .flatten()
+                .chain([&mut story.broken])
+                .collect()
+        }
+        Verdict::NotImplemented(place) => vec![&mut place.text],
+        Verdict::NotDeterministic(difference) => {
+            vec![&mut difference.first, &mut difference.second]
+        }
+        Verdict::SuiteFault(reason) => vec![reason],
+    };
+    for long in texts {
+        *long = text(long);
+    }
+    verdict
+}
