@@ -394,14 +394,14 @@ fn exactly_enough(random: &mut Random) -> Vec<Step> {
 
 #[test]
 fn the_breaker_opens_when_too_many_calls_fail() {
-    let (_, run) = clients(results, |policy| policy);
     let generate = |random: &mut Random, size| match random.chance(0.3) {
         true => exactly_enough(random),
         false => (0..size).map(|_| results(random)).collect(),
     };
     cases(generate)
         .promise("the breaker opens when a call fails and enough recent calls have failed, and not before")
-        .check(run);
+        // Last, because `clients` begins a scenario too, and in a class only the first one counts.
+        .check(clients(results, |policy| policy).1);
 }
 
 #[test]
