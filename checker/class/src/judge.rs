@@ -198,8 +198,8 @@ impl Desk<'_> {
         Ok(found(self.course, exercise, runs, &unproven))
     }
 
-    /// Whether `run` passed with an exploration that stopped earlier than the solution's does on the same seeds. Few stop
-    /// at all, so the solution is built only then.
+    /// Whether `run` passed with an exploration that stopped earlier than that of each of the course's right designs, on
+    /// the same seeds. Few stop at all, so these are built only then.
     fn stopped_early(
         &self,
         task: &Task<'_>,
@@ -210,14 +210,18 @@ impl Desk<'_> {
         let Some(own) = incomplete(run) else {
             return Ok(false);
         };
-        let file = task.exercise.solution_file();
-        let source = Source::read(&file, &file.to_string_lossy(), TEXT_LIMIT)?;
-        let tree = scratch(self.course)?;
-        let solution = self
-            .build(task, &tree)
-            .submission(&*self.contract(task)?, &without_api_path(&source.text));
-        let run = self.scenario(&solution.map_err(course_fault)?, scenario, secret)?;
-        Ok(incomplete(&run).is_none_or(|solution| own.steps < solution.steps))
+        for file in right_designs(task.exercise) {
+            let source = Source::read(&file, &file.to_string_lossy(), TEXT_LIMIT)?;
+            let tree = scratch(self.course)?;
+            let design = self
+                .build(task, &tree)
+                .submission(&*self.contract(task)?, &without_api_path(&source.text));
+            let run = self.scenario(&design.map_err(course_fault)?, scenario, secret)?;
+            if incomplete(&run).is_some_and(|right| right.steps <= own.steps) {
+                return Ok(false);
+            }
+        }
+        Ok(true)
     }
 
     fn scenario(
@@ -274,6 +278,18 @@ impl Desk<'_> {
             ..settings
         }
     }
+}
+
+/// The files of the solution and of the other correct designs.
+fn right_designs(exercise: &Exercise) -> impl Iterator<Item = PathBuf> {
+    let others = fs::read_dir(exercise.solution.join("right"))
+        .into_iter()
+        .flatten()
+        .flatten();
+    let others = others
+        .map(|entry| entry.path())
+        .filter(|file| file.extension().is_some_and(|end| end == "rs"));
+    others.chain([exercise.solution_file()])
 }
 
 /// How far the exploration came, if the scenario passed without finishing it.

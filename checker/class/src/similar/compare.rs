@@ -6,10 +6,9 @@ use crate::line::Line;
 
 /// How much of the smaller of two files must be in both before they are reported, by default.
 ///
-/// Measured on this course: of 585 wrong implementations, each of which is a solution with a bug, 19 in 20 share 0.71
-/// or more with the solution. Of 67 pairs of right solutions with different designs, 9 in 10 share 0.13 or less. The
-/// exceptions are an implementation that was made from the solution, and the plans of `break-the-failover`, which
-/// differ only in numbers.
+/// Measured on this course, without weights: of 43 pairs of right solutions with different designs, 39 share 0.32 or
+/// less. The exceptions are one pair for `fenced-lock`, and the plans of `break-the-failover`, which differ only in
+/// numbers.
 pub const LEAST: f64 = 0.5;
 
 /// A number is left out if more submissions than this have it, and more than half of them. The class is also treated as
