@@ -143,10 +143,23 @@ impl Desk<'_> {
             Taken::File(source) => source,
         };
         let tree = scratch(self.course)?;
-        match self
-            .build(task, &tree)
-            .submission(&*self.contract(task)?, source)
-        {
+        let finding = self.try_with(self.build(task, &tree), task, student, source)?;
+        if !matches!(finding, Finding::NoVerdict { .. }) {
+            return Ok(finding);
+        }
+        // Without optimization, honest code can be so slow that it seems stuck.
+        let tree = scratch(self.course)?;
+        self.try_with(self.build(task, &tree).optimized(), task, student, source)
+    }
+
+    fn try_with(
+        &self,
+        build: Build<'_>,
+        task: &Task<'_>,
+        student: &str,
+        source: &str,
+    ) -> Result<Finding> {
+        match build.submission(&*self.contract(task)?, source) {
             Ok(program) => self.run(task, student, &program),
             Err(Stop::Failed(messages) | Stop::Exhausted(messages)) => {
                 Ok(Finding::DoesNotCompile { messages })

@@ -93,11 +93,18 @@ impl<'a> Build<'a> {
                 externs,
                 tree,
                 level,
+                overrides: &[],
             },
             exercise,
             material,
             name: exercise.id.replace('-', "_"),
         }
+    }
+
+    /// Optimizes as much as a learner's build does.
+    pub fn optimized(mut self) -> Self {
+        self.rustc.overrides = &["-Copt-level=1"];
+        self
     }
 
     /// Compiles the contract. If it uses something from the learner's file, it finds that in `stub`.

@@ -56,12 +56,20 @@ pub struct Rustc<'a> {
     pub externs: Vec<(String, PathBuf)>,
     pub tree: &'a Path,
     pub level: Level,
+    /// Options for every call, which override the usual ones.
+    pub overrides: &'a [&'a str],
 }
 
 impl Rustc<'_> {
     /// Compiles `file` as the crate `name`. Paths are relative to the tree. Returns the warnings.
     pub fn run(&self, file: &str, name: &str, options: &[&str]) -> Result<String, Stop> {
-        let words = [&[file, "--crate-name", name][..], &OPTIONS, options].concat();
+        let words = [
+            &[file, "--crate-name", name][..],
+            &OPTIONS,
+            self.overrides,
+            options,
+        ]
+        .concat();
         let mut arguments: Vec<OsString> = words.iter().map(OsString::from).collect();
         let joined =
             |start: &str, path: &Path| OsString::from_iter([start.as_ref(), path.as_os_str()]);
