@@ -293,6 +293,7 @@ where
             random: 0,
             operations: Vec::new(),
             faults: FaultChoice::Given(faults.to_vec()),
+            check_at: None,
         };
         let store = Box::new(Typed::<N>::default());
         let world = world(&described.settings, make, store, &input, watch);

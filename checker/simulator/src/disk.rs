@@ -381,6 +381,15 @@ impl Disk {
         Some(left)
     }
 
+    /// Returns every key with its value as text, and whether it is synced.
+    pub(crate) fn describe(&self) -> Value {
+        let entries = self.keys().into_iter().map(|key| {
+            let value = self.value(&key).map(|value| value.to_string());
+            serde_json::json!([key, value, !self.cached.contains_key(&key)])
+        });
+        entries.collect()
+    }
+
     /// Returns whether a crash could lose writes.
     pub(crate) fn has_unsynced(&self) -> bool {
         !self.cached.is_empty()

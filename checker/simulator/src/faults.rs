@@ -192,6 +192,22 @@ impl Faults {
         self
     }
 
+    /// Returns what a reader who plays the network needs to know about these faults. Times are the longest ones.
+    pub(crate) fn describe(&self) -> serde_json::Value {
+        let longest = |count: u32, length: &Range<u64>| if count > 0 { length.end } else { 0 };
+        serde_json::json!({
+            "loss": self.loss > 0.0,
+            "duplication": self.duplication > 0.0,
+            "delay": self.delay.as_ref().map_or(0, |delay| delay.end),
+            "partition": longest(self.partitions + self.one_way_partitions, &self.partition_length),
+            "pause": longest(self.pauses, &self.pause_length),
+            "crashes": self.crashes,
+            "crashOf": self.crash_of,
+            "down": self.down.end,
+            "loseUnsynced": self.lose_unsynced,
+        })
+    }
+
     /// Returns the kinds of faults that may occur.
     pub(crate) fn declared(&self) -> Kinds {
         let mut kinds = Kinds::default();

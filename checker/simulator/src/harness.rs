@@ -15,11 +15,12 @@ use crate::fingerprint::fingerprint;
 use crate::orders::{self, Orders};
 use crate::plan::{PLAN_FORMAT, Plan};
 use crate::record::{
-    JOURNAL_VARIABLE, Line, MEMORY_VARIABLE, PLAN_VARIABLE, RECORD_FORMAT, SECRET_VARIABLE,
-    SEED_VARIABLE, SEEDS_VARIABLE, TOKEN_VARIABLE, TRACE_VARIABLE, UNSHRUNK_VARIABLE, Verdict,
+    JOURNAL_VARIABLE, Line, MEMORY_VARIABLE, PLAN_VARIABLE, PROBE_VARIABLE, RECORD_FORMAT,
+    SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE, TOKEN_VARIABLE, TRACE_VARIABLE,
+    UNSHRUNK_VARIABLE, Verdict,
 };
 use crate::world::{Announcement, Journal};
-use crate::{memory, pulse};
+use crate::{memory, probe, pulse};
 
 /// The salt for all seeds if there is no secret. It never changes, so the same code always gets the same verdict.
 const USUAL_SALT: u64 = 0x0fa1_71f1_e000_0001;
@@ -41,9 +42,21 @@ pub(crate) fn scenario_name() -> String {
 /// Examines the scenario and reports the result: in the record file if there is one, and with a panic if the promise
 /// was broken, like any test.
 pub(crate) fn conclude(experiment: &dyn Experiment) {
+    // A browser only asks questions. Returning here keeps the search out of the book's module.
+    if cfg!(target_family = "wasm") {
+        #[cfg(target_family = "wasm")]
+        probe::answer_host(experiment);
+        return;
+    }
     let scenario = &experiment.settings().scenario;
     let (orders, record) = Orders::take(scenario);
     memory::limit(orders.number(MEMORY_VARIABLE).unwrap_or(USUAL_MEMORY));
+    if let Some(file) = orders.path(PROBE_VARIABLE) {
+        let question = std::fs::read_to_string(&file).unwrap_or_default();
+        // If this fails, the answer is missing, which its reader will notice.
+        let _ = std::fs::write(file, probe::answer(experiment, &question));
+        return;
+    }
     let record = Record::new(record);
     let token = orders.get(TOKEN_VARIABLE).unwrap_or_default();
     record.write(&Line::Started {

@@ -75,6 +75,7 @@ mod orders;
 mod panics;
 mod payload;
 pub mod plan;
+mod probe;
 mod pulse;
 mod random;
 pub mod record;

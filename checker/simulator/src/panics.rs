@@ -3,7 +3,7 @@
 use std::any::Any;
 use std::cell::{Cell, RefCell};
 use std::fmt;
-use std::panic::{AssertUnwindSafe, catch_unwind, panic_any, set_hook, take_hook};
+use std::panic::{AssertUnwindSafe, PanicHookInfo, catch_unwind, panic_any, set_hook, take_hook};
 use std::sync::Once;
 
 use crate::record::Place;
@@ -61,14 +61,19 @@ fn install() {
                 print(panic);
                 return;
             }
-            let (file, line) = match panic.location() {
-                Some(location) => (tidy(location.file()), location.line()),
-                None => (String::new(), 0),
-            };
-            let text = text(panic.payload());
-            CAUGHT.set(Some(Place { file, line, text }));
+            CAUGHT.set(Some(place(panic)));
         }));
     });
+}
+
+/// Returns where a panic occurred, and its message.
+pub(crate) fn place(panic: &PanicHookInfo) -> Place {
+    let (file, line) = match panic.location() {
+        Some(location) => (tidy(location.file()), location.line()),
+        None => (String::new(), 0),
+    };
+    let text = text(panic.payload());
+    Place { file, line, text }
 }
 
 /// Removes detours through `..` from the path of a source file. The path of a suite that two crates share has them.

@@ -39,6 +39,9 @@ pub struct Plan {
     pub operations: Vec<PlannedOperation>,
     /// The faults of the run.
     pub faults: Vec<Fault>,
+    /// The earliest time at which the scenario's check begins. Default: as soon as all operations have ended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub check_at: Option<Time>,
 }
 
 /// A request that a client will send.

@@ -39,6 +39,8 @@ pub const PLAN_VARIABLE: &str = "FAULTLINE_PLAN";
 /// Names a file for the [`Trace`] of one run, whether it fails or not: the run of the requested seed or plan, or
 /// otherwise the first one. Functions write no trace.
 pub const TRACE_VARIABLE: &str = "FAULTLINE_TRACE";
+/// Names a file with a question of `cargo checker play`. The suite grades nothing, and replaces the question with its answer.
+pub const PROBE_VARIABLE: &str = "FAULTLINE_PROBE";
 /// A word that is mixed into every seed, so that different words give different runs.
 pub const SECRET_VARIABLE: &str = "FAULTLINE_SECRET";
 /// Sets the number of runs after which a [`Line::Entering`] is written before every callback. If a callback never

@@ -346,6 +346,9 @@ impl<N: Node> Ready<N> {
             sim.pass_until(before);
             sim.world.eventful = eventful.map(|_| Eventful::default());
         }
+        if let Some(at) = input.check_at {
+            sim.pass_until(at.as_micros());
+        }
         self.finish(sim);
     }
 
@@ -371,6 +374,7 @@ impl<N: Node> Ready<N> {
         }
         let at = (sim.world.now, sim.world.calls().len());
         sim.world.inspected.set(false);
+        sim.world.is_checking = true;
         (self.check)(sim);
         if (sim.world.now, sim.world.calls().len()) != at {
             sim.world.inspected.set(true);
@@ -407,6 +411,10 @@ impl<N: Node> Experiment for Ready<N> {
             Ok(request) => Ok(Rc::new(request)),
             Err(problem) => Err(problem.to_string()),
         }
+    }
+
+    fn invariants(&self) -> Vec<&str> {
+        self.always.iter().map(|always| &*always.title).collect()
     }
 
     fn explorable(&self) -> Option<Box<dyn Explorable + '_>> {

@@ -112,6 +112,7 @@ fn story(faults: &[&str], operations: &[&str]) -> Box<Story> {
             random: 7,
             operations: Vec::new(),
             faults: Vec::new(),
+            check_at: None,
         },
         trace: None,
     })

@@ -1,5 +1,6 @@
 //! The subject of an examination: something that can run again and again with different inputs.
 
+use std::any::Any;
 use std::rc::Rc;
 
 use serde_json::Value;
@@ -26,6 +27,10 @@ pub(crate) trait Experiment {
     /// Returns the faults of the only run if learners write the plan that is judged.
     fn written_plan(&self) -> Option<Vec<Fault>> {
         None
+    }
+    /// Returns the titles of the promises that must hold after every event.
+    fn invariants(&self) -> Vec<&str> {
+        Vec::new()
     }
     /// Returns the scenario in a form that can be explored, if its author asked for that.
     fn explorable(&self) -> Option<Box<dyn Explorable + '_>> {
@@ -107,6 +112,8 @@ pub(crate) struct Input {
     pub random: u64,
     pub operations: Vec<Operation>,
     pub faults: FaultChoice,
+    /// See [`crate::plan::Plan::check_at`].
+    pub check_at: Option<Time>,
 }
 
 /// The source of a run's faults.
@@ -196,7 +203,16 @@ pub(crate) enum Cause {
 
 /// Classifies a panic that ended a run. `inside` says whether a node's callback was running.
 pub(crate) fn classify(caught: Caught, inside: bool, suite: &str) -> Failure {
-    let Caught { place, payload } = caught;
+    classify_payload(caught.place, &*caught.payload, inside, suite)
+}
+
+/// Like [`classify`], for a panic that has not been caught.
+pub(crate) fn classify_payload(
+    place: Place,
+    payload: &dyn Any,
+    inside: bool,
+    suite: &str,
+) -> Failure {
     if let Some(SuiteAtFault(text)) = payload.downcast_ref::<SuiteAtFault>() {
         return Failure {
             cause: Cause::Suite,

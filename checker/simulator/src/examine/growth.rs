@@ -129,6 +129,7 @@ impl Inquiry<'_> {
             random: seed,
             operations: self.experiment.draw(operations, seed),
             faults: faults.clone(),
+            check_at: None,
         }
     }
 

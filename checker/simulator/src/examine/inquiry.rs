@@ -384,6 +384,7 @@ impl Inquiry<'_> {
             random: combine(seed_number, 10),
             operations: self.experiment.draw(size, combine(seed_number, 13)),
             faults: FaultChoice::Given(Vec::new()),
+            check_at: None,
         }
     }
 }

@@ -16,10 +16,12 @@ mod tell;
 #[cfg(test)]
 mod tests;
 
+#[cfg(target_family = "wasm")]
+pub(crate) use experiment::classify_payload;
 pub(crate) use experiment::{
     Cause, Experiment, Failure, FaultChoice, Input, Journaling, Operation, Outcome, Settings,
     Watch, classify,
 };
 pub(crate) use explore::Explorable;
 pub(crate) use inquiry::{Order, Which, examine};
-pub(crate) use repeat::trace;
+pub(crate) use repeat::{planned, trace};

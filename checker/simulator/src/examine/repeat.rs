@@ -30,6 +30,7 @@ pub(super) fn seeded(experiment: &dyn Experiment, salt: u64, seed: u64) -> Input
         random: combine(seed_number, 10),
         operations: experiment.draw(size, combine(seed_number, 11)),
         faults: FaultChoice::Seeded(combine(seed_number, 12)),
+        check_at: None,
     }
 }
 
@@ -39,11 +40,12 @@ pub(super) fn scripted(experiment: &dyn Experiment, salt: u64) -> Input {
         random: combine(salt, 1),
         operations: Vec::new(),
         faults: FaultChoice::Given(experiment.written_plan().unwrap_or_default()),
+        check_at: None,
     }
 }
 
 /// Returns the input of the run of a saved plan, or why the plan cannot be read.
-pub(super) fn planned(experiment: &dyn Experiment, plan: &Plan) -> Result<Input, String> {
+pub(crate) fn planned(experiment: &dyn Experiment, plan: &Plan) -> Result<Input, String> {
     let mut operations = Vec::new();
     for planned in &plan.operations {
         let request = experiment.decode(&planned.request).map_err(|problem| {
@@ -63,5 +65,6 @@ pub(super) fn planned(experiment: &dyn Experiment, plan: &Plan) -> Result<Input,
         random: plan.random,
         operations,
         faults: FaultChoice::Given(plan.faults.clone()),
+        check_at: plan.check_at,
     })
 }

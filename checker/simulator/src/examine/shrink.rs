@@ -104,6 +104,7 @@ impl Candidate {
             random,
             operations,
             faults: FaultChoice::Given(self.faults.clone()),
+            check_at: None,
         }
     }
 }

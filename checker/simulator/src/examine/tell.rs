@@ -76,6 +76,7 @@ pub(crate) fn tell(finding: Finding<'_>) -> Story {
             })
             .collect(),
         faults: planned.clone(),
+        check_at: input.check_at,
     };
     let diagram = match &traced.trace {
         Some(trace) if !settings.names.is_empty() => draw(trace),

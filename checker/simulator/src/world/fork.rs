@@ -235,7 +235,7 @@ impl World {
         giving_up.map(|(place, _)| place).min()
     }
 
-    fn choice(&self, event: &Event) -> Option<Pending> {
+    pub(super) fn choice(&self, event: &Event) -> Option<Pending> {
         match event {
             Event::Deliver(delivery) => Some(Pending::Message {
                 from: delivery.from,

@@ -13,6 +13,7 @@ mod limits;
 mod network;
 mod queue;
 mod recorder;
+pub(crate) mod snapshot;
 #[cfg(test)]
 mod tests;
 
@@ -126,6 +127,10 @@ pub(crate) struct World {
     pub inspected: Cell<bool>,
     /// The cost of the workload, once it is over.
     pub spent: Spent,
+    /// Whether the scenario's check has begun.
+    pub is_checking: bool,
+    /// When to take a snapshot, if one was ordered.
+    moment: Option<snapshot::Moment>,
 }
 
 /// Memory that one run passes on to the next. Without it, thousands of small runs would spend their time growing
@@ -271,8 +276,11 @@ impl World {
             calls_changed: 0,
             inspected: Cell::new(false),
             spent: Spent::default(),
+            is_checking: false,
+            moment: None,
         };
         world.schedule_faults(setup.timed);
+        world.expect_snapshot();
         world
     }
 
@@ -285,6 +293,13 @@ impl World {
 
     /// Handles the next event if it happens no later than `until`. Returns `false` if there is none.
     pub fn step(&mut self, until: u64) -> bool {
+        match self.moment {
+            None => self.advance(until),
+            Some(moment) => self.step_watching(moment, until),
+        }
+    }
+
+    fn advance(&mut self, until: u64) -> bool {
         let Some((at, event)) = self.queue.pop(until) else {
             return false;
         };

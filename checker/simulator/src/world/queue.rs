@@ -204,6 +204,13 @@ impl Queue {
         Some(self.sequence)
     }
 
+    /// Returns the next event and its time, and leaves it in the queue.
+    pub fn peek(&self) -> Option<(u64, Event)> {
+        let firsts = [self.messages.front(), self.timers.front(), self.heap.peek()];
+        let next = firsts.into_iter().flatten().min_by_key(|entry| entry.key)?;
+        Some((next.place().at, next.event))
+    }
+
     /// Removes and returns the next event, if it happens no later than `until`.
     #[inline]
     pub fn pop(&mut self, until: u64) -> Option<(u64, Event)> {

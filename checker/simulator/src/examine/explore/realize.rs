@@ -213,6 +213,7 @@ impl Realized {
             random: input.random,
             operations,
             faults: FaultChoice::Given(faults),
+            check_at: None,
         }
     }
 }

@@ -24,6 +24,7 @@ fn told(experiment: &dyn Experiment) -> Vec<String> {
         random: 1,
         operations: experiment.draw(1, 1),
         faults: FaultChoice::Given(Vec::new()),
+        check_at: None,
     };
     let journal = Journaling::To(Rc::new(journal));
     let watch = Watch {

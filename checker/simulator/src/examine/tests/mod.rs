@@ -68,6 +68,7 @@ fn seeded(experiment: &dyn Experiment, seed: u64) -> (Input, Outcome) {
         random: seed,
         operations,
         faults: FaultChoice::Seeded(seed),
+        check_at: None,
     };
     let outcome = experiment.run(
         &input,

@@ -164,6 +164,7 @@ fn the_run_that_is_repeated_can_be_seen_though_it_passes() {
             request,
         }],
         faults: Vec::new(),
+        check_at: None,
     };
     let planned = seen(Which::Plan(plan(serde_json::json!({ "Write": 9 }))));
     assert_eq!(planned.calls.len(), 1);

@@ -1,0 +1,109 @@
+//! Answers questions about a scenario instead of grading it: what it allows, and how the run of a plan looks at one moment.
+//!
+//! The page on which readers play the network needs nothing else from a suite. Its steps are changes to a plan, and its
+//! rules are in `book/theme/play/game.js`. Questions and answers are JSON.
+
+use serde_json::{Value, json};
+
+use crate::examine::{Cause, Experiment, Failure, Watch, planned};
+use crate::label::LONGEST;
+use crate::plan::{PLAN_FORMAT, Plan};
+use crate::world::snapshot;
+
+/// How many workloads show what the clients of a scenario ask, and about how many operations each has.
+const SAMPLES: (u64, usize) = (24, 12);
+
+/// Runs the `plan` of a question, and looks at it after so many `events` or `at` that time, whichever comes first. If the
+/// question has no plan, describes the scenario.
+pub(crate) fn answer(experiment: &dyn Experiment, question: &str) -> String {
+    let answer = match serde_json::from_str::<Value>(question) {
+        Ok(question) if question["plan"].is_null() => Ok(describe(experiment)),
+        Ok(question) => run(experiment, &question),
+        Err(error) => Err(error.to_string()),
+    };
+    let answer = answer.unwrap_or_else(|error| json!({ "error": error }));
+    answer.to_string()
+}
+
+fn describe(experiment: &dyn Experiment) -> Value {
+    let settings = experiment.settings();
+    let mut workloads = Vec::new();
+    for seed in 0..SAMPLES.0 {
+        let mut operations = Vec::new();
+        for operation in experiment.draw(SAMPLES.1, seed) {
+            operations.push(json!({
+                "client": operation.client,
+                "node": operation.node,
+                "request": operation.request.json(),
+                "label": operation.request.label(LONGEST),
+            }));
+        }
+        workloads.push(operations);
+    }
+    json!({
+        "format": PLAN_FORMAT,
+        "scenario": settings.scenario,
+        "promise": settings.promise,
+        "invariants": experiment.invariants(),
+        "names": *settings.names,
+        "faults": settings.faults.describe(),
+        "explored": experiment.explorable().is_some(),
+        "warmUp": settings.warm_up,
+        "workloads": workloads,
+    })
+}
+
+fn run(experiment: &dyn Experiment, question: &Value) -> Result<Value, String> {
+    // From text, as everywhere else: reading a plan from a `Value` would compile the reader once more.
+    let plan = question["plan"].to_string();
+    let plan = serde_json::from_str::<Plan>(&plan);
+    let input = planned(experiment, &plan.map_err(|error| error.to_string())?)?;
+    let limit = |name: &str| question[name].as_u64().unwrap_or(u64::MAX);
+    snapshot::order(limit("events"), limit("at"));
+    Ok(ended(experiment.run(&input, Watch::default()).failure))
+}
+
+/// The answer for a run that has ended.
+fn ended(failure: Option<Failure>) -> Value {
+    let failure = failure.map(|Failure { cause, text, place }| {
+        let (kind, invariant) = match cause {
+            Cause::Always(index, _) => ("broken", Some(index)),
+            Cause::Panic(..) => ("panic", None),
+            Cause::Storm => ("storm", None),
+            Cause::NotImplemented => ("todo", None),
+            Cause::Suite => ("undecided", None),
+            _ => ("broken", None),
+        };
+        let place = place.map(|place| format!("{}:{}", place.file, place.line));
+        json!({ "kind": kind, "invariant": invariant, "text": text, "place": place })
+    });
+    let (snapshot, events) = snapshot::collect();
+    let mut answer = json!({ "failure": failure, "events": events });
+    answer["snapshot"] = snapshot;
+    answer
+}
+
+/// In WebAssembly, the host has the question and takes the answer. A panic cannot be caught there, so the panic hook gives
+/// the answer, and every question needs a new instance.
+#[cfg(target_family = "wasm")]
+pub(crate) fn answer_host(experiment: &dyn Experiment) {
+    #[link(wasm_import_module = "faultline")]
+    unsafe extern "C" {
+        safe fn question_length() -> usize;
+        fn read_question(into: *mut u8);
+        safe fn write_answer(text: *const u8, length: usize);
+    }
+    let reply = |text: String| write_answer(text.as_ptr(), text.len());
+    let mut question = vec![0; question_length()];
+    // SAFETY: the host writes as many bytes as it has just announced.
+    unsafe { read_question(question.as_mut_ptr()) };
+    // The first call installs a hook, which must not replace this one.
+    let _ = crate::panics::catch(|| ());
+    let suite = experiment.settings().suite.clone();
+    std::panic::set_hook(Box::new(move |panic| {
+        let place = crate::panics::place(panic);
+        let failure = crate::examine::classify_payload(place, panic.payload(), false, &suite);
+        reply(ended(Some(failure)).to_string());
+    }));
+    reply(answer(experiment, &String::from_utf8_lossy(&question)));
+}

@@ -1,0 +1,141 @@
+//! Takes a snapshot of a run at one moment, and lets the run go on to its verdict.
+
+use std::cell::Cell;
+
+use serde_json::{Value, json};
+
+use super::queue::Event;
+use super::recorder::Recorder;
+use super::{Status, UNSEEN, World};
+use crate::Time;
+use crate::label::{LONGEST, label};
+
+/// The maximum number of events in the trace of a snapshot.
+const TRACED_EVENTS: usize = 30_000;
+
+// Not part of the world: where a panic aborts, only its hook is left to read them.
+thread_local! {
+    static ORDERED: Cell<Option<Moment>> = const { Cell::new(None) };
+    static TAKEN: Cell<Value> = const { Cell::new(Value::Null) };
+    static EVENTS: Cell<u64> = const { Cell::new(0) };
+}
+
+/// The moment after this many visible events, or at the end of this microsecond, whichever comes first.
+#[derive(Clone, Copy)]
+pub(super) struct Moment {
+    events: u64,
+    at: u64,
+}
+
+/// Asks for a snapshot of the next run.
+pub(crate) fn order(events: u64, at: u64) {
+    ORDERED.set(Some(Moment { events, at }));
+}
+
+/// Returns the snapshot, or null if the run ended too early, and the number of visible events in the whole run.
+pub(crate) fn collect() -> (Value, u64) {
+    (TAKEN.take(), EVENTS.take())
+}
+
+impl World {
+    /// Prepares a new world for the snapshot, if one was ordered.
+    pub(super) fn expect_snapshot(&mut self) {
+        self.moment = ORDERED.take();
+        if self.moment.is_some() {
+            self.recorder = Some(Recorder::new(self.names.to_vec(), TRACED_EVENTS));
+            self.lateness.get_or_insert_default();
+        }
+    }
+
+    /// Like [`World::step`], but takes the snapshot when its moment comes.
+    #[cold]
+    pub(super) fn step_watching(&mut self, moment: Moment, until: u64) -> bool {
+        let next = self.queue.peek().filter(|(at, _)| *at <= until);
+        if moment.events == 0 {
+            self.take_snapshot(self.now);
+        } else if next.map_or(until, |(at, _)| at) > moment.at {
+            self.take_snapshot(moment.at);
+        }
+        let is_visible = next.is_some_and(|(_, event)| self.is_visible(&event));
+        let stepped = self.advance(until);
+        EVENTS.set(EVENTS.get() + u64::from(is_visible));
+        if EVENTS.get() == moment.events {
+            self.take_snapshot(self.now);
+        }
+        stepped
+    }
+
+    /// Returns whether a reader would notice the event. Canceled timers, for example, stay in the queue.
+    fn is_visible(&self, event: &Event) -> bool {
+        match event {
+            Event::Ask { call } => self.calls()[*call].client != UNSEEN,
+            Event::Begin { .. } | Event::End { .. } | Event::Restart { .. } => {
+                !self.standing.healed
+            }
+            _ => self.choice(event).is_some(),
+        }
+    }
+
+    /// Takes the snapshot and ends the recording, unless that has been done.
+    fn take_snapshot(&mut self, now: u64) {
+        let Some(recorder) = self.recorder.take() else {
+            return;
+        };
+        let mut snapshot = json!({
+            "now": now,
+            "events": EVENTS.get(),
+            "checking": self.is_checking,
+            "healed": self.standing.healed,
+            "happened": self.standing.happened,
+        });
+        // Periods that have not ended yet end after the snapshot.
+        let trace = recorder.finish(Time::from_micros(now + 1));
+        // As text, for which the code exists already.
+        snapshot["trace"] = serde_json::to_string(&trace).unwrap_or_default().into();
+        let nodes = self.slots.iter().map(|slot| {
+            let state = slot.actor.as_ref().map(|actor| actor.debug());
+            json!({ "state": state, "disk": slot.own.disk.describe(), "doomed": slot.doomed.is_some() })
+        });
+        snapshot["nodes"] = nodes.collect();
+        let calls = self.calls().iter();
+        let open =
+            calls.filter(|call| call.client != UNSEEN && matches!(call.status, Status::Pending));
+        snapshot["busy"] = open.map(|call| call.client).collect();
+        let mut pending = Vec::new();
+        for (place, event) in self.queue.waiting() {
+            if self.is_visible(event) {
+                let mut described = self.describe(event);
+                described["at"] = place.at.into();
+                described["sequence"] = place.sequence.into();
+                pending.push(described);
+            }
+        }
+        snapshot["pending"] = pending.into();
+        TAKEN.set(snapshot);
+    }
+
+    fn describe(&self, event: &Event) -> Value {
+        match *event {
+            Event::Deliver(delivery) => {
+                // The network's duplicate comes right after its original, and shares its key.
+                let mut keys = self.keys.iter();
+                let key = keys.rfind(|(_, index)| *index <= delivery.traced);
+                let key = key.filter(|_| delivery.from != delivery.to);
+                json!({ "kind": "message", "message": delivery.traced, "key": key.map(|(key, _)| key) })
+            }
+            Event::Timer { node, id } => {
+                let mut timers = self.slots[node.index()].timers.iter();
+                let running = timers.find(|running| running.id == id);
+                let label = running.map(|running| label(&self.store.show_timer(running.timer)));
+                json!({ "kind": "timer", "node": node, "label": label, "key": self.timer_key(id) })
+            }
+            Event::Ask { call } => {
+                let call = &self.calls()[call];
+                json!({ "kind": "request", "node": call.node, "label": call.request.label(LONGEST) })
+            }
+            Event::GiveUp { .. } => json!({ "kind": "give-up" }),
+            Event::Restart { node } => json!({ "kind": "restart", "node": node }),
+            Event::Begin { .. } | Event::End { .. } => json!({ "kind": "fault" }),
+        }
+    }
+}
