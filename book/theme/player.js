@@ -111,9 +111,26 @@
         jump.className = "fl-jump";
         bar.append(jump);
       }
+      this.command = [...document.querySelectorAll(".fl-page footer code")].find((code) => code.textContent.startsWith("cargo checker play "));
+      if (this.command) bar.append(button("Take over", "Take over: be the network from this moment on (p)", () => this.takeOver()));
       bar.append(this.slider, this.count);
       this.stage.before(bar, this.now);
       this.stage.after(make("p", { class: "fl-keys" }, "← → step · Home End · space plays" + (this.data.violation === null ? "" : " · v: where the promise breaks")));
+    }
+
+    // Goes to this moment on the page of `cargo checker play`, which leaves its address beside this file while it runs.
+    async takeOver() {
+      this.stop();
+      const command = this.command.textContent;
+      const [, exercise, scenario, at] = command.match(/play (\S+) --scenario (\S+) --at (\d+)/);
+      try {
+        await new Promise((onload, onerror) => document.head.append(Object.assign(make("script", { src: `${exercise}-play.js?${Date.now()}` }), { onload, onerror })));
+        await fetch(window.faultlinePlaysAt, { mode: "no-cors" });
+        location.href = `${window.faultlinePlaysAt}#scenario=${scenario}&at=${at}`;
+      } catch {
+        const copied = await navigator.clipboard?.writeText(command).then(() => true, () => false);
+        this.now.replaceChildren(`Your nodes are not running yet. Run this command${copied ? ", which is now on your clipboard" : ""}: `, make("code", {}, command));
+      }
     }
 
     panel() {
@@ -161,7 +178,8 @@
       } else if (event.key === "v" && this.data.violation !== null) {
         this.stop();
         this.go(this.data.violation);
-      } else if (event.key === " " && inside && !target) this.toggle();
+      } else if (event.key === "p" && this.command) this.takeOver();
+      else if (event.key === " " && inside && !target) this.toggle();
       else return;
       // mdBook turns pages with the same keys.
       event.preventDefault();
@@ -196,6 +214,7 @@
       for (const element of this.marks[next] || []) element.classList.add("fl-at");
       this.sentences[next]?.setAttribute("aria-current", "step");
       this.slider.value = next;
+      if (this.command) this.command.textContent = this.command.textContent.replace(/\d+$/, this.data.times[next] ?? 0);
       const sentence = next < 0 ? "before the first event" : this.sentences[next].textContent;
       this.slider.setAttribute("aria-valuetext", sentence);
       this.now.textContent = sentence;

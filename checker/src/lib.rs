@@ -11,7 +11,7 @@ pub mod color;
 pub mod commands;
 pub mod files;
 pub mod grading;
-mod opener;
+pub mod opener;
 pub mod plan;
 pub mod processes;
 pub mod program;

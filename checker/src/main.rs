@@ -33,6 +33,7 @@ fn carry_out(command: Option<Command>, color: Color) -> Result<Exit> {
         Some(Command::Continue(args)) => commands::continue_exercise(&course()?, &args, &mut out()),
         Some(Command::Completions { shell }) => commands::completions(shell, &mut out()),
         Some(Command::Doctor) => commands::doctor(&mut out()),
+        Some(Command::Play(_)) => rooms::enter(Room::Play, "play"),
         Some(Command::Authoring(command)) => rooms::enter(Room::Authoring, command.name()),
         Some(Command::Class(command)) => rooms::enter(Room::Class, command.name()),
     }

@@ -1,4 +1,4 @@
-//! Commands for authors and instructors. They are separate packages, compiled when you first run one of their commands.
+//! Commands for authors and instructors, and `play`. They are separate packages, compiled when you first run one of their commands.
 //!
 //! This program parses the command line itself, so help and completions need no build. It then replaces itself with the
 //! other program, which gets the same arguments and the same working directory.
@@ -24,6 +24,8 @@ pub enum Room {
     Authoring,
     /// For instructors who grade a class.
     Class,
+    /// For readers who play the network.
+    Play,
 }
 
 impl Room {
@@ -32,6 +34,7 @@ impl Room {
         match self {
             Room::Authoring => "authoring",
             Room::Class => "class",
+            Room::Play => "play",
         }
     }
 
@@ -39,6 +42,7 @@ impl Room {
         match self {
             Room::Authoring => "authors",
             Room::Class => "instructors",
+            Room::Play => "players",
         }
     }
 }

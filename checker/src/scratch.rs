@@ -254,7 +254,11 @@ fn move_paths(dependencies: &mut dyn TableLike, from: &Path, home: &Workspace, c
     }
 }
 
-fn write_if_changed(path: &Path, contents: &[u8]) -> Result<()> {
+/// Writes a file unless it has these contents already, so that cargo does not rebuild it.
+///
+/// # Errors
+/// If it cannot be written.
+pub fn write_if_changed(path: &Path, contents: &[u8]) -> Result<()> {
     if fs::read(path).ok().as_deref() == Some(contents) {
         return Ok(());
     }

@@ -2,6 +2,7 @@
 
 mod authoring;
 mod class;
+mod play;
 
 use std::path::PathBuf;
 
@@ -14,6 +15,7 @@ pub use authoring::{
     WrongRefreshArgs,
 };
 pub use class::{AuditArgs, ClassCommand, GradeArgs, GradeCommand, Level, MergeArgs, Shard};
+pub use play::{PlayArgs, PlayCommand};
 
 use crate::color::When;
 
@@ -65,6 +67,9 @@ pub enum Command {
     Continue(ContinueArgs),
     /// Run a scenario again and show the full story of its failure
     Replay(ReplayArgs),
+    /// The page on which the reader is the network
+    #[command(flatten)]
+    Play(PlayCommand),
     /// Answer questions about the ideas in each chapter
     Quiz(QuizArgs),
     /// Print completions for your shell

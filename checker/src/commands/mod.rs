@@ -29,7 +29,14 @@ use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 
 /// The named exercise, or the current one if none is named.
-fn chosen<'c>(course: &'c Course, name: Option<&str>, progress: &Progress) -> Result<&'c Exercise> {
+///
+/// # Errors
+/// If there is no such exercise.
+pub fn chosen<'c>(
+    course: &'c Course,
+    name: Option<&str>,
+    progress: &Progress,
+) -> Result<&'c Exercise> {
     match name {
         Some(name) => course::select(course, name),
         None => progress

@@ -68,7 +68,7 @@ pub fn save(root: &Path, exercise: &Exercise, result: &mut ScenarioResult) -> io
 /// earlier failure.
 pub fn draw(root: &Path, exercise: &Exercise, result: &mut ScenarioResult) -> io::Result<()> {
     let trace = story(&result.outcome).and_then(|story| story.trace.as_ref());
-    match (trace, about(exercise, result)) {
+    match (trace, about(root, exercise, result)) {
         (Some(trace), Some(about)) => {
             let file = draw_run(root, exercise, &result.test, trace, &about)?;
             result.picture = Some(file);
@@ -79,7 +79,7 @@ pub fn draw(root: &Path, exercise: &Exercise, result: &mut ScenarioResult) -> io
 }
 
 /// The text above the picture of a failure, if it has a run to show.
-fn about(exercise: &Exercise, result: &ScenarioResult) -> Option<About> {
+fn about(root: &Path, exercise: &Exercise, result: &ScenarioResult) -> Option<About> {
     let seen = match &result.outcome {
         Outcome::Broken(_) => "Broken",
         Outcome::Storm(_) => "Storm",
@@ -90,8 +90,20 @@ fn about(exercise: &Exercise, result: &ScenarioResult) -> Option<About> {
     about.outcome = result.outcome.kind().words().to_owned();
     if exercise.kind != Kind::Node {
         about.enough = lead_in(story, false);
+    } else if is_saved(&saved_plan(root, &exercise.id, &result.test), story) {
+        // The picture's script reads this command, and keeps its time at the cursor.
+        let command = format!(
+            "cargo checker play {} --scenario {} --at 0",
+            exercise.id, result.test
+        );
+        about.commands.insert(1, ("Take over".to_owned(), command));
     }
     Some(about)
+}
+
+/// Whether the file has the plan of this story. A replay can draw other runs than the last failure.
+fn is_saved(file: &Path, story: &Story) -> bool {
+    crate::plan::read(file, "").is_ok_and(|plan| plan == story.plan)
 }
 
 /// Draws a run of a scenario and returns the path of the picture.

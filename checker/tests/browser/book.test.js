@@ -1,11 +1,13 @@
 // Reads the book in Chromium, as readers do: every page at two widths, in light and dark; quizzes and pictures with mouse
 // and keyboard; search; the page that is printed; all of it without the network. `run-book` builds the book first.
 import assert from "node:assert/strict";
-import { createReadStream, existsSync, readdirSync, statSync } from "node:fs";
+import { createReadStream, existsSync, readFileSync, readdirSync, statSync } from "node:fs";
 import { createServer } from "node:http";
 import { extname, join, normalize } from "node:path";
 import { after, before, test } from "node:test";
 import { chromium } from "playwright-core";
+import "../../../book/theme/play/game.js";
+import { click, press, verdict } from "./board.js";
 
 const { CHROMIUM, BOOK, SCREENSHOTS } = process.env;
 const WIDTHS = [1280, 400];
@@ -50,6 +52,7 @@ async function opened(path, { theme = "light", width = 1280, ...options } = {}) 
   page.on("request", (request) => request.url().startsWith(site) || request.url().startsWith("data:") || complaints.push(request.url()));
   page.on("response", (response) => response.ok() || complaints.push(`${response.status()} ${response.url()}`));
   await page.goto(`${site}/${path}`);
+  await page.getByText("Starting the nodes…").first().waitFor({ state: "detached" });
   return { page, complaints, close: () => context.close() };
 }
 
@@ -143,8 +146,8 @@ test("a quiz is answered with the keyboard, which turns no page", async () => {
 });
 
 test("a picture is stepped through with the keyboard, which turns no page", async () => {
-  const { page, complaints, path, close } = await withA("figure.fl");
-  const figure = page.locator("figure.fl").first();
+  const { page, complaints, path, close } = await withA("main > figure.fl");
+  const figure = page.locator("main > figure.fl").first();
   const at = async () => Number(await figure.getAttribute("data-at"));
   await figure.locator(".fl-stage").focus();
   for (let step = 0; step < 3; step++) await page.keyboard.press("ArrowRight");
@@ -164,8 +167,8 @@ test("a picture is stepped through with the keyboard, which turns no page", asyn
 });
 
 test("a picture is stepped through with the mouse", async () => {
-  const { page, close } = await withA("figure.fl");
-  const figure = page.locator("figure.fl").first();
+  const { page, close } = await withA("main > figure.fl");
+  const figure = page.locator("main > figure.fl").first();
   const buttons = figure.locator(".fl-bar button");
   const names = await buttons.evaluateAll((all) => all.map((button) => button.title || button.ariaLabel || button.textContent));
   const next = names.findIndex((name) => /next|forward|▶$/i.test(name));
@@ -188,6 +191,89 @@ test("traps, answers and the debrief are folded, open without JavaScript, and ar
     assert.ok(await shown(fold), `${selector} opens`);
   }
   await close();
+});
+
+test("play: the register on the welcome page is broken with the keyboard alone", async () => {
+  const { page, complaints, close } = await opened("welcome.html");
+  const board = page.locator(".play");
+  const reach = async (key, label) => {
+    for (let presses = 0; !label.test(await page.evaluate(() => document.activeElement.ariaLabel)); presses++) {
+      assert.ok(presses < 200, `${key} leads to ${label}`);
+      await page.keyboard.press(key);
+    }
+  };
+  await reach("Tab", /Send Write/);
+  for (const label of [/Send Write/, /Deliver Ask.* to n1/, /Deliver Have/, /Deliver Store.* to n1/, /Deliver Stored/, /Read to n1/, /Read to n2/]) {
+    assert.equal(await verdict(board), "holds");
+    await reach("ArrowDown", label);
+    await press(board, "Enter");
+  }
+  assert.match(await board.locator(".play-outcome").innerText(), /Promise broken[^]*Value\(0\)/);
+  await screenshot(page, "play-broken");
+  await press(board, "ArrowLeft");
+  await reach("ArrowUp", /Deliver Store.* to n2/);
+  await press(board, "d");
+  assert.equal(await board.locator(".play-message").count(), 3);
+  await press(board, "x", "Enter");
+  assert.match(await board.getByRole("group", { name: "n2" }).locator("mark").first().innerText(), /^1$/);
+  await reach("ArrowUp", /Read to n2/);
+  await press(board, "Enter");
+  assert.equal(await verdict(board), "holds", "after an undo, the run goes on differently");
+  assert.equal(page.url(), `${site}/welcome.html`);
+  assert.deepEqual(complaints, []);
+  await close();
+});
+
+test("play: the three tasks end as their page says, and not with the correct designs", async () => {
+  const { page, complaints, close } = await opened("you-are-the-network.html", { width: 400 });
+  const answers = [
+    [/Send/, /Deliver/, /Lose/, /Fire/, /Deliver/, /Deliver/],
+    [/Send Put.*x/, /Send Put.*x/, /Deliver Copy\D*2.* to n1/, ...Array(7).fill(/Deliver/)],
+    [/Fire .* n0/, /Fire .* n1/, /Deliver .*n0 to n2/, /Crash n2/, /Crash now/, /Restart/, /Deliver .*n1 to n2/, /Deliver .*n2 to n0/],
+  ];
+  for (const [task, steps] of answers.entries()) {
+    const board = page.locator(".play").nth(task);
+    await click(board, ...steps, ...(task === 2 ? [/Deliver .*n2 to n1/] : []));
+    assert.equal(await verdict(board), "failed");
+    assert.equal(await board.locator(".play-caveat").count(), 0);
+    await board.getByRole("combobox").selectOption({ label: "correct" });
+    await click(board, ...steps);
+    assert.equal(await verdict(board), "holds");
+  }
+  assert.equal(await overflow(page), 0);
+  assert.deepEqual(complaints, []);
+  await close();
+});
+
+test("play: the board shows how, and without WebAssembly the recording does", async () => {
+  const { page, close } = await opened("welcome.html");
+  const recording = page.locator(".play-place figure");
+  assert.ok(await recording.isHidden());
+  await click(page.locator(".play"), /Show me how/);
+  await page.locator(".play[data-verdict=failed]").waitFor();
+  await page.addInitScript(() => delete window.WebAssembly);
+  await page.reload();
+  assert.ok(await recording.isVisible());
+  assert.equal(await page.locator(".play").count(), 0);
+  await close();
+});
+
+// `verify` makes sure that the recordings are what the simulator does now.
+test("play: the committed module repeats the recorded runs; if not, run `cargo checker record`", async () => {
+  const { Game, decode, suiteIn } = Faultline;
+  const { page, close } = await opened("print.html", { javaScriptEnabled: false });
+  const places = await page.locator(".play-place").evaluateAll((all) => all.map(({ dataset }) => ({ ...dataset })));
+  await close();
+  const module = await WebAssembly.compile(readFileSync(join(BOOK, places[0].module)));
+  for (const { wrong, right, plan, recording } of places) {
+    const end = async (name) => (await Game.of(suiteIn(module, name))).look(decode(plan), {});
+    const recorded = JSON.parse(readFileSync(new URL(`../../../${recording}`, import.meta.url)));
+    const { trace, failure } = await end(wrong);
+    const messages = ({ messages }) => messages.map(({ from, to, sent, contents, fate }) => [from, to, sent, contents, fate]);
+    assert.deepEqual(messages(trace), messages(recorded), recording);
+    assert.equal(failure?.text, recorded.events.at(-1).what.text, recording);
+    assert.equal((await end(right)).failure, null, recording);
+  }
 });
 
 test("search finds a word", async () => {
@@ -228,7 +314,7 @@ test("without JavaScript answers and pictures are there", async () => {
   await answer.locator("summary").click();
   assert.ok(await answer.locator("p").first().isVisible());
   await close();
-  const picture = await withA("figure.fl");
+  const picture = await withA("main > figure.fl");
   await picture.close();
   const second = await opened(picture.path, { javaScriptEnabled: false });
   assert.ok(await second.page.locator("figure.fl svg").first().isVisible());

@@ -2,8 +2,10 @@
 //!
 //! Every `{{#trace …}}` on a page and every `trace = …` in a quiz (`wanted`) is really run (`run`), so a page shows
 //! what the simulator does. The recordings go to `book/traces`, with the same bytes on every machine (`lines`). The
-//! player that shows them is copied into the book as well.
+//! player that shows them is copied into the book as well. A `{{#play …}}` also needs the plan of its run, and its
+//! designs as WebAssembly (`designs`).
 
+mod designs;
 mod lines;
 mod run;
 mod wanted;
@@ -16,7 +18,9 @@ use std::path::Path;
 use walkdir::WalkDir;
 
 use course::book::ASSETS;
-use course::book::reference::FOLDER;
+use course::book::links::PAGES;
+use course::book::play::{MODULE, plan_file};
+use course::book::reference::{FOLDER, Reference};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::Course;
@@ -44,15 +48,21 @@ pub fn record(
 ) -> Result<Exit> {
     let only = wanted::only(course, name)?;
     let mut wanted = wanted::wanted(course)?;
+    let played = wanted.iter().filter(|(_, place)| place.is_played);
+    let played: Vec<Reference> = played.map(|(run, _)| run.clone()).collect();
     wanted.retain(|reference, _| only.as_ref().is_none_or(|id| *id == reference.exercise));
     let traces = match wanted.is_empty() {
         true => Vec::new(),
         false => run::run_all(course, &wanted)?,
     };
     let mut files = BTreeMap::new();
-    for (reference, trace) in wanted.keys().zip(&traces) {
+    for (reference, (trace, plan)) in wanted.keys().zip(&traces) {
         let json = serde_json::to_string(trace).map_err(std::io::Error::from)?;
         files.insert(reference.file(), lines::lines(&json));
+        if played.contains(reference) {
+            let json = serde_json::to_string(plan).map_err(std::io::Error::from)?;
+            files.insert(plan_file(reference), json + "\n");
+        }
     }
     // A course without a book can still have quizzes that show runs.
     if only.is_none() && course.root.join("book").join("book.toml").exists() {
@@ -74,6 +84,10 @@ pub fn record(
         }
         writeln!(out, "{}  {name}", Found::Unneeded.words(mode))?;
     }
+    // The module's bytes depend on the compiler, so they are not checked. The book's tests compare its runs with the recordings.
+    if mode == Mode::Write && wanted.values().any(|place| place.is_played) {
+        write_module(course, &played, out)?;
+    }
     if files.is_empty() && changed == 0 {
         writeln!(
             out,
@@ -90,6 +104,19 @@ pub fn record(
         count(changed, "file")
     )?;
     Ok(Exit::CourseBroken)
+}
+
+fn write_module(course: &Course, played: &[Reference], out: &mut dyn Write) -> Result<()> {
+    let module = designs::build(course, played)?;
+    let name = format!("{PAGES}/{MODULE}");
+    let path = course.root.join(&name);
+    let found = match fs::read(&path) {
+        Ok(old) if old == module => Found::Same,
+        Ok(_) => Found::Differs,
+        Err(_) => Found::Missing,
+    };
+    fs::write(path, module).map_err(|error| failed("write", &name, error))?;
+    Ok(writeln!(out, "{}  {name}", found.words(Mode::Write))?)
 }
 
 /// How a file compares with its expected contents.
@@ -158,6 +185,8 @@ fn unneeded(course: &Course, only: Option<&str>, needed: &BTreeSet<&String>) -> 
             let name = path.strip_prefix(&course.root).unwrap_or(path);
             name.to_string_lossy().replace('\\', "/")
         })
-        .filter(|name| name.ends_with(".json") && !needed.contains(name))
+        .filter(|name| {
+            (name.ends_with(".json") || name.ends_with(".plan")) && !needed.contains(name)
+        })
         .collect()
 }

@@ -5,6 +5,7 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use simulator::plan::Plan;
 use simulator::record::Story;
 use simulator::trace::Trace;
 use tempfile::TempDir;
@@ -26,11 +27,14 @@ use course::text::count;
 /// An implementation: the exercise's id, and the slug of a wrong implementation, or `None` for the solution.
 type Whose = (String, Option<String>);
 
+/// The trace of a run, and its plan if it is a failure.
+type Recorded = (Trace, Option<Plan>);
+
 /// The traces of all runs, in the same order.
 ///
 /// # Errors
 /// If an implementation does not build, or a run does not end as its reference says.
-pub fn run_all(course: &Course, wanted: &BTreeMap<Reference, Wanted>) -> Result<Vec<Trace>> {
+pub fn run_all(course: &Course, wanted: &BTreeMap<Reference, Wanted>) -> Result<Vec<Recorded>> {
     let recorder = Recorder::build(course, wanted)?;
     let (mut traces, mut problems) = (Vec::new(), Vec::new());
     for (reference, place) in wanted {
@@ -104,15 +108,18 @@ impl<'c> Recorder<'c> {
         })
     }
 
-    fn run(&self, reference: &Reference, place: &Wanted) -> Result<Trace> {
+    fn run(&self, reference: &Reference, place: &Wanted) -> Result<Recorded> {
         match &reference.run {
             Run::Wrong { slug, seed } => {
                 let story = self.failure(reference, slug, *seed, place)?;
-                story.trace.ok_or_else(|| no_trace(place))
+                Ok((
+                    story.trace.ok_or_else(|| no_trace(place))?,
+                    Some(story.plan),
+                ))
             }
             Run::Right { seed } => {
                 let seed = Some(seed.unwrap_or(1));
-                self.success(reference, seed, None, place)
+                Ok((self.success(reference, seed, None, place)?, None))
             }
             Run::RightUnder { slug } => {
                 let story = self.failure(reference, slug, None, place)?;
@@ -120,7 +127,7 @@ impl<'c> Recorder<'c> {
                 let text = serde_json::to_vec(&story.plan).map_err(io::Error::from);
                 text.and_then(|text| fs::write(&plan, text))
                     .map_err(exchange_failed)?;
-                self.success(reference, None, Some(plan), place)
+                Ok((self.success(reference, None, Some(plan), place)?, None))
             }
         }
     }
@@ -237,7 +244,7 @@ fn whose_of(variant: &Variant) -> Whose {
 }
 
 /// The source of an implementation.
-fn code(course: &Course, exercise: &Exercise, slug: Option<&str>) -> Result<Code> {
+pub(super) fn code(course: &Course, exercise: &Exercise, slug: Option<&str>) -> Result<Code> {
     let path = exercise.solution_file();
     let solution = Source::read(&path, &exercise.relative(&course.root, &path), TEXT_LIMIT)?;
     let Some(slug) = slug else {

@@ -19,6 +19,8 @@ pub struct Wanted {
     pub source: Source,
     /// The position in that file, in bytes.
     pub span: Range<usize>,
+    /// Whether any page lets the reader play it.
+    pub is_played: bool,
 }
 
 impl Wanted {
@@ -36,18 +38,19 @@ pub fn wanted(course: &Course) -> Result<BTreeMap<Reference, Wanted>> {
     let (uses, mut problems) = uses(course);
     let mut wanted = BTreeMap::new();
     let shelf = Shelf::new(&course.root);
-    let mut want = |reference: &Reference, source: &Source, span: Range<usize>| {
+    let mut want = |reference: &Reference, source: &Source, span: Range<usize>, is_played| {
         let place = Wanted {
             source: source.clone(),
             span,
+            is_played,
         };
         let found = check(course, &shelf, reference, &place);
-        wanted.entry(reference.clone()).or_insert(place);
+        wanted.entry(reference.clone()).or_insert(place).is_played |= is_played;
         found
     };
     for place in uses {
-        if let Directive::Trace { run, .. } = place.directive {
-            problems.extend(want(&run, &place.source, place.span));
+        if let Directive::Trace { run, is_played, .. } = place.directive {
+            problems.extend(want(&run, &place.source, place.span, is_played));
         }
     }
     if problems.is_empty() {
@@ -66,6 +69,17 @@ fn check(course: &Course, shelf: &Shelf, reference: &Reference, place: &Wanted) 
                 let message = format!("`{}` has no nodes, so there is no run to show", exercise.id);
                 let problem = place.problem(Code::DanglingId, message);
                 vec![problem.help("show a run of another exercise, or an example as text")]
+            }
+            Some(exercise) if place.is_played && exercise.kind != Kind::Node => {
+                let message = format!(
+                    "`{}` is not of kind `node`, so it cannot be played",
+                    exercise.id
+                );
+                vec![
+                    place
+                        .problem(Code::DanglingId, message)
+                        .help("write `trace` instead of `play`"),
+                ]
             }
             _ => Vec::new(),
         },

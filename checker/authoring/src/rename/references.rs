@@ -178,7 +178,12 @@ fn word_at(change: &Change, file: &str, text: &str, span: Range<usize>) -> Optio
         }
         let kind = match is_exercise {
             true if is_manifest || is_headline(before, after) => Kind::Package,
-            true if opens(before, "exercise") || opens(before, "trace") => Kind::Directive,
+            true if ["exercise", "play", "trace"]
+                .iter()
+                .any(|name| opens(before, name)) =>
+            {
+                Kind::Directive
+            }
             true if after.starts_with('/') && is_value(before, "trace") => Kind::Question,
             true if file.ends_with("exercise.toml") && is_value(before, "continues") => {
                 Kind::Continues

@@ -1,7 +1,9 @@
-//! Directives: `{{#exercise id}}`, `{{#quiz chapter}}`, `{{#trace exercise/scenario wrong=slug caption="…"}}`.
+//! Directives: `{{#exercise id}}`, `{{#quiz chapter}}`, `{{#trace exercise/scenario wrong=slug caption="…"}}`,
+//! and `{{#play …}}` with the same words.
 
 use std::ops::Range;
 
+use super::play::is_playable;
 use super::reference::{FORM, Misfit, Reference, Word, words};
 use crate::id::is_kebab_case;
 use crate::problem::did_you_mean;
@@ -25,13 +27,15 @@ pub enum Directive {
         run: Reference,
         /// The caption above it, if not the default.
         caption: Option<String>,
+        /// Whether the reader plays the scenario instead, where the browser can run it. The caption is then the task.
+        is_played: bool,
     },
 }
 
 /// The start of every directive.
 pub const OPEN: &str = "{{#";
 const CLOSE: &str = "}}";
-const OURS: [&str; 3] = ["exercise", "quiz", "trace"];
+const OURS: [&str; 4] = ["exercise", "play", "quiz", "trace"];
 /// The directives of mdBook, which mdBook expands itself.
 const MDBOOKS: [&str; 5] = [
     "include",
@@ -70,7 +74,7 @@ fn inside(text: &str) -> Result<Option<Directive>, Misfit> {
     let Some(((name, span), arguments)) = all.split_first() else {
         return Err(misfit(0..end, "this directive is empty", WHICH));
     };
-    if let (Some((_, place)), false) = (&caption, *name == "trace") {
+    if let (Some((_, place)), false) = (&caption, matches!(*name, "trace" | "play")) {
         let message = format!("`{{{{#{name}}}}}` cannot have a caption");
         return Err(misfit(place.clone(), &message, "remove it"));
     }
@@ -83,7 +87,7 @@ fn inside(text: &str) -> Result<Option<Directive>, Misfit> {
             let chapter = only(arguments, end, "quiz", "replication")?;
             Ok(Some(Directive::Quiz { chapter }))
         }
-        "trace" => {
+        "trace" | "play" => {
             let run = Reference::of_words(arguments, end).map_err(|mut misfit| {
                 if misfit.help == FORM {
                     misfit.help.push_str(", then optionally `caption=\"…\"`");
@@ -91,7 +95,21 @@ fn inside(text: &str) -> Result<Option<Directive>, Misfit> {
                 misfit
             })?;
             let caption = caption.map(|(caption, _)| caption);
-            Ok(Some(Directive::Trace { run, caption }))
+            let is_played = *name == "play";
+            if is_played && !is_playable(&run) {
+                let help =
+                    "name one with `wrong=slug`; readers can switch to the solution themselves";
+                return Err(misfit(
+                    span.clone(),
+                    "there is no wrong implementation to play",
+                    help,
+                ));
+            }
+            Ok(Some(Directive::Trace {
+                run,
+                caption,
+                is_played,
+            }))
         }
         name if MDBOOKS.contains(&name) => Ok(None),
         name => {

@@ -6,6 +6,7 @@ use std::path::Path;
 use super::directive::Directive;
 use super::exercise;
 use super::pages::{Placed, directives};
+use super::play;
 use super::reference::Reference;
 use super::shelf::{Missing, Shelf};
 use crate::picture::{Caption, figure};
@@ -77,9 +78,21 @@ impl<'c> Expansion<'c> {
                 let quiz = self.shelf.quiz(chapter).map_err(place)?;
                 Ok(quiz::html(&quiz))
             }
-            Directive::Trace { run, caption } => {
+            Directive::Trace {
+                run,
+                caption,
+                is_played,
+            } => {
                 let id = format!("{}-{number}", page.name);
-                self.trace(run, caption.as_deref(), &id).map_err(place)
+                if !is_played {
+                    return self.trace(run, caption.as_deref(), &id).map_err(place);
+                }
+                let recording = self.trace(run, None, &id).map_err(place)?;
+                let plan = self
+                    .shelf
+                    .recorded(run, &play::plan_file(run))
+                    .map_err(place)?;
+                Ok(play::place(run, caption.as_deref(), &plan.text, &recording))
             }
         }
     }

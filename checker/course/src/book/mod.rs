@@ -11,6 +11,7 @@ pub mod expand;
 pub mod links;
 mod markdown;
 pub mod pages;
+pub mod play;
 mod preprocess;
 pub mod reference;
 pub mod shelf;

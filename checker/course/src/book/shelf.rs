@@ -70,8 +70,12 @@ impl<'c> Shelf<'c> {
     /// If the reference names something that does not exist, or if the run has not been recorded yet.
     pub fn recording(&self, reference: &Reference) -> Result<Source, Missing> {
         self.check(reference)?;
-        let name = reference.file();
-        match Source::read(&self.root.join(&name), &name, TRACE_LIMIT) {
+        self.recorded(reference, &reference.file())
+    }
+
+    /// A file that `record` writes for a run.
+    pub(super) fn recorded(&self, reference: &Reference, name: &str) -> Result<Source, Missing> {
+        match Source::read(&self.root.join(name), name, TRACE_LIMIT) {
             Ok(source) => Ok(source),
             Err(problem) if problem.code == Code::FileMissing => {
                 let problem = Problem::new(Code::FileMissing, "this run has not been recorded");

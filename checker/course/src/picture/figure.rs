@@ -231,6 +231,8 @@ struct Data {
     format: u32,
     /// The middle of each row, and the message that the row shows, if any.
     rows: Vec<(f64, Option<usize>)>,
+    /// The time of each row.
+    times: Vec<simulator::Time>,
     violation: Option<usize>,
     nodes: Vec<NodeData>,
     /// The texts of all states. Steps refer to them by index.
@@ -271,6 +273,7 @@ fn data(trace: &Trace, moments: &Moments, layout: &Layout, states: States) -> Da
     Data {
         format: DATA_FORMAT,
         rows: layout.rows.iter().map(|row| (row.y, row.message)).collect(),
+        times: moments.rows.iter().map(|moment| moment.at).collect(),
         violation: moments
             .rows
             .iter()

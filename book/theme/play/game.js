@@ -1,0 +1,306 @@
+// The rules of "You are the network". Nothing here touches a page.
+//
+// A moment of a game is a plan and a place in its run. A step changes what the plan says about the future: to deliver one
+// message first, it delays the others. Then the suite runs the whole plan again, and returns a snapshot of that place and
+// the verdict at the end (checker/simulator/src/probe.rs). So a game cannot differ from the replay of its plan.
+(() => {
+  "use strict";
+
+  // Times are in microseconds.
+  const LATENCY = 1000; // of a message without faults, as in the simulator
+  const TICK = 100; // from one step to the next
+  const SLACK = 5000; // a delay that only comes from taking steps one at a time
+  const UNLUCKY = 3; // more losses than a scenario's random runs are likely to combine
+  const REWIND = 60; // how many single steps can be undone after entering a run in the middle
+
+  // Plans contain 64-bit numbers, which JavaScript would round.
+  const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.e+-]*/g;
+  const encode = (value) => JSON.stringify(value).replace(/\{"\$digits":"([^"]+)"\}/g, "$1");
+  function decode(text) {
+    const value = JSON.parse(text.replace(TOKENS, (token) => (token[0] !== '"' && token.length > 15 ? `{"$digits":"${token}"}` : token)));
+    if (value.error) throw new Error(value.error);
+    return value;
+  }
+
+  const same = (a, b) => (a && b && typeof a === "object" ? Object.keys({ ...a, ...b }).every((key) => same(a[key], b[key])) : a === b);
+  const time = (micros) => `${Number((micros / 1000).toFixed(1))} ms`;
+
+  // A suite in a WebAssembly module, as a function from a question to its answer.
+  const suiteIn = (module, name) => async (question) => {
+    const bytes = new TextEncoder().encode(question);
+    const memory = (at, length) => new Uint8Array(exports.memory.buffer, at, length);
+    let answer;
+    const { exports } = await WebAssembly.instantiate(module, {
+      faultline: {
+        question_length: () => bytes.length,
+        read_question: (at) => memory(at, bytes.length).set(bytes),
+        write_answer: (at, length) => (answer = new TextDecoder().decode(memory(at, length))),
+      },
+    });
+    try {
+      exports[name]();
+    } catch (trap) {
+      // A broken promise is a panic, which traps after it has answered.
+      if (answer === undefined) throw trap;
+    }
+    return answer;
+  };
+
+  // The requests that the reader can send. Checks rely on their workloads, for example on unique ids, or on writes going to
+  // the primary. So all requests come from one workload, and only go where some workload sends their kind.
+  function deck(workloads) {
+    const all = workloads.flat();
+    for (const card of all) {
+      card.text = encode(card.request);
+      card.kind = String(card.text.match(/"[A-Z][a-z]\w*"/g));
+    }
+    const distinct = (cards, key) => [...new Map(cards.map((card) => [card[key], card])).values()];
+    const oddities = (cards) => cards.filter(({ text }) => /\d{10}|""|:0\}$/.test(text)).length;
+    const worth = (cards) => 100 * distinct(cards, "kind").length + distinct(cards, "text").length - 5 * oddities(cards);
+    return distinct(workloads.toSorted((a, b) => worth(b) - worth(a))[0], "text").map((card) => ({
+      ...card,
+      repeats: workloads.some((cards) => cards.filter(({ text }) => text === card.text).length > 1),
+      routes: [card, ...all.filter(({ kind }) => kind === card.kind)],
+    }));
+  }
+
+  // What the plan says about a pending message or timer: the fault that makes it late, without its amount.
+  const lateness = ({ kind, key, isCopy }) => (kind === "timer" ? { fault: "late", timer: key } : { fault: isCopy ? "duplicate" : "delay", message: key });
+  const find = (plan, pattern) => plan.faults.findLast((fault) => Object.keys(pattern).every((key) => same(pattern[key], fault[key])));
+  function remove(plan, pattern) {
+    const found = find(plan, pattern);
+    plan.faults = plan.faults.filter((fault) => fault !== found);
+  }
+
+  // Makes a pending event happen at another time, if a plan can say so.
+  function move(plan, event, at) {
+    if (event.crash) find(plan, event.crash).down = at - event.crash.at;
+    if (!event.key) return;
+    remove(plan, lateness(event));
+    if (at > event.earliest || event.isCopy) plan.faults.push({ ...lateness(event), extra: at - event.earliest });
+  }
+
+  // Adds to a pending event what steps need to know about it.
+  function complete(event, { plan, trace, happened }) {
+    if (event.kind === "message") {
+      const message = trace.messages[event.message];
+      if (!message) throw new Error("This run is too long to show. Start over.");
+      return { ...event, ...message, isCopy: message["copy-of"] !== null, earliest: message.sent + LATENCY };
+    }
+    if (event.kind === "timer") return { ...event, earliest: event.at - (find(plan, lateness(event))?.extra ?? 0) };
+    return event.kind === "restart" ? { ...event, crash: lastCrash({ plan, happened }, event.node) } : event;
+  }
+
+  // The pattern of the plan's latest crash of this node that has happened.
+  function lastCrash({ plan, happened }, node) {
+    const crash = { fault: "crash", node, at: find({ faults: happened }, { fault: "crash", node })?.at };
+    return find(plan, crash) && crash;
+  }
+
+  // A step is `{ why, take }`: `why` says why it is impossible, if it is.
+  class Game {
+    // `suite` takes a question and returns the answer, both as JSON.
+    static async of(suite) {
+      const ask = async (question) => decode(await suite(encode(question)));
+      const about = await ask({});
+      return Object.assign(new Game(), { ask, about, deck: deck(about.workloads) });
+    }
+
+    get moment() {
+      return this.history[this.index];
+    }
+
+    // Starts a new run, or follows a plan until `at`. If the reader is the client, the check waits for the reader.
+    async start(given, at = 0) {
+      const { format, scenario, warmUp } = this.about;
+      const plan = given || { format, scenario, random: 1, operations: [], faults: [], ...(this.deck.length && { "check-at": warmUp + 1 }) };
+      const history = [await this.look(plan, warmUp ? { at: warmUp - 1 } : { events: 0 })];
+      if (at > 0) {
+        const goal = await this.look(plan, { at });
+        for (let events = Math.max(history[0].events + 1, goal.events - REWIND); events < goal.events; events++) history.push(await this.look(plan, { events }));
+        history.push(goal);
+      }
+      Object.assign(this, { history, index: history.length - 1, given: plan });
+    }
+
+    // The moment at this place in the run of a plan, or the last one if the run ends earlier.
+    async look(plan, place) {
+      let { snapshot, failure, events } = await this.ask({ plan, ...place });
+      const ended = !snapshot;
+      if (ended) ({ snapshot } = await this.ask({ plan, events }));
+      if (!snapshot) throw new Error(failure ? `The nodes cannot start. ${failure.place ?? ""}: ${failure.text}` : "Nothing happens in this scenario. Choose another.");
+      const moment = { ...snapshot, plan, place, failure, ended, left: events - snapshot.events, trace: JSON.parse(snapshot.trace) };
+      moment.pending = snapshot.pending.map((event) => complete(event, moment)).sort((a, b) => a.at - b.at || a.sequence - b.sequence);
+      const settled = this.settleCrash(moment);
+      return settled ? this.look(settled, place) : moment;
+    }
+
+    // Once a crash has met the sync that it waited for, the plan can name its time, and so its restart.
+    settleCrash({ plan, happened }) {
+      const waiting = (node) => ({ fault: "crash", node, down: null, sync: 1 });
+      const crash = happened.find(({ node, sync, down }) => sync && down === null && find(plan, waiting(node))?.at <= find({ faults: happened }, { node, down }).at);
+      if (!crash) return null;
+      const settled = structuredClone(plan), fault = find(settled, waiting(crash.node));
+      Object.assign(find(settled, { fault: "lose-unsynced", node: fault.node, at: fault.at }) ?? {}, { at: crash.at });
+      Object.assign(fault, crash, { down: this.about.faults.down });
+      return settled;
+    }
+
+    async go(plan, place, note) {
+      const moment = { ...(await this.look(plan, place)), note };
+      this.history.splice(++this.index, Infinity, moment);
+    }
+
+    // A copy of the plan, in which the check has not begun by `at` unless it has begun already.
+    planUntil(at) {
+      const plan = structuredClone(this.moment.plan);
+      if (!this.moment.checking && this.deck.length) plan["check-at"] = Math.max(plan["check-at"] ?? 0, at + 1);
+      return plan;
+    }
+
+    // Makes one thing happen as soon as possible. Everything that was due before it has to wait.
+    only(change, earliest = 0) {
+      const at = Math.max(earliest, this.moment.now + TICK), plan = this.planUntil(at);
+      for (const event of this.moment.pending) if (event.at <= at) move(plan, event, at + TICK);
+      change(plan, at);
+      return this.go(plan, { at });
+    }
+
+    // "holds"; "doomed" if the run fails unless the reader prevents it; "failed"; or "kept" at the end of a good run.
+    get verdict() {
+      const { failure, ended, left, pending, checking } = this.moment;
+      if (!failure || failure.kind === "undecided") return ended ? "kept" : "holds";
+      const onlyCheckIsLeft = left === 0 || (this.index > 0 && !pending.length && !checking);
+      return ended || (onlyCheckIsLeft && failure.kind === "broken") ? "failed" : "doomed";
+    }
+
+    get over() {
+      return (this.moment.ended || this.verdict === "failed") && "This run is over. Undo a step, or start over.";
+    }
+
+    get powerless() {
+      return this.over || (this.moment.healed && "The scenario has healed the network, so everything now happens in order. Undo to an earlier moment to interfere.");
+    }
+
+    // What the reader has done that the scenario never does. A correct design need not survive that.
+    get excesses() {
+      const { faults: allowed, explored } = this.about;
+      const own = this.moment.plan.faults.filter((fault) => !find(this.given, fault));
+      const of = (...kinds) => own.filter(({ fault }) => kinds.includes(fault));
+      const longest = (...kinds) => Math.max(0, ...of(...kinds).map(({ extra, down }) => extra ?? down));
+      const losses = of("lose").length;
+      return [
+        !explored && !allowed.partition && losses > (allowed.loss ? UNLUCKY : 0) && `lost ${losses === 1 ? "a message" : `${losses} messages`}`,
+        !allowed.duplication && of("duplicate").length > 0 && "duplicated a message",
+        !explored && longest("delay") > SLACK + Math.max(allowed.delay, allowed.partition, allowed.pause) && `held a message for ${time(longest("delay"))}`,
+        !explored && longest("late") > SLACK + allowed.pause && `held a timer for ${time(longest("late"))}`,
+        of("crash").length > allowed.crashes && `caused ${of("crash").length} crashes`,
+        longest("crash") > SLACK + allowed.down && `kept a node down for ${time(longest("crash"))}`,
+      ].filter(Boolean);
+    }
+
+    // Whatever would happen next by itself.
+    next() {
+      const { plan, pending: [first], events, checking } = this.moment;
+      const waits = "check-at" in plan && !checking;
+      return {
+        why: this.over || (waits && !first && "Nothing is in flight, and no timer is running. Send a request."),
+        take: () => this.go(waits ? this.planUntil(first.at) : plan, { events: events + 1 }, first?.kind === "give-up" && "A client gives up waiting."),
+      };
+    }
+
+    // The rest of the run, with its check.
+    finish() {
+      return { why: this.over, take: () => this.go(this.moment.plan, {}) };
+    }
+
+    // Delivers a message, or fires a timer.
+    happen(event) {
+      const { pending, now } = this.moment;
+      if (event === pending[0] && (event.at <= Math.max(event.earliest, now + TICK) || this.powerless)) return this.next();
+      const earlier = event.kind === "timer" && pending.find(({ kind, node, earliest }) => kind === "timer" && node === event.node && earliest < event.earliest);
+      return {
+        why: this.untouchable(event) || (earlier && `A node's timers fire in order, and ${earlier.label} is due first.`),
+        take: () => this.only((plan, at) => move(plan, event, at), event.earliest),
+      };
+    }
+
+    untouchable(event) {
+      return this.powerless || (!event.key && "A node's message to itself does not cross the network.");
+    }
+
+    lose(event) {
+      const take = () => {
+        const plan = structuredClone(this.moment.plan), message = event.key;
+        const copy = find(plan, { fault: "duplicate", message });
+        remove(plan, { fault: "duplicate", message });
+        // If one of two copies is lost, the other is the message.
+        if (!event.isCopy) move(plan, event, event.earliest + (copy?.extra ?? 0));
+        if (!copy) plan.faults.push({ fault: "lose", message });
+        return this.go(plan, this.moment.place, `You lose ${event.label} on its way to ${this.about.names[event.to]}.`);
+      };
+      return { why: this.untouchable(event), take };
+    }
+
+    duplicate(event) {
+      const copy = { ...event, isCopy: true };
+      const take = () => {
+        const plan = structuredClone(this.moment.plan);
+        move(plan, copy, event.at + TICK);
+        return this.go(plan, this.moment.place, `You duplicate ${event.label}.`);
+      };
+      return { why: this.untouchable(event) || (find(this.moment.plan, lateness(copy)) && "The network duplicates a message only once."), take };
+    }
+
+    // Crashes a node "now", or "before" or "after" its next sync takes effect.
+    crash(node, when) {
+      const { names, faults: { crashes, crashOf, down, loseUnsynced } } = this.about;
+      const why =
+        this.powerless ||
+        (!crashes && "This scenario's promise does not cover crashes that you cause.") ||
+        (crashOf && !crashOf.includes(node) && `This scenario's promise covers only crashes of ${crashOf.map((node) => names[node]).join(" and ")}.`) ||
+        (this.moment.nodes[node].doomed && `${names[node]} is already set to crash at its next sync.`) ||
+        (when === "before" && !loseUnsynced && "In this scenario, a crash loses no writes.");
+      const change = (plan, at) => {
+        plan.faults.push({ fault: "crash", node, at, ...(when === "now" ? { down } : { down: null, sync: 1 }) });
+        if (loseUnsynced && when !== "after") plan.faults.push({ fault: "lose-unsynced", node, at });
+      };
+      const take = async () => {
+        await this.only(change);
+        if (when !== "now") this.moment.note = `${names[node]} will crash just ${when} its next sync.`;
+      };
+      return { why, take };
+    }
+
+    restart(node) {
+      const { plan, now } = this.moment, crash = lastCrash(this.moment, node);
+      const isOurs = crash && crash.at + (find(plan, crash).down ?? Infinity) >= now;
+      return {
+        why: this.powerless || (!isOurs && "The scenario crashed this node, and decides when it restarts."),
+        take: () => this.only((plan, at) => move(plan, { crash }, at)),
+      };
+    }
+
+    // The requests that a client can send to this node: of each kind, those that were used least.
+    requests(node) {
+      const { plan, busy, checking, nodes } = this.moment;
+      const cards = this.deck
+        .map((card) => ({ ...card, routes: card.routes.filter((route) => route.node === node), used: plan.operations.filter(({ request }) => same(request, card.request)).length }))
+        .filter(({ routes }) => routes.length);
+      const kinds = [...new Set(cards.map(({ kind }) => kind))];
+      const offered = kinds.flatMap((kind) => cards.filter((card) => card.kind === kind).sort((a, b) => a.used - b.used).slice(0, kinds.length > 2 ? 1 : 2));
+      return offered.map(({ label, request, routes, used, repeats }) => {
+        const client = routes.find(({ client }) => !busy.includes(client))?.client;
+        const why =
+          this.over ||
+          (checking && "The scenario's check has begun, and sends its own requests. Undo to an earlier moment to send yours.") ||
+          (nodes[node].state === null && `${this.about.names[node]} is down. Restart it first.`) ||
+          (used > 0 && !repeats && `${label} can be sent only once in this scenario. Start over to send it again.`) ||
+          (client === undefined && "Every client that could send this is still waiting for an answer. Deliver messages until one gets it.");
+        return { label, why, take: () => this.only((plan, at) => plan.operations.push({ client, node, at, request })) };
+      });
+    }
+  }
+
+  globalThis.Faultline = { Game, decode, encode, suiteIn, time };
+})();

@@ -1,0 +1,132 @@
+//! Serves a page on which the reader is the network between their own nodes.
+//!
+//! The page is the same as in the book (`book/theme/play`), and knows the rules. For every step, it asks the exercise's
+//! suite to run a plan. This package passes the questions on, and saves the plans that the reader keeps.
+
+mod http;
+mod site;
+mod suite;
+
+use std::io::Write;
+use std::path::Path;
+use std::time::Duration;
+
+use checker::cli::PlayArgs;
+use checker::color::Color;
+use checker::grading::{self, Build};
+use checker::opener::{self, Opened};
+use checker::processes::block_on;
+use checker::report::Bar;
+use checker::{commands, plan, progress};
+use course::error::{Error, Result};
+use course::exit::Exit;
+use course::model::{Course, Exercise, Kind};
+use serde_json::{Value, json};
+use tempfile::{NamedTempFile, TempPath};
+
+use http::{Event, Server};
+use site::Site;
+
+/// How long to wait after the last page has closed: it may only be reloading.
+const RELOAD: Duration = Duration::from_secs(3);
+
+/// Serves the page until the reader closes it, or interrupts the program.
+///
+/// # Errors
+/// If the exercise has no nodes, if the scenario or plan does not exist, or if no port can be opened.
+pub fn play(course: &Course, args: &PlayArgs, color: Color, out: &mut dyn Write) -> Result<Exit> {
+    let root = &course.root;
+    let exercise = commands::chosen(course, args.exercise.as_deref(), &progress::read(root)?)?;
+    if exercise.kind != Kind::Node {
+        return Err(Error::Usage(format!(
+            "you write no nodes in `{}`, so there is no network to play\nChoose another exercise from `cargo checker list`.",
+            exercise.id
+        )));
+    }
+    let start = start(root, exercise, args)?;
+    let bar = Bar::new();
+    let built = grading::build(root, &exercise.id, color.stdout, &|event| {
+        bar.take_in(&event)
+    })?;
+    drop(bar);
+    let suite = match built {
+        Build::Ready { suite } => suite,
+        Build::Broken { messages } => return Err(Error::DoesNotBuild { messages }),
+        Build::DoesNotCompile { messages } => {
+            writeln!(out, "{messages}Fix these errors, then play.")?;
+            return Ok(Exit::DoesNotCompile);
+        }
+    };
+    let advice = "Allow programs to listen on 127.0.0.1, then try again.";
+    let server = Server::listen(grading::fresh_secret()?)
+        .map_err(|error| Error::system("open a port", error, advice))?;
+    // Without it, pictures show a command instead of leading here.
+    let _signpost = signpost(root, exercise, &server.url);
+    let lead = match opener::open(Path::new(&server.url)) {
+        Opened::Yes => "Your browser shows this page:",
+        Opened::NoDisplay | Opened::No(_) => "Open this page in a browser on this machine:",
+    };
+    writeln!(
+        out,
+        "You are the network in {}. Close the page to stop.\n{lead}\n{}",
+        exercise.id, server.url
+    )?;
+    let site = Site {
+        root,
+        exercise,
+        suite,
+        start,
+    };
+    match block_on(serve(server, site)) {
+        Ok(()) | Err(Error::Interrupted) => Ok(Exit::AllPassed),
+        Err(error) => Err(error),
+    }
+}
+
+async fn serve(mut server: Server, mut site: Site<'_>) {
+    // `None` until the first page opens, which can take as long as the reader likes.
+    let mut pages: Option<u32> = None;
+    loop {
+        let event = tokio::select! {
+            Some(event) = server.events.recv() => event,
+            () = tokio::time::sleep(RELOAD), if pages == Some(0) => return,
+            else => return,
+        };
+        match event {
+            Event::Opened => *pages.get_or_insert(0) += 1,
+            Event::Closed => pages = pages.map(|pages| pages - 1),
+            Event::Request(request, reply) => {
+                // The page may have closed in the meantime.
+                let _ = reply.send(site.respond(&request).await);
+            }
+        }
+    }
+}
+
+/// Where the page begins: the scenario, the plan and the time, as far as the reader has chosen them.
+fn start(root: &Path, exercise: &Exercise, args: &PlayArgs) -> Result<Value> {
+    let named = args.scenario.as_deref();
+    let named = named
+        .map(|name| course::select_scenario(exercise, name))
+        .transpose()?;
+    let file = match (&args.plan, named, args.at) {
+        (Some(file), ..) => file.clone(),
+        (None, Some(scenario), Some(_)) => grading::saved_plan(root, &exercise.id, &scenario.test),
+        _ => return Ok(json!({ "scenario": named.map(|scenario| &scenario.test) })),
+    };
+    let name = exercise.relative(root, &file);
+    let plan = plan::read(&file, &name)?;
+    plan::check_scenario(&plan, exercise, &name)?;
+    Ok(json!({ "scenario": plan.scenario, "plan": plan, "at": args.at }))
+}
+
+/// Leaves the page's address beside the pictures of failures, for as long as the result lives. It is a script because a
+/// page from a file can load nothing else. Only the reader can read it.
+fn signpost(root: &Path, exercise: &Exercise, url: &str) -> Option<TempPath> {
+    let file = grading::saved_picture(root, &exercise.id, "play").with_extension("js");
+    std::fs::create_dir_all(file.parent()?).ok()?;
+    let mut draft = NamedTempFile::new_in(file.parent()?).ok()?;
+    writeln!(draft, "window.faultlinePlaysAt = {};", json!(url)).ok()?;
+    draft.persist(&file).ok()?;
+    TempPath::try_from_path(file).ok()
+}

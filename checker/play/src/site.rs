@@ -1,0 +1,125 @@
+//! The page, and the answers to its requests.
+
+use std::fs::{self, File};
+use std::io::{self, ErrorKind, Write};
+use std::path::{Path, PathBuf};
+
+use checker::grading::{self, Build, cancellable};
+use course::model::Exercise;
+use course::picture::PLAYER_CSS;
+use serde_json::{Value, json};
+use simulator::plan::Plan;
+use simulator::record::PLAN_VARIABLE;
+
+use crate::http::{Request, Response};
+use crate::suite;
+
+const PAGE: &str = include_str!("page.html");
+const STYLE: &str = include_str!("../../../book/theme/play/board.css");
+const SCRIPT: &str = concat!(
+    include_str!("../../../book/theme/play/game.js"),
+    include_str!("../../../book/theme/play/state.js"),
+    include_str!("../../../book/theme/play/timeline.js"),
+    include_str!("../../../book/theme/play/board.js"),
+    include_str!("page.js"),
+);
+
+/// The folder of kept plans, in the folder of their exercise.
+const PLANS: &str = "plans";
+
+/// The site of one exercise.
+pub struct Site<'c> {
+    pub root: &'c Path,
+    pub exercise: &'c Exercise,
+    /// The program of the exercise's suite.
+    pub suite: PathBuf,
+    /// Where the page begins.
+    pub start: Value,
+}
+
+impl Site<'_> {
+    pub async fn respond(&mut self, request: &Request) -> Response {
+        let (action, test) = request.path.split_once('/').unwrap_or((&request.path, ""));
+        let mut scenarios = self.exercise.scenarios.iter();
+        let is_known = scenarios.any(|scenario| scenario.test == test);
+        let answer = match action {
+            "" => return Response::ok("text/html", PAGE),
+            "page.js" => return Response::ok("text/javascript", SCRIPT),
+            "page.css" => return Response::ok("text/css", [PLAYER_CSS, STYLE].concat()),
+            "build" => self.build().await,
+            "ask" if is_known => suite::ask(&self.suite, test, &request.body).await,
+            "failure" if is_known => fs::read_to_string(self.failure(test)),
+            "keep" if is_known => self.keep(test, &request.body),
+            _ => return Response::not_found(),
+        };
+        let answer =
+            answer.unwrap_or_else(|error| json!({ "error": error.to_string() }).to_string());
+        Response::ok("application/json", answer)
+    }
+
+    fn failure(&self, test: &str) -> PathBuf {
+        grading::saved_plan(self.root, &self.exercise.id, test)
+    }
+
+    /// Compiles the reader's latest code, and describes the exercise.
+    async fn build(&mut self) -> io::Result<String> {
+        let Exercise { id, scenarios, .. } = self.exercise;
+        match cancellable::build(self.root, id, false, &|_| {}).await {
+            Ok(Build::Ready { suite }) => self.suite = suite,
+            Ok(Build::DoesNotCompile { messages } | Build::Broken { messages }) => {
+                return Err(io::Error::other(
+                    messages + "Fix these errors, then reload this page.",
+                ));
+            }
+            Err(error) => return Err(io::Error::other(error.to_string())),
+        }
+        let scenarios = scenarios.iter().map(|scenario| {
+            let failed = self.failure(&scenario.test).exists();
+            json!({ "test": scenario.test, "title": scenario.title, "failed": failed })
+        });
+        let scenarios: Value = scenarios.collect();
+        Ok(json!({ "id": id, "scenarios": scenarios, "start": self.start }).to_string())
+    }
+
+    /// Saves a plan, and says how to run it.
+    fn keep(&self, test: &str, plan: &str) -> io::Result<String> {
+        let plan: Plan = serde_json::from_str(plan)?;
+        let Exercise { id, folder, .. } = self.exercise;
+        let (name, mut file) = new_plan(folder, test).map_err(|error| {
+            let folder = self.exercise.relative(self.root, folder);
+            io::Error::other(format!(
+                "The plan cannot be saved: {error}. Check that you can write to {folder}."
+            ))
+        })?;
+        writeln!(file, "{}", serde_json::to_string_pretty(&plan)?)?;
+        let path = self.exercise.relative(self.root, &folder.join(&name));
+        let commands = [
+            (
+                "Replay it",
+                format!("cargo checker replay {id} --plan {path}"),
+            ),
+            (
+                "Play it again",
+                format!("cargo checker play {id} --plan {path}"),
+            ),
+            (
+                "Run it as a test",
+                format!("{PLAN_VARIABLE}={name} cargo test -p {id} -- --exact {test}"),
+            ),
+        ];
+        Ok(json!({ "path": path, "commands": commands }).to_string())
+    }
+}
+
+/// Creates a file for a plan without replacing an earlier one. Its name is relative to the exercise's `folder`.
+fn new_plan(folder: &Path, test: &str) -> io::Result<(String, File)> {
+    fs::create_dir_all(folder.join(PLANS))?;
+    let mut number = 1;
+    loop {
+        let name = format!("{PLANS}/{test}-{number}.json");
+        match File::create_new(folder.join(&name)) {
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => number += 1,
+            file => return Ok((name, file?)),
+        }
+    }
+}

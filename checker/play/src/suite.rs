@@ -1,0 +1,46 @@
+//! Asks a suite a question. Each question gets its own process, so no node can take the page down with it.
+
+use std::path::Path;
+use std::time::Duration;
+use std::{fs, io};
+
+use checker::processes::{Capture, Group};
+use simulator::record::PROBE_VARIABLE;
+use tempfile::NamedTempFile;
+use tokio::process::Command;
+
+/// How long one run may take. Most take a millisecond.
+const PATIENCE: Duration = Duration::from_secs(10);
+
+const ADVICE: &str = "Run `cargo checker run` to find the callback at fault.";
+
+/// Returns the answer of the scenario `test`.
+pub async fn ask(suite: &Path, test: &str, question: &str) -> io::Result<String> {
+    let file = NamedTempFile::new()?.into_temp_path();
+    fs::write(&file, question)?;
+    let mut command = Command::new(suite);
+    command.args(["--exact", test]).env(PROBE_VARIABLE, &file);
+    let mut group = Group::spawn(command, None).await?;
+    let (mut stdout, mut stderr) = group.outputs();
+    let (mut printed, mut complaints) = (Capture::default(), Capture::default());
+    let ended = async {
+        tokio::join!(
+            group.wait(),
+            printed.drain(&mut stdout),
+            complaints.drain(&mut stderr)
+        )
+        .0
+    };
+    let Ok(status) = tokio::time::timeout(PATIENCE, ended).await else {
+        return Err(io::Error::other(format!(
+            "Your code does not return: it may be in an endless loop. {ADVICE}"
+        )));
+    };
+    if !status?.success() {
+        let complaints = complaints.text();
+        return Err(io::Error::other(format!(
+            "Your code ended the run. {ADVICE}\n{complaints}"
+        )));
+    }
+    fs::read_to_string(&file)
+}

@@ -1,0 +1,130 @@
+// Runs `cargo checker play` on a learner's code with a planted bug, and plays in Chromium.
+import assert from "node:assert/strict";
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { get } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { after, before, test } from "node:test";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { chromium } from "playwright-core";
+import { click, press, verdict } from "./board.js";
+
+const { CHROMIUM, SCREENSHOTS } = process.env;
+const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
+const SCENARIO = "acknowledged_writes_survive_a_crash";
+const SOLUTION = readFileSync(join(ROOT, "solutions/replication/primary-backup/src/lib.rs"), "utf8").replace(/#\[path.*/, "");
+const SYNC = "ctx.disk().sync();";
+// The backup confirms a write, and syncs it afterward.
+const PLANTED = SOLUTION.replace(SYNC, `ctx.send(PRIMARY, Message::Have { number }); ${SYNC}`);
+
+// A course with one exercise. It has the real checker in the same place, so cargo finds everything else compiled.
+const course = mkdtempSync(join(tmpdir(), "faultline-"));
+const exercise = join(course, "exercises/replication/planted");
+const options = { cwd: course, encoding: "utf8", env: { ...process.env, CARGO_TARGET_DIR: join(ROOT, "target"), DISPLAY: "", WAYLAND_DISPLAY: "" } };
+const edit = (file, change) => writeFileSync(file, change(readFileSync(file, "utf8")));
+const write = (code) => writeFileSync(join(exercise, "src/lib.rs"), code);
+const shell = (command) => spawnSync(command, { ...options, shell: true });
+
+let browser;
+const servers = [];
+before(async () => {
+  for (const file of ["Cargo.toml", "Cargo.lock", ".cargo"]) cpSync(join(ROOT, file), join(course, file), { recursive: true });
+  symlinkSync(join(ROOT, "checker"), join(course, "checker"));
+  cpSync(join(ROOT, "exercises/replication/primary-backup"), exercise, { recursive: true });
+  edit(join(course, "Cargo.toml"), (text) => text.replace(/^members = \[[^\]]*\]/m, 'members = ["checker/play", "exercises/*/*"]').replace(/^default-members.*/m, ""));
+  edit(join(exercise, "Cargo.toml"), (text) => text.replace('"primary-backup"', '"planted"').replace("[lib]", '[lib]\nname = "primary_backup"'));
+  edit(join(exercise, "exercise.toml"), (text) => text.replace(/^page = .*/m, ""));
+  writeFileSync(join(exercise, "stub.rs"), "");
+  writeFileSync(join(course, "course.toml"), 'format = 1\ntitle = "T"\nedition = "students"\n[[chapter]]\nid = "replication"\ntitle = "R"\nexercises = ["planted"]\n');
+  write(PLANTED);
+  browser = await chromium.launch({ executablePath: CHROMIUM, args: ["--no-sandbox", "--disable-gpu"] });
+});
+after(async () => {
+  for (const server of servers) server.kill();
+  await browser.close();
+  rmSync(course, { recursive: true });
+});
+
+async function serve(command) {
+  const server = spawn("cargo", command.split(" ").slice(1), options), ended = once(server, "exit");
+  servers.push(server);
+  let complaints = "";
+  server.stderr.on("data", (text) => (complaints += text));
+  for await (const url of createInterface(server.stdout)) if (url.startsWith("http")) return { server, url, ended };
+  assert.fail(complaints);
+}
+
+async function opened(url) {
+  const page = await browser.newPage({ reducedMotion: "reduce", viewport: { width: 1280, height: 900 } });
+  await page.goto(url);
+  return { page, board: page.locator(".play"), news: () => page.locator(".play-news").innerText() };
+}
+
+test("only this machine reaches the page, and only with its address; a closed terminal ends it", async () => {
+  const { server, url, ended } = await serve("cargo checker play planted");
+  const status = (url, headers) => new Promise((done) => get(url, { headers }, (response) => done(response.resume().statusCode)).on("error", ({ code }) => done(code)));
+  assert.equal(await status(url), 200);
+  assert.equal(await status(new URL("/", url)), 404);
+  assert.equal(await status(new URL(`/${"0".repeat(32)}/`, url)), 404);
+  assert.equal(await status(url, { host: `example.org:${new URL(url).port}` }), 404);
+  assert.equal(await status(url, { origin: "https://example.org" }), 404);
+  assert.equal(await status(`${url}keep/unknown`), 404);
+  // A server that listens on all interfaces would answer here, too.
+  assert.equal(await status(url.replace("127.0.0.1", "127.0.0.2")), "ECONNREFUSED");
+  const signpost = join(course, "target/faultline/planted-play.js");
+  assert.ok(existsSync(signpost));
+  server.kill("SIGHUP");
+  assert.deepEqual(await ended, [0, null]);
+  assert.ok(!existsSync(signpost));
+});
+
+test("the picture of a failure leads into the game at its cursor", async () => {
+  assert.equal(shell("cargo checker run planted").status, 1);
+  const { page, board } = await opened(pathToFileURL(join(course, `target/faultline/planted-${SCENARIO}.html`)).href);
+  const now = page.locator(".fl-now");
+  for (let row = 0; row < 50 && !/crash/.test(await now.innerText()); row++) await page.keyboard.press("ArrowRight");
+  await page.keyboard.press("p");
+  const { server, ended } = await serve(await now.locator("code").innerText());
+  await page.keyboard.press("p");
+  assert.equal(await verdict(board), "doomed");
+  assert.equal(await board.locator(".play-is-down").count(), 1);
+  await click(board, /Let it happen/);
+  assert.equal(await verdict(board), "failed");
+  server.kill();
+  await ended;
+  await page.getByText("has stopped").waitFor();
+  await page.close();
+});
+
+test("a planted bug is found by hand, kept and replayed; closing the page ends the command", async () => {
+  const { url, ended } = await serve(`cargo checker play planted --scenario ${SCENARIO}`);
+  const { page, board, news } = await opened(url);
+  await click(board, /Crash n0/);
+  assert.equal(await news(), "This scenario's promise covers only crashes of n1 and n2.");
+  const steps = [/Send Put/, /Crash n1/, /Just before/, /Deliver Copy.* to n1/, /Restart/, /Deliver/, /Deliver/];
+  await click(board, ...steps, /Deliver/, /Deliver/);
+  assert.equal(await verdict(board), "failed");
+  const found = await board.locator(".play-outcome pre").innerText();
+  assert.match(found, /^Expected n1 to have a value/);
+  await press(board, "k");
+  if (SCREENSHOTS) await page.screenshot({ path: `${SCREENSHOTS}/play-kept.png`, fullPage: true });
+  const [replay, , asTest] = await board.locator(".play-kept code").allInnerTexts();
+  for (const command of [replay, asTest]) {
+    const { status, stdout } = shell(command);
+    assert.ok(status !== 0 && stdout.replace(/\s+/g, " ").includes(found), stdout);
+  }
+
+  write(SOLUTION.replace(SYNC, "nonsense"));
+  await page.reload();
+  await page.getByText("Fix these errors, then reload this page.").waitFor({ timeout: 120_000 });
+  write(SOLUTION);
+  await page.reload();
+  await click(board, ...steps);
+  assert.equal(await verdict(board), "holds");
+  for (const command of [replay, asTest]) assert.equal(shell(command).status, 0);
+  await page.close();
+  assert.deepEqual(await ended, [0, null]);
+});
