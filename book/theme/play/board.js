@@ -1,11 +1,19 @@
 // Shows a game, and turns clicks and keys into its steps.
 (() => {
   "use strict";
-  const { encode, hue, make, news, stateLines, time, timeline } = Faultline;
+  const { encode, hue, make, messageParts, news, stateLines, time, timeline } = Faultline;
 
   const PACE = 700; // milliseconds from one step to the next while the game runs by itself
   const FLIGHT = { duration: 350, easing: "ease-in-out" };
-  const KEYS = [["↑ ↓", "choose"], ["Enter", "do it"], ["x", "lose"], ["d", "duplicate"], ["← →", "undo, redo"], ["n", "next"], ["g", "go on"]];
+  const KEYS = [
+    ["↑ ↓", "choose"],
+    ["Enter", "do it"],
+    ["x", "lose"],
+    ["d", "duplicate"],
+    ["← →", "undo, redo"],
+    ["n", "next step in the usual order"],
+    ["g", "go on"],
+  ];
   const EMPTY = "Whatever the nodes send waits here for you.";
   const QUIET = "All is quiet, and the promise holds. Send another request. Or undo, and keep a message from arriving.";
   const FAILURES = { broken: "Promise broken", panic: "A node panics", storm: "Message storm", todo: "Not implemented yet" };
@@ -19,25 +27,32 @@
     constructor(root, heading) {
       this.root = root;
       this.queue = Promise.resolve();
-      for (const name of ["title", "promises", "nodes", "news", "flight", "timeline", "tools", "extras", "outcome"]) this[name] = part(name);
+      for (const name of ["count", "title", "promises", "nodes", "news", "flight", "timeline", "tools", "extras", "outcome"])
+        this[name] = part(name);
       for (const live of [this.news, this.outcome]) live.setAttribute("role", "status");
-      this.slider = make("input", { type: "range", min: 0, "aria-label": "Step", oninput: () => this.act(this.visit(Number(this.slider.value)).take) });
+      this.slider = make("input", {
+        type: "range",
+        min: 0,
+        "aria-label": "Step",
+        oninput: () => this.act(this.visit(Number(this.slider.value)).take),
+      });
       root.append(
         heading,
         this.promises,
         this.nodes,
         part("told", this.news, this.outcome),
         part("panels", part("panel", this.title, this.flight), part("panel", part("title", "What has happened"), this.timeline)),
-        part("bar", this.tools, this.slider, this.extras),
+        part("bar", this.tools, this.slider, this.count, this.extras),
         part("keys", ...KEYS.map(([key, text]) => make("span", {}, make("kbd", {}, key), ` ${text}`))),
       );
       root.tabIndex = -1;
       root.addEventListener("keydown", (event) => this.key(event));
     }
 
-    // Changes the game. `actions` are further buttons: `{ text, key, act }`.
-    seat(game, actions) {
-      Object.assign(this, { game, actions });
+    // Changes the game. `actions` are further buttons: `{ text, key, act }`. If the reader is meant to break the promise,
+    // `praise` returns what to say then.
+    seat(game, actions, praise) {
+      Object.assign(this, { game, actions, praise });
     }
 
     // Does one thing after all earlier ones, and shows the result. `work` can return something to say.
@@ -46,7 +61,9 @@
       const done = this.queue.then(async () => {
         clearTimeout(this.running);
         this.running = this.menu = null;
-        const said = await Promise.resolve().then(work).catch((error) => part("why", error.message));
+        const said = await Promise.resolve()
+          .then(work)
+          .catch((error) => part("why", error.message));
         if (this.game) this.draw();
         if (said instanceof Element) fill(this.news, said);
         if (said instanceof Element && this.game) this.news.scrollIntoView({ block: "nearest" });
@@ -67,10 +84,14 @@
     }
 
     // An impossible step keeps its button, which says why. A button of an earlier moment does nothing.
-    button(text, { why, take }, attributes = {}) {
+    button(text, { why, does, take }, attributes = {}) {
       const { moment } = this.game;
       const onclick = () => this.act(() => this.game.moment === moment && (why ? part("why", why) : take()));
-      return make("button", { type: "button", "data-id": text, "aria-disabled": why && "true", title: why, onclick, ...attributes }, text);
+      return make(
+        "button",
+        { type: "button", "data-id": text, "aria-disabled": why && "true", title: why || does, onclick, ...attributes },
+        text,
+      );
     }
 
     name(node) {
@@ -78,7 +99,8 @@
     }
 
     draw() {
-      const { history, index, moment, verdict } = this.game, before = history[index - 1];
+      const { history, index, moment, verdict } = this.game,
+        before = history[index - 1];
       const focused = this.root.contains(document.activeElement) && document.activeElement;
       Object.assign(this.root.dataset, { verdict, step: index });
       fill(this.promises, ...this.promiseLines());
@@ -87,7 +109,10 @@
       fill(this.outcome, ...this.outcomeLines());
       fill(this.title, `In flight: ${moment.pending.filter(({ kind }) => kind === "message").length}`);
       fill(this.flight, ...this.pendingLines());
-      fill(this.timeline, ...timeline(moment, (event) => this.act(this.visit(history.findIndex(({ trace }) => trace.events.length > event)).take)));
+      fill(
+        this.timeline,
+        ...timeline(moment, (event) => this.act(this.visit(history.findIndex(({ trace }) => trace.events.length > event)).take)),
+      );
       this.drawBar();
       this.timeline.scrollTop = this.timeline.scrollHeight;
       for (const state of this.nodes.querySelectorAll(".play-state")) {
@@ -100,135 +125,241 @@
     }
 
     opening() {
-      const { deck, moment: { plan, pending } } = this.game;
-      if (plan.operations.length || plan.faults.length) return "This run follows a plan. Press Next to step through it, and interfere whenever you like.";
+      const {
+        deck,
+        moment: { plan, pending },
+      } = this.game;
+      if (plan.operations.length || plan.faults.length)
+        return "This run follows a plan. Press Next to step through it, and interfere whenever you like.";
       if (!deck.length) return "This scenario sends its own requests. Press Next, and decide what happens to the messages.";
-      return `Start with a blue button above, which sends a client's request${pending.some(({ kind }) => kind === "timer") ? ", or fire a timer below" : ""}.`;
+      if (pending.length) return "Your move. Timers and messages wait below. The blue buttons above send a client's request.";
+      return "Start with a blue button above, which sends a client's request.";
     }
 
     promiseLines() {
-      const { about, moment: { failure }, verdict } = this.game;
+      const {
+        about,
+        moment: { failure },
+        verdict,
+      } = this.game;
       return [about.promise, ...about.invariants].map((text, index) => {
         const isHit = failure?.kind === "broken" && (index === 0 || index - 1 === failure.invariant);
         const state = isHit || !failure ? verdict : failure.kind === "broken" ? "holds" : "open";
-        const words = { holds: "✓ holds", kept: "✓ kept", doomed: "! about to break", failed: "✗ broken", open: "not checked" };
-        return part("promise", make("span", {}, make("b", {}, "Promise: "), text), make("span", { class: `play-badge play-is-${state}` }, words[state]));
+        const words = { holds: "✓ holds", kept: "✓ kept", doomed: "! will fail", failed: "✗ broken", open: "not checked" };
+        return part(
+          "promise",
+          make("span", {}, make("b", {}, "Promise: "), text),
+          make("span", { class: `play-badge play-is-${state}` }, words[state]),
+        );
       });
     }
 
     outcomeLines() {
-      const { moment: { failure }, verdict, excesses } = this.game;
+      const {
+        moment: { failure },
+        verdict,
+        excesses,
+      } = this.game;
       if (verdict === "doomed") {
-        const what = { broken: "the promise breaks", panic: "a node panics", storm: "the messages never stop", todo: "a node reaches a todo!" }[failure.kind];
-        return [make("span", {}, `If you stop here, ${what}.`), this.button("Let it happen", this.game.finish(), { class: "play-main" })];
+        const what = {
+          broken: "the check fails",
+          panic: "a node panics",
+          storm: "the messages never stop",
+          todo: "a node reaches a todo!",
+        }[failure.kind];
+        return [
+          make("span", {}, `If you stop interfering, ${what}.`),
+          this.button("Skip to the end", this.game.finish(), { class: "play-main" }),
+        ];
       }
       if (verdict !== "failed") return [];
       const isUnfair = failure.kind === "broken" && excesses.length > 0;
       return [
+        this.praise && !isUnfair && part("praise", ...this.praise()),
         make("b", {}, `✗ ${FAILURES[failure.kind]}`),
         make("pre", {}, failure.text, failure.kind !== "broken" && failure.place && `\n${failure.place}`),
-        isUnfair && part("caveat", `You ${excesses.join(", and ")}. This scenario does not go that far, so even a correct design may fail here.`),
+        isUnfair &&
+          part(
+            "caveat",
+            `You ${excesses.join(", and ")}. This scenario does not go that far, so even a correct design may fail here.`,
+          ),
       ];
     }
 
     card(node, before) {
-      const { game } = this, { nodes, trace, busy } = game.moment, { names, faults } = game.about;
+      const { game } = this,
+        { nodes, trace, busy } = game.moment,
+        { names, faults } = game.about;
       const isDown = nodes[node].state === null;
-      const status = (isDown && "down") || (nodes[node].doomed && "crashes at its next sync") || (this.spans("paused").some((span) => span.node === node) && "paused");
-      const id = { "data-id": `power ${node}` }, isOpen = this.menu === node;
+      const status =
+        (isDown && "down") || (nodes[node].doomed && "crashes at its next sync") || (game.isPaused(node) && "paused");
+      const id = { "data-id": `power ${node}` },
+        isOpen = this.menu === node;
+      const mayCrash = faults.crashes > 0 && (faults.crashOf?.includes(node) ?? true);
+      const crashes = Object.entries(CRASHES).map(([when, text]) => this.button(text, game.crash(node, when), id));
       const power = isDown
         ? this.button("Restart", game.restart(node), id)
-        : (faults.crashes > 0 || !this.isBrief) && this.button("Crash…", { why: game.crash(node, "now").why, take: () => (this.menu = isOpen ? null : node) }, { ...id, "aria-label": `Crash ${names[node]}`, "aria-expanded": String(isOpen) });
-      const requests = game.requests(node).map((request, index) =>
-        this.button(request.label, request, { class: "play-main", "data-id": `ask ${node} ${index}`, "aria-label": `Send ${request.label} to ${names[node]}` }),
-      );
+        : (mayCrash || !this.isBrief) &&
+          this.button(
+            "Crash…",
+            { why: game.crash(node, "now").why, take: () => (this.menu = isOpen ? null : node) },
+            { ...id, "aria-label": `Crash ${names[node]}`, "aria-expanded": String(isOpen) },
+          );
+      const requests = game
+        .requests(node)
+        .map((request, index) =>
+          this.button(request.label, request, {
+            class: "play-main",
+            "data-id": `ask ${node} ${index}`,
+            "aria-label": `Send ${request.label} to ${names[node]}`,
+          }),
+        );
       const call = trace.calls.findLast((call) => call.node === node);
-      const waits = call && busy.includes(call.client) && call === trace.calls.findLast(({ client }) => client === call.client);
+      const latest = [...new Set(busy)].map((client) => trace.calls.findLast((call) => call.client === client));
+      const waiting = latest.filter((call) => call?.node === node && !call.response);
       return make(
         "div",
         { class: `play-node ${hue(node)}${isDown ? " play-is-down" : ""}`, role: "group", "aria-label": names[node] },
-        part("head", this.name(node), make("em", {}, status), power, isOpen && part("menu", ...Object.entries(CRASHES).map(([when, text]) => this.button(text, game.crash(node, when), id)))),
-        part("requests", ...requests, call && part("call", `${call.request} → `, call.response ? make("b", {}, call.response) : make("em", {}, waits ? "waiting…" : "no answer"))),
+        part(
+          "head",
+          this.name(node),
+          make("em", {}, status || (waiting.length > 1 && `${waiting.length} clients wait`)),
+          power,
+          isOpen && part("menu", ...crashes, make("small", {}, "A sync makes writes to the disk safe.")),
+        ),
+        part(
+          "requests",
+          ...requests,
+          call &&
+            part(
+              "call",
+              `${call.request} → `,
+              call.response ? make("b", {}, call.response) : make("em", {}, waiting.includes(call) ? "waiting…" : "no answer"),
+            ),
+        ),
         part("state", ...stateLines(nodes[node], before.nodes[node], names)),
       );
     }
 
-    // The periods of this kind that have not ended.
-    spans(kind) {
-      const { trace, now } = this.game.moment;
-      return trace.spans.filter(({ what, until }) => what.kind === kind && until > now).map(({ what }) => what);
-    }
-
     pendingLines() {
-      const { game } = this, { pending, now } = game.moment, { names } = game.about;
+      const { game } = this,
+        { pending, now } = game.moment,
+        { names } = game.about;
       const of = (kind) => pending.filter((event) => event.kind === kind);
       const group = (nodes) => nodes.map((node) => names[node]).join(", ");
       const due = (at) => make("em", {}, at > now ? ` in ${time(at - now)}` : " due now");
       // Messages keep the order in which they were sent, so that they do not move under the pointer.
-      const messages = of("message").sort((a, b) => a.message - b.message).map((event) => this.envelope(event));
+      const messages = of("message")
+        .sort((a, b) => a.message - b.message)
+        .map((event) => this.envelope(event));
       return [
-        ...this.spans("cut").map((cut) => part("why", `Partition: ${group(cut.from)} ${cut["both-ways"] ? "↮" : "↛"} ${group(cut.to)}`)),
+        ...game
+          .spans("cut")
+          .map((cut) => part("why", `Partition: ${group(cut.from)} ${cut["both-ways"] ? "↮" : "↛"} ${group(cut.to)}`)),
         ...messages,
-        !messages.length && part("empty", game.verdict === "holds" && !pending.length && game.moment.trace.messages.length ? QUIET : EMPTY),
-        ...of("request").map((event) => part("timer", this.name(event.node), make("span", {}, "will get ", make("code", {}, event.label), due(event.at)))),
+        !messages.length &&
+          part("empty", game.verdict === "holds" && !pending.length && game.moment.trace.messages.length ? QUIET : EMPTY),
+        ...of("request").map((event) =>
+          part("timer", this.name(event.node), make("span", {}, "will get ", make("code", {}, event.label), due(event.at))),
+        ),
+        of("timer").length > 0 && make("em", {}, "Nodes set timers, to act if nothing arrives in time:"),
         ...of("timer").map((event) => {
-          const fire = this.button("Fire", game.happen(event), { "data-id": idOf(event), "aria-label": `Fire ${event.label} at ${names[event.node]}` });
-          return part("timer", this.name(event.node), make("span", {}, "timer ", make("code", {}, event.label), due(event.earliest)), fire);
+          const fire = this.button("Fire", game.happen(event), {
+            "data-id": idOf(event),
+            "aria-label": `Fire ${event.label} at ${names[event.node]}`,
+          });
+          return part(
+            "timer",
+            this.name(event.node),
+            make("span", {}, "timer ", make("code", {}, event.label), due(event.earliest)),
+            fire,
+          );
         }),
       ];
     }
 
     envelope(event) {
-      const { game } = this, { names } = game.about;
-      const [, name, fields] = (event.label.includes("…") ? event.contents : event.label).match(/(\w*)(.*)/s);
+      const { game } = this,
+        { names } = game.about;
       const button = (text, step, attributes) =>
-        this.button(text, step, { "data-id": text + idOf(event), "aria-label": `${text} ${event.label} from ${names[event.from]} to ${names[event.to]}`, ...attributes });
+        this.button(text, step, {
+          "data-id": text + idOf(event),
+          "aria-label": `${text} ${event.label} from ${names[event.from]} to ${names[event.to]}`,
+          ...attributes,
+        });
       return make(
         "div",
         { class: `play-message ${hue(event.from)}`, "data-message": idOf(event) },
         part("route", this.name(event.from), " → ", this.name(event.to)),
-        part("fates", button("Deliver", game.happen(event), { class: "play-main" }), button("Lose", game.lose(event), { "aria-keyshortcuts": "x" }), button("Duplicate", game.duplicate(event), { "aria-keyshortcuts": "d" })),
-        make("code", { title: event.contents }, make("b", {}, name), fields, event.isCopy && make("em", {}, " duplicate")),
+        part(
+          "fates",
+          button("Deliver", game.happen(event), { class: "play-main" }),
+          button("Lose", game.lose(event), { "aria-keyshortcuts": "x" }),
+          button("Duplicate", game.duplicate(event), { "aria-keyshortcuts": "d" }),
+        ),
+        make("code", {}, ...messageParts(event.contents, names), event.isCopy && make("em", {}, " duplicate")),
       );
     }
 
     drawBar() {
-      const { game, running } = this, key = (name) => ({ "aria-keyshortcuts": name, "data-id": name });
+      const { game, running } = this,
+        key = (name) => ({ "aria-keyshortcuts": name, "data-id": name });
       fill(
         this.tools,
         this.button("Undo", this.visit(game.index - 1), key("ArrowLeft")),
         this.button("Redo", this.visit(game.index + 1), key("ArrowRight")),
-        this.button("Next", game.next(), key("n")),
-        this.button(running ? "Stop" : "Go on by itself", { why: game.next().why, take: () => running || this.goOn(0) }, key("g")),
+        this.button("Next", { ...game.next(), does: "Take the one step that a working network would take next" }, key("n")),
+        this.button(
+          running ? "Stop" : "Go on by itself",
+          { why: game.next().why, does: "Press Next again and again", take: () => running || this.goOn(0) },
+          key("g"),
+        ),
       );
       Object.assign(this.slider, { max: game.history.length - 1, value: game.index });
-      fill(this.extras, this.button("Start over", { take: () => game.start() }), ...this.actions.map(({ text, key, act }) => this.button(text, { take: act }, { "aria-keyshortcuts": key })));
+      fill(this.count, `step ${game.index}`);
+      fill(
+        this.extras,
+        this.button("Start over", { take: () => game.start() }),
+        ...this.actions.map(({ text, key, act }) => this.button(text, { take: act }, { "aria-keyshortcuts": key })),
+      );
     }
 
     // Keeps the focus on the same button, or moves it to the likeliest next step.
     refocus(id) {
       const possible = [...this.root.querySelectorAll("button:not([aria-disabled])")];
       const wishes = [".play-menu *", `[data-id="${CSS.escape(id)}"]`, ".play-message .play-main", ".play-main", "*"];
-      wishes.map((wish) => possible.find((button) => button.matches(wish))).find(Boolean).focus({ preventScroll: true });
+      wishes
+        .map((wish) => possible.find((button) => button.matches(wish)))
+        .find(Boolean)
+        .focus({ preventScroll: true });
     }
 
     // Envelopes fly from the network to their receivers, and from their senders into the network.
     animate(before, moment) {
+      if (this.game.index === 1) this.flight.scrollIntoView({ block: "nearest" });
       if (this.game.verdict === "failed") this.outcome.scrollIntoView({ block: "nearest" });
       if (matchMedia("(prefers-reduced-motion: reduce)").matches) return;
-      const origin = this.root.getBoundingClientRect(), card = (node) => this.nodes.children[node];
+      const origin = this.root.getBoundingClientRect(),
+        card = (node) => this.nodes.children[node];
       const at = (element) => {
         const { x, y } = element.getBoundingClientRect();
         return { opacity: 1, translate: `${x - origin.x + 16}px ${y - origin.y + 10}px` };
       };
       const fly = (message, from, to, delay) => {
-        const ghost = this.root.appendChild(make("span", { class: `play-ghost ${hue(message.from)}`, "aria-hidden": "true" }, `✉ ${message.label}`));
+        const ghost = this.root.appendChild(
+          make("span", { class: `play-ghost ${hue(message.from)}`, "aria-hidden": "true" }, `✉ ${message.label}`),
+        );
         ghost.animate([at(from), at(to)], { ...FLIGHT, delay }).onfinish = () => ghost.remove();
       };
       const arrival = moment.trace.events.slice(before.trace.events.length).findLast(({ what }) => what.kind === "deliver");
       if (arrival) fly(moment.trace.messages[arrival.what.message], this.flight, card(arrival.node), 0);
       for (const event of moment.pending.filter(({ cause }) => cause >= before.trace.events.length).slice(0, 4))
-        fly(event, card(event.from), this.flight.querySelector(`[data-message="${CSS.escape(idOf(event))}"]`), arrival ? FLIGHT.duration : 0);
+        fly(
+          event,
+          card(event.from),
+          this.flight.querySelector(`[data-message="${CSS.escape(idOf(event))}"]`),
+          arrival ? FLIGHT.duration : 0,
+        );
     }
 
     key(event) {
@@ -236,7 +367,8 @@
       // mdBook turns pages with the arrow keys.
       if (event.key.startsWith("Arrow")) event.stopPropagation();
       if (event.target.matches("select, input")) return;
-      const shortcut = `[aria-keyshortcuts="${CSS.escape(event.key)}"]`, message = event.target.closest(".play-message");
+      const shortcut = `[aria-keyshortcuts="${CSS.escape(event.key)}"]`,
+        message = event.target.closest(".play-message");
       const button = message?.querySelector(shortcut) ?? this.root.querySelector(`.play-bar ${shortcut}`);
       const by = { ArrowDown: 1, ArrowUp: -1 }[event.key];
       if (by) {

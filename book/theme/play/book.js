@@ -6,14 +6,28 @@
 
   let module;
   // Not streamed: that needs a media type that not every server knows. mdBook defines `path_to_root`.
-  const load = (file) => (module ??= fetch(path_to_root + file).then((response) => response.arrayBuffer()).then(WebAssembly.compile));
+  const load = (file) =>
+    (module ??= fetch(path_to_root + file)
+      .then((response) => response.arrayBuffer())
+      .then(WebAssembly.compile));
 
   async function open(root, { module, wrong, right, bug, task, plan }) {
     const games = {};
     for (const name of [wrong, right]) await (games[name] = await Game.of(suiteIn(await load(module), name))).start();
     const showMe = { text: "Show me how", act: () => games[wrong].start(decode(plan)).then(() => board.goOn()) };
-    const select = make("select", { onchange: () => seat() }, make("option", { value: wrong }, `with a bug: ${bug}`), make("option", { value: right }, "correct"));
-    const seat = () => board.act(() => board.seat(games[select.value], select.value === wrong ? [showMe] : []));
+    const select = make(
+      "select",
+      { onchange: () => seat() },
+      make("option", { value: wrong }, `with a bug: ${bug}`),
+      make("option", { value: right }, "correct"),
+    );
+    const tryRight = () => board.seat(games[(select.value = right)], []);
+    const praise = () => [
+      make("span", {}, make("strong", {}, "You broke it! "), `The bug: “${bug}”.`),
+      board.button("Try the correct design", { take: tryRight }),
+    ];
+    const seat = () =>
+      board.act(() => (select.value === wrong ? board.seat(games[wrong], [showMe], praise) : board.seat(games[right], [])));
     root.replaceChildren();
     const board = new Board(root, make("div", { class: "play-task" }, task || "You are the network. Can you break the promise?"));
     // Here the reader cannot choose another scenario, so steps that this one never allows would only distract.
@@ -32,6 +46,14 @@
     // A board without a task is an offer. It takes no room, and loads nothing, until the reader accepts.
     const accept = () => start().then(() => root.focus());
     if (place.dataset.task) start();
-    else root.append(make("div", { class: "play-offer" }, make("button", { type: "button", class: "play-main", onclick: accept }, "Be the network"), "Try it by hand, on nodes that have a bug."));
+    else
+      root.append(
+        make(
+          "div",
+          { class: "play-offer" },
+          make("button", { type: "button", class: "play-main", onclick: accept }, "Be the network"),
+          "Try it by hand, on nodes that have a bug.",
+        ),
+      );
   }
 })();

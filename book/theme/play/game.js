@@ -17,12 +17,15 @@
   const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.e+-]*/g;
   const encode = (value) => JSON.stringify(value).replace(/\{"\$digits":"([^"]+)"\}/g, "$1");
   function decode(text) {
-    const value = JSON.parse(text.replace(TOKENS, (token) => (token[0] !== '"' && token.length > 15 ? `{"$digits":"${token}"}` : token)));
+    const value = JSON.parse(
+      text.replace(TOKENS, (token) => (token[0] !== '"' && token.length > 15 ? `{"$digits":"${token}"}` : token)),
+    );
     if (value.error) throw new Error(value.error);
     return value;
   }
 
-  const same = (a, b) => (a && b && typeof a === "object" ? Object.keys({ ...a, ...b }).every((key) => same(a[key], b[key])) : a === b);
+  const same = (a, b) =>
+    a && b && typeof a === "object" ? Object.keys({ ...a, ...b }).every((key) => same(a[key], b[key])) : a === b;
   const time = (micros) => `${Number((micros / 1000).toFixed(1))} ms`;
 
   // A suite in a WebAssembly module, as a function from a question to its answer.
@@ -46,27 +49,38 @@
     return answer;
   };
 
+  // What a request is about: its first value, such as a key or the number of a trip.
+  const subject = (request) => encode(request).match(/:\[?(\d+|"[^"]*")/)?.[1];
+
   // The requests that the reader can send. Checks rely on their workloads, for example on unique ids, or on writes going to
-  // the primary. So all requests come from one workload, and only go where some workload sends their kind.
+  // the primary. So all requests come from one workload, and only go where some workload sends their kind. If a kind
+  // is only ever about the subject of an earlier request, it has to wait for such a request here, too.
   function deck(workloads) {
     const all = workloads.flat();
     for (const card of all) {
       card.text = encode(card.request);
       card.kind = String(card.text.match(/"[A-Z][a-z]\w*"/g));
+      card.subject = subject(card.request);
     }
+    const refersBack = (card, earlier) =>
+      earlier.some(({ kind, subject }) => kind !== card.kind && subject && subject === card.subject);
+    const standAlone = workloads.flatMap((cards) => cards.filter((card, index) => !refersBack(card, cards.slice(0, index))));
     const distinct = (cards, key) => [...new Map(cards.map((card) => [card[key], card])).values()];
     const oddities = (cards) => cards.filter(({ text }) => /\d{10}|""|:0\}$/.test(text)).length;
     const worth = (cards) => 100 * distinct(cards, "kind").length + distinct(cards, "text").length - 5 * oddities(cards);
     return distinct(workloads.toSorted((a, b) => worth(b) - worth(a))[0], "text").map((card) => ({
       ...card,
       repeats: workloads.some((cards) => cards.filter(({ text }) => text === card.text).length > 1),
+      isFollowUp: !standAlone.some(({ kind }) => kind === card.kind),
       routes: [card, ...all.filter(({ kind }) => kind === card.kind)],
     }));
   }
 
   // What the plan says about a pending message or timer: the fault that makes it late, without its amount.
-  const lateness = ({ kind, key, isCopy }) => (kind === "timer" ? { fault: "late", timer: key } : { fault: isCopy ? "duplicate" : "delay", message: key });
-  const find = (plan, pattern) => plan.faults.findLast((fault) => Object.keys(pattern).every((key) => same(pattern[key], fault[key])));
+  const lateness = ({ kind, key, isCopy }) =>
+    kind === "timer" ? { fault: "late", timer: key } : { fault: isCopy ? "duplicate" : "delay", message: key };
+  const find = (plan, pattern) =>
+    plan.faults.findLast((fault) => Object.keys(pattern).every((key) => same(pattern[key], fault[key])));
   function remove(plan, pattern) {
     const found = find(plan, pattern);
     plan.faults = plan.faults.filter((fault) => fault !== found);
@@ -78,6 +92,13 @@
     if (!event.key) return;
     remove(plan, lateness(event));
     if (at > event.earliest || event.isCopy) plan.faults.push({ ...lateness(event), extra: at - event.earliest });
+  }
+
+  // Makes the crash that waits for a sync of this node begin to wait at a later time.
+  function moveCrash(plan, node, at) {
+    const crash = plan.faults.findLast((fault) => fault.sync && fault.node === node && fault.at <= at);
+    const loss = find(plan, { fault: "lose-unsynced", node, at: crash.at });
+    for (const fault of [crash, loss]) if (fault) fault.at = at;
   }
 
   // Adds to a pending event what steps need to know about it.
@@ -113,11 +134,19 @@
     // Starts a new run, or follows a plan until `at`. If the reader is the client, the check waits for the reader.
     async start(given, at = 0) {
       const { format, scenario, warmUp } = this.about;
-      const plan = given || { format, scenario, random: 1, operations: [], faults: [], ...(this.deck.length && { "check-at": warmUp + 1 }) };
+      const plan = given || {
+        format,
+        scenario,
+        random: 1,
+        operations: [],
+        faults: [],
+        ...(this.deck.length && { "check-at": warmUp + 1 }),
+      };
       const history = [await this.look(plan, warmUp ? { at: warmUp - 1 } : { events: 0 })];
       if (at > 0) {
         const goal = await this.look(plan, { at });
-        for (let events = Math.max(history[0].events + 1, goal.events - REWIND); events < goal.events; events++) history.push(await this.look(plan, { events }));
+        for (let events = Math.max(history[0].events + 1, goal.events - REWIND); events < goal.events; events++)
+          history.push(await this.look(plan, { events }));
         history.push(goal);
       }
       Object.assign(this, { history, index: history.length - 1, given: plan });
@@ -128,22 +157,30 @@
       let { snapshot, failure, events } = await this.ask({ plan, ...place });
       const ended = !snapshot;
       if (ended) ({ snapshot } = await this.ask({ plan, events }));
-      if (!snapshot) throw new Error(failure ? `The nodes cannot start. ${failure.place ?? ""}: ${failure.text}` : "Nothing happens in this scenario. Choose another.");
-      const moment = { ...snapshot, plan, place, failure, ended, left: events - snapshot.events, trace: JSON.parse(snapshot.trace) };
-      moment.pending = snapshot.pending.map((event) => complete(event, moment)).sort((a, b) => a.at - b.at || a.sequence - b.sequence);
-      const settled = this.settleCrash(moment);
-      return settled ? this.look(settled, place) : moment;
-    }
-
-    // Once a crash has met the sync that it waited for, the plan can name its time, and so its restart.
-    settleCrash({ plan, happened }) {
-      const waiting = (node) => ({ fault: "crash", node, down: null, sync: 1 });
-      const crash = happened.find(({ node, sync, down }) => sync && down === null && find(plan, waiting(node))?.at <= find({ faults: happened }, { node, down }).at);
-      if (!crash) return null;
-      const settled = structuredClone(plan), fault = find(settled, waiting(crash.node));
-      Object.assign(find(settled, { fault: "lose-unsynced", node: fault.node, at: fault.at }) ?? {}, { at: crash.at });
-      Object.assign(fault, crash, { down: this.about.faults.down });
-      return settled;
+      if (!snapshot)
+        throw new Error(
+          failure
+            ? `The nodes cannot start. ${failure.place ?? ""}: ${failure.text}`
+            : "Nothing happens in this scenario. Choose another.",
+        );
+      const moment = {
+        ...snapshot,
+        plan,
+        place,
+        failure,
+        ended,
+        left: events - snapshot.events,
+        trace: JSON.parse(snapshot.trace),
+      };
+      moment.pending = snapshot.pending
+        .map((event) => complete(event, moment))
+        .sort((a, b) => a.at - b.at || a.sequence - b.sequence);
+      // Once a crash has met the sync that it waited for, the plan names that time, from which its restart counts.
+      const crash = moment.happened.find(({ fault, node, at, sync }) => sync && !find(plan, { fault, node, at }));
+      if (!crash) return moment;
+      const settled = structuredClone(plan);
+      moveCrash(settled, crash.node, crash.at);
+      return this.look(settled, place);
     }
 
     async go(plan, place, note) {
@@ -155,12 +192,15 @@
     planUntil(at) {
       const plan = structuredClone(this.moment.plan);
       if (!this.moment.checking && this.deck.length) plan["check-at"] = Math.max(plan["check-at"] ?? 0, at + 1);
+      // A crash waits for its sync only for a while.
+      this.moment.nodes.forEach(({ doomed }, node) => doomed && moveCrash(plan, node, at));
       return plan;
     }
 
     // Makes one thing happen as soon as possible. Everything that was due before it has to wait.
     only(change, earliest = 0) {
-      const at = Math.max(earliest, this.moment.now + TICK), plan = this.planUntil(at);
+      const at = Math.max(earliest, this.moment.now + TICK),
+        plan = this.planUntil(at);
       for (const event of this.moment.pending) if (event.at <= at) move(plan, event, at + TICK);
       change(plan, at);
       return this.go(plan, { at });
@@ -179,7 +219,7 @@
     }
 
     get powerless() {
-      return this.over || (this.moment.healed && "The scenario has healed the network, so everything now happens in order. Undo to an earlier moment to interfere.");
+      return this.over || (this.moment.healed && "The scenario has healed the network. Undo to an earlier moment to interfere.");
     }
 
     // What the reader has done that the scenario never does. A correct design need not survive that.
@@ -190,22 +230,43 @@
       const longest = (...kinds) => Math.max(0, ...of(...kinds).map(({ extra, down }) => extra ?? down));
       const losses = of("lose").length;
       return [
-        !explored && !allowed.partition && losses > (allowed.loss ? UNLUCKY : 0) && `lost ${losses === 1 ? "a message" : `${losses} messages`}`,
+        !explored &&
+          !allowed.partition &&
+          losses > (allowed.loss ? UNLUCKY : 0) &&
+          `lost ${losses === 1 ? "a message" : `${losses} messages`}`,
         !allowed.duplication && of("duplicate").length > 0 && "duplicated a message",
-        !explored && longest("delay") > SLACK + Math.max(allowed.delay, allowed.partition, allowed.pause) && `held a message for ${time(longest("delay"))}`,
+        !explored &&
+          longest("delay") > SLACK + Math.max(allowed.delay, allowed.partition, allowed.pause) &&
+          `held a message for ${time(longest("delay"))}`,
         !explored && longest("late") > SLACK + allowed.pause && `held a timer for ${time(longest("late"))}`,
         of("crash").length > allowed.crashes && `caused ${of("crash").length} crashes`,
         longest("crash") > SLACK + allowed.down && `kept a node down for ${time(longest("crash"))}`,
       ].filter(Boolean);
     }
 
+    // The periods of this kind that have not ended.
+    spans(kind) {
+      const { trace, now } = this.moment;
+      return trace.spans.filter(({ what, until }) => what.kind === kind && until > now).map(({ what }) => what);
+    }
+
+    isPaused(node) {
+      return this.spans("paused").some((span) => span.node === node);
+    }
+
     // Whatever would happen next by itself.
     next() {
-      const { plan, pending: [first], events, checking } = this.moment;
+      const { plan, pending, events, checking } = this.moment;
+      const first = pending[0];
       const waits = "check-at" in plan && !checking;
       return {
         why: this.over || (waits && !first && "Nothing is in flight, and no timer is running. Send a request."),
-        take: () => this.go(waits ? this.planUntil(first.at) : plan, { events: events + 1 }, first?.kind === "give-up" && "A client gives up waiting."),
+        take: () =>
+          this.go(
+            waits ? this.planUntil(first.at) : plan,
+            { events: events + 1 },
+            first?.kind === "give-up" && "A client gives up waiting.",
+          ),
       };
     }
 
@@ -217,12 +278,24 @@
     // Delivers a message, or fires a timer.
     happen(event) {
       const { pending, now } = this.moment;
-      if (event === pending[0] && (event.at <= Math.max(event.earliest, now + TICK) || this.powerless)) return this.next();
-      const earlier = event.kind === "timer" && pending.find(({ kind, node, earliest }) => kind === "timer" && node === event.node && earliest < event.earliest);
+      const node = event.to ?? event.node;
+      if (this.isPaused(node)) return { why: `The scenario has paused ${this.about.names[node]}. Press Next to let time pass.` };
+      if (event === pending[0] && (event.at <= Math.max(event.earliest, now + TICK) || this.powerless)) return this.inOrder(event);
+      const earlier =
+        event.kind === "timer" &&
+        pending.find(({ kind, node, earliest }) => kind === "timer" && node === event.node && earliest < event.earliest);
       return {
         why: this.untouchable(event) || (earlier && `A node's timers fire in order, and ${earlier.label} is due first.`),
         take: () => this.only((plan, at) => move(plan, event, at), event.earliest),
       };
+    }
+
+    // Waits for an event that is next anyway. The scenario may still send a request before it.
+    inOrder(event) {
+      const take = async () => {
+        while (!this.over && this.moment.pending.some(({ sequence }) => sequence === event.sequence)) await this.next().take();
+      };
+      return { why: this.over, take };
     }
 
     untouchable(event) {
@@ -231,7 +304,8 @@
 
     lose(event) {
       const take = () => {
-        const plan = structuredClone(this.moment.plan), message = event.key;
+        const plan = structuredClone(this.moment.plan),
+          message = event.key;
         const copy = find(plan, { fault: "duplicate", message });
         remove(plan, { fault: "duplicate", message });
         // If one of two copies is lost, the other is the message.
@@ -249,20 +323,28 @@
         move(plan, copy, event.at + TICK);
         return this.go(plan, this.moment.place, `You duplicate ${event.label}.`);
       };
-      return { why: this.untouchable(event) || (find(this.moment.plan, lateness(copy)) && "The network duplicates a message only once."), take };
+      return {
+        why: this.untouchable(event) || (find(this.moment.plan, lateness(copy)) && "The network duplicates a message only once."),
+        take,
+      };
     }
 
     // Crashes a node "now", or "before" or "after" its next sync takes effect.
     crash(node, when) {
-      const { names, faults: { crashes, crashOf, down, loseUnsynced } } = this.about;
+      const {
+        names,
+        faults: { crashes, crashOf, down, loseUnsynced },
+      } = this.about;
       const why =
         this.powerless ||
         (!crashes && "This scenario's promise does not cover crashes that you cause.") ||
-        (crashOf && !crashOf.includes(node) && `This scenario's promise covers only crashes of ${crashOf.map((node) => names[node]).join(" and ")}.`) ||
+        (crashOf &&
+          !crashOf.includes(node) &&
+          `This scenario's promise covers only crashes of ${crashOf.map((node) => names[node]).join(" and ")}.`) ||
         (this.moment.nodes[node].doomed && `${names[node]} is already set to crash at its next sync.`) ||
         (when === "before" && !loseUnsynced && "In this scenario, a crash loses no writes.");
       const change = (plan, at) => {
-        plan.faults.push({ fault: "crash", node, at, ...(when === "now" ? { down } : { down: null, sync: 1 }) });
+        plan.faults.push({ fault: "crash", node, at, down, ...(when !== "now" && { sync: 1 }) });
         if (loseUnsynced && when !== "after") plan.faults.push({ fault: "lose-unsynced", node, at });
       };
       const take = async () => {
@@ -273,7 +355,8 @@
     }
 
     restart(node) {
-      const { plan, now } = this.moment, crash = lastCrash(this.moment, node);
+      const { plan, now } = this.moment,
+        crash = lastCrash(this.moment, node);
       const isOurs = crash && crash.at + (find(plan, crash).down ?? Infinity) >= now;
       return {
         why: this.powerless || (!isOurs && "The scenario crashed this node, and decides when it restarts."),
@@ -285,18 +368,32 @@
     requests(node) {
       const { plan, busy, checking, nodes } = this.moment;
       const cards = this.deck
-        .map((card) => ({ ...card, routes: card.routes.filter((route) => route.node === node), used: plan.operations.filter(({ request }) => same(request, card.request)).length }))
+        .map((card) => ({
+          ...card,
+          routes: card.routes.filter((route) => route.node === node),
+          used: plan.operations.filter(({ request }) => same(request, card.request)).length,
+        }))
         .filter(({ routes }) => routes.length);
+      const subjects = plan.operations.map(({ request }) => subject(request));
       const kinds = [...new Set(cards.map(({ kind }) => kind))];
-      const offered = kinds.flatMap((kind) => cards.filter((card) => card.kind === kind).sort((a, b) => a.used - b.used).slice(0, kinds.length > 2 ? 1 : 2));
-      return offered.map(({ label, request, routes, used, repeats }) => {
-        const client = routes.find(({ client }) => !busy.includes(client))?.client;
+      const offered = kinds.flatMap((kind) =>
+        cards
+          .filter((card) => card.kind === kind)
+          .sort((a, b) => a.used - b.used)
+          .slice(0, kinds.length > 2 ? 1 : 2),
+      );
+      return offered.map(({ label, request, routes, used, repeats, isFollowUp }) => {
+        // A node that serves several clients can serve one more.
+        const clients = [...new Set(routes.map(({ client }) => client))];
+        if (clients.length > 1) clients.push(Math.max(...clients, ...busy) + 1);
+        const client = clients.find((client) => !busy.includes(client));
         const why =
           this.over ||
-          (checking && "The scenario's check has begun, and sends its own requests. Undo to an earlier moment to send yours.") ||
+          (checking && "The scenario's check sends the requests now. Undo to an earlier moment to send yours.") ||
           (nodes[node].state === null && `${this.about.names[node]} is down. Restart it first.`) ||
+          (isFollowUp && !subjects.includes(subject(request)) && `${label} refers to a request that you have not sent yet.`) ||
           (used > 0 && !repeats && `${label} can be sent only once in this scenario. Start over to send it again.`) ||
-          (client === undefined && "Every client that could send this is still waiting for an answer. Deliver messages until one gets it.");
+          (client === undefined && "This client is still waiting for an answer. Deliver messages until it gets one.");
         return { label, why, take: () => this.only((plan, at) => plan.operations.push({ client, node, at, request })) };
       });
     }

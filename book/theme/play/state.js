@@ -14,6 +14,7 @@
     return element;
   }
 
+  const COLUMNS = 28;
   const CLOSING = { "(": ")", "[": "]", "{": "}" };
 
   // A value is `{ key, head, open, items }`, as in `key: Head(items)`. Any text gives some list of values.
@@ -24,56 +25,96 @@
       if (")]}".includes(token)) break;
       if (token === ":") item = { key: plain(item), head: "" };
       else if (token === ",") item = (items.push(item), { head: "" });
-      else if (Object.hasOwn(CLOSING, token)) item = { key: item.key, head: body(item, plain).join(""), open: token, items: parse(tokens) };
+      else if (Object.hasOwn(CLOSING, token))
+        item = { key: item.key, head: body(item, plain).join(""), open: token, items: parse(tokens) };
       else item.head += token.trim();
     }
     return item.head || item.open ? [...items, item] : items;
   }
 
-  // The parts of a value. `version: Version { … }` says one word twice, so it loses the second.
-  function body({ key, head, open, items }, show) {
+  // `version: Version { … }` says one word twice, so it loses the second.
+  const nameOf = ({ key, head, open }) => (open === "{" && head.toLowerCase() === key ? "" : head);
+
+  // The parts of a value, without its key.
+  function body(value, show) {
+    const { head, open, items } = value;
     if (!open) return [head];
-    const name = open === "{" && head.toLowerCase() === key ? "" : head;
-    return [name + open, ...items.flatMap((item, index) => [index ? ", " : "", show(item, index)]), CLOSING[open]];
+    return [nameOf(value) + open, ...items.flatMap((item, index) => [index ? ", " : "", show(item, index)]), CLOSING[open]];
   }
   const plain = (value) => (value.key ? `${value.key}: ` : "") + body(value, plain).join("");
 
   // The item of `old` that this one has come from, if any.
   const earlier = (old, item, index) =>
-    old.items.find((other) => (item.key ? other.key === item.key : plain(other) === plain(item))) ?? (item.key || old.open === "{" ? undefined : old.items[index]);
+    old.items.find((other) => (item.key ? other.key === item.key : plain(other) === plain(item))) ??
+    (item.key || old.open === "{" ? undefined : old.items[index]);
 
   function marked(value, old) {
     const key = value.key && make("span", { class: "play-key" }, `${value.key}: `);
     if (old && plain(old) === plain(value)) return make("span", {}, key, ...body(value, (item) => marked(item, item)));
     if (!old?.open || old.head !== value.head || !(old.items.length <= value.items?.length)) {
       const was = old && plain({ ...old, key: "" });
-      return make("span", {}, key, was && make("del", { title: was }, was.length > 24 ? `${was.slice(0, 23)}…` : was), make("mark", {}, ...body(value, plain)));
+      return make(
+        "span",
+        {},
+        key,
+        was && make("del", { title: was }, was.length > 24 ? `${was.slice(0, 23)}…` : was),
+        make("mark", {}, ...body(value, plain)),
+      );
     }
     return make("span", {}, key, ...body(value, (item, index) => marked(item, earlier(old, item, index))));
   }
 
+  function values(text, names) {
+    const named = text.replace(/NodeId\((\d+)\)/g, (all, index) => names[index] ?? all);
+    return parse(named.matchAll(/"(?:[^"\\]|\\.)*"|[()[\]{},:]|[^()[\]{},:"]+/g));
+  }
+
   // The fields of a node, without the wrappers around them.
   function fields(text, names) {
-    const named = text.replace(/NodeId\((\d+)\)/g, (all, index) => names[index] ?? all);
-    let value = { open: "(", items: parse(named.matchAll(/"(?:[^"\\]|\\.)*"|[()[\]{},:]|[^()[\]{},:"]+/g)) };
+    let value = { open: "(", items: values(text, names) };
     while (value.open === "(" && value.items.length === 1 && value.items[0].open) value = value.items[0];
     return value;
+  }
+
+  const line = (...parts) => make("div", { class: "play-field" }, ...parts);
+
+  // A field that is too long for one line has one for each of its own fields.
+  function field(value, old) {
+    const isLong = plain(value).length > COLUMNS && value.items?.length > 1 && value.items[0].key;
+    if (!isLong || old?.head !== value.head || !(old.items?.length <= value.items.length)) return line(marked(value, old));
+    const lines = value.items.map((item, index) => line(marked(item, earlier(old, item, index))));
+    return line(make("span", { class: "play-key" }, `${value.key ?? ""}: ${nameOf(value)}`), ...lines);
+  }
+
+  // The name of a message, and its fields with their names.
+  function messageParts(text, names) {
+    const [message] = values(text, names);
+    if (!message?.open) return [make("b", {}, text)];
+    return [make("b", {}, message.head), " ", ...body(message, (item) => marked(item, item)).slice(1, -1)];
   }
 
   // The lines that show a node's memory and disk. `before` is the node one step earlier.
   function stateLines(node, before, names) {
     const old = fields(before.state ?? "", names);
-    const memory = node.state === null ? [make("em", {}, "Its memory is gone.")] : fields(node.state, names).items.map((item, index) => marked(item, earlier(old, item, index)));
+    const memory =
+      node.state === null
+        ? [make("em", {}, "Its memory is gone.")]
+        : fields(node.state, names).items.map((item, index) => field(item, earlier(old, item, index)));
     const entry = (disk, key) => disk.find(([other]) => other === key);
     const disk = node.disk.map(([key, value, isSynced]) => {
       const text = value.replace(/"(\w+)":/g, "$1: ").replaceAll(",", ", ");
       const shown = entry(before.disk, key)?.[1] === value ? text : make("mark", {}, text);
-      return make("span", {}, make("span", { class: "play-key" }, `${key}: `), shown, !isSynced && make("em", { class: "play-unsynced" }, " not synced"));
+      return make(
+        "span",
+        {},
+        make("span", { class: "play-key" }, `${key}: `),
+        shown,
+        !isSynced && make("em", { class: "play-unsynced" }, " not synced"),
+      );
     });
     disk.push(...before.disk.filter(([key]) => !entry(node.disk, key)).map(([key]) => make("del", {}, key)));
-    const lines = (parts) => parts.map((part) => make("div", { class: "play-field" }, part));
-    return [...lines(memory), disk.length > 0 && make("div", { class: "play-disk" }, "on disk"), ...lines(disk)];
+    return [...memory, disk.length > 0 && make("div", { class: "play-disk" }, "on disk"), ...disk.map((entry) => line(entry))];
   }
 
-  Object.assign(Faultline, { make, stateLines });
+  Object.assign(Faultline, { make, messageParts, stateLines });
 })();

@@ -10,17 +10,28 @@
   const hue = (node) => `play-hue-${node % 6}`;
 
   function sentence({ nodes, calls, messages }, { node, what }) {
-    const name = nodes[node], call = calls[what.call], message = messages[what.message];
+    const name = nodes[node],
+      call = calls[what.call],
+      message = messages[what.message];
     switch (what.kind) {
-      case "request": return `${call.client < SCRIPT ? "A client" : "The check"} sends ${call.request} to ${name}`;
-      case "reply": return `${name} answers ${call.response}`;
-      case "deliver": return `${name} gets ${message.label}`;
-      case "timer": return `${name}'s timer ${what.timer} fires`;
-      case "note": return `${name}: ${what.text}`;
-      case "crash": return `${name} crashes${what.lost.length ? ` and loses unsynced ${what.lost.join(", ")}` : ""}`;
-      case "restart": return `${name} restarts`;
-      case "heal": return "The network heals";
-      default: return null;
+      case "request":
+        return `${call.client < SCRIPT ? "A client" : "The check"} sends ${call.request} to ${name}`;
+      case "reply":
+        return `${name} answers ${call.response}`;
+      case "deliver":
+        return `${name} gets ${message.label}`;
+      case "timer":
+        return `${name}'s timer ${what.timer} fires`;
+      case "note":
+        return `${name}: ${what.text}`;
+      case "crash":
+        return `${name} crashes${what.lost.length ? ` and loses unsynced ${what.lost.join(", ")}` : ""}`;
+      case "restart":
+        return `${name} restarts`;
+      case "heal":
+        return "The network heals";
+      default:
+        return null;
     }
   }
 
@@ -28,9 +39,24 @@
 
   // The rows of a trace. `event` is an index into its events; a lost message follows the event that sent it.
   function rows(trace) {
-    const events = trace.events.map((event, index) => ({ ...event, ...event.what, id: index, event: index, text: sentence(trace, event) }));
+    const events = trace.events.map((event, index) => ({
+      ...event,
+      ...event.what,
+      id: index,
+      event: index,
+      text: sentence(trace, event),
+    }));
     const losses = trace.messages.flatMap(({ fate, label, to, cause, sent }, message) =>
-      fate.kind in FATES ? { kind: "lost", id: `${cause} ${to} ${label}`, event: cause, at: sent, message, text: `${label} to ${trace.nodes[to]} ${FATES[fate.kind]}` } : [],
+      fate.kind in FATES
+        ? {
+            kind: "lost",
+            id: `${cause} ${to} ${label}`,
+            event: cause,
+            at: sent,
+            message,
+            text: `${label} to ${trace.nodes[to]} ${FATES[fate.kind]}`,
+          }
+        : [],
     );
     return [...events.filter(({ text }) => text), ...losses].sort((a, b) => a.event - b.event);
   }
@@ -38,16 +64,22 @@
   // What has happened between two moments, in words.
   function news(before, moment) {
     const known = new Set(rows(before.trace).map(({ id }) => id));
-    const told = rows(moment.trace).filter(({ id }) => !known.has(id)).slice(-3).map(({ text }) => `${text}.`);
+    const told = rows(moment.trace)
+      .filter(({ id }) => !known.has(id))
+      .slice(-3)
+      .map(({ text }) => `${text}.`);
     return (before.events === moment.events || !told.length ? moment.note : told.join(" ")) || `It is now ${time(moment.now)}.`;
   }
 
   function graph(trace, shown) {
-    const lane = Math.min(30, 120 / trace.nodes.length), height = ROW * (shown.length + 1);
-    const x = (node) => lane * (node + 0.5), y = (row) => ROW * (row + 0.5);
+    const lane = Math.min(30, 120 / trace.nodes.length),
+      height = ROW * (shown.length + 1);
+    const x = (node) => lane * (node + 0.5),
+      y = (row) => ROW * (row + 0.5);
     // A message that has not arrived ends on its way, in a cross or an envelope.
     const arrow = ({ from, to, cause }, row, kind) => {
-      const start = y(shown.findIndex(({ id }) => id === cause)), end = x(to) + (kind === "deliver" ? 0 : Math.sign(from - to) * lane * 0.4);
+      const start = y(shown.findIndex(({ id }) => id === cause)),
+        end = x(to) + (kind === "deliver" ? 0 : Math.sign(from - to) * lane * 0.4);
       const tip = { lost: "m-4-4l8 8m0-8l-8 8", flying: "m-6-4h12v9h-12zl6 5l6-5" }[kind];
       return [
         make("path", { class: `play-arrow play-is-${kind} ${hue(from)}`, d: `M${x(from)} ${start}L${end} ${y(row)}` }),
@@ -59,15 +91,27 @@
       { width: lane * trace.nodes.length, height, "aria-hidden": "true" },
       ...trace.nodes.map((_, node) => make("path", { class: `play-lane ${hue(node)}`, d: `M${x(node)} 0V${height}` })),
       ...shown.flatMap(({ message, kind }, row) => (message === undefined ? [] : arrow(trace.messages[message], row, kind))),
-      ...trace.messages.filter(({ fate }) => fate.kind === "in-flight").flatMap((message) => arrow(message, shown.length, "flying")),
-      ...shown.map(({ node, kind }, row) => Number.isInteger(node) && make("circle", { class: `play-dot play-is-${kind} ${hue(node)}`, cx: x(node), cy: y(row), r: 4 })),
+      ...trace.messages
+        .filter(({ fate }) => fate.kind === "in-flight")
+        .flatMap((message) => arrow(message, shown.length, "flying")),
+      ...shown.map(
+        ({ node, kind }, row) =>
+          Number.isInteger(node) &&
+          make("circle", { class: `play-dot play-is-${kind} ${hue(node)}`, cx: x(node), cy: y(row), r: 4 }),
+      ),
     );
   }
 
   // A click on a row calls `visit` with the index of its event.
   function timeline({ trace, now }, visit) {
     const shown = rows(trace).slice(-ROWS);
-    const lines = shown.map(({ text, at, kind, event }) => make("li", { class: `play-is-${kind}`, title: `${time(at)}: ${text}. Click to go back here.`, onclick: () => visit(event) }, text));
+    const lines = shown.map(({ text, at, kind, event }) =>
+      make(
+        "li",
+        { class: `play-is-${kind}`, title: `${time(at)}: ${text}. Click to go back here.`, onclick: () => visit(event) },
+        text,
+      ),
+    );
     return [graph(trace, shown), make("ol", {}, ...lines, make("li", { class: "play-is-now" }, `now: ${time(now)}`))];
   }
 

@@ -5,13 +5,25 @@
   const STOPPED = "`cargo checker play` has stopped. Run it again to get a new page.";
   const notice = document.querySelector(".play-notice");
 
-  const post = (path, body) => fetch(path, { method: "POST", body }).then((response) => response.text(), () => Promise.reject(new Error(STOPPED)));
+  const post = (path, body) =>
+    fetch(path, { method: "POST", body }).then(
+      (response) => response.text(),
+      () => Promise.reject(new Error(STOPPED)),
+    );
   const call = async (path, body) => decode(await post(path, body));
 
   // The best scenario to begin with has clients, fits on the screen, and allows many kinds of faults.
   function appeal({ game: { about, deck } }) {
     const { loss, duplication, delay, crashes } = about.faults;
-    return 10 * (deck.length > 0) - 10 * (about.names.length > 5) + loss + duplication + (delay > 0) + 2 * (crashes > 0) - about.names.length / 10;
+    return (
+      10 * (deck.length > 0) -
+      10 * (about.names.length > 5) +
+      loss +
+      duplication +
+      (delay > 0) +
+      2 * (crashes > 0) -
+      about.names.length / 10
+    );
   }
 
   async function keep(board) {
@@ -25,18 +37,22 @@
     const exercise = await call("build");
     document.title = `${exercise.id} · You are the network`;
     document.querySelector(".fl-kicker").textContent = `${exercise.id} · reload this page after you change your code`;
-    for (const scenario of exercise.scenarios) scenario.game = await Game.of((question) => post(`ask/${scenario.test}`, question));
+    for (const scenario of exercise.scenarios)
+      scenario.game = await Game.of((question) => post(`ask/${scenario.test}`, question));
     // Scenarios that only call functions have no network.
     const scenarios = exercise.scenarios.filter(({ game }) => game.about.names.length > 0);
-    const options = scenarios.map(({ test, title, game }) => make("option", { value: test }, `${title} (${game.about.names.length} nodes)`));
-    const select = make("select", { onchange: () => ((location.hash = `scenario=${select.value}`)) }, ...options);
+    const options = scenarios.map(({ test, title, game }) =>
+      make("option", { value: test }, `${title} (${game.about.names.length} nodes)`),
+    );
+    const select = make("select", { onchange: () => (location.hash = `scenario=${select.value}`) }, ...options);
     const board = new Board(document.querySelector(".play"), make("label", { class: "play-choice" }, "Scenario", select));
     document.addEventListener("keydown", (event) => event.target === document.body && board.key(event));
 
     const open = () =>
       board.act(async () => {
         const wanted = location.hash ? Object.fromEntries(new URLSearchParams(location.hash.slice(1))) : exercise.start;
-        const { test, game, failed } = scenarios.find(({ test }) => test === wanted.scenario) ?? scenarios.toSorted((a, b) => appeal(b) - appeal(a))[0];
+        const { test, game, failed } =
+          scenarios.find(({ test }) => test === wanted.scenario) ?? scenarios.toSorted((a, b) => appeal(b) - appeal(a))[0];
         const failure = () => call(`failure/${test}`);
         await game.start(wanted.plan ?? (wanted.at && (await failure())), Number(wanted.at ?? 0));
         select.value = test;

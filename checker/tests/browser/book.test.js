@@ -236,8 +236,7 @@ test("play: the three tasks end as their page says, and not with the correct des
     await click(board, ...steps, ...(task === 2 ? [/Deliver .*n2 to n1/] : []));
     assert.equal(await verdict(board), "failed");
     assert.equal(await board.locator(".play-caveat").count(), 0);
-    await board.getByRole("combobox").selectOption({ label: "correct" });
-    await click(board, ...steps);
+    await click(board, /Try the correct design/, ...steps);
     assert.equal(await verdict(board), "holds");
   }
   assert.equal(await overflow(page), 0);
@@ -261,9 +260,11 @@ test("play: the board shows how, and without WebAssembly the recording does", as
 // `verify` makes sure that the recordings are what the simulator does now.
 test("play: the committed module repeats the recorded runs; if not, run `cargo checker record`", async () => {
   const { Game, decode, suiteIn } = Faultline;
-  const { page, close } = await opened("print.html", { javaScriptEnabled: false });
+  const tags = readFileSync(join(BOOK, "print.html"), "utf8").match(/<div class="play-place"[^>]*>/g);
+  const page = await browser.newPage();
+  await page.setContent(tags.join("</div>"));
   const places = await page.locator(".play-place").evaluateAll((all) => all.map(({ dataset }) => ({ ...dataset })));
-  await close();
+  await page.close();
   const module = await WebAssembly.compile(readFileSync(join(BOOK, places[0].module)));
   for (const { wrong, right, plan, recording } of places) {
     const end = async (name) => (await Game.of(suiteIn(module, name))).look(decode(plan), {});

@@ -23,7 +23,11 @@ const PLANTED = SOLUTION.replace(SYNC, `ctx.send(PRIMARY, Message::Have { number
 // A course with one exercise. It has the real checker in the same place, so cargo finds everything else compiled.
 const course = mkdtempSync(join(tmpdir(), "faultline-"));
 const exercise = join(course, "exercises/replication/planted");
-const options = { cwd: course, encoding: "utf8", env: { ...process.env, CARGO_TARGET_DIR: join(ROOT, "target"), DISPLAY: "", WAYLAND_DISPLAY: "" } };
+const options = {
+  cwd: course,
+  encoding: "utf8",
+  env: { ...process.env, CARGO_TARGET_DIR: join(ROOT, "target"), DISPLAY: "", WAYLAND_DISPLAY: "" },
+};
 const edit = (file, change) => writeFileSync(file, change(readFileSync(file, "utf8")));
 const write = (code) => writeFileSync(join(exercise, "src/lib.rs"), code);
 const shell = (command) => spawnSync(command, { ...options, shell: true });
@@ -34,11 +38,18 @@ before(async () => {
   for (const file of ["Cargo.toml", "Cargo.lock", ".cargo"]) cpSync(join(ROOT, file), join(course, file), { recursive: true });
   symlinkSync(join(ROOT, "checker"), join(course, "checker"));
   cpSync(join(ROOT, "exercises/replication/primary-backup"), exercise, { recursive: true });
-  edit(join(course, "Cargo.toml"), (text) => text.replace(/^members = \[[^\]]*\]/m, 'members = ["checker/play", "exercises/*/*"]').replace(/^default-members.*/m, ""));
-  edit(join(exercise, "Cargo.toml"), (text) => text.replace('"primary-backup"', '"planted"').replace("[lib]", '[lib]\nname = "primary_backup"'));
+  edit(join(course, "Cargo.toml"), (text) =>
+    text.replace(/^members = \[[^\]]*\]/m, 'members = ["checker/play", "exercises/*/*"]').replace(/^default-members.*/m, ""),
+  );
+  edit(join(exercise, "Cargo.toml"), (text) =>
+    text.replace('"primary-backup"', '"planted"').replace("[lib]", '[lib]\nname = "primary_backup"'),
+  );
   edit(join(exercise, "exercise.toml"), (text) => text.replace(/^page = .*/m, ""));
   writeFileSync(join(exercise, "stub.rs"), "");
-  writeFileSync(join(course, "course.toml"), 'format = 1\ntitle = "T"\nedition = "students"\n[[chapter]]\nid = "replication"\ntitle = "R"\nexercises = ["planted"]\n');
+  writeFileSync(
+    join(course, "course.toml"),
+    'format = 1\ntitle = "T"\nedition = "students"\n[[chapter]]\nid = "replication"\ntitle = "R"\nexercises = ["planted"]\n',
+  );
   write(PLANTED);
   browser = await chromium.launch({ executablePath: CHROMIUM, args: ["--no-sandbox", "--disable-gpu"] });
 });
@@ -49,7 +60,8 @@ after(async () => {
 });
 
 async function serve(command) {
-  const server = spawn("cargo", command.split(" ").slice(1), options), ended = once(server, "exit");
+  const server = spawn("cargo", command.split(" ").slice(1), options),
+    ended = once(server, "exit");
   servers.push(server);
   let complaints = "";
   server.stderr.on("data", (text) => (complaints += text));
@@ -63,9 +75,18 @@ async function opened(url) {
   return { page, board: page.locator(".play"), news: () => page.locator(".play-news").innerText() };
 }
 
+test("an exercise without nodes is refused", () => {
+  const { status, stderr } = spawnSync("cargo", ["--quiet", "checker", "play", "hash-ring"], { ...options, cwd: ROOT });
+  const told = "error: you write no nodes in `hash-ring`, so there is no network to play\n";
+  assert.deepEqual([status, stderr], [2, `${told}Choose another exercise from \`cargo checker list\`.\n`]);
+});
+
 test("only this machine reaches the page, and only with its address; a closed terminal ends it", async () => {
   const { server, url, ended } = await serve("cargo checker play planted");
-  const status = (url, headers) => new Promise((done) => get(url, { headers }, (response) => done(response.resume().statusCode)).on("error", ({ code }) => done(code)));
+  const status = (url, headers) =>
+    new Promise((done) =>
+      get(url, { headers }, (response) => done(response.resume().statusCode)).on("error", ({ code }) => done(code)),
+    );
   assert.equal(await status(url), 200);
   assert.equal(await status(new URL("/", url)), 404);
   assert.equal(await status(new URL(`/${"0".repeat(32)}/`, url)), 404);
@@ -91,7 +112,7 @@ test("the picture of a failure leads into the game at its cursor", async () => {
   await page.keyboard.press("p");
   assert.equal(await verdict(board), "doomed");
   assert.equal(await board.locator(".play-is-down").count(), 1);
-  await click(board, /Let it happen/);
+  await click(board, /Skip to the end/);
   assert.equal(await verdict(board), "failed");
   server.kill();
   await ended;

@@ -20,29 +20,52 @@ const exercises = readdirSync(join(ROOT, "exercises"), { recursive: true })
   .filter((path) => path.endsWith("exercise.toml") && read(ROOT, "exercises", path).includes('kind = "node"'))
   .map(dirname);
 const packages = exercises.flatMap((folder) => ["-p", read(ROOT, "solutions", folder, "Cargo.toml").match(/name = "(.*)"/)[1]]);
-const built = execFileSync("cargo", ["test", "--quiet", "--no-run", "--message-format=json", ...packages], { cwd: ROOT, encoding: "utf8" }).trim().split("\n").map(JSON.parse);
+const built = execFileSync("cargo", ["test", "--quiet", "--no-run", "--message-format=json", ...packages], {
+  cwd: ROOT,
+  encoding: "utf8",
+})
+  .trim()
+  .split("\n")
+  .map(JSON.parse);
 
 // Every possible step, with the kind of event that it must cause at which node. Likelier steps are there more than once.
 function steps(game) {
   const { pending, nodes } = game.moment;
   const messages = pending.filter(({ kind }) => kind === "message");
-  const deliveries = messages.map((event) => [game.happen(event), ({ trace }) => trace.messages[event.message].fate.kind !== "in-flight"]);
+  const deliveries = messages.map((event) => [
+    game.happen(event),
+    ({ trace }) => trace.messages[event.message].fate.kind !== "in-flight",
+  ]);
   const count = (change) => (moment) => moment.pending.length === pending.length + change;
-  const causes = (kind, at) => ({ trace }, before) => trace.events.slice(before.trace.events.length).some(({ node, what }) => node === at && what.kind === kind);
+  const causes =
+    (kind, at) =>
+    ({ trace }, before) =>
+      trace.events.slice(before.trace.events.length).some(({ node, what }) => node === at && what.kind === kind);
   const groups = [
     ...Array(4).fill(deliveries),
     ...Array(2).fill(nodes.flatMap((_, node) => game.requests(node).map((step) => [step, causes("request", node)]))),
-    messages.flatMap((event) => [[game.lose(event), count(-1)], [game.duplicate(event), count(1)]]),
-    pending.filter(({ kind }) => kind === "timer").map((event) => [game.happen(event), (moment, before) => moment.checking || causes("timer", event.node)(moment, before)]),
+    messages.flatMap((event) => [
+      [game.lose(event), count(-1)],
+      [game.duplicate(event), count(1)],
+    ]),
+    pending
+      .filter(({ kind }) => kind === "timer")
+      .map((event) => [game.happen(event), (moment, before) => moment.checking || causes("timer", event.node)(moment, before)]),
     nodes.flatMap(({ state }, node) =>
-      state === null ? [[game.restart(node), causes("restart", node)]] : [[game.crash(node, "now"), causes("crash", node)], [game.crash(node, "before"), ({ nodes }) => nodes[node].doomed]],
+      state === null
+        ? [[game.restart(node), causes("restart", node)]]
+        : [
+            [game.crash(node, "now"), causes("crash", node)],
+            [game.crash(node, "before"), ({ nodes }) => nodes[node].doomed],
+          ],
     ),
     [[game.next(), (moment, before) => moment.events === before.events + 1]],
   ];
   return groups.map((group) => group.filter(([{ why }]) => !why)).filter((group) => group.length);
 }
 
-const past = ({ trace }) => trace.events.map(({ at, node, what }) => `${at} ${node} ${what.kind} ${trace.messages[what.message]?.contents}`);
+const past = ({ trace }) =>
+  trace.events.map(({ at, node, what }) => `${at} ${node} ${what.kind} ${trace.messages[what.message]?.contents}`);
 
 test("numbers keep all 64 bits", () => {
   const text = '{"a":18446744073709551615,"b":"\\"18446744073709551615","c":[-9223372036854775807,1.5]}';
@@ -51,10 +74,15 @@ test("numbers keep all 64 bits", () => {
 
 assert.ok(exercises.length > 0);
 for (const folder of exercises) {
-  const { executable } = built.find(({ executable, manifest_path }) => executable && manifest_path.endsWith(join(folder, "Cargo.toml")));
+  const { executable } = built.find(
+    ({ executable, manifest_path }) => executable && manifest_path.endsWith(join(folder, "Cargo.toml")),
+  );
   for (const [, scenario] of read(ROOT, "exercises", folder, "exercise.toml").matchAll(/^test = "(\w+)"/gm))
     test(`${folder}: ${scenario}`, async () => {
-      const run = (variable, text) => (writeFileSync(file, text), spawnSync(executable, ["--exact", scenario], { env: { [variable]: file } }));
+      const run = (variable, text) => (
+        writeFileSync(file, text),
+        spawnSync(executable, ["--exact", scenario], { env: { [variable]: file } })
+      );
       const game = await Game.of((question) => (run("FAULTLINE_PROBE", question), read(file)));
       if (!game.about.names.length) return;
       let seed = Number(process.env.SEED ?? 1) * 1000 + scenario.length;
@@ -62,12 +90,20 @@ for (const folder of exercises) {
       await game.start();
       assert.ok(steps(game).length > 0, "there is a first step");
       for (let taken = 0; taken < STEPS && steps(game).length; taken++) {
-        assert.ok(!game.moment.failure || game.excesses.length, `the solution is blamed: ${game.moment.failure?.text}\n${encode(game.moment.plan)}`);
-        const before = game.moment, [step, hasHappened] = pick(pick(steps(game)));
+        assert.ok(
+          !game.moment.failure || game.excesses.length,
+          `the solution is blamed: ${game.moment.failure?.text}\n${encode(game.moment.plan)}`,
+        );
+        const before = game.moment,
+          [step, hasHappened] = pick(pick(steps(game)));
         await step.take();
         assert.deepEqual(past(game.moment).slice(0, before.trace.events.length), past(before), "a step leaves the past alone");
         assert.ok(game.moment.ended || hasHappened(game.moment, before), `step ${taken} does what it says: ${hasHappened}`);
       }
-      assert.equal(run("FAULTLINE_PLAN", encode(game.moment.plan)).status !== 0, game.moment.failure !== null, "the replay has the same verdict");
+      assert.equal(
+        run("FAULTLINE_PLAN", encode(game.moment.plan)).status !== 0,
+        game.moment.failure !== null,
+        "the replay has the same verdict",
+      );
     });
 }

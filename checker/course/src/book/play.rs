@@ -26,9 +26,12 @@ pub fn is_playable(run: &Reference) -> bool {
 /// The HTML of the place. `plan` breaks the wrong implementation. `recording` shows that run until the board replaces it.
 pub fn place(run: &Reference, task: Option<&str>, plan: &str, recording: &str) -> String {
     let [wrong, right] = exports(run);
+    // Without a task, it follows a question, and must not give the answer away.
+    let open = if task.is_some() { " open" } else { "" };
     format!(
         "<div class=\"play-place\" data-module=\"{MODULE}\" data-wrong=\"{wrong}\" data-right=\"{right}\" \
-         data-recording=\"{}\" data-bug=\"{}\" data-task=\"{}\" data-plan=\"{}\">\n{recording}</div>\n",
+         data-recording=\"{}\" data-bug=\"{}\" data-task=\"{}\" data-plan=\"{}\">\n\
+         <details{open}><summary>A recorded run with a bug</summary>\n{recording}</details></div>\n",
         run.file(),
         run.slug().unwrap_or_default().replace('-', " "),
         html(task.unwrap_or_default()),
