@@ -104,6 +104,8 @@
       const focused = this.root.contains(document.activeElement) && document.activeElement;
       Object.assign(this.root.dataset, { verdict, step: index });
       fill(this.promises, ...this.promiseLines());
+      const states = () => [...this.nodes.querySelectorAll(".play-state")];
+      const scrolled = states().map(({ scrollTop }) => scrollTop);
       fill(this.nodes, ...moment.nodes.map((_, node) => this.card(node, before ?? moment)));
       fill(this.news, before ? news(before, moment) : this.opening());
       fill(this.outcome, ...this.outcomeLines());
@@ -115,9 +117,10 @@
       );
       this.drawBar();
       this.timeline.scrollTop = this.timeline.scrollHeight;
-      for (const state of this.nodes.querySelectorAll(".play-state")) {
+      for (const [node, state] of states().entries()) {
         const top = state.querySelector("mark")?.offsetTop;
-        if (top > state.clientHeight - 20) state.scrollTop = top - 24;
+        if (top === undefined) state.scrollTop = scrolled[node] ?? 0;
+        else if (top > state.clientHeight - 20) state.scrollTop = top - 24;
       }
       if (focused && !focused.isConnected) this.refocus(focused.dataset.id);
       if (before && before === this.shown) this.animate(before, moment);
@@ -187,57 +190,68 @@
     }
 
     card(node, before) {
-      const { game } = this,
-        { nodes, trace, busy } = game.moment,
-        { names, faults } = game.about;
+      const { nodes } = this.game.moment;
+      const { names } = this.game.about;
       const isDown = nodes[node].state === null;
       const status =
-        (isDown && "down") || (nodes[node].doomed && "crashes at its next sync") || (game.isPaused(node) && "paused");
-      const id = { "data-id": `power ${node}` },
-        isOpen = this.menu === node;
-      const mayCrash = faults.crashes > 0 && (faults.crashOf?.includes(node) ?? true);
-      const crashes = Object.entries(CRASHES).map(([when, text]) => this.button(text, game.crash(node, when), id));
-      const power = isDown
-        ? this.button("Restart", game.restart(node), id)
-        : (mayCrash || !this.isBrief) &&
-          this.button(
-            "Crash…",
-            { why: game.crash(node, "now").why, take: () => (this.menu = isOpen ? null : node) },
-            { ...id, "aria-label": `Crash ${names[node]}`, "aria-expanded": String(isOpen) },
-          );
-      const requests = game
-        .requests(node)
-        .map((request, index) =>
-          this.button(request.label, request, {
-            class: "play-main",
-            "data-id": `ask ${node} ${index}`,
-            "aria-label": `Send ${request.label} to ${names[node]}`,
-          }),
-        );
-      const call = trace.calls.findLast((call) => call.node === node);
-      const latest = [...new Set(busy)].map((client) => trace.calls.findLast((call) => call.client === client));
-      const waiting = latest.filter((call) => call?.node === node && !call.response);
+        (isDown && "down") || (nodes[node].doomed && "crashes at its next sync") || (this.game.isPaused(node) && "paused");
       return make(
         "div",
         { class: `play-node ${hue(node)}${isDown ? " play-is-down" : ""}`, role: "group", "aria-label": names[node] },
-        part(
-          "head",
-          this.name(node),
-          make("em", {}, status || (waiting.length > 1 && `${waiting.length} clients wait`)),
-          power,
-          isOpen && part("menu", ...crashes, make("small", {}, "A sync makes writes to the disk safe.")),
-        ),
-        part(
-          "requests",
-          ...requests,
-          call &&
-            part(
-              "call",
-              `${call.request} → `,
-              call.response ? make("b", {}, call.response) : make("em", {}, waiting.includes(call) ? "waiting…" : "no answer"),
-            ),
-        ),
+        part("head", this.name(node), make("em", {}, status), ...this.powerButtons(node, isDown)),
+        part("requests", ...this.requestButtons(node), this.latestCall(node)),
         part("state", ...stateLines(nodes[node], before.nodes[node], names)),
+      );
+    }
+
+    // A button that opens a menu, and the menu if it is open.
+    dropdown(text, label, why, items) {
+      const isOpen = this.menu === label;
+      const attributes = { "data-id": label, "aria-label": label, "aria-expanded": String(isOpen) };
+      return [
+        this.button(text, { why, take: () => (this.menu = !isOpen && label) }, attributes),
+        isOpen && part("menu", ...items()),
+      ];
+    }
+
+    powerButtons(node, isDown) {
+      const { game } = this;
+      const { crashes, crashOf } = game.about.faults;
+      const label = `Crash ${game.about.names[node]}`;
+      if (isDown) return [this.button("Restart", game.restart(node), { "data-id": label })];
+      if (this.isBrief && (!crashes || crashOf?.includes(node) === false)) return [];
+      return this.dropdown("Crash…", label, game.crash(node, "now").why, () => [
+        ...Object.entries(CRASHES).map(([when, text]) => this.button(text, game.crash(node, when), { "data-id": label })),
+        make("small", {}, "A sync makes writes to the disk safe."),
+      ]);
+    }
+
+    requestButtons(node) {
+      const name = this.game.about.names[node];
+      const all = this.game.requests(node);
+      const button = (request, index) =>
+        this.button(request.label, request, {
+          class: "play-main",
+          "data-id": `ask ${node} ${index}`,
+          "aria-label": `Send ${request.label} to ${name}`,
+        });
+      const suggested = all.filter(({ isSuggested }) => isSuggested).map(button);
+      if (suggested.length === all.length) return suggested;
+      return [...suggested, ...this.dropdown("…", `All requests for ${name}`, this.game.over, () => all.map(button))];
+    }
+
+    latestCall(node) {
+      const { trace, busy } = this.game.moment;
+      const call = trace.calls.findLast((call) => call.node === node);
+      if (!call) return null;
+      const latest = [...new Set(busy)].map((client) => trace.calls.findLast((call) => call.client === client));
+      const waiting = latest.filter((call) => call?.node === node && !call.response);
+      const silence = waiting.includes(call) ? `${waiting.length > 1 ? `${waiting.length} are ` : ""}waiting…` : "no answer";
+      return part(
+        "call",
+        make("span", {}, call.request),
+        "→",
+        call.response ? make("b", {}, call.response) : make("em", {}, silence),
       );
     }
 
@@ -297,7 +311,7 @@
           button("Lose", game.lose(event), { "aria-keyshortcuts": "x" }),
           button("Duplicate", game.duplicate(event), { "aria-keyshortcuts": "d" }),
         ),
-        make("code", {}, ...messageParts(event.contents, names), event.isCopy && make("em", {}, " duplicate")),
+        make("code", {}, ...messageParts(event, names), event.isCopy && make("em", {}, " duplicate")),
       );
     }
 

@@ -49,6 +49,9 @@
     return answer;
   };
 
+  // Workloads also try zero, huge numbers and strange names, which make poor examples.
+  const isOdd = ({ text }) => /\d{10}|""|[@#]|:0\}$/.test(text);
+
   // What a request is about: its first value, such as a key or the number of a trip.
   const subject = (request) => encode(request).match(/:\[?(\d+|"[^"]*")/)?.[1];
 
@@ -66,8 +69,8 @@
       earlier.some(({ kind, subject }) => kind !== card.kind && subject && subject === card.subject);
     const standAlone = workloads.flatMap((cards) => cards.filter((card, index) => !refersBack(card, cards.slice(0, index))));
     const distinct = (cards, key) => [...new Map(cards.map((card) => [card[key], card])).values()];
-    const oddities = (cards) => cards.filter(({ text }) => /\d{10}|""|:0\}$/.test(text)).length;
-    const worth = (cards) => 100 * distinct(cards, "kind").length + distinct(cards, "text").length - 5 * oddities(cards);
+    const worth = (cards) =>
+      100 * distinct(cards, "kind").length + distinct(cards, "text").length - 5 * cards.filter(isOdd).length;
     return distinct(workloads.toSorted((a, b) => worth(b) - worth(a))[0], "text").map((card) => ({
       ...card,
       repeats: workloads.some((cards) => cards.filter(({ text }) => text === card.text).length > 1),
@@ -280,7 +283,8 @@
       const { pending, now } = this.moment;
       const node = event.to ?? event.node;
       if (this.isPaused(node)) return { why: `The scenario has paused ${this.about.names[node]}. Press Next to let time pass.` };
-      if (event === pending[0] && (event.at <= Math.max(event.earliest, now + TICK) || this.powerless)) return this.inOrder(event);
+      if (event === pending[0] && (event.at <= Math.max(event.earliest, now + TICK) || this.powerless))
+        return this.inOrder(event);
       const earlier =
         event.kind === "timer" &&
         pending.find(({ kind, node, earliest }) => kind === "timer" && node === event.node && earliest < event.earliest);
@@ -364,7 +368,7 @@
       };
     }
 
-    // The requests that a client can send to this node: of each kind, those that were used least.
+    // The requests that a client can send to this node. Of each kind, the one that was used least is suggested.
     requests(node) {
       const { plan, busy, checking, nodes } = this.moment;
       const cards = this.deck
@@ -375,14 +379,10 @@
         }))
         .filter(({ routes }) => routes.length);
       const subjects = plan.operations.map(({ request }) => subject(request));
-      const kinds = [...new Set(cards.map(({ kind }) => kind))];
-      const offered = kinds.flatMap((kind) =>
-        cards
-          .filter((card) => card.kind === kind)
-          .sort((a, b) => a.used - b.used)
-          .slice(0, kinds.length > 2 ? 1 : 2),
-      );
-      return offered.map(({ label, request, routes, used, repeats, isFollowUp }) => {
+      const ranked = cards.toSorted((a, b) => isOdd(a) - isOdd(b) || a.used - b.used);
+      cards.sort((a, b) => a.kind.localeCompare(b.kind));
+      return cards.map(({ kind, label, request, routes, used, repeats, isFollowUp }) => {
+        const isSuggested = ranked.find((card) => card.kind === kind).request === request;
         // A node that serves several clients can serve one more.
         const clients = [...new Set(routes.map(({ client }) => client))];
         if (clients.length > 1) clients.push(Math.max(...clients, ...busy) + 1);
@@ -394,7 +394,12 @@
           (isFollowUp && !subjects.includes(subject(request)) && `${label} refers to a request that you have not sent yet.`) ||
           (used > 0 && !repeats && `${label} can be sent only once in this scenario. Start over to send it again.`) ||
           (client === undefined && "This client is still waiting for an answer. Deliver messages until it gets one.");
-        return { label, why, take: () => this.only((plan, at) => plan.operations.push({ client, node, at, request })) };
+        return {
+          label,
+          isSuggested,
+          why,
+          take: () => this.only((plan, at) => plan.operations.push({ client, node, at, request })),
+        };
       });
     }
   }

@@ -87,10 +87,17 @@
   }
 
   // The name of a message, and its fields with their names.
-  function messageParts(text, names) {
-    const [message] = values(text, names);
-    if (!message?.open) return [make("b", {}, text)];
-    return [make("b", {}, message.head), " ", ...body(message, (item) => marked(item, item)).slice(1, -1)];
+  function messageParts({ contents, label }, names) {
+    const [message] = values(contents, names);
+    if (!message?.open) return [make("b", {}, contents)];
+    // If all messages share a wrapper, the label begins with the name of what is inside.
+    const inner = message.items.find(({ head }) => head === label.match(/\w*/)[0] && head !== message.head);
+    const items = message.items.flatMap((item) => (item === inner ? (item.items ?? []) : item));
+    return [
+      make("b", {}, (inner ?? message).head),
+      " ",
+      ...body({ ...message, items }, (item) => marked(item, item)).slice(1, -1),
+    ];
   }
 
   // The lines that show a node's memory and disk. `before` is the node one step earlier.

@@ -4,7 +4,7 @@
   const { make, time } = Faultline;
 
   const ROW = 24; // pixels, as in the style sheet
-  const ROWS = 80;
+  const ROWS = 50;
   const SCRIPT = 1000; // the first client that belongs to the scenario's check
 
   const hue = (node) => `play-hue-${node % 6}`;
@@ -68,7 +68,10 @@
       .filter(({ id }) => !known.has(id))
       .slice(-3)
       .map(({ text }) => `${text}.`);
-    return (before.events === moment.events || !told.length ? moment.note : told.join(" ")) || `It is now ${time(moment.now)}.`;
+    return (
+      (before.events === moment.events || !told.length ? moment.note : told.join(" ")) ||
+      `${moment.ended ? "The run ends at" : "It is now"} ${time(moment.now)}.`
+    );
   }
 
   function graph(trace, shown) {
