@@ -125,8 +125,7 @@
       const [, exercise, scenario, at] = command.match(/play (\S+) --scenario (\S+) --at (\d+)/);
       try {
         await new Promise((onload, onerror) => document.head.append(Object.assign(make("script", { src: `${exercise}-play.js?${Date.now()}` }), { onload, onerror })));
-        await fetch(window.faultlinePlaysAt, { mode: "no-cors" });
-        location.href = `${window.faultlinePlaysAt}#scenario=${scenario}&at=${at}`;
+        location.assign(`${window.faultlinePlaysAt}#scenario=${scenario}&at=${at}`);
       } catch {
         const copied = await navigator.clipboard?.writeText(command).then(() => true, () => false);
         this.now.replaceChildren(`Your nodes are not running yet. Run this command${copied ? ", which is now on your clipboard" : ""}: `, make("code", {}, command));
