@@ -14,12 +14,13 @@ use crate::examine::{Experiment, Order, Which, examine, trace};
 use crate::orders::{self, Orders};
 use crate::plan::{PLAN_FORMAT, Plan};
 use crate::record::{
-    Effort, JOURNAL_VARIABLE, Line, MEMORY_VARIABLE, PLAN_VARIABLE, RECORD_FORMAT, SECRET_VARIABLE,
-    SEED_VARIABLE, SEEDS_VARIABLE, TOKEN_VARIABLE, TRACE_VARIABLE, UNSHRUNK_VARIABLE, Verdict,
+    Effort, JOURNAL_VARIABLE, Line, MEMORY_VARIABLE, PLAN_VARIABLE, PROBE_VARIABLE, RECORD_FORMAT,
+    SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE, TOKEN_VARIABLE, TRACE_VARIABLE,
+    UNSHRUNK_VARIABLE, Verdict,
 };
 use crate::trace::Trace;
 use crate::world::{Announcement, Journal};
-use crate::{cut, memory, pulse, salt::Salt};
+use crate::{cut, memory, probe, pulse, salt::Salt};
 
 /// The salt for all seeds if there is no secret. It never changes, so the same code always gets the same verdict.
 pub(crate) const USUAL_SALT: Salt = Salt::Open(0x0fa1_71f1_e000_0001);
@@ -41,25 +42,40 @@ pub(crate) fn scenario_name() -> String {
 /// Examines the scenario and reports the result: in the record file if there is one, and with a panic if the promise
 /// was broken, like any test.
 pub(crate) fn conclude(experiment: &dyn Experiment) {
+    // A browser only asks questions. Returning here keeps the search out of the book's module.
+    if cfg!(target_family = "wasm") {
+        #[cfg(target_family = "wasm")]
+        probe::answer_host(experiment);
+        return;
+    }
+    let scenario = &experiment.settings().scenario;
     let judge = |order: &Order, reporter: Reporter| {
         let journal = reporter
             .journal_after
             .map(|after| (after, reporter.record.clone().journal()));
         examine(experiment, order, &mut reporter.progress(), journal)
     };
-    report(&experiment.settings().scenario, judge, |order| {
+    report(scenario, Some(experiment), judge, |order| {
         trace(experiment, order)
     });
 }
 
-/// Reports the verdict of `judge`. If the scenario passes and a trace is wanted, it comes from `passing`.
+/// Reports the verdict of `judge`. If the scenario passes and a trace is wanted, it comes from `passing`. If `play`
+/// asks a question instead, `playable` answers it.
 pub(crate) fn report(
     scenario: &str,
+    playable: Option<&dyn Experiment>,
     judge: impl FnOnce(&Order, Reporter) -> (Verdict, Effort),
     passing: impl FnOnce(&Order) -> Option<Trace>,
 ) {
     let (orders, record) = Orders::take(scenario);
     memory::limit(orders.number(MEMORY_VARIABLE).unwrap_or(USUAL_MEMORY));
+    if let Some((file, experiment)) = orders.path(PROBE_VARIABLE).zip(playable) {
+        let question = std::fs::read_to_string(&file).unwrap_or_default();
+        // If this fails, the answer is missing, which its reader will notice.
+        let _ = std::fs::write(file, probe::answer(experiment, &question));
+        return;
+    }
     let record = Record::new(record);
     let token = orders.get(TOKEN_VARIABLE).unwrap_or_default();
     record.write(&Line::Started {

@@ -68,7 +68,7 @@ impl Task {
             };
             (verdict, effort)
         };
-        harness::report(&self.scenario, examine, |_| None);
+        harness::report(&self.scenario, None, examine, |_| None);
     }
 
     /// Returns the verdict of `judge`, even if the learner's code panics in it. A panic with a [`Miss`] is that miss.
@@ -97,6 +97,7 @@ impl Task {
             diagram: miss.drawing,
             plan: Plan {
                 format: PLAN_FORMAT,
+                check_at: None,
                 scenario: self.scenario.clone(),
                 random: 0,
                 operations: Vec::new(),

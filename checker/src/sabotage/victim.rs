@@ -101,7 +101,7 @@ impl<'c> Victim<'c> {
     /// Draws a failure, and returns the path of the picture. `None` if there is none; the story is enough then.
     pub fn draw(&self, result: &ScenarioResult) -> Option<PathBuf> {
         let trace = grading::story(&result.outcome)?.trace.as_ref()?;
-        let mut about = grading::about(self.exercise, result)?;
+        let mut about = grading::about(&self.course.root, self.exercise, result)?;
         about.commands.clear();
         for (_, text) in &mut about.told {
             *text = self.with_real_paths(text);

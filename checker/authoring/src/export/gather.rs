@@ -7,10 +7,11 @@ use super::Files;
 use course::problem::{Code, Problem};
 
 /// The packages that learners need. Their manifests and sources are exported.
-pub const PACKAGES: [&str; 4] = [
+pub const PACKAGES: [&str; 5] = [
     "checker",
     "checker/consistency",
     "checker/course",
+    "checker/play",
     "checker/simulator",
 ];
 

@@ -147,6 +147,7 @@ impl Inquiry<'_> {
             random: self.salt.hide(seed),
             operations: self.experiment.draw(operations, seed),
             faults: faults.clone(),
+            check_at: None,
         }
     }
 

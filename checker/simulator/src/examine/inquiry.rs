@@ -382,6 +382,7 @@ impl Inquiry<'_> {
             random: self.salt.part(seed, 10),
             operations: self.experiment.draw(size, self.salt.part(seed, 13)),
             faults: FaultChoice::Given(Vec::new()),
+            check_at: None,
         }
     }
 }

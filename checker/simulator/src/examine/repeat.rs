@@ -29,6 +29,7 @@ pub(super) fn seeded(experiment: &dyn Experiment, salt: Salt, seed: u64) -> Inpu
         random: salt.part(seed, 10),
         operations: experiment.draw(size, salt.part(seed, 11)),
         faults: FaultChoice::Seeded(salt.part(seed, 12)),
+        check_at: None,
     }
 }
 
@@ -38,11 +39,12 @@ pub(super) fn scripted(experiment: &dyn Experiment, salt: Salt) -> Input {
         random: salt.seed(1),
         operations: Vec::new(),
         faults: FaultChoice::Given(experiment.written_plan().unwrap_or_default()),
+        check_at: None,
     }
 }
 
 /// Returns the input of the run of a saved plan, or why the plan cannot be read.
-pub(super) fn planned(experiment: &dyn Experiment, plan: &Plan) -> Result<Input, String> {
+pub(crate) fn planned(experiment: &dyn Experiment, plan: &Plan) -> Result<Input, String> {
     let mut operations = Vec::new();
     for planned in &plan.operations {
         let request = experiment.decode(&planned.request).map_err(|problem| {
@@ -62,5 +64,6 @@ pub(super) fn planned(experiment: &dyn Experiment, plan: &Plan) -> Result<Input,
         random: plan.random,
         operations,
         faults: FaultChoice::Given(plan.faults.clone()),
+        check_at: plan.check_at,
     })
 }
