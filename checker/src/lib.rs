@@ -11,6 +11,7 @@ pub mod color;
 pub mod commands;
 pub mod files;
 pub mod grading;
+pub mod linked;
 mod opener;
 pub mod plan;
 pub mod processes;

@@ -6,12 +6,13 @@
 use std::cell::OnceCell;
 use std::env;
 use std::io;
+use std::path::Path;
 use std::process::Command;
 
 use course::error::{Error, Result};
 use course::exit::Exit;
 
-use crate::cargo::{Call, call};
+use crate::cargo::{Call, Output, call};
 use crate::grading::Event;
 use crate::processes::{block_on, failed};
 use crate::program::meanwhile;
@@ -58,16 +59,8 @@ pub fn enter(room: Room, command: &str) -> Result<Exit> {
         )));
     }
     let arguments = ["build", "--package", package, "--bin", package];
-    // If nothing has to be built, print nothing.
-    let bar = OnceCell::new();
-    let mut output = block_on(call(Call::new(&root, &arguments), &|doing| {
-        let bar = bar.get_or_init(|| {
-            meanwhile(&format!("Building the commands for {}.", room.people()));
-            Bar::new()
-        });
-        bar.take_in(&Event::Cargo(doing));
-    }))??;
-    drop(bar);
+    let building = format!("Building the commands for {}.", room.people());
+    let mut output = build(Call::new(&root, &arguments), &building)?;
     let built = output.packages.remove(package).unwrap_or_default();
     let Some(program) = built.program("bin", package).filter(|_| output.succeeded) else {
         output.packages.insert(package.to_owned(), built);
@@ -75,6 +68,23 @@ pub fn enter(room: Room, command: &str) -> Result<Exit> {
             messages: output.complaints(),
         });
     };
+    hand_over(&program, package)
+}
+
+/// Calls cargo. If it has something to build, prints `building` and shows its progress.
+pub(crate) fn build(wanted: Call, building: &str) -> Result<Output> {
+    let bar = OnceCell::new();
+    block_on(call(wanted, &|doing| {
+        let bar = bar.get_or_init(|| {
+            meanwhile(building);
+            Bar::new()
+        });
+        bar.take_in(&Event::Cargo(doing));
+    }))?
+}
+
+/// Replaces this program with that of `package`, which gets the same arguments.
+pub(crate) fn hand_over(program: &Path, package: &str) -> Result<Exit> {
     let mut program = Command::new(program);
     program.args(env::args_os().skip(1));
     become_it(&mut program).map_err(|error| failed(&format!("start `{package}`"), error))

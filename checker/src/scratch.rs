@@ -57,14 +57,65 @@ impl Workspace {
     /// # Errors
     /// If a file of the course is not TOML or cannot be read; if the scratch folder cannot be written.
     pub fn write(&self, course: &Course, packages: &[Package]) -> Result<()> {
-        let manifest = root_manifest(self, course, packages)?;
-        write_if_changed(&self.root.join("Cargo.toml"), manifest.as_bytes())?;
+        let mut manifest =
+            root_manifest(self, course, packages.iter().map(|package| package.name))?;
+        for package in packages {
+            if !package.is_optimized {
+                not_optimized(&mut manifest, package.name);
+            }
+            write_package(self, course, package)?;
+        }
+        self.write_root(course, &manifest)
+    }
+
+    /// Writes a workspace with one program, whose `src/main.rs` is `main`. It can use all that the exercise's suite can, and
+    /// `libraries`: the name and the folder of each.
+    ///
+    /// # Errors
+    /// Like [`Workspace::write`].
+    pub fn write_program(
+        &self,
+        course: &Course,
+        exercise: &Exercise,
+        name: &str,
+        libraries: &[(&str, &Path)],
+        main: &str,
+    ) -> Result<()> {
+        let mut original = document(&exercise.folder.join("Cargo.toml"), course)?;
+        let mut dependencies = Table::new();
+        for table in ["dependencies", "dev-dependencies"] {
+            let table = original
+                .remove(table)
+                .and_then(|table| table.into_table().ok());
+            dependencies.extend(table.unwrap_or_default());
+        }
+        for (library, folder) in libraries {
+            set(
+                &mut dependencies,
+                library,
+                "path",
+                &folder.to_string_lossy(),
+            );
+        }
+        move_paths(&mut dependencies, &exercise.folder, self, course);
+        let mut manifest = DocumentMut::new();
+        manifest.extend(original.remove_entry("package"));
+        set(&mut manifest, "package", "name", name);
+        manifest.insert("dependencies", Item::Table(dependencies));
+        let folder = self.root.join("packages").join(name);
+        write_if_changed(&folder.join("Cargo.toml"), manifest.to_string().as_bytes())?;
+        write_if_changed(&folder.join("src").join("main.rs"), main.as_bytes())?;
+        self.write_root(course, &root_manifest(self, course, [name].into_iter())?)
+    }
+
+    fn write_root(&self, course: &Course, manifest: &DocumentMut) -> Result<()> {
+        write_if_changed(
+            &self.root.join("Cargo.toml"),
+            manifest.to_string().as_bytes(),
+        )?;
         // Cargo adds the packages' own entries, and removes those that they do not need.
         if let Ok(lock) = fs::read(course.root.join("Cargo.lock")) {
             write_if_changed(&self.root.join("Cargo.lock"), &lock)?;
-        }
-        for package in packages {
-            write_package(self, course, package)?;
         }
         Ok(())
     }
@@ -84,6 +135,19 @@ impl Workspace {
             symlink(&library, &link).ok()?;
         }
         Some(link)
+    }
+
+    /// Waits until no other process has locked the workspace, and locks it until the file is dropped.
+    ///
+    /// # Errors
+    /// If the scratch folder cannot be written.
+    pub fn lock(&self) -> Result<fs::File> {
+        let lock = || {
+            fs::create_dir_all(&self.root)?;
+            let file = fs::File::create(self.root.join("lock"))?;
+            file.lock().map(|()| file)
+        };
+        lock().map_err(|error| failed("lock", error))
     }
 
     /// Calls cargo in the workspace.
@@ -112,7 +176,11 @@ fn document(path: &Path, course: &Course) -> Result<DocumentMut> {
     })
 }
 
-fn root_manifest(home: &Workspace, course: &Course, packages: &[Package]) -> Result<String> {
+fn root_manifest<'a>(
+    home: &Workspace,
+    course: &Course,
+    packages: impl Iterator<Item = &'a str>,
+) -> Result<DocumentMut> {
     let mut manifest = document(&course.root.join("Cargo.toml"), course)?;
     let top = manifest.as_table_mut();
     // A root package does not belong in the scratch workspace.
@@ -125,10 +193,7 @@ fn root_manifest(home: &Workspace, course: &Course, packages: &[Package]) -> Res
     for key in removed {
         top.remove(&key);
     }
-    let members: Array = packages
-        .iter()
-        .map(|package| format!("packages/{}", package.name))
-        .collect();
+    let members: Array = packages.map(|name| format!("packages/{name}")).collect();
     let workspace = top.entry("workspace").or_insert(Item::Table(Table::new()));
     if let Some(workspace) = workspace.as_table_like_mut() {
         workspace.remove("exclude");
@@ -145,9 +210,6 @@ fn root_manifest(home: &Workspace, course: &Course, packages: &[Package]) -> Res
             move_paths(dependencies, &course.root, home, course);
         }
     }
-    for package in packages.iter().filter(|package| !package.is_optimized) {
-        not_optimized(top, package.name);
-    }
     if let Some(patch) = top.get_mut("patch").and_then(Item::as_table_like_mut) {
         for (_, source) in patch.iter_mut() {
             if let Some(dependencies) = source.as_table_like_mut() {
@@ -155,7 +217,7 @@ fn root_manifest(home: &Workspace, course: &Course, packages: &[Package]) -> Res
             }
         }
     }
-    Ok(manifest.to_string())
+    Ok(manifest)
 }
 
 fn not_optimized(top: &mut Table, package: &str) {

@@ -1,0 +1,94 @@
+//! Programs that link a learner's crate with a package in `checker`.
+//!
+//! The checker links no exercise, and no exercise knows those packages. So the program that joins the two is generated, in a
+//! [scratch workspace](crate::scratch) that shares the course's target folder and all that is compiled there.
+
+use std::io::{self, Write};
+use std::path::PathBuf;
+
+use course::error::{Error, Result};
+use course::exit::Exit;
+use course::model::{Course, Exercise};
+
+use crate::cargo::{Call, Severity};
+use crate::color::Color;
+use crate::rooms;
+use crate::scratch::Workspace;
+
+/// A program to generate.
+#[derive(Clone, Copy, Debug)]
+pub struct Program<'a> {
+    /// The name of the package, and of its folder in `checker`.
+    pub package: &'a str,
+    /// The exercise whose crate it links.
+    pub exercise: &'a Exercise,
+    /// Its `src/main.rs`. It can use the package, and all that the exercise's suite can.
+    pub main: &'a str,
+}
+
+/// The result of a build.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Built {
+    /// The executable.
+    Ready(PathBuf),
+    /// The compiler's messages: the learner's crate does not compile, or the program does not compile against it.
+    DoesNotCompile(String),
+}
+
+impl Program<'_> {
+    /// Builds the program and replaces this process with it, with the same arguments. On Unix this returns only on failure.
+    ///
+    /// # Errors
+    /// Like [`Program::build`], and if the program cannot be started.
+    pub fn enter(&self, course: &Course, color: Color) -> Result<Exit> {
+        match self.build(course, color.stderr)? {
+            Built::Ready(program) => rooms::hand_over(&program, self.package),
+            Built::DoesNotCompile(messages) => {
+                io::stderr().write_all(messages.as_bytes())?;
+                Ok(Exit::DoesNotCompile)
+            }
+        }
+    }
+
+    /// Generates and builds the program.
+    ///
+    /// # Errors
+    /// If the folder `target` cannot be written, or if something other than the learner's code does not build.
+    pub fn build(&self, course: &Course, color: bool) -> Result<Built> {
+        let Program {
+            package,
+            exercise,
+            main,
+        } = *self;
+        let name = format!("{package}-{}", exercise.id);
+        let target = course.root.join("target");
+        let root = target.join("linked").join(&name);
+        let workspace = Workspace { root, target };
+        let _lock = workspace.lock()?;
+        let folder = course.root.join("checker").join(package);
+        let libraries = [(package, &*folder), (&exercise.id, &exercise.folder)];
+        workspace.write_program(course, exercise, &name, &libraries, main)?;
+
+        let mut wanted = Call::new(&workspace.root, &["build", "--target-dir"]);
+        wanted.arguments.push(workspace.target.as_os_str());
+        wanted.color = color;
+        let output = rooms::build(wanted, &format!("Building `{package}` with your code."))?;
+        let has_errors = |name: &str| {
+            let built = output.packages.get(name);
+            built.is_some_and(|built| built.texts(Severity::Error).next().is_some())
+        };
+        let built = output.packages.get(&name).filter(|_| output.succeeded);
+        let messages = output.complaints();
+        match built.and_then(|built| built.program("bin", &name)) {
+            Some(program) => Ok(Built::Ready(program)),
+            None if has_errors(&exercise.id) => Ok(Built::DoesNotCompile(messages)),
+            None if has_errors(&name) => Ok(Built::DoesNotCompile(messages + CONTRACT_ADVICE)),
+            None => Err(Error::DoesNotBuild { messages }),
+        }
+    }
+}
+
+const CONTRACT_ADVICE: &str = "\
+Your code compiles, but it lacks something that this command needs.
+Restore the original public names, types and signatures.
+";
