@@ -3,6 +3,7 @@
 //! The checker links no exercise, and no exercise knows those packages. So the program that joins the two is generated, in a
 //! [scratch workspace](crate::scratch) that shares the course's target folder and all that is compiled there.
 
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::io::{self, Write};
 use std::path::PathBuf;
 
@@ -60,7 +61,9 @@ impl Program<'_> {
             exercise,
             main,
         } = *self;
-        let name = format!("{package}-{}", exercise.id);
+        // Programs that differ must not replace each other while they start.
+        let hash = BuildHasherDefault::<DefaultHasher>::new().hash_one(main) as u32;
+        let name = format!("{package}-{}-{hash:08x}", exercise.id);
         let target = course.root.join("target");
         let root = target.join("linked").join(&name);
         let workspace = Workspace { root, target };

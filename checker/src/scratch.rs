@@ -127,14 +127,18 @@ impl Workspace {
             return None;
         }
         let library = library.canonicalize().ok()?;
-        let place = library.strip_prefix(course.root.canonicalize().ok()?);
-        let link = self.root.join(place.ok()?);
-        if fs::read_link(&link).ok().as_ref() != Some(&library) {
-            fs::create_dir_all(link.parent()?).ok()?;
-            let _ = fs::remove_file(&link);
-            symlink(&library, &link).ok()?;
+        let root = course.root.canonicalize().ok()?;
+        let place = library.strip_prefix(&root).ok()?;
+        // Link the topmost folder, because one library can lie in another, as the simulator does in the checker.
+        let top = place.iter().next().filter(|top| *top != "packages")?;
+        let (link, original) = (self.root.join(top), root.join(top));
+        if fs::read_link(&link).ok().as_ref() != Some(&original) {
+            fs::create_dir_all(&self.root).ok()?;
+            // This follows no links.
+            let _ = fs::remove_dir_all(&link);
+            symlink(&original, &link).ok()?;
         }
-        Some(link)
+        Some(self.root.join(place))
     }
 
     /// Waits until no other process has locked the workspace, and locks it until the file is dropped.
