@@ -6,7 +6,7 @@ use std::time::Duration;
 use crate::disk::Disk;
 use crate::fingerprint::fingerprint;
 use crate::payload::Payload;
-use crate::random::Random;
+use crate::random::{Random, combine};
 use crate::store::{Handle, Store, Typed};
 use crate::time::micros;
 use crate::world::storm;
@@ -130,6 +130,22 @@ pub(crate) enum Action {
 }
 
 impl Own {
+    /// The state of one of `count` nodes at the start of a run with this seed.
+    pub fn new(id: NodeId, count: usize, seed: u64) -> Own {
+        let nodes = (0..count).map(NodeId::new);
+        Own {
+            id,
+            peers: nodes.filter(|other| *other != id).collect(),
+            now: Time::ZERO,
+            random: Random::from_seed(combine(seed, id.index() as u64)),
+            disk: Disk::default(),
+            actions: Vec::new(),
+            actions_left: 0,
+            responses: Vec::new(),
+            notes: Vec::new(),
+        }
+    }
+
     /// Copies this state between two callbacks.
     pub fn fork(&self) -> Own {
         Own {

@@ -3,8 +3,8 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::fingerprint::fingerprint;
@@ -43,7 +43,7 @@ use crate::fingerprint::fingerprint;
 pub struct Disk {
     safe: BTreeMap<String, Value>,
     /// What was written since the last sync.
-    cached: BTreeMap<String, Unsynced>,
+    cached: Changes,
     /// How many sends, replies and other actions the running callback had done when it last accessed its disk. These
     /// numbers put disk actions and all other actions into one order.
     actions: usize,
@@ -55,18 +55,50 @@ pub struct Disk {
     crash: Option<CrashAtSync>,
     /// The disk events since the event loop last took them. Kept only while a trace is recorded.
     journal: Option<Vec<DiskEvent>>,
+    /// What each of `syncs` made durable. Kept only if a real disk mirrors this one.
+    synced: Option<Vec<Changes>>,
 }
 
+/// The writes between two syncs, by key.
+pub type Changes = BTreeMap<String, Unsynced>;
+
 /// What was done to a key since the last sync.
-#[derive(Clone, Debug, PartialEq, Serialize)]
-enum Unsynced {
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum Unsynced {
+    /// It has this value now.
     Written(Value),
+    /// It was removed.
     Removed,
-    /// Of the synced list, only the first `kept` items remain, and `added` follows them.
+    /// Its list was truncated or appended to.
     Changed {
+        /// How many items of the synced list remain.
         kept: usize,
+        /// The items that follow them.
         added: Vec<Value>,
     },
+}
+
+impl Unsynced {
+    /// Does the same to `key` in `values`.
+    pub fn apply(self, key: String, values: &mut BTreeMap<String, Value>) {
+        match self {
+            Unsynced::Written(value) => {
+                values.insert(key, value);
+            }
+            Unsynced::Removed => {
+                values.remove(&key);
+            }
+            Unsynced::Changed { kept, added } => {
+                let mut items = match values.remove(&key) {
+                    Some(Value::Array(items)) => items,
+                    _ => Vec::new(),
+                };
+                items.truncate(kept);
+                items.extend(added);
+                values.insert(key, items.into());
+            }
+        }
+    }
 }
 
 /// A crash in the middle of a callback.
@@ -199,6 +231,9 @@ impl Disk {
         if self.crash.is_some() {
             self.crash_at_sync();
         }
+        if let Some(synced) = &mut self.synced {
+            synced.push(self.cached.clone());
+        }
         self.settle();
         self.record_event(|| DiskAction::Sync);
     }
@@ -316,24 +351,23 @@ impl Disk {
 
     fn settle(&mut self) {
         for (key, change) in std::mem::take(&mut self.cached) {
-            match change {
-                Unsynced::Written(value) => {
-                    self.safe.insert(key, value);
-                }
-                Unsynced::Removed => {
-                    self.safe.remove(&key);
-                }
-                Unsynced::Changed { kept, added } => {
-                    let mut items = match self.safe.remove(&key) {
-                        Some(Value::Array(items)) => items,
-                        _ => Vec::new(),
-                    };
-                    items.truncate(kept);
-                    items.extend(added);
-                    self.safe.insert(key, items.into());
-                }
-            }
+            change.apply(key, &mut self.safe);
         }
+    }
+
+    /// Creates a disk with these contents, whose syncs a real disk repeats.
+    pub(crate) fn mirrored(safe: BTreeMap<String, Value>) -> Disk {
+        Disk {
+            safe,
+            synced: Some(Vec::new()),
+            ..Disk::default()
+        }
+    }
+
+    /// Takes the [`Disk::syncs`] of a mirrored disk, each with its writes.
+    pub(crate) fn take_syncs(&mut self) -> Vec<(usize, Changes)> {
+        let synced = self.synced.iter_mut().flat_map(|synced| synced.drain(..));
+        self.syncs.drain(..).zip(synced).collect()
     }
 
     /// Crashes the disk. The cached writes are lost if `losing` is set; otherwise they reached the disk in time.

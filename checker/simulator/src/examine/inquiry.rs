@@ -35,6 +35,8 @@ pub(crate) enum Which {
     Seed(u64),
     /// A saved plan.
     Plan(Plan),
+    /// A plan whose failure is to be shrunk.
+    Shrunk(Plan),
 }
 
 /// How many of the first runs are repeated, to check that they are deterministic.
@@ -93,7 +95,7 @@ pub(crate) fn examine<'a>(
     let seeds = match &order.which {
         Which::All { seeds } => seeds.unwrap_or(settings.seeds),
         Which::UntilFound => settings.seeds,
-        Which::Seed(_) | Which::Plan(_) => 1,
+        Which::Seed(_) | Which::Plan(_) | Which::Shrunk(_) => 1,
     };
     let expected = if settings.is_script() {
         1
@@ -123,7 +125,8 @@ pub(crate) fn examine<'a>(
 impl Inquiry<'_> {
     fn verdict(&mut self, which: &Which, seeds: u64) -> Verdict {
         let ending = match which {
-            Which::Plan(plan) => return self.replay(plan),
+            Which::Plan(plan) => return self.replay(plan, Self::tell),
+            Which::Shrunk(plan) => return self.replay(plan, Self::judge),
             Which::Seed(seed) => self.one_seed(*seed),
             _ if self.experiment.settings().is_script() => self.script(),
             Which::All { .. } | Which::UntilFound => self.search(seeds),
@@ -362,7 +365,7 @@ impl Inquiry<'_> {
     }
 
     /// Replays a saved plan, and nothing else.
-    fn replay(&mut self, plan: &Plan) -> Verdict {
+    fn replay(&mut self, plan: &Plan, tell: fn(&mut Self, Found) -> Verdict) -> Verdict {
         let input = match planned(self.experiment, plan) {
             Ok(input) => input,
             Err(problem) => return Verdict::SuiteFault(problem),
@@ -370,7 +373,7 @@ impl Inquiry<'_> {
         match self.try_once(Run::Plan, input) {
             Ending::Failed(found) => match without_story(&found.failure) {
                 Some(verdict) => verdict,
-                None => self.tell(*found),
+                None => tell(self, *found),
             },
             Ending::Clean | Ending::Differed(..) => self.one_passed(),
         }

@@ -22,4 +22,4 @@ pub(crate) use experiment::{
 };
 pub(crate) use explore::Explorable;
 pub(crate) use inquiry::{Order, Which, examine};
-pub(crate) use repeat::trace;
+pub(crate) use repeat::{planned, trace};

@@ -10,7 +10,7 @@ use crate::trace::Trace;
 /// one.
 pub(crate) fn trace(experiment: &dyn Experiment, order: &Order) -> Option<Trace> {
     let input = match &order.which {
-        Which::Plan(plan) => planned(experiment, plan).ok()?,
+        Which::Plan(plan) | Which::Shrunk(plan) => planned(experiment, plan).ok()?,
         Which::Seed(seed) => seeded(experiment, order.salt, *seed),
         _ if experiment.settings().is_script() => scripted(experiment, order.salt),
         Which::All { .. } | Which::UntilFound => seeded(experiment, order.salt, 1),
@@ -43,7 +43,7 @@ pub(super) fn scripted(experiment: &dyn Experiment, salt: u64) -> Input {
 }
 
 /// Returns the input of the run of a saved plan, or why the plan cannot be read.
-pub(super) fn planned(experiment: &dyn Experiment, plan: &Plan) -> Result<Input, String> {
+pub(crate) fn planned(experiment: &dyn Experiment, plan: &Plan) -> Result<Input, String> {
     let mut operations = Vec::new();
     for planned in &plan.operations {
         let request = experiment.decode(&planned.request).map_err(|problem| {

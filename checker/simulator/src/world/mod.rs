@@ -40,7 +40,6 @@ use self::recorder::Recorder;
 use crate::context::Own;
 use crate::faults::{Eventful, SyncPoint};
 use crate::plan::{Fault, MessageKey};
-use crate::random::{Random, combine};
 use crate::store::{Handle, Store};
 use crate::trace::{Fate, Trace, TraceEventKind};
 use crate::{NodeId, Time, pulse};
@@ -48,7 +47,7 @@ use crate::{NodeId, Time, pulse};
 /// How long a message takes without faults, in microseconds.
 pub(crate) const LATENCY: u64 = 1_000;
 /// How long a node's message to itself takes, in microseconds.
-const LOOPBACK: u64 = 10;
+pub(crate) const LOOPBACK: u64 = 10;
 
 /// Creates the node with this id, at the start and after every crash.
 pub(crate) type Make = Rc<dyn Fn(NodeId) -> Box<dyn Actor>>;
@@ -211,22 +210,7 @@ impl World {
         let spare = SPARE.take().unwrap_or_default();
         let slots = (0..count)
             .map(|index| {
-                let id = NodeId::new(index);
-                let peers = (0..count)
-                    .filter(|other| *other != index)
-                    .map(NodeId::new)
-                    .collect();
-                let mut own = Own {
-                    id,
-                    peers,
-                    now: Time::ZERO,
-                    random: Random::from_seed(combine(setup.random, index as u64)),
-                    disk: Default::default(),
-                    actions: Vec::new(),
-                    actions_left: 0,
-                    responses: Vec::new(),
-                    notes: Vec::new(),
-                };
+                let mut own = Own::new(NodeId::new(index), count, setup.random);
                 if setup.trace {
                     own.disk.record();
                 }
