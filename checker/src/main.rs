@@ -24,6 +24,7 @@ fn carry_out(command: Option<Command>, color: Color) -> Result<Exit> {
         None => commands::run(&course()?, &RunArgs::default(), color, &mut out()),
         Some(Command::Run(args)) => commands::run(&course()?, &args, color, &mut out()),
         Some(Command::Replay(args)) => commands::replay(&course()?, &args, color, &mut out()),
+        Some(Command::Live(args)) => commands::live(&course()?, &args, color),
         Some(Command::List) => commands::list(&course()?, &mut out()),
         Some(Command::Quiz(args)) => commands::quiz(&course()?, &args, &mut out()),
         Some(Command::Hint(args)) => commands::hint(&course()?, &args, &mut out()),

@@ -48,6 +48,15 @@ fn exercises_take_what_was_built_with_the_checker() {
 }
 
 #[test]
+fn live_takes_what_was_built_with_the_checker() {
+    let again = built_again(&["--edges", "normal,build", "--package", "live"]);
+    assert!(
+        again.is_empty(),
+        "`live` enables other features of these packages\n{again:#?}"
+    );
+}
+
+#[test]
 fn tests_take_what_was_built_with_the_checker() {
     let again = built_again(&["--edges", "normal,build,dev"]);
     let advice =

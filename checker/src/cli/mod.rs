@@ -65,6 +65,8 @@ pub enum Command {
     Continue(ContinueArgs),
     /// Run a scenario again and show the full story of its failure
     Replay(ReplayArgs),
+    /// Run your nodes as processes, with real sockets and disks
+    Live(LiveArgs),
     /// Answer questions about the ideas in each chapter
     Quiz(QuizArgs),
     /// Print completions for your shell
@@ -185,6 +187,26 @@ pub struct ReplayArgs {
     /// Open the picture of the run in a browser, even if it passes
     #[arg(long)]
     pub open: bool,
+}
+
+/// `live`.
+#[derive(Clone, Debug, PartialEq, Eq, Args)]
+pub struct LiveArgs {
+    /// The exercise's id, or any unique prefix of it
+    #[arg(value_name = "EXERCISE")]
+    pub exercise: String,
+    /// Run clients and faults for this long, and judge the answers [default: 10]
+    #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "10", value_parser = clap::value_parser!(u64).range(1..=3_600))]
+    pub storm: Option<u64>,
+    /// Run the last failure of a storm again, in the simulator
+    #[arg(long, conflicts_with_all = ["storm", "port"])]
+    pub replay: bool,
+    /// Listen on this port and the next two [default: 7001, or the next free ones]
+    #[arg(long, value_parser = clap::value_parser!(u16).range(1_024..=65_533))]
+    pub port: Option<u16>,
+    /// Run this file instead of the exercise's `src/lib.rs`
+    #[arg(long, value_name = "FILE")]
+    pub code: Option<PathBuf>,
 }
 
 /// `quiz`.

@@ -4,9 +4,9 @@ mod bar;
 mod debrief;
 mod json;
 pub mod junit;
-mod layout;
+pub mod layout;
 mod outcome;
-mod story;
+pub mod story;
 #[cfg(test)]
 mod tests;
 mod text;

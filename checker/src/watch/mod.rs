@@ -6,7 +6,7 @@
 mod changes;
 mod picture;
 mod session;
-mod terminal;
+pub mod terminal;
 
 pub use changes::Changes;
 

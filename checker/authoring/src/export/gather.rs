@@ -7,7 +7,12 @@ use super::Files;
 use course::problem::{Code, Problem};
 
 /// The packages that learners need. Their manifests and sources are exported.
-pub const PACKAGES: [&str; 3] = ["checker", "checker/course", "checker/simulator"];
+pub const PACKAGES: [&str; 4] = [
+    "checker",
+    "checker/course",
+    "checker/live",
+    "checker/simulator",
+];
 
 /// Files to export, if the course has them.
 pub const FILES: [&str; 12] = [

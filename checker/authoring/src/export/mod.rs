@@ -12,6 +12,7 @@ mod workspace;
 use std::collections::BTreeMap;
 use std::iter::successors;
 
+use checker::commands::LIVE_FILE;
 use checker::grading::mistakes;
 use checker::stub::generated;
 use checker::stub::markers::Earlier;
@@ -72,6 +73,7 @@ pub fn gathered(course: &Course, revealed: &[&Exercise]) -> Result<Files> {
             gatherer.required(&format!("{folder}/Cargo.toml"));
             gatherer.required(&format!("{folder}/exercise.toml"));
             gatherer.optional(&format!("{folder}/{}", mistakes::FILE));
+            gatherer.optional(&format!("{folder}/{LIVE_FILE}"));
             gatherer.required(&format!("{folder}/tests/grade.rs"));
             let library = format!("{folder}/src/lib.rs");
             gatherer.insert(&library, stub.clone());

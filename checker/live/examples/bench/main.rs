@@ -1,0 +1,195 @@
+//! Measures synced writes of replicated-kv, etcd and Redis, in turns, and writes the book's table.
+//!
+//! `cargo run -p live --example bench` needs `etcd` and `redis-server`; Debian has them in `etcd-server` and `redis-server`.
+
+mod etcd;
+#[path = "../../tests/support/mod.rs"]
+mod support;
+
+use std::net::SocketAddr;
+use std::path::Path;
+use std::process::{Command, Stdio};
+use std::time::{Duration, Instant};
+use std::{fs, thread};
+
+use live::resp::Client;
+use live::{Ports, percentile};
+use simulator::{Random, ms, secs};
+use support::{Owned, Run, eventually, live, root};
+
+const TABLE: &str = "book/src/coordination/live-table.md";
+const ROUNDS: usize = 5;
+const TURN: Duration = secs(1);
+const CLIENTS: [u64; 2] = [1, 50];
+const KEYS: u64 = 1_000;
+const PATIENCE: Duration = secs(10);
+
+/// Writes a value under a key, and says whether that succeeded.
+type Put = Box<dyn FnMut(&str, &str) -> bool + Send>;
+type Start = fn(&Path) -> Server;
+
+struct Server {
+    _processes: Vec<Owned>,
+    connect: Box<dyn Fn() -> Put>,
+}
+
+/// Writes per second, and their sorted latencies in microseconds.
+struct Turn(u64, Vec<u64>);
+
+fn main() {
+    let systems: [(String, Start); 4] = [
+        ("replicated-kv, the solution, 3 nodes".to_owned(), |_| {
+            replicated_kv("src/lib.rs")
+        }),
+        ("replicated-kv with batches, 3 nodes".to_owned(), |_| {
+            replicated_kv("right/batches.rs")
+        }),
+        (format!("etcd {}, 3 nodes", version("etcd")), etcd::start),
+        (
+            format!(
+                "Redis {}, `appendfsync always`, 1 node",
+                version("redis-server")
+            ),
+            redis,
+        ),
+    ];
+    let mut turns: [[Vec<Turn>; 2]; 4] = Default::default();
+    for round in 1..=ROUNDS {
+        for ((name, start), turns) in systems.iter().zip(&mut turns) {
+            // Beside our nodes' disks: the usual folder for temporary files may be in memory.
+            let folder = tempfile::tempdir_in(root().join("target")).unwrap();
+            let server = start(folder.path());
+            // Warm up.
+            measure(&server, 5, ms(300));
+            for (clients, turns) in CLIENTS.into_iter().zip(turns) {
+                let turn = measure(&server, clients, TURN);
+                eprintln!(
+                    "round {round} of {ROUNDS}: {name}, {clients} at a time: {}/s",
+                    turn.0
+                );
+                turns.push(turn);
+            }
+        }
+    }
+    let mut table = "| synced writes | clients | per second | slowest to fastest turn | p50, ms | p99, ms |\n|---|--:|--:|--:|--:|--:|\n".to_owned();
+    for (index, clients) in CLIENTS.into_iter().enumerate() {
+        for ((name, _), turns) in systems.iter().zip(&mut turns) {
+            table += &format!("| {name} | {clients} | {} |\n", cells(&mut turns[index]));
+        }
+    }
+    table += &circumstances();
+    print!("{table}");
+    fs::write(root().join(TABLE), table).unwrap();
+}
+
+fn measure(server: &Server, clients: u64, length: Duration) -> Turn {
+    let puts: Vec<Put> = (0..clients).map(|_| (server.connect)()).collect();
+    let start = Instant::now();
+    let threads = (0..).zip(puts).map(|(client, mut put)| {
+        thread::spawn(move || {
+            let (mut random, mut latencies) = (Random::from_seed(clients + client), Vec::new());
+            while start.elapsed() < length {
+                let (key, value) = (
+                    format!("key{}", random.below(KEYS)),
+                    format!("{:016x}", random.below(u64::MAX)),
+                );
+                let asked = Instant::now();
+                eventually(|| put(&key, &value).then_some(()));
+                latencies.push(asked.elapsed().as_micros() as u64);
+            }
+            latencies
+        })
+    });
+    let threads: Vec<_> = threads.collect();
+    let mut latencies: Vec<u64> = threads
+        .into_iter()
+        .flat_map(|thread| thread.join().unwrap())
+        .collect();
+    let rate = latencies.len() as f64 / start.elapsed().as_secs_f64();
+    latencies.sort_unstable();
+    Turn(rate as u64, latencies)
+}
+
+fn cells(turns: &mut [Turn]) -> String {
+    turns.sort_by_key(|turn| turn.0);
+    let Turn(rate, latencies) = &turns[ROUNDS / 2];
+    let [p50, p99] = [50, 99].map(|percent| percentile(latencies, percent));
+    format!(
+        "{rate} | {}–{} | {p50} | {p99}",
+        turns[0].0,
+        turns[ROUNDS - 1].0
+    )
+}
+
+fn circumstances() -> String {
+    let (system, date) = (output("uname", "-sm"), output("date", "+%F"));
+    let cores = thread::available_parallelism().unwrap();
+    format!(
+        "\nThe median of {ROUNDS} turns of {TURN:?} each. Every client has its own connection to the leader, and writes 16 bytes to one of\n\
+         {KEYS} keys at a time. Servers and clients share {cores} cores and one disk ({system}, {date}).\n"
+    )
+}
+
+fn replicated_kv(file: &str) -> Server {
+    let code = format!("solutions/coordination/replicated-kv/{file}");
+    let run = Run::start(live("replicated-kv").args(["--code", &code]));
+    speaks_resp(run.supervisor, run.port)
+}
+
+fn redis(folder: &Path) -> Server {
+    let port = Ports::take(None, 18_001).unwrap().first;
+    let command = format!(
+        "redis-server --bind 127.0.0.1 --port {port} --appendonly yes --appendfsync always"
+    );
+    speaks_resp(daemon(folder, &command), port)
+}
+
+fn speaks_resp(process: Owned, port: u16) -> Server {
+    let connect = move || -> Put {
+        let mut client = eventually(|| Client::connect(local(port), PATIENCE).ok());
+        Box::new(move |key, value| {
+            loop {
+                let answer = client.ask(&["SET", key, value]).unwrap();
+                match answer.strip_prefix("-MOVED 0 ") {
+                    Some(leader) => {
+                        client = Client::connect(leader.parse().unwrap(), PATIENCE).unwrap()
+                    }
+                    None => return answer == "+OK",
+                }
+            }
+        })
+    };
+    Server {
+        _processes: vec![process],
+        connect: Box::new(connect),
+    }
+}
+
+fn daemon(folder: &Path, line: &str) -> Owned {
+    let mut words = line.split(' ');
+    let mut command = Command::new(words.next().unwrap());
+    command
+        .args(words)
+        .current_dir(folder)
+        .stdout(Stdio::null())
+        .stderr(Stdio::null());
+    Owned(command.spawn().unwrap())
+}
+
+fn version(program: &str) -> String {
+    let text = output(program, "--version");
+    text.split([' ', '=', '\n'])
+        .find(|word| word.contains('.'))
+        .unwrap_or_default()
+        .to_owned()
+}
+
+fn output(program: &str, argument: &str) -> String {
+    let output = Command::new(program).arg(argument).output();
+    let output = output.unwrap_or_else(|error| panic!("install `{program}` first: {error}"));
+    String::from_utf8_lossy(&output.stdout).trim().to_owned()
+}
+
+fn local(port: u16) -> SocketAddr {
+    ([127, 0, 0, 1], port).into()
+}

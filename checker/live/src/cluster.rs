@@ -1,0 +1,298 @@
+//! The processes of the nodes, as the supervisor sees them.
+
+use std::collections::BTreeSet;
+use std::fs::{self, File};
+use std::hash::{BuildHasher, RandomState};
+use std::os::fd::OwnedFd;
+use std::os::unix::net::UnixStream;
+use std::os::unix::process::{CommandExt, ExitStatusExt};
+use std::path::PathBuf;
+use std::process::{Child, Command};
+use std::sync::mpsc::{Receiver, TryRecvError, channel};
+use std::{env, io, thread};
+
+use course::error::{Error, Result};
+use rustix::process::{Pid, Signal, kill_process};
+use simulator::NodeId;
+
+use crate::clock::Clock;
+use crate::control::{self, Order, Report, SETUP_VARIABLE, Setup, Stop};
+use crate::{Job, NODES, Ports};
+
+/// The ports and the folder of a run. The folder is named after the ports, so no other run uses it.
+pub struct Site {
+    pub ports: Ports,
+    pub folder: PathBuf,
+    /// A link to this program, so that a node restarts with the same code even if the reader has built another by then.
+    program: PathBuf,
+}
+
+impl Site {
+    pub fn new(job: Job, usual_port: u16) -> Result<Site> {
+        let ports = Ports::take(job.args.port, usual_port)?;
+        let folder = job.course.root.join(format!("target/live/{}", ports.first));
+        let program = folder.with_extension("node");
+        let link = || {
+            fs::create_dir_all(&folder)?;
+            let _ = fs::remove_file(&program);
+            let own = env::current_exe()?;
+            fs::hard_link(&own, &program).or_else(|_| fs::copy(&own, &program).map(drop))
+        };
+        link().map_err(cannot_write)?;
+        Ok(Site {
+            ports,
+            folder,
+            program,
+        })
+    }
+}
+
+impl Drop for Site {
+    fn drop(&mut self) {
+        let _ = fs::remove_file(&self.program);
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum State {
+    Starting,
+    Up,
+    Paused,
+    Down,
+}
+
+/// Something that happened to a node without the supervisor's doing.
+pub enum Event {
+    Up,
+    Leads(u64),
+    Killed,
+    Stopped(Stop),
+    Note(String),
+    /// The latencies of some commands, in microseconds.
+    Served(Vec<u64>),
+}
+
+/// A node's process. Dropping it is `kill -9`.
+struct Process {
+    child: Child,
+    orders: UnixStream,
+    reports: Receiver<Report>,
+    state: State,
+    leads: Option<u64>,
+}
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        let _ = (self.child.kill(), self.child.wait());
+    }
+}
+
+pub struct Cluster<'a> {
+    pub site: &'a Site,
+    pub clock: Clock,
+    /// The seed of a recorded run.
+    recorded: Option<u64>,
+    processes: [Option<Process>; 3],
+    /// The links that are cut, in both directions.
+    cuts: BTreeSet<(NodeId, NodeId)>,
+}
+
+impl<'a> Cluster<'a> {
+    /// Starts all nodes with empty disks: those of an earlier run may come from other code.
+    pub fn new(site: &'a Site, recorded: Option<u64>) -> Result<Cluster<'a>> {
+        fs::remove_dir_all(&site.folder)
+            .and_then(|()| fs::create_dir(&site.folder))
+            .map_err(cannot_write)?;
+        let mut cluster = Cluster {
+            site,
+            clock: Clock::start(),
+            recorded,
+            processes: [None, None, None],
+            cuts: BTreeSet::new(),
+        };
+        NODES.into_iter().try_for_each(|node| cluster.start(node))?;
+        Ok(cluster)
+    }
+
+    /// Starts a node if it is down.
+    pub fn start(&mut self, node: NodeId) -> Result<()> {
+        if self.process(node).is_none() {
+            let process = self
+                .spawn(node)
+                .map_err(|error| Error::system(format!("start {node}"), error, ADVICE))?;
+            self.processes[node.index()] = Some(process);
+        }
+        Ok(())
+    }
+
+    fn spawn(&self, id: NodeId) -> io::Result<Process> {
+        let setup = Setup {
+            id,
+            first_port: self.site.ports.first,
+            folder: self.site.folder.clone(),
+            clock: self.clock,
+            seed: self.recorded.unwrap_or_else(fresh_seed),
+            is_recorded: self.recorded.is_some(),
+            unreachable: self.unreachable(id),
+        };
+        let output = File::options()
+            .create(true)
+            .append(true)
+            .open(control::file(&setup.folder, id, "output"))?;
+        let (orders, theirs) = UnixStream::pair()?;
+        let mut lines = control::read_lines(orders.try_clone()?);
+        let child = Command::new(&self.site.program)
+            .env(SETUP_VARIABLE, serde_json::to_string(&setup)?)
+            .stdin(OwnedFd::from(theirs))
+            .stdout(output.try_clone()?)
+            .stderr(output)
+            .process_group(0)
+            .spawn()?;
+        let (sender, reports) = channel();
+        thread::spawn(move || lines.try_for_each(|report| sender.send(report)));
+        Ok(Process {
+            child,
+            orders,
+            reports,
+            state: State::Starting,
+            leads: None,
+        })
+    }
+
+    pub fn kill(&mut self, node: NodeId) {
+        self.processes[node.index()] = None;
+    }
+
+    /// Pauses a node that is up, or resumes one that is paused.
+    pub fn set_paused(&mut self, node: NodeId, is_paused: bool) {
+        let Some(process) = &mut self.processes[node.index()] else {
+            return;
+        };
+        let (signal, state) = match (process.state, is_paused) {
+            (State::Up, true) => (Signal::STOP, State::Paused),
+            (State::Paused, false) => (Signal::CONT, State::Up),
+            _ => return,
+        };
+        // If the process has died, its next event says so.
+        let _ = kill_process(Pid::from_child(&process.child), signal);
+        process.state = state;
+    }
+
+    /// Cuts the links between `node` and `others`.
+    pub fn cut(&mut self, node: NodeId, others: &[NodeId]) {
+        let others = others.iter().filter(|other| **other != node);
+        self.cuts
+            .extend(others.flat_map(|&other| [(node, other), (other, node)]));
+        self.announce_cuts();
+    }
+
+    pub fn mend(&mut self) {
+        self.cuts.clear();
+        self.announce_cuts();
+    }
+
+    fn announce_cuts(&self) {
+        for node in NODES {
+            self.order(node, &Order::Unreachable(self.unreachable(node)));
+        }
+    }
+
+    pub fn order(&self, node: NodeId, order: &Order) {
+        if let Some(process) = self.process(node) {
+            let _ = control::write_line(&process.orders, order);
+        }
+    }
+
+    pub fn unreachable(&self, from: NodeId) -> Vec<NodeId> {
+        NODES
+            .into_iter()
+            .filter(|to| self.cuts.contains(&(from, *to)))
+            .collect()
+    }
+
+    pub fn state(&self, node: NodeId) -> State {
+        self.process(node)
+            .map_or(State::Down, |process| process.state)
+    }
+
+    pub fn pid(&self, node: NodeId) -> Option<u32> {
+        Some(self.process(node)?.child.id())
+    }
+
+    /// The term in which the node believes that it leads.
+    pub fn leads(&self, node: NodeId) -> Option<u64> {
+        self.process(node)?.leads
+    }
+
+    /// The leader of the latest term.
+    pub fn leader(&self) -> Option<NodeId> {
+        let leaders = NODES
+            .into_iter()
+            .filter_map(|node| Some((self.leads(node)?, node)));
+        leaders.max().map(|(_, node)| node)
+    }
+
+    /// What has happened since the last call.
+    pub fn events(&mut self) -> Vec<(NodeId, Event)> {
+        let mut events = Vec::new();
+        for (node, slot) in NODES.into_iter().zip(&mut self.processes) {
+            if let Some(end) = slot
+                .as_mut()
+                .and_then(|process| process.listen(&mut |event| events.push((node, event))))
+            {
+                events.push((node, end));
+                *slot = None;
+            }
+        }
+        events
+    }
+
+    fn process(&self, node: NodeId) -> Option<&Process> {
+        self.processes[node.index()].as_ref()
+    }
+}
+
+impl Process {
+    /// Turns reports into events. Returns how the process ended, if it has.
+    fn listen(&mut self, emit: &mut dyn FnMut(Event)) -> Option<Event> {
+        loop {
+            match self.reports.try_recv() {
+                Ok(Report::Status { leads, latencies }) => {
+                    if self.state == State::Starting {
+                        self.state = State::Up;
+                        emit(Event::Up);
+                    }
+                    if let Some(term) = leads.filter(|_| leads != self.leads) {
+                        emit(Event::Leads(term));
+                    }
+                    self.leads = leads;
+                    emit(Event::Served(latencies));
+                }
+                Ok(Report::Note(text)) => emit(Event::Note(text)),
+                Ok(Report::Stopped(stop)) => return Some(Event::Stopped(stop)),
+                Err(TryRecvError::Empty) => return None,
+                Err(TryRecvError::Disconnected) => {
+                    let status = self.child.try_wait().ok()??;
+                    return Some(match status.signal() {
+                        Some(libc::SIGKILL | libc::SIGTERM) => Event::Killed,
+                        _ => Event::Stopped(Stop::system(
+                            "keep the node running",
+                            status,
+                            "See what it printed, in `target/live`.",
+                        )),
+                    });
+                }
+            }
+        }
+    }
+}
+
+pub fn fresh_seed() -> u64 {
+    RandomState::new().hash_one(())
+}
+
+pub fn cannot_write(error: io::Error) -> Error {
+    Error::system("write to the folder `target`", error, ADVICE)
+}
+
+const ADVICE: &str = "Check that you can write to `target` and that the disk is not full.";

@@ -1,0 +1,153 @@
+//! The run in which the reader causes the faults. Without a terminal, keys come from standard input, and events are printed
+//! line by line.
+
+use std::io::{self, Read, Write};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
+use std::thread;
+
+use checker::watch::{self, terminal::Terminal};
+use course::error::Result;
+use course::exit::Exit;
+use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
+use signal_hook::iterator::Signals;
+use simulator::{NodeId, ms};
+
+use crate::cluster::{Cluster, Event, Site, State};
+use crate::control::Stop;
+use crate::dashboard::{self, Dashboard};
+use crate::{Job, Kill, NODES};
+
+const USUAL_PORT: u16 = 7001;
+const CTRL_C: u8 = 3;
+const CTRL_D: u8 = 4;
+
+struct Console<'a> {
+    cluster: Cluster<'a>,
+    dashboard: Dashboard<'a>,
+    kills: [Kill; 3],
+}
+
+pub fn run(job: Job, examples: &[&str], kills: [Kill; 3]) -> Result<Exit> {
+    let site = Site::new(job, USUAL_PORT)?;
+    let mut console = Console {
+        cluster: Cluster::new(&site, None)?,
+        dashboard: Dashboard::new(&job.exercise.id, examples),
+        kills,
+    };
+    let keys = keys()?;
+    let mut terminal = watch::has_terminal().then(Terminal::borrow).transpose()?;
+    if terminal.is_none() {
+        let mut lines = console.dashboard.invitation(&console.cluster);
+        lines.extend(
+            [
+                dashboard::KEYS,
+                "Keys come from standard input. The run ends when that does.",
+            ]
+            .map(str::to_owned),
+        );
+        crate::print(&lines)?;
+    }
+    loop {
+        let key = match keys.recv_timeout(ms(100)) {
+            Ok(b'q' | CTRL_C | CTRL_D) | Err(RecvTimeoutError::Disconnected) => {
+                return Ok(Exit::AllPassed);
+            }
+            key => key.ok(),
+        };
+        let events = console.cluster.events().into_iter();
+        let mut news: Vec<String> = events
+            .filter_map(|(node, event)| console.on_event(node, event))
+            .collect();
+        news.extend(key.map(|key| console.on_key(key)).transpose()?.flatten());
+        match &mut terminal {
+            Some(terminal) => console.dashboard.show(terminal, &console.cluster, &news)?,
+            None => news
+                .iter()
+                .try_for_each(|line| writeln!(io::stdout(), "{line}"))?,
+        }
+    }
+}
+
+/// The reader's keys. The end of the input and a request to terminate count as `q`.
+fn keys() -> io::Result<Receiver<u8>> {
+    let (typed, keys) = channel();
+    let (signaled, mut signals) = (typed.clone(), Signals::new([SIGHUP, SIGINT, SIGTERM])?);
+    thread::spawn(move || signals.forever().try_for_each(|_| signaled.send(b'q')));
+    thread::spawn(move || {
+        let bytes = io::stdin().lock().bytes().map_while(io::Result::ok);
+        bytes.chain([b'q']).try_for_each(|key| typed.send(key))
+    });
+    Ok(keys)
+}
+
+impl Console<'_> {
+    /// Returns what to tell the reader.
+    fn on_event(&mut self, node: NodeId, event: Event) -> Option<String> {
+        Some(match event {
+            Event::Up => format!("{node} is up, as process {}", self.cluster.pid(node)?),
+            Event::Leads(term) => format!("{node} leads term {term}"),
+            Event::Killed => format!("{node} was killed"),
+            Event::Stopped(Stop::Bug(text)) => format!("{node} {text}"),
+            Event::Stopped(Stop::System {
+                doing,
+                error,
+                advice,
+            }) => format!("{node} stopped: cannot {doing}: {error}\n{advice}"),
+            Event::Note(text) => format!("{node}: {text}"),
+            Event::Served(latencies) => {
+                self.dashboard
+                    .count(self.cluster.clock.now(), node, latencies);
+                return None;
+            }
+        })
+    }
+
+    /// Returns what to tell the reader.
+    fn on_key(&mut self, key: u8) -> Result<Option<String>> {
+        let (cluster, node) = (&mut self.cluster, self.dashboard.selected);
+        let (kill, next) = (
+            self.kills[node.index()],
+            NODES[(node.index() + 1) % NODES.len()],
+        );
+        Ok(Some(match (key, cluster.state(node)) {
+            (b'0'..=b'2', _) => {
+                self.dashboard.selected = NODES[usize::from(key - b'0')];
+                return Ok(None);
+            }
+            (b'k' | b'p', State::Down) => format!("{node} is down"),
+            (b'k', _) if kill == Kill::Never => {
+                format!("{node} never crashes, says the contract; pause it or cut it off")
+            }
+            (b'k', _) => {
+                cluster.kill(node);
+                format!("{node} was killed")
+            }
+            (b'r', State::Down) if kill != Kill::AndRestart => {
+                format!("{node} never restarts, says the contract; quit, and start a new run")
+            }
+            (b'r', State::Down) => return cluster.start(node).map(|()| None),
+            (b'r', _) => format!("{node} is not down; kill it first"),
+            (b'p', State::Up) => {
+                cluster.set_paused(node, true);
+                format!("{node} is paused")
+            }
+            (b'p', State::Paused) => {
+                cluster.set_paused(node, false);
+                format!("{node} resumes")
+            }
+            (b'c', _) => {
+                cluster.cut(node, &NODES);
+                format!("{node} is cut off from the other nodes")
+            }
+            (b'l', _) => {
+                cluster.cut(node, &[next]);
+                format!("the link between {node} and {next} is cut")
+            }
+            (b'm', _) => {
+                cluster.mend();
+                "all links work again".to_owned()
+            }
+            _ => return Ok(None),
+        }))
+    }
+}

@@ -1,0 +1,172 @@
+//! What an exercise has to say so that its nodes can run live.
+
+use std::fmt::Debug;
+
+use simulator::history::{CallRecord, History, LinearizabilityError};
+use simulator::{Node, NodeId, Random};
+
+use crate::Reply;
+
+pub(crate) type Request<C> = <<C as Contract>::Node as Node>::Request;
+pub(crate) type Response<C> = <<C as Contract>::Node as Node>::Response;
+
+/// The calls of a run, live or simulated.
+pub type Calls<C> = History<Request<C>, Response<C>>;
+
+/// Translates between Redis commands and an exercise's requests, and says what its nodes promise.
+pub trait Contract: 'static {
+    /// The learner's node.
+    type Node: Node<Request: Send, Response: Send>;
+
+    /// One example of each command. The first writes, and the second reads.
+    const EXAMPLES: &[&str];
+    /// What [`Contract::judge`] and [`Contract::converged`] check.
+    const PROMISE: &str;
+
+    /// Creates a node.
+    fn node(id: NodeId) -> Self::Node;
+
+    /// Whether the node may be killed. Nodes with the same answer must be interchangeable. Default: yes, and it restarts.
+    fn kill(_id: NodeId) -> Kill {
+        Kill::AndRestart
+    }
+
+    /// The term in which the node believes that it leads. Default: none.
+    fn leads(_id: NodeId, _node: &Self::Node) -> Option<u64> {
+        None
+    }
+
+    /// What to do when node `at` gets a command, whose first word is in upper case. `None` if there is no such command.
+    fn command(at: NodeId, words: &[&str]) -> Option<Then<Request<Self>>>;
+
+    /// What to do with the node's response to the command with this name.
+    fn response(command: &str, response: Response<Self>) -> Then<Request<Self>>;
+
+    /// A command of the storm that writes. No other gets the same `number`, which counts from 1. Default: `SET x number`.
+    fn write(_random: &mut Random, number: u64) -> String {
+        format!("SET x {number}")
+    }
+
+    /// A command of the storm that reads, and that every node accepts. Default: the example.
+    fn read(_random: &mut Random) -> String {
+        Self::EXAMPLES[1].to_owned()
+    }
+
+    /// Judges what clients saw. It must not rely on deadlines, since a real machine keeps none.
+    ///
+    /// # Errors
+    /// If the promise is broken, or if that cannot be decided.
+    fn judge(calls: &Calls<Self>) -> Result<(), Objection>;
+
+    /// Judges how the nodes answer a read, some time after the last fault and the last write. Default: anything goes.
+    ///
+    /// # Errors
+    /// What is wrong, for now.
+    fn converged(_answers: &[Response<Self>]) -> Result<(), String> {
+        Ok(())
+    }
+}
+
+/// Whether the contract lets a node crash.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kill {
+    /// It never crashes.
+    Never,
+    /// It can crash, but does not come back.
+    ForGood,
+    /// It can crash and restart.
+    AndRestart,
+}
+
+/// The next step for a client's command.
+#[derive(Debug)]
+pub enum Then<Q> {
+    /// Give the node this request.
+    Ask(Q),
+    /// Answer the client.
+    Reply(Reply),
+    /// Send the client to this node.
+    Redirect(NodeId),
+}
+
+/// Why a history does not pass.
+#[derive(Debug)]
+pub enum Objection {
+    /// It breaks the promise, for this reason.
+    Broken(String),
+    /// It is too hard to judge.
+    Undecided,
+}
+
+impl From<LinearizabilityError> for Objection {
+    fn from(error: LinearizabilityError) -> Objection {
+        match error {
+            LinearizabilityError::Violated(violation) => Objection::Broken(violation.to_string()),
+            LinearizabilityError::Undecided(_) => Objection::Undecided,
+        }
+    }
+}
+
+/// Asks for `request` if `word` is a number, and otherwise tells the client that it is not.
+pub fn number<Q>(word: &str, request: impl FnOnce(u64) -> Q) -> Then<Q> {
+    match word.parse() {
+        Ok(number) => Then::Ask(request(number)),
+        Err(_) => Then::Reply(Reply::error(
+            "ERR the value must be a whole number, 0 or more",
+        )),
+    }
+}
+
+/// Whether `first` was answered before `second` was made.
+pub fn is_before<Q, R>(first: &CallRecord<Q, R>, second: &CallRecord<Q, R>) -> bool {
+    first
+        .outcome
+        .answered_at()
+        .is_some_and(|at| at < second.called)
+}
+
+/// The usual [`Contract::converged`].
+///
+/// # Errors
+/// If the answers differ.
+pub fn all_equal<R: Debug + PartialEq>(answers: &[R]) -> Result<(), String> {
+    match answers.windows(2).all(|pair| pair[0] == pair[1]) {
+        true => Ok(()),
+        false => Err(format!(
+            "Expected the nodes to agree in the end; they answer {answers:?}."
+        )),
+    }
+}
+
+/// The request for a command of the storm, and the node that takes it: `node`, unless that redirects it.
+pub(crate) fn route<C: Contract>(node: NodeId, command: &str) -> (NodeId, Request<C>) {
+    match C::command(node, &command.split(' ').collect::<Vec<_>>()) {
+        Some(Then::Ask(request)) => (node, request),
+        Some(Then::Redirect(other)) => route::<C>(other, command),
+        _ => panic!("the exercise's live.rs does not accept its own command `{command}`"),
+    }
+}
+
+/// Whether a response is a result, and not a refusal.
+pub(crate) fn is_success<C: Contract>(response: &Response<C>) -> bool {
+    matches!(C::response("", response.clone()), Then::Reply(reply) if !matches!(reply, Reply::Error(_)))
+}
+
+/// Reads from every node with `ask`, and says what is wrong unless the nodes have recovered from all faults.
+pub(crate) fn recovered<C: Contract>(
+    mut ask: impl FnMut(NodeId, Request<C>) -> Option<Response<C>>,
+) -> Result<(), String> {
+    let mut answers = Vec::new();
+    for node in crate::NODES {
+        let answer = ask(node, route::<C>(node, C::EXAMPLES[1]).1);
+        answers.push(answer.ok_or_else(|| {
+            format!("Expected {node} to answer a read while nothing is wrong; it did not.")
+        })?);
+    }
+    if !answers.iter().any(is_success::<C>) {
+        return Err(
+            "Expected a read to succeed while nothing is wrong; every node refused it.".to_owned(),
+        );
+    }
+    C::converged(&answers)
+}

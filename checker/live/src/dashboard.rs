@@ -1,0 +1,190 @@
+//! The screen of a run: who is up, who leads, how fast they answer, and what happened last. It fits 80 by 24.
+
+use std::collections::VecDeque;
+use std::io;
+
+use checker::report::layout::{field, row, verbatim};
+use checker::watch::terminal::Terminal;
+use colored::Colorize;
+use simulator::{NodeId, Time};
+
+use crate::NODES;
+use crate::cluster::{Cluster, State};
+use crate::ports::address;
+
+pub const KEYS: &str = "\
+0 1 2 select a node · k kill -9 · r restart · p pause or resume
+c cut it off · l cut its link to the next node · m mend all links · q quit";
+
+/// How many seconds the graph shows.
+const SECONDS: usize = 60;
+/// How many lines of events are shown.
+const NEWS: usize = 7;
+
+pub struct Dashboard<'a> {
+    pub selected: NodeId,
+    exercise: &'a str,
+    examples: &'a [&'a str],
+    /// The number of commands in each full second so far.
+    counts: Vec<usize>,
+    /// The latencies at each node in the last full second, and in this one.
+    latencies: [[Vec<u64>; 3]; 2],
+    news: VecDeque<String>,
+    /// The screen is drawn only when it changes, so that the reader can select and copy a command.
+    shown: String,
+}
+
+impl<'a> Dashboard<'a> {
+    pub fn new(exercise: &'a str, examples: &'a [&'a str]) -> Dashboard<'a> {
+        Dashboard {
+            selected: NODES[0],
+            exercise,
+            examples,
+            counts: Vec::new(),
+            latencies: Default::default(),
+            news: VecDeque::new(),
+            shown: String::new(),
+        }
+    }
+
+    pub fn count(&mut self, now: Time, node: NodeId, latencies: Vec<u64>) {
+        self.advance(now);
+        self.latencies[1][node.index()].extend(latencies);
+    }
+
+    fn advance(&mut self, now: Time) {
+        while (self.counts.len() as u64) < (now - Time::ZERO).as_secs() {
+            self.latencies[0] = std::mem::take(&mut self.latencies[1]);
+            self.latencies[0]
+                .iter_mut()
+                .for_each(|latencies| latencies.sort_unstable());
+            self.counts
+                .push(self.latencies[0].iter().map(Vec::len).sum());
+        }
+    }
+
+    /// What to type. redis-benchmark follows no redirection, so it gets the leader's port.
+    pub fn invitation(&self, cluster: &Cluster) -> Vec<String> {
+        let port = |node: Option<NodeId>| {
+            address(cluster.site.ports.first, node.unwrap_or(NODES[0])).port()
+        };
+        let up = NODES
+            .into_iter()
+            .find(|node| cluster.state(*node) == State::Up);
+        let write = self.examples[0];
+        [
+            verbatim("Try", &format!("redis-cli -c -p {} {write}", port(up))),
+            field("Also", &self.examples[1..].join(", ")),
+            verbatim(
+                "Load",
+                &format!(
+                    "redis-benchmark -p {} -c 5 -n 2000 -q {write}",
+                    port(cluster.leader().or(up))
+                ),
+            ),
+        ]
+        .concat()
+    }
+
+    pub fn show(
+        &mut self,
+        terminal: &mut Terminal,
+        cluster: &Cluster,
+        news: &[String],
+    ) -> io::Result<()> {
+        let now = cluster.clock.now();
+        self.advance(now);
+        let time = format!("{:.1} s", (now - Time::ZERO).as_secs_f64());
+        self.news
+            .extend(news.iter().flat_map(|text| field(&time, text)));
+        self.news.drain(..self.news.len().saturating_sub(NEWS));
+        let screen = self.screen(cluster);
+        if screen != self.shown {
+            terminal.show(&screen)?;
+            self.shown = screen;
+        }
+        Ok(())
+    }
+
+    fn screen(&self, cluster: &Cluster) -> String {
+        let files = format!(
+            "disks and output in target/live/{}",
+            cluster.site.ports.first
+        );
+        let mut table = vec![
+            "  node   port  process  state      ops/s  p50 ms  p99 ms"
+                .dimmed()
+                .to_string(),
+        ];
+        table.extend(NODES.map(|node| self.node_row(cluster, node)));
+        let counts = &self.counts[self.counts.len().saturating_sub(SECONDS)..];
+        let graph = match counts.iter().max() {
+            Some(most @ 1..) => format!("  ops/s     {:>SECONDS$} ≤{most}", bars(counts)),
+            _ => "  ops/s     no commands in the last minute".to_owned(),
+        };
+        table.push(graph);
+        let news = (0..NEWS).map(|line| self.news.get(line).cloned().unwrap_or_default());
+        let parts = [
+            row(&format!("{} · live", self.exercise), &files),
+            self.invitation(cluster),
+            table,
+            news.collect(),
+            vec![KEYS.to_owned()],
+        ];
+        parts.map(|lines| lines.join("\n")).join("\n\n")
+    }
+
+    fn node_row(&self, cluster: &Cluster, node: NodeId) -> String {
+        let mark = if node == self.selected { '>' } else { ' ' };
+        let port = address(cluster.site.ports.first, node).port();
+        let pid = cluster
+            .pid(node)
+            .map(|pid| pid.to_string())
+            .unwrap_or_default();
+        let state = match cluster.state(node) {
+            State::Starting => "starting".yellow(),
+            State::Up if cluster.leads(node).is_some() => "leader".green().bold(),
+            State::Up => "up".green(),
+            State::Paused => "paused".yellow(),
+            State::Down => "down".red(),
+        };
+        let latencies = &self.latencies[0][node.index()];
+        let (count, p50, p99) = (
+            latencies.len(),
+            percentile(latencies, 50),
+            percentile(latencies, 99),
+        );
+        let cut: Vec<String> = cluster
+            .unreachable(node)
+            .iter()
+            .map(NodeId::to_string)
+            .collect();
+        let cut = if cut.is_empty() {
+            String::new()
+        } else {
+            format!("  cut off from {}", cut.join(", "))
+        };
+        format!(
+            "{mark} {node}  {port:>7}  {pid:>7}  {state:<8}{count:>8}{p50:>8}{p99:>8}{}",
+            cut.red()
+        )
+    }
+}
+
+/// A percentile of sorted microseconds, in milliseconds.
+pub fn percentile(sorted: &[u64], percent: usize) -> String {
+    let micros = sorted.get(sorted.len() * percent / 100);
+    micros.map_or("-".to_owned(), |micros| {
+        format!("{:.2}", *micros as f64 / 1_000.0)
+    })
+}
+
+/// A bar for each count. Only zero leaves a gap.
+pub fn bars(counts: &[usize]) -> String {
+    const BARS: [char; 9] = [' ', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
+    let most = counts.iter().copied().fold(1, usize::max);
+    counts
+        .iter()
+        .map(|count| BARS[(count * 8).div_ceil(most)])
+        .collect()
+}

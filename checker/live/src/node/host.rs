@@ -1,0 +1,182 @@
+//! All of a node's process that does not depend on the learner's types, and so is compiled only once.
+
+use std::fs::File;
+use std::io;
+use std::os::unix::net::UnixStream;
+use std::sync::mpsc::{Receiver, channel};
+use std::time::Duration;
+use std::{process, thread};
+
+use mio::Token;
+use rustix::process::{Signal, getpid, kill_process};
+use simulator::driver::Changes;
+use simulator::{NodeId, Time, ms};
+
+use super::log::Log;
+use super::outbox::{Outbox, Step};
+use super::sockets::Sockets;
+use crate::Reply;
+use crate::control::{self, Order, Report, Setup, Stop};
+use crate::ports::address;
+use crate::recording::{self, Callback};
+
+/// How often a node reports to the supervisor.
+const REPORT_EVERY: Duration = ms(100);
+
+pub enum Output {
+    Message(NodeId, Vec<u8>),
+    /// With the time at which the command arrived, if it has succeeded.
+    Answer(Token, Reply, Option<Time>),
+}
+
+pub struct Host<'a> {
+    pub setup: Setup,
+    pub log: Log,
+    pub outbox: Outbox<Changes, Output>,
+    sockets: Sockets,
+    supervisor: &'a UnixStream,
+    orders: Receiver<Order>,
+    recording: Option<File>,
+    dies_in_sync: bool,
+    latencies: Vec<u64>,
+    next_report: Time,
+}
+
+impl<'a> Host<'a> {
+    pub fn new(setup: Setup, supervisor: &'a UnixStream) -> Result<Host<'a>, Stop> {
+        let file = |kind| control::file(&setup.folder, setup.id, kind);
+        let (log, was_torn) =
+            Log::open(file("disk")).map_err(|error| disk_failed(&setup, error))?;
+        let recording = setup
+            .is_recorded
+            .then(|| recording::append_to(&file("recording")));
+        let recording = recording
+            .transpose()
+            .map_err(|error| disk_failed(&setup, error))?;
+        let (sockets, waker) = Sockets::listen(setup.first_port, setup.id).map_err(|error| {
+            let doing = format!("listen on {}", address(setup.first_port, setup.id));
+            Stop::system(doing, error, "Stop the program that has taken this port.")
+        })?;
+        let (sender, orders) = channel();
+        thread::spawn(move || {
+            for order in control::read_lines(io::stdin()) {
+                let _ = (sender.send(order), waker.wake());
+            }
+            // The supervisor is gone, however it ended. This works even if a callback never returns.
+            process::exit(0);
+        });
+        let host = Host {
+            setup,
+            log,
+            outbox: Outbox::new(),
+            sockets,
+            supervisor,
+            orders,
+            recording,
+            dies_in_sync: false,
+            latencies: Vec::new(),
+            next_report: Time::ZERO,
+        };
+        if was_torn {
+            host.report(&Report::Note(
+                "dropped a torn record at the end of its disk".to_owned(),
+            ));
+        }
+        Ok(host)
+    }
+
+    pub fn now(&self) -> Time {
+        self.setup.clock.now()
+    }
+
+    /// Waits for commands and messages, but not beyond `until`.
+    pub fn receive(&mut self, until: Time) -> Vec<(Token, Vec<String>)> {
+        self.sockets.flush();
+        let commands = self
+            .sockets
+            .receive(until.min(self.next_report) - self.now());
+        for order in self.orders.try_iter() {
+            match order {
+                Order::Unreachable(nodes) => self.setup.unreachable = nodes,
+                Order::DieInSync => self.dies_in_sync = true,
+            }
+        }
+        commands
+    }
+
+    /// In a recorded run, writes down a callback and then carries out its effects. So a crash always falls into the last
+    /// recorded callback or after it, and no group commit closes a gap between an output and a sync.
+    pub fn record(&mut self, callback: &Callback) -> Result<(), Stop> {
+        let Some(recording) = &self.recording else {
+            return Ok(());
+        };
+        control::write_line(recording, callback)
+            .map_err(|error| disk_failed(&self.setup, error))?;
+        let steps = self.outbox.take();
+        self.carry_out(steps)
+    }
+
+    /// Carries out the effects of all callbacks since the last call.
+    pub fn end_round(&mut self, leads: Option<u64>) -> Result<(), Stop> {
+        let steps = self.outbox.take_grouped();
+        self.carry_out(steps)?;
+        if self.now() >= self.next_report {
+            self.next_report = self.now() + REPORT_EVERY;
+            let latencies = std::mem::take(&mut self.latencies);
+            self.report(&Report::Status { leads, latencies });
+        }
+        Ok(())
+    }
+
+    pub fn report(&self, report: &Report) {
+        // If the supervisor is gone, this process is about to end.
+        let _ = control::write_line(self.supervisor, report);
+    }
+
+    fn carry_out(&mut self, steps: Vec<Step<Changes, Output>>) -> Result<(), Stop> {
+        for step in steps {
+            match step {
+                Step::Commit(_) if self.dies_in_sync => {
+                    let _ = kill_process(getpid(), Signal::KILL);
+                    process::abort();
+                }
+                // After a failed sync, nobody knows what is on the disk. The node must not go on.
+                Step::Commit(syncs) => self
+                    .log
+                    .commit(syncs)
+                    .map_err(|error| disk_failed(&self.setup, error))?,
+                Step::Release(outputs) => self.release(outputs),
+            }
+        }
+        Ok(())
+    }
+
+    fn release(&mut self, outputs: Vec<Output>) {
+        let now = self.now();
+        for output in outputs {
+            match output {
+                Output::Message(to, bytes) => self.sockets.send(to, &bytes),
+                Output::Answer(client, reply, asked) => {
+                    self.sockets.answer(client, &reply);
+                    self.latencies
+                        .extend(asked.map(|asked| (now - asked).as_micros() as u64));
+                }
+            }
+        }
+        self.sockets.flush();
+    }
+}
+
+fn disk_failed(setup: &Setup, error: io::Error) -> Stop {
+    let (verb, advice) = match error.kind() {
+        io::ErrorKind::InvalidData => (
+            "read",
+            "Synced data is lost, so the node must not rejoin. Quit, and start a new run.",
+        ),
+        _ => (
+            "write",
+            "Free some space for the folder `target`, then try again.",
+        ),
+    };
+    Stop::system(format!("{verb} the disk of {}", setup.id), error, advice)
+}

@@ -1,0 +1,254 @@
+//! The process of one node: one thread that waits for sockets and timers, runs callbacks, and carries out their effects.
+
+mod commands;
+mod host;
+mod log;
+mod outbox;
+mod sockets;
+
+use std::collections::{BTreeMap, VecDeque};
+use std::os::fd::AsFd;
+use std::os::unix::net::UnixStream;
+use std::process::ExitCode;
+use std::{io, thread};
+
+use simulator::driver::{Driver, Effect, Input, LATENCY, LOOPBACK, timer_hash};
+use simulator::{Node, NodeId, Time};
+
+pub use self::commands::CALL;
+use self::commands::Waiting;
+use self::host::{Host, Output};
+use self::sockets::MESSAGE;
+use crate::contract::Request;
+use crate::control::{self, Report, Setup, Stop};
+use crate::recording::{self, Callback, Cause, Did, Origin};
+use crate::{Contract, NODES, resp};
+
+type Message<C> = <<C as Contract>::Node as Node>::Message;
+type Timer<C> = <<C as Contract>::Node as Node>::Timer;
+
+/// Runs a node until it is killed or cannot go on.
+pub fn run<C: Contract>(setup: Setup) -> ExitCode {
+    // A paused node cannot notice that the supervisor is gone. Elsewhere, it gets the SIGHUP for orphaned process groups.
+    #[cfg(target_os = "linux")]
+    let _ = rustix::process::set_parent_process_death_signal(Some(rustix::process::Signal::KILL));
+    if let Ok(supervisor) = io::stdin()
+        .as_fd()
+        .try_clone_to_owned()
+        .map(UnixStream::from)
+        && let Err(stop) =
+            Host::new(setup, &supervisor).and_then(|host| Runtime::<C>::new(host).serve())
+    {
+        let _ = control::write_line(&supervisor, &Report::Stopped(stop));
+    }
+    ExitCode::FAILURE
+}
+
+struct Runtime<'a, C: Contract> {
+    host: Host<'a>,
+    driver: Driver<C::Node>,
+    /// The time of the latest callback.
+    now: Time,
+    /// The revision that the disk has once all syncs so far are done.
+    revision: u64,
+    /// The number of effects so far.
+    effects: u64,
+    timers: Vec<(Time, Origin, Timer<C>)>,
+    to_itself: VecDeque<(Time, Message<C>)>,
+    calls: BTreeMap<u32, Waiting>,
+    last_call: u32,
+    /// Requests that the node is about to get.
+    requests: VecDeque<(Waiting, Request<C>)>,
+}
+
+impl<'a, C: Contract> Runtime<'a, C> {
+    fn new(host: Host<'a>) -> Self {
+        let (id, disk) = (host.setup.id, host.log.state.values.clone());
+        Runtime {
+            driver: Driver::new(C::node(id), id, NODES.len(), host.setup.seed, disk),
+            now: Time::ZERO,
+            revision: host.log.state.revision,
+            effects: 0,
+            timers: Vec::new(),
+            to_itself: VecDeque::new(),
+            calls: BTreeMap::new(),
+            // A peer may still hold calls from before a crash, so do not start at the same number again.
+            last_call: host.now().as_micros() as u32,
+            requests: VecDeque::new(),
+            host,
+        }
+    }
+
+    fn serve(mut self) -> Result<(), Stop> {
+        self.start()?;
+        loop {
+            self.host
+                .end_round(C::leads(self.host.setup.id, self.driver.node()))?;
+            let timer = self.timers.iter().map(|(due, ..)| *due).min();
+            let until = if self.requests.is_empty() {
+                timer.unwrap_or(Time::MAX)
+            } else {
+                Time::ZERO
+            };
+            let commands = self.host.receive(until);
+            for (client, words) in commands {
+                match words.as_slice() {
+                    [name, json] if name == MESSAGE => self.on_message(json)?,
+                    _ => self.on_command(client, words)?,
+                }
+            }
+            self.make_calls()?;
+            // Timers come last: after a slow sync, the heartbeat that restarts one may have been waiting.
+            self.fire_timers()?;
+            self.expire_calls();
+        }
+    }
+
+    fn start(&mut self) -> Result<(), Stop> {
+        let setup = &self.host.setup;
+        let mut at = self.host.now();
+        if setup.is_recorded {
+            match recording::read(&setup.folder, setup.id).pop() {
+                Some(last) => self.driver.resume_random(last.next_random),
+                None => at = Time::ZERO,
+            }
+        }
+        let revision = self.revision;
+        self.handle_at(at, Cause::Start { revision }, Input::Start)
+    }
+
+    fn on_message(&mut self, json: &str) -> Result<(), Stop> {
+        let (origin, message): (Origin, _) = serde_json::from_str(json).map_err(not_json)?;
+        if self.host.setup.unreachable.contains(&origin.node) {
+            return Ok(());
+        }
+        // A plan can delay a message, but cannot speed it up.
+        while self.host.setup.is_recorded && self.host.now() < origin.at + LATENCY {
+            thread::sleep(origin.at + LATENCY - self.host.now());
+        }
+        self.handle(Cause::Effect(origin), Input::Message(origin.node, message))
+    }
+
+    fn fire_timers(&mut self) -> Result<(), Stop> {
+        let now = self.host.now().max(self.now);
+        while let Some(next) = (0..self.timers.len()).min_by_key(|index| self.timers[*index].0)
+            && self.timers[next].0 <= now
+        {
+            let (_, origin, timer) = self.timers.remove(next);
+            self.handle(Cause::Effect(origin), Input::Timer(timer))?;
+        }
+        Ok(())
+    }
+
+    /// Every input gets a time of its own, so that the times in a recording give the order.
+    fn handle(&mut self, cause: Cause, input: Input<C::Node>) -> Result<(), Stop> {
+        self.handle_at(
+            self.host.now().max(self.now + recording::TICK),
+            cause,
+            input,
+        )
+    }
+
+    fn handle_at(&mut self, at: Time, cause: Cause, input: Input<C::Node>) -> Result<(), Stop> {
+        self.call_back(at, cause, input)?;
+        while let Some((at, message)) = self.to_itself.pop_front() {
+            self.call_back(
+                at,
+                Cause::Itself,
+                Input::Message(self.host.setup.id, message),
+            )?;
+        }
+        Ok(())
+    }
+
+    fn call_back(&mut self, at: Time, cause: Cause, input: Input<C::Node>) -> Result<(), Stop> {
+        self.now = at;
+        let mut effects = self.driver.handle(at, input);
+        let mut did = Vec::new();
+        for effect in effects.as_mut().map(std::mem::take).unwrap_or_default() {
+            did.extend(self.take_effect(effect)?);
+        }
+        // A callback that panics is recorded, too: the simulator has to get there.
+        let next_random = self.driver.next_random();
+        self.host.record(&Callback {
+            at,
+            cause,
+            did,
+            next_random,
+        })?;
+        effects
+            .map(drop)
+            .map_err(|panic| Stop::Bug(format!("panicked: {panic}")))
+    }
+
+    /// Returns what a recording needs to know about the effect.
+    fn take_effect(&mut self, effect: Effect<C::Node>) -> Result<Option<Did>, Stop> {
+        self.effects += 1;
+        let Setup {
+            id, is_recorded, ..
+        } = self.host.setup;
+        let origin = Origin {
+            node: id,
+            at: self.now,
+            number: self.effects,
+        };
+        match effect {
+            Effect::Sync(changes) => {
+                if !changes.is_empty() {
+                    self.revision += 1;
+                    self.host.outbox.sync(changes);
+                }
+                return Ok(Some(Did::Sync {
+                    revision: self.revision,
+                }));
+            }
+            Effect::Send(to, message, _) if to == id => {
+                let at = if is_recorded {
+                    self.now + LOOPBACK
+                } else {
+                    self.now
+                };
+                self.to_itself.push_back((at, message));
+            }
+            Effect::Send(to, message, contents) if NODES.contains(&to) => {
+                self.send(origin, to, &message)?;
+                return Ok(Some(Did::Send {
+                    origin,
+                    to,
+                    contents,
+                }));
+            }
+            Effect::Send(..) => {}
+            Effect::SetTimer(after, timer) => {
+                let due = self.now + after;
+                let did = is_recorded.then(|| Did::SetTimer {
+                    origin,
+                    due,
+                    timer: timer_hash(&timer),
+                });
+                self.timers.retain(|(.., other)| *other != timer);
+                self.timers.push((due, origin, timer));
+                return Ok(did);
+            }
+            Effect::CancelTimer(timer) => self.timers.retain(|(.., other)| *other != timer),
+            Effect::Reply(call, response) => self.on_response(call, response)?,
+            Effect::Note(text) => self.host.report(&Report::Note(text)),
+        }
+        Ok(None)
+    }
+
+    fn send(&mut self, origin: Origin, to: NodeId, message: &Message<C>) -> Result<(), Stop> {
+        let json = serde_json::to_string(&(origin, message)).map_err(not_json)?;
+        self.host
+            .outbox
+            .output(Output::Message(to, resp::encode(&[MESSAGE, &json])));
+        Ok(())
+    }
+}
+
+/// The simulator passes messages as they are, so this is the first place where their type can be a problem.
+fn not_json(error: serde_json::Error) -> Stop {
+    let advice = "On a real network, your `Message` travels as JSON, where the keys of a map must\n\
+                  be strings or numbers. Send any other map as a `Vec` of pairs.";
+    Stop::system("send a message as JSON", error, advice)
+}

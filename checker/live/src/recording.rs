@@ -1,0 +1,204 @@
+//! The inputs of every callback in a storm, and the plan under which the simulator makes the same callbacks.
+//!
+//! In that plan, every message is delayed and every timer is late by just as much as it was. So each callback runs at its
+//! recorded microsecond, and reads the same clock and the same random numbers.
+
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::{self, Write};
+use std::path::Path;
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+use simulator::driver::LATENCY;
+use simulator::plan::{Fault, MessageKey, TimerKey};
+use simulator::{NodeId, Time};
+
+use crate::{NODES, control};
+
+/// The smallest step of time.
+pub const TICK: Duration = Duration::from_micros(1);
+
+/// One line of a node's recording. Only the program that wrote it reads it.
+#[derive(Serialize, Deserialize)]
+pub struct Callback {
+    pub at: Time,
+    pub cause: Cause,
+    pub did: Vec<Did>,
+    pub next_random: u64,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Cause {
+    /// The node starts, and finds its disk at this revision.
+    Start {
+        revision: u64,
+    },
+    Call(u32),
+    /// A message arrives, or a timer expires.
+    Effect(Origin),
+    /// A message from the node to itself arrives.
+    Itself,
+}
+
+/// Identifies the sending of a message, or the setting of a timer.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Origin {
+    pub node: NodeId,
+    pub at: Time,
+    pub number: u64,
+}
+
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub enum Did {
+    Sync {
+        revision: u64,
+    },
+    Send {
+        origin: Origin,
+        to: NodeId,
+        contents: u64,
+    },
+    SetTimer {
+        origin: Origin,
+        due: Time,
+        timer: u64,
+    },
+}
+
+/// Opens a node's recording on a new line, because a crash may have cut off the last one.
+pub fn append_to(path: &Path) -> io::Result<File> {
+    let mut file = File::options().create(true).append(true).open(path)?;
+    writeln!(file).map(|()| file)
+}
+
+pub fn read(folder: &Path, node: NodeId) -> Vec<Callback> {
+    let file = File::open(control::file(folder, node, "recording"));
+    file.into_iter().flat_map(control::read_lines).collect()
+}
+
+/// The callbacks of all nodes.
+pub struct Recording {
+    callbacks: [Vec<Callback>; 3],
+    times: BTreeMap<Cause, Time>,
+    /// A time after all of them.
+    pub end: Time,
+}
+
+impl Recording {
+    pub fn read(folder: &Path) -> Recording {
+        let callbacks = NODES.map(|node| read(folder, node));
+        let all = || callbacks.iter().flatten();
+        let times = all()
+            .map(|callback| (callback.cause, callback.at))
+            .collect();
+        let end = all().map(|callback| callback.at).max().unwrap_or_default() + TICK;
+        Recording {
+            callbacks,
+            times,
+            end,
+        }
+    }
+
+    /// When a node was called back for this cause, if ever.
+    pub fn time(&self, cause: Cause) -> Option<Time> {
+        self.times.get(&cause).copied()
+    }
+
+    pub fn into_faults(mut self) -> Vec<Fault> {
+        let mut faults = Vec::new();
+        for node in NODES {
+            let callbacks = &mut self.callbacks[node.index()];
+            for index in 1..callbacks.len() {
+                if let Callback {
+                    at,
+                    cause: Cause::Start { revision },
+                    ..
+                } = callbacks[index]
+                {
+                    faults.extend(crash(node, &mut callbacks[..index], at, revision));
+                }
+            }
+            faults.extend(self.delays(node));
+        }
+        faults
+    }
+
+    /// The fates of a node's messages and timers. Pauses and partitions show in these, and need no faults of their own.
+    fn delays(&self, node: NodeId) -> Vec<Fault> {
+        let mut copies = BTreeMap::new();
+        let mut copy = |key| *copies.entry(key).and_modify(|copy| *copy += 1).or_insert(0);
+        let all = self.callbacks[node.index()]
+            .iter()
+            .flat_map(|callback| &callback.did);
+        all.filter_map(|did| match *did {
+            Did::Sync { .. } => None,
+            Did::Send {
+                origin,
+                to,
+                contents,
+            } => {
+                let message = MessageKey {
+                    from: node,
+                    to,
+                    contents,
+                    copy: copy((to, contents)),
+                };
+                Some(match self.time(Cause::Effect(origin)) {
+                    Some(at) => Fault::Delay {
+                        message,
+                        extra: micros(at - (origin.at + LATENCY)),
+                    },
+                    None => Fault::Lose { message },
+                })
+            }
+            Did::SetTimer { origin, due, timer } => {
+                let timer = TimerKey {
+                    node,
+                    timer,
+                    copy: copy((node, timer)),
+                };
+                let at = self.time(Cause::Effect(origin)).unwrap_or(self.end);
+                Some(Fault::Late {
+                    timer,
+                    extra: micros(at - due),
+                })
+            }
+        })
+        .collect()
+    }
+}
+
+/// The crash after these callbacks, from which the node came back with its disk at `found`. If the last callback made a later
+/// revision, the node died in that sync, and the rest of the callback is struck from the recording.
+fn crash(node: NodeId, before: &mut [Callback], restart: Time, found: u64) -> [Fault; 2] {
+    let last = &mut before[before.len() - 1];
+    let (mut at, mut sync) = (last.at + TICK, None);
+    if let Some(lost) = last
+        .did
+        .iter()
+        .position(|did| matches!(did, Did::Sync { revision } if *revision > found))
+    {
+        last.did.truncate(lost + 1);
+        at = last.at;
+        let then = before
+            .iter()
+            .filter(|callback| callback.at == at)
+            .flat_map(|callback| &callback.did);
+        sync = Some(then.filter(|did| matches!(did, Did::Sync { .. })).count() as u32);
+    }
+    let down = Some(micros(restart - at));
+    [
+        Fault::Crash {
+            node,
+            at,
+            down,
+            sync,
+        },
+        Fault::LoseUnsynced { node, at },
+    ]
+}
+
+pub fn micros(duration: Duration) -> u64 {
+    duration.as_micros() as u64
+}

@@ -1,0 +1,272 @@
+//! Brings a failure of the storm back into the simulator, where it is shrunk, told, drawn and replayed.
+
+mod sketch;
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::time::Duration;
+
+use checker::grading::{draw_run, saved_plan};
+use checker::program::meanwhile;
+use checker::report::Next;
+use checker::report::layout::{paragraph, row, verbatim};
+use checker::report::story::{Told, told};
+use course::error::{Error, Result};
+use course::exit::Exit;
+use course::picture::About;
+use serde_json::json;
+use simulator::plan::{Fault, PLAN_FORMAT, Plan, PlannedOperation};
+use simulator::record::{Story, Verdict};
+use simulator::{Random, Replayer, Simulation, ms, scenario, secs};
+
+use self::sketch::{Search, Sketch};
+use crate::cluster::cannot_write;
+use crate::contract::{recovered, route};
+use crate::recording::{Cause, Recording};
+use crate::storm::Round;
+use crate::{Contract, Job, NODES, Objection, print};
+
+/// The name of the scenario in plans and in the names of files.
+const SCENARIO: &str = "storm";
+/// The simulator's last client. It makes the calls that never reached a node.
+const LATECOMER: usize = 999;
+/// Longer than the storm's clients wait.
+const PATIENCE: Duration = secs(2);
+/// The longest list of faults and operations that is worth printing.
+const READABLE: usize = 30;
+
+/// Repeats a round in the simulator, and tells a short story of its failure. Returns whether it fails there, too. Unless the
+/// round `is_broken`, its nodes only failed to recover.
+pub fn bring_back<C: Contract>(
+    job: Job,
+    round: &Round<C>,
+    recording: Recording,
+    is_broken: bool,
+) -> Result<bool> {
+    let simulator = simulator::<C>(!is_broken);
+    let exact = exact_plan(round, recording);
+    let Some(place) = simulator.panic(&exact) else {
+        print(&paragraph(if is_broken { NOT_REPEATED } else { NOT_STUCK }))?;
+        return Ok(false);
+    };
+    print(&paragraph(match has_same_answers(round, &exact) {
+        true => "The simulator has replayed this round, with all the same answers.",
+        false => "The simulator has replayed this round, and it fails there, too.",
+    }))?;
+    meanwhile("Shrinking it.\n");
+    let arrived = exact
+        .operations
+        .iter()
+        .filter(|operation| operation.client != LATECOMER);
+    let whole = Sketch {
+        seed: round.seed,
+        operations: arrived.cloned().collect(),
+        outages: round.outages.clone(),
+    };
+    let mut search = Search {
+        fails: &|plan| {
+            simulator
+                .panic(plan)
+                .is_some_and(|other| (&other.file, other.line) == (&place.file, place.line))
+        },
+        kills: NODES.map(C::kill),
+        random: Random::from_seed(round.seed),
+    };
+    let verdict = match search.simplify(&whole) {
+        Some(small) => simulator.shrink(small),
+        None => simulator.replay(exact),
+    };
+    tell(job, verdict).map(|_| true)
+}
+
+/// Runs the plan that the last failed storm has saved.
+pub fn replay<C: Contract>(job: Job) -> Result<Exit> {
+    let (root, id) = (&job.course.root, &job.exercise.id);
+    let path = saved_plan(root, id, SCENARIO);
+    if !path.exists() {
+        return Err(Error::Usage(format!(
+            "no storm has broken `{id}` yet\nRun `{}` first.",
+            command(job, "--storm")
+        )));
+    }
+    let plan = checker::plan::read(&path, &job.exercise.relative(root, &path))?;
+    tell(job, simulator::<C>(true).replay(plan))
+}
+
+/// A scenario with the storm's checks.
+fn simulator<C: Contract>(must_recover: bool) -> Replayer {
+    let scenario = scenario(C::node)
+        .promise(C::PROMISE)
+        .client_patience(PATIENCE);
+    scenario.replayer(move |sim| {
+        if let Err(Objection::Broken(text)) = C::judge(&sim.history()) {
+            panic!("{text}");
+        }
+        if must_recover && let Err(text) = recover::<C>(sim) {
+            panic!("{text}");
+        }
+    })
+}
+
+fn recover<C: Contract>(sim: &mut Simulation<C::Node>) -> Result<(), String> {
+    sim.heal();
+    let mut after = |time| {
+        sim.run_for(time);
+        recovered::<C>(|node, request| sim.ask(node, request, secs(5)).ok())
+    };
+    after(ms(300)).or_else(|_| after(secs(3)))
+}
+
+/// Whether the simulator gets to the end of the plan, and gives every answer that a client got in the round.
+fn has_same_answers<C: Contract>(round: &Round<C>, exact: &Plan) -> bool {
+    let calls = round.calls.iter().zip(&exact.operations);
+    let live: BTreeSet<_> = calls
+        .filter_map(|(call, planned)| {
+            Some((
+                call.node,
+                planned.at,
+                format!("{:?}", call.outcome.response()?),
+            ))
+        })
+        .collect();
+    let simulator = scenario(C::node)
+        .client_patience(PATIENCE)
+        .replayer(move |sim| {
+            let history = sim.history();
+            let simulated = history
+                .answered()
+                .map(|(call, response, _)| (call.node, call.called, format!("{response:?}")));
+            assert!(live.is_subset(&simulated.collect()));
+        });
+    simulator.panic(exact).is_none()
+}
+
+/// A message can hold a call's number, so every call keeps its index. One that never arrived becomes a read at the end.
+fn exact_plan<C: Contract>(round: &Round<C>, recording: Recording) -> Plan {
+    let end = recording.end;
+    let operations = (0..).zip(&round.calls).map(|(number, call)| {
+        let (at, request) = match recording.time(Cause::Call(number)) {
+            Some(at) => (at, json!(call.request)),
+            None => (end, json!(route::<C>(call.node, C::EXAMPLES[1]).1)),
+        };
+        PlannedOperation {
+            client: 0,
+            node: call.node,
+            at,
+            request,
+        }
+    });
+    let mut plan = plan(round.seed, operations.collect(), recording.into_faults());
+    for operation in plan
+        .operations
+        .iter_mut()
+        .filter(|operation| operation.at == end)
+    {
+        operation.client = LATECOMER;
+    }
+    plan
+}
+
+/// A plan in which the clients take turns, so that no operation has to wait for another.
+fn plan(random: u64, mut operations: Vec<PlannedOperation>, faults: Vec<Fault>) -> Plan {
+    for (index, operation) in operations.iter_mut().enumerate() {
+        operation.client = index % LATECOMER;
+    }
+    Plan {
+        format: PLAN_FORMAT,
+        scenario: SCENARIO.to_owned(),
+        random,
+        operations,
+        faults,
+    }
+}
+
+fn tell(job: Job, verdict: Verdict) -> Result<Exit> {
+    let (mut story, kind, seen) = match verdict {
+        // The check is in this file, which would tell the reader nothing.
+        Verdict::Broken(story) => (
+            Story {
+                place: None,
+                ..story
+            },
+            Told::Promise,
+            "Broken",
+        ),
+        Verdict::Crashed(story) => (story, Told::Panic, "Panic"),
+        Verdict::Storm(story) => (story, Told::Storm, "Storm"),
+        Verdict::Passed => {
+            print(&row(
+                &format!("✓ {} · the storm's last failure", job.exercise.id),
+                "passes now",
+            ))?;
+            print(&[format!(
+                "Run `{}` for another storm.",
+                command(job, "--storm")
+            )])?;
+            return Ok(Exit::AllPassed);
+        }
+        other => {
+            print(&paragraph(&other.to_string()))?;
+            print(&[format!(
+                "Pass `cargo checker run {}` first.",
+                job.exercise.id
+            )])?;
+            return Ok(Exit::Broken);
+        }
+    };
+    story.plan.scenario = SCENARIO.to_owned();
+    print(
+        &match story.faults.len() + story.operations.len() <= READABLE {
+            true => told(job.exercise, &story, kind, Next::Done),
+            false => paragraph(
+                "The failure depends on the exact timing, and no short run was found that shows it. Another storm may find one.",
+            ),
+        },
+    )?;
+    print(&save(job, &story, seen).map_err(cannot_write)?)?;
+    Ok(Exit::Broken)
+}
+
+/// Saves the picture and the plan, and returns the lines that lead to them.
+fn save(job: Job, story: &Story, seen: &str) -> std::io::Result<Vec<String>> {
+    let (root, exercise) = (&job.course.root, job.exercise);
+    let mut lines = verbatim("Replay", &command(job, "--replay"));
+    if let Some(trace) = &story.trace {
+        let about = About {
+            commands: vec![("Replay".to_owned(), command(job, "--replay"))],
+            ..About::story(
+                &exercise.id,
+                SCENARIO,
+                "a storm on a real network",
+                story,
+                seen,
+            )
+        };
+        let picture = draw_run(root, exercise, SCENARIO, trace, &about)?;
+        lines.extend(verbatim("Picture", &exercise.relative(root, &picture)));
+    }
+    fs::write(
+        saved_plan(root, &exercise.id, SCENARIO),
+        serde_json::to_vec_pretty(&story.plan)?,
+    )?;
+    Ok(lines)
+}
+
+fn command(job: Job, option: &str) -> String {
+    let code = job
+        .args
+        .code
+        .as_ref()
+        .map(|file| format!(" --code {}", file.display()));
+    format!(
+        "cargo checker live {} {option}{}",
+        job.exercise.id,
+        code.unwrap_or_default()
+    )
+}
+
+const NOT_REPEATED: &str = "The simulator could not repeat this from the recording. The nodes may flood the network, or depend on \
+something besides their context, such as the order of a `HashMap`. `cargo checker run` looks for both.";
+
+const NOT_STUCK: &str = "The simulator does not confirm this, so there is no verdict. The machine may be too busy for the nodes' \
+timeouts. Try again when it is idle.";

@@ -1,0 +1,292 @@
+//! `cargo checker live` with real processes, and with `redis-cli` and `redis-benchmark` as clients.
+//!
+//! On a busy machine, leaders change and commands fail. So these tests repeat a command until it is answered. They never
+//! repeat one because its answer is wrong.
+#![cfg(target_os = "linux")]
+
+mod support;
+
+use std::fs;
+use std::io::Write;
+use std::net::{TcpListener, TcpStream};
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use live::Ports;
+use rustix::process::{Pid, Signal, kill_process};
+use support::{Run, eventually, live, root};
+
+const STORE: &str = "coordination/replicated-kv";
+const REGISTER: &str = "replication/quorum-register";
+
+fn with_code(exercise: &str, file: &Path) -> Command {
+    let mut command = live(exercise.rsplit('/').next().unwrap());
+    command.arg("--code").arg(file);
+    command
+}
+
+fn solution_file(exercise: &str) -> PathBuf {
+    root().join(format!("solutions/{exercise}/src/lib.rs"))
+}
+
+fn solution(exercise: &str) -> Command {
+    with_code(exercise, &solution_file(exercise))
+}
+
+/// The exit code, and all that the command printed.
+fn finish(command: &mut Command) -> (i32, String) {
+    let output = command
+        .output()
+        .unwrap_or_else(|error| panic!("{command:?}: {error}"));
+    let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    (output.status.code().unwrap_or(-1), text.trim().to_owned())
+}
+
+/// Repeats a storm for which the machine was too busy.
+fn storm(mut command: Command, seconds: &str) -> (i32, String) {
+    command.args(["--storm", seconds]);
+    eventually(|| {
+        Some(finish(&mut command))
+            .filter(|(_, text)| !text.starts_with('?') || text.contains("Replay"))
+    })
+}
+
+fn signal(pid: i32, signal: Signal) {
+    kill_process(Pid::from_raw(pid).unwrap(), signal).unwrap();
+}
+
+impl Run {
+    fn press(&mut self, keys: &str, then: &str) -> String {
+        self.supervisor
+            .0
+            .stdin
+            .as_mut()
+            .unwrap()
+            .write_all(keys.as_bytes())
+            .unwrap();
+        self.expect(then)
+    }
+
+    fn tool(&self, program: &str, node: usize, line: &str) -> (i32, String) {
+        let port = (self.port + node as u16).to_string();
+        finish(
+            Command::new(program)
+                .args(["-p", &port])
+                .args(line.split(' ')),
+        )
+    }
+
+    fn ask_once(&self, node: usize, line: &str) -> String {
+        self.tool("redis-cli", node, &format!("--no-raw {line}")).1
+    }
+
+    fn ask(&self, node: usize, line: &str) -> String {
+        let is_answer = |text: &String| {
+            ["OK", "\"", "(nil)", "(integer)"]
+                .iter()
+                .any(|start| text.starts_with(start))
+        };
+        eventually(|| Some(self.ask_once(node, &format!("-c {line}"))).filter(is_answer))
+    }
+
+    fn leader(&self) -> usize {
+        eventually(|| (0..3).find(|node| self.ask_once(*node, "GET nothing") == "(nil)"))
+    }
+
+    fn file(&self, name: &str) -> PathBuf {
+        root().join(format!("target/live/{}/{name}", self.port))
+    }
+
+    fn leaves_nothing(mut self) {
+        eventually(|| self.supervisor.0.try_wait().unwrap());
+        let runs = |pid| {
+            fs::read_to_string(format!("/proc/{pid}/stat")).is_ok_and(|stat| !stat.contains(") Z "))
+        };
+        eventually(|| (!self.pids.into_iter().any(runs)).then_some(()));
+    }
+}
+
+#[test]
+fn redis_cli_loses_nothing_in_ten_kills_of_the_leader() {
+    let mut run = Run::start(&mut solution(STORE));
+    for round in 0..10 {
+        assert_eq!(run.ask(round % 3, &format!("SET key{round} {round}")), "OK");
+        let leader = run.leader();
+        assert_eq!(run.ask(round % 3, &format!("SET x {round}")), "OK");
+        signal(run.pids[leader], Signal::KILL);
+        run.expect("was killed");
+        assert_eq!(run.ask((leader + 1) % 3, "GET x"), format!("\"{round}\""));
+        run.press(&format!("{leader}r"), "is up");
+    }
+    // Now only the disks know.
+    run.press("0k1k2k0r", "n0 is up");
+    run.press("1r", "n1 is up");
+    for round in 0..10 {
+        assert_eq!(
+            run.ask(0, &format!("GET key{round}")),
+            format!("\"{round}\"")
+        );
+    }
+    run.supervisor.0.stdin.take();
+    run.leaves_nothing();
+}
+
+#[test]
+fn redis_benchmark_runs() {
+    let run = Run::start(&mut solution(STORE));
+    let benchmark = || {
+        run.tool(
+            "redis-benchmark",
+            run.leader(),
+            "-t set,get -n 200 -c 5 -P 2 --csv",
+        )
+    };
+    let (code, text) = eventually(|| {
+        Some(benchmark()).filter(|(_, text)| !text.contains("MOVED") && !text.contains("TIMEOUT"))
+    });
+    let rows: Vec<_> = text
+        .lines()
+        .filter_map(|line| line.split(',').next())
+        .collect();
+    assert_eq!((code, rows), (0, vec!["\"test\"", "\"SET\"", "\"GET\""]));
+}
+
+#[test]
+fn the_solutions_weather_a_storm() {
+    for exercise in [
+        STORE,
+        REGISTER,
+        "cap/cp-register",
+        "cap/ap-register",
+        "replication/log-shipping",
+        "consistency/or-set",
+    ] {
+        let (code, text) = storm(solution(exercise), "1");
+        assert!(code == 0 && text.contains("1 pause"), "{text}");
+    }
+}
+
+#[test]
+fn a_missing_or_late_sync_comes_back_as_a_short_story() {
+    let (sync, answer) = (
+        "ctx.disk().sync();",
+        "self.send(ctx, from, Content::Stored(equal));",
+    );
+    let code = fs::read_to_string(solution_file(STORE))
+        .unwrap()
+        .replace("../../../..", root().to_str().unwrap());
+    let (before, after) = code
+        .split_once(&format!("{sync}\n        {answer}"))
+        .unwrap();
+    for (name, late) in [
+        ("forgets-to-sync.rs", ""),
+        ("answers-before-it-syncs.rs", sync),
+    ] {
+        let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+        fs::write(&file, [before, answer, late, after].concat()).unwrap();
+        let (code, text) = storm(with_code(STORE, &file), "300");
+        assert!(
+            code == 1
+                && text.contains("with all the same answers")
+                && text.contains("loses its unsynced writes"),
+            "{text}"
+        );
+        let plan = checker::grading::saved_plan(root(), "replicated-kv", "storm");
+        assert!(
+            checker::plan::read(&plan, "").unwrap().faults.len() <= 3,
+            "{text}"
+        );
+
+        let (code, again) = finish(with_code(STORE, &file).arg("--replay"));
+        assert!(code == 1 && text.ends_with(&again), "{text}\n{again}");
+        let (code, mended) = finish(solution(STORE).arg("--replay"));
+        assert!(code == 0 && mended.contains("passes now"), "{mended}");
+    }
+}
+
+#[test]
+fn keys_do_what_the_contract_allows() {
+    let mut run = Run::start(&mut solution("cap/cp-register"));
+    assert_eq!(run.ask(0, "set x 5"), "OK");
+    assert_eq!(
+        run.ask_once(0, "SET y 5"),
+        "(error) ERR unknown command; try SET x 5, GET x"
+    );
+    run.press("0l2p", "n2 is paused");
+    eventually(|| run.ask_once(0, "GET x").contains("REFUSED").then_some(()));
+    run.press("km", "all links work again");
+    assert_eq!(run.ask(0, "GET x"), "\"5\"");
+    run.press("r", "n2 never restarts");
+    Run::start(&mut solution("replication/log-shipping")).press("0k", "n0 never crashes");
+}
+
+#[test]
+fn a_torn_record_is_dropped_but_a_damaged_or_full_disk_stops_the_node() {
+    let mut run = Run::start(&mut solution(REGISTER));
+    assert_eq!(run.ask(0, "SET x 5"), "OK");
+    run.press("0k", "n0 was killed");
+    let disk = fs::read_to_string(run.file("n0.disk")).unwrap();
+    fs::write(run.file("n0.disk"), disk.replacen('\0', "1234abcd [{", 1)).unwrap();
+    run.press("r", "n0: dropped a torn record");
+    assert_eq!(run.ask(0, "GET x"), "\"5\"");
+
+    run.press("k", "n0 was killed");
+    fs::write(run.file("n0.disk"), disk.replacen("Written", "Wrought", 1)).unwrap();
+    assert_eq!(
+        run.press("r", "stopped"),
+        "n0 stopped: cannot read the disk of n0: line 2 is damaged"
+    );
+
+    std::os::unix::fs::symlink("/dev/full", run.file("n1.new")).unwrap();
+    assert_eq!(
+        run.press("1kr", "stopped"),
+        "n1 stopped: cannot write the disk of n1: No space left on device (os error 28)"
+    );
+}
+
+#[test]
+fn a_run_keeps_to_its_own_ports_on_loopback() {
+    let mut first = Run::start(&mut solution(REGISTER));
+    assert!(TcpStream::connect(("127.0.0.2", first.port)).is_err());
+    assert_eq!(first.ask(0, "SET x 1"), "OK");
+    // Even while nothing listens there.
+    first.press("0k1k2k", "n2 was killed");
+    let free = Ports::take(None, 19_001).unwrap().first;
+    let _stranger = TcpListener::bind(("127.0.0.1", free + 1)).unwrap();
+    for port in [first.port, free] {
+        let error = format!(
+            "error: cannot listen on ports {port} to {}: Address already in use (os error 98)\nChoose other ports with `--port`.",
+            port + 2
+        );
+        assert_eq!(
+            finish(solution(REGISTER).args(["--port", &port.to_string()])),
+            (5, error)
+        );
+    }
+    let second = Run::start(&mut solution(REGISTER));
+    first.press("0r1r", "is up");
+    assert_eq!(
+        [first.ask(0, "GET x"), second.ask(0, "GET x")],
+        ["\"1\"", "\"0\""]
+    );
+}
+
+#[test]
+fn not_even_a_paused_node_outlives_the_supervisor() {
+    for end in [Signal::INT, Signal::HUP, Signal::KILL] {
+        let mut run = Run::start(&mut solution(REGISTER));
+        run.press("1p", "n1 is paused");
+        signal(run.supervisor.0.id() as i32, end);
+        run.leaves_nothing();
+    }
+}
+
+#[test]
+fn mistakes_on_the_command_line_are_explained() {
+    let (exercise, file) = (
+        finish(&mut live("hash-ring")),
+        finish(&mut with_code(STORE, Path::new("none.rs"))),
+    );
+    assert_eq!((exercise.0, file.0), (2, 5));
+    insta::assert_snapshot!([exercise.1, file.1].join("\n\n"));
+}

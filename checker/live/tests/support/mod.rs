@@ -1,0 +1,101 @@
+//! Starts `cargo checker live` without a terminal. The benchmark uses this, too.
+
+use std::io::{BufRead, BufReader};
+use std::path::Path;
+use std::process::{Child, Command, Stdio};
+use std::sync::mpsc::{Receiver, channel};
+use std::thread;
+use std::time::{Duration, Instant};
+
+/// Nothing takes this long unless it hangs, not even a build.
+pub const FOREVER: Duration = Duration::from_secs(600);
+
+pub fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+        .ancestors()
+        .nth(2)
+        .unwrap()
+}
+
+/// Cargo and the checker replace themselves, so the child is the supervisor.
+pub fn live(exercise: &str) -> Command {
+    let mut command = Command::new(env!("CARGO"));
+    command
+        .current_dir(root())
+        .args(["--quiet", "checker", "live", exercise]);
+    command
+}
+
+/// A process that is killed when this is dropped.
+pub struct Owned(pub Child);
+
+impl Drop for Owned {
+    fn drop(&mut self) {
+        let _ = (self.0.kill(), self.0.wait());
+    }
+}
+
+pub struct Run {
+    pub supervisor: Owned,
+    pub port: u16,
+    pub pids: [i32; 3],
+    lines: Receiver<String>,
+}
+
+impl Run {
+    /// Returns when all nodes are up.
+    pub fn start(command: &mut Command) -> Run {
+        let mut child = command
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .spawn()
+            .unwrap();
+        let (output, (sender, lines)) = (BufReader::new(child.stdout.take().unwrap()), channel());
+        thread::spawn(move || {
+            output
+                .lines()
+                .try_for_each(|line| sender.send(line.unwrap()))
+        });
+        let mut run = Run {
+            supervisor: Owned(child),
+            port: 0,
+            pids: [0; 3],
+            lines,
+        };
+        run.port = run
+            .expect("redis-cli")
+            .split(' ')
+            .find_map(|word| word.parse().ok())
+            .unwrap();
+        while run.pids.contains(&0) {
+            run.expect("is up");
+        }
+        run
+    }
+
+    /// Waits for the next line with these words.
+    pub fn expect(&mut self, words: &str) -> String {
+        loop {
+            let line = self.lines.recv_timeout(FOREVER).expect(words);
+            if let Some((node, pid)) = line.split_once(" is up, as process ") {
+                self.pids[node[1..].parse::<usize>().unwrap()] = pid.parse().unwrap();
+            }
+            if line.contains(words) {
+                return line;
+            }
+        }
+    }
+}
+
+/// Tries until there is a result.
+#[track_caller]
+pub fn eventually<T>(mut attempt: impl FnMut() -> Option<T>) -> T {
+    let start = Instant::now();
+    loop {
+        if let Some(result) = attempt() {
+            return result;
+        }
+        assert!(start.elapsed() < FOREVER, "it never happened");
+        thread::sleep(Duration::from_millis(20));
+    }
+}

@@ -1,0 +1,65 @@
+//! `live`: links the learner's nodes with the package `live`, which runs them on a real network.
+
+use course::error::{Error, Result};
+use course::exit::Exit;
+use course::model::{Course, Exercise};
+
+use crate::cli::LiveArgs;
+use crate::color::Color;
+use crate::linked::Program;
+
+/// The file of an exercise that says how its nodes run live.
+pub const LIVE_FILE: &str = "live.rs";
+
+/// Builds the program that runs the nodes, and replaces this process with it.
+///
+/// # Errors
+/// If the exercise does not exist or cannot run live, or if the course does not build.
+pub fn live(course: &Course, args: &LiveArgs, color: Color) -> Result<Exit> {
+    let exercise = course::select(course, &args.exercise)?;
+    if cfg!(not(unix)) {
+        return Err(Error::Usage(NEEDS_UNIX.to_owned()));
+    }
+    let contract = exercise.folder.join(LIVE_FILE);
+    if !contract.exists() {
+        return Err(Error::Usage(not_live(course, exercise)));
+    }
+    let code = match &args.code {
+        None => format!("use {} as exercise;", exercise.id.replace('-', "_")),
+        Some(file) => {
+            let file = file.canonicalize().map_err(|error| {
+                let doing = format!("find `{}`", file.display());
+                Error::system(doing, error, "Pass another file to `--code`.")
+            })?;
+            format!("#[path = {file:?}]\nmod exercise;")
+        }
+    };
+    let main = format!("{code}\n#[path = {contract:?}]\nmod contract;\n\n{MAIN}");
+    let program = Program {
+        package: "live",
+        exercise,
+        main: &main,
+    };
+    program.enter(course, color)
+}
+
+fn not_live(course: &Course, exercise: &Exercise) -> String {
+    let others = course
+        .exercises()
+        .filter(|other| other.folder.join(LIVE_FILE).exists());
+    let others: String = others.map(|other| format!("\n  {}", other.id)).collect();
+    format!(
+        "`{}` runs only in the simulator\nChoose an exercise that has a `{LIVE_FILE}`.{others}",
+        exercise.id
+    )
+}
+
+const MAIN: &str = "\
+fn main() -> std::process::ExitCode {
+    live::main::<contract::Live>()
+}
+";
+
+const NEEDS_UNIX: &str = "\
+`live` needs Unix signals to kill and pause nodes
+On Windows, run it in WSL.";
