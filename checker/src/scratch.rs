@@ -61,7 +61,7 @@ impl Workspace {
             root_manifest(self, course, packages.iter().map(|package| package.name))?;
         for package in packages {
             if !package.is_optimized {
-                not_optimized(&mut manifest, package.name);
+                set_opt_level(&mut manifest, package.name, 0);
             }
             write_package(self, course, package)?;
         }
@@ -105,7 +105,10 @@ impl Workspace {
         let folder = self.root.join("packages").join(name);
         write_if_changed(&folder.join("Cargo.toml"), manifest.to_string().as_bytes())?;
         write_if_changed(&folder.join("src").join("main.rs"), main.as_bytes())?;
-        self.write_root(course, &root_manifest(self, course, [name].into_iter())?)
+        let mut root = root_manifest(self, course, [name].into_iter())?;
+        // Below level 2, it would use the checker's unoptimized copies of generic code, and run at half the speed.
+        set_opt_level(&mut root, name, 2);
+        self.write_root(course, &root)
     }
 
     fn write_root(&self, course: &Course, manifest: &DocumentMut) -> Result<()> {
@@ -224,9 +227,9 @@ fn root_manifest<'a>(
     Ok(manifest)
 }
 
-fn not_optimized(top: &mut Table, package: &str) {
+fn set_opt_level(top: &mut Table, package: &str, opt_level: i64) {
     let mut level = Table::new();
-    level.insert("opt-level", value(0));
+    level.insert("opt-level", value(opt_level));
     // With the default for incremental builds, they take a third longer.
     level.insert("codegen-units", value(4));
     let mut place: &mut dyn TableLike = top;

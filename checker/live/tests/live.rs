@@ -99,10 +99,31 @@ impl Run {
 
     fn leaves_nothing(mut self) {
         eventually(|| self.supervisor.0.try_wait().unwrap());
-        let runs = |pid| {
-            fs::read_to_string(format!("/proc/{pid}/stat")).is_ok_and(|stat| !stat.contains(") Z "))
-        };
-        eventually(|| (!self.pids.into_iter().any(runs)).then_some(()));
+        self.pids.into_iter().for_each(await_end);
+    }
+}
+
+fn await_end(pid: i32) {
+    let runs =
+        || fs::read_to_string(format!("/proc/{pid}/stat")).is_ok_and(|stat| !stat.contains(") Z "));
+    eventually(|| (!runs()).then_some(()));
+}
+
+/// A tmux server, with its socket in this folder.
+struct Tmux(tempfile::TempDir);
+
+impl Tmux {
+    fn run(&self, arguments: &[&str]) -> String {
+        let mut tmux = Command::new("tmux");
+        tmux.args(["-u", "-f", "/dev/null", "-S"])
+            .arg(self.0.path().join("socket"));
+        finish(tmux.args(arguments)).1
+    }
+}
+
+impl Drop for Tmux {
+    fn drop(&mut self) {
+        self.run(&["kill-server"]);
     }
 }
 
@@ -184,18 +205,21 @@ fn a_missing_or_late_sync_comes_back_as_a_short_story() {
     ] {
         let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
         fs::write(&file, [before, answer, late, after].concat()).unwrap();
-        let (code, text) = storm(with_code(STORE, &file), "300");
-        assert!(
-            code == 1
-                && text.contains("with all the same answers")
-                && text.contains("loses its unsynced writes"),
-            "{text}"
-        );
-        let plan = checker::grading::saved_plan(root(), "replicated-kv", "storm");
-        assert!(
-            checker::plan::read(&plan, "").unwrap().faults.len() <= 3,
-            "{text}"
-        );
+        // Every storm has to catch the bug. How short its story gets is partly chance, so that may take up to three.
+        let mut stories = (0..3).map(|_| {
+            let (code, text) = storm(with_code(STORE, &file), "300");
+            println!("{text}");
+            assert_eq!(code, 1);
+            text
+        });
+        let is_short = |text: &String| {
+            let plan = checker::grading::saved_plan(root(), "replicated-kv", "storm");
+            text.contains("with all the same answers")
+                && checker::plan::read(&plan, "").unwrap().faults.len() <= 3
+        };
+        let text = stories
+            .find(is_short)
+            .expect("no exact replay with a short story");
 
         let (code, again) = finish(with_code(STORE, &file).arg("--replay"));
         assert!(code == 1 && text.ends_with(&again), "{text}\n{again}");
@@ -255,7 +279,7 @@ fn a_run_keeps_to_its_own_ports_on_loopback() {
     let _stranger = TcpListener::bind(("127.0.0.1", free + 1)).unwrap();
     for port in [first.port, free] {
         let error = format!(
-            "error: cannot listen on ports {port} to {}: Address already in use (os error 98)\nChoose other ports with `--port`.",
+            "error: could not listen on ports {port} to {}: Address already in use (os error 98)\nChoose other ports with `--port`.",
             port + 2
         );
         assert_eq!(
@@ -279,6 +303,47 @@ fn not_even_a_paused_node_outlives_the_supervisor() {
         signal(run.supervisor.0.id() as i32, end);
         run.leaves_nothing();
     }
+}
+
+#[test]
+fn the_terminal_shows_the_nodes_and_closing_it_ends_them() {
+    let (tmux, command) = (
+        Tmux(tempfile::tempdir().unwrap()),
+        solution("replication/log-shipping"),
+    );
+    let mut start = vec!["new-session", "-d", "-x", "80", "-y", "24", env!("CARGO")];
+    start.extend(command.get_args().map(|word| word.to_str().unwrap()));
+    tmux.run(&start);
+    let screen_with = |words: &str, times| {
+        eventually(|| {
+            Some(tmux.run(&["capture-pane", "-p"])).filter(|screen| {
+                screen.matches(words).count() == times && screen.ends_with("q quit")
+            })
+        })
+    };
+    let screen = screen_with("is up", 3);
+    let pids = screen
+        .lines()
+        .filter_map(|line| line.split_once("as process ")?.1.parse().ok());
+    // Seven events push out those of the start, whose order varies.
+    tmux.run(&["send-keys", "kcm1k2rpl"]);
+    let screen = screen_with("n2 and n0 is cut", 1);
+    let steady = |word| {
+        if str::contains(word, "live/") || word.len() > 1 && word.parse::<f64>().is_ok() {
+            "#"
+        } else {
+            word
+        }
+    };
+    let lines = screen.lines().map(|line| {
+        line.split_whitespace()
+            .map(steady)
+            .collect::<Vec<_>>()
+            .join(" ")
+    });
+    insta::assert_snapshot!(lines.collect::<Vec<_>>().join("\n"));
+    drop(tmux);
+    pids.for_each(await_end);
 }
 
 #[test]

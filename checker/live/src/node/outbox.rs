@@ -1,6 +1,6 @@
 //! The one ordered list of a node's syncs and outputs.
 //!
-//! An output waits for the syncs before it, and for no other flush of the disk. A runtime that held back all outputs until
+//! An output waits for the syncs before it, and not for later ones. A runtime that held back all outputs until
 //! the end of a callback would mend every node that answers before it syncs.
 
 /// A run of syncs or of outputs.
@@ -39,6 +39,9 @@ impl<S, O> Outbox<S, O> {
     }
 
     /// Takes the steps for a group commit: all outputs that have to wait anyway share one flush.
+    ///
+    /// This bends the rule: in "sync 1, output b, sync 2, output c", b now waits for sync 2 as well, and no crash can fall
+    /// between them. So a storm never groups.
     pub fn take_grouped(&mut self) -> Vec<Step<S, O>> {
         let last = self.0.pop_if(|step| matches!(step, Step::Commit(_)));
         let mut waiting = Vec::new();

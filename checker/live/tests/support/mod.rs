@@ -51,10 +51,11 @@ impl Run {
             .spawn()
             .unwrap();
         let (output, (sender, lines)) = (BufReader::new(child.stdout.take().unwrap()), channel());
+        // Read on even if nobody listens anymore: a closed pipe would end the run.
         thread::spawn(move || {
             output
                 .lines()
-                .try_for_each(|line| sender.send(line.unwrap()))
+                .for_each(|line| drop(sender.send(line.unwrap())))
         });
         let mut run = Run {
             supervisor: Owned(child),

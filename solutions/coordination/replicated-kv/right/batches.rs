@@ -28,7 +28,7 @@ pub struct Entry {
     pub action: Action,
 }
 
-/// What an entry of the log can say. Change it as you like.
+/// What an entry of the log can say.
 #[derive(Clone, Debug, Hash, Serialize, Deserialize)]
 pub enum Action {
     /// A command without an id.
@@ -68,7 +68,7 @@ pub struct EntryId {
     pub index: usize,
 }
 
-/// What nodes send each other, with the sender's term. Change it as you like.
+/// What nodes send each other, with the sender's term.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Message {
     /// The sender's term when it sent this.
@@ -77,7 +77,7 @@ pub struct Message {
     pub content: Content,
 }
 
-/// What a message says. Change it as you like.
+/// What a message says.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Content {
     /// I want to lead in this term: vote for me.
@@ -113,7 +113,7 @@ pub enum Content {
     Confirm(u64),
 }
 
-/// The timers of a node. Setting a timer that is already running replaces it. Change them as you like.
+/// The timers of a node. Setting a timer that is already running replaces it.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Timer {
     /// The node has not heard from a leader for too long.
@@ -134,8 +134,7 @@ pub struct Progress {
     presumed: usize,
 }
 
-/// A node. Add what it has to remember. The grader copies and compares nodes to try every order of events, so derive `Clone`
-/// and `Hash` for your own types, too.
+/// One node of the store.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Server {
     role: Role,
@@ -251,7 +250,7 @@ impl Node for Server {
     }
 }
 
-/// The service. You will also have to add a few lines to the functions further down.
+/// The service.
 impl Server {
     /// A client sends a command with an id, perhaps not for the first time.
     fn on_once(&mut self, ctx: &mut Context<Self>, call: Call, id: CommandId, command: Command) {
@@ -439,7 +438,7 @@ impl Server {
         last >= self.last_entry()
     }
 
-    /// This node has become the leader. What does it know about the logs of the others?
+    /// This node has become the leader.
     fn on_elected(&mut self, ctx: &mut Context<Self>) {
         let progress = Progress {
             stored: 0,
@@ -594,8 +593,7 @@ impl Server {
 
 /// The elections, as in `raft-election`.
 impl Server {
-    /// The node starts, for the first time or after a crash. Its memory is empty. Its disk holds what was synced, which is
-    /// nothing until you write something to it.
+    /// Reads the term and the vote.
     fn read_disk(&mut self, ctx: &mut Context<Self>) {
         self.term = ctx.disk().read("term").unwrap_or_default();
         self.voted_for = ctx.disk().read("voted for").unwrap_or_default();
