@@ -100,7 +100,7 @@ impl Timeline {
         lines.extend(field(
             "Calls",
             &format!(
-                "{served} succeeded, {} were refused or got no answer",
+                "{served} succeeded, {} got a refusal or no answer",
                 self.calls - served
             ),
         ));
