@@ -4,10 +4,10 @@ mod bar;
 mod debrief;
 mod json;
 pub mod junit;
-mod layout;
+pub mod layout;
 mod outcome;
 mod sabotage;
-mod story;
+pub mod story;
 #[cfg(test)]
 mod tests;
 mod text;

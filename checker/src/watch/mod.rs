@@ -7,7 +7,7 @@ mod changes;
 mod game;
 mod picture;
 mod session;
-mod terminal;
+pub mod terminal;
 
 pub use changes::Changes;
 

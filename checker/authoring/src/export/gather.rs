@@ -7,10 +7,11 @@ use super::Files;
 use course::problem::{Code, Problem};
 
 /// The packages that learners need. Their manifests and sources are exported.
-pub const PACKAGES: [&str; 5] = [
+pub const PACKAGES: [&str; 6] = [
     "checker",
     "checker/consistency",
     "checker/course",
+    "checker/live",
     "checker/play",
     "checker/simulator",
 ];
