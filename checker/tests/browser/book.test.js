@@ -75,8 +75,9 @@ const screenshot = async (page, name) => SCREENSHOTS && (await page.screenshot({
 
 assert.ok(PAGES.length > 10, `${BOOK} holds a book`);
 for (const path of PAGES)
-  for (const width of WIDTHS)
-    for (const theme of THEMES)
+  for (const [index, width] of WIDTHS.entries())
+    // A theme changes only colors, so only screenshots need it at every width.
+    for (const theme of SCREENSHOTS ? THEMES : [THEMES[index % THEMES.length]])
       test(`${path} at ${width} pixels, ${theme}`, async () => {
         const { page, complaints, close } = await opened(path, { theme, width });
         await unfold(page);
