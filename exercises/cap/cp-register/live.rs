@@ -2,8 +2,7 @@
 
 use live::{Calls, Contract, Kill, Objection, Reply, Then, number};
 use simulator::NodeId;
-use simulator::history::register::{Answer, Operation};
-use simulator::history::{Meaning, Register};
+use simulator::history::{Meaning, Register, register};
 
 use crate::exercise::Replica;
 use crate::exercise::api::{Request, Response};
@@ -44,12 +43,12 @@ impl Contract for Live {
     fn judge(calls: &Calls<Self>) -> Result<(), Objection> {
         let calls = calls.translate(
             |request| match *request {
-                Request::Write(value) => Some(Operation::Write(value)),
-                Request::Read => Some(Operation::Read),
+                Request::Write(value) => Some(register::Operation::Write(value)),
+                Request::Read => Some(register::Operation::Read),
             },
             |_, response| match *response {
-                Response::Written => Meaning::Answered(Answer::Done),
-                Response::Value(value) => Meaning::Answered(Answer::Value(value)),
+                Response::Written => Meaning::Answered(register::Answer::Done),
+                Response::Value(value) => Meaning::Answered(register::Answer::Value(value)),
                 Response::Refused => Meaning::DidNotHappen,
                 Response::Unknown => Meaning::MayHaveHappened,
             },

@@ -92,6 +92,7 @@ fn lost_late_and_duplicated_messages_change_nothing() {
         .promise("every node learns the largest number, even if messages are lost, late or duplicated")
         .faults(Faults::none().partitions(1).loss(0.2).duplication(0.1).delay(ms(1)..ms(60)))
         .operations(1, 6)
+        .schedules(2_000)
         .check(all_know_the_largest);
 }
 
