@@ -38,6 +38,7 @@ impl Callback {
 
 impl World {
     /// Runs a callback, then carries out all its actions except those on the disk.
+    #[inline(always)]
     pub(super) fn enter(
         &mut self,
         node: NodeId,
@@ -94,6 +95,7 @@ impl World {
     }
 
     /// Carries out the actions of a callback, and records them together with its disk events.
+    #[cold]
     fn act_and_record(&mut self, node: NodeId, actions: &[Action], is_cut_short: bool) {
         let own = &mut self.slots[node.index()].own;
         let mut journal = own.disk.take_journal().into_iter().peekable();
@@ -128,6 +130,7 @@ impl World {
 
     /// Records the syncs at which a crash would have had a distinct effect. Returns what is left if the node crashed at
     /// one.
+    #[inline(never)]
     fn after_syncs(&mut self, node: NodeId, actions: &[Action]) -> Option<Left> {
         let slot = &mut self.slots[node.index()];
         let syncs = slot.own.disk.syncs();
@@ -174,7 +177,7 @@ impl World {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     fn act(&mut self, node: NodeId, action: Action) {
         match action {
             Action::Send {

@@ -71,7 +71,7 @@ impl Standing {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     pub fn hit_message(&mut self, message: MessageKey, treatment: Treatment) {
         if treatment.lost {
             self.kinds.add(Kinds::LOSS);

@@ -1,5 +1,8 @@
 //! The event loop: one thread, one queue, virtual time. It does not know the types of nodes, so it is compiled and
 //! optimized once, and not again with every exercise.
+//!
+//! The functions that every message passes through are `#[inline(always)]`. Each has a second, rare caller, which would
+//! otherwise keep the compiler from inlining it.
 
 mod actor;
 mod callback;
@@ -313,6 +316,7 @@ impl World {
         self.now = self.now.max(until);
     }
 
+    #[inline(always)]
     fn handle(&mut self, event: Event) {
         if self.paused > 0
             && let Some(node) = receiver(&event, &self.clients)
@@ -336,6 +340,7 @@ impl World {
         }
     }
 
+    #[inline(always)]
     fn deliver(&mut self, delivery: Delivery) {
         let Delivery {
             from,
@@ -378,6 +383,7 @@ impl World {
         });
     }
 
+    #[inline(always)]
     fn fire(&mut self, node: NodeId, id: u32) {
         let timers = &mut self.slots[node.index()].timers;
         let Some(index) = timers.iter().position(|running| running.id == id) else {
@@ -397,6 +403,7 @@ impl World {
         });
     }
 
+    #[inline(always)]
     fn send(&mut self, from: NodeId, to: NodeId, message: Handle, contents: u64) {
         if to.index() >= self.slots.len() {
             // The receiver does not exist, so the message is lost.
@@ -494,7 +501,7 @@ impl World {
     }
 
     /// Adds a message to the trace, if there is one with room for it. Returns its index there.
-    #[inline]
+    #[inline(always)]
     fn trace_message(
         &mut self,
         from: NodeId,

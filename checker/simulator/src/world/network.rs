@@ -71,6 +71,7 @@ impl Network {
     }
 
     /// Returns the key of the next message with these contents on this link.
+    #[inline(always)]
     pub fn key(&mut self, from: NodeId, to: NodeId, contents: u64) -> MessageKey {
         // The contents are already a hash, so one multiplication is enough to mix in the link.
         let link = (from.index() as u64) << 16 | to.index() as u64 | 1 << 32;
@@ -92,6 +93,7 @@ impl Network {
     }
 
     /// Returns what happens to this message.
+    #[inline(always)]
     pub fn treatment(&self, key: MessageKey) -> Treatment {
         match &self.weather {
             Weather::Calm => Treatment::default(),
@@ -130,6 +132,7 @@ impl Network {
 }
 
 impl Odds {
+    #[inline(always)]
     fn draw(&self, key: MessageKey) -> Treatment {
         let link =
             (key.from.index() as u64) << 48 | (key.to.index() as u64) << 32 | u64::from(key.copy);

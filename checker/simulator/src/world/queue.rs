@@ -154,7 +154,7 @@ impl Queue {
 
     /// Schedules an event that is probably later than all others in its line. If it is, this is faster than
     /// [`Queue::push`].
-    #[inline]
+    #[inline(always)]
     pub fn push_in_line(&mut self, line: Line, at: u64, event: Event) {
         let key = self.next_key(at);
         let line = match line {
