@@ -8,13 +8,13 @@ use std::io::Write;
 use std::path::Path;
 
 use colored::Colorize;
-use simulator::record::{Effort, Run};
+use simulator::record::{Effort, Extent, Run};
 
 use crate::verify::judge::{Caught, caught};
 use crate::verify::runs::{settings, side_by_side};
 use crate::verify::variant::{Kind, Variant};
 use crate::verify::{build, variants, workspace};
-use checker::grading::{self, ScenarioResult, Settings};
+use checker::grading::{self, Outcome, ScenarioResult, Settings};
 use checker::program::meanwhile;
 use course::error::{Error, Result};
 use course::exit::Exit;
@@ -38,23 +38,30 @@ struct Search {
     secrets: u32,
     /// For each secret with which the bug was found, the run that found it; sorted.
     found: Vec<Found>,
+    /// The number of secrets with which a call never returned.
+    hangs: u32,
 }
 
 impl Search {
-    /// Goes on until this many secrets have been tried.
+    /// Goes on until this many secrets have been tried, unless the bug always hangs: each time takes many seconds.
     fn extend(
         &mut self,
         secrets: u32,
         run: impl Fn(&Scenario, u32) -> Result<Vec<ScenarioResult>>,
     ) -> Result<()> {
-        for secret in self.secrets..secrets {
-            for result in run(&self.scenario, secret)? {
+        while !self.is_over(secrets) {
+            for result in run(&self.scenario, self.secrets)? {
+                self.hangs += u32::from(matches!(result.outcome, Outcome::NeverReturns(_)));
                 self.found.extend(Found::of(&result, &self.budget));
             }
+            self.secrets += 1;
         }
-        self.secrets = secrets;
         self.found.sort_unstable();
         Ok(())
+    }
+
+    fn is_over(&self, secrets: u32) -> bool {
+        self.secrets >= secrets || (self.hangs, self.secrets) == (TRIAL, TRIAL)
     }
 
     /// The run by which the bug was found with [`MOST`] percent of the secrets; `None` if fewer found it at all.
@@ -82,31 +89,42 @@ impl Search {
     }
 }
 
-/// The run that found a bug. Schedules and seeds have a budget each, and the seeds begin after most schedules. So a run is
-/// compared with those of its own kind.
+/// When a bug was found.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Found {
     /// The part of the budget that was spent in vain, in thousandths.
     spent: u64,
-    /// The kind of run, its number, and the budget; `None` if an exploration or a comparison of runs found the bug.
+    /// What the budget counts, the number that found the bug, and the budget. `None` if luck has no part in it: a complete
+    /// exploration found the bug, or a judgment of all runs together.
     run: Option<(&'static str, u64, u64)>,
 }
 
 impl Found {
     fn of(result: &ScenarioResult, budget: &Effort) -> Option<Found> {
-        let run = match caught(&result.outcome) {
+        let found_by = match caught(&result.outcome) {
             Caught::Not => return None,
             Caught::With(story) => Some(story.run),
             Caught::Without(_) => None,
         };
-        let run = match run {
-            Some(Run::Explored { .. } | Run::Example | Run::Plan) => None,
-            Some(Run::Seed { seed, of }) => Some(("seed", seed, of)),
-            _ => Some(("schedule", result.effort.schedules.max(1), budget.schedules)),
+        let effort = &result.effort;
+        let run = match found_by {
+            Some(Run::Explored { state }) => budget
+                .explored
+                .filter(|explored| explored.extent != Extent::Everything)
+                .map(|explored| ("state", state.max(1), explored.states)),
+            Some(Run::Example | Run::Plan) => None,
+            // The search went on, so this run is only the example of a cost that is too high on average.
+            Some(Run::Seed { seed, .. }) if seed < effort.seeds => None,
+            Some(Run::Schedule { schedule }) if schedule < effort.schedules => None,
+            _ => Some(("run", runs(effort).max(1), runs(budget))),
         };
         let spent = run.map_or(0, |(_, number, of)| (number - 1) * 1_000 / of.max(1));
         Some(Found { spent, run })
     }
+}
+
+fn runs(effort: &Effort) -> u64 {
+    effort.schedules + effort.seeds
 }
 
 /// Lists for every wrong implementation in which run its best scenario finds it, with this many secrets.
@@ -204,7 +222,7 @@ fn tell(variant: &Variant, search: &Search, out: &mut dyn Write) -> Result<()> {
             ..
         }) => format!("usually by {kind} {number} of {of}"),
         Some(_) => "whatever the number of runs".to_owned(),
-        None => format!("in {} runs each", budget.schedules + budget.seeds),
+        None => format!("in {} runs each", runs(budget)),
     };
     let (found, name, scenario) = (search.found.len(), variant.name(), &search.scenario.test);
     writeln!(
@@ -248,6 +266,7 @@ fn best_search(
             budget: solved.map(|result| result.effort).unwrap_or_default(),
             secrets: 0,
             found: Vec::new(),
+            hangs: 0,
         };
         search.extend(TRIAL.min(secrets), run)?;
         searches.push(search);
@@ -262,6 +281,6 @@ fn best_search(
             break;
         }
     }
-    searches.retain(|search| search.secrets == secrets);
+    searches.retain(|search| search.is_over(secrets));
     Ok(searches.into_iter().min_by_key(Search::rank))
 }

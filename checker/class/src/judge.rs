@@ -1,13 +1,14 @@
 //! Grades one student's work on one exercise: takes the file, compiles it, and runs it on the usual seeds and on hidden
 //! ones.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::slice;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use simulator::plan::Fault;
-use simulator::record::{Explored, Extent};
+use simulator::record::Extent;
 use tempfile::TempDir;
 
 use super::compile::{Build, Contract, Program, Stop};
@@ -64,6 +65,8 @@ pub struct Task<'c> {
     pub given: Vec<u32>,
     /// The contract, once a submission has needed it.
     contract: Mutex<Option<Arc<Contract>>>,
+    /// How deep the solution's explorations go on the usual seeds, by scenario, once a submission has needed it.
+    depths: Mutex<BTreeMap<String, u32>>,
 }
 
 impl Desk<'_> {
@@ -77,6 +80,7 @@ impl Desk<'_> {
             material: self.toolchain.material(self.course, exercise)?,
             given: similar::grams(&stub_of(self.course, exercise)?),
             contract: Mutex::default(),
+            depths: Mutex::default(),
         })
     }
 
@@ -195,46 +199,77 @@ impl Desk<'_> {
 
     fn run(&self, task: &Task<'_>, student: &str, program: &Program) -> Result<Finding> {
         let exercise = task.exercise;
-        let mut runs = self.scenarios(program, &exercise.scenarios, None)?;
         let hidden = self.secret.seeds(&exercise.id, student);
-        let mut unproven = Vec::new();
-        for (scenario, run) in exercise.scenarios.iter().zip(&mut runs) {
+        let (mut runs, mut unproven) = (Vec::new(), Vec::new());
+        for scenario in &exercise.scenarios {
             // What fails on the usual seeds also fails for the student, who can replay it. Only scenarios that pass are
             // worth running on hidden seeds.
-            let mut is_early = self.stopped_early(task, scenario, run, None)?;
+            let (mut run, mut is_early) = self.examine(task, program, scenario, None)?;
             if !is_early && run.result.outcome == Outcome::Passed {
-                *run = self.scenario(program, scenario, Some(&hidden))?;
-                is_early = self.stopped_early(task, scenario, run, Some(&hidden))?;
+                (run, is_early) = self.examine(task, program, scenario, Some(&hidden))?;
             }
             unproven.extend(is_early.then_some(scenario.test.as_str()));
+            runs.push(run);
         }
         Ok(found(self.course, exercise, runs, &unproven))
     }
 
-    /// Whether `run` passed with an exploration that stopped earlier than that of each of the course's right designs, on
-    /// the same seeds. Few stop at all, so these are built only then.
-    fn stopped_early(
+    /// Runs a scenario, and says whether it passed with an exploration that stopped early. One that is not as deep as the
+    /// solution's gets more room, and must then be as deep as that of one of the course's right designs.
+    fn examine(
         &self,
         task: &Task<'_>,
+        program: &Program,
         scenario: &model::Scenario,
-        run: &ScenarioRun,
         secret: Option<&str>,
-    ) -> Result<bool> {
-        let Some(own) = incomplete(run) else {
-            return Ok(false);
-        };
+    ) -> Result<(ScenarioRun, bool)> {
+        let run = self.scenario(program, scenario, secret, false)?;
+        if depth(&run) == COMPLETE || depth(&run) >= self.usual_depth(task, scenario)? {
+            return Ok((run, false));
+        }
+        let run = self.scenario(program, scenario, secret, true)?;
+        if depth(&run) >= self.usual_depth(task, scenario)? {
+            return Ok((run, false));
+        }
         for file in right_designs(task.exercise) {
-            let source = Source::read(&file, &file.to_string_lossy(), TEXT_LIMIT)?;
-            let tree = scratch(self.course)?;
-            let design = self
-                .build(task, &tree)
-                .submission(&*self.contract(task)?, &without_api_path(&source.text));
-            let run = self.scenario(&design.map_err(course_fault)?, scenario, secret)?;
-            if incomplete(&run).is_some_and(|right| right.steps <= own.steps) {
-                return Ok(false);
+            if depth(&run) >= self.depth_of(task, &file, scenario, secret, true)? {
+                return Ok((run, false));
             }
         }
-        Ok(true)
+        Ok((run, true))
+    }
+
+    fn usual_depth(&self, task: &Task<'_>, scenario: &model::Scenario) -> Result<u32> {
+        let mut known = task.depths.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(depth) = known.get(&scenario.test) {
+            return Ok(*depth);
+        }
+        let solution = task.exercise.solution_file();
+        let depth = self.depth_of(task, &solution, scenario, None, false)?;
+        Ok(*known.entry(scenario.test.clone()).or_insert(depth))
+    }
+
+    /// Builds one of the course's own designs, and returns how deep its exploration goes.
+    fn depth_of(
+        &self,
+        task: &Task<'_>,
+        file: &Path,
+        scenario: &model::Scenario,
+        secret: Option<&str>,
+        is_thorough: bool,
+    ) -> Result<u32> {
+        let source = Source::read(file, &file.to_string_lossy(), TEXT_LIMIT)?;
+        let tree = scratch(self.course)?;
+        let design = self
+            .build(task, &tree)
+            .submission(&*self.contract(task)?, &without_api_path(&source.text))
+            .map_err(course_fault)?;
+        Ok(depth(&self.scenario(
+            &design,
+            scenario,
+            secret,
+            is_thorough,
+        )?))
     }
 
     fn scenario(
@@ -242,30 +277,15 @@ impl Desk<'_> {
         program: &Program,
         scenario: &model::Scenario,
         secret: Option<&str>,
+        is_thorough: bool,
     ) -> Result<ScenarioRun> {
-        Ok(self
-            .scenarios(program, slice::from_ref(scenario), secret)?
-            .remove(0))
-    }
-
-    /// Runs scenarios, and returns one result for each.
-    fn scenarios(
-        &self,
-        program: &Program,
-        scenarios: &[model::Scenario],
-        secret: Option<&str>,
-    ) -> Result<Vec<ScenarioRun>> {
         let settings = Settings {
             secret: secret.map(str::to_owned),
+            is_thorough,
             ..self.settings(&program.suite)
         };
-        grading::run_recorded(
-            &program.suite,
-            &program.folder,
-            scenarios,
-            &settings,
-            &|_| {},
-        )
+        let (Program { suite, folder }, scenarios) = (program, slice::from_ref(scenario));
+        Ok(grading::run_recorded(suite, folder, scenarios, &settings, &|_| {})?.remove(0))
     }
 
     fn settings(&self, suite: &Path) -> Settings {
@@ -305,11 +325,17 @@ fn right_designs(exercise: &Exercise) -> impl Iterator<Item = PathBuf> {
     others.chain([exercise.solution_file()])
 }
 
-/// How far the exploration came, if the scenario passed without finishing it.
-fn incomplete(run: &ScenarioRun) -> Option<Explored> {
-    let explored = run.result.effort.explored?;
-    (run.result.outcome == Outcome::Passed && explored.extent != Extent::Everything)
-        .then_some(explored)
+/// The depth of a scenario that has nothing left to explore.
+const COMPLETE: u32 = u32::MAX;
+
+/// How many steps deep the exploration went, if the scenario passed without finishing it.
+fn depth(run: &ScenarioRun) -> u32 {
+    match (&run.result.outcome, run.result.effort.explored) {
+        (Outcome::Passed, Some(explored)) if explored.extent != Extent::Everything => {
+            explored.steps
+        }
+        _ => COMPLETE,
+    }
 }
 
 /// The error if the course's own code gives no program.

@@ -1,5 +1,6 @@
 //! Everything that a node can use.
 
+use std::cell::Cell;
 use std::rc::Rc;
 use std::time::Duration;
 
@@ -95,6 +96,7 @@ pub(crate) struct Own {
     pub id: NodeId,
     pub peers: Rc<[NodeId]>,
     pub now: Time,
+    pub has_read_clock: Cell<bool>,
     pub random: Random,
     pub disk: Disk,
     pub actions: Vec<Action>,
@@ -137,6 +139,7 @@ impl Own {
             id,
             peers: nodes.filter(|other| *other != id).collect(),
             now: Time::ZERO,
+            has_read_clock: Cell::new(false),
             random: Random::from_seed(combine(seed, id.index() as u64)),
             disk: Disk::default(),
             actions: Vec::new(),
@@ -152,6 +155,7 @@ impl Own {
             id: self.id,
             peers: Rc::clone(&self.peers),
             now: self.now,
+            has_read_clock: Cell::new(false),
             random: self.random.clone(),
             disk: self.disk.clone(),
             actions: Vec::new(),
@@ -247,6 +251,7 @@ impl<'a, N: Node> Context<'a, N> {
 
     /// Returns the time on this node's own clock. Other nodes' clocks may show a different time.
     pub fn now(&self) -> Time {
+        self.own.has_read_clock.set(true);
         self.own.now
     }
 

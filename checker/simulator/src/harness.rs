@@ -15,8 +15,8 @@ use crate::orders::{self, Orders};
 use crate::plan::{PLAN_FORMAT, Plan};
 use crate::record::{
     Effort, JOURNAL_VARIABLE, Line, MEMORY_VARIABLE, PLAN_VARIABLE, PROBE_VARIABLE, RECORD_FORMAT,
-    SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE, TOKEN_VARIABLE, TRACE_VARIABLE,
-    UNSHRUNK_VARIABLE, Verdict,
+    SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE, THOROUGH_VARIABLE, TOKEN_VARIABLE,
+    TRACE_VARIABLE, UNSHRUNK_VARIABLE, Verdict,
 };
 use crate::trace::Trace;
 use crate::world::{Announcement, Journal};
@@ -190,6 +190,8 @@ fn order(orders: &Orders) -> Result<Order, String> {
         Which::Seed(std::cmp::max(seed, 1))
     } else if orders.get(UNSHRUNK_VARIABLE).is_some() {
         Which::UntilFound
+    } else if orders.get(THOROUGH_VARIABLE).is_some() {
+        Which::Thorough
     } else {
         Which::All {
             seeds: orders.number(SEEDS_VARIABLE),

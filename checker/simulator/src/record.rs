@@ -48,6 +48,8 @@ pub const SECRET_VARIABLE: &str = "FAULTLINE_SECRET";
 pub const JOURNAL_VARIABLE: &str = "FAULTLINE_JOURNAL";
 /// If set, a failure is reported as it was found: it is neither shrunk nor drawn.
 pub const UNSHRUNK_VARIABLE: &str = "FAULTLINE_UNSHRUNK";
+/// If set, an exploration may visit several times as many states as its scope allows.
+pub const THOROUGH_VARIABLE: &str = "FAULTLINE_THOROUGH";
 /// Sets how many bytes the suite may have allocated at any one time.
 pub const MEMORY_VARIABLE: &str = "FAULTLINE_MEMORY";
 

@@ -49,8 +49,10 @@ pub struct Scope {
     pub(crate) operations: Option<usize>,
     pub(crate) workloads: u64,
     pub(crate) states: u64,
-    /// Whether to take every step, including those that the proof does not need. Only used in tests.
+    /// Whether to deliver every message, including those that change nothing. Only used in tests.
     pub(crate) in_full: bool,
+    /// Whether to remember what steps do. Only turned off in tests.
+    pub(crate) remembers: bool,
 }
 
 impl Scope {
@@ -63,6 +65,7 @@ impl Scope {
             workloads: 1,
             states: 400_000,
             in_full: false,
+            remembers: true,
         }
     }
 

@@ -11,8 +11,8 @@ use std::time::Duration;
 use rustix::process::{Pid, Resource, Rlimit, prlimit};
 use simulator::record::{
     JOURNAL_VARIABLE, MEMORY_VARIABLE, PLAN_VARIABLE, RECORD_VARIABLE, SCENARIO_VARIABLE,
-    SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE, TOKEN_VARIABLE, TRACE_VARIABLE,
-    UNSHRUNK_VARIABLE,
+    SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE, THOROUGH_VARIABLE, TOKEN_VARIABLE,
+    TRACE_VARIABLE, UNSHRUNK_VARIABLE,
 };
 use tokio::io::{AsyncRead, AsyncReadExt};
 use tokio::process::Command;
@@ -235,6 +235,7 @@ fn orders(settings: &Settings, mode: Mode, token: &str) -> Vec<(&'static str, Os
             settings.secret.as_ref().map(OsString::from),
         ),
         (JOURNAL_VARIABLE, number(journal)),
+        (THOROUGH_VARIABLE, settings.is_thorough.then(|| "1".into())),
         (UNSHRUNK_VARIABLE, (!settings.shrinks).then(|| "1".into())),
     ];
     orders
@@ -256,6 +257,7 @@ fn test(call: Call<'_>, orders: &[(&str, OsString)], record: &Path) -> Command {
         SECRET_VARIABLE,
         JOURNAL_VARIABLE,
         TRACE_VARIABLE,
+        THOROUGH_VARIABLE,
         UNSHRUNK_VARIABLE,
     ] {
         command.env_remove(variable);

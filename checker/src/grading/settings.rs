@@ -26,6 +26,8 @@ pub struct Settings {
     pub secret: Option<String>,
     /// Whether a failure is shrunk and drawn. That often takes longer than finding it.
     pub shrinks: bool,
+    /// Whether an exploration may visit several times as many states as its scope allows.
+    pub is_thorough: bool,
     /// How long a suite can write nothing to its record before it is investigated.
     pub patience: Duration,
     /// How long a scenario can sleep in all. `None` sets no limit.
@@ -70,6 +72,7 @@ impl Settings {
             trace: None,
             secret: None,
             shrinks: true,
+            is_thorough: false,
             patience: grading.patience,
             sleep: None,
             memory: grading.memory,

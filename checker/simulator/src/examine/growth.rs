@@ -2,7 +2,7 @@
 //! one with many.
 
 use super::experiment::{Cause, Failure, FaultChoice, Input, Outcome, Watch};
-use super::inquiry::{Ending, Inquiry};
+use super::inquiry::{Inquiry, Stop};
 use crate::label::shorten;
 use crate::plan::Fault;
 use crate::record::{Run, Verdict};
@@ -163,8 +163,8 @@ impl Inquiry<'_> {
             return Ok(outcome.held);
         };
         Err(Box::new(match self.try_once(Run::Plan, input) {
-            Ending::Failed(found) => self.judge(*found),
-            Ending::Clean | Ending::Differed(..) => self.tell_plain(failure),
+            Err(Stop::Failed(found)) => self.judge(*found),
+            Ok(()) | Err(Stop::Differed(..)) => self.tell_plain(failure),
         }))
     }
 }

@@ -5,9 +5,8 @@ use super::determinism;
 use super::experiment::{
     Cause, Experiment, Failure, FaultChoice, Input, Journaling, Outcome, Watch,
 };
-use super::explore::explore;
 use super::repeat::{planned, scripted, seeded};
-use super::search::{self, Pairs};
+use super::search::search;
 use super::shrink::{Goal, shrink};
 use super::tell::{Finding, tell};
 use crate::faults::Eventful;
@@ -30,6 +29,8 @@ pub(crate) enum Which {
     All { seeds: Option<u64> },
     /// The scenario's own runs, only to see which one fails first. The failure is neither shrunk nor drawn.
     UntilFound,
+    /// The scenario's own runs, with more room for its exploration.
+    Thorough,
     /// One seed.
     Seed(u64),
     /// A saved plan.
@@ -51,6 +52,8 @@ pub(crate) struct Inquiry<'a> {
     pub effort: Effort,
     /// Whether a failure is made as small as possible.
     pub shrinks: bool,
+    /// Whether the exploration gets more room.
+    pub is_thorough: bool,
     /// The number of runs so far, of all kinds.
     runs: u64,
     expected: u64,
@@ -73,9 +76,11 @@ pub(crate) struct Found {
     pub failure: Failure,
 }
 
-/// How a search ended.
-pub(crate) enum Ending {
-    Clean,
+/// How a search, or a part of it, ended.
+pub(crate) type Ending = Result<(), Stop>;
+
+/// Why a search goes no further.
+pub(crate) enum Stop {
     Failed(Box<Found>),
     Differed(Run, Input),
 }
@@ -93,7 +98,7 @@ pub(crate) fn examine<'a>(
     let settings = experiment.settings();
     let seeds = match &order.which {
         Which::All { seeds } => seeds.unwrap_or(settings.seeds),
-        Which::UntilFound => settings.seeds,
+        Which::UntilFound | Which::Thorough => settings.seeds,
         Which::Seed(_) | Which::Plan(_) | Which::Shrunk(_) => 1,
     };
     let expected = if settings.is_script() {
@@ -106,6 +111,7 @@ pub(crate) fn examine<'a>(
         salt: order.salt,
         effort: Effort::default(),
         shrinks: !matches!(order.which, Which::UntilFound),
+        is_thorough: matches!(order.which, Which::Thorough),
         runs: 0,
         expected,
         progress,
@@ -128,27 +134,13 @@ impl Inquiry<'_> {
             Which::Shrunk(plan) => return self.replay(plan, Self::judge),
             Which::Seed(seed) => self.one_seed(*seed),
             _ if self.experiment.settings().is_script() => self.script(),
-            Which::All { .. } | Which::UntilFound => self.search(seeds),
+            Which::All { .. } | Which::UntilFound | Which::Thorough => search(self, seeds),
         };
         match ending {
-            Ending::Failed(found) => self.judge(*found),
-            Ending::Differed(run, input) => determinism::explain(self, run, &input),
-            Ending::Clean if matches!(which, Which::Seed(_)) => self.one_passed(),
-            Ending::Clean => self.sum_up(),
-        }
-    }
-
-    /// Tries single faults on small workloads, then everything that can happen in a small scope, then pairs of faults
-    /// and random runs.
-    fn search(&mut self, seeds: u64) -> Ending {
-        let mut grounds = Vec::new();
-        match search::single_faults(self, &mut grounds) {
-            Ending::Clean => {}
-            found => return found,
-        }
-        match explore(self) {
-            Ending::Clean => search::pairs_and_seeds(self, Pairs::new(grounds), seeds),
-            found => found,
+            Err(Stop::Failed(found)) => self.judge(*found),
+            Err(Stop::Differed(run, input)) => determinism::explain(self, run, &input),
+            Ok(()) if matches!(which, Which::Seed(_)) => self.one_passed(),
+            Ok(()) => self.sum_up(),
         }
     }
 
@@ -212,7 +204,7 @@ impl Inquiry<'_> {
         let first = self.run(&input, run, Watch::default());
         let second = self.run(&input, run, Watch::default());
         if !same(&first, &second) {
-            return Ending::Differed(run, input);
+            return Err(Stop::Differed(run, input));
         }
         self.ending(run, input, first)
     }
@@ -278,19 +270,19 @@ impl Inquiry<'_> {
         self.looked_at += 1;
         let Some(failure) = outcome.failure else {
             self.note_clean(run, &input, &outcome);
-            return Ending::Clean;
+            return Ok(());
         };
         if failure.cause == Cause::Suite {
             self.undecided.push(failure.text.clone());
             if !self.is_mostly_undecided(PATIENCE) {
-                return Ending::Clean;
+                return Ok(());
             }
         }
-        Ending::Failed(Box::new(Found {
+        Err(Stop::Failed(Box::new(Found {
             run,
             input,
             failure,
-        }))
+        })))
     }
 
     /// Returns whether the check could not judge most runs, out of at least this many. The suite then needs to be
@@ -370,11 +362,11 @@ impl Inquiry<'_> {
             Err(problem) => return Verdict::SuiteFault(problem),
         };
         match self.try_once(Run::Plan, input) {
-            Ending::Failed(found) => match without_story(&found.failure) {
+            Err(Stop::Failed(found)) => match without_story(&found.failure) {
                 Some(verdict) => verdict,
                 None => tell(self, *found),
             },
-            Ending::Clean | Ending::Differed(..) => self.one_passed(),
+            Ok(()) | Err(Stop::Differed(..)) => self.one_passed(),
         }
     }
 

@@ -9,6 +9,7 @@ mod explore;
 mod growth;
 mod inquiry;
 mod repeat;
+mod schedules;
 mod search;
 mod shrink;
 mod summary;

@@ -13,7 +13,9 @@ pub(crate) fn trace(experiment: &dyn Experiment, order: &Order) -> Option<Trace>
         Which::Plan(plan) | Which::Shrunk(plan) => planned(experiment, plan).ok()?,
         Which::Seed(seed) => seeded(experiment, order.salt, *seed),
         _ if experiment.settings().is_script() => scripted(experiment, order.salt),
-        Which::All { .. } | Which::UntilFound => seeded(experiment, order.salt, 1),
+        Which::All { .. } | Which::UntilFound | Which::Thorough => {
+            seeded(experiment, order.salt, 1)
+        }
     };
     let watch = Watch {
         trace: true,

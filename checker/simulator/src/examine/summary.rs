@@ -83,12 +83,15 @@ impl Inquiry<'_> {
     /// Reports that the budget was exceeded, with a run that shows it and is as small as possible.
     fn tell_excess(&mut self, excess: Excess) -> Verdict {
         let Excess { run, input, budget } = excess;
-        let input = shrink(self, run, input, Goal::Excess(budget));
+        let input = match self.shrinks {
+            true => shrink(self, run, input, Goal::Excess(budget)),
+            false => input,
+        };
         let traced = self.run(
             &input,
             run,
             Watch {
-                trace: true,
+                trace: self.shrinks,
                 ..Watch::default()
             },
         );
@@ -116,7 +119,7 @@ impl Inquiry<'_> {
             &input,
             run,
             Watch {
-                trace: true,
+                trace: self.shrinks,
                 ..Watch::default()
             },
         );

@@ -80,21 +80,21 @@ impl State {
 
 impl World {
     /// Stores the current state. `before` is the state from which this run continued, and the node that the step since
-    /// then affected, if any.
-    pub fn keep(&self, copying: Copying, before: Option<(&State, Option<NodeId>)>) -> State {
-        let slots = self
-            .slots
-            .iter()
-            .enumerate()
-            .map(|(index, slot)| match before {
-                Some((state, touched)) if touched != Some(NodeId::new(index)) => {
-                    Rc::clone(&state.slots[index])
+    /// then affected, if any. That node goes back to `before`, which saves a copy.
+    pub fn keep(&mut self, copying: Copying, before: Option<(&State, Option<NodeId>)>) -> State {
+        let slots = self.slots.iter_mut().enumerate().map(|(index, slot)| {
+            let slot = match before {
+                None => slot.copy(copying),
+                Some((state, Some(touched))) if touched.index() == index => {
+                    let mut slot = std::mem::replace(slot, state.slots[index].slot.copy(copying));
+                    slot.own.actions = Vec::new();
+                    slot
                 }
-                _ => Rc::new(Kept {
-                    slot: slot.copy(copying),
-                    digest: slot.digest(copying),
-                }),
-            });
+                Some((state, _)) => return Rc::clone(&state.slots[index]),
+            };
+            let digest = slot.digest(copying);
+            Rc::new(Kept { slot, digest })
+        });
         State {
             slots: slots.collect(),
             queue: self.queue.clone(),
@@ -128,6 +128,19 @@ impl World {
         self.step_back(state, copying, None);
     }
 
+    /// Goes from one state, which the run is in, to another. Neighbors in a search share most of their parts.
+    pub fn switch(&mut self, from: &State, to: &State, copying: Copying) {
+        for (slot, (from, to)) in self.slots.iter_mut().zip(from.slots.iter().zip(&to.slots)) {
+            if !Rc::ptr_eq(from, to) {
+                *slot = to.slot.copy(copying);
+            }
+        }
+        if !Rc::ptr_eq(&from.clients, &to.clients) {
+            self.calls_changed = u64::MAX;
+        }
+        self.step_back(to, copying, None);
+    }
+
     /// Goes back to the state before the latest step, which affected one node or none.
     pub fn step_back(&mut self, state: &State, copying: Copying, touched: Option<NodeId>) {
         if let Some(node) = touched {
@@ -155,20 +168,20 @@ impl World {
 
     /// Returns a hash of everything that the future of the run depends on, and of nothing else: not of the time, and
     /// not of the path to this state. Among a million states, the probability that any two have the same hash is about
-    /// 10⁻⁷.
+    /// 10⁻⁷. It is a sum, so that the change of one part does not depend on the others.
     pub fn digest(&self, copying: Copying, before: Option<(&State, Option<NodeId>)>) -> u64 {
         let slots = self
             .slots
             .iter()
             .enumerate()
-            .fold(0, |digest, (index, slot)| {
+            .fold(0_u64, |sum, (index, slot)| {
                 let slot = match before {
                     Some((state, touched)) if touched != Some(NodeId::new(index)) => {
                         state.slots[index].digest
                     }
                     _ => slot.digest(copying),
                 };
-                combine(digest, slot)
+                sum.wrapping_add(slot)
             });
         // The order in which two messages were sent makes no difference to what can happen to them.
         let messages = self
@@ -181,7 +194,9 @@ impl World {
                 }
                 _ => sum,
             });
-        combine(combine(slots, messages), self.digest_of_calls())
+        slots
+            .wrapping_add(messages)
+            .wrapping_add(self.digest_of_calls())
     }
 
     /// Returns a hash of everything about the calls that a check can see: which were made, the outcome of each, and
@@ -208,11 +223,11 @@ impl World {
 
     /// Returns the events that can happen next, in the order in which they would happen by themselves.
     pub fn pending(&self) -> Vec<(Place, Pending)> {
-        let mut pending: Vec<(Place, Pending)> = self
-            .queue
-            .waiting()
-            .filter_map(|(place, event)| Some((place, self.choice(event)?)))
-            .collect();
+        let waiting = self.queue.waiting();
+        let mut pending = Vec::with_capacity(waiting.size_hint().0);
+        waiting.for_each(|(place, event)| {
+            pending.extend(self.choice(event).map(|event| (place, event)))
+        });
         pending.sort_unstable_by_key(|(place, _)| *place);
         pending
     }
@@ -272,6 +287,17 @@ impl World {
             let mut others = timers.iter();
             others.all(|other| other.id >= id || other.after > this.after)
         })
+    }
+
+    /// Returns how many of a node's running timers were set before this one.
+    pub fn timers_before(&self, node: NodeId, id: u32) -> u64 {
+        let timers = self.slots[node.index()].timers.iter();
+        timers.filter(|other| other.id < id).count() as u64
+    }
+
+    /// Returns whether a node has read its clock since the run last went back.
+    pub fn has_read_clock(&self, node: NodeId) -> bool {
+        self.slots[node.index()].own.has_read_clock.get()
     }
 
     /// Makes a pending event happen at `at`.
@@ -356,7 +382,7 @@ impl Slot {
         });
         let disk = self.own.disk.digest();
         combine(
-            combine(node, timers),
+            combine(combine(node, self.own.id.index() as u64), timers),
             combine(disk, self.own.random.digest()),
         )
     }

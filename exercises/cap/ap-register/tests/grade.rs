@@ -421,6 +421,32 @@ fn late_messages_never_bring_back_an_old_value() {
 }
 
 #[test]
+fn a_write_survives_a_crash_of_every_node() {
+    replicas()
+        .promise("an acknowledged write survives even if all nodes crash right afterward")
+        .workload(|w| w.ask(0, N1, Request::Write(1)))
+        .operations(1, 1)
+        .faults(
+            Faults::none()
+                .crashes(1)
+                .down_for(ms(1)..ms(5))
+                .lose_unsynced()
+                .never_longer(),
+        )
+        .schedules(300)
+        .seeds(100)
+        .check(|sim| {
+            if sim.random().chance(0.5) {
+                sim.run_for(ms(10));
+            }
+            for node in sim.nodes() {
+                sim.crash_losing_unsynced(node);
+            }
+            all_agree_in_the_end(sim);
+        });
+}
+
+#[test]
 fn acknowledged_and_shown_writes_survive_a_crash() {
     replicas()
         .promise("writes that a node has acknowledged or shown survive its crashes, and still reach the other nodes")

@@ -327,6 +327,7 @@ fn a_read_at_quorum_sees_a_write_at_quorum() {
                 .partition_for(ms(100)..ms(800)),
         )
         .operations(2, 8)
+        .seeds(1_500)
         .check(|sim| {
             in_time(sim);
             a_quorum_is_enough(sim, &[N1, N0, N2], &[N3, N4]);

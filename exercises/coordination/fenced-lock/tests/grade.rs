@@ -508,6 +508,30 @@ fn a_restarted_store_keeps_its_lines_and_refuses_stale_tokens() {
 }
 
 #[test]
+fn a_restarted_store_knows_what_it_has_written() {
+    processes(2)
+        .promise(
+            "a worker is never told that its line is lost if the store wrote it before a restart",
+        )
+        .workload(|_| {})
+        .seeds(200)
+        .check(|sim| {
+            let [first, second] = [2, 3].map(NodeId::new);
+            let append = |line| Request::Append { line, takes: ms(1) };
+            sim.run_for(secs(1));
+            sim.request(first, append(1));
+            // In some runs, this is the moment between the write and its answer.
+            sim.run_for(Duration::from_micros(sim.random().below(10_000)));
+            sim.partition(&[first], &[LOCK, STORE, second]);
+            sim.crash_losing_unsynced(STORE);
+            sim.restart(STORE);
+            let _ = sim.ask(second, append(2), secs(5));
+            settle(sim);
+            no_line_is_lost(sim);
+        });
+}
+
+#[test]
 fn every_answer_is_true_whatever_goes_wrong() {
     processes(3)
         .promise("whatever goes wrong, every answer is true")

@@ -548,6 +548,61 @@ fn one_and_another_term(w: &mut Workload<Request>) {
 }
 
 #[test]
+fn a_new_term_has_no_leader_at_first() {
+    servers()
+        .promise("during an election, no node names the old leader as the leader of the new term")
+        .workload(|_| {})
+        .seeds(50)
+        .check(|sim| {
+            let mut record = Record::default();
+            record.settles(sim);
+            let (leader, term) = record.await_leader(sim, &sim.nodes(), 0, SOON);
+            sim.crash(leader);
+            record.watch_until(sim, SOON, |sim| {
+                statuses(sim).all(|(_, status)| status.term > term)
+            });
+            record.ask(sim);
+            record.settles(sim);
+        });
+}
+
+#[test]
+fn a_restarted_node_does_not_vote_twice() {
+    servers()
+        .promise("a node that has missed an election cannot win its term with the vote of a restarted node")
+        .workload(|_| {})
+        .faults(
+            Faults::none()
+                .crashes_of(1, [N0, N1])
+                .down_for(ms(1)..ms(20))
+                .lose_unsynced()
+                .never_longer(),
+        )
+        .schedules(300)
+        .seeds(100)
+        .check(|sim| {
+            let mut record = Record::default();
+            sim.crash(N2);
+            let (leader, _) = record.await_leader(sim, &[N0, N1], 0, LATER);
+let follower = others(sim, leader)[0];
+            // The first heartbeats must not reach n2.
+            record.watch(sim, ms(2));
+            sim.heal();
+            // The leader has voted, too: for itself.
+let (voter, other) = match sim.random().chance(0.75) { true => (follower, leader), false => (leader, follower) };
+            sim.partition(&[other], &[voter, N2]);
+            sim.crash_losing_unsynced(voter);
+            // The voter is back just in time for the first vote request of n2.
+            record.watch_until(sim, CANDIDACY, |sim| {
+                statuses(sim).any(|(node, status)| node == N2 && status.role == Role::Candidate)
+            });
+            sim.restart(voter);
+            record.watch(sim, CANDIDACY);
+            record.settles(sim);
+        });
+}
+
+#[test]
 fn votes_survive_crashes() {
     servers()
         .promise("a restarted node does not vote for another candidate in the same term")

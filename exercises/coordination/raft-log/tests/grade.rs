@@ -1,8 +1,6 @@
 //! How raft-log is graded. The suite sees requests, responses, and the status that the contract demands, but never a message
 //! between nodes, so any design that keeps the promises passes.
 
-use std::collections::BTreeMap;
-
 use raft_log::Server;
 use raft_log::api::{self, Command, Request, Response, Role};
 use simulator::{Faults, NodeId, Scope, Simulation, ms, secs};
@@ -280,51 +278,38 @@ fn a_repaired_log_survives_a_crash() {
         .check(|sim| Record::default().crash_after_a_repair(sim));
 }
 
-/// Checks that what the nodes report now does not contradict what clients were told before. The check has no memory of its
-/// own, so it works in any order of events.
-fn one_leader_per_term(sim: &Simulation<Server>) -> Result<(), String> {
-    let history = sim.history();
-    let told = history
-        .answered()
-        .filter_map(|(_, response, _)| match response {
-            Response::Leader { term, leader } => Some((*term, *leader)),
-            _ => None,
-        });
-    let leaders = statuses(sim).filter(|(_, status)| status.role == Role::Leader);
-    let mut known = BTreeMap::new();
-    for (term, node) in told.chain(leaders.map(|(node, status)| (status.term, node))) {
-        let leader = *known.entry(term).or_insert(node);
-        if leader != node {
-            return Err(format!(
-                "Expected term {term} to have one leader; both {leader} and {node} lead in it."
-            ));
-        }
-    }
-    Ok(())
-}
-
 #[test]
 fn a_term_has_one_leader() {
+    let [n0, n1, n2] = [0, 1, 2].map(NodeId::new);
     servers()
         .promise("a term has one leader, even if a node that has voted crashes")
-        // The second client keeps the run going, because it waits for the leader of term 3 or later.
-        .workload(|w| {
-            w.ask(0, NodeId::new(0), Request::Leader { after: 0 });
-            w.ask(1, NodeId::new(1), Request::Leader { after: 2 });
-        })
-        .operations(1, 1)
-        .client_patience(secs(1))
+        .workload(|_| {})
         .faults(
             Faults::none()
-                .crashes_of(1, [NodeId::new(0), NodeId::new(2)])
+                .crashes_of(1, [n0, n1])
                 .down_for(ms(1)..ms(20))
-                .lose_unsynced(),
+                .lose_unsynced()
+                .never_longer(),
         )
-        .schedules(100)
+        .schedules(300)
         .seeds(100)
-        .explore(Scope::new().faults(1).timeouts(2).states(60_000))
-        .always("a term has one leader", one_leader_per_term)
-        .check(|sim| Record::default().settles(sim));
+        .check(move |sim| {
+            let mut record = Record::default();
+            sim.crash(n2);
+            let leader = record.await_election(sim, &[n0, n1]);
+            let voter = if leader == n0 { n1 } else { n0 };
+            // No entry gets out, so only its first vote keeps the voter from electing n2.
+            sim.heal();
+            sim.partition(&[leader], &[voter, n2]);
+            sim.crash_losing_unsynced(voter);
+            // The voter is back just in time for the first vote request of n2.
+            record.watch_until(sim, ms(400), |sim| {
+                statuses(sim).any(|(node, status)| node == n2 && status.role == Role::Candidate)
+            });
+            sim.restart(voter);
+            record.watch(sim, ms(400));
+            record.settles(sim);
+        });
 }
 
 #[test]

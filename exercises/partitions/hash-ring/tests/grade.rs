@@ -550,7 +550,7 @@ fn holders_depend_only_on_the_current_members() {
 fn shares_are_fair() {
     cases(|random, size| steps(random, size, 20))
         .promise("every machine owns at least half and at most twice its fair share of the keys")
-        .steps(1, 8)
+        .steps(4, 12)
         .seeds(150)
         .check(move |steps| {
             let mut fleet = Fleet::new();

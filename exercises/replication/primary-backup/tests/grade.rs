@@ -390,6 +390,29 @@ fn acknowledged_writes_survive_a_crash() {
 }
 
 #[test]
+fn an_overtaken_write_stays_old() {
+    replicas()
+        .promise("a backup knows that a write is old, even if a value was written twice or the backup has restarted")
+        .workload(|w| {
+            for (client, value) in [1, 2, 1].into_iter().enumerate() {
+                let key = "x".to_owned();
+                w.ask(client, PRIMARY, Request::Put { key, value });
+                w.wait(ms(3));
+            }
+        })
+        .operations(1, 1)
+        .faults(Faults::none().duplication(0.2).delay(ms(5)..ms(400)))
+        .schedules(100)
+        .seeds(100)
+        .check(|sim| {
+            sim.crash(BACKUPS[0]);
+            sim.restart(BACKUPS[0]);
+            sim.run_for(secs(1));
+            every_copy_is_the_same(sim);
+        });
+}
+
+#[test]
 fn all_copies_agree_once_all_faults_are_over() {
     let faults = Faults::none()
         .loss(0.1)

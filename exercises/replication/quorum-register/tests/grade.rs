@@ -378,7 +378,7 @@ fn a_restarted_node_ignores_old_answers() {
         .many_operations(1_100)
         .faults(Faults::none().delay(ms(5)..ms(60)))
         .schedules(100)
-        .seeds(400)
+        .seeds(700)
         .check(|sim| {
             // n0 gets as many calls as the value says, and crashes before it has heard from the other nodes.
             let calls = match sim.history().calls().next().map(|call| call.request) {

@@ -5,6 +5,7 @@
 //! never early, so every path of steps is also a run of the simulator in which some messages are delayed. A failure is
 //! reported and replayed as the plan of that run.
 
+mod effects;
 mod progress;
 mod realize;
 mod steps;
@@ -14,16 +15,16 @@ mod tests;
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::rc::Rc;
 
+use self::effects::{Effect, Effects};
 use self::progress::{Progress, ignore, settle};
 use self::realize::realize;
 use self::steps::{Step, crashes_within, steps, take};
 use super::experiment::{Failure, Input, Watch, classify};
-use super::inquiry::{Ending, Found, Inquiry};
+use super::inquiry::{Ending, Found, Inquiry, Stop};
 use crate::NodeId;
 use crate::history::FixedState;
 use crate::memory;
 use crate::panics::catch;
-use crate::random::combine;
 use crate::record::{Extent, Run};
 use crate::scope::Scope;
 use crate::world::{Copying, State, World};
@@ -54,9 +55,8 @@ type Seen = HashSet<u64, FixedState>;
 /// The part of the memory limit that is reserved for everything except states, in bytes.
 const RESERVE: usize = 200 << 20;
 
-/// In a class, an exploration that stops early earns no points. So that an honest design with many states can finish, it
-/// gets this many times the states of its scope.
-const ROOM_IN_CLASS: u64 = 8;
+/// A thorough exploration gets this many times the states of its scope, so that a design with many states can finish.
+const ROOM: u64 = 8;
 
 /// The number of all states that are not expanded further.
 const ENDED: u32 = u32::MAX;
@@ -80,12 +80,12 @@ enum Outcome {
 pub(crate) fn explore(inquiry: &mut Inquiry<'_>) -> Ending {
     let experiment = inquiry.experiment;
     let Some(explorable) = experiment.explorable() else {
-        return Ending::Clean;
+        return Ok(());
     };
     let explorable = &*explorable;
     let mut scope = explorable.scope();
-    if crate::orders::is_untrusted() {
-        scope.states = scope.states.saturating_mul(ROOM_IN_CLASS);
+    if inquiry.is_thorough {
+        scope.states = scope.states.saturating_mul(ROOM);
     }
     for number in 1..=scope.workloads {
         let mut input = inquiry.smallest(number);
@@ -109,18 +109,18 @@ pub(crate) fn explore(inquiry: &mut Inquiry<'_>) -> Ending {
         }
         match outcome {
             Outcome::Clean(Extent::Everything) => {}
-            Outcome::Clean(_) => return Ending::Clean,
+            Outcome::Clean(_) => return Ok(()),
             Outcome::Failed(path, failure) => {
                 let state = explorer.inquiry.explored().states;
-                return Ending::Failed(Box::new(Found {
+                return Err(Stop::Failed(Box::new(Found {
                     run: Run::Explored { state },
                     input: realize(explorable, explorer.suite(), &input, &path),
                     failure,
-                }));
+                })));
             }
         }
     }
-    Ending::Clean
+    Ok(())
 }
 
 /// What the check of a run inspects.
@@ -176,8 +176,7 @@ struct Explorer<'a, 'b, 'c> {
     none_idle: Rc<[u64]>,
     /// Whether a step has led to a state that was already expanded.
     has_returned: bool,
-    /// Messages without effect, identified by the message and the state of its receiver.
-    without_effect: Seen,
+    effects: Effects,
     /// What clients saw in runs that were already judged. Used if nothing else counts.
     judged: Seen,
 }
@@ -185,6 +184,7 @@ struct Explorer<'a, 'b, 'c> {
 /// A state that has not been expanded yet.
 struct Waiting {
     number: u32,
+    digest: u64,
     depth: u32,
     state: State,
     progress: Progress,
@@ -261,7 +261,7 @@ impl<'a, 'b, 'c> Explorer<'a, 'b, 'c> {
             none_idle: Rc::new([]),
             has_returned: false,
             judged: Seen::default(),
-            without_effect: Seen::default(),
+            effects: Effects::default(),
         }
     }
 
@@ -276,11 +276,16 @@ impl<'a, 'b, 'c> Explorer<'a, 'b, 'c> {
         });
         let (mut world, failure) = match started {
             Some(failure) => (world, Some(failure)),
-            None => self.take_in(world, Progress::default(), None),
+            None => {
+                let digest = Progress::default().digest(world.digest(self.copying, None));
+                self.take_in(world, digest, Progress::default(), None)
+            }
         };
         if let Some(failure) = failure {
             return Outcome::Failed(Vec::new(), failure);
         }
+        // The state that the world is in, if it is in one.
+        let mut current = None;
         while let Some(waiting) = self.frontier.pop_front() {
             if self.was_misjudged {
                 return Outcome::Clean(Extent::Everything);
@@ -289,9 +294,13 @@ impl<'a, 'b, 'c> Explorer<'a, 'b, 'c> {
                 self.inquiry.note_extent(extent);
                 return Outcome::Clean(extent);
             }
-            world.go_back(&waiting.state, self.copying);
+            match current.take() {
+                Some(current) => world.switch(&current, &waiting.state, self.copying),
+                None => world.go_back(&waiting.state, self.copying),
+            }
             let settings = self.inquiry.experiment.settings();
             let steps = steps(&world, &waiting.progress, &self.scope, settings);
+            self.effects.begin(&world, &waiting.progress);
             self.has_moved = false;
             self.reached.clear();
             self.has_returned = false;
@@ -322,7 +331,9 @@ impl<'a, 'b, 'c> Explorer<'a, 'b, 'c> {
                 self.was_misjudged |= idle.may_have_mattered();
                 self.pass_on(idle.now);
             }
-            if !self.has_moved {
+            if self.has_moved {
+                current = Some(waiting.state);
+            } else {
                 // Nothing more can happen within the budget, so the remaining events take their usual course.
                 let failure;
                 (world, failure) = self.conclude(world, &waiting.progress);
@@ -341,16 +352,17 @@ impl<'a, 'b, 'c> Explorer<'a, 'b, 'c> {
         from: &Waiting,
         step: Step,
     ) -> (Box<World>, Option<Failure>, Led) {
-        let (touched, message) = step.reaches(&world);
+        let event = step.event(&world);
+        let (touched, message) = step.reaches(event);
         let message = message.filter(|_| self.judged_by == JudgedBy::History);
-        // The effect of a message depends only on the message and the node.
-        let effect = message
-            .zip(touched)
-            .map(|(message, node)| (message, combine(message, from.state.digest_of(node))));
-        if let Some((message, effect)) = effect
-            && self.without_effect.contains(&effect)
-        {
-            return (world, None, Led::Nowhere(message));
+        let cause = self.effects.cause(&world, &from.state, step, event);
+        let cause = cause.filter(|_| self.scope.remembers);
+        match self.effects.of(cause) {
+            Some(Effect::Nothing(message)) => return (world, None, Led::Nowhere(message)),
+            Some(Effect::Adds(change)) if self.meet_again(from.digest.wrapping_add(change)) => {
+                return (world, None, Led::Away(message));
+            }
+            _ => {}
         }
         let mut progress = from.progress.clone();
         let failure = attempt(self.suite(), &mut world, |world| {
@@ -359,21 +371,30 @@ impl<'a, 'b, 'c> Explorer<'a, 'b, 'c> {
         if failure.is_some() {
             return (world, failure, Led::Away(message));
         }
-        if let (Some((message, effect)), Some(node)) = (effect, touched)
+        // Such a step could have another effect at another time.
+        let cause = cause.filter(|_| !touched.is_some_and(|node| world.has_read_clock(node)));
+        if let (Some(message), Some(node)) = (message, touched)
             && world.did_nothing(node, &from.state, self.copying)
         {
-            self.without_effect.insert(effect);
+            self.effects.remember(cause, Effect::Nothing(message));
             // Whatever can happen now can also happen while that message is still in flight.
             world.step_back(&from.state, self.copying, touched);
             return (world, None, Led::Nowhere(message));
         }
+        let digest = progress.digest(world.digest(self.copying, Some((&from.state, touched))));
+        // The crashes within a step are only found by taking it.
+        if world.syncs.is_empty() || from.progress.faults == self.scope.faults {
+            let change = digest.wrapping_sub(from.digest);
+            self.effects.remember(cause, Effect::Adds(change));
+        }
         let ended = !world.has_unfinished_calls();
-        let origin = Some((from, step, touched));
-        let (mut world, failure) = self.take_in(world, progress, origin);
+        let (origin, kept) = (Some((from, step, touched)), self.origins.len());
+        let (mut world, failure) = self.take_in(world, digest, progress, origin);
         if ended {
             world.go_back(&from.state, self.copying);
         } else {
-            world.step_back(&from.state, self.copying, touched);
+            let changed = touched.filter(|_| self.origins.len() == kept);
+            world.step_back(&from.state, self.copying, changed);
         }
         (world, failure, Led::Away(message))
     }
@@ -383,23 +404,17 @@ impl<'a, 'b, 'c> Explorer<'a, 'b, 'c> {
     fn take_in(
         &mut self,
         world: Box<World>,
+        digest: u64,
         progress: Progress,
         origin: Option<(&Waiting, Step, Option<NodeId>)>,
     ) -> (Box<World>, Option<Failure>) {
         let before = origin.map(|(from, _, touched)| (&from.state, touched));
-        let digest = progress.digest(world.digest(self.copying, before));
-        if let Some(&number) = self.seen.get(&digest) {
-            let first = self.frontier.front().map_or(u32::MAX, |first| first.number);
-            match number {
-                ENDED => {}
-                _ if number >= first => self.reached.push(number),
-                _ => self.has_returned = true,
-            }
+        if self.meet_again(digest) {
             return (world, None);
         }
         let depth = origin.map_or(0, |(from, ..)| from.depth + 1);
         self.inquiry.note_state(depth, self.scope.states);
-        let (world, failure) = self.explorable.holds(world);
+        let (mut world, failure) = self.explorable.holds(world);
         if failure.is_some() {
             return (world, failure);
         }
@@ -414,12 +429,25 @@ impl<'a, 'b, 'c> Explorer<'a, 'b, 'c> {
         self.reached.push(number);
         self.frontier.push_back(Waiting {
             number,
+            digest,
             depth,
             state: world.keep(self.copying, before),
             progress,
             idle: Rc::clone(&self.none_idle),
         });
         (world, None)
+    }
+
+    /// Returns whether this state was seen before, and if so, notes that a step leads there.
+    fn meet_again(&mut self, digest: u64) -> bool {
+        let first = self.frontier.front().map_or(u32::MAX, |first| first.number);
+        match self.seen.get(&digest) {
+            None => return false,
+            Some(&ENDED) => {}
+            Some(&number) if number >= first => self.reached.push(number),
+            Some(_) => self.has_returned = true,
+        }
+        true
     }
 
     /// Passes on to the states that were just reached which messages could have arrived earlier without any effect.

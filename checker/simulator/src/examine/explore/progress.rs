@@ -17,10 +17,10 @@ pub(super) struct Progress {
 }
 
 impl Progress {
-    /// Combines the hash of the world with the spent budgets: states with different budgets are different.
+    /// Adds the spent budgets to the hash of the world: states with different budgets are different.
     pub fn digest(&self, world: u64) -> u64 {
         let spent = u64::from(self.faults) << 32 | u64::from(self.timeouts);
-        combine(world, spent)
+        world.wrapping_add(combine(1, spent))
     }
 }
 

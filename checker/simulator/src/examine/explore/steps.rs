@@ -33,14 +33,22 @@ pub(super) enum Step {
 }
 
 impl Step {
+    /// Returns the event that happens in this step, if it does so without a fault.
+    pub fn event(self, world: &World) -> Option<(Place, Pending)> {
+        match self {
+            Step::Happen(sequence) => world.waiting(sequence),
+            _ => None,
+        }
+    }
+
     /// Returns the node that the step affects, if any, and the number of the message that reaches it, if any. A node's
     /// message to itself does not count: it comes before everything else, so it cannot stay in flight.
-    pub fn reaches(self, world: &World) -> (Option<NodeId>, Option<u64>) {
+    pub fn reaches(self, event: Option<(Place, Pending)>) -> (Option<NodeId>, Option<u64>) {
         match self {
             Step::Start | Step::Lose(_) | Step::Double(_) => (None, None),
             Step::Crash { node, .. } | Step::Restart(node) => (Some(node), None),
             Step::CrashAtSync { sync, .. } => (Some(sync.node), None),
-            Step::Happen(sequence) => match world.waiting(sequence) {
+            Step::Happen(_) => match event {
                 Some((
                     _,
                     Pending::Message {
@@ -77,8 +85,8 @@ pub(super) fn steps(
     }
     let declared = settings.faults.declared();
     let may_fail = progress.faults < scope.faults;
-    let mut steps = Vec::new();
-    let mut messages = Vec::new();
+    let mut steps = Vec::with_capacity(pending.len());
+    let mut messages = Vec::with_capacity(pending.len());
     for (Place { sequence, .. }, event) in pending {
         match event {
             Pending::Message {

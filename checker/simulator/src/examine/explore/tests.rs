@@ -1,6 +1,6 @@
 //! Every path of steps is a run of the simulator: the plan that it is turned into gives the same run.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
@@ -11,6 +11,7 @@ use super::steps::{Step, steps, take};
 use crate::examine::tests::quorum::{Bug, Register, Request};
 use crate::examine::{Experiment, Input, Watch};
 use crate::random::{Random, combine};
+use crate::record::{Explored, Extent};
 use crate::scenario::Ready;
 use crate::{Call, Context, Faults, Node, NodeId, Scope, ms, scenario, secs};
 
@@ -121,6 +122,8 @@ struct Does {
     sets_timer: bool,
     answers: bool,
     syncs: bool,
+    /// Whether the next state depends on the time.
+    reads_clock: bool,
 }
 
 /// Messages, requests and a timer, as numbers.
@@ -133,10 +136,18 @@ impl Hash for Automaton {
     }
 }
 
+thread_local! {
+    static CALLBACKS: Cell<u64> = const { Cell::new(0) };
+}
+
 impl Automaton {
     fn react(&mut self, ctx: &mut Context<Self>, input: u8) {
+        CALLBACKS.set(CALLBACKS.get() + 1);
         let does = self.table[usize::from(self.state * INPUTS + input)];
         self.state = does.state;
+        if does.reads_clock {
+            self.state = (ctx.now().as_micros() / 1_000 % u64::from(STATES)) as u8;
+        }
         if let Some((to, message)) = does.send {
             ctx.send(NodeId::new(to), message);
         }
@@ -179,7 +190,7 @@ impl Node for Automaton {
     }
 }
 
-fn made_up(seed: u64) -> Table {
+fn made_up(seed: u64, has_clock: bool) -> Table {
     let mut random = Random::from_seed(seed);
     let mut does = || Does {
         state: random.below(STATES.into()) as u8,
@@ -189,25 +200,20 @@ fn made_up(seed: u64) -> Table {
         sets_timer: random.chance(0.1),
         answers: random.chance(0.5),
         syncs: random.chance(0.2),
+        reads_clock: has_clock && random.chance(0.2),
     };
     (0..STATES * INPUTS).map(|_| does()).collect()
 }
 
 /// Every end that some run of made-up nodes comes to, and how many states were looked at. With `looks`, the check looks at
-/// the nodes a while later; otherwise only at what clients saw.
-fn ends(seed: u64, looks: bool, in_full: bool) -> Option<(BTreeSet<String>, u64)> {
+/// the nodes a while later; otherwise only at what clients saw. With `has_clock`, nodes and clients depend on the time.
+fn ends(seed: u64, looks: bool, has_clock: bool, scope: Scope) -> (BTreeSet<String>, Explored) {
     // A fault makes for many more states, so there is one call less.
     let has_fault = seed % 2 == 1;
-    let table = Rc::new(made_up(seed));
+    let table = Rc::new(made_up(seed, has_clock));
     let ends = Rc::new(RefCell::new(BTreeSet::new()));
     let seen = Rc::clone(&ends);
-    let scope = Scope {
-        in_full,
-        ..Scope::new()
-            .faults(has_fault.into())
-            .timeouts(3)
-            .states(2_000)
-    };
+    let scope = scope.faults(has_fault.into()).timeouts(3).states(2_000);
     let ready = scenario(move |_| Automaton {
         table: Rc::clone(&table),
         state: 0,
@@ -224,6 +230,7 @@ fn ends(seed: u64, looks: bool, in_full: bool) -> Option<(BTreeSet<String>, u64)
         }
     })
     .operations(1, 1)
+    .client_patience(if has_clock { ms(12) } else { secs(10) })
     .explore(scope)
     .ready(move |sim| {
         let history = sim.history();
@@ -245,12 +252,10 @@ fn ends(seed: u64, looks: bool, in_full: bool) -> Option<(BTreeSet<String>, u64)
         seen.borrow_mut().insert(end.join(", "));
     });
     let (_, effort) = crate::examine::tests::verdict(&ready);
-    let explored = effort.explored?;
-    let ends = ends.take();
-    (explored.extent == crate::record::Extent::Everything).then_some((ends, explored.states))
+    (ends.take(), effort.explored.expect("it is to be explored"))
 }
 
-/// How many nodes are made up. Ten times as many were tried when the search learned to leave something out.
+/// How many nodes are made up. Try thousands after a change to what the search leaves out.
 const MADE_UP: u64 = 100;
 
 #[test]
@@ -258,18 +263,44 @@ fn what_is_left_out_would_have_shown_nothing_new() {
     let (mut compared, mut full, mut reduced) = (0, 0, 0);
     for seed in 0..MADE_UP {
         for looks in [false, true] {
-            let (Some(all), Some(fewer)) = (ends(seed, looks, true), ends(seed, looks, false))
-            else {
-                continue;
+            let everything = Scope {
+                in_full: true,
+                remembers: false,
+                ..Scope::new()
             };
+            let [all, fewer] =
+                [everything, Scope::new()].map(|scope| ends(seed, looks, false, scope));
+            if [all.1.extent, fewer.1.extent] != [Extent::Everything; 2] {
+                continue;
+            }
             assert_eq!(fewer.0, all.0, "seed {seed}, looking at nodes: {looks}");
             compared += 1;
-            full += all.1;
-            reduced += fewer.1;
+            full += all.1.states;
+            reduced += fewer.1.states;
         }
     }
     assert!(
         compared > MADE_UP && reduced < full,
         "{compared}: {reduced} of {full} states"
     );
+}
+
+#[test]
+fn remembered_steps_lead_to_the_same_states() {
+    let mut cheaper = 0;
+    for seed in 0..MADE_UP {
+        let [taken, remembered] = [false, true].map(|remembers| {
+            let scope = Scope {
+                remembers,
+                ..Scope::new()
+            };
+            (
+                ends(seed, seed & 2 == 0, seed & 4 == 0, scope),
+                CALLBACKS.take(),
+            )
+        });
+        assert_eq!(remembered.0, taken.0, "seed {seed}");
+        cheaper += u64::from(remembered.1 < taken.1);
+    }
+    assert!(cheaper > MADE_UP / 2, "{cheaper}");
 }
