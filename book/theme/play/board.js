@@ -1,7 +1,7 @@
 // Shows a game, and turns clicks and keys into its steps.
 (() => {
   "use strict";
-  const { encode, hue, make, messageParts, news, stateLines, time, timeline } = Faultline;
+  const { encode, hue, make, messageParts, news, retold, stateLines, time, timeline } = Faultline;
 
   const PACE = 700; // milliseconds from one step to the next while the game runs by itself
   const FLIGHT = { duration: 350, easing: "ease-in-out" };
@@ -17,7 +17,8 @@
   const EMPTY = "Whatever the nodes send waits here for you.";
   const QUIET = "All is quiet, and the promise holds. Send another request. Or undo, and keep a message from arriving.";
   const FAILURES = { broken: "Promise broken", panic: "A node panics", storm: "Message storm", todo: "Not implemented yet" };
-  const CRASHES = { now: "Crash now", before: "Just before its next sync", after: "Just after its next sync" };
+  const WAITS = { "+100 ms": 100_000, "+1 s": 1_000_000 };
+  const CRASHES = { now: "Crash now", before: "Crash before its next sync", after: "Crash after its next sync" };
 
   const part = (name, ...children) => make("div", { class: `play-${name}` }, ...children);
   const fill = (element, ...children) => element.replaceChildren(...children.filter(Boolean));
@@ -40,9 +41,9 @@
         heading,
         this.promises,
         this.nodes,
-        part("told", this.news, this.outcome),
+        part("told", this.news, part("bar", this.tools), this.outcome),
         part("panels", part("panel", this.title, this.flight), part("panel", part("title", "What has happened"), this.timeline)),
-        part("bar", this.tools, this.slider, this.count, this.extras),
+        part("bar", this.count, this.slider, this.extras),
         part("keys", ...KEYS.map(([key, text]) => make("span", {}, make("kbd", {}, key), ` ${text}`))),
       );
       root.tabIndex = -1;
@@ -102,18 +103,20 @@
       const { history, index, moment, verdict } = this.game,
         before = history[index - 1];
       const focused = this.root.contains(document.activeElement) && document.activeElement;
-      Object.assign(this.root.dataset, { verdict, step: index });
+      Object.assign(this.root.dataset, { verdict, step: index, broken: this.game.isBroken, few: Boolean(this.fields) });
       fill(this.promises, ...this.promiseLines());
       const states = () => [...this.nodes.querySelectorAll(".play-state")];
       const scrolled = states().map(({ scrollTop }) => scrollTop);
       fill(this.nodes, ...moment.nodes.map((_, node) => this.card(node, before ?? moment)));
-      fill(this.news, before ? news(before, moment) : this.opening());
+      fill(this.news, before ? news(this.labeled(before), this.labeled(moment)) : this.opening());
       fill(this.outcome, ...this.outcomeLines());
       fill(this.title, `In flight: ${moment.pending.filter(({ kind }) => kind === "message").length}`);
       fill(this.flight, ...this.pendingLines());
       fill(
         this.timeline,
-        ...timeline(moment, (event) => this.act(this.visit(history.findIndex(({ trace }) => trace.events.length > event)).take)),
+        ...timeline(this.labeled(moment), (event) =>
+          this.act(this.visit(history.findIndex(({ trace }) => trace.events.length > event)).take),
+        ),
       );
       this.drawBar();
       this.timeline.scrollTop = this.timeline.scrollHeight;
@@ -123,8 +126,15 @@
         else if (top > state.clientHeight - 20) state.scrollTop = top - 24;
       }
       if (focused && !focused.isConnected) this.refocus(focused.dataset.id);
-      if (before && before === this.shown) this.animate(before, moment);
+      if (before && before === this.shown) this.animate(before, this.labeled(moment));
       this.shown = moment;
+    }
+
+    // If only some `fields` are shown, sentences call a message by its name alone.
+    labeled(moment) {
+      if (!this.fields) return moment;
+      const messages = moment.trace.messages.map((message) => ({ ...message, label: message.label.match(/\w*/)[0] }));
+      return { ...moment, trace: { ...moment.trace, messages } };
     }
 
     opening() {
@@ -147,11 +157,13 @@
       } = this.game;
       return [about.promise, ...about.invariants].map((text, index) => {
         const isHit = failure?.kind === "broken" && (index === 0 || index - 1 === failure.invariant);
-        const state = isHit || !failure ? verdict : failure.kind === "broken" ? "holds" : "open";
+        const own = this.game.isBroken ? "failed" : verdict;
+        const state = isHit || !failure ? own : failure.kind === "broken" ? "holds" : "open";
         const words = { holds: "✓ holds", kept: "✓ kept", doomed: "! will fail", failed: "✗ broken", open: "not checked" };
+        if (about.isAttack) Object.assign(words, { holds: "not yet", kept: "missed", failed: "reached" });
         return part(
           "promise",
-          make("span", {}, make("b", {}, "Promise: "), text),
+          make("span", {}, make("b", {}, about.isAttack ? "Goal: " : "Promise: "), text),
           make("span", { class: `play-badge play-is-${state}` }, words[state]),
         );
       });
@@ -162,25 +174,26 @@
         moment: { failure },
         verdict,
         excesses,
+        isBroken,
       } = this.game;
-      if (verdict === "doomed") {
+      const skip = verdict === "doomed" && this.button("Skip to the end", this.game.finish());
+      if (skip && !isBroken) {
         const what = {
-          broken: "the check fails",
+          broken: "the promise breaks later in this run",
           panic: "a node panics",
           storm: "the messages never stop",
           todo: "a node reaches a todo!",
         }[failure.kind];
-        return [
-          make("span", {}, `If you stop interfering, ${what}.`),
-          this.button("Skip to the end", this.game.finish(), { class: "play-main" }),
-        ];
+        return [make("span", {}, `If you stop interfering, ${what}.`), skip];
       }
-      if (verdict !== "failed") return [];
+      if (!skip && verdict !== "failed") return [];
       const isUnfair = failure.kind === "broken" && excesses.length > 0;
       return [
         this.praise && !isUnfair && part("praise", ...this.praise()),
         make("b", {}, `✗ ${FAILURES[failure.kind]}`),
-        make("pre", {}, failure.text, failure.kind !== "broken" && failure.place && `\n${failure.place}`),
+        skip && ". If the network works from here on, the run ends like this:",
+        make("pre", {}, retold(failure.text), failure.kind !== "broken" && failure.place && `\n${failure.place}`),
+        skip,
         isUnfair &&
           part(
             "caveat",
@@ -194,13 +207,18 @@
       const { names } = this.game.about;
       const isDown = nodes[node].state === null;
       const status =
-        (isDown && "down") || (nodes[node].doomed && "crashes at its next sync") || (this.game.isPaused(node) && "paused");
+        (isDown && "down") ||
+        (nodes[node].doomed && "crashes at its next sync") ||
+        (this.game.isPaused(node) && "paused") ||
+        (this.game.spans("skewed").some((span) => span.node === node) && "wrong clock");
+      // A disk matters only where nodes crash.
+      const shown = ({ nodes }) => (this.fields && !this.game.about.faults.crashes ? { ...nodes[node], disk: [] } : nodes[node]);
       return make(
         "div",
         { class: `play-node ${hue(node)}${isDown ? " play-is-down" : ""}`, role: "group", "aria-label": names[node] },
-        part("head", this.name(node), make("em", {}, status), ...this.powerButtons(node, isDown)),
+        part("head", this.name(node), make("em", {}, status), ...this.faultButtons(node, isDown)),
         part("requests", ...this.requestButtons(node), this.latestCall(node)),
-        part("state", ...stateLines(nodes[node], before.nodes[node], names)),
+        part("state", ...stateLines(shown({ nodes }), shown(before), names, this.fields)),
       );
     }
 
@@ -214,15 +232,19 @@
       ];
     }
 
-    powerButtons(node, isDown) {
+    faultButtons(node, isDown) {
       const { game } = this;
-      const { crashes, crashOf } = game.about.faults;
-      const label = `Crash ${game.about.names[node]}`;
-      if (isDown) return [this.button("Restart", game.restart(node), { "data-id": label })];
-      if (this.isBrief && (!crashes || crashOf?.includes(node) === false)) return [];
-      return this.dropdown("Crash…", label, game.crash(node, "now").why, () => [
-        ...Object.entries(CRASHES).map(([when, text]) => this.button(text, game.crash(node, when), { "data-id": label })),
+      const { names, faults } = game.about;
+      const label = `Faults of ${names[node]}`;
+      const item = (text, step) => this.button(text, step, { "data-id": label });
+      if (isDown) return [item("Restart", game.restart(node))];
+      if (this.isBrief && !faults.crashes) return [];
+      return this.dropdown("Faults…", label, game.powerless, () => [
+        ...Object.entries(CRASHES).map(([when, text]) => item(text, game.crash(node, when))),
         make("small", {}, "A sync makes writes to the disk safe."),
+        item("Cut off from all", game.cut(node)),
+        ...names.map((name, peer) => peer !== node && item(`Block messages to ${name}`, game.cut(node, peer))),
+        faults.skew > 0 && item("Set the clock ahead", game.setClockAhead(node)),
       ]);
     }
 
@@ -267,13 +289,14 @@
         .sort((a, b) => a.message - b.message)
         .map((event) => this.envelope(event));
       return [
-        ...game
-          .spans("cut")
-          .map((cut) => part("why", `Partition: ${group(cut.from)} ${cut["both-ways"] ? "↮" : "↛"} ${group(cut.to)}`)),
+        ...game.spans("cut").map((cut) => {
+          const sides = `${group(cut.from)} ${cut["both-ways"] ? "↮" : "↛"} ${group(cut.to)}`;
+          return part("timer", part("why", "Cut"), make("span", {}, sides), this.button("Heal", game.heal(cut)));
+        }),
         ...messages,
         !messages.length &&
           part("empty", game.verdict === "holds" && !pending.length && game.moment.trace.messages.length ? QUIET : EMPTY),
-        ...of("request").map((event) =>
+        ...of("request").slice(0, 2).map((event) =>
           part("timer", this.name(event.node), make("span", {}, "will get ", make("code", {}, event.label), due(event.at))),
         ),
         of("timer").length > 0 && make("em", {}, "Nodes set timers, to act if nothing arrives in time:"),
@@ -301,17 +324,17 @@
           "aria-label": `${text} ${event.label} from ${names[event.from]} to ${names[event.to]}`,
           ...attributes,
         });
+      const contents = make("code", {}, ...messageParts(event, names, this.fields), event.isCopy && make("em", {}, " duplicate"));
       return make(
         "div",
         { class: `play-message ${hue(event.from)}`, "data-message": idOf(event) },
-        part("route", this.name(event.from), " → ", this.name(event.to)),
+        part("letter", this.name(event.from), " → ", this.name(event.to), " ", contents),
         part(
           "fates",
           button("Deliver", game.happen(event), { class: "play-main" }),
           button("Lose", game.lose(event), { "aria-keyshortcuts": "x" }),
           button("Duplicate", game.duplicate(event), { "aria-keyshortcuts": "d" }),
         ),
-        make("code", {}, ...messageParts(event, names), event.isCopy && make("em", {}, " duplicate")),
       );
     }
 
@@ -327,6 +350,9 @@
           running ? "Stop" : "Go on by itself",
           { why: game.next().why, does: "Press Next again and again", take: () => running || this.goOn(0) },
           key("g"),
+        ),
+        ...Object.entries(this.isBrief ? {} : WAITS).map(([text, micros]) =>
+          this.button(text, { ...game.wait(micros), does: "Let this much time pass, while messages arrive by themselves" }),
         ),
       );
       Object.assign(this.slider, { max: game.history.length - 1, value: game.index });
@@ -351,7 +377,8 @@
     // Envelopes fly from the network to their receivers, and from their senders into the network.
     animate(before, moment) {
       if (this.game.index === 1) this.flight.scrollIntoView({ block: "nearest" });
-      if (this.game.verdict === "failed") this.outcome.scrollIntoView({ block: "nearest" });
+      if (this.game.verdict === "failed" || (this.game.isBroken && !before.failure))
+        this.outcome.scrollIntoView({ block: "nearest" });
       if (matchMedia("(prefers-reduced-motion: reduce)").matches) return;
       const origin = this.root.getBoundingClientRect(),
         card = (node) => this.nodes.children[node];
@@ -369,7 +396,7 @@
       if (arrival) fly(moment.trace.messages[arrival.what.message], this.flight, card(arrival.node), 0);
       for (const event of moment.pending.filter(({ cause }) => cause >= before.trace.events.length).slice(0, 4))
         fly(
-          event,
+          moment.trace.messages[event.message],
           card(event.from),
           this.flight.querySelector(`[data-message="${CSS.escape(idOf(event))}"]`),
           arrival ? FLIGHT.duration : 0,

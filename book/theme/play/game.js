@@ -11,6 +11,8 @@
   const TICK = 100; // from one step to the next
   const SLACK = 5000; // a delay that only comes from taking steps one at a time
   const UNLUCKY = 3; // more losses than a scenario's random runs are likely to combine
+  const LONGEST_CUT = 4_900_000; // from five seconds on, a fault makes clients more patient, which would change the past
+  const SKEW = 1_000_000; // how far the reader can set a clock ahead
   const REWIND = 60; // how many single steps can be undone after entering a run in the middle
 
   // Plans contain 64-bit numbers, which JavaScript would round.
@@ -27,6 +29,9 @@
   const same = (a, b) =>
     a && b && typeof a === "object" ? Object.keys({ ...a, ...b }).every((key) => same(a[key], b[key])) : a === b;
   const time = (micros) => `${Number((micros / 1000).toFixed(1))} ms`;
+
+  const compile = (response) =>
+    new Response(response.body.pipeThrough(new DecompressionStream("gzip"))).arrayBuffer().then(WebAssembly.compile);
 
   // A suite in a WebAssembly module, as a function from a question to its answer.
   const suiteIn = (module, name) => async (question) => {
@@ -123,11 +128,11 @@
 
   // A step is `{ why, take }`: `why` says why it is impossible, if it is.
   class Game {
-    // `suite` takes a question and returns the answer, both as JSON.
-    static async of(suite) {
-      const ask = async (question) => decode(await suite(encode(question)));
+    // `suite` takes a question and returns the answer, both as JSON. `cluster` can ask for five nodes.
+    static async of(suite, cluster = {}) {
+      const ask = async (question) => decode(await suite(encode({ ...question, ...cluster })));
       const about = await ask({});
-      return Object.assign(new Game(), { ask, about, deck: deck(about.workloads) });
+      return Object.assign(new Game(), { ask, about, cluster, deck: deck(about.workloads) });
     }
 
     get moment() {
@@ -140,11 +145,13 @@
       const plan = given || {
         format,
         scenario,
+        ...this.cluster,
         random: 1,
         operations: [],
         faults: [],
         ...(this.deck.length && { "check-at": warmUp + 1 }),
       };
+      this.given = plan;
       const history = [await this.look(plan, warmUp ? { at: warmUp - 1 } : { events: 0 })];
       if (at > 0) {
         const goal = await this.look(plan, { at });
@@ -152,7 +159,7 @@
           history.push(await this.look(plan, { events }));
         history.push(goal);
       }
-      Object.assign(this, { history, index: history.length - 1, given: plan });
+      Object.assign(this, { history, index: history.length - 1 });
     }
 
     // The moment at this place in the run of a plan, or the last one if the run ends earlier.
@@ -176,6 +183,7 @@
         trace: JSON.parse(snapshot.trace),
       };
       moment.pending = snapshot.pending
+        .filter(({ kind, at }) => kind !== "fault" || !this.cuts(moment).some(({ end }) => end === at))
         .map((event) => complete(event, moment))
         .sort((a, b) => a.at - b.at || a.sequence - b.sequence);
       // Once a crash has met the sync that it waited for, the plan names that time, from which its restart counts.
@@ -191,22 +199,36 @@
       this.history.splice(++this.index, Infinity, moment);
     }
 
-    // A copy of the plan, in which the check has not begun by `at` unless it has begun already.
-    planUntil(at) {
+    // The partitions that the reader has begun. Each ends right after this moment, and every step puts that off.
+    cuts({ plan, now } = this.moment) {
+      return plan.faults.filter(
+        (cut) => cut.fault === "partition" && cut.end > now && cut.end < cut.start + LONGEST_CUT && !find(this.given, cut),
+      );
+    }
+
+    // A copy of the plan, in which the reader's partitions last beyond `at`. If the check `waits`, it does so too.
+    prolonged(at, waits = "check-at" in this.moment.plan) {
       const plan = structuredClone(this.moment.plan);
-      if (!this.moment.checking && this.deck.length) plan["check-at"] = Math.max(plan["check-at"] ?? 0, at + 1);
+      if (waits && !this.moment.checking) plan["check-at"] = Math.max(plan["check-at"] ?? 0, at + 1);
+      for (const cut of this.cuts({ ...this.moment, plan })) cut.end = Math.min(at + 1, cut.start + LONGEST_CUT);
+      return plan;
+    }
+
+    // The plan for a step at `at`, before which nothing else happens.
+    planUntil(at) {
+      const plan = this.prolonged(at, this.deck.length > 0);
       // A crash waits for its sync only for a while.
       this.moment.nodes.forEach(({ doomed }, node) => doomed && moveCrash(plan, node, at));
       return plan;
     }
 
     // Makes one thing happen as soon as possible. Everything that was due before it has to wait.
-    only(change, earliest = 0) {
+    only(change, earliest = 0, note) {
       const at = Math.max(earliest, this.moment.now + TICK),
         plan = this.planUntil(at);
       for (const event of this.moment.pending) if (event.at <= at) move(plan, event, at + TICK);
       change(plan, at);
-      return this.go(plan, { at });
+      return this.go(plan, { at }, note);
     }
 
     // "holds"; "doomed" if the run fails unless the reader prevents it; "failed"; or "kept" at the end of a good run.
@@ -217,8 +239,14 @@
       return ended || (onlyCheckIsLeft && failure.kind === "broken") ? "failed" : "doomed";
     }
 
+    // Whether the reader has broken the promise, even if the check will only notice that later.
+    get isBroken() {
+      return this.moment.failure?.kind === "broken" && (this.verdict === "failed" || !this.history[0].failure);
+    }
+
     get over() {
-      return (this.moment.ended || this.verdict === "failed") && "This run is over. Undo a step, or start over.";
+      const { ended, left } = this.moment;
+      return (ended || (this.verdict === "failed" && left === 0)) && "This run is over. Undo a step, or start over.";
     }
 
     get powerless() {
@@ -227,10 +255,11 @@
 
     // What the reader has done that the scenario never does. A correct design need not survive that.
     get excesses() {
-      const { faults: allowed, explored } = this.about;
+      const { faults: allowed, explored, isAttack } = this.about;
+      if (isAttack) return [];
       const own = this.moment.plan.faults.filter((fault) => !find(this.given, fault));
       const of = (...kinds) => own.filter(({ fault }) => kinds.includes(fault));
-      const longest = (...kinds) => Math.max(0, ...of(...kinds).map(({ extra, down }) => extra ?? down));
+      const longest = (...kinds) => Math.max(0, ...of(...kinds).map(({ extra, down, start, end }) => extra ?? down ?? end - start));
       const losses = of("lose").length;
       return [
         !explored &&
@@ -242,6 +271,7 @@
           longest("delay") > SLACK + Math.max(allowed.delay, allowed.partition, allowed.pause) &&
           `held a message for ${time(longest("delay"))}`,
         !explored && longest("late") > SLACK + allowed.pause && `held a timer for ${time(longest("late"))}`,
+        longest("partition") > allowed.partition && `cut the network for ${time(longest("partition"))}`,
         of("crash").length > allowed.crashes && `caused ${of("crash").length} crashes`,
         longest("crash") > SLACK + allowed.down && `kept a node down for ${time(longest("crash"))}`,
       ].filter(Boolean);
@@ -266,11 +296,17 @@
         why: this.over || (waits && !first && "Nothing is in flight, and no timer is running. Send a request."),
         take: () =>
           this.go(
-            waits ? this.planUntil(first.at) : plan,
+            waits ? this.planUntil(first.at) : this.prolonged(first?.at ?? this.moment.now),
             { events: events + 1 },
             first?.kind === "give-up" && "A client gives up waiting.",
           ),
       };
+    }
+
+    // Lets the network work by itself for a while.
+    wait(micros) {
+      const at = this.moment.now + micros;
+      return { why: this.over, take: () => this.go(this.prolonged(at), { at }) };
     }
 
     // The rest of the run, with its check.
@@ -333,6 +369,37 @@
       };
     }
 
+    // Cuts a node off from all others, or only loses what it sends to `peer`.
+    cut(node, peer) {
+      const isOneWay = peer !== undefined;
+      const to = isOneWay ? [peer] : [...this.about.names.keys()].filter((other) => other !== node);
+      const cut = { fault: "partition", from: [node], to, "one-way": isOneWay };
+      return {
+        why: this.powerless || (find({ faults: this.cuts() }, cut) && "You have made this cut already."),
+        take: () => this.only((plan, at) => plan.faults.push({ ...cut, start: at, end: at + 1 }), 0, "You cut the network."),
+      };
+    }
+
+    heal({ from, to }) {
+      const cut = find({ faults: this.cuts() }, { from, to });
+      return {
+        why: this.powerless || (!cut && "This partition ends by itself. Let time pass."),
+        take: () => this.only((plan, at) => (find(plan, { from, to, start: cut.start }).end = at), 0, "You heal the cut."),
+      };
+    }
+
+    setClockAhead(node) {
+      const { plan, place, now } = this.moment;
+      const offset = Math.min(SKEW, this.about.faults.skew);
+      const faults = [...plan.faults, { fault: "skew", node, offset, drift: 0 }];
+      return {
+        why:
+          (!offset && "In this scenario, all clocks are right.") ||
+          ((now > 0 || find(plan, { fault: "skew", node })) && "A clock can be set only once, before any time has passed."),
+        take: () => this.go({ ...plan, faults }, place, `You set ${this.about.names[node]}'s clock ${time(offset)} ahead.`),
+      };
+    }
+
     // Crashes a node "now", or "before" or "after" its next sync takes effect.
     crash(node, when) {
       const {
@@ -351,11 +418,8 @@
         plan.faults.push({ fault: "crash", node, at, down, ...(when !== "now" && { sync: 1 }) });
         if (loseUnsynced && when !== "after") plan.faults.push({ fault: "lose-unsynced", node, at });
       };
-      const take = async () => {
-        await this.only(change);
-        if (when !== "now") this.moment.note = `${names[node]} will crash just ${when} its next sync.`;
-      };
-      return { why, take };
+      const note = when !== "now" && `${names[node]} will crash just ${when} its next sync.`;
+      return { why, take: () => this.only(change, 0, note) };
     }
 
     restart(node) {
@@ -404,5 +468,5 @@
     }
   }
 
-  globalThis.Faultline = { Game, decode, encode, suiteIn, time };
+  globalThis.Faultline = { Game, compile, decode, encode, suiteIn, time };
 })();

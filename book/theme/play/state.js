@@ -29,7 +29,8 @@
         item = { key: item.key, head: body(item, plain).join(""), open: token, items: parse(tokens) };
       else item.head += token.trim();
     }
-    return item.head || item.open ? [...items, item] : items;
+    // The handle of a client's call says nothing to a reader.
+    return (item.head || item.open ? [...items, item] : items).filter(({ key, head }) => key !== "call" || head !== "Call");
   }
 
   // `version: Version { … }` says one word twice, so it loses the second.
@@ -69,25 +70,33 @@
     return parse(named.matchAll(/"(?:[^"\\]|\\.)*"|[()[\]{},:]|[^()[\]{},:"]+/g));
   }
 
+  // Only the first field with each of these keys, even inside another field, but not in a map or list. Without keys, all fields.
+  function pick(items, keys) {
+    const inner = ({ key = "", open, items = [] }) => (keys.includes(key) || open === "[" || /[^a-z_]/.test(key) ? [] : items);
+    const below = (items) => (items.length ? [...items, ...below(items.flatMap(inner))] : []);
+    return keys?.flatMap((key) => below(items).find((item) => item.key === key) ?? []) ?? items;
+  }
+
   // The fields of a node, without the wrappers around them.
-  function fields(text, names) {
+  function fields(text, names, keys) {
     let value = { open: "(", items: values(text, names) };
     while (value.open === "(" && value.items.length === 1 && value.items[0].open) value = value.items[0];
-    return value;
+    return { ...value, items: pick(value.items, keys) };
   }
 
   const line = (...parts) => make("div", { class: "play-field" }, ...parts);
 
-  // A field that is too long for one line has one for each of its own fields.
+  // A field that is too long for one line has one for each of its parts.
   function field(value, old) {
-    const isLong = plain(value).length > COLUMNS && value.items?.length > 1 && value.items[0].key;
-    if (!isLong || old?.head !== value.head || !(old.items?.length <= value.items.length)) return line(marked(value, old));
-    const lines = value.items.map((item, index) => line(marked(item, earlier(old, item, index))));
-    return line(make("span", { class: "play-key" }, `${value.key ?? ""}: ${nameOf(value)}`), ...lines);
+    const isLong = plain(value).length > COLUMNS && value.items?.some(({ key, open }) => key || open);
+    if (!isLong || !value.key) return line(marked(value, old));
+    const title = make("span", { class: "play-key" }, `${value.key}: ${nameOf(value)}`);
+    const lines = value.items.map((item, index) => field(item, old?.items && earlier(old, item, index)));
+    return line(old?.items?.length > value.items.length ? make("mark", {}, title) : title, ...lines);
   }
 
   // The name of a message, and its fields with their names.
-  function messageParts({ contents, label }, names) {
+  function messageParts({ contents, label }, names, keys) {
     const [message] = values(contents, names);
     if (!message?.open) return [make("b", {}, contents)];
     // If all messages share a wrapper, the label begins with the name of what is inside.
@@ -96,17 +105,17 @@
     return [
       make("b", {}, (inner ?? message).head),
       " ",
-      ...body({ ...message, items }, (item) => marked(item, item)).slice(1, -1),
+      ...body({ ...message, items: pick(items, keys) }, (item) => marked(item, item)).slice(1, -1),
     ];
   }
 
   // The lines that show a node's memory and disk. `before` is the node one step earlier.
-  function stateLines(node, before, names) {
-    const old = fields(before.state ?? "", names);
+  function stateLines(node, before, names, keys) {
+    const old = fields(before.state ?? "", names, keys);
     const memory =
       node.state === null
         ? [make("em", {}, "Its memory is gone.")]
-        : fields(node.state, names).items.map((item, index) => field(item, earlier(old, item, index)));
+        : fields(node.state, names, keys).items.map((item, index) => field(item, earlier(old, item, index)));
     const entry = (disk, key) => disk.find(([other]) => other === key);
     const disk = node.disk.map(([key, value, isSynced]) => {
       const text = value.replace(/"(\w+)":/g, "$1: ").replaceAll(",", ", ");
@@ -123,5 +132,20 @@
     return [...memory, disk.length > 0 && make("div", { class: "play-disk" }, "on disk"), ...disk.map((entry) => line(entry))];
   }
 
-  Object.assign(Faultline, { make, messageParts, stateLines });
+  // A check explains a wrong answer with a table of calls and times. On a board, the reader has just made those calls.
+  function retold(text) {
+    const rows = [...text.matchAll(/^ +(✗?) .* – .* {2}(.*?) → (\S+) {2}(.*) → (.*)$/gm)];
+    const expected = text.match(/^Expected (.*?)(?: for the call marked ✗)?\.$/m);
+    // Nor does it help to say twice when something happened.
+    if (!rows.length) return text.replace(/( at [\d.]+ m?s)\b(.*)\1/, "$2");
+    if (!expected || text.includes("earlier …")) return text;
+    const lines = rows.map(([, isWrong, caller, node, request, answer]) => {
+      const call = caller === "the check" ? `a final ${request}` : request;
+      if (answer === "no answer") return `${node} does not answer ${call}.`;
+      return `${node} answers ${call} with ${answer}${isWrong && `, but a single machine would answer ${expected[1]}`}.`;
+    });
+    return lines.join("\n");
+  }
+
+  Object.assign(Faultline, { make, messageParts, retold, stateLines });
 })();

@@ -15,7 +15,7 @@
       message = messages[what.message];
     switch (what.kind) {
       case "request":
-        return `${call.client < SCRIPT ? "A client" : "The check"} sends ${call.request} to ${name}`;
+        return `${call.client < SCRIPT ? "A client" : "A test client"} sends ${call.request} to ${name}`;
       case "reply":
         return `${name} answers ${call.response}`;
       case "deliver":
@@ -64,9 +64,10 @@
   // What has happened between two moments, in words.
   function news(before, moment) {
     const known = new Set(rows(before.trace).map(({ id }) => id));
-    const told = rows(moment.trace)
-      .filter(({ id }) => !known.has(id))
-      .slice(-3)
+    const all = rows(moment.trace).filter(({ id }) => !known.has(id));
+    // Of a long stretch, the answers matter most.
+    const told = (all.length > 4 ? all.filter(({ kind }) => ["reply", "crash", "restart", "note"].includes(kind)) : all)
+      .slice(-4)
       .map(({ text }) => `${text}.`);
     return (
       (before.events === moment.events || !told.length ? moment.note : told.join(" ")) ||
@@ -75,7 +76,7 @@
   }
 
   function graph(trace, shown) {
-    const lane = Math.min(30, 120 / trace.nodes.length),
+    const lane = Math.min(20, 100 / trace.nodes.length),
       height = ROW * (shown.length + 1);
     const x = (node) => lane * (node + 0.5),
       y = (row) => ROW * (row + 0.5);

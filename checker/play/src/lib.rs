@@ -22,7 +22,6 @@ use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise, Kind};
 use serde_json::{Value, json};
-use tempfile::{NamedTempFile, TempPath};
 
 use http::{Event, Server};
 use site::Site;
@@ -45,9 +44,8 @@ pub fn play(course: &Course, args: &PlayArgs, color: Color, out: &mut dyn Write)
     }
     let start = start(root, exercise, args)?;
     let bar = Bar::new();
-    let built = grading::build(root, &exercise.id, color.stdout, &|event| {
-        bar.take_in(&event)
-    })?;
+    let show = |event| bar.take_in(&event);
+    let built = block_on(suite::build(root, &exercise.id, color.stdout, &show))??;
     drop(bar);
     let suite = match built {
         Build::Ready { suite } => suite,
@@ -61,7 +59,7 @@ pub fn play(course: &Course, args: &PlayArgs, color: Color, out: &mut dyn Write)
     let server = Server::listen(grading::fresh_secret()?)
         .map_err(|error| Error::system("open a port", error, advice))?;
     // Without it, pictures show a command instead of leading here.
-    let _signpost = signpost(root, exercise, &server.url);
+    let _signpost = grading::signpost(root, &format!("{}-play", exercise.id), &server.url);
     let lead = match opener::open(Path::new(&server.url)) {
         Opened::Yes => "Your browser shows this page:",
         Opened::NoDisplay | Opened::No(_) => "Open this page in a browser on this machine:",
@@ -118,15 +116,4 @@ fn start(root: &Path, exercise: &Exercise, args: &PlayArgs) -> Result<Value> {
     let plan = plan::read(&file, &name)?;
     plan::check_scenario(&plan, exercise, &name)?;
     Ok(json!({ "scenario": plan.scenario, "plan": plan, "at": args.at }))
-}
-
-/// Leaves the page's address beside the pictures of failures, for as long as the result lives. It is a script because a
-/// page from a file can load nothing else. Only the reader can read it.
-fn signpost(root: &Path, exercise: &Exercise, url: &str) -> Option<TempPath> {
-    let file = grading::saved_picture(root, &exercise.id, "play").with_extension("js");
-    std::fs::create_dir_all(file.parent()?).ok()?;
-    let mut draft = NamedTempFile::new_in(file.parent()?).ok()?;
-    writeln!(draft, "window.faultlinePlaysAt = {};", json!(url)).ok()?;
-    draft.persist(&file).ok()?;
-    TempPath::try_from_path(file).ok()
 }

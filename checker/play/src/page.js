@@ -37,12 +37,17 @@
     const exercise = await call("build");
     document.title = `${exercise.id} · You are the network`;
     document.querySelector(".fl-kicker").textContent = `${exercise.id} · reload this page after you change your code`;
-    for (const scenario of exercise.scenarios)
-      scenario.game = await Game.of((question) => post(`ask/${scenario.test}`, question));
-    // Scenarios that only call functions have no network.
-    const scenarios = exercise.scenarios.filter(({ game }) => game.about.names.length > 0);
-    const options = scenarios.map(({ test, title, game }) =>
-      make("option", { value: test }, `${title} (${game.about.names.length} nodes)`),
+    const scenarios = [];
+    for (const scenario of exercise.scenarios) {
+      const suite = (question) => post(`ask/${scenario.test}`, question);
+      const [game, larger] = [await Game.of(suite), await Game.of(suite, { "five-nodes": true })];
+      // Scenarios that only call functions have no network.
+      if (game.about.names.length > 0) scenarios.push({ ...scenario, id: scenario.test, game });
+      if (larger.about.names.length !== game.about.names.length)
+        scenarios.push({ ...scenario, id: `${scenario.test}-5`, game: larger, failed: false });
+    }
+    const options = scenarios.map(({ id, title, game }) =>
+      make("option", { value: id }, `${title} (${game.about.names.length} nodes)`),
     );
     const select = make("select", { onchange: () => (location.hash = `scenario=${select.value}`) }, ...options);
     const board = new Board(document.querySelector(".play"), make("label", { class: "play-choice" }, "Scenario", select));
@@ -51,11 +56,12 @@
     const open = () =>
       board.act(async () => {
         const wanted = location.hash ? Object.fromEntries(new URLSearchParams(location.hash.slice(1))) : exercise.start;
-        const { test, game, failed } =
-          scenarios.find(({ test }) => test === wanted.scenario) ?? scenarios.toSorted((a, b) => appeal(b) - appeal(a))[0];
+        const named = wanted.scenario + (wanted.plan?.["five-nodes"] ? "-5" : "");
+        const { id, test, game, failed } =
+          scenarios.find(({ id }) => id === named) ?? scenarios.toSorted((a, b) => appeal(b) - appeal(a))[0];
         const failure = () => call(`failure/${test}`);
         await game.start(wanted.plan ?? (wanted.at && (await failure())), Number(wanted.at ?? 0));
-        select.value = test;
+        select.value = id;
         board.seat(game, [
           ...(failed ? [{ text: "Open the last failure", act: async () => game.start(await failure()) }] : []),
           { text: "Keep this run", key: "k", act: () => keep(board) },

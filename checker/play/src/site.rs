@@ -4,7 +4,7 @@ use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
-use checker::grading::{self, Build, cancellable};
+use checker::grading::{self, Build};
 use course::model::Exercise;
 use course::picture::PLAYER_CSS;
 use serde_json::{Value, json};
@@ -64,7 +64,7 @@ impl Site<'_> {
     /// Compiles the reader's latest code, and describes the exercise.
     async fn build(&mut self) -> io::Result<String> {
         let Exercise { id, scenarios, .. } = self.exercise;
-        match cancellable::build(self.root, id, false, &|_| {}).await {
+        match suite::build(self.root, id, false, &|_| {}).await {
             Ok(Build::Ready { suite }) => self.suite = suite,
             Ok(Build::DoesNotCompile { messages } | Build::Broken { messages }) => {
                 return Err(io::Error::other(

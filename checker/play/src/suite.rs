@@ -4,7 +4,9 @@ use std::path::Path;
 use std::time::Duration;
 use std::{fs, io};
 
+use checker::grading::{Build, Event, cancellable};
 use checker::processes::{Capture, Group};
+use course::error::Result;
 use simulator::record::PROBE_VARIABLE;
 use tempfile::NamedTempFile;
 use tokio::process::Command;
@@ -13,6 +15,11 @@ use tokio::process::Command;
 const PATIENCE: Duration = Duration::from_secs(10);
 
 const ADVICE: &str = "Run `cargo checker run` to find the callback at fault.";
+
+/// Builds a suite that answers questions. Cargo keeps it beside the one that grades, so neither replaces the other.
+pub async fn build(root: &Path, id: &str, color: bool, on_event: &dyn Fn(Event)) -> Result<Build> {
+    cancellable::build_with(root, id, &["--features", "simulator/play"], color, on_event).await
+}
 
 /// Returns the answer of the scenario `test`.
 pub async fn ask(suite: &Path, test: &str, question: &str) -> io::Result<String> {

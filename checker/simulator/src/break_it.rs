@@ -404,6 +404,17 @@ where
         Some(self.written().clone().unwrap_or_default())
     }
 
+    /// On a board, the reader attacks the wrong design by hand, and no written plan is judged.
+    #[cfg(feature = "play")]
+    fn run_played(&self, input: &Input) -> Option<Failure> {
+        let FaultChoice::Given(faults) = &input.faults else {
+            return None;
+        };
+        let played = self.play::<W>(&self.described.wrong, faults, &Watch::default());
+        let holds = |history| (self.described.holds)(&history).map_err(short);
+        played.history.and_then(holds).err()
+    }
+
     fn run(&self, input: &Input, watch: Watch) -> Outcome {
         let faults = match (&input.faults, self.written()) {
             (FaultChoice::Given(faults), _) if !faults.is_empty() => faults.clone(),

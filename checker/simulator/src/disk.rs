@@ -416,6 +416,7 @@ impl Disk {
     }
 
     /// Returns every key with its value as text, and whether it is synced.
+    #[cfg(feature = "play")]
     pub(crate) fn describe(&self) -> Value {
         let entries = self.keys().into_iter().map(|key| {
             let value = self.value(&key).map(|value| value.to_string());

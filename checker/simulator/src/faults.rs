@@ -201,6 +201,7 @@ impl Faults {
     }
 
     /// Returns what a reader who plays the network needs to know about these faults. Times are the longest ones.
+    #[cfg(feature = "play")]
     pub(crate) fn describe(&self) -> serde_json::Value {
         let longest = |count: u32, length: &Range<u64>| if count > 0 { length.end } else { 0 };
         serde_json::json!({
@@ -209,6 +210,7 @@ impl Faults {
             "delay": self.delay.as_ref().map_or(0, |delay| delay.end),
             "partition": longest(self.partitions + self.one_way_partitions, &self.partition_length),
             "pause": longest(self.pauses, &self.pause_length),
+            "skew": self.skew,
             "crashes": self.crashes,
             "crashOf": self.crash_of,
             "down": self.down.end,

@@ -20,12 +20,12 @@ use crate::record::{
 };
 use crate::trace::Trace;
 use crate::world::{Announcement, Journal};
-use crate::{cut, memory, probe, pulse, salt::Salt};
+use crate::{cut, memory, pulse, salt::Salt};
 
 /// The salt for all seeds if there is no secret. It never changes, so the same code always gets the same verdict.
 pub(crate) const USUAL_SALT: Salt = Salt::Open(0x0fa1_71f1_e000_0001);
 /// The default memory limit of a suite, in bytes.
-const USUAL_MEMORY: usize = 1 << 30;
+pub(crate) const USUAL_MEMORY: usize = 1 << 30;
 
 /// Returns the name of the running test function. It comes from the orders, or from the name of the thread, which
 /// libtest sets to the name of the test.
@@ -39,13 +39,24 @@ pub(crate) fn scenario_name() -> String {
     path.rsplit("::").next().unwrap_or(path).to_owned()
 }
 
+/// Returns `usual` as the number of nodes, or 5 if a reader plays the scenario with five nodes or replays such a run.
+/// Grading always uses `usual`.
+pub fn or_five(usual: usize) -> usize {
+    let file = orders::trusted_path(PROBE_VARIABLE).or_else(|| orders::trusted_path(PLAN_VARIABLE));
+    let text = file.and_then(|file| std::fs::read_to_string(file).ok());
+    let wanted = text.and_then(|text| serde_json::from_str::<serde_json::Value>(&text).ok());
+    match wanted {
+        Some(wanted) if wanted["five-nodes"] == true => 5,
+        _ => usual,
+    }
+}
+
 /// Examines the scenario and reports the result: in the record file if there is one, and with a panic if the promise
 /// was broken, like any test.
 pub(crate) fn conclude(experiment: &dyn Experiment) {
-    // A browser only asks questions. Returning here keeps the search out of the book's module.
-    if cfg!(target_family = "wasm") {
-        #[cfg(target_family = "wasm")]
-        probe::answer_host(experiment);
+    // A browser always asks, which keeps the search out of the book's modules.
+    #[cfg(feature = "play")]
+    if crate::probe::answer_if_asked(experiment) {
         return;
     }
     let scenario = &experiment.settings().scenario;
@@ -55,27 +66,17 @@ pub(crate) fn conclude(experiment: &dyn Experiment) {
             .map(|after| (after, reporter.record.clone().journal()));
         examine(experiment, order, &mut reporter.progress(), journal)
     };
-    report(scenario, Some(experiment), judge, |order| {
-        trace(experiment, order)
-    });
+    report(scenario, judge, |order| trace(experiment, order));
 }
 
-/// Reports the verdict of `judge`. If the scenario passes and a trace is wanted, it comes from `passing`. If `play`
-/// asks a question instead, `playable` answers it.
+/// Reports the verdict of `judge`. If the scenario passes and a trace is wanted, it comes from `passing`.
 pub(crate) fn report(
     scenario: &str,
-    playable: Option<&dyn Experiment>,
     judge: impl FnOnce(&Order, Reporter) -> (Verdict, Effort),
     passing: impl FnOnce(&Order) -> Option<Trace>,
 ) {
     let (orders, record) = Orders::take(scenario);
     memory::limit(orders.number(MEMORY_VARIABLE).unwrap_or(USUAL_MEMORY));
-    if let Some((file, experiment)) = orders.path(PROBE_VARIABLE).zip(playable) {
-        let question = std::fs::read_to_string(&file).unwrap_or_default();
-        // If this fails, the answer is missing, which its reader will notice.
-        let _ = std::fs::write(file, probe::answer(experiment, &question));
-        return;
-    }
     let record = Record::new(record);
     let token = orders.get(TOKEN_VARIABLE).unwrap_or_default();
     record.write(&Line::Started {

@@ -77,6 +77,7 @@ mod orders;
 mod panics;
 mod payload;
 pub mod plan;
+#[cfg(feature = "play")]
 mod probe;
 mod pulse;
 mod random;
@@ -106,6 +107,7 @@ pub use fault::FaultKind;
 pub use faults::Faults;
 #[cfg(unix)]
 pub use graded::graded;
+pub use harness::or_five;
 pub use node::Node;
 pub use node_id::NodeId;
 pub use panics::suite_is_at_fault;

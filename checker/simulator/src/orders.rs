@@ -60,6 +60,11 @@ pub(crate) fn is_untrusted() -> bool {
     UNTRUSTED.load(Ordering::SeqCst)
 }
 
+/// Returns the path in an environment variable, unless the code under test was submitted for grading.
+pub(crate) fn trusted_path(name: &str) -> Option<PathBuf> {
+    Orders::Environment.path(name).filter(|_| !is_untrusted())
+}
+
 fn unpoisoned() -> std::sync::MutexGuard<'static, Option<Handed>> {
     HANDED_OVER
         .lock()

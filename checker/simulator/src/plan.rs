@@ -42,6 +42,9 @@ pub struct Plan {
     /// The earliest time at which the scenario's check begins. Default: as soon as all operations have ended.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub check_at: Option<Time>,
+    /// Whether the run has five nodes instead of the usual number. See [`or_five`](crate::or_five).
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub five_nodes: bool,
 }
 
 /// A request that a client will send.

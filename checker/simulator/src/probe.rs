@@ -5,7 +5,7 @@
 
 use serde_json::{Value, json};
 
-use crate::examine::{Cause, Experiment, Failure, Watch, planned};
+use crate::examine::{Cause, Experiment, Failure, planned};
 use crate::label::LONGEST;
 use crate::plan::{PLAN_FORMAT, Plan};
 use crate::world::snapshot;
@@ -15,7 +15,7 @@ const SAMPLES: (u64, usize) = (24, 12);
 
 /// Runs the `plan` of a question, and looks at it after so many `events` or `at` that time, whichever comes first. If the
 /// question has no plan, describes the scenario.
-pub(crate) fn answer(experiment: &dyn Experiment, question: &str) -> String {
+fn answer(experiment: &dyn Experiment, question: &str) -> String {
     let answer = match serde_json::from_str::<Value>(question) {
         Ok(question) if question["plan"].is_null() => Ok(describe(experiment)),
         Ok(question) => run(experiment, &question),
@@ -47,7 +47,8 @@ fn describe(experiment: &dyn Experiment) -> Value {
         "invariants": experiment.invariants(),
         "names": *settings.names,
         "faults": settings.faults.describe(),
-        "explored": experiment.explorable().is_some(),
+        "explored": experiment.is_explored(),
+        "isAttack": settings.is_written,
         "warmUp": settings.warm_up,
         "workloads": workloads,
     })
@@ -60,7 +61,7 @@ fn run(experiment: &dyn Experiment, question: &Value) -> Result<Value, String> {
     let input = planned(experiment, &plan.map_err(|error| error.to_string())?)?;
     let limit = |name: &str| question[name].as_u64().unwrap_or(u64::MAX);
     snapshot::order(limit("events"), limit("at"));
-    Ok(ended(experiment.run(&input, Watch::default()).failure))
+    Ok(ended(experiment.run_played(&input)))
 }
 
 /// The answer for a run that has ended.
@@ -83,10 +84,23 @@ fn ended(failure: Option<Failure>) -> Value {
     answer
 }
 
+/// Replaces the question in the file that `play` has named with its answer. Returns `false` if there is no such file.
+#[cfg(not(target_family = "wasm"))]
+pub(crate) fn answer_if_asked(experiment: &dyn Experiment) -> bool {
+    let Some(file) = crate::orders::trusted_path(crate::record::PROBE_VARIABLE) else {
+        return false;
+    };
+    crate::memory::limit(crate::harness::USUAL_MEMORY);
+    let question = std::fs::read_to_string(&file).unwrap_or_default();
+    // If this fails, the answer is missing, which its reader will notice.
+    let _ = std::fs::write(file, answer(experiment, &question));
+    true
+}
+
 /// In WebAssembly, the host has the question and takes the answer. A panic cannot be caught there, so the panic hook gives
 /// the answer, and every question needs a new instance.
 #[cfg(target_family = "wasm")]
-pub(crate) fn answer_host(experiment: &dyn Experiment) {
+pub(crate) fn answer_if_asked(experiment: &dyn Experiment) -> bool {
     #[link(wasm_import_module = "faultline")]
     unsafe extern "C" {
         safe fn question_length() -> usize;
@@ -106,4 +120,5 @@ pub(crate) fn answer_host(experiment: &dyn Experiment) {
         reply(ended(Some(failure)).to_string());
     }));
     reply(answer(experiment, &String::from_utf8_lossy(&question)));
+    true
 }

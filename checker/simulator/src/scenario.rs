@@ -374,7 +374,10 @@ impl<N: Node> Ready<N> {
         }
         let at = (sim.world.now, sim.world.calls().len());
         sim.world.inspected.set(false);
-        sim.world.is_checking = true;
+        #[cfg(feature = "play")]
+        {
+            sim.world.is_checking = true;
+        }
         (self.check)(sim);
         if (sim.world.now, sim.world.calls().len()) != at {
             sim.world.inspected.set(true);
@@ -413,11 +416,21 @@ impl<N: Node> Experiment for Ready<N> {
         }
     }
 
+    #[cfg(feature = "play")]
     fn invariants(&self) -> Vec<&str> {
         self.always.iter().map(|always| &*always.title).collect()
     }
 
+    #[cfg(feature = "play")]
+    fn is_explored(&self) -> bool {
+        self.explored.is_some()
+    }
+
     fn explorable(&self) -> Option<Box<dyn Explorable + '_>> {
+        // This keeps the exploration out of the book's modules.
+        if cfg!(target_family = "wasm") {
+            return None;
+        }
         let (scope, copying) = self.explored?;
         let scenario = self;
         Some(Box::new(Exploration {

@@ -68,7 +68,7 @@ impl Task {
             };
             (verdict, effort)
         };
-        harness::report(&self.scenario, None, examine, |_| None);
+        harness::report(&self.scenario, examine, |_| None);
     }
 
     /// Returns the verdict of `judge`, even if the learner's code panics in it. A panic with a [`Miss`] is that miss.
@@ -98,6 +98,7 @@ impl Task {
             plan: Plan {
                 format: PLAN_FORMAT,
                 check_at: None,
+                five_nodes: false,
                 scenario: self.scenario.clone(),
                 random: 0,
                 operations: Vec::new(),

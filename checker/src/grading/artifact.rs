@@ -34,6 +34,17 @@ pub fn saved_picture(root: &Path, exercise: &str, test: &str) -> PathBuf {
     folder(root).join(format!("{}.html", slug(exercise, test)))
 }
 
+/// Leaves an address beside the pictures of failures, for as long as the result lives. It is a script because a page from
+/// a file can load nothing else. Only the reader can read it.
+pub fn signpost(root: &Path, name: &str, url: &str) -> Option<tempfile::TempPath> {
+    let file = folder(root).join(format!("{name}.js"));
+    fs::create_dir_all(folder(root)).ok()?;
+    let draft = tempfile::NamedTempFile::new_in(folder(root)).ok()?;
+    fs::write(&draft, format!("window.faultlineAddress = {url:?};\n")).ok()?;
+    draft.persist(&file).ok()?;
+    tempfile::TempPath::try_from_path(file).ok()
+}
+
 /// The counterexample in an outcome, if it has one.
 pub fn story(outcome: &Outcome) -> Option<&Story> {
     match outcome {

@@ -36,7 +36,25 @@ pub async fn build(
     color: bool,
     on_event: &dyn Fn(Event),
 ) -> Result<Build> {
-    let arguments = ["test", "--no-run", "-p", package, "--test", "grade"];
+    build_with(root, package, &[], color, on_event).await
+}
+
+/// Like [`build`], with more options for cargo.
+///
+/// # Errors
+/// If cargo cannot be started.
+pub async fn build_with(
+    root: &Path,
+    package: &str,
+    options: &[&str],
+    color: bool,
+    on_event: &dyn Fn(Event),
+) -> Result<Build> {
+    let arguments = [
+        &["test", "--no-run", "-p", package, "--test", "grade"],
+        options,
+    ]
+    .concat();
     let wanted = Call {
         color,
         ..Call::new(root, &arguments)

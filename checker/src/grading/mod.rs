@@ -29,7 +29,9 @@ use course::model::{Exercise, Scenario};
 
 use crate::processes::block_on;
 
-pub use artifact::{about, draw, draw_run, saved_picture, saved_plan, saved_trace, slug, story};
+pub use artifact::{
+    about, draw, draw_run, saved_picture, saved_plan, saved_trace, signpost, slug, story,
+};
 pub use build::{Build, CONTRACT_ADVICE};
 pub use event::{Event, Reached};
 pub use exercise::{exit, points};
@@ -97,7 +99,7 @@ pub fn grade(
 ///
 /// Dropping one of these futures kills every process it started, with all descendants.
 pub mod cancellable {
-    pub use super::build::build;
+    pub use super::build::{build, build_with};
     pub use super::exercise::{grade, grade_scenarios};
     pub use super::scenario::run_all as run_recorded;
 }

@@ -113,6 +113,7 @@ fn story(faults: &[&str], operations: &[&str]) -> Box<Story> {
             operations: Vec::new(),
             faults: Vec::new(),
             check_at: None,
+            five_nodes: false,
         },
         trace: None,
     })

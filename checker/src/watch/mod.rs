@@ -4,6 +4,7 @@
 //! `changes` detects saves. A `game` takes over the terminal between two sessions.
 
 mod changes;
+mod doorbell;
 mod game;
 mod picture;
 mod session;
@@ -39,8 +40,13 @@ pub fn watch(course: &Course, color: Color) -> Result<Exit> {
                 "Use `cargo checker run` instead.",
             )
         })?;
-    while let Some((game, exercise)) = runtime.block_on(session::run(course, color))? {
+    let mut doorbell = doorbell::Doorbell::install(&course.root);
+    while let Some((game, exercise)) =
+        runtime.block_on(session::run(course, color, &mut doorbell))?
+    {
         game.play(course, exercise, color)?;
+        // A second click on a picture must not start a second game.
+        let _ = doorbell.rings.try_recv();
     }
     Ok(Exit::AllPassed)
 }

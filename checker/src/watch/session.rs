@@ -6,6 +6,7 @@ use std::pin::Pin;
 use crossterm::event::{Event as Input, KeyCode, KeyEventKind, KeyModifiers};
 
 use super::changes::Changes;
+use super::doorbell::Doorbell;
 use super::game::Game;
 use super::picture::{View, draw};
 use super::terminal::{Inputs, Terminal};
@@ -23,7 +24,11 @@ use course::model::{Course, Edition, Exercise};
 ///
 /// # Errors
 /// If the terminal or the progress file cannot be used.
-pub async fn run(course: &Course, color: Color) -> Result<Option<(Game, &Exercise)>> {
+pub async fn run<'c>(
+    course: &'c Course,
+    color: Color,
+    doorbell: &mut Doorbell,
+) -> Result<Option<(Game, &'c Exercise)>> {
     let Some(exercise) = progress::read(&course.root)?.current(course) else {
         return Err(Error::Usage(NO_EXERCISE.to_owned()));
     };
@@ -48,6 +53,7 @@ pub async fn run(course: &Course, color: Color) -> Result<Option<(Game, &Exercis
                 None => Step::Leave,
             },
             () = interruption.next() => Step::Leave,
+            Some(game) = doorbell.rings.recv() => Step::Start(game),
             () = session.changes.next() => session.check()?,
             result = finished(&mut session.job) => session.verdict(result)?,
         };
@@ -64,7 +70,7 @@ pub async fn run(course: &Course, color: Color) -> Result<Option<(Game, &Exercis
 }
 
 /// Whether to continue.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 enum Step {
     Stay,
     Leave,

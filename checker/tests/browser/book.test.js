@@ -245,7 +245,8 @@ test("play: the register on the welcome page is broken with the keyboard alone",
     await reach("ArrowDown", label);
     await press(board, "Enter");
   }
-  assert.match(await board.locator(".play-outcome").innerText(), /Promise broken[^]*Value\(0\)/);
+  assert.match(await board.locator(".play-outcome").innerText(), /n2 answers Read with Value\(0\), but a single machine would answer Value\(1\)\./);
+  assert.equal(await board.locator(".play-state").last().innerText(), "value: 0");
   await screenshot(page, "play-broken");
   await press(board, "ArrowLeft");
   await reach("ArrowUp", /Deliver Store.* to n2/);
@@ -266,11 +267,14 @@ test("play: the three tasks end as their page says, and not with the correct des
   const answers = [
     [/Send/, /Deliver/, /Lose/, /Fire/, /Deliver/, /Deliver/],
     [/Send Put.*x/, /Send Put.*x/, /Deliver Copy\D*2.* to n1/, ...Array(7).fill(/Deliver/)],
-    [/Fire .* n0/, /Fire .* n1/, /Deliver .*n0 to n2/, /Crash n2/, /Crash now/, /Restart/, /Deliver .*n1 to n2/, /Deliver .*n2 to n0/],
+    [/Fire .* n0/, /Fire .* n1/, /Deliver .*n0 to n2/, /Faults of n2/, /Crash now/, /Restart/, /Deliver .*n1 to n2/, /Deliver .*n2 to n0/],
   ];
   for (const [task, steps] of answers.entries()) {
     const board = page.locator(".play").nth(task);
-    await click(board, ...steps, ...(task === 2 ? [/Deliver .*n2 to n1/] : []));
+    const all = [...steps, ...(task === 2 ? [/Deliver .*n2 to n1/] : [])];
+    await click(board, ...all.slice(0, -1));
+    assert.equal(await board.locator(".play-badge").first().innerText(), "✗ broken", "the badge does not wait for the check");
+    await click(board, all.at(-1));
     assert.equal(await verdict(board), "failed");
     assert.equal(await board.locator(".play-caveat").count(), 0);
     await click(board, /Try the correct design/, ...steps);
@@ -295,15 +299,15 @@ test("play: the board shows how, and without WebAssembly the recording does", as
 });
 
 // `verify` makes sure that the recordings are what the simulator does now.
-test("play: the committed module repeats the recorded runs; if not, run `cargo checker record`", async () => {
-  const { Game, decode, suiteIn } = Faultline;
+test("play: the committed modules repeat the recorded runs; if not, run `cargo checker record`", async () => {
+  const { Game, compile, decode, suiteIn } = Faultline;
   const tags = readFileSync(join(BOOK, "print.html"), "utf8").match(/<div class="play-place"[^>]*>/g);
   const page = await browser.newPage();
   await page.setContent(tags.join("</div>"));
-  const places = await page.locator(".play-place").evaluateAll((all) => all.map(({ dataset }) => ({ ...dataset })));
+  const places = await page.locator("[data-plan]").evaluateAll((all) => all.map(({ dataset }) => ({ ...dataset })));
   await page.close();
-  const module = await WebAssembly.compile(readFileSync(join(BOOK, places[0].module)));
-  for (const { wrong, right, plan, recording } of places) {
+  for (const { module: file, wrong, right, plan, recording } of places) {
+    const module = await compile(new Response(readFileSync(join(BOOK, file))));
     const end = async (name) => (await Game.of(suiteIn(module, name))).look(decode(plan), {});
     const recorded = JSON.parse(readFileSync(new URL(`../../../${recording}`, import.meta.url)));
     const { trace, failure } = await end(wrong);

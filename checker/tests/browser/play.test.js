@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { after, before, test } from "node:test";
+import { setTimeout } from "node:timers/promises";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
 import { click, press, verdict } from "./board.js";
@@ -75,6 +76,13 @@ async function opened(url) {
   return { page, board: page.locator(".play"), news: () => page.locator(".play-news").innerText() };
 }
 
+async function pictureAtCrash() {
+  const { page, board } = await opened(pathToFileURL(join(course, `target/faultline/planted-${SCENARIO}.html`)).href);
+  const now = page.locator(".fl-now");
+  for (let row = 0; row < 50 && !/crash/.test(await now.innerText()); row++) await page.keyboard.press("ArrowRight");
+  return { page, board, now };
+}
+
 test("an exercise without nodes is refused", () => {
   const { status, stderr } = spawnSync("cargo", ["--quiet", "checker", "play", "hash-ring"], { ...options, cwd: ROOT });
   const told = "error: you write no nodes in `hash-ring`, so there is no network to play\n";
@@ -104,9 +112,7 @@ test("only this machine reaches the page, and only with its address; a closed te
 
 test("the picture of a failure leads into the game at its cursor", async () => {
   assert.equal(shell("cargo checker run planted").status, 1);
-  const { page, board } = await opened(pathToFileURL(join(course, `target/faultline/planted-${SCENARIO}.html`)).href);
-  const now = page.locator(".fl-now");
-  for (let row = 0; row < 50 && !/crash/.test(await now.innerText()); row++) await page.keyboard.press("ArrowRight");
+  const { page, board, now } = await pictureAtCrash();
   await page.keyboard.press("p");
   const { server, ended } = await serve(await now.locator("code").innerText());
   await page.keyboard.press("p");
@@ -120,12 +126,38 @@ test("the picture of a failure leads into the game at its cursor", async () => {
   await page.close();
 });
 
+test("in watch mode, one key in the picture starts the game; a stranger cannot", async (context) => {
+  const tmux = (...words) => spawnSync("tmux", ["-u", "-f", "/dev/null", "-S", "tmux-socket", ...words], options).stdout;
+  const onScreen = async (pattern) => {
+    // The limit only keeps a failure from hanging.
+    for (const start = Date.now(); ; await setTimeout(50)) {
+      const screen = tmux("capture-pane", "-p");
+      if (pattern.test(screen)) return screen.match(pattern)[0];
+      assert.ok(Date.now() - start < 120_000, screen);
+    }
+  };
+  tmux("new-session", "-d", "-x", "100", "-y", "100", "cargo -q checker");
+  context.after(() => tmux("kill-server"));
+  await onScreen(/Picture/);
+  const [host] = readFileSync(join(course, "target/faultline/watch.js"), "utf8").match(/http:..[^/]*/);
+  await assert.rejects(fetch(`${host}/${"0".repeat(32)}/planted/${SCENARIO}/0`, { method: "POST" }));
+  const { page, board } = await pictureAtCrash();
+  await page.keyboard.press("p");
+  await page.getByText("opens in a new tab").waitFor();
+  // Without a display, `play` only prints the address.
+  await page.goto(await onScreen(/http:\S+\/\w+\//));
+  assert.equal(await verdict(board), "doomed");
+  assert.equal(await board.locator(".play-is-down").count(), 1);
+  await page.close();
+  await onScreen(/q quit/);
+});
+
 test("a planted bug is found by hand, kept and replayed; closing the page ends the command", async () => {
   const { url, ended } = await serve(`cargo checker play planted --scenario ${SCENARIO}`);
   const { page, board, news } = await opened(url);
-  await click(board, /Crash n0/);
+  await click(board, /Faults of n0/, /Crash now/);
   assert.equal(await news(), "This scenario's promise covers only crashes of n1 and n2.");
-  const steps = [/Send Put/, /Crash n1/, /Just before/, /Deliver Copy.* to n1/, /Restart/, /Deliver/, /Deliver/];
+  const steps = [/Send Put/, /Faults of n1/, /Crash before/, /Deliver Copy.* to n1/, /Restart/, /Deliver/, /Deliver/];
   await click(board, ...steps, /Deliver/, /Deliver/);
   assert.equal(await verdict(board), "failed");
   const found = await board.locator(".play-outcome pre").innerText();

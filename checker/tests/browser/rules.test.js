@@ -1,16 +1,17 @@
 // Plays every scenario of every node exercise at random, on the solutions, without a browser.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import "../../../book/theme/play/game.js";
 
-const { Game, decode, encode } = Faultline;
+const { Game, compile, decode, encode, suiteIn } = Faultline;
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const STEPS = Number(process.env.STEPS ?? 12);
+const FIXED = ["causal-broadcast", "idempotent-payments", "or-set", "primary-backup", "two-phase-commit"];
 const read = (...path) => readFileSync(join(...path), "utf8");
 const scratch = mkdtempSync(join(tmpdir(), "faultline-"));
 const file = join(scratch, "exchange.json");
@@ -20,7 +21,9 @@ const exercises = readdirSync(join(ROOT, "exercises"), { recursive: true })
   .filter((path) => path.endsWith("exercise.toml") && read(ROOT, "exercises", path).includes('kind = "node"'))
   .map(dirname);
 const packages = exercises.flatMap((folder) => ["-p", read(ROOT, "solutions", folder, "Cargo.toml").match(/name = "(.*)"/)[1]]);
-const built = execFileSync("cargo", ["test", "--quiet", "--no-run", "--message-format=json", ...packages], {
+// A game takes few runs, so optimizing would cost more than it saves.
+const options = ["--features", "simulator/play", "--config", "profile.dev.opt-level=0"];
+const built = execFileSync("cargo", ["test", "--quiet", "--no-run", "--message-format=json", ...options, ...packages], {
   cwd: ROOT,
   encoding: "utf8",
 })
@@ -59,6 +62,11 @@ function steps(game) {
             [game.crash(node, "before"), ({ nodes }) => nodes[node].doomed],
           ],
     ),
+    [
+      ...nodes.map((_, node) => [game.cut(node), () => game.cuts().length > 0]),
+      ...game.cuts().map((cut) => [game.heal(cut), (_, before) => game.cuts().length < game.cuts(before).length]),
+      [game.wait(20_000), (moment, before) => moment.now === before.now + 20_000],
+    ],
     [[game.next(), (moment, before) => moment.events === before.events + 1]],
   ];
   return groups.map((group) => group.filter(([{ why }]) => !why)).filter((group) => group.length);
@@ -66,6 +74,39 @@ function steps(game) {
 
 const past = ({ trace }) =>
   trace.events.map(({ at, node, what }) => `${at} ${node} ${what.kind} ${trace.messages[what.message]?.contents}`);
+
+async function playAtRandom(game, run) {
+  let seed = Number(process.env.SEED ?? 1) * 1000 + game.about.scenario.length;
+  const pick = (choices) => choices[(seed = (seed * 48271) % 2147483647) % choices.length];
+  await game.start();
+  assert.ok(steps(game).length > 0, "there is a first step");
+  for (let taken = 0; taken < STEPS && steps(game).length; taken++) {
+    assert.ok(
+      !game.moment.failure || game.excesses.length,
+      `the solution is blamed: ${game.moment.failure?.text}\n${encode(game.moment.plan)}`,
+    );
+    const before = game.moment,
+      [step, hasHappened] = pick(pick(steps(game)));
+    await step.take();
+    assert.deepEqual(past(game.moment).slice(0, before.trace.events.length), past(before), "a step leaves the past alone");
+    assert.ok(game.moment.ended || hasHappened(game.moment, before), `step ${taken} does what it says: ${hasHappened}`);
+  }
+  assert.equal(
+    run("FAULTLINE_PLAN", encode(game.moment.plan)).status !== 0,
+    game.moment.failure !== null,
+    "the replay has the same verdict",
+  );
+}
+
+// If the book has a board for this scenario, its module must make the same run.
+async function compareWithBook({ about, moment }, exercise) {
+  const path = join(ROOT, `book/src/designs/${exercise}.wasmz`);
+  const module = existsSync(path) && (await compile(new Response(readFileSync(path))));
+  const wanted = `${about.scenario}__solution`;
+  if (!module || !WebAssembly.Module.exports(module).some(({ name }) => name === wanted)) return;
+  const there = await (await Game.of(suiteIn(module, wanted))).look(moment.plan, moment.place);
+  assert.deepEqual([past(there), there.nodes], [past(moment), moment.nodes], "run `cargo checker record`");
+}
 
 test("numbers keep all 64 bits", () => {
   const text = '{"a":18446744073709551615,"b":"\\"18446744073709551615","c":[-9223372036854775807,1.5]}';
@@ -77,33 +118,21 @@ for (const folder of exercises) {
   const { executable } = built.find(
     ({ executable, manifest_path }) => executable && manifest_path.endsWith(join(folder, "Cargo.toml")),
   );
+  let hasFive = false;
   for (const [, scenario] of read(ROOT, "exercises", folder, "exercise.toml").matchAll(/^test = "(\w+)"/gm))
     test(`${folder}: ${scenario}`, async () => {
       const run = (variable, text) => (
         writeFileSync(file, text),
         spawnSync(executable, ["--exact", scenario], { env: { [variable]: file } })
       );
-      const game = await Game.of((question) => (run("FAULTLINE_PROBE", question), read(file)));
+      const suite = (question) => (run("FAULTLINE_PROBE", question), read(file));
+      const [game, larger] = [await Game.of(suite), await Game.of(suite, { "five-nodes": true })];
       if (!game.about.names.length) return;
-      let seed = Number(process.env.SEED ?? 1) * 1000 + scenario.length;
-      const pick = (choices) => choices[(seed = (seed * 48271) % 2147483647) % choices.length];
-      await game.start();
-      assert.ok(steps(game).length > 0, "there is a first step");
-      for (let taken = 0; taken < STEPS && steps(game).length; taken++) {
-        assert.ok(
-          !game.moment.failure || game.excesses.length,
-          `the solution is blamed: ${game.moment.failure?.text}\n${encode(game.moment.plan)}`,
-        );
-        const before = game.moment,
-          [step, hasHappened] = pick(pick(steps(game)));
-        await step.take();
-        assert.deepEqual(past(game.moment).slice(0, before.trace.events.length), past(before), "a step leaves the past alone");
-        assert.ok(game.moment.ended || hasHappened(game.moment, before), `step ${taken} does what it says: ${hasHappened}`);
-      }
-      assert.equal(
-        run("FAULTLINE_PLAN", encode(game.moment.plan)).status !== 0,
-        game.moment.failure !== null,
-        "the replay has the same verdict",
-      );
+      hasFive ||= larger.about.names.length === 5;
+      await playAtRandom(game, run);
+      await compareWithBook(game, basename(folder));
+      if (larger.about.names.length !== game.about.names.length) await playAtRandom(larger, run);
     });
+  test(`${folder} can be played with five nodes, unless its contract fixes the nodes`, () =>
+    assert.equal(hasFive, !FIXED.includes(basename(folder))));
 }

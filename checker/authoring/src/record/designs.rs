@@ -1,21 +1,23 @@
-//! Builds the WebAssembly module with the designs that readers play in the book.
+//! Builds the WebAssembly modules with the designs that readers play in the book.
 //!
 //! Each design becomes a crate: the exercise's suite, with the implementation as a module, and an exported function for
-//! each scenario that is played. One module links them all, so that they share the simulator.
+//! each scenario that is played. One module links the designs of an exercise, so that a page loads only what it shows.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
 use checker::program::meanwhile;
 use checker::scratch::{Workspace, write_if_changed};
 use checker::stub::without_api_path;
-use course::book::play::exports;
+use course::book::play::export;
 use course::book::reference::Reference;
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 use course::text::count;
 use course::{modules, suite};
+use flate2::{Compression, read::GzEncoder};
 use toml_edit::{Array, Value};
 
 use super::failed;
@@ -23,56 +25,37 @@ use super::run::code;
 
 const TARGET: &str = "wasm32-unknown-unknown";
 
-/// The manifest of the module. The designs follow as dependencies.
-const MANIFEST: &str = r#"[workspace]
-
-[package]
-name = "designs"
-edition = "2024"
-
-[lib]
-path = "lib.rs"
-crate-type = ["cdylib"]
-
+const PROFILE: &str = r#"
 [profile.release]
 opt-level = "z"
 lto = true
 codegen-units = 1
 strip = true
-
-[dependencies]
 "#;
 
-/// Returns the module in which these runs can be played.
+/// Returns the compressed modules in which these runs can be played, each with the id of its exercise.
 ///
 /// # Errors
-/// If it does not build, for example because the target is not installed.
-pub fn build(course: &Course, runs: &[Reference]) -> Result<Vec<u8>> {
+/// If they do not build, for example because the target is not installed.
+pub fn build<'c>(course: &'c Course, runs: &[Reference]) -> Result<Vec<(&'c str, Vec<u8>)>> {
     let root = course.root.join("target/faultline/designs");
-    let (mut manifest, mut library) = (MANIFEST.to_owned(), String::new());
+    let mut ids = Vec::new();
     for exercise in course.exercises() {
-        for (slug, functions) in functions(exercise, runs) {
-            let name = format!("{}__{}", exercise.id, slug.unwrap_or("solution")).replace('-', "_");
-            write_design(
-                course,
-                exercise,
-                slug,
-                &String::from_iter(functions),
-                &root,
-                &name,
-            )?;
-            manifest += &format!("{name}.path = \"{name}\"\n");
-            library += &format!("extern crate {name};\n");
+        if runs.iter().any(|run| run.exercise == exercise.id) {
+            write_module(course, exercise, runs, &root)?;
+            ids.push(exercise.id.as_str());
         }
     }
+    let manifest = format!(
+        "workspace = {{ resolver = \"3\", members = {ids:?}, default-members = {ids:?} }}\n{PROFILE}"
+    );
     write_if_changed(&root.join("Cargo.toml"), manifest.as_bytes())?;
-    write_if_changed(&root.join("lib.rs"), library.as_bytes())?;
     write_if_changed(
         &root.join("Cargo.lock"),
         read(course, "Cargo.lock")?.as_bytes(),
     )?;
-    let designs = count(library.lines().count() as u64, "design");
-    meanwhile(&format!("Building {designs} for the book."));
+    let modules = count(ids.len() as u64, "module");
+    meanwhile(&format!("Building {modules} for the book."));
     let workspace = Workspace {
         target: root.join("target"),
         root,
@@ -85,8 +68,42 @@ pub fn build(course: &Course, runs: &[Reference]) -> Result<Vec<u8>> {
         let messages = format!("{}\n{advice}", output.complaints());
         return Err(Error::DoesNotBuild { messages });
     }
-    let module = workspace.target.join(TARGET).join("release/designs.wasm");
-    fs::read(&module).map_err(|error| failed("read", &module.to_string_lossy(), error))
+    let built = workspace.target.join(TARGET).join("release");
+    let module = |id: &str| compressed(&built.join(format!("{}.wasm", id.replace('-', "_"))));
+    ids.into_iter().map(|id| Ok((id, module(id)?))).collect()
+}
+
+/// Not every server compresses what it sends, and `mdbook serve` does not.
+fn compressed(file: &Path) -> Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    fs::File::open(file)
+        .and_then(|file| GzEncoder::new(file, Compression::best()).read_to_end(&mut bytes))
+        .map_err(|error| failed("read", &file.to_string_lossy(), error))?;
+    Ok(bytes)
+}
+
+/// Writes the crates of an exercise's designs, and the crate that links them.
+fn write_module(
+    course: &Course,
+    exercise: &Exercise,
+    runs: &[Reference],
+    root: &Path,
+) -> Result<()> {
+    let id = &exercise.id;
+    let mut manifest = format!(
+        "package = {{ name = \"{id}\", edition = \"2024\" }}\n\
+         lib = {{ path = \"lib.rs\", crate-type = [\"cdylib\"] }}\n"
+    );
+    let mut library = String::new();
+    for (slug, functions) in functions(exercise, runs) {
+        let name = format!("{id}__{}", slug.unwrap_or("solution")).replace('-', "_");
+        let functions = String::from_iter(functions);
+        write_design(course, exercise, slug, &functions, root, &name)?;
+        manifest += &format!("dependencies.{name}.path = \"../{name}\"\n");
+        library += &format!("extern crate {name};\n");
+    }
+    write_if_changed(&root.join(id).join("Cargo.toml"), manifest.as_bytes())?;
+    write_if_changed(&root.join(id).join("lib.rs"), library.as_bytes())
 }
 
 /// The source of the exported functions, by the slug of their implementation; `None` is the solution.
@@ -96,7 +113,8 @@ fn functions<'r>(
 ) -> BTreeMap<Option<&'r str>, BTreeSet<String>> {
     let mut functions: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
     for run in runs.iter().filter(|run| run.exercise == exercise.id) {
-        for (slug, name) in [run.slug(), None].into_iter().zip(exports(run)) {
+        for slug in [run.slug(), None] {
+            let name = export(&run.scenario, slug);
             let function = format!(
                 "#[unsafe(no_mangle)]\npub extern \"C\" fn {name}() {{ {}() }}\n",
                 run.scenario
@@ -144,7 +162,7 @@ fn write_design(
         "package = {{ name = \"{name}\", edition = \"2024\" }}\n\
          lib.path = \"{tests}\"\n\
          lints.rust.warnings = \"allow\"\n\
-         dependencies = {{ serde = \"1\", simulator.path = {simulator} }}\n"
+         dependencies = {{ serde = \"1\", simulator = {{ path = {simulator}, features = [\"play\"] }} }}\n"
     );
     write("Cargo.toml", &manifest)
 }

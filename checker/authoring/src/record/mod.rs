@@ -20,8 +20,7 @@ use std::path::Path;
 use walkdir::WalkDir;
 
 use course::book::ASSETS;
-use course::book::links::PAGES;
-use course::book::play::{MODULE, plan_file};
+use course::book::play::{module_file, plan_file};
 use course::book::reference::{FOLDER, Reference};
 use course::error::{Error, Result};
 use course::exit::Exit;
@@ -50,9 +49,10 @@ pub fn record(
 ) -> Result<Exit> {
     let only = wanted::only(course, name)?;
     let mut wanted = wanted::wanted(course)?;
+    wanted.retain(|reference, _| only.as_ref().is_none_or(|id| *id == reference.exercise));
     let played = wanted.iter().filter(|(_, place)| place.is_played);
     let played: Vec<Reference> = played.map(|(run, _)| run.clone()).collect();
-    wanted.retain(|reference, _| only.as_ref().is_none_or(|id| *id == reference.exercise));
+    wanted.retain(|_, place| place.is_recorded);
     let traces = match wanted.is_empty() {
         true => Vec::new(),
         false => run::run_all(course, &wanted)?,
@@ -63,7 +63,7 @@ pub fn record(
     for (reference, (trace, plan)) in wanted.keys().zip(&traces) {
         let json = serde_json::to_string(trace).map_err(std::io::Error::from)?;
         files.insert(reference.file(), lines::lines(&json));
-        if played.contains(reference) {
+        if wanted[reference].needs_plan {
             let json = serde_json::to_string(plan).map_err(std::io::Error::from)?;
             files.insert(plan_file(reference), json + "\n");
         }
@@ -87,6 +87,11 @@ pub fn record(
         .map(|exercise| hunt::file(course, exercise));
     unneeded
         .extend(hunts.filter(|name| !files.contains_key(name) && course.root.join(name).exists()));
+    let modules = exercises
+        .iter()
+        .filter(|exercise| played.iter().all(|run| run.exercise != exercise.id));
+    let modules = modules.map(|exercise| module_file(&exercise.id));
+    unneeded.extend(modules.filter(|name| course.root.join(name).exists()));
     for name in unneeded {
         changed += 1;
         if mode == Mode::Write {
@@ -94,9 +99,11 @@ pub fn record(
         }
         writeln!(out, "{}  {name}", Found::Unneeded.words(mode))?;
     }
-    // The module's bytes depend on the compiler, so they are not checked. The book's tests compare its runs with the recordings.
-    if mode == Mode::Write && wanted.values().any(|place| place.is_played) {
-        write_module(course, &played, out)?;
+    // A module's bytes depend on the compiler, so they are not checked. The book's tests check its runs.
+    if mode == Mode::Write && !played.is_empty() {
+        for (exercise, module) in designs::build(course, &played)? {
+            write_module(course, &module_file(exercise), &module, out)?;
+        }
     }
     if files.is_empty() && changed == 0 {
         writeln!(
@@ -116,16 +123,14 @@ pub fn record(
     Ok(Exit::CourseBroken)
 }
 
-fn write_module(course: &Course, played: &[Reference], out: &mut dyn Write) -> Result<()> {
-    let module = designs::build(course, played)?;
-    let name = format!("{PAGES}/{MODULE}");
-    let path = course.root.join(&name);
+fn write_module(course: &Course, name: &str, module: &[u8], out: &mut dyn Write) -> Result<()> {
+    let path = course.root.join(name);
     let found = match fs::read(&path) {
         Ok(old) if old == module => Found::Same,
         Ok(_) => Found::Differs,
         Err(_) => Found::Missing,
     };
-    fs::write(path, module).map_err(|error| failed("write", &name, error))?;
+    write_file(&path, name, module)?;
     Ok(writeln!(out, "{}  {name}", found.words(Mode::Write))?)
 }
 
@@ -164,10 +169,10 @@ fn compare(path: &Path, text: &str) -> Result<Found> {
     }
 }
 
-fn write_file(path: &Path, name: &str, text: &str) -> Result<()> {
+fn write_file(path: &Path, name: &str, contents: impl AsRef<[u8]>) -> Result<()> {
     let write = || {
         fs::create_dir_all(path.parent().unwrap_or(Path::new(".")))?;
-        fs::write(path, text)
+        fs::write(path, contents)
     };
     write().map_err(|error| failed("write", name, error))
 }

@@ -21,6 +21,10 @@ pub struct Wanted {
     pub span: Range<usize>,
     /// Whether any page lets the reader play it.
     pub is_played: bool,
+    /// Whether anything shows its recording.
+    pub is_recorded: bool,
+    /// Whether any board needs its plan.
+    pub needs_plan: bool,
 }
 
 impl Wanted {
@@ -38,20 +42,24 @@ pub fn wanted(course: &Course) -> Result<BTreeMap<Reference, Wanted>> {
     let (uses, mut problems) = uses(course);
     let mut wanted = BTreeMap::new();
     let shelf = Shelf::new(&course.root);
-    let mut want = |reference: &Reference, source: &Source, span: Range<usize>, is_played| {
-        let place = Wanted {
-            source: source.clone(),
-            span,
-            is_played,
+    for used in uses {
+        let Directive::Trace { run, board, .. } = used.directive else {
+            continue;
         };
-        let found = check(course, &shelf, reference, &place);
-        wanted.entry(reference.clone()).or_insert(place).is_played |= is_played;
-        found
-    };
-    for place in uses {
-        if let Directive::Trace { run, is_played, .. } = place.directive {
-            problems.extend(want(&run, &place.source, place.span, is_played));
-        }
+        let is_played = board.is_some();
+        let is_recorded = board.is_none_or(|board| !board.is_unrecorded);
+        let place = Wanted {
+            source: used.source,
+            span: used.span,
+            is_played,
+            is_recorded,
+            needs_plan: false,
+        };
+        problems.extend(check(course, &shelf, &run, &place));
+        let first = wanted.entry(run).or_insert(place);
+        first.is_played |= is_played;
+        first.is_recorded |= is_recorded;
+        first.needs_plan |= is_played && is_recorded;
     }
     if problems.is_empty() {
         return Ok(wanted);
@@ -70,9 +78,11 @@ fn check(course: &Course, shelf: &Shelf, reference: &Reference, place: &Wanted) 
                 let problem = place.problem(Code::DanglingId, message);
                 vec![problem.help("show a run of another exercise, or an example as text")]
             }
-            Some(exercise) if place.is_played && exercise.kind != Kind::Node => {
+            Some(exercise)
+                if place.is_played && !matches!(exercise.kind, Kind::Node | Kind::BreakIt) =>
+            {
                 let message = format!(
-                    "`{}` is not of kind `node`, so it cannot be played",
+                    "`{}` has no nodes of its own, so it cannot be played",
                     exercise.id
                 );
                 vec![

@@ -2,6 +2,8 @@
 
 use std::path::Path;
 
+use course::book::play::module_file;
+
 /// An exercise's place in the course.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Place {
@@ -64,6 +66,7 @@ impl Change {
                 if new.is_none() {
                     names.extend(inside.iter().map(|id| name(true, id, None)));
                     folders.extend(inside.iter().map(|id| (traces(id), None)));
+                    folders.extend(inside.iter().map(|id| (module_file(id), None)));
                 }
             }
         }
@@ -97,14 +100,15 @@ fn pairs<const N: usize>(
     old.into_iter().zip(new)
 }
 
-/// The folders and the page of an exercise.
-pub fn of_exercise(place: &Place) -> [String; 4] {
+/// The folders, the page and the module of an exercise.
+pub fn of_exercise(place: &Place) -> [String; 5] {
     let Place { chapter, id } = place;
     [
         format!("exercises/{chapter}/{id}"),
         format!("solutions/{chapter}/{id}"),
         format!("book/src/{chapter}/{id}.md"),
         traces(id),
+        module_file(id),
     ]
 }
 

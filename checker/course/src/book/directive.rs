@@ -1,10 +1,10 @@
 //! Directives: `{{#exercise id}}`, `{{#quiz chapter}}`, `{{#trace exercise/scenario wrong=slug caption="…"}}`,
-//! and `{{#play …}}` with the same words.
+//! and `{{#play …}}` with the same words and a few more.
 
 use std::ops::Range;
 
-use super::play::is_playable;
-use super::reference::{FORM, Misfit, Reference, Word, words};
+use super::play::Board;
+use super::reference::{FORM, Misfit, Reference, Run, Word, words};
 use crate::id::is_kebab_case;
 use crate::problem::did_you_mean;
 
@@ -32,8 +32,8 @@ pub enum Directive {
         run: Reference,
         /// The caption above it, if not the default.
         caption: Option<String>,
-        /// Whether the reader plays the scenario instead, where the browser can run it. The caption is then the task.
-        is_played: bool,
+        /// The board on which the reader plays the scenario instead. The caption is then the task.
+        board: Option<Board>,
     },
 }
 
@@ -97,17 +97,18 @@ fn inside(text: &str) -> Result<Option<Directive>, Misfit> {
             Ok(Some(Directive::Quiz { chapter }))
         }
         "trace" | "play" => {
-            let run = Reference::of_words(arguments, end).map_err(|mut misfit| {
+            let mut arguments = arguments.to_vec();
+            let board = (*name == "play").then(|| Board::take(&mut arguments));
+            let run = Reference::of_words(&arguments, end).map_err(|mut misfit| {
                 if misfit.help == FORM {
                     misfit.help.push_str(", then optionally `caption=\"…\"`");
                 }
                 misfit
             })?;
             let caption = caption.map(|(caption, _)| caption);
-            let is_played = *name == "play";
-            if is_played && !is_playable(&run) {
-                let help =
-                    "name one with `wrong=slug`; readers can switch to the solution themselves";
+            let needs_failure = board.as_ref().is_some_and(|board| !board.is_unrecorded);
+            if needs_failure && !matches!(run.run, Run::Wrong { .. }) {
+                let help = "name one with `wrong=slug`, or add `unrecorded` to play the solution";
                 return Err(misfit(
                     span.clone(),
                     "there is no wrong implementation to play",
@@ -117,7 +118,7 @@ fn inside(text: &str) -> Result<Option<Directive>, Misfit> {
             Ok(Some(Directive::Trace {
                 run,
                 caption,
-                is_played,
+                board,
             }))
         }
         name if MDBOOKS.contains(&name) => Ok(None),

@@ -94,18 +94,25 @@ impl<'c> Expansion<'c> {
             Directive::Trace {
                 run,
                 caption,
-                is_played,
+                board,
             } => {
                 let id = format!("{}-{number}", page.name);
-                if !is_played {
+                let Some(board) = board else {
                     return self.trace(run, caption.as_deref(), &id).map_err(place);
-                }
-                let recording = self.trace(run, None, &id).map_err(place)?;
-                let plan = self
-                    .shelf
-                    .recorded(run, &play::plan_file(run))
-                    .map_err(place)?;
-                Ok(play::place(run, caption.as_deref(), &plan.text, &recording))
+                };
+                self.shelf.check(run).map_err(place)?;
+                let recorded = (!board.is_unrecorded).then(|| {
+                    let picture = self.trace(run, None, &id)?;
+                    let plan = self.shelf.recorded(run, &play::plan_file(run))?;
+                    Ok((plan.text.trim().to_owned(), picture))
+                });
+                let task = caption.as_deref().unwrap_or_default();
+                Ok(play::place(
+                    run,
+                    board,
+                    task,
+                    recorded.transpose().map_err(place)?,
+                ))
             }
         }
     }

@@ -1,40 +1,89 @@
 //! The place on a page where the reader plays the network. `book/theme/play/book.js` puts the board there.
 
-use super::reference::{Reference, Run};
+use super::links::PAGES;
+use super::reference::{Reference, Word};
 use crate::picture::escape::html;
 
-/// The WebAssembly module with every design that can be played, relative to the folder of the pages.
-pub const MODULE: &str = "designs.wasm";
+/// The folder of the WebAssembly modules, in the folder of the pages.
+const MODULES: &str = "designs";
+
+/// The words that a `{{#play …}}` has beyond those of a `{{#trace …}}`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Board {
+    /// `open`: the board loads with the page, instead of waiting behind a button.
+    pub is_open: bool,
+    /// `unrecorded`: no recorded run shows how to break the design, or replaces the board.
+    pub is_unrecorded: bool,
+    /// `show=a,b`: the fields of nodes and messages to show at first. Default: all.
+    pub fields: String,
+}
+
+impl Board {
+    /// Removes the board's words from those of a directive.
+    pub fn take(words: &mut Vec<Word>) -> Board {
+        let mut board = Board::default();
+        words.retain(|(word, _)| {
+            match (*word, word.strip_prefix("show=")) {
+                ("open", _) => board.is_open = true,
+                ("unrecorded", _) => board.is_unrecorded = true,
+                (_, Some(fields)) => board.fields = fields.to_owned(),
+                _ => return true,
+            }
+            false
+        });
+        board
+    }
+}
+
+/// The compressed module with the designs of an exercise, relative to the course's folder. Its name does not end in `.gz`,
+/// because some servers would then have the browser unpack it, and others not.
+pub fn module_file(exercise: &str) -> String {
+    format!("{PAGES}/{MODULES}/{exercise}.wasmz")
+}
 
 /// The file with the plan of a run, beside its recording.
 pub fn plan_file(run: &Reference) -> String {
     format!("{}.plan", run.file().trim_end_matches(".json"))
 }
 
-/// The functions of the module that run the scenario: on the wrong implementation, and on the solution. Their names leave
-/// out the exercise, so that it can be renamed.
-pub fn exports(run: &Reference) -> [String; 2] {
-    let wrong = format!("{}--{}", run.scenario, run.slug().unwrap_or_default());
-    [wrong.clone(), wrong + "--solution"].map(|name| name.replace('-', "_"))
+/// The function of the module that runs a scenario on a wrong implementation, or on the solution. Its name leaves out the
+/// exercise, so that the exercise can be renamed.
+pub fn export(scenario: &str, slug: Option<&str>) -> String {
+    format!("{scenario}__{}", slug.unwrap_or("solution")).replace('-', "_")
 }
 
-/// Whether a run can be played: the reader needs a bug to look for.
-pub fn is_playable(run: &Reference) -> bool {
-    matches!(run.run, Run::Wrong { .. })
-}
-
-/// The HTML of the place. `plan` breaks the wrong implementation. `recording` shows that run until the board replaces it.
-pub fn place(run: &Reference, task: Option<&str>, plan: &str, recording: &str) -> String {
-    let [wrong, right] = exports(run);
-    // Without a task, it follows a question, and must not give the answer away.
-    let open = if task.is_some() { " open" } else { "" };
-    format!(
-        "<div class=\"play-place\" data-module=\"{MODULE}\" data-wrong=\"{wrong}\" data-right=\"{right}\" \
-         data-recording=\"{}\" data-bug=\"{}\" data-task=\"{}\" data-plan=\"{}\">\n\
-         <details{open}><summary>A recorded run with a bug</summary>\n{recording}</details></div>\n",
-        run.file(),
-        run.slug().unwrap_or_default().replace('-', " "),
-        html(task.unwrap_or_default()),
-        html(plan.trim()),
-    )
+/// The HTML of the place. `recorded` has a plan that breaks the wrong implementation, and the picture of that run, which
+/// the board replaces.
+pub fn place(
+    run: &Reference,
+    board: &Board,
+    task: &str,
+    recorded: Option<(String, String)>,
+) -> String {
+    let mut data = vec![
+        (
+            "module",
+            module_file(&run.exercise).split_off(PAGES.len() + 1),
+        ),
+        ("right", export(&run.scenario, None)),
+        ("task", task.to_owned()),
+        ("fields", board.fields.clone()),
+        ("open", board.is_open.to_string()),
+    ];
+    if let Some(slug) = run.slug() {
+        data.push(("wrong", export(&run.scenario, Some(slug))));
+        data.push(("bug", slug.replace('-', " ")));
+    }
+    let mut fallback = String::new();
+    if let Some((plan, picture)) = recorded {
+        data.extend([("recording", run.file()), ("plan", plan)]);
+        // A closed board follows a question, and must not give the answer away.
+        let open = if board.is_open { " open" } else { "" };
+        fallback = format!(
+            "\n<details{open}><summary>A recorded run with a bug</summary>\n{picture}</details>"
+        );
+    }
+    let attribute = |(name, value): (_, String)| format!(" data-{name}=\"{}\"", html(&value));
+    let data: String = data.into_iter().map(attribute).collect();
+    format!("<div class=\"play-place\"{data}>{fallback}</div>\n")
 }

@@ -48,7 +48,7 @@ pub fn uses(course: &Course) -> (Vec<Use>, Vec<Problem>) {
                     directive: Directive::Trace {
                         run: drafted.question.recording?.reference,
                         caption: None,
-                        is_played: false,
+                        board: None,
                     },
                     source: source.clone(),
                     span: drafted.trace?,

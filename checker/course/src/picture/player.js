@@ -118,17 +118,22 @@
       this.stage.after(make("p", { class: "fl-keys" }, "← → step · Home End · space plays" + (this.data.violation === null ? "" : " · v: where the promise breaks")));
     }
 
-    // Goes to this moment on the page of `cargo checker play`, which leaves its address beside this file while it runs.
+    // Goes to this moment on the page of `cargo checker play`, or asks watch mode to open it. While they run, both leave
+    // their addresses beside this file.
     async takeOver() {
       this.stop();
       const command = this.command.textContent;
       const [, exercise, scenario, at] = command.match(/play (\S+) --scenario (\S+) --at (\d+)/);
+      const address = (name) =>
+        new Promise((onload, onerror) => document.head.append(Object.assign(make("script", { src: `${name}.js?${Date.now()}` }), { onload, onerror }))).then(() => window.faultlineAddress);
+      const playing = await address(`${exercise}-play`).catch(() => null);
+      if (playing) return location.assign(`${playing}#scenario=${scenario}&at=${at}`);
       try {
-        await new Promise((onload, onerror) => document.head.append(Object.assign(make("script", { src: `${exercise}-play.js?${Date.now()}` }), { onload, onerror })));
-        location.assign(`${window.faultlinePlaysAt}#scenario=${scenario}&at=${at}`);
+        await fetch(`${await address("watch")}${exercise}/${scenario}/${at}`, { method: "POST", mode: "no-cors" });
+        this.now.replaceChildren("This moment opens in a new tab once your nodes are compiled. Your terminal shows the progress.");
       } catch {
         const copied = await navigator.clipboard?.writeText(command).then(() => true, () => false);
-        this.now.replaceChildren(`Your nodes are not running yet. Run this command${copied ? ", which is now on your clipboard" : ""}: `, make("code", {}, command));
+        this.now.replaceChildren(`The checker is not running. Run this command${copied ? ", which is now on your clipboard" : ""}: `, make("code", {}, command));
       }
     }
 

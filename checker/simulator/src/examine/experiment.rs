@@ -29,8 +29,19 @@ pub(crate) trait Experiment {
         None
     }
     /// Returns the titles of the promises that must hold after every event.
+    #[cfg(feature = "play")]
     fn invariants(&self) -> Vec<&str> {
         Vec::new()
+    }
+    /// Returns whether the scenario tries every order of events.
+    #[cfg(feature = "play")]
+    fn is_explored(&self) -> bool {
+        false
+    }
+    /// Makes the run that a reader plays, and returns how its nodes fail.
+    #[cfg(feature = "play")]
+    fn run_played(&self, input: &Input) -> Option<Failure> {
+        self.run(input, Watch::default()).failure
     }
     /// Returns the scenario in a form that can be explored, if its author asked for that.
     fn explorable(&self) -> Option<Box<dyn Explorable + '_>> {

@@ -17,7 +17,7 @@ mod tell;
 #[cfg(test)]
 mod tests;
 
-#[cfg(target_family = "wasm")]
+#[cfg(all(feature = "play", target_family = "wasm"))]
 pub(crate) use experiment::classify_payload;
 pub(crate) use experiment::{
     Cause, Experiment, Failure, FaultChoice, Input, Journaling, Operation, Outcome, Settings,

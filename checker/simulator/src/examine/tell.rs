@@ -77,6 +77,7 @@ pub(crate) fn tell(finding: Finding<'_>) -> Story {
             .collect(),
         faults: planned.clone(),
         check_at: input.check_at,
+        five_nodes: false,
     };
     let diagram = match &traced.trace {
         Some(trace) if !settings.names.is_empty() => draw(trace),

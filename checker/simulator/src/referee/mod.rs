@@ -126,7 +126,7 @@ impl<Q: 'static, A: 'static> Referee<Q, A> {
             let experiment = (self.right.first()?.experiment)((runs.faults)(), workload, check);
             trace(&*experiment, order)
         };
-        harness::report(&self.task.scenario, None, examine, passing);
+        harness::report(&self.task.scenario, examine, passing);
     }
 }
 

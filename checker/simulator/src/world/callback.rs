@@ -118,10 +118,13 @@ impl World {
     }
 
     fn record_state(&mut self, node: NodeId) {
+        // A snapshot has only the states of its own moment.
+        #[cfg(feature = "play")]
+        if self.moment.is_some() {
+            return;
+        }
         if let Some(recorder) = &mut self.recorder
             && recorder.takes_states()
-            // A snapshot has only the states of its own moment.
-            && self.moment.is_none()
             && let Some(actor) = &self.slots[node.index()].actor
         {
             recorder.state(node, actor.debug());

@@ -16,6 +16,7 @@ mod limits;
 mod network;
 mod queue;
 mod recorder;
+#[cfg(feature = "play")]
 pub(crate) mod snapshot;
 #[cfg(test)]
 mod tests;
@@ -130,8 +131,10 @@ pub(crate) struct World {
     /// The cost of the workload, once it is over.
     pub spent: Spent,
     /// Whether the scenario's check has begun.
+    #[cfg(feature = "play")]
     pub is_checking: bool,
     /// When to take a snapshot, if one was ordered.
+    #[cfg(feature = "play")]
     moment: Option<snapshot::Moment>,
 }
 
@@ -268,10 +271,13 @@ impl World {
             calls_changed: 0,
             inspected: Cell::new(false),
             spent: Spent::default(),
+            #[cfg(feature = "play")]
             is_checking: false,
+            #[cfg(feature = "play")]
             moment: None,
         };
         world.schedule_faults(setup.timed);
+        #[cfg(feature = "play")]
         world.expect_snapshot();
         world
     }
@@ -285,10 +291,11 @@ impl World {
 
     /// Handles the next event if it happens no later than `until`. Returns `false` if there is none.
     pub fn step(&mut self, until: u64) -> bool {
-        match self.moment {
-            None => self.advance(until),
-            Some(moment) => self.step_watching(moment, until),
+        #[cfg(feature = "play")]
+        if let Some(moment) = self.moment {
+            return self.step_watching(moment, until);
         }
+        self.advance(until)
     }
 
     fn advance(&mut self, until: u64) -> bool {

@@ -320,9 +320,12 @@ fn told(answer: &Result<Response, TimedOut>) -> String {
 
 #[test]
 fn a_partitioned_node_answers_at_once() {
+    const FIVE: [NodeId; 5] = [N0, N1, N2, NodeId::new(3), NodeId::new(4)];
+    let nodes = simulator::or_five(3);
     replicas()
+        .nodes(nodes)
         .promise("every node answers at once, even if it can reach no other node")
-        .workload(writes_and_reads(2, &THREE))
+        .workload(writes_and_reads(2, &FIVE[..nodes]))
         .faults(
             Faults::none()
                 .loss(0.2)

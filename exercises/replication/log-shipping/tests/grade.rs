@@ -305,7 +305,7 @@ fn followers_catch_up(sim: &mut Simulation<Replica>) {
     sim.heal();
     sim.run_for(secs(1));
     let length = log(sim).len() as u64;
-    for follower in FOLLOWERS {
+    for follower in sim.nodes().split_off(1) {
         let position = position(sim, follower).unwrap_or_default();
         assert!(
             position == length,
@@ -408,7 +408,7 @@ fn followers_apply_the_log() {
 
 #[test]
 fn a_write_does_not_wait_yet_reaches_every_follower() {
-    replicas()
+    replicas().nodes(simulator::or_five(3))
         .promise("the leader answers a write at once, and eventually every follower has it, even if messages are lost")
         .workload(writes_and_reads(ms(10)))
         .faults(

@@ -161,7 +161,7 @@ fn a_call_survives_lost_messages() {
 
 #[test]
 fn a_call_is_carried_out_once() {
-    peers(TWO_STUBS)
+    peers(&MANY_STUBS[..simulator::or_five(3)])
         .promise("every call is carried out exactly once")
         .faults(
             Faults::none()

@@ -307,7 +307,7 @@ fn a_paused_worker_does_not_delay_the_answer() {
 
 #[test]
 fn late_results_change_nothing() {
-    machines(THREE_WORKERS)
+    machines(&FIVE_WORKERS[..simulator::or_five(4)])
         .promise(
             "even if messages are lost, duplicated or late, the answer includes every line once",
         )
