@@ -128,6 +128,9 @@
 
   // A step is `{ why, take }`: `why` says why it is impossible, if it is.
   class Game {
+    // The plan that the game began with. All other faults are the reader's.
+    given = { faults: [] };
+
     // `suite` takes a question and returns the answer, both as JSON. `cluster` can ask for five nodes.
     static async of(suite, cluster = {}) {
       const ask = async (question) => decode(await suite(encode({ ...question, ...cluster })));
@@ -268,7 +271,7 @@
           `lost ${losses === 1 ? "a message" : `${losses} messages`}`,
         !allowed.duplication && of("duplicate").length > 0 && "duplicated a message",
         !explored &&
-          longest("delay") > SLACK + Math.max(allowed.delay, allowed.partition, allowed.pause) &&
+          longest("delay") > SLACK + Math.max(allowed.delay, allowed.partition) &&
           `held a message for ${time(longest("delay"))}`,
         !explored && longest("late") > SLACK + allowed.pause && `held a timer for ${time(longest("late"))}`,
         longest("partition") > allowed.partition && `cut the network for ${time(longest("partition"))}`,

@@ -4,8 +4,11 @@ const idle = (board) => board.and(board.page().locator("[aria-busy=false]")).wai
 export async function click(board, ...names) {
   for (const name of names) {
     await idle(board);
+    const button = board.getByRole("button", { name }).first();
+    // At the top, the book's menu bar would take the click.
+    await button.evaluate((button) => button.scrollIntoView({ block: "center" }));
     // Even the button of an impossible step can be pressed.
-    await board.getByRole("button", { name }).first().click({ force: true });
+    await button.click({ force: true });
   }
   await idle(board);
 }
