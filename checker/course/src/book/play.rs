@@ -7,6 +7,9 @@ use crate::picture::escape::html;
 /// The folder of the WebAssembly modules, in the folder of the pages.
 const MODULES: &str = "designs";
 
+/// What replaces a board that cannot load and has no recording.
+const NO_BOARD: &str = "<p>To try this by hand, open the book with <code>mdbook serve book</code>, and allow WebAssembly.</p>";
+
 /// The words that a `{{#play …}}` has beyond those of a `{{#trace …}}`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Board {
@@ -74,7 +77,7 @@ pub fn place(
         data.push(("wrong", export(&run.scenario, Some(slug))));
         data.push(("bug", slug.replace('-', " ")));
     }
-    let mut fallback = String::new();
+    let mut fallback = NO_BOARD.to_owned();
     if let Some((plan, picture)) = recorded {
         data.extend([("recording", run.file()), ("plan", plan)]);
         // A closed board follows a question, and must not give the answer away.

@@ -348,7 +348,7 @@ fn a_write_survives_lost_messages() {
 #[test]
 fn late_messages_change_nothing() {
     replicas()
-        .promise("a late or duplicated message neither brings back an older value nor counts twice")
+        .promise("a late or duplicated message never leaves a node with an older value")
         .workload(all_the_same_keys)
         .faults(
             Faults::none()
