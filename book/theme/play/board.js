@@ -27,8 +27,9 @@
   class Board {
     constructor(root, heading) {
       this.root = root;
+      this.rows = [];
       this.queue = Promise.resolve();
-      for (const name of ["count", "title", "promises", "nodes", "news", "flight", "timeline", "tools", "extras", "outcome"])
+      for (const name of ["count", "title", "lanes", "promises", "nodes", "news", "flight", "timeline", "tools", "extras", "outcome"])
         this[name] = part(name);
       for (const live of [this.news, this.outcome]) live.setAttribute("role", "status");
       this.slider = make("input", {
@@ -42,7 +43,7 @@
         this.promises,
         this.nodes,
         part("told", this.news, part("bar", this.tools), this.outcome),
-        part("panels", part("panel", this.title, this.flight), part("panel", part("title", "What has happened"), this.timeline)),
+        part("panels", part("panel", this.title, this.flight), part("panel", part("title", "History of", this.lanes), this.timeline)),
         part("bar", this.count, this.slider, this.extras),
         part("keys", ...KEYS.map(([key, text]) => make("span", {}, make("kbd", {}, key), ` ${text}`))),
       );
@@ -111,6 +112,7 @@
       fill(this.news, before ? news(this.labeled(before), this.labeled(moment)) : this.opening());
       fill(this.outcome, ...this.outcomeLines());
       fill(this.title, `In flight: ${moment.pending.filter(({ kind }) => kind === "message").length}`);
+      fill(this.lanes, ...moment.nodes.map((_, node) => this.name(node)));
       fill(this.flight, ...this.pendingLines());
       fill(
         this.timeline,
@@ -143,8 +145,8 @@
         moment: { plan, pending },
       } = this.game;
       if (plan.operations.length || plan.faults.length)
-        return "This run follows a plan. Press Next to step through it, and interfere whenever you like.";
-      if (!deck.length) return "This scenario sends its own requests. Press Next, and decide what happens to the messages.";
+        return "This run follows a plan. Press “Next event” to step through it, and interfere whenever you like.";
+      if (!deck.length) return "This scenario sends its own requests. Press “Next event”, and decide what happens to the messages.";
       if (pending.length) return "Your move. Timers and messages wait below. The blue buttons above send a client's request.";
       return "Start with a blue button above, which sends a client's request.";
     }
@@ -284,10 +286,7 @@
       const of = (kind) => pending.filter((event) => event.kind === kind);
       const group = (nodes) => nodes.map((node) => names[node]).join(", ");
       const due = (at) => make("em", {}, at > now ? ` in ${time(at - now)}` : " due now");
-      // Messages keep the order in which they were sent, so that they do not move under the pointer.
-      const messages = of("message")
-        .sort((a, b) => a.message - b.message)
-        .map((event) => this.envelope(event));
+      const messages = this.inRows(of("message")).map((event) => this.envelope(event));
       return [
         ...game.spans("cut").map((cut) => {
           const sides = `${group(cut.from)} ${cut["both-ways"] ? "↮" : "↛"} ${group(cut.to)}`;
@@ -299,8 +298,9 @@
         ...of("request").slice(0, 2).map((event) =>
           part("timer", this.name(event.node), make("span", {}, "will get ", make("code", {}, event.label), due(event.at))),
         ),
-        of("timer").length > 0 && make("em", {}, "Nodes set timers, to act if nothing arrives in time:"),
+        of("timer").length > 0 && make("em", {}, "Timers wait for you, too. Fire one, and its node stops waiting:"),
         ...of("timer").map((event) => {
+          const label = this.isBrief ? event.label.match(/\w*/)[0] : event.label;
           const fire = this.button("Fire", game.happen(event), {
             "data-id": idOf(event),
             "aria-label": `Fire ${event.label} at ${names[event.node]}`,
@@ -308,11 +308,19 @@
           return part(
             "timer",
             this.name(event.node),
-            make("span", {}, "timer ", make("code", {}, event.label), due(event.earliest)),
+            make("span", {}, "timer ", make("code", {}, label), !this.isBrief && due(event.earliest)),
             fire,
           );
         }),
       ];
+    }
+
+    // New messages take the row of the one that caused them, so that no unrelated one slides under the pointer.
+    inRows(messages) {
+      const now = new Map(messages.sort((a, b) => a.message - b.message).map((event) => [idOf(event), event]));
+      const fresh = [...now.keys()].filter((id) => !this.rows.includes(id));
+      this.rows = [...this.rows.flatMap((id) => (now.has(id) ? id : fresh.splice(0))), ...fresh];
+      return this.rows.map((id) => now.get(id));
     }
 
     envelope(event) {
@@ -345,10 +353,10 @@
         this.tools,
         this.button("Undo", this.visit(game.index - 1), key("ArrowLeft")),
         this.button("Redo", this.visit(game.index + 1), key("ArrowRight")),
-        this.button("Next", { ...game.next(), does: "Take the one step that a working network would take next" }, key("n")),
+        this.button("Next event", { ...game.next(), does: "Take the one step that a working network would take next" }, key("n")),
         this.button(
-          running ? "Stop" : "Go on by itself",
-          { why: game.next().why, does: "Press Next again and again", take: () => running || this.goOn(0) },
+          running ? "Stop" : "Deliver for me",
+          { why: game.next().why, does: "Let a working network take over", take: () => running || this.goOn(0) },
           key("g"),
         ),
         ...Object.entries(this.isBrief ? {} : WAITS).map(([text, micros]) =>

@@ -21,7 +21,7 @@
     );
     const tryRight = () => board.seat(games[(select.value = right)], []);
     const praise = () => [
-      make("span", {}, make("strong", {}, "You broke it! "), `The bug: “${bug}”.`),
+      make("span", {}, make("strong", {}, "You broke it! "), `You found the bug that we call “${bug}”.`),
       board.button("Try the correct design", { take: tryRight }),
     ];
     const seat = () => board.act(() => (select.value === wrong ? board.seat(games[wrong], plan ? [showMe] : [], praise) : tryRight()));
@@ -35,6 +35,7 @@
     board.extras.parentElement.after(
       make("div", { class: "play-choices" }, wrong && choice("Design", select), fields && choice(showAll, "Show all fields")),
     );
+    if (board.isBrief) board.tools.after(board.extras);
     show(!fields);
     await seat();
   }

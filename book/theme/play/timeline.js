@@ -15,7 +15,7 @@
       message = messages[what.message];
     switch (what.kind) {
       case "request":
-        return `${call.client < SCRIPT ? "A client" : "A test client"} sends ${call.request} to ${name}`;
+        return `${name} gets ${call.request} from ${call.client < SCRIPT ? "a client" : "a test client"}`;
       case "reply":
         return `${name} answers ${call.response}`;
       case "deliver":

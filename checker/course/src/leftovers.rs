@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::book::directive::Directive;
 use crate::book::links::PAGES;
+use crate::book::play::recorded;
 use crate::book::reference::FOLDER;
 use crate::book::uses::{Use, uses};
 use crate::model::{Course, Edition};
@@ -93,7 +94,7 @@ fn page(course: &Course, place: &Use) -> Option<Leftover> {
 /// Recorded runs that nothing shows.
 fn recordings(course: &Course, uses: &[Use]) -> Vec<Leftover> {
     let shown = uses.iter().filter_map(|place| match &place.directive {
-        Directive::Trace { run, .. } => Some(run.file()),
+        Directive::Trace { run, board, .. } => Some(recorded(&run, board.as_ref()).file()),
         _ => None,
     });
     let shown: BTreeSet<String> = shown.collect();

@@ -1,9 +1,10 @@
 //! Finds the runs that the pages of the book and the questions of the quizzes show.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use course::book::directive::Directive;
+use course::book::play::recorded;
 use course::book::reference::Reference;
 use course::book::shelf::{Missing, Shelf};
 use course::book::uses::uses;
@@ -46,20 +47,23 @@ pub fn wanted(course: &Course) -> Result<BTreeMap<Reference, Wanted>> {
         let Directive::Trace { run, board, .. } = used.directive else {
             continue;
         };
-        let is_played = board.is_some();
-        let is_recorded = board.is_none_or(|board| !board.is_unrecorded);
-        let place = Wanted {
-            source: used.source,
-            span: used.span,
-            is_played,
-            is_recorded,
-            needs_plan: false,
-        };
-        problems.extend(check(course, &shelf, &run, &place));
-        let first = wanted.entry(run).or_insert(place);
-        first.is_played |= is_played;
-        first.is_recorded |= is_recorded;
-        first.needs_plan |= is_played && is_recorded;
+        let recorded = recorded(&run, board.as_ref());
+        for reference in BTreeSet::from([&run, &recorded]) {
+            let is_played = board.is_some() && *reference == run;
+            let is_recorded = *reference == recorded;
+            let place = Wanted {
+                source: used.source.clone(),
+                span: used.span.clone(),
+                is_played,
+                is_recorded,
+                needs_plan: false,
+            };
+            problems.extend(check(course, &shelf, reference, &place));
+            let first = wanted.entry(reference.clone()).or_insert(place);
+            first.is_played |= is_played;
+            first.is_recorded |= is_recorded;
+            first.needs_plan |= is_played && is_recorded;
+        }
     }
     if problems.is_empty() {
         return Ok(wanted);

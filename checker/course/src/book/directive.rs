@@ -106,9 +106,11 @@ fn inside(text: &str) -> Result<Option<Directive>, Misfit> {
                 misfit
             })?;
             let caption = caption.map(|(caption, _)| caption);
-            let needs_failure = board.as_ref().is_some_and(|board| !board.is_unrecorded);
+            let needs_failure = board
+                .as_ref()
+                .is_some_and(|board| board.recording.is_none());
             if needs_failure && !matches!(run.run, Run::Wrong { .. }) {
-                let help = "name one with `wrong=slug`, or add `unrecorded` to play the solution";
+                let help = "name one with `wrong=slug`, or add `recording=scenario/slug` to play the solution";
                 return Err(misfit(
                     span.clone(),
                     "there is no wrong implementation to play",

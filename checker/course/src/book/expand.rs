@@ -101,18 +101,14 @@ impl<'c> Expansion<'c> {
                     return self.trace(run, caption.as_deref(), &id).map_err(place);
                 };
                 self.shelf.check(run).map_err(place)?;
-                let recorded = (!board.is_unrecorded).then(|| {
-                    let picture = self.trace(run, None, &id)?;
-                    let plan = self.shelf.recorded(run, &play::plan_file(run))?;
-                    Ok((plan.text.trim().to_owned(), picture))
-                });
+                let recorded = play::recorded(run, Some(board));
+                let picture = self.trace(&recorded, None, &id).map_err(place)?;
+                let plan =
+                    (recorded == *run).then(|| self.shelf.recorded(run, &play::plan_file(run)));
+                let plan = plan.transpose().map_err(place)?;
+                let plan = plan.map(|plan| plan.text.trim().to_owned());
                 let task = caption.as_deref().unwrap_or_default();
-                Ok(play::place(
-                    run,
-                    board,
-                    task,
-                    recorded.transpose().map_err(place)?,
-                ))
+                Ok(play::place(run, board, task, plan, &picture))
             }
         }
     }

@@ -1,22 +1,19 @@
 //! The place on a page where the reader plays the network. `book/theme/play/book.js` puts the board there.
 
 use super::links::PAGES;
-use super::reference::{Reference, Word};
+use super::reference::{Reference, Run, Word};
 use crate::picture::escape::html;
 
 /// The folder of the WebAssembly modules, in the folder of the pages.
 const MODULES: &str = "designs";
-
-/// What replaces a board that cannot load and has no recording.
-const NO_BOARD: &str = "<p>To try this by hand, open the book with <code>mdbook serve book</code>, and allow WebAssembly.</p>";
 
 /// The words that a `{{#play …}}` has beyond those of a `{{#trace …}}`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Board {
     /// `open`: the board loads with the page, instead of waiting behind a button.
     pub is_open: bool,
-    /// `unrecorded`: no recorded run shows how to break the design, or replaces the board.
-    pub is_unrecorded: bool,
+    /// `recording=SCENARIO/SLUG`: the failure that replaces the board where it cannot load. Default: its own.
+    pub recording: Option<(String, String)>,
     /// `show=a,b`: the fields of nodes and messages to show at first. Default: all.
     pub fields: String,
 }
@@ -26,15 +23,33 @@ impl Board {
     pub fn take(words: &mut Vec<Word>) -> Board {
         let mut board = Board::default();
         words.retain(|(word, _)| {
-            match (*word, word.strip_prefix("show=")) {
-                ("open", _) => board.is_open = true,
-                ("unrecorded", _) => board.is_unrecorded = true,
-                (_, Some(fields)) => board.fields = fields.to_owned(),
-                _ => return true,
+            let recording = word
+                .strip_prefix("recording=")
+                .and_then(|run| run.split_once('/'));
+            if let Some((scenario, slug)) = recording {
+                board.recording = Some((scenario.to_owned(), slug.to_owned()));
+            } else if let Some(fields) = word.strip_prefix("show=") {
+                board.fields = fields.to_owned();
+            } else if *word == "open" {
+                board.is_open = true;
+            } else {
+                return true;
             }
             false
         });
         board
+    }
+}
+
+/// The run whose recording a directive needs.
+pub fn recorded(run: &Reference, board: Option<&Board>) -> Reference {
+    match board.and_then(|board| board.recording.clone()) {
+        Some((scenario, slug)) => Reference {
+            exercise: run.exercise.clone(),
+            scenario,
+            run: Run::Wrong { slug, seed: None },
+        },
+        None => run.clone(),
     }
 }
 
@@ -55,13 +70,13 @@ pub fn export(scenario: &str, slug: Option<&str>) -> String {
     format!("{scenario}__{}", slug.unwrap_or("solution")).replace('-', "_")
 }
 
-/// The HTML of the place. `recorded` has a plan that breaks the wrong implementation, and the picture of that run, which
-/// the board replaces.
+/// The HTML of the place. `plan` breaks the wrong implementation, and the board replaces `picture`.
 pub fn place(
     run: &Reference,
     board: &Board,
     task: &str,
-    recorded: Option<(String, String)>,
+    plan: Option<String>,
+    picture: &str,
 ) -> String {
     let mut data = vec![
         (
@@ -77,15 +92,14 @@ pub fn place(
         data.push(("wrong", export(&run.scenario, Some(slug))));
         data.push(("bug", slug.replace('-', " ")));
     }
-    let mut fallback = NO_BOARD.to_owned();
-    if let Some((plan, picture)) = recorded {
+    if let Some(plan) = plan {
         data.extend([("recording", run.file()), ("plan", plan)]);
-        // A closed board follows a question, and must not give the answer away.
-        let open = if board.is_open { " open" } else { "" };
-        fallback = format!(
-            "\n<details{open}><summary>A recorded run with a bug</summary>\n{picture}</details>"
-        );
     }
+    // A closed board follows a question, and must not give the answer away.
+    let open = if board.is_open { " open" } else { "" };
+    let fallback = format!(
+        "\n<details{open}><summary>A recorded run with a bug</summary>\n{picture}</details>"
+    );
     let attribute = |(name, value): (_, String)| format!(" data-{name}=\"{}\"", html(&value));
     let data: String = data.into_iter().map(attribute).collect();
     format!("<div class=\"play-place\"{data}>{fallback}</div>\n")
