@@ -95,7 +95,7 @@ struct Found {
     /// The part of the budget that was spent in vain, in thousandths.
     spent: u64,
     /// What the budget counts, the number that found the bug, and the budget. `None` if luck has no part in it: a complete
-    /// exploration found the bug, or a judgment of all runs together.
+    /// exploration found the bug, a script, or a judgment of all runs together.
     run: Option<(&'static str, u64, u64)>,
 }
 
@@ -112,7 +112,7 @@ impl Found {
                 .explored
                 .filter(|explored| explored.extent != Extent::Everything)
                 .map(|explored| ("state", state.max(1), explored.states)),
-            Some(Run::Example | Run::Plan) => None,
+            Some(Run::Example | Run::Plan | Run::Script) => None,
             // The search went on, so this run is only the example of a cost that is too high on average.
             Some(Run::Seed { seed, .. }) if seed < effort.seeds => None,
             Some(Run::Schedule { schedule }) if schedule < effort.schedules => None,

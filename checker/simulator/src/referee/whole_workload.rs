@@ -3,7 +3,7 @@
 //! A learner's check may rely on its workload: "the read returns 7" is nonsense once the write of 7 is removed. A story
 //! without that write would blame the check for a run that it never had to judge.
 
-use std::cell::OnceCell;
+use std::cell::RefCell;
 use std::rc::Rc;
 
 use serde_json::Value;
@@ -11,16 +11,16 @@ use serde_json::Value;
 use crate::examine::{Experiment, Input, Operation, Outcome, Settings, Watch};
 use crate::payload::Payload;
 
-/// An experiment that, once it has failed, fails only with the very same operations.
+/// An experiment that fails only with the operations of a workload as it was drawn.
 pub(super) struct WholeWorkload {
     experiment: Box<dyn Experiment>,
-    failed: OnceCell<Vec<Operation>>,
+    drawn: RefCell<Vec<Vec<Operation>>>,
 }
 
 impl WholeWorkload {
     pub fn of(experiment: Box<dyn Experiment>) -> WholeWorkload {
-        let failed = OnceCell::new();
-        WholeWorkload { experiment, failed }
+        let drawn = RefCell::default();
+        WholeWorkload { experiment, drawn }
     }
 }
 
@@ -30,7 +30,9 @@ impl Experiment for WholeWorkload {
     }
 
     fn draw(&self, size: usize, seed: u64) -> Vec<Operation> {
-        self.experiment.draw(size, seed)
+        let operations = self.experiment.draw(size, seed);
+        self.drawn.borrow_mut().push(operations.clone());
+        operations
     }
 
     fn decode(&self, request: &Value) -> Result<Rc<dyn Payload>, String> {
@@ -40,14 +42,16 @@ impl Experiment for WholeWorkload {
     fn run(&self, input: &Input, watch: Watch) -> Outcome {
         let identity =
             |operation: &Operation| (operation.at, Rc::as_ptr(&operation.request).addr());
-        let mut outcome = self.experiment.run(input, watch);
-        outcome.failure.take_if(|_| {
-            let failed = self.failed.get_or_init(|| input.operations.clone());
-            failed
+        let is_input = |drawn: &Vec<Operation>| {
+            drawn
                 .iter()
                 .map(identity)
-                .ne(input.operations.iter().map(identity))
-        });
+                .eq(input.operations.iter().map(identity))
+        };
+        let mut outcome = self.experiment.run(input, watch);
+        outcome
+            .failure
+            .take_if(|_| !self.drawn.borrow().iter().any(is_input));
         outcome
     }
 }

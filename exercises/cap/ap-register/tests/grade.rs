@@ -374,7 +374,7 @@ fn all_nodes_agree_despite_lost_messages() {
         )
         .operations(2, 8)
         .schedules(200)
-        .seeds(200)
+        .seeds(400)
         .check(|sim| {
             all_answered(sim);
             all_agree_in_the_end(sim);

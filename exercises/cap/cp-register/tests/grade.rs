@@ -344,6 +344,23 @@ fn a_partition_does_not_split_the_register() {
 }
 
 #[test]
+fn a_late_answer_does_not_revive_a_refused_write() {
+    replicas()
+        .promise("a refused write stays refused, even if the other nodes answer after the deadline")
+        .check(|sim| {
+            let _ = sim.ask(N0, Request::Write(1), DEADLINE);
+            // To n0, this is the same as a network that delays its messages.
+            sim.pause(N1);
+            sim.pause(N2);
+            let _ = sim.ask(N0, Request::Write(2), DEADLINE);
+            sim.heal();
+            sim.run_for(DEADLINE);
+            healed_nodes_can_be_read(sim, &[N1]);
+            together_they_are_one_register(sim);
+        });
+}
+
+#[test]
 fn a_refused_write_never_happens() {
     let random = writes_and_reads(2, &THREE);
     replicas()

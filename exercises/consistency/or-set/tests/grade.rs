@@ -790,7 +790,7 @@ fn every_change_reaches_every_node() {
         )
         .operations(1, 8)
         .spacing(ms(30))
-        .seeds(200)
+        .seeds(600)
         .schedules(400)
         .check(|sim| {
             all_hold_the_same(sim, Nodes::StayUp);

@@ -498,7 +498,7 @@ fn a_restarted_store_keeps_its_lines_and_refuses_stale_tokens() {
         )
         .operations(2, 5)
         .spacing(ms(60))
-        .seeds(1_000)
+        .seeds(1_400)
         .check(|sim| {
             settle(sim);
             all_are_answered(sim, &workers(sim));

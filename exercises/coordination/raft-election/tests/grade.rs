@@ -562,7 +562,7 @@ fn a_new_term_has_no_leader_at_first() {
                 statuses(sim).all(|(_, status)| status.term > term)
             });
             record.ask(sim);
-            record.settles(sim);
+            record.elects_another(sim);
         });
 }
 
@@ -598,7 +598,7 @@ let (voter, other) = match sim.random().chance(0.75) { true => (follower, leader
             });
             sim.restart(voter);
             record.watch(sim, CANDIDACY);
-            record.settles(sim);
+            record.elects_another(sim);
         });
 }
 
@@ -687,7 +687,7 @@ fn a_stale_vote_request_gets_no_vote() {
         .workload(|_| {})
         .faults(Faults::none().delay(ms(60)..ms(300)))
         .schedules(800)
-        .seeds(1_000)
+        .seeds(1_300)
         .check(|sim| {
             let mut record = Record::default();
             // The clock of n4 runs slowly, so it also takes longer to try again.

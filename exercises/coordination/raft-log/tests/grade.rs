@@ -2,8 +2,8 @@
 //! between nodes, so any design that keeps the promises passes.
 
 use raft_log::Server;
-use raft_log::api::{self, Command, Request, Response, Role};
-use simulator::{Faults, NodeId, Scope, Simulation, ms, secs};
+use raft_log::api::{self, Command, Request, Role};
+use simulator::{Faults, NodeId, Scope, ms, secs};
 
 // The suites of the next exercises use more of it.
 #[allow(dead_code)]

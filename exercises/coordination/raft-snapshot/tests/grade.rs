@@ -259,7 +259,7 @@ fn a_crash_interrupts_a_snapshot() {
                 .lose_unsynced()
                 .never_longer(),
         )
-        .schedules(400)
+        .schedules(700)
         .seeds(100)
         .check(|sim| {
             let mut record = Record::default();

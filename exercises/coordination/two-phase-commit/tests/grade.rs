@@ -452,6 +452,7 @@ fn a_trip_is_committed_only_if_all_voted_yes() {
         .faults(Faults::none().duplication(0.2).delay(ms(1)..ms(100)))
         .operations(1, 7)
         .many_operations(300)
+        .seeds(1_200)
         .check(|sim| {
             look(sim);
             all_is_decided(sim);

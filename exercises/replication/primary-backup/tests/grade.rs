@@ -408,7 +408,29 @@ fn an_overtaken_write_stays_old() {
             sim.crash(BACKUPS[0]);
             sim.restart(BACKUPS[0]);
             sim.run_for(secs(1));
+            every_copy_is_fresh(sim);
             every_copy_is_the_same(sim);
+        });
+}
+
+#[test]
+fn similar_keys_stay_apart() {
+    replicas()
+        .promise("a restarted backup has the value of every key, however similar the keys are")
+        .workload(|w| {
+            let pairs = NAMES.iter().flat_map(|name| MARKS.map(|mark| (name, mark)));
+            let similar =
+                pairs.flat_map(|(name, mark)| [format!("x{mark}{name}"), format!("{name}{mark}x")]);
+            for (key, value) in similar.chain(["x".to_owned()]).zip(1_000..) {
+                w.ask(0, PRIMARY, Request::Put { key, value });
+            }
+        })
+        .schedules(0)
+        .seeds(1)
+        .check(|sim| {
+            sim.crash_losing_unsynced(BACKUPS[0]);
+            sim.restart(BACKUPS[0]);
+            every_copy_is_fresh(sim);
         });
 }
 

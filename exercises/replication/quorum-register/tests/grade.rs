@@ -340,6 +340,21 @@ fn late_and_duplicate_messages_cause_no_wrong_answers() {
 }
 
 #[test]
+fn a_write_survives_a_restart_of_every_node() {
+    replicas()
+        .promise("an acknowledged write survives if the nodes crash one after the other")
+        .check(|sim| {
+            must_answer(sim, N0, Request::Write(1));
+            for node in sim.nodes() {
+                sim.crash_losing_unsynced(node);
+                sim.restart(node);
+            }
+            must_answer(sim, N1, Request::Read);
+            together_they_are_one_register(sim);
+        });
+}
+
+#[test]
 fn acknowledged_writes_survive_crashes() {
     let random = writes_and_reads(2, &[N0, N1]);
     replicas()

@@ -17,9 +17,10 @@ use api::{Request, Response};
 /// How many times the node has started, and how far it has counted since its last start.
 type Counter = (u64, u64);
 
-/// All counters that the sender knows.
+/// All counters that the sender knows, each with its age in microseconds. Without the age, the last counter of a crashed
+/// node would look like a sign of life to those who get it only after a partition.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Message(BTreeMap<NodeId, Counter>);
+pub struct Message(Vec<(NodeId, Counter, u64)>);
 
 /// How long a counter may stay the same before its node is taken off the list.
 const STILL: std::time::Duration = ms(3_500);
@@ -64,7 +65,7 @@ impl Node for Member {
     }
 
     fn on_message(&mut self, ctx: &mut Context<Self>, _: NodeId, Message(counters): Message) {
-        for (node, counter) in counters {
+        for (node, counter, age) in counters {
             if node != ctx.id()
                 && self
                     .counters
@@ -72,7 +73,8 @@ impl Node for Member {
                     .is_none_or(|known| *known < counter)
             {
                 self.counters.insert(node, counter);
-                self.grown.insert(node, ctx.now());
+                let grown = ctx.now().as_micros().saturating_sub(age);
+                self.grown.insert(node, Time::from_micros(grown));
             }
         }
     }
@@ -81,10 +83,15 @@ impl Node for Member {
         if let Some((_, count)) = self.counters.get_mut(&ctx.id()) {
             *count += 1;
         }
-        let peers = ctx.peers();
+        let (peers, now) = (ctx.peers(), ctx.now());
+        let aged = self.counters.iter().map(|(node, counter)| {
+            let grown = self.grown.get(node).unwrap_or(&now);
+            (*node, *counter, now.as_micros() - grown.as_micros())
+        });
+        let message = Message(aged.collect());
         for _ in 0..2 {
             let address = *ctx.random().pick(&peers);
-            ctx.send(address, Message(self.counters.clone()));
+            ctx.send(address, message.clone());
         }
         ctx.set_timer(ms(80), ());
     }

@@ -9,7 +9,7 @@ use std::cmp::Reverse;
 
 use api::{MachineId, hash};
 
-const SLOTS: u64 = 1024;
+const SLOTS: u64 = 4096;
 
 /// A draw and its machine. The highest draw comes first.
 type Ranked = (Reverse<u64>, MachineId);
