@@ -18,7 +18,7 @@ use std::rc::Rc;
 use self::effects::{Effect, Effects};
 use self::progress::{Progress, ignore, settle};
 use self::realize::realize;
-use self::steps::{Step, crashes_within, steps, take};
+use self::steps::{Step, crashes_within, is_loopback, steps, take};
 use super::experiment::{Failure, Input, Watch, classify};
 use super::inquiry::{Ending, Found, Inquiry, Stop};
 use crate::NodeId;
@@ -310,6 +310,14 @@ impl<'a, 'b, 'c> Explorer<'a, 'b, 'c> {
                 has_effect: false,
                 has_others: false,
             };
+            // No other message is tried beside a node's own, but they are all still in flight.
+            if let [step] = steps[..]
+                && step
+                    .event(&world)
+                    .is_some_and(|(_, event)| is_loopback(event))
+            {
+                idle.now.extend(idle.before.iter());
+            }
             let mut steps = VecDeque::from(steps);
             while let Some(step) = steps.pop_front() {
                 let failure;

@@ -77,10 +77,7 @@ pub(super) fn steps(
 ) -> Vec<Step> {
     let pending = world.pending();
     // A node's message to itself crosses no network, so nothing comes before it.
-    let own = pending
-        .iter()
-        .find(|(_, event)| matches!(event, Pending::Message { from, to, .. } if from == to));
-    if let Some((place, _)) = own {
+    if let Some((place, _)) = pending.iter().find(|(_, event)| is_loopback(*event)) {
         return vec![Step::Happen(place.sequence)];
     }
     let declared = settings.faults.declared();
@@ -131,6 +128,11 @@ pub(super) fn steps(
         }
     }
     steps
+}
+
+/// Returns whether the event is a node's message to itself.
+pub(super) fn is_loopback(event: Pending) -> bool {
+    matches!(event, Pending::Message { from, to, .. } if from == to)
 }
 
 /// Takes a step. First calls `tell` with each event and its time.

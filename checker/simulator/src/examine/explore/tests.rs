@@ -256,7 +256,7 @@ fn ends(seed: u64, looks: bool, has_clock: bool, scope: Scope) -> (BTreeSet<Stri
 }
 
 /// How many nodes are made up. Try thousands after a change to what the search leaves out.
-const MADE_UP: u64 = 100;
+const MADE_UP: u64 = 320;
 
 #[test]
 fn what_is_left_out_would_have_shown_nothing_new() {
