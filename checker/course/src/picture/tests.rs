@@ -577,6 +577,8 @@ fn a_page_needs_nothing_from_elsewhere() {
     let html = page(&trace, &about);
     assert!(html.contains(&story.broken) && html.contains(&story.faults[0]));
     assert!(html.contains("cargo checker replay exercise --scenario scenario"));
+    // Only a click on "Take over" makes this request, to watch mode on the same machine.
+    let html = html.replacen("fetch(`${await address(\"watch\")}", "", 1);
     let network = ["http://", "https://", "@import", "src=", "fetch("];
     for word in network {
         let found = html.matches(word).count();
