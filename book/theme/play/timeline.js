@@ -15,7 +15,7 @@
       message = messages[what.message];
     switch (what.kind) {
       case "request":
-        return `${name} gets ${call.request} from ${call.client < SCRIPT ? "a client" : "a test client"}`;
+        return `${name} gets ${call.request}${call.client < SCRIPT ? "" : " from a test client"}`;
       case "reply":
         return `${name} answers ${call.response}`;
       case "deliver":
