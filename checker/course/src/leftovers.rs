@@ -94,7 +94,7 @@ fn page(course: &Course, place: &Use) -> Option<Leftover> {
 /// Recorded runs that nothing shows.
 fn recordings(course: &Course, uses: &[Use]) -> Vec<Leftover> {
     let shown = uses.iter().filter_map(|place| match &place.directive {
-        Directive::Trace { run, board, .. } => Some(recorded(&run, board.as_ref()).file()),
+        Directive::Trace { run, board, .. } => Some(recorded(run, board.as_ref()).file()),
         _ => None,
     });
     let shown: BTreeSet<String> = shown.collect();
