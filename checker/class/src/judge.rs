@@ -148,7 +148,7 @@ impl Desk<'_> {
         };
         let tree = scratch(self.course)?;
         let finding = self.try_with(self.build(task, &tree), task, student, source)?;
-        if !matches!(finding, Finding::NoVerdict { .. }) {
+        if task.exercise.optimize || !matches!(finding, Finding::NoVerdict { .. }) {
             return Ok(finding);
         }
         // Without optimization, honest code can be so slow that it seems stuck.

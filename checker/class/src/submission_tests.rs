@@ -19,6 +19,7 @@ fn exercise(id: &str) -> Exercise {
         summary: String::new(),
         kind: Kind::Node,
         minutes: 40,
+        optimize: false,
         continues: None,
         page: None,
         scenarios: Vec::new(),

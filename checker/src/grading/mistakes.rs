@@ -392,6 +392,7 @@ mod tests {
             summary: String::new(),
             kind: Kind::Node,
             minutes: 10,
+            optimize: false,
             continues: None,
             page: None,
             scenarios: vec![

@@ -93,7 +93,7 @@ impl<'a> Build<'a> {
                 externs,
                 tree,
                 level,
-                overrides: &[],
+                is_optimized: exercise.optimize,
             },
             exercise,
             material,
@@ -103,7 +103,7 @@ impl<'a> Build<'a> {
 
     /// Optimizes as much as a learner's build does.
     pub fn optimized(mut self) -> Self {
-        self.rustc.overrides = &["-Copt-level=1"];
+        self.rustc.is_optimized = true;
         self
     }
 

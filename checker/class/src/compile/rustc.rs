@@ -14,7 +14,7 @@ use checker::processes::{Capture, Group, block_on};
 use course::error::Error;
 use tokio::time::timeout;
 
-/// The limit on processor time for one file, in seconds: twenty times what an honest file needs.
+/// The limit on processor time for a quick build of one file, in seconds: twenty times what an honest file needs.
 const PROCESSOR: u64 = 20;
 
 /// The limit on address space, in bytes.
@@ -30,11 +30,8 @@ const WALL: Duration = Duration::from_secs(600);
 const MESSAGES: usize = 16 * 1024;
 
 /// The options of every call. They are the same for all, so that no `cfg` can show the rules other code than is built.
-const OPTIONS: [&str; 12] = [
+const OPTIONS: [&str; 11] = [
     "--edition=2024",
-    // Learners build their crate with `opt-level = 1`, which costs little when only one line has changed. For a single
-    // build from scratch, it costs more than most suites then save.
-    "-Copt-level=0",
     "-Ccodegen-units=1",
     "-Cdebuginfo=0",
     "-Cembed-bitcode=no",
@@ -49,6 +46,15 @@ const OPTIONS: [&str; 12] = [
     "--error-format=human",
 ];
 
+/// The options of a quick build. Inlining the smallest functions leaves less code to generate.
+const QUICK: &[&str] = &["-Copt-level=0", "-Zinline-mir", "-Zmir-opt-level=2"];
+
+/// The options of an optimized build, as learners make it.
+const OPTIMIZED: &[&str] = &["-Copt-level=1"];
+
+/// How many times longer an optimized build takes.
+const SLOWER: u64 = 3;
+
 /// The compiler, in a folder that is the only place that it can write to.
 pub struct Rustc<'a> {
     pub toolchain: &'a Toolchain,
@@ -56,8 +62,7 @@ pub struct Rustc<'a> {
     pub externs: Vec<(String, PathBuf)>,
     pub tree: &'a Path,
     pub level: Level,
-    /// Options for every call, which override the usual ones.
-    pub overrides: &'a [&'a str],
+    pub is_optimized: bool,
 }
 
 impl Rustc<'_> {
@@ -66,7 +71,7 @@ impl Rustc<'_> {
         let words = [
             &[file, "--crate-name", name][..],
             &OPTIONS,
-            self.overrides,
+            if self.is_optimized { OPTIMIZED } else { QUICK },
             options,
         ]
         .concat();
@@ -99,7 +104,7 @@ impl Rustc<'_> {
                 WALL.as_secs()
             ))),
             Some(status) if status.success() => Ok(messages),
-            Some(status) => Err(refused(status, messages)),
+            Some(status) => Err(refused(status, messages, self.processor())),
         }
     }
 
@@ -126,6 +131,10 @@ impl Rustc<'_> {
         Ok(fs::read_to_string(&path).map_err(failed)?)
     }
 
+    fn processor(&self) -> u64 {
+        PROCESSOR * if self.is_optimized { SLOWER } else { 1 }
+    }
+
     fn confinement(&self) -> Confinement {
         Confinement {
             level: self.level,
@@ -134,7 +143,7 @@ impl Rustc<'_> {
             execute: Vec::new(),
             write: vec![self.tree.to_owned()],
             limits: Limits {
-                processor: PROCESSOR,
+                processor: self.processor(),
                 memory: MEMORY,
                 file: FILE,
                 files: 1024,
@@ -167,7 +176,7 @@ fn readable(toolchain: &Toolchain) -> Vec<PathBuf> {
 
 /// Finds out why there is no program. If the student's code drove the compiler into a limit, the message says so;
 /// otherwise, the compiler's messages say why.
-fn refused(status: ExitStatus, messages: String) -> Stop {
+fn refused(status: ExitStatus, messages: String, processor: u64) -> Stop {
     match killed_by(status) {
         // Nothing that a student wrote causes these: a library or the linker is missing, or it was killed from outside.
         None if messages.starts_with("error: extern location") => Stop::Unknown(messages),
@@ -176,7 +185,7 @@ fn refused(status: ExitStatus, messages: String) -> Stop {
         None if messages.contains("error") => Stop::Failed(messages),
         None => Stop::Unknown(format!("the compiler failed with {status}:\n{messages}")),
         Some(signal) if LIMIT_SIGNALS.contains(&signal) => Stop::Exhausted(format!(
-            "error: it does not compile within {PROCESSOR} s of processor time and {} GiB of memory\n",
+            "error: it does not compile within {processor} s of processor time and {} GiB of memory\n",
             MEMORY >> 30
         )),
         Some(KILLED) => Stop::Unknown(
