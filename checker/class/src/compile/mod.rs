@@ -7,12 +7,14 @@
 //! own crate add methods or standard traits to it, as learners may. A file that does is compiled with the contract
 //! inside, as at home. The contract must then expand to the same code as on its own, and no method may be shadowed.
 
+mod rename;
 mod rustc;
 mod shadow;
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use self::rename::rename;
 use self::rustc::Rustc;
 use crate::confine::{Level, lock_down};
 use crate::rules::{self, Code};
@@ -135,16 +137,50 @@ impl<'a> Build<'a> {
     /// If there is no program.
     pub fn submission(mut self, contract: &Contract, source: &str) -> Result<Program, Stop> {
         let source = rules::without_preamble(source);
+        match self.checked(contract, source) {
+            Err(refusal @ Stop::Refused(_)) => {
+                let renamed = self.without_own_names(source)?;
+                if renamed == source {
+                    return Err(refusal);
+                }
+                self.checked(contract, &renamed)?;
+            }
+            result => result?,
+        }
+        self.suite()
+    }
+
+    /// Compiles the student's crate, with the contract apart if possible.
+    fn checked(&mut self, contract: &Contract, source: &str) -> Result<(), Stop> {
         self.rustc.write(&self.path("src/lib.rs"), source)?;
         let apart = contract
             .library
             .as_ref()
             .map(|library| self.apart(library, source));
         match apart {
-            None | Some(Err(Stop::Failed(_))) => self.together(contract, source)?,
-            Some(result) => result?,
+            None | Some(Err(Stop::Failed(_))) => self.together(contract, source),
+            Some(result) => result,
         }
-        self.suite()
+    }
+
+    /// Renames the student's own names that look like words of the rules, such as an account's `try_reserve`. A name is the
+    /// student's if the file still compiles without it. The renamed file is the one that is graded, so nothing is gained by
+    /// defining a word that also means something in a library.
+    fn without_own_names(&self, source: &str) -> Result<String, Stop> {
+        self.write_contract()?;
+        let mut source = source.to_owned();
+        for word in rules::watched() {
+            let Some(renamed) = rename(&source, word) else {
+                continue;
+            };
+            self.rustc.write(&self.path("src/lib.rs"), &renamed)?;
+            match self.student(&["--emit=metadata=renamed"]) {
+                Ok(_) => source = renamed,
+                Err(Stop::Failed(_)) => {}
+                Err(stop) => return Err(stop),
+            }
+        }
+        Ok(source)
     }
 
     fn apart(&mut self, library: &[u8], source: &str) -> Result<(), Stop> {

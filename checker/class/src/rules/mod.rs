@@ -6,7 +6,7 @@
 
 mod code;
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 
 pub use code::Code;
 
@@ -19,11 +19,11 @@ const POINTERS: &[&str] = &["Arc", "Rc", "leak", "mpsc"];
 /// The functions that begin a scenario.
 const SCENARIOS: &[&str] = &["break_it", "cases", "referee", "scenario", "task"];
 
-/// Words to refuse; words of which one must occur as well, because the first could be the student's own names; and why.
+/// Words to refuse; words without one of which they do no harm; and why.
 const FORBIDDEN: [(&[&str], &[&str], &str); 8] = [
-    (&["set_hook", "take_hook"], &["panic"], SHARED),
-    (&["set_current_dir"], &["env"], SHARED),
-    (&["strong_count", "weak_count"], POINTERS, SHARED),
+    (&["set_hook", "take_hook"], &[], SHARED),
+    (&["set_current_dir"], &[], SHARED),
+    (&["strong_count", "weak_count"], &[], SHARED),
     (&["try_reserve", "try_reserve_exact"], &[], SHARED),
     // Serde accepts a `Cow` that borrows, and a `HashMap` whose hasher holds anything.
     (&["leak"], &["Cow"], CARRIES),
@@ -48,7 +48,7 @@ const SERDE_ESCAPES: &[&str] = &[
     "with",
 ];
 
-/// What could change inside a `LazyLock`, or in a static beside it. So could everything that begins with `Atomic`.
+/// What could change inside a `LazyLock`, or in a static beside it.
 const CHANGING: &[&str] = &[
     "Arc",
     "Barrier",
@@ -57,7 +57,9 @@ const CHANGING: &[&str] = &[
     "Mutex",
     "OnceLock",
     "RwLock",
+    "atomic",
     "call_once",
+    "call_once_force",
     "mpsc",
 ];
 
@@ -119,6 +121,15 @@ pub fn words(own: &Code, written: &Code) -> Ruling {
     Ok(())
 }
 
+/// All words that the rules look for, and that a student could also choose as names.
+pub fn watched() -> BTreeSet<&'static str> {
+    let forbidden = FORBIDDEN
+        .iter()
+        .flat_map(|(words, company, _)| [*words, *company]);
+    let others = [POINTERS, CHANGING, &["deserialize"]];
+    forbidden.chain(others).flatten().copied().collect()
+}
+
 fn escapes_serde(code: &Code) -> bool {
     let mut end = 0;
     for (at, row) in code.0.windows(3).enumerate() {
@@ -159,7 +170,7 @@ pub fn statics(own: &Code, llvm: &str) -> Ruling {
             .find(|word| ["external", "constant", "global"].contains(word));
         line.starts_with('@') && !line.starts_with("@llvm.") && kind == Some("global")
     };
-    let changes = |word: &String| word.starts_with("Atomic") || CHANGING.contains(&word.as_str());
+    let changes = |word: &String| CHANGING.contains(&word.as_str());
     let only_tables = own.has(&["LazyLock"]) && !own.0.iter().any(changes);
     match only_tables || !llvm.lines().any(can_change) {
         true => Ok(()),
