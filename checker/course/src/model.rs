@@ -1,5 +1,6 @@
 //! A course, after its files have been read and validated.
 
+use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -145,6 +146,17 @@ impl Exercise {
     /// The annotated solution.
     pub fn solution_file(&self) -> PathBuf {
         self.solution.join("src").join("lib.rs")
+    }
+
+    /// The correct designs in `right/`, ordered by name.
+    pub fn other_designs(&self) -> Vec<PathBuf> {
+        let entries = fs::read_dir(self.solution.join("right"))
+            .into_iter()
+            .flatten();
+        let mut files: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
+        files.retain(|file| file.extension().is_some_and(|end| end == "rs"));
+        files.sort();
+        files
     }
 
     /// The stub, in the students' edition.

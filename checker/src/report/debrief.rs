@@ -51,11 +51,7 @@ fn games(exercise: &Exercise) -> Vec<String> {
 
 /// The first design in `right/`, with the first sentence of its documentation.
 fn another_design(root: &Path, exercise: &Exercise) -> Option<Vec<String>> {
-    let entries = fs::read_dir(exercise.solution.join("right")).ok()?;
-    let paths = entries.flatten().map(|entry| entry.path());
-    let path = paths
-        .filter(|path| path.extension().is_some_and(|end| end == "rs"))
-        .min()?;
+    let path = exercise.other_designs().into_iter().next()?;
     let code = fs::read_to_string(&path).ok()?;
     let about: Vec<&str> = code
         .lines()

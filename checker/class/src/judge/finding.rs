@@ -1,0 +1,111 @@
+//! Turns the results of a submission's scenarios into a finding.
+
+use simulator::plan::Fault;
+
+use crate::line::{Finding, Scenario, cut};
+use checker::grading::Graded;
+use checker::grading::outcome::{Crash, Kind, Outcome, ScenarioResult};
+use checker::report::{Next, Report, in_full};
+use course::model::{Course, Exercise};
+use course::text::count;
+
+/// The maximum length of a story, in bytes.
+const STORY: usize = 32 * 1024;
+
+/// The story of an exploration that passes at home, but not in a class.
+pub const STOPPED_EARLY: &str =
+    "  No run broke the promise, but the exploration had to stop early, so it proves
+  less than it does for the course's solution. Your nodes have too many
+  different states, or use too much memory. Remove counters, logs and random
+  numbers that they do not need, until `cargo checker run` reports \"all\" states.";
+
+/// The start of the story of a failure that the student cannot replay.
+pub const ON_HIDDEN_SEEDS: &str =
+    "  This scenario passes on the seeds that you have, but fails on hidden ones.\n\n";
+
+/// The result that decides a scenario.
+pub struct Examined {
+    pub result: ScenarioResult,
+    /// Whether it comes from hidden seeds.
+    pub is_hidden: bool,
+    /// Whether it passed with an exploration that stopped too early.
+    pub is_early: bool,
+}
+
+pub fn found(course: &Course, exercise: &Exercise, examined: &[Examined]) -> Finding {
+    let results: Vec<ScenarioResult> = examined.iter().map(|one| one.result.clone()).collect();
+    // If one scenario has no verdict, the exercise has none, and will be graded again.
+    let unknown = results.iter().find_map(|result| match &result.outcome {
+        Outcome::NoVerdict { reason } => Some(reason.clone()),
+        Outcome::CourseFault { reason } => Some(format!("the suite is at fault: {reason}")),
+        _ => None,
+    });
+    if let Some(reason) = unknown {
+        return Finding::NoVerdict { reason };
+    }
+    let graded = Graded::Ran(results);
+    let report = Report {
+        root: &course.root,
+        exercise,
+        graded: &graded,
+        edition: course.edition,
+        next: Next::Elsewhere,
+    };
+    let scenario = |examined: &Examined| {
+        let result = &examined.result;
+        let (kind, mut told) = match result.outcome.kind() {
+            Kind::Passed if examined.is_early => (Kind::Broken, STOPPED_EARLY.to_owned()),
+            Kind::Passed => (Kind::Passed, String::new()),
+            kind => (kind, cut(in_full(&report, result).join("\n"), STORY)),
+        };
+        let passed = kind == Kind::Passed;
+        if examined.is_hidden && !passed {
+            told.insert_str(0, ON_HIDDEN_SEEDS);
+        }
+        Scenario {
+            test: result.test.clone(),
+            title: result.title.clone(),
+            points: if passed { result.points } else { 0 },
+            possible: result.points,
+            outcome: kind.id().to_owned(),
+            told,
+            counterexample: counterexample(&result.outcome),
+        }
+    };
+    Finding::Ran {
+        scenarios: examined.iter().map(scenario).collect(),
+    }
+}
+
+/// What it takes to break the promise, without the numbers that differ between two runs of the same mistake.
+fn counterexample(outcome: &Outcome) -> Option<String> {
+    let (Outcome::Broken(story) | Outcome::Storm(story) | Outcome::Crashed(Crash::Panicked(story))) =
+        outcome
+    else {
+        return None;
+    };
+    let mut kinds: Vec<&str> = story.plan.faults.iter().map(kind).collect();
+    kinds.sort_unstable();
+    kinds.dedup();
+    let faults = match kinds.is_empty() {
+        true => "no faults".to_owned(),
+        false => kinds.join(", "),
+    };
+    let operations = count(story.operations.len() as u64, &story.operation_noun);
+    Some(format!("{faults}; {operations}"))
+}
+
+/// The kind of a fault, without names of nodes, times and numbers, which differ from run to run.
+fn kind(fault: &Fault) -> &'static str {
+    match fault {
+        Fault::Lose { .. } => "a lost message",
+        Fault::Duplicate { .. } => "a duplicated message",
+        Fault::Delay { .. } => "a late message",
+        Fault::Late { .. } => "a late timer",
+        Fault::Partition { .. } => "a partition",
+        Fault::Crash { .. } => "a crash",
+        Fault::LoseUnsynced { .. } => "an unsynced write that is lost",
+        Fault::Pause { .. } => "a pause",
+        Fault::Skew { .. } => "a skewed clock",
+    }
+}

@@ -1,0 +1,124 @@
+//! Every implementation in the course, right or wrong, gets in a class the verdict that it gets at home.
+//!
+//! `FAULTLINE_EXERCISES` names the exercises, with spaces between them. `all` takes about an hour on two cores.
+#![cfg(target_os = "linux")]
+
+#[path = "../../tests/support/mod.rs"]
+mod support;
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::process::Command;
+
+use assert_cmd::cargo::cargo_bin;
+use authoring::verify::variant::{Kind, Variant};
+use authoring::verify::{self, build, runs};
+use checker::grading::outcome::Outcome;
+use checker::grading::{self, ScenarioResult};
+use class::judge::{ON_HIDDEN_SEEDS, STOPPED_EARLY};
+use class::line::{Finding, Line};
+use course::model::Course;
+
+/// The quickest exercise.
+const USUAL: &str = "between-models";
+
+#[test]
+fn a_class_gets_the_verdicts_that_learners_get() {
+    let course = course::read(&fs::canonicalize(support::root()).unwrap()).unwrap();
+    let chosen = std::env::var("FAULTLINE_EXERCISES").unwrap_or(USUAL.to_owned());
+    let select = |id| course::select(&course, id).unwrap();
+    let exercises: Vec<_> = match chosen.as_str() {
+        "all" => course.exercises().collect(),
+        ids => ids.split(' ').map(select).collect(),
+    };
+    let mut differing = Vec::new();
+    for exercise in exercises {
+        let (_, mut variants) = verify::variants(&course, &[exercise]);
+        variants.retain(|variant| !matches!(variant.kind, Kind::Earlier(_)));
+        let lines = in_a_class(&course, &variants);
+        for (variant, results) in variants.iter().zip(at_home(&course, &variants)) {
+            if let Err(how) = compare(variant, &results, &lines[&variant.package]) {
+                println!("{} differs: {how}", variant.package);
+                differing.push(variant.package.clone());
+            }
+        }
+        println!("{}: {} compared", exercise.id, variants.len());
+    }
+    assert!(differing.is_empty(), "{differing:#?}");
+}
+
+fn at_home(course: &Course, variants: &[Variant]) -> Vec<Vec<ScenarioResult>> {
+    let built = build::build(&verify::workspace(course, variants).unwrap(), variants).unwrap();
+    let settings = runs::settings(course);
+    let ran = runs::side_by_side(variants, &built, |Variant { exercise, .. }, suite| {
+        grading::run_suite(
+            suite,
+            &exercise.folder,
+            &exercise.scenarios,
+            &settings,
+            &|_| {},
+        )
+    });
+    ran.unwrap().into_iter().map(Option::unwrap).collect()
+}
+
+/// The results, by the names of the variants' packages.
+fn in_a_class(course: &Course, variants: &[Variant]) -> BTreeMap<String, Line> {
+    let folder = tempfile::tempdir().unwrap();
+    let path = |name: &str| folder.path().join(name);
+    fs::write(path("secret"), "a secret that is only used in this test").unwrap();
+    let mut grade = Command::new(cargo_bin!("class"));
+    grade.current_dir(&course.root);
+    grade.args([
+        "grade",
+        "--no-cache",
+        "--exercise",
+        &variants[0].exercise.id,
+    ]);
+    grade.arg("--course-secret").arg(path("secret"));
+    grade.arg("--out").arg(path("grades"));
+    for variant in variants {
+        let submission = path(&variant.package);
+        fs::create_dir(&submission).unwrap();
+        fs::write(submission.join("lib.rs"), &variant.code).unwrap();
+        grade.arg(submission);
+    }
+    let output = grade.output().unwrap();
+    let text =
+        fs::read_to_string(path("grades/grades.jsonl")).unwrap_or_else(|_| panic!("{output:?}"));
+    let lines = text.lines().map(|line| serde_json::from_str(line).unwrap());
+    lines
+        .map(|line: Line| (line.student.clone(), line))
+        .collect()
+}
+
+/// A class tries more than a learner does, so wrong code may fail further scenarios there. Its report must then say why.
+fn compare(variant: &Variant, results: &[ScenarioResult], line: &Line) -> Result<(), String> {
+    let Finding::Ran { scenarios } = &line.finding else {
+        return Err(format!("{:?}", line.finding));
+    };
+    if line.is_full() != matches!(variant.kind, Kind::Solution | Kind::Right) {
+        return Err(format!("{} points, {scenarios:?}", line.points));
+    }
+    for (home, class) in results.iter().zip(scenarios) {
+        let is_same = home.outcome.kind().id() == class.outcome;
+        let is_stricter = class.told.starts_with(ON_HIDDEN_SEEDS) || class.told == STOPPED_EARLY;
+        let agrees = match &home.outcome {
+            Outcome::Passed => is_same || is_stricter,
+            Outcome::Broken(story) => {
+                let is_shown = |row: &String| class.told.contains(row.trim());
+                is_same && !is_stricter && story.diagram.iter().all(is_shown)
+            }
+            _ => is_same && !is_stricter,
+        };
+        if !agrees {
+            let kind = home.outcome.kind().id();
+            return Err(format!("{kind} at home, but {class:?}"));
+        }
+        if is_stricter {
+            let why = class.told.lines().next().unwrap_or_default();
+            println!("{} also fails {}:{why}", variant.package, class.test);
+        }
+    }
+    Ok(())
+}
