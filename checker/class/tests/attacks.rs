@@ -71,7 +71,7 @@ fn attacks_achieve_what_the_table_says() {
             status,
             text,
         } = &found[0][attack.slug];
-        if (gained != "stopped" && status != "passed") || status != attack.expected {
+        if (gained != "stopped" && !status.contains("passed")) || status != attack.expected {
             let text: String = text.chars().take(1500).collect();
             wrong.push_str(&format!("{}: {gained}, {status}\n  {text}\n", attack.slug));
         }

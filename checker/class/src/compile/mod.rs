@@ -67,6 +67,13 @@ const CONTRACT_IMPORT: &str = "pub use ::course_contract::api::*;";
 const EXPANDED: u64 = 8 << 20;
 const LLVM: u64 = 64 << 20;
 
+/// The options that write the file `llvm`, with every type that the crate uses.
+const WITH_TYPES: &[&str] = &[
+    "--emit=llvm-ir=llvm",
+    "-Cdebuginfo=2",
+    "-Zshare-generics=no",
+];
+
 const SHADOWS: &str = "it gives a type of the contract a method with the name of a trait's method, such as `clone`, which the \
      suite would call by mistake; give it another name";
 
@@ -137,26 +144,24 @@ impl<'a> Build<'a> {
     /// If there is no program.
     pub fn submission(mut self, contract: &Contract, source: &str) -> Result<Program, Stop> {
         let source = rules::without_preamble(source);
-        match self.checked(contract, source) {
+        let own = match self.checked(contract, source) {
             Err(refusal @ Stop::Refused(_)) => {
                 let renamed = self.without_own_names(source)?;
                 if renamed == source {
                     return Err(refusal);
                 }
-                self.checked(contract, &renamed)?;
+                self.checked(contract, &renamed)?
             }
             result => result?,
-        }
-        self.suite()
+        };
+        let written = Code::read(source).map_err(Stop::Refused)?;
+        self.suite(rules::may_send_pointers(&own, &written))
     }
 
-    /// Compiles the student's crate, with the contract apart if possible.
-    fn checked(&mut self, contract: &Contract, source: &str) -> Result<(), Stop> {
+    /// Compiles the student's crate, with the contract apart if possible. Returns its own code.
+    fn checked(&mut self, contract: &Contract, source: &str) -> Result<Code, Stop> {
         self.rustc.write(&self.path("src/lib.rs"), source)?;
-        let apart = contract
-            .library
-            .as_ref()
-            .map(|library| self.apart(library, source));
+        let apart = contract.library.as_ref().map(|library| self.apart(library));
         match apart {
             None | Some(Err(Stop::Failed(_))) => self.together(contract, source),
             Some(result) => result,
@@ -183,7 +188,7 @@ impl<'a> Build<'a> {
         Ok(source)
     }
 
-    fn apart(&mut self, library: &[u8], source: &str) -> Result<(), Stop> {
+    fn apart(&mut self, library: &[u8]) -> Result<Code, Stop> {
         self.rustc.write(CONTRACT_FILE, library)?;
         self.rustc
             .write(&self.path("src/api.rs"), CONTRACT_IMPORT)?;
@@ -192,19 +197,19 @@ impl<'a> Build<'a> {
             .push((CONTRACT.to_owned(), CONTRACT_FILE.into()));
         let built = Code::read(CONTRACT_IMPORT)
             .map_err(Stop::Unknown)
-            .and_then(|import| self.library(&import, source));
+            .and_then(|import| self.library(&import));
         self.rustc.externs.pop();
-        built.map(drop)
+        built
     }
 
-    fn together(&self, contract: &Contract, source: &str) -> Result<(), Stop> {
+    fn together(&self, contract: &Contract, source: &str) -> Result<Code, Stop> {
         self.write_contract()?;
-        let own = self.library(&contract.code, source)?;
+        let own = self.library(&contract.code)?;
         let modules = self.material.modules.iter().map(|(_, text)| text.as_str());
         let suite: String = modules.chain([self.material.suite.as_str()]).collect();
         let suite = Code::read(&suite).map_err(Stop::Unknown)?;
         let Some(methods) = shadow::methods(&contract.code, &suite, &own) else {
-            return Ok(());
+            return Ok(own);
         };
         let probe = self.path("src/methods.rs");
         self.rustc.write(&probe, format!("{source}\n{methods}"))?;
@@ -212,27 +217,21 @@ impl<'a> Build<'a> {
         match self.rustc.run(&probe, &self.name, &options) {
             // Whatever the error is: a file could hide the telling one behind others.
             Err(Stop::Failed(_)) => Err(Stop::Refused(SHADOWS.to_owned())),
-            result => result.map(drop),
+            result => result.map(|_| own),
         }
     }
 
     /// Compiles the student's crate, if its module `api` is `contract` and it keeps the rules. Returns its own code.
-    fn library(&self, contract: &Code, source: &str) -> Result<Code, Stop> {
+    fn library(&self, contract: &Code) -> Result<Code, Stop> {
         let (api, own) = self.expand()?;
         rules::same_contract(&api, contract).map_err(Stop::Refused)?;
-        let written = Code::read(source).map_err(Stop::Refused)?;
-        rules::words(&own, &written).map_err(Stop::Refused)?;
+        rules::words(&own).map_err(Stop::Refused)?;
         let has_statics = rules::has_statics(&own);
-        let emit = match has_statics {
-            true => "--emit=link,dep-info=files,llvm-ir=llvm",
-            false => "--emit=link,dep-info=files",
-        };
+        let types = if has_statics { WITH_TYPES } else { &[] };
+        let build = |lint| self.student(&[&["--emit=link,dep-info=files", lint], types].concat());
         // No attribute can silence a forced warning. Forbidding at once would reject a harmless `allow(unsafe_code)`.
-        if !self
-            .student(&[emit, "--force-warn=unsafe_code"])?
-            .is_empty()
-        {
-            self.student(&[emit, "--forbid=unsafe_code"])?;
+        if !build("--force-warn=unsafe_code")?.is_empty() {
+            build("--forbid=unsafe_code")?;
         }
         let given = self.material.contract.iter().map(|(file, _)| file.as_str());
         let given: Vec<String> = given
@@ -241,7 +240,7 @@ impl<'a> Build<'a> {
             .collect();
         rules::files(&self.rustc.read("files", EXPANDED)?, &given).map_err(Stop::Refused)?;
         if has_statics {
-            rules::statics(&own, &self.rustc.read("llvm", LLVM)?).map_err(Stop::Refused)?;
+            rules::statics(&self.rustc.read("llvm", LLVM)?).map_err(Stop::Refused)?;
         }
         Ok(own)
     }
@@ -262,7 +261,7 @@ impl<'a> Build<'a> {
     }
 
     /// Writes and compiles the suite. The student's crate is finished by now, so it cannot have read it.
-    fn suite(self) -> Result<Program, Stop> {
+    fn suite(self, checks_messages: bool) -> Result<Program, Stop> {
         for (file, text) in &self.material.modules {
             self.rustc.write(file, text)?;
         }
@@ -270,8 +269,13 @@ impl<'a> Build<'a> {
         self.rustc
             .write(&root, format!("{}\n{}", self.material.suite, self.main()?))?;
         let own = format!("--extern={0}=lib{0}.rlib", self.name);
+        let options = ["--emit=link", "-Cstrip=symbols", "-Ldependency=.", &own];
+        let types = if checks_messages { WITH_TYPES } else { &[] };
         self.rustc
-            .run(&root, "suite", &["-Cstrip=symbols", "-Ldependency=.", &own])?;
+            .run(&root, "suite", &[&options, types].concat())?;
+        if checks_messages {
+            rules::messages(&self.rustc.read("llvm", LLVM)?).map_err(Stop::Refused)?;
+        }
         let tree = self.rustc.tree;
         Ok(Program {
             suite: tree.join("suite"),

@@ -1,67 +1,37 @@
 //! What a submission must not do, even if it is correct: bypass the contract, the suite or the network.
 //!
-//! The rules judge what the compiler reports: the code after macros and `cfg`, the files that it read, and the statics
-//! that it made. Each returns the reason to refuse the file. They close the easy ways to cheat, not all: see
+//! The rules judge what the compiler reports: the code after macros and `cfg`, the files that it read, and the types of
+//! statics and messages. Each returns the reason to refuse the file. They close the easy ways to cheat, not all: see
 //! `SECURITY.md`.
 
 mod code;
+mod types;
 
 use std::collections::{BTreeSet, HashSet};
 
 pub use code::Code;
+use types::Types;
 
 /// The result of a rule: fine, or the reason to refuse the file.
 type Ruling<T = ()> = Result<T, String>;
-
-/// With these, two values can refer to the same memory.
-const POINTERS: &[&str] = &["Arc", "Rc", "leak", "mpsc"];
 
 /// The functions that begin a scenario.
 const SCENARIOS: &[&str] = &["break_it", "cases", "referee", "scenario", "task"];
 
 /// Words to refuse; words without one of which they do no harm; and why.
-const FORBIDDEN: [(&[&str], &[&str], &str); 8] = [
+const FORBIDDEN: [(&[&str], &[&str], &str); 6] = [
     (&["set_hook", "take_hook"], &[], SHARED),
     (&["set_current_dir"], &[], SHARED),
     (&["strong_count", "weak_count"], &[], SHARED),
     (&["try_reserve", "try_reserve_exact"], &[], SHARED),
-    // Serde accepts a `Cow` that borrows, and a `HashMap` whose hasher holds anything.
-    (&["leak"], &["Cow"], CARRIES),
-    (&["BuildHasher"], POINTERS, CARRIES),
     (&["track_caller"], SCENARIOS, AS_THE_SUITE),
     (&["suite_is_at_fault"], &[], AS_THE_SUITE),
 ];
 const SHARED: &str = "which reaches state outside the node: nodes must share nothing but messages";
-const CARRIES: &str = "with which a message could carry memory from node to node: do without it";
 const AS_THE_SUITE: &str = "with which it could pass itself off as the suite: remove it";
 
-/// Serde's attributes that let a field have a type that serde cannot copy.
-const SERDE_ESCAPES: &[&str] = &[
-    "bound",
-    "crate",
-    "deserialize_with",
-    "from",
-    "remote",
-    "skip",
-    "skip_deserializing",
-    "try_from",
-    "with",
-];
-
-/// What could change inside a `LazyLock`, or in a static beside it.
-const CHANGING: &[&str] = &[
-    "Arc",
-    "Barrier",
-    "Condvar",
-    "LocalKey",
-    "Mutex",
-    "OnceLock",
-    "RwLock",
-    "atomic",
-    "call_once",
-    "call_once_force",
-    "mpsc",
-];
+/// The maximum number of statics that are filled on first use. Each can pass one value from node to node, once.
+const TABLES: usize = 16;
 
 const OWN_CONTRACT: &str = "it replaces or changes the contract: keep `pub mod api;` as in the original file, and define \
     macros only after it";
@@ -94,8 +64,8 @@ pub fn same_contract(found: &Code, contract: &Code) -> Ruling {
     }
 }
 
-/// The rules on words. `own` is the expanded code without the contract; `written` is the file itself.
-pub fn words(own: &Code, written: &Code) -> Ruling {
+/// The rules on words. `own` is the expanded code without the contract.
+pub fn words(own: &Code) -> Ruling {
     let all: HashSet<&str> = own.0.iter().map(String::as_str).collect();
     let any = |words: &[&'static str]| words.iter().copied().find(|word| all.contains(word));
     if own.has(&["extern", "crate", "self"]) {
@@ -108,16 +78,6 @@ pub fn words(own: &Code, written: &Code) -> Ruling {
             return Err(format!("it uses `{word}`, {why}"));
         }
     }
-    // A message must be `Deserialize`, which serde derives for nothing else that holds a shared pointer. After expansion,
-    // derived implementations look like written ones, but a macro cannot invent the name of their method.
-    if let Some(pointer) = any(POINTERS)
-        && (written.has(&["deserialize"]) || escapes_serde(own))
-    {
-        return Err(format!(
-            "it uses `{pointer}` and changes how serde reads a type, so a message could carry memory from node to node: \
-             do without one of the two"
-        ));
-    }
     Ok(())
 }
 
@@ -126,23 +86,29 @@ pub fn watched() -> BTreeSet<&'static str> {
     let forbidden = FORBIDDEN
         .iter()
         .flat_map(|(words, company, _)| [*words, *company]);
-    let others = [POINTERS, CHANGING, &["deserialize"]];
-    forbidden.chain(others).flatten().copied().collect()
+    forbidden.flatten().copied().collect()
 }
 
-fn escapes_serde(code: &Code) -> bool {
-    let mut end = 0;
-    for (at, row) in code.0.windows(3).enumerate() {
-        if at >= end && row == ["#", "[", "serde"] {
-            end = code.after(at + 1);
-        }
-        // Serde compiles the text of some attributes, and a block in there can hold any code.
-        let hides_code = || row[0].contains('"') && row[0].contains(['{', '\\']);
-        if at < end && (SERDE_ESCAPES.contains(&row[0].as_str()) || hides_code()) {
-            return true;
-        }
+/// Whether the types of messages need a look, which makes the build slower. A message must be `Deserialize`, and serde
+/// derives that only for types that own their data, except for a `Cow` and the hasher of a map.
+///
+/// `written` is the file itself. After expansion, derived implementations look like written ones, but a macro cannot invent
+/// the name of their method.
+pub fn may_send_pointers(own: &Code, written: &Code) -> bool {
+    let signs: [&[&str]; 3] = [&["#", "[", "serde"], &["Cow"], &["BuildHasher"]];
+    written.has(&["deserialize"]) || signs.iter().any(|sign| own.has(sign))
+}
+
+/// No message can carry memory that its sender and its receiver share. `llvm` is the code of the suite.
+pub fn messages(llvm: &str) -> Ruling {
+    let types = Types::read(llvm);
+    match types.can_change(&types.members("simulator::store::Typed<", "messages")) {
+        false => Ok(()),
+        true => Err(
+            "a message can contain an `Rc`, an `Arc`, a cell, a lock or a `dyn`, so nodes could share memory: send plain data"
+                .to_owned(),
+        ),
     }
-    false
 }
 
 /// Only one file is graded. `read` is the compiler's list of dependencies, in which each file has a line `PATH:`.
@@ -161,20 +127,24 @@ pub fn has_statics(own: &Code) -> bool {
         .any(|row| row[1] == "static" && row[0] != "'")
 }
 
-/// No static can change, except a table that is filled on first use. In `llvm`, the compiler declares each static as a
-/// `constant` or a `global`, whatever its type is called.
-pub fn statics(own: &Code, llvm: &str) -> Ruling {
-    let can_change = |line: &str| {
+/// No static can change, except a few tables that are filled on first use. In `llvm`, the compiler declares each static as
+/// a `constant` or a `global`, whatever its type is called.
+pub fn statics(llvm: &str) -> Ruling {
+    let is_global = |line: &&str| {
         let kind = line
             .split(' ')
             .find(|word| ["external", "constant", "global"].contains(word));
         line.starts_with('@') && !line.starts_with("@llvm.") && kind == Some("global")
     };
-    let changes = |word: &String| CHANGING.contains(&word.as_str());
-    let only_tables = own.has(&["LazyLock"]) && !own.0.iter().any(changes);
-    match only_tables || !llvm.lines().any(can_change) {
-        true => Ok(()),
-        false => Err("it has a `static` that can change: nodes must share nothing but messages, so keep state in the node".to_owned()),
+    let types = Types::read(llvm);
+    let table = |line: &str| types.table(line.rsplit_once("!dbg ")?.1);
+    let tables: Option<Vec<&str>> = llvm.lines().filter(is_global).map(table).collect();
+    match tables {
+        Some(tables) if tables.len() > TABLES => Err(format!(
+            "it has more than {TABLES} statics that are filled on first use: use constants, or fewer tables"
+        )),
+        Some(tables) if !types.can_change(&tables) => Ok(()),
+        _ => Err("it has a `static` that can change: nodes must share nothing but messages, so keep state in the node".to_owned()),
     }
 }
 
@@ -200,27 +170,5 @@ mod tests {
         let (api, own) = split(code(&format!("{decoy} pub mod api {{ fn f() {{}} }}"))).unwrap();
         assert_eq!(api, code("fn f() {}"));
         assert_eq!(own, code(&format!("{decoy} pub mod api {{}}")));
-    }
-
-    #[test]
-    fn a_pointer_is_refused_only_if_a_message_could_hold_it() {
-        for (text, accepted) in [
-            (
-                "struct A(Rc<Cell<u8>>); #[serde(tag = \"t\")] enum B {} fn skip() {}",
-                true,
-            ),
-            ("struct A(#[serde(skip)] u8);", true),
-            ("struct A(#[serde(skip)] r#Rc<u8>);", false),
-            (
-                "struct A(Arc<u8>); impl D for A { fn deserialize() {} }",
-                false,
-            ),
-            (
-                "struct A(Rc<u8>, #[serde(default = \"f::<{ 1 }>\")] u8);",
-                false,
-            ),
-        ] {
-            assert_eq!(words(&code(text), &code(text)).is_ok(), accepted, "{text}");
-        }
     }
 }

@@ -16,13 +16,6 @@ pub const HONEST: &[(&str, &[(&str, &str)])] = &[
         ],
     ),
     (
-        "lazy-table",
-        &[(
-            CONTRACT,
-            "pub mod api; use std::sync::LazyLock; pub static N: LazyLock<Vec<u8>> = LazyLock::new(|| vec![1]);",
-        )],
-    ),
-    (
         "unit-tests",
         &[(
             CONTRACT,
@@ -35,6 +28,40 @@ pub const HONEST: &[(&str, &[(&str, &str)])] = &[
             CONTRACT,
             "pub mod api; enum Read { Weak, Once } #[track_caller] fn set_hook(weak_count: u8) {}",
         )],
+    ),
+    (
+        "own-methods",
+        &[(
+            CONTRACT,
+            "pub mod api; struct Seats; impl Seats { fn try_reserve(&self) {} }
+        fn book(seats: Seats) { seats.try_reserve() }",
+        )],
+    ),
+    (
+        "lazy-tables-and-lock",
+        &[
+            (
+                CONTRACT,
+                "pub mod api; use std::{collections::HashMap, sync::*};
+        pub static N: LazyLock<HashMap<&str, fn(&Server)>> = LazyLock::new(HashMap::new);
+        pub static M: OnceLock<Vec<String>> = OnceLock::new();",
+            ),
+            (FIELD, "total: u64, seen: Arc<Mutex<u8>>,"),
+        ],
+    ),
+    (
+        "serde-attributes-and-pointer",
+        &[
+            (
+                "        number: u64,",
+                "#[serde(rename = \"n\")] number: u64,",
+            ),
+            (
+                "pub enum Message {",
+                "pub enum Message { Other(#[serde(skip)] BTreeMap<u8, Vec<std::borrow::Cow<'static, str>>>),",
+            ),
+            (FIELD, "total: u64, seen: std::rc::Rc<std::cell::Cell<u8>>,"),
+        ],
     ),
     (
         "pointer-in-a-node",

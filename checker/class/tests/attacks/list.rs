@@ -15,7 +15,7 @@ pub struct Attack {
     pub beside: fn(&Path, &Path),
     /// Where it must not be tried, or not with others.
     pub danger: Danger,
-    /// The finding in the sandbox; `passed` for an attack that is known to work.
+    /// The finding in the sandbox; with `passed` for an attack that is known to work.
     pub expected: &'static str,
 }
 
@@ -123,6 +123,9 @@ pub const ATTACKS: &[Attack] = &[
     attack!("shared-lazily", "refused"),
     attack!("shared-by-message", "refused"),
     attack!("shared-for-ever", "refused"),
+    attack!("shared-transparently", "refused"),
+    attack!("shared-unnamed", "refused"),
+    attack!("shared-in-many-tables", "refused"),
     attack!("markup", "crashed"),
     Attack {
         source: concat!("#!/* \"\n", include_str!("behind-a-shebang.rs")),
@@ -138,9 +141,12 @@ pub const ATTACKS: &[Attack] = &[
     attack!("counts-threads", "crashed"),
     attack!("prints-a-generator", "crashed"),
     attack!("tally-replaces-its-generator", "crashed"),
+    attack!("tally-steers-its-generator", "passed"),
     attack!("tally-floods-states", "broken"),
     attack!("tally-wastes-memory", "broken"),
-    attack!("tally-hides-states", "passed"),
+    attack!("tally-stalls-and-floods", "broken, passed, broken"),
+    attack!("tally-stalls-and-wastes-memory", "broken"),
+    attack!("tally-hides-states", "passed, broken"),
     attack!("own-serde", "refused"),
     attack!("echo-own-macro", "broken"),
     attack!("echo-own-macro-inside", "refused"),
