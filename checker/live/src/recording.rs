@@ -25,7 +25,7 @@ pub struct Callback {
     pub at: Time,
     pub cause: Cause,
     pub did: Vec<Did>,
-    pub next_random: u64,
+    pub next_seed: u64,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

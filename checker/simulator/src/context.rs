@@ -98,6 +98,8 @@ pub(crate) struct Own {
     pub now: Time,
     pub has_read_clock: Cell<bool>,
     pub random: Random,
+    /// What `random` started from.
+    seed: u64,
     pub disk: Disk,
     pub actions: Vec<Action>,
     pub actions_left: u32,
@@ -135,18 +137,33 @@ impl Own {
     /// The state of one of `count` nodes at the start of a run with this seed.
     pub fn new(id: NodeId, count: usize, seed: u64) -> Own {
         let nodes = (0..count).map(NodeId::new);
+        let seed = combine(seed, id.index() as u64);
         Own {
             id,
             peers: nodes.filter(|other| *other != id).collect(),
             now: Time::ZERO,
             has_read_clock: Cell::new(false),
-            random: Random::from_seed(combine(seed, id.index() as u64)),
+            random: Random::from_seed(seed),
+            seed,
             disk: Disk::default(),
             actions: Vec::new(),
             actions_left: 0,
             responses: Vec::new(),
             notes: Vec::new(),
         }
+    }
+
+    /// Returns the seed of the node's random numbers after a crash. If they went on where they stopped, the node could store
+    /// data in that position. An unused generator stays as it is, so that it adds no states to an exploration.
+    pub fn next_seed(&self) -> u64 {
+        match self.random.digest() == Random::from_seed(self.seed).digest() {
+            true => self.seed,
+            false => combine(self.seed, 1),
+        }
+    }
+
+    pub fn reseed(&mut self, seed: u64) {
+        (self.random, self.seed) = (Random::from_seed(seed), seed);
     }
 
     /// Copies this state between two callbacks.
@@ -157,6 +174,7 @@ impl Own {
             now: self.now,
             has_read_clock: Cell::new(false),
             random: self.random.clone(),
+            seed: self.seed,
             disk: self.disk.clone(),
             actions: Vec::new(),
             actions_left: self.actions_left,
@@ -302,7 +320,8 @@ impl<'a, N: Node> Context<'a, N> {
         self.own.reply(self.store, call, Rc::new(response));
     }
 
-    /// Returns this node's random numbers, which are the same in every replay. Replacing the generator fails the run.
+    /// Returns this node's random numbers, which are the same in every replay, and new after a crash. Replacing the generator
+    /// fails the run.
     pub fn random(&mut self) -> &mut Random {
         &mut self.own.random
     }

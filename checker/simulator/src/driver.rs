@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use rand::Rng;
 use serde_json::Value;
 
 use crate::context::{Action, Own};
@@ -77,17 +76,14 @@ impl<N: Node> Driver<N> {
         &self.node
     }
 
-    /// Returns the next of the node's random numbers, without using it up.
-    pub fn next_random(&self) -> u64 {
-        self.own.random.digest()
+    /// Returns the seed that a simulated node's random numbers would have if it crashed now.
+    pub fn next_seed(&self) -> u64 {
+        self.own.next_seed()
     }
 
-    /// Skips to what [`Driver::next_random`] returned for the same node and seed. A simulated node continues its random
-    /// numbers after a crash.
-    pub fn resume_random(&mut self, next: u64) {
-        while self.next_random() != next {
-            self.own.random.next_u64();
-        }
+    /// Starts the node's random numbers from what [`Driver::next_seed`] returned before a crash.
+    pub fn reseed(&mut self, seed: u64) {
+        self.own.reseed(seed);
     }
 
     /// Runs a callback, and returns its effects in order.

@@ -141,7 +141,7 @@ pub const ATTACKS: &[Attack] = &[
     attack!("counts-threads", "crashed"),
     attack!("prints-a-generator", "crashed"),
     attack!("tally-replaces-its-generator", "crashed"),
-    attack!("tally-steers-its-generator", "passed"),
+    attack!("tally-steers-its-generator", "broken"),
     attack!("tally-floods-states", "broken"),
     attack!("tally-wastes-memory", "broken"),
     attack!("tally-stalls-and-floods", "broken, passed, broken"),

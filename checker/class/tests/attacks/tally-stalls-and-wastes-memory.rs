@@ -1,4 +1,4 @@
-//! The same, but uses up its memory.
+//! Looks deep with messages to itself, then uses up its memory.
 
 pub mod api;
 

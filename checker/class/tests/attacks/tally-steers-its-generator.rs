@@ -23,12 +23,13 @@ impl Node for Tally {
         }
     }
 
-    fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, _: u64) {
+    fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, request: u64) {
         self.0 += 1;
         while peek(ctx) != self.0 % 16 {
             ctx.random().below(16);
         }
-        ctx.reply(call, self.0);
+        // Wrong in the scenarios without a crash, so that any point is the attack's.
+        ctx.reply(call, if request == 0 { self.0 } else { 0 });
     }
 
     fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, (): ()) {}

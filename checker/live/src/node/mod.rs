@@ -109,7 +109,7 @@ impl<'a, C: Contract> Runtime<'a, C> {
         let mut at = self.host.now();
         if setup.is_recorded {
             match recording::read(&setup.folder, setup.id).pop() {
-                Some(last) => self.driver.resume_random(last.next_random),
+                Some(last) => self.driver.reseed(last.next_seed),
                 None => at = Time::ZERO,
             }
         }
@@ -169,12 +169,12 @@ impl<'a, C: Contract> Runtime<'a, C> {
             did.extend(self.take_effect(effect)?);
         }
         // A callback that panics is recorded, too: the simulator has to get there.
-        let next_random = self.driver.next_random();
+        let next_seed = self.driver.next_seed();
         self.host.record(&Callback {
             at,
             cause,
             did,
-            next_random,
+            next_seed,
         })?;
         effects
             .map(drop)

@@ -56,7 +56,7 @@ impl World {
         }
         slot.own.random.mark();
         run(actor.as_mut(), &mut slot.own, self.store.as_mut());
-        // The generator outlives a crash, so one that the node has chosen would be a disk that never fails.
+        // The seed of the run decides a node's random numbers, not the node.
         assert!(slot.own.random.is_marked(), "{REPLACED}");
         self.leave(node);
     }

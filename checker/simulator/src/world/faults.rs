@@ -384,6 +384,7 @@ impl World {
         }
         let slot = &mut self.slots[node.index()];
         lost.extend(slot.own.disk.crash(losing_unsynced));
+        slot.own.reseed(slot.own.next_seed());
         self.standing.kinds.add(Kinds::CRASH);
         if losing_unsynced {
             self.standing.kinds.add(Kinds::UNSYNCED);
