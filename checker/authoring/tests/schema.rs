@@ -122,7 +122,7 @@ fn samples() -> [Sample; 3] {
         Sample {
             schema: "exercise.json",
             text: read("checker/authoring/templates/node/exercise/exercise.toml")
-                .replace("kind =", "continues = \"counter\"\noptimize = true\nkind =")
+                .replace("kind =", "continues = \"counter\"\nkind =")
                 + "\n[[mistake]]\nid = \"counts-twice\"\nhint = \"Who has answered?\"\n",
             accepts: |source| exercise::parse(source).is_ok(),
             bound: &[],

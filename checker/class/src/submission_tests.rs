@@ -19,7 +19,6 @@ fn exercise(id: &str) -> Exercise {
         summary: String::new(),
         kind: Kind::Node,
         minutes: 40,
-        optimize: false,
         continues: None,
         page: None,
         scenarios: Vec::new(),

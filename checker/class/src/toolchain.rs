@@ -180,7 +180,6 @@ impl Toolchain {
             add(&scenario.test, scenario.points.to_string().as_bytes());
             add(&scenario.title, scenario.hint.as_bytes());
         }
-        add("optimize", &[exercise.optimize.into()]);
         add("manifest", manifest.to_string().as_bytes());
         add(
             "lock",

@@ -57,11 +57,6 @@ pub static EXERCISE: Form = Form {
             Value::Like("^[^:\\\\]+\\.md$"),
             "Its page, relative to `book/src`: \"why-distribute/request-reply.md\".",
         ),
-        optional(
-            "optimize",
-            Value::Flag,
-            "Whether `grade` optimizes submissions. It pays off if the suite takes longer to run than to build.",
-        ),
         required(
             "scenario",
             Value::Tables(1, &SCENARIO),
@@ -134,8 +129,6 @@ pub struct ExerciseManifest {
     pub continues: Option<At<String>>,
     /// Its page, relative to `book/src`.
     pub page: Option<PathBuf>,
-    /// Whether `grade` optimizes submissions.
-    pub optimize: bool,
     /// The scenarios, each with the place where its test is named.
     pub scenarios: Vec<At<Scenario>>,
     /// Mistakes that have their own hints.
@@ -158,7 +151,6 @@ pub fn parse(source: &Source) -> Result<ExerciseManifest, Vec<Problem>> {
             .has("continues")
             .then(|| check_id(top, "an exercise", top.optional_text("continues")?));
         let page = page(top);
-        let optimize = top.optional_flag("optimize");
         let scenarios = top.tables("scenario", "[[scenario]]", Keys::Of(&SCENARIO), scenario);
         if !top.has("scenario") {
             let problem = Problem::new(Code::MissingKey, "the exercise has no scenarios");
@@ -180,7 +172,6 @@ pub fn parse(source: &Source) -> Result<ExerciseManifest, Vec<Problem>> {
             minutes: u32::try_from(minutes?.0).unwrap_or(u32::MAX),
             continues: continues.map_or(Some(None), |id| id.map(Some))?,
             page: page?,
-            optimize: optimize.is_some_and(|(flag, _)| flag),
             scenarios,
             mistakes: mistakes.into_iter().map(|(mistake, _)| mistake).collect(),
             hints: hints?,

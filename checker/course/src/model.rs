@@ -69,8 +69,6 @@ pub struct Exercise {
     pub kind: Kind,
     /// Roughly how many minutes it takes.
     pub minutes: u32,
-    /// Whether `grade` optimizes submissions.
-    pub optimize: bool,
     /// The id of the earlier exercise that it continues.
     pub continues: Option<String>,
     /// Its page in the book, relative to `book/src`.

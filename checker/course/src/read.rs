@@ -358,7 +358,6 @@ fn exercise(root: &Path, chapter: &str, id: &str, manifest: ExerciseManifest) ->
         summary: manifest.summary,
         kind: manifest.kind,
         minutes: manifest.minutes,
-        optimize: manifest.optimize,
         continues: manifest.continues.map(|(id, _)| id),
         page: manifest.page,
         scenarios: manifest

@@ -392,7 +392,6 @@ mod tests {
             summary: String::new(),
             kind: Kind::Node,
             minutes: 10,
-            optimize: false,
             continues: None,
             page: None,
             scenarios: vec![

@@ -41,7 +41,6 @@ fn exercise(kind: Kind) -> Exercise {
         summary: "Keep copies of a value on several nodes.".to_owned(),
         kind,
         minutes: 60,
-        optimize: false,
         continues: None,
         page: None,
         scenarios: scenarios.into(),

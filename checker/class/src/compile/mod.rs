@@ -102,7 +102,7 @@ impl<'a> Build<'a> {
                 externs,
                 tree,
                 level,
-                is_optimized: exercise.optimize,
+                is_optimized: false,
             },
             exercise,
             material,

@@ -46,8 +46,14 @@ const OPTIONS: [&str; 11] = [
     "--error-format=human",
 ];
 
-/// The options of a quick build. Inlining the smallest functions leaves less code to generate.
-const QUICK: &[&str] = &["-Copt-level=0", "-Zinline-mir", "-Zmir-opt-level=2"];
+/// The options of a quick build. It inlines small functions and keeps values in registers, which gives most of the speed of
+/// an optimized build for a fraction of its time.
+const QUICK: &[&str] = &[
+    "-Copt-level=0",
+    "-Zinline-mir",
+    "-Zmir-opt-level=2",
+    "-Cpasses=function(sroa),cgscc(inline,function(sroa,early-cse,simplifycfg)),globaldce",
+];
 
 /// The options of an optimized build, as learners make it.
 const OPTIMIZED: &[&str] = &["-Copt-level=1"];

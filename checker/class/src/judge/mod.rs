@@ -152,10 +152,10 @@ impl Desk<'_> {
         };
         let tree = scratch(self.course)?;
         let finding = self.try_with(self.build(task, &tree), task, student, source)?;
-        if task.exercise.optimize || !matches!(finding, Finding::NoVerdict { .. }) {
+        if !matches!(finding, Finding::NoVerdict { .. }) {
             return Ok(finding);
         }
-        // Without optimization, honest code can be so slow that it seems stuck.
+        // In a quick build, honest code can be so slow that it seems stuck.
         let tree = scratch(self.course)?;
         self.try_with(self.build(task, &tree).optimized(), task, student, source)
     }
