@@ -1,5 +1,7 @@
 //! Describes faults and operations in words.
 
+use std::collections::BTreeMap;
+
 use crate::fingerprint::fingerprint;
 use crate::label::label;
 use crate::plan::{Fault, MessageKey, TimerKey};
@@ -11,8 +13,8 @@ use crate::{NodeId, Time};
 pub(crate) struct Names<'a> {
     pub nodes: &'a [String],
     pub trace: Option<&'a Trace>,
-    /// The keys of the messages in the trace.
-    pub keys: &'a [(MessageKey, u32)],
+    /// The places of messages in the trace. A flood leaves too many faults and keys to search a list for each.
+    pub keys: BTreeMap<MessageKey, u32>,
 }
 
 impl Names<'_> {
@@ -28,8 +30,7 @@ impl Names<'_> {
     }
 
     fn message(&self, key: MessageKey) -> Option<&TraceMessage> {
-        let (_, index) = self.keys.iter().find(|(candidate, _)| *candidate == key)?;
-        self.trace?.messages.get(*index as usize)
+        self.trace?.messages.get(*self.keys.get(&key)? as usize)
     }
 
     /// Returns when a timer with this key first fired, and its label.

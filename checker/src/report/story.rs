@@ -64,8 +64,8 @@ pub fn told(exercise: &Exercise, story: &Story, told: Told, next: Next) -> Vec<S
     lines.push(String::new());
     let (faults, operations) = (story.faults.len(), story.operations.len());
     lines.extend(paragraph(&lead_in(story, exercise.kind != Kind::Function)));
-    let all = story.faults.iter().chain(&story.operations).enumerate();
-    lines.extend(all.flat_map(|(index, text)| item(index + 1, faults + operations, text)));
+    lines.extend(list(&story.faults, 1, faults + operations));
+    lines.extend(list(&story.operations, faults + 1, faults + operations));
     if !story.diagram.is_empty() {
         lines.push(String::new());
         lines.extend(
@@ -75,6 +75,15 @@ pub fn told(exercise: &Exercise, story: &Story, told: Told, next: Next) -> Vec<S
         );
     }
     lines
+}
+
+/// Numbers `texts` from `first` on, in a list that ends with `last`. A flood can leave thousands, which nobody reads.
+fn list(texts: &[String], first: usize, last: usize) -> Vec<String> {
+    const MOST: usize = 30;
+    let shown = texts.iter().take(MOST).zip(first..);
+    let items = shown.flat_map(|(text, number)| item(number, last, text));
+    let more = (texts.len() > MOST).then(|| format!("    … and {} more", texts.len() - MOST));
+    items.chain(more).collect()
 }
 
 /// The indentation of a diagram.
@@ -114,6 +123,12 @@ mod tests {
         let text = std::fs::read_to_string(file).unwrap();
         let value: serde_json::Value = serde_json::from_str(&text).unwrap();
         serde_json::from_value(value["story"].clone()).unwrap()
+    }
+
+    #[test]
+    fn a_long_list_is_cut_short() {
+        let lines = list(&vec!["a fault".to_owned(); 100], 1, 102);
+        assert_eq!(lines[29..], ["     30. a fault", "    … and 70 more"]);
     }
 
     #[test]

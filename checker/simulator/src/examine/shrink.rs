@@ -14,6 +14,7 @@ use crate::record::Run;
 /// The maximum number of runs for shrinking.
 const BUDGET: u64 = 4_000;
 /// The maximum number of events in these runs. One run that floods the network for ten minutes has millions.
+/// A planned fault costs about as much as an event, so it counts as one.
 const EVENTS: u64 = 30_000_000;
 
 /// With this many faults or fewer, it is not worth moving operations to remove more.
@@ -73,6 +74,10 @@ pub(crate) fn shrink(inquiry: &mut Inquiry<'_>, run: Run, input: Input, goal: Go
         let before = best.len();
         best = shrinker.fewer_faults(best);
         best = shrinker.fewer_operations(best);
+        if shrinker.is_spent() {
+            // Even without runs, going through the faults of a flood one by one would take minutes.
+            return best.input();
+        }
         if best.len() == before {
             break;
         }
@@ -118,11 +123,18 @@ struct Shrinker<'a, 'b> {
 }
 
 impl Shrinker<'_, '_> {
+    fn is_spent(&self) -> bool {
+        self.left == 0 || self.inquiry.effort.events > self.last_event
+    }
+
     fn reaches(&mut self, candidate: &Candidate) -> bool {
-        if self.left == 0 || self.inquiry.effort.events > self.last_event {
+        if self.is_spent() {
             return false;
         }
         self.left -= 1;
+        self.last_event = self
+            .last_event
+            .saturating_sub(candidate.faults.len() as u64);
         self.inquiry.effort.shrinks += 1;
         let outcome = self
             .inquiry
@@ -132,9 +144,11 @@ impl Shrinker<'_, '_> {
 
     fn fewer_faults(&mut self, best: Candidate) -> Candidate {
         let faults = ddmin(best.faults.clone(), |faults| {
-            self.reaches(&Candidate {
-                faults: faults.to_vec(),
-                ..best.clone()
+            (!self.is_spent()).then(|| {
+                self.reaches(&Candidate {
+                    faults: faults.to_vec(),
+                    ..best.clone()
+                })
             })
         });
         Candidate { faults, ..best }
@@ -142,9 +156,11 @@ impl Shrinker<'_, '_> {
 
     fn fewer_operations(&mut self, best: Candidate) -> Candidate {
         let operations = ddmin(best.operations.clone(), |operations| {
-            self.reaches(&Candidate {
-                operations: operations.to_vec(),
-                ..best.clone()
+            (!self.is_spent()).then(|| {
+                self.reaches(&Candidate {
+                    operations: operations.to_vec(),
+                    ..best.clone()
+                })
             })
         });
         Candidate { operations, ..best }
@@ -245,8 +261,9 @@ impl Shrinker<'_, '_> {
 }
 
 /// Returns a minimal sublist, in order, for which `fails` still holds: no single element can be removed from it.
-fn ddmin<T: Clone>(mut items: Vec<T>, mut fails: impl FnMut(&[T]) -> bool) -> Vec<T> {
-    if items.is_empty() || fails(&[]) {
+/// If `fails` returns `None`, the search ends with the smallest list so far.
+fn ddmin<T: Clone>(mut items: Vec<T>, mut fails: impl FnMut(&[T]) -> Option<bool>) -> Vec<T> {
+    if items.is_empty() || fails(&[]) == Some(true) {
         return Vec::new();
     }
     let mut pieces = 2;
@@ -259,10 +276,12 @@ fn ddmin<T: Clone>(mut items: Vec<T>, mut fails: impl FnMut(&[T]) -> bool) -> Ve
                 .chain(&items[end..])
                 .cloned()
                 .collect();
-            fails(&rest).then_some(rest)
+            let fails = fails(&rest);
+            (fails != Some(false)).then_some((fails, rest))
         });
         match without {
-            Some(rest) => {
+            Some((None, _)) => break,
+            Some((Some(_), rest)) => {
                 items = rest;
                 pieces = (pieces - 1).max(2);
             }
@@ -283,7 +302,7 @@ mod tests {
         let mut runs = 0;
         let left = ddmin((0..100).collect(), |items: &[i32]| {
             runs += 1;
-            needed.iter().all(|needed| items.contains(needed))
+            Some(needed.iter().all(|needed| items.contains(needed)))
         });
         assert_eq!(left, needed);
         assert!(runs < 100, "{runs} runs");
@@ -291,6 +310,13 @@ mod tests {
 
     #[test]
     fn ddmin_finds_that_nothing_is_needed() {
-        assert_eq!(ddmin(vec![1, 2, 3], |_| true), Vec::<i32>::new());
+        assert_eq!(ddmin(vec![1, 2, 3], |_| Some(true)), Vec::<i32>::new());
+    }
+
+    #[test]
+    fn ddmin_ends_when_it_gets_no_more_runs() {
+        let mut answers = vec![None, Some(true), Some(false)];
+        let left = ddmin((0..8).collect(), |_: &[i32]| answers.pop().unwrap());
+        assert_eq!(left, [4, 5, 6, 7]);
     }
 }

@@ -36,7 +36,7 @@ pub(crate) fn tell(finding: Finding<'_>) -> Story {
     let names = Names {
         nodes: &settings.names,
         trace: traced.trace.as_ref(),
-        keys: &traced.keys,
+        keys: traced.keys.iter().copied().collect(),
     };
     let is_felt = |fault: &&Fault| names.is_felt(fault);
     let mut in_order: Vec<&Fault> = planned.iter().filter(is_felt).collect();
