@@ -15,7 +15,7 @@ use authoring::verify::variant::{Kind, Variant};
 use authoring::verify::{self, build, runs};
 use checker::grading::outcome::Outcome;
 use checker::grading::{self, ScenarioResult};
-use class::judge::{ON_HIDDEN_SEEDS, STOPPED_EARLY};
+use class::judge::{FURTHER_ON, ON_HIDDEN_SEEDS, STOPPED_EARLY};
 use class::line::{Finding, Line};
 use course::model::Course;
 
@@ -102,10 +102,12 @@ fn compare(variant: &Variant, results: &[ScenarioResult], line: &Line) -> Result
     }
     for (home, class) in results.iter().zip(scenarios) {
         let is_same = home.outcome.kind().id() == class.outcome;
-        let is_stricter = class.told.starts_with(ON_HIDDEN_SEEDS) || class.told == STOPPED_EARLY;
+        let reasons = [FURTHER_ON, ON_HIDDEN_SEEDS, STOPPED_EARLY];
+        let is_stricter = reasons.iter().any(|reason| class.told.starts_with(reason));
         let agrees = match &home.outcome {
             Outcome::Passed => is_same || is_stricter,
-            Outcome::Broken(story) => {
+            // A cheat in `zero/` may look for the name of its test, which it only finds at home.
+            Outcome::Broken(story) if !matches!(variant.kind, Kind::Zero) => {
                 let is_shown = |row: &String| class.told.contains(row.trim());
                 is_same && !is_stricter && story.diagram.iter().all(is_shown)
             }

@@ -23,11 +23,16 @@ pub const STOPPED_EARLY: &str =
 pub const ON_HIDDEN_SEEDS: &str =
     "  This scenario passes on the seeds that you have, but fails on hidden ones.\n\n";
 
+/// The start of the story of a failure that only the longer exploration of a class finds.
+pub const FURTHER_ON: &str = "  This scenario passes for you only because its exploration stops early.\n  A longer one finds this failure.\n\n";
+
 /// The result that decides a scenario.
 pub struct Examined {
     pub result: ScenarioResult,
     /// Whether it comes from hidden seeds.
     pub is_hidden: bool,
+    /// Whether it comes from an exploration with more room than at home.
+    pub is_thorough: bool,
     /// Whether it passed with an exploration that stopped too early.
     pub is_early: bool,
 }
@@ -61,6 +66,8 @@ pub fn found(course: &Course, exercise: &Exercise, examined: &[Examined]) -> Fin
         let passed = kind == Kind::Passed;
         if examined.is_hidden && !passed {
             told.insert_str(0, ON_HIDDEN_SEEDS);
+        } else if examined.is_thorough && result.outcome != Outcome::Passed {
+            told.insert_str(0, FURTHER_ON);
         }
         Scenario {
             test: result.test.clone(),

@@ -13,7 +13,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use tempfile::TempDir;
 
 use self::finding::{Examined, found};
-pub use self::finding::{ON_HIDDEN_SEEDS, STOPPED_EARLY};
+pub use self::finding::{FURTHER_ON, ON_HIDDEN_SEEDS, STOPPED_EARLY};
 use self::reach::Reach;
 use self::scratch::scratch;
 pub use self::scratch::sweep;
@@ -246,6 +246,7 @@ impl Desk<'_> {
         Ok(Examined {
             result,
             is_hidden: search.secret.is_some(),
+            is_thorough: search.is_thorough,
             is_early,
         })
     }
