@@ -1,6 +1,6 @@
 //! Every implementation in the course, right or wrong, gets in a class the verdict that it gets at home.
 //!
-//! `FAULTLINE_EXERCISES` names the exercises, with spaces between them. `all` takes about an hour on two cores.
+//! `FAULTLINE_EXERCISES` names the exercises, with spaces between them. `all` takes over an hour on two cores.
 #![cfg(target_os = "linux")]
 
 #[path = "../../tests/support/mod.rs"]
