@@ -108,13 +108,18 @@ impl Changes {
                 },
                 () = sleep_until(wake) => {}
             }
-            self.settled = None;
+            let settled = self.settled.take().is_some();
             self.look = Instant::now() + self.period;
             let now = Contents::of(&self.folder);
-            if now != self.seen {
+            if now == self.seen {
+                continue;
+            }
+            if settled {
                 self.seen = now;
                 return;
             }
+            // A periodic check can fall in the middle of a save, when the file is empty.
+            self.settled = Some(Instant::now() + SETTLING);
         }
     }
 }
@@ -131,13 +136,16 @@ fn is_a_change(kind: EventKind) -> bool {
 mod tests {
     use super::*;
 
-    /// Runs `act`, then waits for a change.
-    fn change_after(folder: &Path, act: impl FnOnce()) {
-        let runtime = tokio::runtime::Builder::new_current_thread()
+    fn runtime() -> tokio::runtime::Runtime {
+        tokio::runtime::Builder::new_current_thread()
             .enable_all()
             .build()
-            .unwrap();
-        runtime.block_on(async {
+            .unwrap()
+    }
+
+    /// Runs `act`, then waits for a change.
+    fn change_after(folder: &Path, act: impl FnOnce()) {
+        runtime().block_on(async {
             let mut changes = Changes::in_folder(folder);
             act();
             changes.next().await;
@@ -157,6 +165,28 @@ mod tests {
             fs::rename(&new, &file).unwrap();
         });
         change_after(folder.path(), || fs::remove_file(&file).unwrap());
+    }
+
+    #[test]
+    fn a_check_in_the_middle_of_a_save_waits_for_its_end() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("lib.rs");
+        fs::write(&file, "one").unwrap();
+        runtime().block_on(async {
+            let mut changes = Changes::in_folder(folder.path());
+            changes._watcher = None;
+            changes.look = Instant::now();
+            fs::write(&file, "").unwrap();
+            // The order of the timers decides this, not the speed of the machine.
+            tokio::select! {
+                biased;
+                () = sleep_until(Instant::now() + SETTLING / 2) => {}
+                () = changes.next() => panic!("half a save counts as a change"),
+            }
+            fs::write(&file, "two").unwrap();
+            changes.next().await;
+            assert_eq!(changes.seen, Contents::of(folder.path()));
+        });
     }
 
     #[test]

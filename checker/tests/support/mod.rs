@@ -134,11 +134,14 @@ impl Course {
         self
     }
 
-    /// Replaces a text in a file, which must be there.
+    /// Replaces a text in a file, which must be there. A watcher never sees half of the change, however slow the disk.
     pub fn replace(&self, name: &str, old: &str, new: &str) -> &Course {
         let text = self.read(name);
         assert!(text.contains(old), "{name} has no {old:?}");
-        self.write(name, text.replacen(old, new, 1))
+        let draft = self.path(name).with_file_name(".draft");
+        fs::write(&draft, text.replacen(old, new, 1)).unwrap();
+        fs::rename(draft, self.path(name)).unwrap();
+        self
     }
 
     /// Removes a file or folder.
