@@ -154,6 +154,9 @@ pub struct Difference {
     pub second: String,
 }
 
+/// The most faults that a reader can follow in one story.
+pub const READABLE_FAULTS: usize = 6;
+
 /// The story of a broken promise: the smallest failing run. Its `Display` tells it in plain text.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]

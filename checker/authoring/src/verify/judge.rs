@@ -1,6 +1,6 @@
 //! Judges each kind of variant by what it must do.
 
-use simulator::record::{Effort, Story};
+use simulator::record::{Effort, READABLE_FAULTS, Story};
 
 use super::check::{Line, failed, line};
 use super::runs::{Fresh, Observed};
@@ -10,8 +10,7 @@ use checker::grading::outcome::{Crash, Outcome};
 use checker::grading::{ScenarioResult, ScenarioRun};
 use course::text::count;
 
-/// The maximum number of faults and operations in a counterexample from which a reader can still learn.
-const FAULTS: usize = 6;
+/// The maximum number of operations in a counterexample from which a reader can still learn.
 const OPERATIONS: usize = 6;
 /// How many lines of the compiler's messages to show.
 const MESSAGE_LINES: usize = 24;
@@ -139,9 +138,9 @@ fn wrong(observed: &Observed) -> (Vec<String>, String) {
         match caught(&run.result.outcome) {
             Caught::With(story) => {
                 let (faults, operations) = (story.faults.len(), story.operations.len());
-                if faults > FAULTS || operations > OPERATIONS {
+                if faults > READABLE_FAULTS || operations > OPERATIONS {
                     reasons.push(format!(
-                        "the counterexample of `{}` has {} and {}, but readers can follow at most {FAULTS} and {OPERATIONS}",
+                        "the counterexample of `{}` has {} and {}, but readers can follow at most {READABLE_FAULTS} and {OPERATIONS}",
                         run.result.test,
                         count(faults as u64, "fault"),
                         count(operations as u64, "operation")

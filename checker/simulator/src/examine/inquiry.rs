@@ -11,7 +11,7 @@ use super::shrink::{Goal, shrink};
 use super::tell::{Finding, tell};
 use crate::faults::Eventful;
 use crate::plan::Plan;
-use crate::record::{Effort, Explored, Extent, Line, Place, Run, Verdict};
+use crate::record::{Effort, Explored, Extent, Line, Place, READABLE_FAULTS, Run, Verdict};
 use crate::salt::Salt;
 use crate::world::{Journal, Kinds};
 
@@ -44,6 +44,10 @@ const REPEATED: u64 = 8;
 
 /// At least half this many runs must have been impossible to judge before the suite counts as faulty.
 const PATIENCE: usize = 16;
+
+/// The search for a story with fewer faults ends after this many other failing runs, or this many events.
+const OTHER_FAILURES: usize = 3;
+const OTHER_EVENTS: u64 = 3_000_000;
 
 /// An examination in progress. It counts its runs and reports on them.
 pub(crate) struct Inquiry<'a> {
@@ -137,7 +141,8 @@ impl Inquiry<'_> {
             Which::All { .. } | Which::UntilFound | Which::Thorough => search(self, seeds),
         };
         match ending {
-            Err(Stop::Failed(found)) => self.judge(*found),
+            Err(Stop::Failed(found)) if matches!(which, Which::Seed(_)) => self.judge(*found),
+            Err(Stop::Failed(found)) => self.judge_simplest(*found, seeds),
             Err(Stop::Differed(run, input)) => determinism::explain(self, run, &input),
             Ok(()) if matches!(which, Which::Seed(_)) => self.one_passed(),
             Ok(()) => self.sum_up(),
@@ -318,6 +323,40 @@ impl Inquiry<'_> {
         let goal = Goal::Failure(found.failure.cause.clone());
         let input = shrink(self, found.run, found.input, goal);
         self.tell(Found { input, ..found })
+    }
+
+    /// Judges a failure that the search found. If a random run still needs many faults after shrinking, later seeds are
+    /// tried: shrinking only removes, so it cannot find a simpler way to the same failure.
+    fn judge_simplest(&mut self, found: Found, seeds: u64) -> Verdict {
+        let Run::Seed { seed: first, .. } = found.run else {
+            return self.judge(found);
+        };
+        let faults = |verdict: &Verdict| match verdict {
+            Verdict::Broken(story) | Verdict::Crashed(story) => Some(story.faults.len()),
+            _ => None,
+        };
+        let cause = found.failure.cause.clone();
+        let last_event = self.effort.events + OTHER_EVENTS;
+        let mut best = self.judge(found);
+        let mut left = if self.shrinks { OTHER_FAILURES } else { 0 };
+        for seed in first + 1..=seeds {
+            let Some(fewest) = faults(&best).filter(|faults| *faults > READABLE_FAULTS) else {
+                break;
+            };
+            if left == 0 || self.effort.events > last_event {
+                break;
+            }
+            if let Err(Stop::Failed(other)) = self.try_seed(seed, seeds)
+                && other.failure.cause == cause
+            {
+                left -= 1;
+                let other = self.judge(*other);
+                if faults(&other).is_some_and(|faults| faults < fewest) {
+                    best = other;
+                }
+            }
+        }
+        best
     }
 
     /// Repeats the shrunk run, this time with a trace.
