@@ -40,7 +40,7 @@ const OWN_CONTRACT: &str = "it replaces or changes the contract: keep `pub mod a
 pub fn without_preamble(source: &str) -> &str {
     let source = source.trim_start_matches('\u{feff}');
     match source.strip_prefix("#!") {
-        Some(rest) if !rest.trim_start_matches(' ').starts_with('[') => {
+        Some(rest) if !rest.trim_ascii_start().starts_with('[') => {
             &rest[rest.find('\n').unwrap_or(rest.len())..]
         }
         _ => source,
@@ -161,6 +161,7 @@ mod tests {
         assert!(Code::read("fn f( {").is_err());
         assert_eq!(without_preamble("\u{feff}#!/* \"\ncode"), "\ncode");
         assert_eq!(without_preamble("#![allow(unused)]"), "#![allow(unused)]");
+        assert_eq!(without_preamble("#!\n[no_std]"), "#!\n[no_std]");
     }
 
     #[test]
