@@ -108,13 +108,13 @@ impl Changes {
                 },
                 () = sleep_until(wake) => {}
             }
-            let settled = self.settled.take().is_some();
+            let has_settled = self.settled.take().is_some();
             self.look = Instant::now() + self.period;
             let now = Contents::of(&self.folder);
             if now == self.seen {
                 continue;
             }
-            if settled {
+            if has_settled {
                 self.seen = now;
                 return;
             }

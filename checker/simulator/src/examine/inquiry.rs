@@ -325,8 +325,8 @@ impl Inquiry<'_> {
         self.tell(Found { input, ..found })
     }
 
-    /// Judges a failure that the search found. If a random run still needs many faults after shrinking, later seeds are
-    /// tried: shrinking only removes, so it cannot find a simpler way to the same failure.
+    /// Judges a failure that the search found. If a random run still needs many faults after shrinking, tries later seeds:
+    /// shrinking simplifies one run, and cannot find another way to the same failure.
     fn judge_simplest(&mut self, found: Found, seeds: u64) -> Verdict {
         let Run::Seed { seed: first, .. } = found.run else {
             return self.judge(found);
