@@ -6,6 +6,7 @@
 
 mod calls;
 mod causal;
+mod deprecated;
 mod error;
 mod relation;
 mod session;

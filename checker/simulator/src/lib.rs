@@ -58,10 +58,13 @@ mod call;
 mod cases;
 mod context;
 mod cut;
+mod deprecated;
 pub mod diagram;
 mod disk;
 pub mod driver;
 mod examine;
+#[doc(hidden)]
+pub mod example;
 mod fault;
 mod faults;
 mod fingerprint;

@@ -64,6 +64,7 @@ pub fn scenario<N: Node>(make: impl Fn(NodeId) -> N + 'static) -> Scenario<N> {
         always: Vec::new(),
         witnesses: Vec::new(),
         explored: None,
+        after_check: None,
     }
 }
 
@@ -125,6 +126,8 @@ pub struct Scenario<N: Node> {
     always: Vec<Always<N>>,
     witnesses: Vec<Witness<N>>,
     explored: Option<(Scope, Copying)>,
+    /// Judges each run that the suite's own check has accepted.
+    pub(crate) after_check: Option<Check<N>>,
 }
 
 type Draw<N> = Box<dyn Fn(&mut Workload<<N as Node>::Request>)>;
@@ -286,7 +289,13 @@ impl<N: Node> Scenario<N> {
             always: self.always.into(),
             witnesses: self.witnesses,
             explored: self.explored,
-            check: Box::new(check),
+            check: match self.after_check {
+                None => Box::new(check),
+                Some(after) => Box::new(move |sim| {
+                    check(sim);
+                    after(sim);
+                }),
+            },
         }
     }
 }

@@ -40,6 +40,16 @@ impl World {
         };
     }
 
+    /// Returns the length of each node's `Debug` text plus the size of its disk. A node that is down has only its disk.
+    pub fn printed_sizes(&self) -> Vec<usize> {
+        self.inspected.set(true);
+        let size = |slot: &Slot| {
+            let memory = slot.actor.as_ref().map_or(0, |actor| actor.debug().len());
+            memory + slot.own.disk.size()
+        };
+        self.slots.iter().map(size).collect()
+    }
+
     /// Returns the size of each node's state in bytes: the memory that it has allocated, and its disk. The memory is
     /// measured by dropping the node, so this ends the run.
     pub fn weigh(&mut self) -> Vec<usize> {

@@ -265,7 +265,7 @@ impl World {
     }
 
     /// Sets a node's clock wrong.
-    fn skew(&mut self, node: NodeId, offset: i64, drift: i32) {
+    pub fn skew(&mut self, node: NodeId, offset: i64, drift: i32) {
         let slot = &mut self.slots[node.index()];
         slot.clock.offset = offset;
         slot.clock.drift = drift;
