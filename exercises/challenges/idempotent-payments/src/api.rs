@@ -245,3 +245,9 @@ impl Bank {
         outcome
     }
 }
+
+impl Bank {
+    /// Another name for [`Bank::INITIAL_BALANCE`].
+    #[deprecated(note = "use `INITIAL_BALANCE`")]
+    pub const AT_FIRST: u64 = Bank::INITIAL_BALANCE;
+}

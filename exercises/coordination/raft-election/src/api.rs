@@ -29,7 +29,7 @@ use serde::{Deserialize, Serialize};
 use simulator::NodeId;
 
 /// A request that a client can send to any node.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Request {
     /// Who leads in a term greater than `after`? The node answers once it knows such a leader, which can be the node itself.
     /// That can be at once or later. A client that finds the leader of term 3 down asks again with `after: 3`.
@@ -40,7 +40,7 @@ pub enum Request {
 }
 
 /// How a node answers.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Response {
     /// `leader` became the leader of `term`.
     Leader {

@@ -49,3 +49,7 @@ pub enum Response {
     /// Exactly these nodes are on the list.
     Members(BTreeSet<NodeId>),
 }
+
+/// Another name for [`MESSAGES_PER_SECOND`].
+#[deprecated(note = "use `MESSAGES_PER_SECOND`")]
+pub const MESSAGES_A_SECOND: u64 = MESSAGES_PER_SECOND;

@@ -60,3 +60,7 @@ pub enum Response {
     /// Exactly these.
     Suspects(BTreeSet<NodeId>),
 }
+
+/// Another name for [`MESSAGES_PER_SECOND`].
+#[deprecated(note = "use `MESSAGES_PER_SECOND`")]
+pub const MESSAGES_A_SECOND: u64 = MESSAGES_PER_SECOND;
