@@ -13,6 +13,7 @@ pub mod files;
 pub mod grading;
 pub mod linked;
 pub mod opener;
+pub mod outdated;
 pub mod plan;
 pub mod processes;
 pub mod program;

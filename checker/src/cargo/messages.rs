@@ -5,6 +5,8 @@ use std::path::PathBuf;
 
 use serde::Deserialize;
 
+use crate::outdated::with_advice;
+
 /// The result of a call.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Output {
@@ -49,7 +51,7 @@ pub struct Diagnostic {
     pub severity: Severity,
     /// The name and the kinds of its target.
     pub target: (String, Vec<String>),
-    /// The message, as the compiler shows it.
+    /// The message, as the compiler shows it, with advice if the code was written for an earlier release.
     pub text: String,
 }
 
@@ -186,10 +188,14 @@ impl Message {
         if self.message.starts_with("aborting due to") {
             return None;
         }
+        let text = self.rendered.unwrap_or(self.message);
         Some(Diagnostic {
             severity,
             target: (target.name, target.kind),
-            text: self.rendered.unwrap_or(self.message),
+            text: match severity {
+                Severity::Error => with_advice(text),
+                Severity::Warning => text,
+            },
         })
     }
 }

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use super::event::Event;
 use crate::cargo::{Call, Severity, call};
+use crate::outdated;
 use course::error::Result;
 
 /// The result of a build.
@@ -79,9 +80,12 @@ pub async fn build_with(
             messages: texts(&own),
         }
     } else if !suites.is_empty() {
-        Build::DoesNotCompile {
-            messages: texts(&suites) + CONTRACT_ADVICE,
+        let mut messages = texts(&suites);
+        // An outdated suite is not the learner's fault.
+        if !messages.contains(outdated::HEADING) {
+            messages += CONTRACT_ADVICE;
         }
+        Build::DoesNotCompile { messages }
     } else {
         Build::Broken {
             messages: output.complaints(),

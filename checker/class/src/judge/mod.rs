@@ -170,6 +170,7 @@ impl Desk<'_> {
         match build.submission(&*self.contract(task)?, source) {
             Ok(program) => self.run(task, student, &program),
             Err(Stop::Failed(messages) | Stop::Exhausted(messages)) => {
+                let messages = checker::outdated::with_advice(messages);
                 Ok(Finding::DoesNotCompile { messages })
             }
             Err(Stop::Refused(reason)) => Ok(Finding::Refused { reason }),
