@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
+use formats::plan::{PLAN_FORMAT, Plan};
 use serde::Deserialize;
 use serde_json::error::Category;
-use simulator::plan::{PLAN_FORMAT, Plan};
 
 use course::model::Exercise;
 use course::problem::{Code, Problem, did_you_mean};

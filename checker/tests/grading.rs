@@ -40,8 +40,7 @@ fn a_failure_leaves_its_plan() {
     let plan = scratch
         .root()
         .join("target/faultline/answer-it_stays_right.plan.json");
-    let plan: simulator::plan::Plan =
-        serde_json::from_slice(&std::fs::read(plan).unwrap()).unwrap();
+    let plan: formats::plan::Plan = serde_json::from_slice(&std::fs::read(plan).unwrap()).unwrap();
     assert_eq!(plan.scenario, "it_stays_right");
 }
 

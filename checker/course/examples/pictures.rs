@@ -7,8 +7,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use course::picture::{About, Caption, PLAYER_CSS, PLAYER_JS, figure, page};
+use formats::record::Story;
 use serde::Deserialize;
-use simulator::record::Story;
 
 /// A recorded story, and what it is about.
 #[derive(Deserialize)]

@@ -4,10 +4,10 @@
 
 use std::path::Path;
 
+use formats::diagram;
+use formats::plan::Plan;
+use formats::trace::Trace;
 use serde::{Deserialize, Serialize};
-use simulator::diagram;
-use simulator::plan::Plan;
-use simulator::trace::Trace;
 
 use crate::book::reference::{Reference, Run, TRACE_LIMIT};
 use crate::model::Exercise;

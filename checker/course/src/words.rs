@@ -1,6 +1,6 @@
 //! Phrases with numbers and nouns.
 
-use simulator::record::{Run, Story};
+use formats::record::{Run, Story};
 
 const NUMBERS: [&str; 11] = [
     "no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten",

@@ -2,13 +2,13 @@
 
 use std::fmt::Debug;
 
-use serde::Serialize;
-use serde::de::DeserializeOwned;
-use simulator::plan::{Fault, MessageKey, PlannedOperation, TimerKey};
-use simulator::record::{Difference, Effort, Place, Run, Verdict};
-use simulator::trace::{
+use formats::plan::{Fault, MessageKey, PlannedOperation, TimerKey};
+use formats::record::{Difference, Effort, Place, Run, Verdict};
+use formats::trace::{
     Fate, TraceCall, TraceEvent, TraceEventKind, TraceMessage, TraceSpan, TraceSpanKind,
 };
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 
 fn same<T: Serialize + DeserializeOwned + Debug>(json: &str) {
     let read: T = serde_json::from_str(json).unwrap();

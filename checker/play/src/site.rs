@@ -7,9 +7,9 @@ use std::path::{Path, PathBuf};
 use checker::grading::{self, Build};
 use course::model::Exercise;
 use course::picture::PLAYER_CSS;
+use formats::plan::Plan;
+use formats::record::PLAN_VARIABLE;
 use serde_json::{Value, json};
-use simulator::plan::Plan;
-use simulator::record::PLAN_VARIABLE;
 
 use crate::http::{Request, Response};
 use crate::suite;

@@ -7,7 +7,7 @@ use std::{fs, io};
 use checker::grading::{Build, Event, cancellable};
 use checker::processes::{Capture, Group};
 use course::error::Result;
-use simulator::record::PROBE_VARIABLE;
+use formats::record::PROBE_VARIABLE;
 use tempfile::NamedTempFile;
 use tokio::process::Command;
 

@@ -9,10 +9,10 @@ use std::time::Duration;
 use serde::Deserialize;
 use serde_json::Value;
 
+use crate::FaultKind;
 use crate::examine::{
     Cause, Experiment, Failure, FaultChoice, Input, Operation, Outcome, Settings, Watch, classify,
 };
-use crate::fault::FaultKind;
 use crate::faults::Faults;
 use crate::history::History;
 use crate::panics::{catch, tidy};
@@ -20,9 +20,9 @@ use crate::payload::Payload;
 use crate::plan::Fault;
 use crate::scenario::{default_names, finish, world};
 use crate::store::Typed;
-use crate::time::{micros, micros_in_words};
 use crate::world::{Actor, Limits, Make, Shell, World};
 use crate::{Node, NodeId, Simulation, Time, harness, secs};
+use formats::micros::{micros, micros_in_words};
 
 /// Creates a scenario that judges a plan of faults instead of a node. Under the plan, the nodes that `wrong` makes must
 /// break their promise. The nodes that `right` makes must keep it and keep working.

@@ -9,9 +9,9 @@ use crate::fingerprint::fingerprint;
 use crate::payload::Payload;
 use crate::random::{Random, combine};
 use crate::store::{Handle, Store, Typed};
-use crate::time::micros;
 use crate::world::storm;
 use crate::{Call, Node, NodeId, Time};
+use formats::micros::micros;
 
 /// A node's only access to the outside world: its clock, its disk, the network and its clients.
 ///

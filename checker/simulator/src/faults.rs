@@ -3,12 +3,12 @@
 use std::ops::Range;
 use std::time::Duration;
 
-use crate::fault::FaultKind;
+use crate::FaultKind;
 use crate::plan::Fault;
 use crate::random::{Random, combine, threshold};
-use crate::time::micros;
 use crate::world::{Kinds, Odds};
 use crate::{NodeId, Time, ms};
+use formats::micros::micros;
 
 /// Declares which faults may occur. The faults of each run are drawn from this declaration and a seed.
 ///

@@ -252,7 +252,7 @@ impl Record {
                     } => Line::Entering {
                         node: node.to_owned(),
                         callback: callback.to_owned(),
-                        with: crate::label::shorten(with, 200),
+                        with: formats::label::shorten(with, 200),
                         at: at.to_string(),
                         run: run.clone(),
                     },

@@ -8,7 +8,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use crate::fingerprint::fingerprint;
-use crate::label::{compact, shorten, type_name};
+use formats::label::{compact, shorten, type_name};
 
 /// A request or response that can be shown and saved.
 pub(crate) trait Payload: Any {

@@ -6,9 +6,9 @@
 use serde_json::{Value, json};
 
 use crate::examine::{Cause, Experiment, Failure, planned};
-use crate::label::LONGEST;
 use crate::plan::{PLAN_FORMAT, Plan};
 use crate::world::snapshot;
+use formats::label::LONGEST;
 
 /// How many workloads show what the clients of a scenario ask, and about how many operations each has.
 const SAMPLES: (u64, usize) = (24, 12);

@@ -20,9 +20,9 @@ use crate::panics::{catch, tidy};
 use crate::payload::Payload;
 use crate::simulation::Always;
 use crate::store::{Store, Typed};
-use crate::time::micros;
 use crate::world::{Actor, Copying, Limits, Make, Setup, Shell, Treatments, Weather, World};
 use crate::{Node, NodeId, Scope, Simulation, Time, Workload, harness, ms, secs};
+use formats::micros::micros;
 
 /// How long after the last operation a fault can still begin, in microseconds.
 const AFTERMATH: u64 = 100_000;

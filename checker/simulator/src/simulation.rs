@@ -6,9 +6,9 @@ use std::time::Duration;
 use crate::history::{CallOutcome, CallRecord, History};
 use crate::payload::{unwrap, view};
 use crate::random::combine;
-use crate::time::micros;
 use crate::world::{Caller, Status, UNSEEN, World};
 use crate::{Node, NodeId, Random, Time};
+use formats::micros::micros;
 
 /// A cluster in simulated time.
 ///

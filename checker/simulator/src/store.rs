@@ -5,8 +5,8 @@ use std::any::Any;
 use std::collections::BTreeMap;
 
 use crate::Node;
-use crate::label;
 use crate::payload::wrong_type;
+use formats::label;
 
 /// The position of a message or timer in its store.
 #[derive(Clone, Copy, Debug)]

@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 
-use crate::label::shorten;
+use formats::label::shorten;
 
 /// Only the latest rows are shown, because older ones seldom explain a failure.
 const ROWS: usize = 10;

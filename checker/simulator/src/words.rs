@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use crate::fingerprint::fingerprint;
-use crate::label::label;
 use crate::plan::{Fault, MessageKey, TimerKey};
-use crate::time::micros_in_words;
 use crate::trace::{Trace, TraceEventKind, TraceMessage, TraceSpan, TraceSpanKind};
 use crate::{NodeId, Time};
+use formats::label::label;
+use formats::micros::micros_in_words;
 
 /// Everything that is needed to name things: the nodes' names, and the messages by their keys.
 pub(crate) struct Names<'a> {

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use crate::random::Random;
-use crate::time::micros;
 use crate::{NodeId, Time};
+use formats::micros::micros;
 
 /// Builds the workload of a run, one operation at a time.
 ///

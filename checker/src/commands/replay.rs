@@ -3,7 +3,7 @@
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use simulator::trace::Trace;
+use formats::trace::Trace;
 use tempfile::TempDir;
 
 use crate::cli::ReplayArgs;

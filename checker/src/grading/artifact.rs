@@ -4,8 +4,8 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use simulator::record::Story;
-use simulator::trace::Trace;
+use formats::record::Story;
+use formats::trace::Trace;
 
 use super::outcome::{Crash, Outcome, ScenarioResult};
 use crate::files;

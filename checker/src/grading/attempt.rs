@@ -7,13 +7,13 @@ use std::path::Path;
 use std::process::ExitStatus;
 use std::time::Duration;
 
-#[cfg(target_os = "linux")]
-use rustix::process::{Pid, Resource, Rlimit, prlimit};
-use simulator::record::{
+use formats::record::{
     JOURNAL_VARIABLE, MEMORY_VARIABLE, PLAN_VARIABLE, RECORD_VARIABLE, SCENARIO_VARIABLE,
     SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE, THOROUGH_VARIABLE, TOKEN_VARIABLE,
     TRACE_VARIABLE, UNSHRUNK_VARIABLE,
 };
+#[cfg(target_os = "linux")]
+use rustix::process::{Pid, Resource, Rlimit, prlimit};
 use tokio::io::{AsyncRead, AsyncReadExt};
 use tokio::process::Command;
 use tokio::sync::SemaphorePermit;
@@ -209,7 +209,7 @@ async fn start(call: Call<'_>, mode: Mode, record: &Path, token: &str) -> io::Re
     }
 }
 
-/// The orders for the suite, under the names that [`simulator::record`] defines.
+/// The orders for the suite, under the names that [`formats::record`] defines.
 fn orders(settings: &Settings, mode: Mode, token: &str) -> Vec<(&'static str, OsString)> {
     let plan = settings.plan.as_deref().map(|plan| {
         // The suite runs in another folder, so the path must be absolute.

@@ -6,10 +6,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
+use formats::plan::Fault as Planned;
+use formats::record::Story;
+use formats::trace::TraceSpanKind;
 use serde::{Deserialize, Serialize};
-use simulator::plan::Fault as Planned;
-use simulator::record::Story;
-use simulator::trace::TraceSpanKind;
 
 use super::artifact::story;
 use super::outcome::{Outcome, ScenarioResult};

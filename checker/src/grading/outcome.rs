@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use simulator::record::{Difference, Effort, Place, Story};
+use formats::record::{Difference, Effort, Place, Story};
 
 /// The result for an exercise: whether it compiled and, if so, the result of each scenario.
 #[derive(Clone, Debug, PartialEq)]

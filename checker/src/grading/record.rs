@@ -1,4 +1,4 @@
-//! Reads the record of a suite while the suite writes it. See [`simulator::record`] for its contents.
+//! Reads the record of a suite while the suite writes it. See [`formats::record`] for its contents.
 //!
 //! A record is valid only if it is complete: it has the right first line and one last line, both with the right token, no
 //! unreadable lines between them, and nothing after them.
@@ -8,7 +8,7 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::PathBuf;
 
-use simulator::record::{Effort, Line, RECORD_FORMAT, Verdict};
+use formats::record::{Effort, Line, RECORD_FORMAT, Verdict};
 
 use super::event::Reached;
 use super::outcome::Stuck;

@@ -4,7 +4,7 @@ use std::io;
 use std::path::Path;
 use std::time::Duration;
 
-use simulator::record::{Effort, Verdict};
+use formats::record::{Effort, Verdict};
 use tokio::sync::Semaphore;
 
 use super::Settings;

@@ -48,7 +48,7 @@ pub enum Launch {
     /// As the test that cargo built, with its orders in environment variables.
     Test,
     /// As a confined program whose code is not trusted. It gets its orders on standard input and its record already open.
-    /// See [`simulator::graded`].
+    /// See `simulator::graded`.
     Confined(Arc<dyn Confine>),
 }
 

@@ -8,7 +8,7 @@ use std::process::Command;
 use std::sync::OnceLock;
 use std::time::Duration;
 
-use simulator::record::{Effort, Place, Run};
+use formats::record::{Effort, Place, Run};
 
 use super::attempt::Call;
 use super::outcome::{Crash, Outcome, Stuck};

@@ -1,8 +1,8 @@
 //! Chooses which of several failures to show in full.
 
-use simulator::record::Story;
+use formats::record::Story;
 
-use simulator::record::Run;
+use formats::record::Run;
 
 use super::artifact::story;
 use super::outcome::{Kind, Outcome, ScenarioResult};

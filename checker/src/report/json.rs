@@ -1,7 +1,7 @@
 //! The report for programs.
 
+use formats::record::{Difference, Effort, Place, Story};
 use serde::Serialize;
-use simulator::record::{Difference, Effort, Place, Story};
 
 use super::Report;
 use crate::grading::outcome::{Crash, Graded, Outcome, ScenarioResult, Stuck};

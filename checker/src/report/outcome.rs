@@ -1,6 +1,6 @@
 //! Every outcome in words: its headline and its details.
 
-use simulator::record::Difference;
+use formats::record::Difference;
 
 use super::layout::{field, paragraph, verbatim};
 use super::story::{Told, told};

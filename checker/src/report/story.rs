@@ -2,8 +2,8 @@
 
 use std::io::{self, IsTerminal};
 
-use simulator::diagram;
-use simulator::record::{Run, Story};
+use formats::diagram;
+use formats::record::{Run, Story};
 
 use super::Next;
 use super::layout::{field, item, paragraph, verbatim};

@@ -2,9 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
+use formats::plan::Plan;
+use formats::record::{Difference, Effort, Explored, Extent, Place, Run, Story};
 use insta::assert_snapshot;
-use simulator::plan::Plan;
-use simulator::record::{Difference, Effort, Explored, Extent, Place, Run, Story};
 use unicode_width::UnicodeWidthStr;
 
 use super::{Next, Report, json, junit, replay, text};

@@ -1,7 +1,7 @@
 //! The report for people.
 
 use colored::{Color, Colorize};
-use simulator::record::{Effort, Explored, Extent};
+use formats::record::{Effort, Explored, Extent};
 
 use super::layout::row;
 use super::outcome::{has_plan, headline, in_full, replay_command};

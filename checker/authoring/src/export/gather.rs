@@ -7,10 +7,11 @@ use super::Files;
 use course::problem::{Code, Problem};
 
 /// The packages that learners need. Their manifests and sources are exported.
-pub const PACKAGES: [&str; 6] = [
+pub const PACKAGES: [&str; 7] = [
     "checker",
     "checker/consistency",
     "checker/course",
+    "checker/formats",
     "checker/live",
     "checker/play",
     "checker/simulator",

@@ -283,7 +283,7 @@ impl<'a> Build<'a> {
         })
     }
 
-    /// The `main` function that makes a program of the suite: see [`simulator::graded`].
+    /// The `main` function that makes a program of the suite: see `simulator::graded`.
     fn main(&self) -> Result<String, Stop> {
         let lock_down = lock_down(self.rustc.level).map_err(Stop::Unknown)?;
         let tests: String = self

@@ -1,6 +1,6 @@
 //! Turns the results of a submission's scenarios into a finding.
 
-use simulator::plan::Fault;
+use formats::plan::Fault;
 
 use crate::line::{Finding, Scenario, cut};
 use checker::grading::Graded;

@@ -1,6 +1,6 @@
 //! How far an exploration got.
 
-use simulator::record::{Explored, Extent};
+use formats::record::{Explored, Extent};
 
 use checker::grading::outcome::{Outcome, ScenarioResult};
 

@@ -2,6 +2,8 @@
 //!
 //! The file is read line by line, so it must be formatted by rustfmt.
 
+use std::collections::BTreeSet;
+use std::fs;
 use std::path::Path;
 
 use crate::problem::Problem;
@@ -9,10 +11,27 @@ use crate::source::{Source, TEXT_LIMIT};
 
 /// The reference for a module of the simulator, whose name is in kebab-case.
 pub fn read(root: &Path, module: &str) -> Result<String, Problem> {
-    let name = format!("checker/simulator/src/{}.rs", module.replace('-', "_"));
+    let name = find(root, &module.replace('-', "_"));
     Ok(markdown(
         &Source::read(&root.join(&name), &name, TEXT_LIMIT)?.text,
     ))
+}
+
+/// The file of a module. Pages do not name its layer or its package, so that it can move between them.
+fn find(root: &Path, module: &str) -> String {
+    const ENGINE: &str = "checker/simulator/src";
+    const FORMATS: &str = "checker/formats/src";
+    let layers = fs::read_dir(root.join(ENGINE)).into_iter().flatten();
+    let layers: BTreeSet<String> = layers
+        .flatten()
+        .map(|layer| format!("{ENGINE}/{}", layer.file_name().display()))
+        .collect();
+    [ENGINE, FORMATS]
+        .into_iter()
+        .chain(layers.iter().map(String::as_str))
+        .flat_map(|folder| [".rs", "/mod.rs"].map(|ending| format!("{folder}/{module}{ending}")))
+        .find(|name| root.join(name).is_file())
+        .unwrap_or_else(|| format!("{ENGINE}/{module}.rs"))
 }
 
 /// The description of the first public type, and a definition list of signatures with their descriptions.

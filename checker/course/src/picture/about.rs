@@ -1,6 +1,6 @@
 //! The text above the picture on a page.
 
-use simulator::record::Story;
+use formats::record::Story;
 
 use crate::model::{Exercise, Scenario};
 use crate::words::lead_in;

@@ -2,8 +2,8 @@
 
 use std::fmt::Write;
 
+use formats::trace::{Trace, TraceEventKind};
 use serde::Serialize;
-use simulator::trace::{Trace, TraceEventKind};
 
 use super::escape::{html, json, visible};
 use super::label::one_line;
@@ -232,7 +232,7 @@ struct Data {
     /// The middle of each row, and the message that the row shows, if any.
     rows: Vec<(f64, Option<usize>)>,
     /// The time of each row.
-    times: Vec<simulator::Time>,
+    times: Vec<formats::Time>,
     violation: Option<usize>,
     nodes: Vec<NodeData>,
     /// The texts of all states. Steps refer to them by index.

@@ -1,6 +1,6 @@
 //! Measures texts, and shortens them to fit.
 
-use simulator::diagram::condense;
+use formats::diagram::condense;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::escape::visible;

@@ -1,6 +1,6 @@
 //! Arranges clients side by side in lanes, each with its calls from top to bottom.
 
-use simulator::trace::{Trace, TraceCall};
+use formats::trace::{Trace, TraceCall};
 
 /// Clients with this number or a higher one are the check itself, which sends requests after the planned operations.
 pub const CHECK: usize = 1_000;

@@ -1,7 +1,7 @@
 //! Orders the events of a run into rows: one for everything that the cursor can point to.
 
-use simulator::Time;
-use simulator::trace::{Fate, Trace, TraceEventKind, TraceMessage, TraceSpanKind};
+use formats::Time;
+use formats::trace::{Fate, Trace, TraceEventKind, TraceMessage, TraceSpanKind};
 
 /// The maximum number of rows in a picture.
 pub const ROWS: usize = 400;

@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use simulator::trace::Trace;
+use formats::trace::Trace;
 
 use super::escape::html;
 use super::figure::{Caption, figure_within};

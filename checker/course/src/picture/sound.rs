@@ -1,6 +1,6 @@
 //! Checks whether a trace can be drawn. A suite wrote it, and suites cannot always be trusted.
 
-use simulator::trace::{TRACE_FORMAT, Trace, TraceEventKind, TraceSpanKind};
+use formats::trace::{TRACE_FORMAT, Trace, TraceEventKind, TraceSpanKind};
 
 /// Why a trace cannot be drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

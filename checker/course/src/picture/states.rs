@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use formats::trace::{Trace, TraceEventKind, TraceSpanKind};
 use serde::Serialize;
-use simulator::trace::{Trace, TraceEventKind, TraceSpanKind};
 
 use super::escape::visible;
 use super::moments::{Moments, Place, What};

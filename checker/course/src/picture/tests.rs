@@ -3,14 +3,14 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use serde::Deserialize;
-use serde::de::DeserializeOwned;
-use simulator::Time;
-use simulator::record::Story;
-use simulator::trace::{
+use formats::Time;
+use formats::record::Story;
+use formats::trace::{
     Fate, TRACE_FORMAT, Trace, TraceCall, TraceEvent, TraceEventKind as Happens, TraceMessage,
     TraceSpan, TraceSpanKind,
 };
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
 
 use super::figure::figure;
 use super::layout::{Label, Layout, layout};

@@ -1,7 +1,7 @@
 //! What a row shows, as a sentence: for the list of events, for screen readers, and where the pointer rests.
 
-use simulator::Time;
-use simulator::trace::{Fate, Trace, TraceEventKind, TraceSpanKind};
+use formats::Time;
+use formats::trace::{Fate, Trace, TraceEventKind, TraceSpanKind};
 
 use super::label::{cut, one_line};
 use super::lanes;

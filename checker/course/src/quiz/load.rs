@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use simulator::diagram;
+use formats::diagram;
 
 use super::model::{Quiz, file};
 use super::read::{Draft, Drafted, UNIQUE, parse};

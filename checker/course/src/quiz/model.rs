@@ -1,6 +1,6 @@
 //! A quiz, after its file has been read and validated.
 
-use simulator::trace::Trace;
+use formats::trace::Trace;
 
 use super::shuffle;
 use crate::book::reference::Reference;

@@ -1,6 +1,6 @@
 //! Reads recorded runs, which questions refer to as `exercise/scenario wrong=slug`.
 
-use simulator::trace::{TRACE_FORMAT, Trace};
+use formats::trace::{TRACE_FORMAT, Trace};
 
 use super::model::Recording;
 use crate::book::reference::Reference;

@@ -2,9 +2,9 @@
 
 use super::experiment::{Input, Watch};
 use super::inquiry::{Inquiry, in_words};
-use crate::label::shorten;
 use crate::record::{Difference, Run, Verdict};
 use crate::trace::{Trace, TraceEvent, TraceEventKind};
+use formats::label::shorten;
 
 /// How many pairs of runs to try until a recorded pair differs.
 const ATTEMPTS: usize = 50;

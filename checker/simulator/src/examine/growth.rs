@@ -3,11 +3,11 @@
 
 use super::experiment::{Cause, Failure, FaultChoice, Input, Outcome, Watch};
 use super::inquiry::{Inquiry, Stop};
-use crate::label::shorten;
 use crate::plan::Fault;
 use crate::record::{Run, Verdict};
 use crate::world::{Kinds, free_spare};
 use crate::{NodeId, Time, memory, orders};
+use formats::label::shorten;
 
 /// The promise of a bounded state.
 const PROMISE: &str = "what a node holds does not grow with the number of operations";

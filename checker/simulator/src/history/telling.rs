@@ -4,7 +4,7 @@ use std::fmt::Debug;
 
 use super::{CallRecord, History};
 use crate::Time;
-use crate::world::SCRIPT;
+use crate::trace::SCRIPT;
 
 /// The maximum width of a line.
 pub const COLUMNS: usize = 80;

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use super::queue::Event;
 use super::{Callback, World};
 use crate::payload::Payload;
-use crate::trace::TraceEventKind;
+use crate::trace::{SCRIPT, TraceEventKind};
 use crate::{Call, NodeId, Time};
 
 /// A call, from its plan to its end.
@@ -64,9 +64,6 @@ impl Clone for Clients {
         self.unfinished = other.unfinished;
     }
 }
-
-/// Clients with this number and above belong to scripts. Clients of planned operations have lower numbers.
-pub(crate) const SCRIPT: usize = 1_000;
 
 /// The client number for calls that leave no trace.
 pub(crate) const UNSEEN: usize = usize::MAX;

@@ -3,9 +3,9 @@
 use std::panic::panic_any;
 
 use crate::context::Own;
-use crate::label::{compact, shorten};
 use crate::store::Store;
-use crate::time::micros_in_words;
+use formats::label::{compact, shorten};
+use formats::micros::micros_in_words;
 
 /// How much a run may do before it counts as a storm.
 #[derive(Clone, Copy, Debug)]

@@ -27,7 +27,7 @@ use std::rc::Rc;
 
 pub(crate) use actor::{Actor, Shell};
 pub(crate) use callback::Callback;
-pub(crate) use calls::{Caller, SCRIPT, Status, UNSEEN};
+pub(crate) use calls::{Caller, Status, UNSEEN};
 pub(crate) use cost::Spent;
 pub(crate) use faults::Kinds;
 pub(crate) use fork::{Copying, Pending, State};

@@ -1,12 +1,12 @@
 //! Records what happens, if a trace is wanted.
 
-use crate::label::LONGEST;
 use crate::payload::Payload;
 use crate::trace::{
     Fate, TRACE_FORMAT, Trace, TraceCall, TraceEvent, TraceEventKind, TraceMessage, TraceSpan,
     TraceSpanKind,
 };
 use crate::{NodeId, Time};
+use formats::label::LONGEST;
 
 /// The number of messages after which a trace takes only those that a fault hits. A long run can have millions.
 const MESSAGES: usize = 10_000;

@@ -8,7 +8,7 @@ use super::queue::Event;
 use super::recorder::Recorder;
 use super::{Status, UNSEEN, World};
 use crate::Time;
-use crate::label::{LONGEST, label};
+use formats::label::{LONGEST, label};
 
 /// The maximum number of events in the trace of a snapshot.
 const TRACED_EVENTS: usize = 30_000;

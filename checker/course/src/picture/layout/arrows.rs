@@ -1,6 +1,6 @@
 //! Arrows for messages, requests and responses from one column to another.
 
-use simulator::trace::{Fate, TraceEventKind, TraceMessage};
+use formats::trace::{Fate, TraceEventKind, TraceMessage};
 
 use super::super::moments::{Moment, What};
 use super::axis::EDGE;

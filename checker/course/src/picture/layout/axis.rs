@@ -1,6 +1,6 @@
 //! The time axis: the position of each row, with the times and silences beside the rows.
 
-use simulator::Time;
+use formats::Time;
 
 use super::super::label::{columns, cut};
 use super::super::moments::Moments;

@@ -1,7 +1,7 @@
 //! The columns for clients and nodes, and the names above them.
 
-use simulator::Time;
-use simulator::trace::{Trace, TraceEventKind, TraceSpanKind};
+use formats::Time;
+use formats::trace::{Trace, TraceEventKind, TraceSpanKind};
 
 use super::super::label::{self, cut, one_line, width};
 use super::super::lanes::Lanes;

@@ -17,7 +17,7 @@ mod places;
 mod rows;
 mod spans;
 
-use simulator::trace::Trace;
+use formats::trace::Trace;
 
 use super::lanes::lanes;
 use super::moments::Moments;

@@ -1,7 +1,7 @@
 //! What the label of a row says, in few words.
 
-use simulator::Time;
-use simulator::trace::{Fate, Trace, TraceEventKind, TraceSpanKind};
+use formats::Time;
+use formats::trace::{Fate, Trace, TraceEventKind, TraceSpanKind};
 
 use super::super::moments::What;
 use super::axis::short;

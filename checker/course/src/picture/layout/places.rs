@@ -1,7 +1,7 @@
 //! Converts times, events and messages to positions in the picture.
 
-use simulator::Time;
-use simulator::trace::{Trace, TraceMessage};
+use formats::Time;
+use formats::trace::{Trace, TraceMessage};
 
 use super::super::lanes::Lanes;
 use super::super::moments::{Moment, Moments, Place, What};

@@ -1,6 +1,6 @@
 //! The rows, one per moment, each with its arrow or sign and its label.
 
-use simulator::trace::{Trace, TraceEventKind, TraceSpanKind};
+use formats::trace::{Trace, TraceEventKind, TraceSpanKind};
 
 use super::super::moments::What;
 use super::arrows::Arrow;

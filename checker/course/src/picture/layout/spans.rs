@@ -1,7 +1,7 @@
 //! Everything with a duration: calls, crashes, pauses, wrong clocks and partitions.
 
-use simulator::Time;
-use simulator::trace::{TraceEventKind, TraceMessage, TraceSpan, TraceSpanKind};
+use formats::Time;
+use formats::trace::{TraceEventKind, TraceMessage, TraceSpan, TraceSpanKind};
 
 use super::super::moments::{What, cuts_off};
 use super::places::Places;

@@ -8,8 +8,7 @@ use super::blame::{
     wrong_answer,
 };
 use crate::Time;
-use crate::trace::{Fate, Trace, TraceEventKind, TraceSpan, TraceSpanKind};
-use crate::world::SCRIPT;
+use crate::trace::{Fate, SCRIPT, Trace, TraceEventKind, TraceSpan, TraceSpanKind};
 
 /// The usual number of rows. A diagram has more only if the story needs them.
 const ENOUGH: usize = 10;

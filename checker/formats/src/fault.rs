@@ -102,7 +102,8 @@ pub enum Fault {
 
 impl Fault {
     /// Returns the kind of the fault, or `None` if it concerns a single message, a timer or a disk.
-    pub(crate) fn kind(&self) -> Option<FaultKind> {
+    #[inline]
+    pub fn kind(&self) -> Option<FaultKind> {
         match self {
             Fault::Partition { one_way: false, .. } => Some(FaultKind::Partition),
             Fault::Partition { one_way: true, .. } => Some(FaultKind::OneWayPartition),
@@ -118,7 +119,8 @@ impl Fault {
     }
 
     /// Returns when the fault begins, unless that depends on when a message is sent or a timer is set.
-    pub(crate) fn begins(&self) -> Option<Time> {
+    #[inline]
+    pub fn begins(&self) -> Option<Time> {
         match self {
             Fault::Partition { start, .. } | Fault::Pause { start, .. } => Some(*start),
             Fault::Crash { at, .. } | Fault::LoseUnsynced { at, .. } => Some(*at),
@@ -131,7 +133,7 @@ impl Fault {
     }
 
     /// Returns the nodes that the fault names.
-    pub(crate) fn nodes(&self) -> Vec<NodeId> {
+    pub fn nodes(&self) -> Vec<NodeId> {
         match self {
             Fault::Lose { message }
             | Fault::Duplicate { message, .. }
@@ -147,7 +149,8 @@ impl Fault {
 
     /// Returns how long the fault lasts or how long it delays something, in microseconds, or `None` if it has no length
     /// or no end.
-    pub(crate) fn length(&self) -> Option<u64> {
+    #[inline]
+    pub fn length(&self) -> Option<u64> {
         match self {
             Fault::Duplicate { extra, .. }
             | Fault::Delay { extra, .. }
@@ -161,7 +164,8 @@ impl Fault {
     }
 
     /// Returns the same fault at another time, or unchanged if it has no time.
-    pub(crate) fn beginning(&self, at: Time) -> Fault {
+    #[doc(hidden)]
+    pub fn beginning(&self, at: Time) -> Fault {
         let mut fault = self.clone();
         let length = self.length().unwrap_or(0);
         match &mut fault {
@@ -180,7 +184,8 @@ impl Fault {
     }
 
     /// Returns the same fault with another [`length`](Fault::length).
-    pub(crate) fn of_length(&self, length: u64) -> Fault {
+    #[doc(hidden)]
+    pub fn of_length(&self, length: u64) -> Fault {
         let mut fault = self.clone();
         match &mut fault {
             Fault::Duplicate { extra, .. }
@@ -196,7 +201,8 @@ impl Fault {
     }
 
     /// Returns milder forms of the fault, with the mildest first.
-    pub(crate) fn milder(&self) -> Vec<Fault> {
+    #[doc(hidden)]
+    pub fn milder(&self) -> Vec<Fault> {
         let mut milder = Vec::new();
         let mut round = 5_000;
         match self {
@@ -296,7 +302,8 @@ pub enum FaultKind {
 
 impl FaultKind {
     /// All kinds.
-    pub(crate) const ALL: [FaultKind; 5] = [
+    #[doc(hidden)]
+    pub const ALL: [FaultKind; 5] = [
         FaultKind::Partition,
         FaultKind::OneWayPartition,
         FaultKind::Crash,

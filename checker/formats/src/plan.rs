@@ -4,6 +4,7 @@
 //! on this, so message faults refer to the *contents* of a message ([`MessageKey`]), never to its position in a stream.
 //!
 //! ```
+//! # use formats as simulator;
 //! use simulator::plan::Plan;
 //!
 //! # let json = r#"{"format":1,"scenario":"writes_survive","random":7,"operations":[
@@ -33,7 +34,7 @@ pub struct Plan {
     pub format: u32,
     /// The name of its scenario, which is the name of the test function.
     pub scenario: String,
-    /// The seed of [`Context::random`](crate::Context::random).
+    /// The seed of `Context::random`.
     pub random: u64,
     /// The requests of clients, ordered by time. For functions: the generated input.
     pub operations: Vec<PlannedOperation>,
@@ -42,7 +43,7 @@ pub struct Plan {
     /// The earliest time at which the scenario's check begins. Default: as soon as all operations have ended.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub check_at: Option<Time>,
-    /// Whether the run has five nodes instead of the usual number. See [`or_five`](crate::or_five).
+    /// Whether the run has five nodes instead of the usual number. See `or_five`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub five_nodes: bool,
 }

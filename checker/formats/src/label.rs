@@ -4,15 +4,15 @@
 //! share says nothing.
 
 /// The maximum length of a label, in characters.
-pub(crate) const LONGEST: usize = 36;
+pub const LONGEST: usize = 36;
 
 /// Returns a label for an arrow: `Replicate { key: "x", value: 2 }` becomes `Replicate key=x value=2`.
-pub(crate) fn label(debug: &str) -> String {
+pub fn label(debug: &str) -> String {
     shorten(&compact(debug, ""), LONGEST)
 }
 
 /// Returns the name of a type without its path.
-pub(crate) fn type_name<T: ?Sized>() -> &'static str {
+pub fn type_name<T: ?Sized>() -> &'static str {
     let name = std::any::type_name::<T>();
     let name = name.split('<').next().unwrap_or_default();
     name.rsplit("::").next().unwrap_or_default()
@@ -20,7 +20,7 @@ pub(crate) fn type_name<T: ?Sized>() -> &'static str {
 
 /// Returns the `Debug` text of a value with less punctuation. If the value has the type `wrapper`, its name is left
 /// out: `Message { term: 2, content: Vote }` becomes `Vote term=2`.
-pub(crate) fn compact(debug: &str, wrapper: &str) -> String {
+pub fn compact(debug: &str, wrapper: &str) -> String {
     let mut rest = debug;
     let value = Value::parse(&mut rest);
     if !rest.trim().is_empty() {
@@ -158,7 +158,7 @@ impl<'a> Value<'a> {
 }
 
 /// Makes a label fit into `room` characters. It is cut off only if it is still too long after [`condense`].
-pub(crate) fn fit(label: &str, room: usize) -> String {
+pub fn fit(label: &str, room: usize) -> String {
     shorten(&condense(label, room), room)
 }
 
@@ -227,7 +227,7 @@ fn without_some(label: &str) -> Option<String> {
 }
 
 /// Cuts a text to at most `longest` characters, and ends it with `…` if some were left out.
-pub(crate) fn shorten(text: &str, longest: usize) -> String {
+pub fn shorten(text: &str, longest: usize) -> String {
     if text.chars().count() <= longest {
         return text.to_owned();
     }

@@ -3,6 +3,7 @@
 //! The arrow of a lost message ends in a cross before it reaches the receiver:
 //!
 //! ```
+//! # use formats as simulator;
 //! use simulator::diagram::draw;
 //!
 //! let trace: simulator::trace::Trace = serde_json::from_str(
@@ -26,9 +27,10 @@ use std::ops::Range;
 use crate::Time;
 pub use crate::label::condense;
 use crate::label::{fit, shorten};
-use crate::time::micros_in_words;
+use crate::micros::micros_in_words;
 use crate::trace::{Fate, Trace, TraceEventKind, TraceMessage, TraceSpanKind};
-pub(crate) use blame::listed_calls;
+#[doc(hidden)]
+pub use blame::listed_calls;
 use moments::{Moment, What, choose, has_ended, moments};
 
 /// The maximum width of a diagram, in columns. A report indents it by four and stays within 80.

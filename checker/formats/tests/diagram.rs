@@ -1,8 +1,8 @@
 //! Every kind of event, message and trouble is drawn, and no row is wider than it may be.
 
-use simulator::Time;
-use simulator::diagram::{WIDTH, draw, draw_within};
-use simulator::trace::{
+use formats::Time;
+use formats::diagram::{WIDTH, draw, draw_within};
+use formats::trace::{
     Fate, TRACE_FORMAT, Trace, TraceCall, TraceEvent, TraceEventKind as What, TraceMessage,
     TraceSpan, TraceSpanKind,
 };

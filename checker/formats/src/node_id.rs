@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 /// A node, identified by its index. The first one is `n0`.
 ///
 /// ```
+/// # use formats as simulator;
 /// use simulator::NodeId;
 ///
 /// const PRIMARY: NodeId = NodeId::new(0);

@@ -4,6 +4,7 @@
 //! of guessing. The Unicode diagram, the HTML picture and the player in the book all draw this data.
 //!
 //! ```
+//! # use formats as simulator;
 //! use simulator::trace::{Fate, Trace};
 //!
 //! # let json = r#"{"format":1,"nodes":["n0","n1"],"calls":[],"spans":[],"violation":null,"end":2000,"events":[],
@@ -21,6 +22,9 @@ use crate::Time;
 
 /// The [`Trace`] format that this version reads and writes.
 pub const TRACE_FORMAT: u32 = 2;
+
+/// Clients with this number and above belong to scripts. Clients of planned operations have lower numbers.
+pub const SCRIPT: usize = 1_000;
 
 /// One run: its nodes, and the events and messages in time order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -93,7 +97,7 @@ pub enum TraceEventKind {
     },
     /// The node synced its disk.
     Sync,
-    /// The node added a note with [`Context::note`](crate::Context::note).
+    /// The node added a note with `Context::note`.
     Note {
         /// The text of the note.
         text: String,

@@ -10,7 +10,7 @@ const LISTED_CALLS: usize = 4;
 
 /// Returns the calls that a story lists and draws if the check made them all. The most important are those that the failure
 /// names, then the wrong or last one, then the earlier call that it repeats, then those just before it.
-pub(crate) fn listed_calls(trace: &Trace) -> BTreeSet<usize> {
+pub fn listed_calls(trace: &Trace) -> BTreeSet<usize> {
     let calls = &trace.calls;
     // Saying that one call is missing takes as much room as listing it.
     if calls.len() <= LISTED_CALLS + 1 {

@@ -4,6 +4,7 @@
 //! [`Line::Finished`] with its token has given no verdict.
 //!
 //! ```
+//! # use formats as simulator;
 //! use simulator::record::{Line, Verdict};
 //!
 //! # let record = r#"{"line":"started","format":1,"token":"7f","scenario":"reads"}
@@ -28,7 +29,7 @@ pub const RECORD_FORMAT: u32 = 1;
 pub const RECORD_VARIABLE: &str = "FAULTLINE_RECORD";
 /// A token that the first and last lines must repeat.
 pub const TOKEN_VARIABLE: &str = "FAULTLINE_TOKEN";
-/// Names the scenario to run, for a suite that does not run as a test: see [`crate::graded`].
+/// Names the scenario to run, for a suite that does not run as a test: see `simulator::graded`.
 pub const SCENARIO_VARIABLE: &str = "FAULTLINE_SCENARIO";
 /// Sets how many seeds to try, instead of the scenario's own number.
 pub const SEEDS_VARIABLE: &str = "FAULTLINE_SEEDS";
@@ -176,7 +177,7 @@ pub struct Story {
     /// What one operation is called, such as `write`, `call` or `step`; for "two faults and one write are enough".
     pub operation_noun: String,
     /// The Unicode diagram, at most 80 columns wide. For functions, the table that the suite builds with
-    /// [`row`](crate::row()), if any.
+    /// `row`, if any.
     pub diagram: Vec<String>,
     /// The plan that replays it.
     pub plan: Plan,
@@ -209,9 +210,9 @@ pub enum Run {
     Plan,
     /// The only run of a scripted scenario.
     Script,
-    /// The run of a plan that a learner wrote; see [`break_it`](crate::break_it()).
+    /// The run of a plan that a learner wrote; see `break_it`.
     Written,
-    /// No run at all: an answer that a learner wrote; see [`task`](crate::task()).
+    /// No run at all: an answer that a learner wrote; see `task`.
     Answer,
     /// A short run that only illustrates a failure of many runs together, such as a state that grows.
     Example,

@@ -6,9 +6,12 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use crate::micros::{micros, micros_in_words};
+
 /// A point in simulated time, in microseconds since the run began.
 ///
 /// ```
+/// # use formats as simulator;
 /// use simulator::{Time, ms};
 ///
 /// let later = Time::ZERO + ms(40);
@@ -84,34 +87,14 @@ pub const fn secs(n: u64) -> Duration {
     Duration::from_secs(n)
 }
 
-/// Converts a duration to whole microseconds, the unit of simulated time.
-#[inline]
-pub(crate) fn micros(duration: Duration) -> u64 {
-    u64::try_from(duration.as_micros()).unwrap_or(u64::MAX)
-}
-
 /// Formats a duration as stories show it: `40 ms`, `1.5 ms` or `2 s`.
 ///
 /// ```
+/// # use formats as simulator;
 /// use simulator::{in_words, ms};
 ///
 /// assert_eq!(in_words(ms(1_500)), "1.5 s");
 /// ```
 pub fn in_words(duration: Duration) -> String {
     micros_in_words(micros(duration))
-}
-
-pub(crate) fn micros_in_words(micros: u64) -> String {
-    let (unit, name) = if micros >= 1_000_000 {
-        (1_000_000, "s")
-    } else {
-        (1_000, "ms")
-    };
-    let (whole, rest) = (micros / unit, (micros % unit) * 1_000 / unit);
-    if rest == 0 {
-        format!("{whole} {name}")
-    } else {
-        let decimals = format!("{rest:03}");
-        format!("{whole}.{} {name}", decimals.trim_end_matches('0'))
-    }
 }

@@ -1,0 +1,22 @@
+//! What the simulator reads and writes: [`plan`]s, [`record`]s and [`trace`]s, and [`diagram`]s of them.
+//!
+//! The checker and the book need these, but not the engine, which takes far longer to compile. Exercises and suites find
+//! everything here in the package `simulator`, under the same names. Items that are hidden from the documentation serve
+//! only the course's own packages, and can change in any release.
+
+pub mod diagram;
+mod fault;
+#[doc(hidden)]
+pub mod label;
+#[doc(hidden)]
+pub mod micros;
+mod node_id;
+mod plain;
+pub mod plan;
+pub mod record;
+mod time;
+pub mod trace;
+
+pub use fault::FaultKind;
+pub use node_id::NodeId;
+pub use time::{Time, in_words, ms, secs};
