@@ -1,4 +1,4 @@
-//! Exercises and tests reuse every package that was compiled for the checker, above all the simulator.
+//! Exercises, rooms and tests reuse every package that was compiled for the checker, and share one simulator.
 //!
 //! Cargo compiles a package once for each set of enabled features. These tests compare the sets, and build nothing.
 
@@ -7,6 +7,7 @@ mod support;
 use std::collections::BTreeSet;
 use std::env;
 use std::process::Command;
+use std::sync::LazyLock;
 
 use support::root;
 
@@ -25,14 +26,19 @@ fn packages(selection: &[&str]) -> BTreeSet<String> {
     tree.lines().map(str::to_owned).collect()
 }
 
-/// Packages that the checker depends on, and that `selection` would compile again.
+/// Packages that the checker or the simulator depends on, and that `selection` would compile again.
 fn built_again(selection: &[&str]) -> BTreeSet<String> {
     let name = |package: &str| package.split(' ').take(2).collect::<Vec<_>>().join(" ");
-    let checker = packages(&["--edges", "normal,build", "--package", "checker"]);
-    let known: BTreeSet<String> = checker.iter().map(|package| name(package)).collect();
+    static BUILT: LazyLock<[BTreeSet<String>; 2]> = LazyLock::new(|| {
+        ["checker", "simulator"]
+            .map(|name| packages(&["--edges", "normal,build", "--package", name]))
+    });
+    let differs = |package: &String, built: &BTreeSet<String>| {
+        !built.contains(package) && built.iter().any(|known| name(known) == name(package))
+    };
     let again = packages(selection).into_iter();
     again
-        .filter(|package| known.contains(&name(package)) && !checker.contains(package))
+        .filter(|package| BUILT.iter().any(|built| differs(package, built)))
         .collect()
 }
 
@@ -48,12 +54,29 @@ fn exercises_take_what_was_built_with_the_checker() {
 }
 
 #[test]
-fn live_takes_what_was_built_with_the_checker() {
-    let again = built_again(&["--edges", "normal,build", "--package", "live"]);
-    assert!(
-        again.is_empty(),
-        "`live` enables other features of these packages\n{again:#?}"
-    );
+fn rooms_and_their_tests_take_what_was_built_with_the_checker() {
+    for room in ["authoring", "class", "live", "play"] {
+        for edges in ["normal,build", "normal,build,dev"] {
+            let again = built_again(&["--edges", edges, "--package", room]);
+            assert!(
+                again.is_empty(),
+                "`{room}` ({edges}) enables other features of these packages: enable them in checker/Cargo.toml, too\n{again:#?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn the_first_task_and_the_book_do_not_wait_for_the_engine() {
+    let preprocessor = ["--manifest-path", "book/preprocessor/Cargo.toml"];
+    for program in [["--package", "checker"], preprocessor] {
+        let needed = packages(&[&["--edges", "normal,build"], &program[..]].concat());
+        let is_engine = |package: &String| package.starts_with("simulator ");
+        assert!(
+            !needed.iter().any(is_engine),
+            "{program:?} depends on `simulator`: use `formats`, which has its plans, records and traces"
+        );
+    }
 }
 
 #[test]
