@@ -2,7 +2,7 @@
 //
 // A moment of a game is a plan and a place in its run. A step changes what the plan says about the future: to deliver one
 // message first, it delays the others. Then the suite runs the whole plan again, and returns a snapshot of that place and
-// the verdict at the end (checker/simulator/src/probe.rs). So a game cannot differ from the replay of its plan.
+// the verdict at the end (checker/simulator/src/harness/probe.rs). So a game cannot differ from the replay of its plan.
 (() => {
   "use strict";
 

@@ -53,63 +53,37 @@
 //!     });
 //! ```
 
-mod break_it;
-mod call;
-mod cases;
-mod context;
-mod cut;
-mod deprecated;
-mod disk;
-pub mod driver;
+mod basics;
 mod examine;
-#[doc(hidden)]
-pub mod example;
 mod faults;
-mod fingerprint;
-#[cfg(unix)]
-mod graded;
 mod harness;
 pub mod history;
-mod memory;
 mod node;
-mod orders;
-mod panics;
-mod payload;
-#[cfg(feature = "play")]
-mod probe;
-mod pulse;
-mod random;
-mod referee;
-mod replayer;
-mod salt;
-mod scenario;
-mod scope;
-mod simulation;
-mod store;
-mod table;
-mod task;
-mod words;
-mod workload;
+mod story;
+mod suite;
 mod world;
 
-pub use break_it::{BreakIt, break_it};
-pub use call::Call;
-pub use cases::{Cases, cases};
-pub use context::Context;
-pub use disk::Disk;
+pub use basics::panics::suite_is_at_fault;
+pub use basics::random::Random;
+pub use examine::scope::Scope;
 pub use faults::Faults;
 pub use formats::{FaultKind, NodeId, Time, diagram, in_words, ms, plan, record, secs, trace};
 #[cfg(unix)]
-pub use graded::graded;
-pub use harness::or_five;
+pub use harness::graded::graded;
+pub use harness::{driver, or_five};
 pub use node::Node;
-pub use panics::suite_is_at_fault;
-pub use random::Random;
-pub use referee::{Design, Referee, Runs, referee};
-pub use replayer::Replayer;
-pub use scenario::{Scenario, scenario};
-pub use scope::Scope;
-pub use simulation::{Pending, Simulation, TimedOut};
-pub use table::{row, table};
-pub use task::{Miss, Task, task};
-pub use workload::Workload;
+pub use node::call::Call;
+pub use node::context::Context;
+pub use node::disk::Disk;
+pub use story::table::{row, table};
+pub use suite::break_it::{BreakIt, break_it};
+pub use suite::cases::{Cases, cases};
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use suite::example;
+pub use suite::referee::{Design, Referee, Runs, referee};
+pub use suite::replayer::Replayer;
+pub use suite::scenario::{Scenario, scenario};
+pub use suite::simulation::{Pending, Simulation, TimedOut};
+pub use suite::task::{Miss, Task, task};
+pub use suite::workload::Workload;

@@ -102,7 +102,7 @@ pub fn may_send_pointers(own: &Code, written: &Code) -> bool {
 /// No message can carry memory that its sender and its receiver share. `llvm` is the code of the suite.
 pub fn messages(llvm: &str) -> Ruling {
     let types = Types::read(llvm);
-    match types.can_change(&types.members("simulator::store::Typed<", "messages")) {
+    match types.can_change(&types.members("simulator::node::store::Typed<", "messages")) {
         false => Ok(()),
         true => Err(
             "a message can contain an `Rc`, an `Arc`, a cell, a lock or a `dyn`, so nodes could share memory: send plain data"

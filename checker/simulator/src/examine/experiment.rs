@@ -6,12 +6,12 @@ use std::rc::Rc;
 use serde_json::Value;
 
 use super::explore::Explorable;
+use crate::basics::panics::{Caught, SuiteAtFault};
 use crate::faults::{Eventful, Faults};
-use crate::panics::{Caught, SuiteAtFault};
-use crate::payload::Payload;
+use crate::node::payload::Payload;
 use crate::plan::{Fault, MessageKey};
 use crate::record::Place;
-use crate::simulation::AlwaysBroken;
+use crate::suite::simulation::AlwaysBroken;
 use crate::trace::Trace;
 use crate::world::{Journal, Kinds, Limits, Spent, Storm};
 use crate::{NodeId, Time};
@@ -101,7 +101,7 @@ impl Settings {
         let grown = if seed <= GROWING {
             (seed - 1) * choices / GROWING
         } else {
-            crate::random::mix(seed) % choices
+            crate::basics::random::mix(seed) % choices
         };
         (fewest + grown) as usize
     }

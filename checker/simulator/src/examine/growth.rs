@@ -3,10 +3,12 @@
 
 use super::experiment::{Cause, Failure, FaultChoice, Input, Outcome, Watch};
 use super::inquiry::{Inquiry, Stop};
+use crate::basics::memory;
+use crate::harness::orders;
 use crate::plan::Fault;
 use crate::record::{Run, Verdict};
 use crate::world::{Kinds, free_spare};
-use crate::{NodeId, Time, memory, orders};
+use crate::{NodeId, Time};
 use formats::label::shorten;
 
 /// The promise of a bounded state.

@@ -9,10 +9,10 @@ use super::repeat::{planned, scripted, seeded};
 use super::search::search;
 use super::shrink::{Goal, shrink};
 use super::tell::{Finding, tell};
+use crate::basics::salt::Salt;
 use crate::faults::Eventful;
 use crate::plan::Plan;
 use crate::record::{Effort, Explored, Extent, Line, Place, READABLE_FAULTS, Run, Verdict};
-use crate::salt::Salt;
 use crate::world::{Journal, Kinds};
 
 /// The request of whoever runs the suite.

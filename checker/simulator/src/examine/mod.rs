@@ -10,6 +10,7 @@ mod growth;
 mod inquiry;
 mod repeat;
 mod schedules;
+pub(crate) mod scope;
 mod search;
 mod shrink;
 mod summary;

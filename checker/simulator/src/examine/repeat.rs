@@ -2,8 +2,8 @@
 
 use super::experiment::{Experiment, FaultChoice, Input, Operation, Watch};
 use super::inquiry::{Order, Which};
+use crate::basics::salt::Salt;
 use crate::plan::Plan;
-use crate::salt::Salt;
 use crate::trace::Trace;
 
 /// Returns the trace of the run that was requested: the run of the plan or seed in the order, or otherwise the first

@@ -8,9 +8,9 @@ use std::mem::discriminant;
 
 use super::experiment::{FaultChoice, Input, Settings};
 use super::inquiry::{Ending, Inquiry};
+use crate::basics::random::Random;
 use crate::faults::{Eventful, Faults};
 use crate::plan::Fault;
-use crate::random::Random;
 use crate::record::Run;
 
 /// The maximum number of very long faults to try.

@@ -4,8 +4,8 @@ use super::experiment::{Cause, Failure, FaultChoice, Input, Operation, Outcome, 
 use crate::diagram::{draw, listed_calls};
 use crate::plan::{Fault, PLAN_FORMAT, Plan, PlannedOperation};
 use crate::record::{Run, Story};
+use crate::story::words::Names;
 use crate::trace::{Trace, TraceCall};
-use crate::words::Names;
 
 /// The longest list of faults that readers can follow.
 const MOST_LISTED: usize = 6;

@@ -1,6 +1,6 @@
 //! Translates requests and responses into operations and answers of an object.
 
-use crate::panics::suite_is_at_fault;
+use crate::basics::panics::suite_is_at_fault;
 use std::collections::HashMap;
 use std::fmt::Debug;
 

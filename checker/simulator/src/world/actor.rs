@@ -3,9 +3,9 @@
 use std::any::Any;
 use std::rc::Rc;
 
-use crate::context::Own;
-use crate::payload::{Payload, unwrap};
-use crate::store::{Handle, Store, Typed};
+use crate::node::context::Own;
+use crate::node::payload::{Payload, unwrap};
+use crate::node::store::{Handle, Store, Typed};
 use crate::{Call, Context, Node, NodeId};
 
 /// The callbacks of a [`Node`], for an event loop that does not know its types.

@@ -5,11 +5,11 @@ use std::rc::Rc;
 use super::queue::{Event, Line, Running};
 use super::{Announcement, World};
 use crate::NodeId;
-use crate::context::{Action, Own};
-use crate::cut;
-use crate::disk::{DiskAction, DiskEvent, Left};
+use crate::basics::cut;
 use crate::faults::SyncPoint;
-use crate::store::{Handle, Store};
+use crate::node::context::{Action, Own};
+use crate::node::disk::{DiskAction, DiskEvent, Left};
+use crate::node::store::{Handle, Store};
 use crate::trace::TraceEventKind;
 use crate::world::Actor;
 

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use super::queue::Event;
 use super::{Callback, World};
-use crate::payload::Payload;
+use crate::node::payload::Payload;
 use crate::trace::{SCRIPT, TraceEventKind};
 use crate::{Call, NodeId, Time};
 

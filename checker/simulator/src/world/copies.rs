@@ -79,7 +79,7 @@ mod tests {
     use std::collections::HashMap;
 
     use super::*;
-    use crate::random::mix;
+    use crate::basics::random::mix;
 
     #[test]
     fn counts_as_a_map_does() {

@@ -1,7 +1,7 @@
 //! The cost of a run: the messages of its workload, and the size of its nodes' state.
 
 use super::{Slot, Status, World};
-use crate::memory;
+use crate::basics::memory;
 
 /// The cost of a workload, from the start of the run until its last operation was answered or given up.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

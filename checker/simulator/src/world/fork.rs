@@ -7,8 +7,8 @@ use super::calls::Clients;
 use super::lateness::Lateness;
 use super::queue::{Event, Place, Queue};
 use super::{Actor, Slot, Standing, Status, Weather, World};
+use crate::basics::random::{combine, mix};
 use crate::plan::{MessageKey, TimerKey};
-use crate::random::{combine, mix};
 use crate::{NodeId, Time};
 
 /// How to copy and hash nodes of one type. The event loop does not know the type, so the code that does provides these

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::NodeId;
-use crate::fingerprint::fingerprint;
+use crate::basics::fingerprint::fingerprint;
 use crate::plan::{Fault, TimerKey};
 
 /// The timers that fire late. A run creates this only if it plans such timers, or if a plan will be made from it:

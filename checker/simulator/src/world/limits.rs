@@ -2,8 +2,8 @@
 
 use std::panic::panic_any;
 
-use crate::context::Own;
-use crate::store::Store;
+use crate::node::context::Own;
+use crate::node::store::Store;
 use formats::label::{compact, shorten};
 use formats::micros::micros_in_words;
 

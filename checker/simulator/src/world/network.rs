@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use super::copies::Copies;
 use crate::NodeId;
+use crate::basics::random::{combine, mix};
 use crate::plan::{Fault, MessageKey};
-use crate::random::{combine, mix};
 
 /// The source of message faults.
 pub(crate) enum Weather {

@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 use std::collections::{BinaryHeap, VecDeque};
 
 use crate::NodeId;
-use crate::store::Handle;
+use crate::node::store::Handle;
 
 /// An event that will happen.
 #[derive(Clone, Copy)]
@@ -236,7 +236,7 @@ impl Queue {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::random::mix;
+    use crate::basics::random::mix;
 
     #[test]
     fn lines_and_heap_give_one_order() {

@@ -1,6 +1,6 @@
 //! Records what happens, if a trace is wanted.
 
-use crate::payload::Payload;
+use crate::node::payload::Payload;
 use crate::trace::{
     Fate, TRACE_FORMAT, Trace, TraceCall, TraceEvent, TraceEventKind, TraceMessage, TraceSpan,
     TraceSpanKind,

@@ -1,6 +1,6 @@
 //! Whatever becomes of a message or a timer, it leaves the store.
 
-use crate::store::Typed;
+use crate::node::store::Typed;
 use crate::{Call, Context, Faults, Node, NodeId, ms, scenario, secs};
 
 /// Tells everybody something new, every ten milliseconds for a while.

@@ -8,8 +8,8 @@ use std::collections::HashMap;
 
 use super::progress::Progress;
 use super::steps::{STEP, Step};
+use crate::basics::random::combine;
 use crate::history::FixedState;
-use crate::random::combine;
 use crate::world::{Pending, Place, State, World};
 
 /// What a step does.

@@ -22,11 +22,11 @@ use self::steps::{Step, crashes_within, is_loopback, steps, take};
 use super::experiment::{Failure, Input, Watch, classify};
 use super::inquiry::{Ending, Found, Inquiry, Stop};
 use crate::NodeId;
+use crate::basics::memory;
+use crate::basics::panics::catch;
+use crate::examine::scope::Scope;
 use crate::history::FixedState;
-use crate::memory;
-use crate::panics::catch;
 use crate::record::{Extent, Run};
-use crate::scope::Scope;
 use crate::world::{Copying, State, World};
 
 /// What can be explored: the parts of a scenario that depend on its types.

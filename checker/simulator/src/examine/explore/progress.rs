@@ -2,7 +2,7 @@
 
 use super::realize::Happened;
 use super::steps::STEP;
-use crate::random::combine;
+use crate::basics::random::combine;
 use crate::world::{Pending, Place, World};
 
 /// How much of the budgets is spent, and which event happened last.

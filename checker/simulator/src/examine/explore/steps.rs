@@ -3,10 +3,10 @@
 use super::progress::{Progress, Tell};
 use super::realize::Happened;
 use crate::NodeId;
+use crate::basics::random::combine;
 use crate::examine::Settings;
+use crate::examine::scope::Scope;
 use crate::faults::SyncPoint;
-use crate::random::combine;
-use crate::scope::Scope;
 use crate::world::{Kinds, Pending, Place, World};
 
 /// The next step of a run. The numbers identify events in the queue, and are the same whenever a path is taken again.

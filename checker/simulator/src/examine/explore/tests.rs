@@ -8,11 +8,11 @@ use std::rc::Rc;
 use super::progress::{Progress, ignore, settle};
 use super::realize::realize;
 use super::steps::{Step, steps, take};
+use crate::basics::random::{Random, combine};
 use crate::examine::tests::quorum::{Bug, Register, Request};
 use crate::examine::{Experiment, Input, Watch};
-use crate::random::{Random, combine};
 use crate::record::{Explored, Extent};
-use crate::scenario::Ready;
+use crate::suite::scenario::Ready;
 use crate::{Call, Context, Faults, Node, NodeId, Scope, ms, scenario, secs};
 
 /// What the check of a run saw.

@@ -6,9 +6,10 @@ use std::rc::Rc;
 use rand::Rng;
 
 use super::{broken, verdict_of_seed};
+use crate::basics::pulse;
 use crate::record::Verdict;
-use crate::scenario::Ready;
-use crate::{Call, Context, Faults, Node, NodeId, pulse, scenario, secs};
+use crate::suite::scenario::Ready;
+use crate::{Call, Context, Faults, Node, NodeId, scenario, secs};
 
 /// Sends every message back.
 #[derive(Debug)]

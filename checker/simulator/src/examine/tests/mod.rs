@@ -15,9 +15,9 @@ mod written;
 use super::experiment::{FaultChoice, Input, Watch};
 use super::inquiry::{Order, Which, examine};
 use super::{Experiment, Outcome};
+use crate::basics::salt::Salt;
 use crate::plan::Plan;
 use crate::record::{Effort, Story, Verdict};
-use crate::salt::Salt;
 
 const SALT: Salt = Salt::Open(7);
 

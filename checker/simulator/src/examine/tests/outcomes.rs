@@ -3,7 +3,7 @@
 use super::nodes::{Bug, Copier, PRIMARY, Request, Response};
 use super::{broken, replay, verdict, verdict_of_seeds};
 use crate::record::{Run, Verdict};
-use crate::scenario::Ready;
+use crate::suite::scenario::Ready;
 use crate::trace::TraceEventKind;
 use crate::{Call, Context, Faults, Node, NodeId, Scenario, Simulation, cases, ms, scenario, secs};
 
@@ -330,7 +330,7 @@ fn a_panic_about_the_disk_is_blamed_on_the_line_that_used_it() {
     let place = std::panic::catch_unwind(|| {
         let mut disk = crate::Disk::new();
         disk.write("a", "text");
-        crate::panics::catch(|| disk.read::<u64>("a")).err()
+        crate::basics::panics::catch(|| disk.read::<u64>("a")).err()
     });
     let caught = place.ok().flatten().expect("it is another type");
     assert!(

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use super::nodes::{Bug, Copier, PRIMARY, Request};
 use super::seeded;
+use crate::basics::salt::Salt;
 use crate::examine::experiment::{Experiment, FaultChoice, Input, Watch};
 use crate::examine::{Order, Which, trace};
 use crate::plan::{Fault, MessageKey};
-use crate::salt::Salt;
-use crate::scenario::Ready;
+use crate::suite::scenario::Ready;
 use crate::{Faults, NodeId, Simulation, ms, scenario};
 
 fn rough() -> Ready<Copier> {

@@ -1,9 +1,9 @@
 //! Plans that learners write, judged on a register that forgets and one that does not.
 
 use super::verdict;
-use crate::break_it::Ready;
 use crate::plan::Fault;
 use crate::record::{Run, Story, Verdict};
+use crate::suite::break_it::Ready;
 use crate::{Call, Context, FaultKind, Node, NodeId, Time, break_it, ms};
 
 const N0: NodeId = NodeId::new(0);

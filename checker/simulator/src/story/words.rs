@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::fingerprint::fingerprint;
+use crate::basics::fingerprint::fingerprint;
 use crate::plan::{Fault, MessageKey, TimerKey};
 use crate::trace::{Trace, TraceEventKind, TraceMessage, TraceSpan, TraceSpanKind};
 use crate::{NodeId, Time};

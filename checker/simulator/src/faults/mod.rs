@@ -4,8 +4,8 @@ use std::ops::Range;
 use std::time::Duration;
 
 use crate::FaultKind;
+use crate::basics::random::{Random, combine, threshold};
 use crate::plan::Fault;
-use crate::random::{Random, combine, threshold};
 use crate::world::{Kinds, Odds};
 use crate::{NodeId, Time, ms};
 use formats::micros::micros;

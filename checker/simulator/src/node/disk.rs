@@ -7,7 +7,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::fingerprint::fingerprint;
+use crate::basics::fingerprint::fingerprint;
 
 /// A small key-value disk. Writes go to a cache that a crash can lose; [`Disk::sync`] makes them durable.
 ///

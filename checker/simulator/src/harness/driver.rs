@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use serde_json::Value;
 
-use crate::context::{Action, Own};
-pub use crate::disk::{Changes, Unsynced};
+use crate::basics::fingerprint::fingerprint;
+use crate::basics::panics::catch;
 use crate::examine::classify;
-use crate::fingerprint::fingerprint;
-use crate::panics::catch;
-use crate::payload::view;
-use crate::store::Typed;
+use crate::node::context::{Action, Own};
+pub use crate::node::disk::{Changes, Unsynced};
+use crate::node::payload::view;
+use crate::node::store::Typed;
 use crate::world::{self, Limits};
 use crate::{Call, Context, Disk, Node, NodeId, Time};
 

@@ -9,7 +9,7 @@ use std::rc::Rc;
 use serde_json::Value;
 
 use crate::examine::{Experiment, Input, Operation, Outcome, Settings, Watch};
-use crate::payload::Payload;
+use crate::node::payload::Payload;
 
 /// An experiment that fails only with the operations of a workload as it was drawn.
 pub(super) struct WholeWorkload {

@@ -4,11 +4,11 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::time::Duration;
 
-use crate::disk::Disk;
-use crate::fingerprint::fingerprint;
-use crate::payload::Payload;
-use crate::random::{Random, combine};
-use crate::store::{Handle, Store, Typed};
+use crate::basics::fingerprint::fingerprint;
+use crate::basics::random::{Random, combine};
+use crate::node::disk::Disk;
+use crate::node::payload::Payload;
+use crate::node::store::{Handle, Store, Typed};
 use crate::world::storm;
 use crate::{Call, Node, NodeId, Time};
 use formats::micros::micros;

@@ -1,5 +1,11 @@
 //! The trait that learners implement: a node, as callbacks that run to completion.
 
+pub(crate) mod call;
+pub(crate) mod context;
+pub(crate) mod disk;
+pub(crate) mod payload;
+pub(crate) mod store;
+
 use std::fmt::Debug;
 
 use serde::Serialize;

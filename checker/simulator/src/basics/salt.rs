@@ -2,7 +2,7 @@
 
 use std::hash::Hasher;
 
-use crate::random::combine;
+use crate::basics::random::combine;
 
 /// What is mixed into every seed. It has no `Debug`, so that it cannot end up in a report.
 #[derive(Clone, Copy)]

@@ -8,14 +8,14 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
+use crate::basics::panics::{catch, tidy};
+use crate::basics::random::Random;
 use crate::examine::{
     Experiment, Input, Journaling, Operation, Outcome, Settings, Watch, classify,
 };
 use crate::faults::Faults;
-use crate::panics::{catch, tidy};
-use crate::payload::{Payload, view};
-use crate::random::Random;
-use crate::table::with_table;
+use crate::node::payload::{Payload, view};
+use crate::story::table::with_table;
 use crate::world::{Announcement, Limits};
 use crate::{NodeId, Time, harness};
 

@@ -5,7 +5,7 @@ use std::any::Any;
 use std::collections::BTreeMap;
 
 use crate::Node;
-use crate::payload::wrong_type;
+use crate::node::payload::wrong_type;
 use formats::label;
 
 /// The position of a message or timer in its store.

@@ -1,9 +1,9 @@
 //! Runs plans that do not come from the search, such as the recording of a run on a real network.
 
+use crate::basics::salt::Salt;
 use crate::examine::{Experiment, Order, Watch, Which, examine, planned};
 use crate::plan::Plan;
 use crate::record::{Place, Verdict};
-use crate::salt::Salt;
 use crate::{Node, Scenario, Simulation};
 
 /// A scenario that runs the plans it is given. Create one with [`Scenario::replayer`].

@@ -1,6 +1,13 @@
 //! Runs a scenario: by itself, as a test, or for a checker that gives orders in environment variables and reads the
 //! results from a record file.
 
+pub mod driver;
+#[cfg(unix)]
+pub(crate) mod graded;
+pub(crate) mod orders;
+#[cfg(feature = "play")]
+mod probe;
+
 use std::cell::RefCell;
 use std::fs::File;
 use std::io::Write;
@@ -10,8 +17,9 @@ use std::rc::Rc;
 use std::thread;
 use std::time::{Duration, Instant};
 
+use self::orders::Orders;
+use crate::basics::{cut, memory, pulse, salt::Salt};
 use crate::examine::{Experiment, Order, Which, examine, trace};
-use crate::orders::{self, Orders};
 use crate::plan::{PLAN_FORMAT, Plan};
 use crate::record::{
     Effort, JOURNAL_VARIABLE, Line, MEMORY_VARIABLE, PLAN_VARIABLE, PROBE_VARIABLE, RECORD_FORMAT,
@@ -20,7 +28,6 @@ use crate::record::{
 };
 use crate::trace::Trace;
 use crate::world::{Announcement, Journal};
-use crate::{cut, memory, pulse, salt::Salt};
 
 /// The salt for all seeds if there is no secret. It never changes, so the same code always gets the same verdict.
 pub(crate) const USUAL_SALT: Salt = Salt::Open(0x0fa1_71f1_e000_0001);
@@ -56,7 +63,7 @@ pub fn or_five(usual: usize) -> usize {
 pub(crate) fn conclude(experiment: &dyn Experiment) {
     // A browser always asks, which keeps the search out of the book's modules.
     #[cfg(feature = "play")]
-    if crate::probe::answer_if_asked(experiment) {
+    if probe::answer_if_asked(experiment) {
         return;
     }
     let scenario = &experiment.settings().scenario;

@@ -5,7 +5,7 @@ use std::fmt;
 
 use serde::ser::{self, Serialize};
 
-use crate::random::mix;
+use crate::basics::random::mix;
 
 /// Returns a hash of the contents of `value`.
 #[inline]

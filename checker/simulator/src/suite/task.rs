@@ -1,8 +1,8 @@
 //! Exercises in which learners write an answer, such as a history, instead of code that runs under faults.
 
+use crate::basics::panics::catch;
 use crate::examine::{Order, classify, without_story};
 use crate::harness::{self, Reporter};
-use crate::panics::catch;
 use crate::plan::{PLAN_FORMAT, Plan};
 use crate::record::{Effort, Place, Run, Story, Verdict};
 

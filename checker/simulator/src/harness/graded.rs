@@ -6,7 +6,7 @@ use std::panic::Location;
 use std::process::ExitCode;
 use std::thread;
 
-use crate::orders::{self, Handed};
+use crate::harness::orders::{self, Handed};
 use crate::record::SCENARIO_VARIABLE;
 
 /// The stack size in bytes: twice what libtest gives a test, because unoptimized code needs more.

@@ -87,10 +87,10 @@ fn ended(failure: Option<Failure>) -> Value {
 /// Replaces the question in the file that `play` has named with its answer. Returns `false` if there is no such file.
 #[cfg(not(target_family = "wasm"))]
 pub(crate) fn answer_if_asked(experiment: &dyn Experiment) -> bool {
-    let Some(file) = crate::orders::trusted_path(crate::record::PROBE_VARIABLE) else {
+    let Some(file) = crate::harness::orders::trusted_path(crate::record::PROBE_VARIABLE) else {
         return false;
     };
-    crate::memory::limit(crate::harness::USUAL_MEMORY);
+    crate::basics::memory::limit(crate::harness::USUAL_MEMORY);
     let question = std::fs::read_to_string(&file).unwrap_or_default();
     // If this fails, the answer is missing, which its reader will notice.
     let _ = std::fs::write(file, answer(experiment, &question));
@@ -112,10 +112,10 @@ pub(crate) fn answer_if_asked(experiment: &dyn Experiment) -> bool {
     // SAFETY: the host writes as many bytes as it has just announced.
     unsafe { read_question(question.as_mut_ptr()) };
     // The first call installs a hook, which must not replace this one.
-    let _ = crate::panics::catch(|| ());
+    let _ = crate::basics::panics::catch(|| ());
     let suite = experiment.settings().suite.clone();
     std::panic::set_hook(Box::new(move |panic| {
-        let place = crate::panics::place(panic);
+        let place = crate::basics::panics::place(panic);
         let failure = crate::examine::classify_payload(place, panic.payload(), false, &suite);
         reply(ended(Some(failure)).to_string());
     }));

@@ -10,16 +10,16 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use crate::FaultKind;
+use crate::basics::panics::{catch, tidy};
 use crate::examine::{
     Cause, Experiment, Failure, FaultChoice, Input, Operation, Outcome, Settings, Watch, classify,
 };
 use crate::faults::Faults;
 use crate::history::History;
-use crate::panics::{catch, tidy};
-use crate::payload::Payload;
+use crate::node::payload::Payload;
+use crate::node::store::Typed;
 use crate::plan::Fault;
-use crate::scenario::{default_names, finish, world};
-use crate::store::Typed;
+use crate::suite::scenario::{default_names, finish, world};
 use crate::world::{Actor, Limits, Make, Shell, World};
 use crate::{Node, NodeId, Simulation, Time, harness, secs};
 use formats::micros::{micros, micros_in_words};

@@ -10,16 +10,16 @@ use std::time::Duration;
 use serde::Deserialize;
 use serde_json::Value;
 
+use crate::basics::panics::{catch, tidy};
 use crate::examine::{
     Experiment, Explorable, Failure, FaultChoice, Input, Journaling, Operation, Outcome, Settings,
     Watch, classify,
 };
 use crate::faults::{Eventful, Faults};
 use crate::history::FixedHasher;
-use crate::panics::{catch, tidy};
-use crate::payload::Payload;
-use crate::simulation::Always;
-use crate::store::{Store, Typed};
+use crate::node::payload::Payload;
+use crate::node::store::{Store, Typed};
+use crate::suite::simulation::Always;
 use crate::world::{Actor, Copying, Limits, Make, Setup, Shell, Treatments, Weather, World};
 use crate::{Node, NodeId, Scope, Simulation, Time, Workload, harness, ms, secs};
 use formats::micros::micros;

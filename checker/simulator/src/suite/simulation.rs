@@ -3,9 +3,9 @@
 use std::rc::Rc;
 use std::time::Duration;
 
+use crate::basics::random::combine;
 use crate::history::{CallOutcome, CallRecord, History};
-use crate::payload::{unwrap, view};
-use crate::random::combine;
+use crate::node::payload::{unwrap, view};
 use crate::world::{Caller, Status, UNSEEN, World};
 use crate::{Node, NodeId, Random, Time};
 use formats::micros::micros;

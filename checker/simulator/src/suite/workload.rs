@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::random::Random;
+use crate::basics::random::Random;
 use crate::{NodeId, Time};
 use formats::micros::micros;
 

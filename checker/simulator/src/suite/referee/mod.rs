@@ -7,10 +7,10 @@ use std::panic::panic_any;
 use std::rc::Rc;
 use std::time::Duration;
 
+use crate::basics::panics::catch;
 use crate::examine::{Cause, Experiment, Order, Which, classify, examine, trace};
 use crate::harness::{self, Reporter, USUAL_SALT};
 use crate::history::History;
-use crate::panics::catch;
 use crate::record::{Effort, Line, Run, Verdict};
 use crate::{Faults, Miss, Node, NodeId, Task, Workload, scenario, task};
 use whole_workload::WholeWorkload;

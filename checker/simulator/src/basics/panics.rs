@@ -6,7 +6,7 @@ use std::fmt;
 use std::panic::{AssertUnwindSafe, PanicHookInfo, catch_unwind, panic_any, set_hook, take_hook};
 use std::sync::Once;
 
-use crate::cut;
+use crate::basics::cut;
 use crate::record::Place;
 
 thread_local! {

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::fingerprint::fingerprint;
+use crate::basics::fingerprint::fingerprint;
 use formats::label::{compact, shorten, type_name};
 
 /// A request or response that can be shown and saved.

@@ -1,0 +1,9 @@
+//! Small tools that know nothing about nodes or runs.
+
+pub(crate) mod cut;
+pub(crate) mod fingerprint;
+pub(crate) mod memory;
+pub(crate) mod panics;
+pub(crate) mod pulse;
+pub(crate) mod random;
+pub(crate) mod salt;

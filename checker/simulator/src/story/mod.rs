@@ -1,0 +1,4 @@
+//! The words and tables in which a failure is told. Diagrams are drawn by [`crate::diagram`].
+
+pub(crate) mod table;
+pub(crate) mod words;

@@ -1,0 +1,13 @@
+//! What suites are written with: a way to describe each kind of scenario, and the view of a run that checks get.
+
+pub(crate) mod break_it;
+pub(crate) mod cases;
+mod deprecated;
+#[doc(hidden)]
+pub mod example;
+pub(crate) mod referee;
+pub(crate) mod replayer;
+pub(crate) mod scenario;
+pub(crate) mod simulation;
+pub(crate) mod task;
+pub(crate) mod workload;
