@@ -17,6 +17,11 @@ pub(crate) fn fingerprint<T: Serialize + ?Sized>(value: &T) -> u64 {
     }
 }
 
+/// Rounds a hash as JavaScript and `jq` do. The keys of a plan are compared in this form, so that they survive such tools.
+pub(crate) fn rounded(hash: u64) -> u64 {
+    hash as f64 as u64
+}
+
 /// The hash of all values that fail to serialize. Only their copy numbers distinguish them.
 const UNSERIALIZABLE: u64 = 0;
 

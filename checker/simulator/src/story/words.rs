@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::basics::fingerprint::fingerprint;
+use crate::basics::fingerprint::{fingerprint, rounded};
 use crate::plan::{Fault, MessageKey, TimerKey};
 use crate::trace::{Trace, TraceEventKind, TraceMessage, TraceSpan, TraceSpanKind};
 use crate::{NodeId, Time};
@@ -38,7 +38,8 @@ impl Names<'_> {
         let events = &self.trace?.events;
         events.iter().find_map(|event| match &event.what {
             TraceEventKind::Timer { timer }
-                if event.node == Some(key.node.index()) && fingerprint(timer) == key.timer =>
+                if event.node == Some(key.node.index())
+                    && rounded(fingerprint(timer)) == rounded(key.timer) =>
             {
                 Some((event.at, label(timer)))
             }

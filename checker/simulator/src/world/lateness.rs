@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::NodeId;
-use crate::basics::fingerprint::fingerprint;
+use crate::basics::fingerprint::{fingerprint, rounded};
 use crate::plan::{Fault, TimerKey};
 
 /// The timers that fire late. A run creates this only if it plans such timers, or if a plan will be made from it:
@@ -22,7 +22,7 @@ impl Lateness {
         let planned: BTreeMap<TimerKey, u64> = faults
             .iter()
             .filter_map(|fault| match fault {
-                Fault::Late { timer, extra } => Some((*timer, *extra)),
+                Fault::Late { timer, extra } => Some((coarse(*timer), *extra)),
                 _ => None,
             })
             .collect();
@@ -43,6 +43,11 @@ impl Lateness {
         };
         *copies += 1;
         self.keys.insert(id, key);
-        self.planned.get(&key).copied().unwrap_or(0)
+        self.planned.get(&coarse(key)).copied().unwrap_or(0)
     }
+}
+
+fn coarse(key: TimerKey) -> TimerKey {
+    let timer = rounded(key.timer);
+    TimerKey { timer, ..key }
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use super::copies::Copies;
 use crate::NodeId;
+use crate::basics::fingerprint::rounded;
 use crate::basics::random::{combine, mix};
 use crate::plan::{Fault, MessageKey};
 
@@ -164,12 +165,14 @@ impl Treatments {
         let mut treatments = BTreeMap::<MessageKey, Treatment>::new();
         for fault in faults {
             match *fault {
-                Fault::Lose { message } => treatments.entry(message).or_default().lost = true,
+                Fault::Lose { message } => {
+                    treatments.entry(coarse(message)).or_default().lost = true
+                }
                 Fault::Duplicate { message, extra } => {
-                    treatments.entry(message).or_default().copy_after = Some(extra);
+                    treatments.entry(coarse(message)).or_default().copy_after = Some(extra);
                 }
                 Fault::Delay { message, extra } => {
-                    treatments.entry(message).or_default().delay = extra;
+                    treatments.entry(coarse(message)).or_default().delay = extra;
                 }
                 _ => {}
             }
@@ -178,9 +181,14 @@ impl Treatments {
     }
 
     fn of(&self, key: MessageKey) -> Treatment {
-        let found = self.0.binary_search_by_key(&key, |(key, _)| *key);
+        let found = self.0.binary_search_by_key(&coarse(key), |(key, _)| *key);
         found.map_or_else(|_| Treatment::default(), |index| self.0[index].1)
     }
+}
+
+fn coarse(key: MessageKey) -> MessageKey {
+    let contents = rounded(key.contents);
+    MessageKey { contents, ..key }
 }
 
 /// Returns a node as a bit of a group.
