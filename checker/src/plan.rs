@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
-use formats::plan::{PLAN_FORMAT, Plan};
+use formats::plan::{Fault, PLAN_FORMAT, Plan};
 use serde::Deserialize;
 use serde_json::error::Category;
 
-use course::model::Exercise;
+use course::model::{Exercise, Scenario};
 use course::problem::{Code, Problem, did_you_mean};
 use course::source::Source;
 
@@ -31,7 +31,7 @@ pub fn read(path: &Path, name: &str) -> Result<Plan, Problem> {
 /// Reads a saved plan.
 ///
 /// # Errors
-/// The first problem: not JSON, another format, or not a plan.
+/// The first problem: not JSON, another format, not a plan, or a rounded seed.
 pub fn parse(source: &Source) -> Result<Plan, Problem> {
     /// What all versions have in common.
     #[derive(Deserialize)]
@@ -54,7 +54,7 @@ pub fn parse(source: &Source) -> Result<Plan, Problem> {
             .at(source, span, "")
             .help(advice));
     }
-    serde_json::from_str(&source.text).map_err(|error| {
+    let plan: Plan = serde_json::from_str(&source.text).map_err(|error| {
         let what = match error.classify() {
             Category::Data => "this is not a plan",
             Category::Syntax | Category::Eof | Category::Io => "this is not JSON",
@@ -65,25 +65,60 @@ pub fn parse(source: &Source) -> Result<Plan, Problem> {
             .map_or(words.as_str(), |(words, _)| words);
         let start = source.line_span(error.line()).start + error.column().saturating_sub(1);
         let problem = Problem::new(Code::Json, format!("{what}: {words}"));
-        problem
-            .at(source, start..start + 1, "")
-            .help("fix it here, or save the plan again with `cargo checker run`")
-    })
+        let advice = match words.contains("floating point") && words.contains("u64") {
+            true => ORIGINAL,
+            false => "fix it here, or save the plan again with `cargo checker run`",
+        };
+        problem.at(source, start..start + 1, "").help(advice)
+    })?;
+    if has_lost_its_seed(&plan) {
+        let start = source.text.find("\"random\"").unwrap_or(0);
+        let problem = Problem::new(Code::BadValue, "the numbers in this plan were rounded");
+        let span = start..start + "\"random\"".len();
+        return Err(problem.at(source, span, "").help(ORIGINAL));
+    }
+    Ok(plan)
 }
 
-/// Checks that the plan is for a scenario of this exercise.
+/// Whether this is what a tool would write that holds numbers as doubles. About one random number in 300 looks so by chance.
+pub(crate) fn looks_rounded(number: u64) -> bool {
+    let double = number as f64;
+    number > 1 << 53 && (double as u64 == number || double.to_string() == number.to_string())
+}
+
+/// Whether a tool has rounded `random`, beyond doubt: the plan's hashes look rounded, too. The simulator still recognizes
+/// those, but another seed is another run.
+fn has_lost_its_seed(plan: &Plan) -> bool {
+    let hashes = plan.faults.iter().filter_map(|fault| match fault {
+        Fault::Lose { message }
+        | Fault::Duplicate { message, .. }
+        | Fault::Delay { message, .. } => Some(message.contents),
+        Fault::Late { timer, .. } => Some(timer.timer),
+        _ => None,
+    });
+    let mut hashes = hashes.filter(|hash| *hash > 1 << 53).peekable();
+    looks_rounded(plan.random) && hashes.peek().is_some() && hashes.all(looks_rounded)
+}
+
+const ORIGINAL: &str = "use the original plan, and edit it as text: JavaScript, jq and spreadsheets round large numbers";
+
+/// The scenario of this exercise that the plan is for.
 ///
 /// # Errors
-/// If it is not.
-pub fn check_scenario(plan: &Plan, exercise: &Exercise, name: &str) -> Result<(), Problem> {
+/// If there is none.
+pub fn check_scenario<'e>(
+    plan: &Plan,
+    exercise: &'e Exercise,
+    name: &str,
+) -> Result<&'e Scenario, Problem> {
     let tests = || {
         exercise
             .scenarios
             .iter()
             .map(|scenario| scenario.test.as_str())
     };
-    if tests().any(|test| test == plan.scenario) {
-        return Ok(());
+    if let Some(scenario) = exercise.scenario(&plan.scenario) {
+        return Ok(scenario);
     }
     let message = format!(
         "this plan is for `{}`, which is not a scenario of `{}`",

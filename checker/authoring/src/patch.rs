@@ -78,7 +78,7 @@ impl WrongPatch {
         let mistakes = exercise.mistakes.iter().map(|mistake| mistake.id.as_str());
         let hints: Vec<&str> = mistakes.chain(tests.iter().copied()).collect();
         let unknown = |(name, span): &At<String>, noun: &str, known: &[&str]| {
-            if known.contains(&name.as_str()) {
+            if known.contains(&&*exercise.current_name(name)) {
                 return None;
             }
             let message = format!("`{}` has no {noun} `{name}`", exercise.id);
@@ -104,7 +104,7 @@ impl WrongPatch {
         let is_named = |scenario: &&Scenario| {
             self.caught_by
                 .iter()
-                .any(|(name, _)| *name == scenario.test)
+                .any(|(name, _)| exercise.current_name(name) == scenario.test)
         };
         exercise
             .scenarios

@@ -1,5 +1,6 @@
 //! `exercise.toml`: the scenarios that grade an exercise, and its hints.
 
+use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
 
@@ -81,6 +82,11 @@ static SCENARIO: Form = Form {
             "test",
             Value::Like("^[a-z_][A-Za-z0-9_]*$"),
             "The name of its `#[test] fn` in `tests/grade.rs`.",
+        ),
+        optional(
+            "formerly",
+            Value::Texts,
+            "The names that its test had before. Saved plans, results, flags, patches and pages can still use them.",
         ),
         required("title", Value::Text, "What it checks, in words."),
         required(
@@ -218,24 +224,10 @@ fn page(top: &Table) -> Option<Option<PathBuf>> {
 }
 
 fn scenario(table: &Table) -> Option<At<Scenario>> {
-    let test = table.text("test").and_then(|(test, span)| {
-        if is_function_name(&test) {
-            return Some((test, span));
-        }
-        let problem = Problem::new(
-            Code::BadValue,
-            format!(
-                "`{}` is not a valid name for a test function",
-                test.escape_debug()
-            ),
-        );
-        table.report(
-            problem
-                .at(table.source(), span, "")
-                .help("write the name of a `#[test] fn` in tests/grade.rs"),
-        );
-        None
-    });
+    let test = table.text("test").and_then(|test| check_test(table, test));
+    let formerly = table.optional_texts("formerly").into_iter();
+    let formerly = formerly.filter_map(|name| Some(check_test(table, name)?.0));
+    let formerly = formerly.collect();
     let title = table.text("title");
     let points = table.number("points", POINTS);
     let hint = table.text("hint");
@@ -244,12 +236,24 @@ fn scenario(table: &Table) -> Option<At<Scenario>> {
     Some((
         Scenario {
             test,
+            formerly,
             title: title?.0,
             points,
             hint: hint?.0,
         },
         span,
     ))
+}
+
+fn check_test(table: &Table, (test, span): At<String>) -> Option<At<String>> {
+    if is_function_name(&test) {
+        return Some((test, span));
+    }
+    let test = test.escape_debug();
+    let message = format!("`{test}` is not a valid name for a test function");
+    let problem = Problem::new(Code::BadValue, message).at(table.source(), span, "");
+    table.report(problem.help("write the name of a `#[test] fn` in tests/grade.rs"));
+    None
 }
 
 fn mistake(table: &Table) -> Option<At<Mistake>> {
@@ -277,6 +281,15 @@ fn check_duplicates(top: &Table, scenarios: &[At<Scenario>]) {
         message,
         "remove one of them, or change its test",
     );
+    let mut taken: BTreeSet<&str> = scenarios.iter().map(|(known, _)| &*known.test).collect();
+    for (scenario, span) in scenarios {
+        for name in scenario.formerly.iter().filter(|name| !taken.insert(name)) {
+            let message = format!("the former name `{name}` is already in use");
+            let problem = Problem::new(Code::DuplicateId, message);
+            let advice = "a name can mean only one scenario: remove it from `formerly`, or rename the other scenario";
+            top.report(problem.at(top.source(), span.clone(), "").help(advice));
+        }
+    }
 }
 
 /// `None` if a problem was reported.

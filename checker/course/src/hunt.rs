@@ -90,7 +90,12 @@ pub fn read(root: &Path, exercise: &Exercise) -> Result<Vec<Case>, Problem> {
         read => read?,
     };
     let problem = match serde_json::from_str::<Hunt>(&source.text) {
-        Ok(hunt) if hunt.format == FORMAT => return Ok(hunt.cases),
+        Ok(mut hunt) if hunt.format == FORMAT => {
+            for Case { plan, .. } in &mut hunt.cases {
+                plan.scenario = exercise.current_name(&plan.scenario);
+            }
+            return Ok(hunt.cases);
+        }
         Ok(Hunt { format, .. }) => Problem::new(
             Code::Format,
             format!(
@@ -133,6 +138,7 @@ impl Case {
         Question {
             // No id in a quiz file has an underscore.
             id: format!("hunt_{}-{number}", exercise.id),
+            formerly: Vec::new(),
             setting: Some(self.story()),
             prompt: match &self.picture {
                 Picture::Text(lines) if !lines.is_empty() => {

@@ -20,6 +20,7 @@ pub mod picture;
 pub mod problem;
 pub mod quiz;
 mod read;
+pub mod releases;
 mod root;
 mod select;
 pub mod source;

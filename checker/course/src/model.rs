@@ -105,6 +105,8 @@ pub enum Kind {
 pub struct Scenario {
     /// The test function's name in `tests/grade.rs`.
     pub test: String,
+    /// The names that the test had before. They are accepted wherever a scenario is named.
+    pub formerly: Vec<String>,
     /// What it checks, in words.
     pub title: String,
     /// The points it is worth.
@@ -167,18 +169,24 @@ impl Exercise {
         self.scenarios.iter().map(|scenario| scenario.points).sum()
     }
 
+    /// The scenario that has this name, or had it before.
+    pub fn scenario(&self, name: &str) -> Option<&Scenario> {
+        let is_named = |scenario: &&Scenario| scenario.names().any(|known| known == name);
+        self.scenarios.iter().find(is_named)
+    }
+
+    /// The current name of the scenario that had this name. Any other name is returned as it is.
+    pub fn current_name(&self, name: &str) -> String {
+        let current = self.scenario(name).map(|scenario| &*scenario.test);
+        current.unwrap_or(name).to_owned()
+    }
+
     /// The hint of the mistake or scenario with this name.
     pub fn hint(&self, name: &str) -> Option<&str> {
-        let mistakes = self
-            .mistakes
-            .iter()
-            .map(|mistake| (&mistake.id, &mistake.hint));
-        let scenarios = self
-            .scenarios
-            .iter()
-            .map(|scenario| (&scenario.test, &scenario.hint));
-        let mut named = mistakes.chain(scenarios).filter(|(id, _)| *id == name);
-        named.next().map(|(_, hint)| hint.as_str())
+        match self.mistakes.iter().find(|mistake| mistake.id == name) {
+            Some(mistake) => Some(&mistake.hint),
+            None => Some(&self.scenario(name)?.hint),
+        }
     }
 
     /// `path` relative to `root`, with `/` on every system.
@@ -187,6 +195,14 @@ impl Exercise {
             .unwrap_or(path)
             .to_string_lossy()
             .replace('\\', "/")
+    }
+}
+
+impl Scenario {
+    /// Its name, then its former names.
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        let names = std::iter::once(&self.test).chain(&self.formerly);
+        names.map(String::as_str)
     }
 }
 

@@ -1,8 +1,11 @@
 //! Resolves names on the command line.
 
+use std::path::Path;
+
 use super::model::{Chapter, Course, Exercise, Scenario};
 use crate::error::{Error, Result};
 use crate::problem::closest;
+use crate::releases::{self, Release};
 
 /// The exercise with the id `name`. The name can also be `chapter/id`, or any unique prefix of the id.
 ///
@@ -25,7 +28,11 @@ pub fn select<'c>(course: &'c Course, name: &str) -> Result<&'c Exercise> {
         .iter()
         .map(|exercise| exercise.id.as_str())
         .collect();
-    let index = find("exercise", id, &ids, "`cargo checker list` shows them all.")?;
+    let id = meant(&course.root, id, &ids, |release| {
+        release.exercises.into_keys().collect()
+    })?;
+    let advice = "`cargo checker list` shows them all.";
+    let index = find("exercise", &id, &ids, advice)?;
     Ok(exercises[index])
 }
 
@@ -40,11 +47,13 @@ pub fn select_chapter<'c>(course: &'c Course, name: &str) -> Result<&'c Chapter>
         .map(|chapter| chapter.id.as_str())
         .collect();
     let advice = format!("The chapters are: {}.", ids.join(", "));
-    let index = find("chapter", name.trim_end_matches('/'), &ids, &advice)?;
+    let name = name.trim_end_matches('/');
+    let name = meant(&course.root, name, &ids, |release| release.chapters)?;
+    let index = find("chapter", &name, &ids, &advice)?;
     Ok(&course.chapters[index])
 }
 
-/// The scenario whose test is called `name`, or has `name` as a unique prefix.
+/// The scenario whose test is or was called `name`, or has `name` as a unique prefix.
 ///
 /// # Errors
 /// If no scenario matches, or more than one.
@@ -59,8 +68,42 @@ pub fn select_scenario<'e>(exercise: &'e Exercise, name: &str) -> Result<&'e Sce
         exercise.id,
         tests.join(", ")
     );
-    let index = find("scenario", name, &tests, &advice)?;
+    let names = exercise.scenarios.iter().flat_map(Scenario::names);
+    let names: Vec<&str> = names.collect();
+    // The folder is `exercises/<chapter>/<id>`.
+    let root = exercise.folder.ancestors().nth(3);
+    let name = meant(
+        root.unwrap_or(&exercise.folder),
+        name,
+        &names,
+        |mut release| release.exercises.remove(&exercise.id).unwrap_or_default(),
+    )?;
+    let index = find("scenario", &exercise.current_name(&name), &tests, &advice)?;
     Ok(&exercise.scenarios[index])
+}
+
+/// The name in `known` that `name` stands for, or else `name` itself. If several begin with it, it keeps the meaning that
+/// it had in the latest release where only one did. `offered` selects the names of a release.
+fn meant(
+    root: &Path,
+    name: &str,
+    known: &[&str],
+    offered: impl Fn(Release) -> Vec<String>,
+) -> Result<String> {
+    let fitting = known.iter().filter(|known| known.starts_with(name));
+    let fitting: Vec<&str> = fitting.copied().collect();
+    match fitting[..] {
+        [only] => return Ok(only.to_owned()),
+        _ if fitting.is_empty() || fitting.contains(&name) => return Ok(name.to_owned()),
+        _ => {}
+    }
+    let releases = releases::read(root)?.into_iter().rev();
+    let unique = releases.map(offered).find_map(|mut names| {
+        names.retain(|released| released.starts_with(name));
+        let [only] = <[String; 1]>::try_from(names).ok()?;
+        fitting.contains(&&*only).then_some(only)
+    });
+    Ok(unique.unwrap_or_else(|| name.to_owned()))
 }
 
 /// The index of `name` in `known`, or of the only name that begins with it. `what` names such a thing; `advice` says where to

@@ -253,6 +253,12 @@ impl<'r, 's> Table<'r, 's> {
         )
     }
 
+    /// The list of strings under `key`; empty if there is none.
+    pub fn optional_texts(&self, key: &str) -> Vec<At<String>> {
+        let texts = self.has(key).then(|| self.texts(key));
+        texts.flatten().unwrap_or_default()
+    }
+
     /// The flag under `key`, which is optional.
     pub fn optional_flag(&self, key: &str) -> Option<At<bool>> {
         self.expect(key, "a flag", |value| matches!(value, Value::Flag));

@@ -109,11 +109,11 @@ fn start(root: &Path, exercise: &Exercise, args: &PlayArgs) -> Result<Value> {
         .transpose()?;
     let file = match (&args.plan, named, args.at) {
         (Some(file), ..) => file.clone(),
-        (None, Some(scenario), Some(_)) => grading::saved_plan(root, &exercise.id, &scenario.test),
+        (None, Some(scenario), Some(_)) => grading::last_plan(root, exercise, &scenario.test),
         _ => return Ok(json!({ "scenario": named.map(|scenario| &scenario.test) })),
     };
     let name = exercise.relative(root, &file);
-    let plan = plan::read(&file, &name)?;
-    plan::check_scenario(&plan, exercise, &name)?;
+    let mut plan = plan::read(&file, &name)?;
+    plan.scenario = plan::check_scenario(&plan, exercise, &name)?.test.clone();
     Ok(json!({ "scenario": plan.scenario, "plan": plan, "at": args.at }))
 }

@@ -48,7 +48,7 @@ impl Site<'_> {
             "page.css" => return Response::ok("text/css", [PLAYER_CSS, STYLE].concat()),
             "build" => self.build().await,
             "ask" if is_known => suite::ask(&self.suite, test, &request.body).await,
-            "failure" if is_known => fs::read_to_string(self.failure(test)),
+            "failure" if is_known => self.read_failure(test),
             "keep" if is_known => self.keep(test, &request.body),
             _ => return Response::not_found(),
         };
@@ -58,7 +58,14 @@ impl Site<'_> {
     }
 
     fn failure(&self, test: &str) -> PathBuf {
-        grading::saved_plan(self.root, &self.exercise.id, test)
+        grading::last_plan(self.root, self.exercise, test)
+    }
+
+    /// The plan of the last failure, under the scenario's current name.
+    fn read_failure(&self, test: &str) -> io::Result<String> {
+        let mut plan: Plan = serde_json::from_slice(&fs::read(self.failure(test))?)?;
+        plan.scenario = self.exercise.current_name(&plan.scenario);
+        Ok(serde_json::to_string(&plan)?)
     }
 
     /// Compiles the reader's latest code, and describes the exercise.

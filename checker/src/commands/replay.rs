@@ -10,7 +10,7 @@ use crate::cli::ReplayArgs;
 use crate::color::Color;
 use crate::grading::{self, Build, Event, Graded, Outcome, ScenarioResult, Settings};
 use crate::opener;
-use crate::plan;
+use crate::plan::{self, looks_rounded};
 use crate::report::{self, Bar, Next, Report};
 use course::error::{Error, Result};
 use course::exit::Exit;
@@ -74,6 +74,11 @@ pub fn replay(
         next: Next::Done,
     };
     out.write_all(report::replay(&report).as_bytes())?;
+    let is_doubtful =
+        |file: &PathBuf| plan::read(file, "").is_ok_and(|plan| looks_rounded(plan.random));
+    if grading::exit(&graded) == Exit::AllPassed && args.plan.as_ref().is_some_and(is_doubtful) {
+        writeln!(out, "\n{PERHAPS_ROUNDED}")?;
+    }
     if let (true, Graded::Ran(results)) = (args.open, &graded) {
         let shown = grading::told(results).or(results.first());
         let picture = shown.and_then(|result| result.picture.as_ref());
@@ -153,7 +158,7 @@ fn runs<'e>(
     args: &ReplayArgs,
 ) -> Result<Vec<(&'e Scenario, Option<PathBuf>)>> {
     let saved = |scenario: &Scenario| {
-        let plan = grading::saved_plan(&course.root, &exercise.id, &scenario.test);
+        let plan = grading::last_plan(&course.root, exercise, &scenario.test);
         plan.exists().then_some(plan)
     };
     let named = args
@@ -171,8 +176,7 @@ fn runs<'e>(
             )
         })?;
         let plan = plan::read(&path, &name)?;
-        plan::check_scenario(&plan, exercise, &name)?;
-        let scenario = course::select_scenario(exercise, &plan.scenario)?;
+        let scenario = plan::check_scenario(&plan, exercise, &name)?;
         return match named {
             Some(named) if named.test != scenario.test => Err(Error::Usage(format!(
                 "`{name}` is a plan for `{}`, not for `{}`\nOmit `--scenario`, or choose another plan.",
@@ -218,7 +222,8 @@ fn only(exercise: &Exercise) -> Option<&Scenario> {
 fn check_saved(root: &Path, exercise: &Exercise, path: &Path) -> Result<()> {
     let name = exercise.relative(root, path);
     let plan = plan::read(path, &name)?;
-    Ok(plan::check_scenario(&plan, exercise, &name)?)
+    plan::check_scenario(&plan, exercise, &name)?;
+    Ok(())
 }
 
 fn nothing_failed(exercise: &Exercise) -> String {
@@ -234,6 +239,11 @@ fn nothing_failed(exercise: &Exercise) -> String {
         id = exercise.id
     )
 }
+
+const PERHAPS_ROUNDED: &str = "\
+Warning: `random` in this plan looks rounded, as by JavaScript, jq or a
+spreadsheet. If it was, nodes that use `ctx.random()` ran differently, and this
+pass proves nothing. Copy `random` from the original plan.";
 
 const NO_PICTURE: &str = "\
 This run has no picture: only runs with nodes have one, and only if they finish.

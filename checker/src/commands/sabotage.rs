@@ -117,7 +117,7 @@ impl Game<'_, '_> {
         let record = progress::read(&self.course.root)?.record(&self.exercise.id);
         let mut question = "Which scenario will break?\n\n0. none\n".to_owned();
         for scenario in &self.exercise.scenarios {
-            let is_done = record.sabotaged.contains(&scenario.test);
+            let is_done = record.has_sabotaged(scenario);
             let done = if is_done { " (done)" } else { "" };
             question.push_str(&format!("1. {}{done}\n", scenario.title));
         }

@@ -9,8 +9,7 @@ use formats::trace::Trace;
 
 use super::outcome::{Crash, Outcome, ScenarioResult};
 use crate::files;
-use course::model::Exercise;
-use course::model::Kind;
+use course::model::{Exercise, Kind, Scenario};
 use course::picture::{self, About};
 use course::words::lead_in;
 
@@ -22,6 +21,17 @@ pub fn slug(exercise: &str, test: &str) -> String {
 /// The path of the plan of a scenario's last failure, which `replay` uses by default.
 pub fn saved_plan(root: &Path, exercise: &str, test: &str) -> PathBuf {
     folder(root).join(format!("{}.plan.json", slug(exercise, test)))
+}
+
+/// Like [`saved_plan`], but also finds a plan that was saved under a former name of the scenario.
+pub fn last_plan(root: &Path, exercise: &Exercise, test: &str) -> PathBuf {
+    let path = |name| saved_plan(root, &exercise.id, name);
+    let names = exercise
+        .scenario(test)
+        .into_iter()
+        .flat_map(Scenario::names);
+    let found = names.map(path).find(|plan| plan.exists());
+    found.unwrap_or_else(|| path(test))
 }
 
 /// The path of the trace of a scenario's last failure.

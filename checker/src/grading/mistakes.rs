@@ -280,8 +280,15 @@ pub fn read(exercise: &Exercise) -> Vec<Mistake> {
     match serde_json::from_slice(&text) {
         Ok(Document {
             format: FORMAT,
-            mistakes,
-        }) => mistakes,
+            mut mistakes,
+        }) => {
+            for Mistake { hint, failures } in &mut mistakes {
+                *hint = exercise.current_name(hint);
+                let renamed = |(test, signs): (String, _)| (exercise.current_name(&test), signs);
+                *failures = std::mem::take(failures).into_iter().map(renamed).collect();
+            }
+            mistakes
+        }
         _ => Vec::new(),
     }
 }
@@ -381,6 +388,7 @@ mod tests {
         };
         let scenario = |test: &str, hint: &str| course::model::Scenario {
             test: test.to_owned(),
+            formerly: Vec::new(),
             title: String::new(),
             points: 1,
             hint: hint.to_owned(),

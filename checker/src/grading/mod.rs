@@ -30,7 +30,7 @@ use course::model::{Exercise, Scenario};
 use crate::processes::block_on;
 
 pub use artifact::{
-    about, draw, draw_run, saved_picture, saved_plan, saved_trace, signpost, slug, story,
+    about, draw, draw_run, last_plan, saved_picture, saved_plan, saved_trace, signpost, slug, story,
 };
 pub use build::{Build, CONTRACT_ADVICE};
 pub use event::{Event, Reached};

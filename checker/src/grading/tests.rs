@@ -71,6 +71,7 @@ fn impatient() -> Settings {
 fn scenario(test: &str) -> Scenario {
     Scenario {
         test: test.to_owned(),
+        formerly: Vec::new(),
         title: "a title".to_owned(),
         points: 2,
         hint: "a hint".to_owned(),

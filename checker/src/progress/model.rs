@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use course::hunt::Case;
-use course::model::{Course, Exercise};
+use course::model::{Course, Exercise, Scenario};
 
 use super::date::{self, Day};
 
@@ -65,8 +65,13 @@ impl Record {
 
     /// How many of the exercise's scenarios were sabotaged.
     pub fn scenarios_sabotaged(&self, exercise: &Exercise) -> usize {
-        let tests = exercise.scenarios.iter().map(|scenario| &scenario.test);
-        tests.filter(|test| self.sabotaged.contains(*test)).count()
+        let all = exercise.scenarios.iter();
+        all.filter(|scenario| self.has_sabotaged(scenario)).count()
+    }
+
+    /// Whether a sabotage broke this scenario as predicted, under any of its names.
+    pub fn has_sabotaged(&self, scenario: &Scenario) -> bool {
+        scenario.names().any(|name| self.sabotaged.contains(name))
     }
 }
 

@@ -100,8 +100,8 @@ fn number(table: &Table, key: &str, most: u64) -> u64 {
 }
 
 fn names(table: &Table, key: &str) -> BTreeSet<String> {
-    let names = table.has(key).then(|| table.texts(key)).flatten();
-    names.into_iter().flatten().map(|(name, _)| name).collect()
+    let names = table.optional_texts(key);
+    names.into_iter().map(|(name, _)| name).collect()
 }
 
 fn record(table: &Table) -> Record {

@@ -29,7 +29,7 @@ pub enum Standing {
 pub fn standing(question: &Question, card: Option<&Card>, today: Day) -> Standing {
     match card {
         None => Standing::New,
-        Some(card) if card.question != question.stamp() => Standing::Changed,
+        Some(card) if !question.accepts(&card.question) => Standing::Changed,
         Some(card) if card.due <= today => Standing::Due,
         Some(_) => Standing::Rests,
     }
@@ -66,6 +66,7 @@ mod tests {
     fn question(prompt: &str) -> Question {
         Question {
             id: "a".to_owned(),
+            formerly: Vec::new(),
             setting: None,
             prompt: prompt.to_owned(),
             recording: None,

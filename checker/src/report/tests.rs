@@ -30,6 +30,7 @@ const TESTS: [(&str, &str, u32); 3] = [
 fn exercise(kind: Kind) -> Exercise {
     let scenarios = TESTS.map(|(test, title, points)| Scenario {
         test: test.to_owned(),
+        formerly: Vec::new(),
         title: title.to_owned(),
         points,
         hint: hint().to_owned(),

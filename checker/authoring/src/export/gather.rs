@@ -18,7 +18,7 @@ pub const PACKAGES: [&str; 7] = [
 ];
 
 /// Files to export, if the course has them.
-pub const FILES: [&str; 12] = [
+pub const FILES: [&str; 13] = [
     ".cargo/config.toml",
     ".gitignore",
     ".vscode/settings.json",
@@ -30,6 +30,7 @@ pub const FILES: [&str; 12] = [
     "book/preprocessor/Cargo.lock",
     "book/preprocessor/Cargo.toml",
     "course.toml",
+    course::releases::FILE,
     "rust-analyzer.toml",
 ];
 

@@ -187,7 +187,7 @@ fn is_ours(entry: &DirEntry) -> bool {
     let name = entry.file_name().to_string_lossy();
     match entry.depth() {
         0 => true,
-        1 => !SKIPPED.contains(&&*name),
+        1 => !SKIPPED.contains(&&*name) && name != course::releases::FILE,
         _ => !entry.file_type().is_dir() || !matches!(&*name, "target" | "node_modules"),
     }
 }

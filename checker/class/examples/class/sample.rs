@@ -135,6 +135,7 @@ pub fn about(students: usize) -> About {
             .iter()
             .map(|(test, title, possible)| Check {
                 test: (*test).to_owned(),
+                formerly: Vec::new(),
                 title: (*title).to_owned(),
                 possible: *possible,
             })

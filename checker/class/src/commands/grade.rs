@@ -155,7 +155,7 @@ fn finish(
 ) -> Result<Exit> {
     let students: BTreeSet<&str> = lines.iter().map(|line| line.student.as_str()).collect();
     let about = About::new(course, exercises.iter().copied(), level, students.len());
-    write::write(lines, &about, folder)?;
+    write::write(lines, &about.as_graded(lines), folder)?;
     let number = |wanted: fn(&Line) -> bool| lines.iter().filter(|line| wanted(line)).count();
     let rows = [
         ("all points", number(Line::is_full)),

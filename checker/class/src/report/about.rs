@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use crate::line::{Level, Line};
+use crate::line::{Finding, Level, Line};
 use course::model::{Course, Exercise};
 
 /// What was graded.
@@ -36,6 +36,8 @@ pub struct Asked {
 pub struct Check {
     /// The test function's name.
     pub test: String,
+    /// The names that earlier results have for it.
+    pub formerly: Vec<String>,
     /// What it checks, in words.
     pub title: String,
     /// The points it is worth.
@@ -56,6 +58,35 @@ impl About {
             level,
             submissions,
         }
+    }
+
+    /// Describes each exercise as it was when these lines were graded, unless they come from several versions of it.
+    /// Otherwise, full marks from an earlier release would be measured against today's points.
+    pub fn as_graded(mut self, lines: &[Line]) -> About {
+        for asked in &mut self.exercises {
+            let its = || lines.iter().filter(|line| line.exercise == asked.id);
+            let Some(first) = its().next() else { continue };
+            if its().any(|line| line.basis.course != first.basis.course) {
+                continue;
+            }
+            let check = |test: &str, title: &str, possible| Check {
+                test: test.to_owned(),
+                formerly: Vec::new(),
+                title: title.to_owned(),
+                possible,
+            };
+            let ran = its().find_map(|line| match &line.finding {
+                Finding::Ran { scenarios } => Some(scenarios.iter()),
+                _ => None,
+            });
+            if let Some(ran) = ran {
+                let checks = ran.map(|ran| check(&ran.test, &ran.title, ran.possible));
+                asked.checks = checks.collect();
+            } else if first.possible != asked.possible() {
+                asked.checks = vec![check(&asked.id, &asked.title, first.possible)];
+            }
+        }
+        self
     }
 
     /// The exercise with this id and its index, if it is one to grade.
@@ -95,6 +126,7 @@ impl From<&Exercise> for Asked {
     fn from(exercise: &Exercise) -> Asked {
         let checks = exercise.scenarios.iter().map(|scenario| Check {
             test: scenario.test.clone(),
+            formerly: scenario.formerly.clone(),
             title: scenario.title.clone(),
             possible: scenario.points,
         });

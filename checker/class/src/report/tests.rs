@@ -26,6 +26,7 @@ fn about(submissions: usize) -> About {
             .iter()
             .map(|(test, title, possible)| Check {
                 test: (*test).to_owned(),
+                formerly: Vec::new(),
                 title: (*title).to_owned(),
                 possible: *possible,
             })

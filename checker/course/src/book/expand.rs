@@ -41,7 +41,10 @@ impl<'c> Expansion<'c> {
     /// # Errors
     /// All problems with its directives, or with the files that they name.
     pub fn page(&mut self, page: &Source) -> Result<String, Vec<Problem>> {
-        let (placed, mut problems) = directives(page);
+        let (mut placed, mut problems) = directives(page);
+        for placed in &mut placed {
+            self.shelf.update(&mut placed.directive);
+        }
         let mut text = String::new();
         let mut rest = 0;
         for (number, placed) in placed.iter().enumerate() {

@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::Path;
 
+use super::directive::Directive;
 use super::reference::{Reference, TRACE_LIMIT};
 use crate::hunt;
 use crate::model::{Chapter, Edition, Exercise};
@@ -70,6 +71,23 @@ impl<'c> Shelf<'c> {
                     &known,
                 ))
             }
+        }
+    }
+
+    /// Replaces the former names of scenarios in a directive, because recordings are stored under the current ones.
+    pub fn update(&self, directive: &mut Directive) {
+        if let Directive::Trace { run, board, .. } = directive {
+            run.scenario = self.current_name(&run.exercise, &run.scenario);
+            if let Some((scenario, _)) = board.as_mut().and_then(|board| board.recording.as_mut()) {
+                *scenario = self.current_name(&run.exercise, scenario);
+            }
+        }
+    }
+
+    pub(crate) fn current_name(&self, exercise: &str, scenario: &str) -> String {
+        match self.exercise(exercise) {
+            Ok(exercise) => exercise.current_name(scenario),
+            Err(_) => scenario.to_owned(),
         }
     }
 

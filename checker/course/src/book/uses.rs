@@ -5,6 +5,7 @@ use std::ops::Range;
 use super::directive::Directive;
 use super::links::{PAGES, read_pages};
 use super::pages::directives;
+use super::shelf::Shelf;
 use crate::model::Course;
 use crate::problem::{Code, Problem};
 use crate::quiz;
@@ -56,6 +57,10 @@ pub fn uses(course: &Course) -> (Vec<Use>, Vec<Problem>) {
             })),
             Err(found) => problems.extend(found),
         }
+    }
+    let shelf = Shelf::new(&course.root);
+    for used in &mut uses {
+        shelf.update(&mut used.directive);
     }
     (uses, problems)
 }

@@ -42,6 +42,12 @@ pub static QUESTION: Form = Form {
             Value::Like(ID),
             "Its id, in kebab-case, unique in the course. The reader's progress is stored under it.",
         ),
+        optional(
+            "formerly",
+            Value::Texts,
+            "The stamps of earlier wordings that meant the same, as `question` in `.faultline/progress.toml` shows them. \
+             Readers who answered one of those keep their schedule.",
+        ),
         required(
             "type",
             Value::Word(&[CHOICE, SHORT, TRACING]),

@@ -10,6 +10,7 @@ use super::model::{Quiz, file};
 use super::read::{Draft, Drafted, UNIQUE, parse};
 use super::trace;
 use crate::book::reference::TRACE_LIMIT;
+use crate::book::shelf::Shelf;
 use crate::model::{Chapter, Course};
 use crate::problem::{Code, Problem};
 use crate::source::{Source, TEXT_LIMIT};
@@ -114,6 +115,9 @@ fn assemble(
     for drafted in draft.questions {
         let mut question = drafted.question;
         if let (Some(recording), Some(place)) = (&mut question.recording, drafted.trace) {
+            let run = &mut recording.reference;
+            run.scenario = Shelf::new(root).current_name(&run.exercise, &run.scenario);
+            recording.file = run.file();
             let file = Source::read(&root.join(&recording.file), &recording.file, TRACE_LIMIT);
             match file.and_then(|file| trace::read_trace(&file)) {
                 Ok(trace) => {

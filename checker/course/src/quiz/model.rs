@@ -21,6 +21,8 @@ pub struct Quiz {
 pub struct Question {
     /// Its id, in kebab-case, unique in the course. The reader's progress is stored under it.
     pub id: String,
+    /// The stamps of earlier wordings that meant the same.
+    pub formerly: Vec<String>,
     /// The introduction that it shares with other questions of the quiz.
     pub setting: Option<String>,
     /// The question itself.
@@ -159,6 +161,11 @@ impl Question {
     /// or the texts after the answer change.
     pub fn stamp(&self) -> String {
         super::stamp::of(self)
+    }
+
+    /// Whether an answer that was saved with this stamp is an answer to this question.
+    pub fn accepts(&self, stamp: &str) -> bool {
+        self.formerly.iter().any(|former| former == stamp) || self.stamp() == stamp
     }
 }
 

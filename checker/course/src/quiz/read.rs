@@ -97,6 +97,7 @@ fn question(table: &Table, settings: &BTreeMap<String, String>) -> Option<Drafte
     let id = table
         .text("id")
         .and_then(|id| check_id(table, "a question", id));
+    let formerly = table.optional_texts("formerly").into_iter();
     let of_type = of_type(table);
     let setting = setting(table, settings);
     let context = table.text("context");
@@ -117,6 +118,7 @@ fn question(table: &Table, settings: &BTreeMap<String, String>) -> Option<Drafte
     Some(Drafted {
         question: Question {
             id,
+            formerly: formerly.map(|(stamp, _)| stamp).collect(),
             setting: setting?,
             prompt,
             recording,

@@ -96,7 +96,8 @@ fn scenario(check: &Check, works: &[&Work<'_>]) -> String {
         .iter()
         .filter(|work| work.ran())
         .flat_map(|work| &work.rows);
-    for row in rows.filter(|row| row.test == check.test) {
+    let is_its = |test: &str| test == check.test || check.formerly.iter().any(|name| name == test);
+    for row in rows.filter(|row| is_its(row.test)) {
         judged += usize::from(row.verdict.is_judged());
         if row.verdict != Verdict::Passed {
             *how.entry(row.verdict).or_default() += 1;
