@@ -9,7 +9,7 @@ use super::play;
 use super::reference::Reference;
 use super::shelf::{Missing, Shelf};
 use super::{api, exercise};
-use crate::picture::{Caption, figure};
+use crate::picture::{Caption, anchor, figure};
 use crate::problem::{Code, Problem};
 use crate::quiz;
 use crate::source::Source;
@@ -23,6 +23,8 @@ pub struct Expansion<'c> {
     taken: BTreeMap<String, String>,
     /// The hunts of the exercises on the current page, which go at its end.
     hunts: String,
+    /// Whether recorded runs are drawn.
+    draws: bool,
 }
 
 impl<'c> Expansion<'c> {
@@ -33,6 +35,15 @@ impl<'c> Expansion<'c> {
             shelf: Shelf::new(root),
             taken: BTreeMap::new(),
             hunts: String::new(),
+            draws: true,
+        }
+    }
+
+    /// The same problems and anchors, but with empty figures: drawing them takes most of the time.
+    pub fn without_drawings(root: &'c Path) -> Expansion<'c> {
+        Expansion {
+            draws: false,
+            ..Expansion::new(root)
         }
     }
 
@@ -121,7 +132,11 @@ impl<'c> Expansion<'c> {
         let trace = quiz::read_trace(&file).map_err(|problem| Missing::There(vec![problem]))?;
         let title = caption.map_or_else(|| run.title(), str::to_owned);
         let id = id.trim_start_matches("book/src/");
-        Ok(figure(&trace, &Caption { id, title: &title }))
+        let caption = Caption { id, title: &title };
+        Ok(match self.draws {
+            true => figure(&trace, &caption),
+            false => format!("<figure id=\"{}\"></figure>\n", anchor(&caption)),
+        })
     }
 
     fn once(&mut self, page: &Source, placed: &Placed, what: String) -> Result<(), Vec<Problem>> {

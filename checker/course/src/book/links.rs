@@ -25,7 +25,7 @@ const SUMMARY: &str = "SUMMARY.md";
 pub fn check(root: &Path) -> Result<(), Vec<Problem>> {
     let mut problems = Vec::new();
     let pages = read_pages(root, &mut problems);
-    let mut expansion = Expansion::new(root);
+    let mut expansion = Expansion::without_drawings(root);
     let mut anchors = BTreeMap::new();
     for (path, page) in &pages {
         match expansion.page(page) {

@@ -37,20 +37,15 @@ pub fn figure(trace: &Trace, caption: &Caption<'_>) -> String {
     figure_within(trace, caption, BOOK)
 }
 
+/// The `id` of a figure's element.
+pub fn anchor(caption: &Caption<'_>) -> String {
+    let is_other = |letter: char| !letter.is_ascii_alphanumeric();
+    format!("fl-{}", caption.id.replace(is_other, "-"))
+}
+
 /// A figure that is at most `room` pixels wide, if possible.
 pub fn figure_within(trace: &Trace, caption: &Caption<'_>, room: f64) -> String {
-    let id: String = caption
-        .id
-        .chars()
-        .map(|letter| {
-            if letter.is_ascii_alphanumeric() {
-                letter
-            } else {
-                '-'
-            }
-        })
-        .collect();
-    let id = format!("fl-{id}");
+    let id = anchor(caption);
     let title = html(caption.title);
     if let Some(flaw) = flaw(trace) {
         return format!(

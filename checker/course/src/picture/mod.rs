@@ -22,7 +22,7 @@ mod tests;
 mod words;
 
 pub use about::About;
-pub use figure::{Caption, figure};
+pub use figure::{Caption, anchor, figure};
 pub use page::page;
 pub use sound::can_be_drawn;
 
