@@ -384,11 +384,12 @@ fn every_idea_is_on_its_page() {
 
 #[test]
 fn pages_are_played_and_asked_by_the_same_scripts_as_elsewhere() {
+    let course = course();
+    course.write(ASSETS[0].0, "of an earlier version");
+    preprocess(&sent(&course, "items", json!([]))).unwrap();
+    let settings = fs::read_to_string(root().join("book/book.toml")).unwrap();
     for (name, text) in ASSETS {
-        let found = fs::read_to_string(root().join(name)).unwrap_or_default();
-        assert!(
-            found.replace("\r\n", "\n") == text,
-            "`{name}` differs; run `cargo checker record`"
-        );
+        assert!(course.read(name) == text, "`{name}` differs");
+        assert!(settings.contains(&name["book/".len()..]), "{name}");
     }
 }

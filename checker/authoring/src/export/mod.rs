@@ -16,6 +16,7 @@ use checker::commands::LIVE_FILE;
 use checker::grading::mistakes;
 use checker::stub::generated;
 use checker::stub::markers::Earlier;
+use course::book::ASSETS;
 use course::error::{Error, Result};
 use course::leftovers::leftovers;
 use course::model::{Course, Exercise, STUB_FILE};
@@ -96,6 +97,10 @@ pub fn gathered(course: &Course, revealed: &[&Exercise]) -> Result<Files> {
     gatherer.without_guide();
     let (mut files, found) = gatherer.finish();
     problems.extend(found);
+    // They are only there if the book has been built.
+    for (copy, _) in ASSETS {
+        files.remove(copy);
+    }
     for left in leftovers(course) {
         if files.remove(&left.path).is_some() && left.path.ends_with(".md") {
             // Other pages can link to it, so it cannot just be left out.

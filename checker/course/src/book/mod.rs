@@ -23,7 +23,8 @@ pub use preprocess::preprocess;
 use crate::{picture, quiz};
 
 /// The scripts and styles of pictures and quizzes, as files of the book: their paths relative to the course's folder, and
-/// their contents. mdBook only uses files in its own folder, so `record` copies them there.
+/// their contents. mdBook only uses files in its own folder, so the preprocessor copies them there. Git ignores the
+/// copies.
 pub const ASSETS: [(&str, &str); 4] = [
     ("book/theme/player.css", picture::PLAYER_CSS),
     ("book/theme/player.js", picture::PLAYER_JS),

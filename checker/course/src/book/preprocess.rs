@@ -3,20 +3,22 @@
 //! The protocol is JSON: `[context, book]` on standard input, `book` on standard output. This module reads it as plain
 //! values, because it only needs the texts and paths of the pages; mdBook can change the rest.
 
+use std::fs;
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
+use super::ASSETS;
 use super::expand::Expansion;
 use crate::COURSE_FILE;
 use crate::error::{Error, Result};
 use crate::problem::Problem;
 use crate::source::Source;
 
-/// Expands every page of a book. The input and the output are in mdBook's format.
+/// Expands every page of a book. The input and the output are in mdBook's format. Also puts the [`ASSETS`] in place.
 ///
 /// # Errors
-/// If the input is not from mdBook, or all problems of all pages.
+/// If the input is not from mdBook, all problems of all pages, or if an asset cannot be written.
 pub fn preprocess(input: &str) -> Result<String> {
     let Ok(Value::Array(parts)) = serde_json::from_str(input) else {
         return Err(Error::Usage(NOT_MDBOOK.to_owned()));
@@ -42,7 +44,23 @@ pub fn preprocess(input: &str) -> Result<String> {
     if !problems.is_empty() {
         return Err(problems.into());
     }
+    copy_assets(&root)?;
     Ok(book.to_string())
+}
+
+/// Writes only what differs, because `mdbook serve` builds the book again whenever a file is written.
+fn copy_assets(root: &Path) -> Result<()> {
+    for (name, text) in ASSETS {
+        let path = root.join(name);
+        if fs::read(&path).is_ok_and(|old| old == text.as_bytes()) {
+            continue;
+        }
+        let advice = "Check that you can write to the book's folder and that the disk is not full.";
+        fs::create_dir_all(path.parent().unwrap_or(root))
+            .and_then(|()| fs::write(&path, text))
+            .map_err(|error| Error::system(format!("write `{name}`"), error, advice))?;
+    }
+    Ok(())
 }
 
 /// The folder of the course that a book belongs to.
