@@ -47,6 +47,28 @@ pub fn uncommitted(root: &Path, paths: &[&str]) -> Option<Vec<String>> {
     Some(files.map(str::to_owned).collect())
 }
 
+/// The files that differ from a commit, new ones included; `None` if there is no such commit. Changes that only the other
+/// side has made do not count. Default: the branch's upstream, or else the last commit.
+pub fn changed(root: &Path, since: Option<&str>) -> Option<Vec<String>> {
+    let base = |other| ask(root, &["merge-base", "--end-of-options", "HEAD", other]);
+    let base = match since {
+        Some(since) => base(since)?,
+        None => base("@{upstream}").or_else(|| base("HEAD"))?,
+    };
+    let diff = [
+        "diff",
+        "--name-only",
+        "-z",
+        "--no-renames",
+        "--relative",
+        base.trim(),
+        "--",
+    ];
+    let new = ["ls-files", "-z", "--others", "--exclude-standard"];
+    let files = ask(root, &diff)? + &ask(root, &new)?;
+    Some(files.split_terminator('\0').map(str::to_owned).collect())
+}
+
 fn ask(root: &Path, arguments: &[&str]) -> Option<String> {
     let output = Command::new("git")
         .current_dir(root)

@@ -3,7 +3,7 @@
 #[path = "../../tests/support/mod.rs"]
 mod support;
 
-use authoring::patch;
+use authoring::variants::patch;
 use course::error::render_all;
 use course::source::{Source, TEXT_LIMIT};
 use support::Course;

@@ -43,3 +43,28 @@ fn recordings_that_nothing_shows_go() {
     told.push(course.run(&["record", "--check"]));
     insta::assert_snapshot!("unneeded", told.join("\n"));
 }
+
+#[test]
+fn mistakes_are_kept_up_to_date_once_there_is_a_record_of_them() {
+    let course = Course::new();
+    let file = "exercises/basics/doubling/mistakes.json";
+    course.run(&["wrong", "record", "doubling"]);
+    let recorded = course.read(file);
+    course.write(file, "{}");
+    let mut told = vec![course.run(&["record", "--check"]), course.run(&["record"])];
+    assert_eq!(course.read(file), recorded);
+
+    let patch = "solutions/basics/doubling/wrong/adds.patch";
+    course.replace(patch, "wrapping_add", "wrapping_plus");
+    let refused = course.run(&["record"]);
+    assert!(refused.starts_with("exit code 4\n"), "{refused}");
+    assert!(
+        refused.contains("In `wrong/adds` of `doubling`:"),
+        "{refused}"
+    );
+    told.push(course.run(&["wrong", "record"]));
+    course.replace(patch, "-    number.wrapping_mul", "-    number.mul");
+    told.push(course.run(&["wrong", "record"]));
+    assert_eq!(course.read(file), recorded);
+    insta::assert_snapshot!("mistakes", told.join("\n"));
+}

@@ -5,7 +5,7 @@ mod support;
 
 use std::fs;
 
-use authoring::patch::diff_of;
+use authoring::variants::patch::diff_of;
 use support::{Course, session};
 
 const SOLUTION: &str = "solutions/basics/doubling/src/lib.rs";

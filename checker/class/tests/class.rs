@@ -15,7 +15,7 @@ use std::thread;
 use std::time::Duration;
 
 use assert_cmd::cargo::cargo_bin;
-use authoring::patch;
+use authoring::variants::patch;
 use class::line::{Finding, Line};
 use course::model::Exercise;
 use course::source::Source;

@@ -11,10 +11,10 @@ use std::fs;
 use std::process::Command;
 
 use assert_cmd::cargo::cargo_bin;
-use authoring::verify::variant::{Kind, Variant};
-use authoring::verify::{self, build, runs};
+use authoring::variants::{self, Kind, Sharing, Variant, side_by_side};
+use authoring::verify;
+use checker::grading::ScenarioResult;
 use checker::grading::outcome::Outcome;
-use checker::grading::{self, ScenarioResult};
 use class::judge::{FURTHER_ON, ON_HIDDEN_SEEDS, STOPPED_EARLY};
 use class::line::{Finding, Line};
 use course::model::Course;
@@ -48,18 +48,13 @@ fn a_class_gets_the_verdicts_that_learners_get() {
 }
 
 fn at_home(course: &Course, variants: &[Variant]) -> Vec<Vec<ScenarioResult>> {
-    let built = build::build(&verify::workspace(course, variants).unwrap(), variants).unwrap();
-    let settings = runs::settings(course);
-    let ran = runs::side_by_side(variants, &built, |Variant { exercise, .. }, suite| {
-        grading::run_suite(
-            suite,
-            &exercise.folder,
-            &exercise.scenarios,
-            &settings,
-            &|_| {},
-        )
+    let built = variants::build(course, variants.to_vec(), Sharing::Separately).unwrap();
+    let ran = side_by_side(&built, |built| {
+        let program = built.as_ref().ok().unwrap();
+        let runs = program.usual(&program.variant.exercise.scenarios)?;
+        Ok(runs.into_iter().map(|run| run.result).collect())
     });
-    ran.unwrap().into_iter().map(Option::unwrap).collect()
+    ran.unwrap()
 }
 
 /// The results, by the names of the variants' packages.

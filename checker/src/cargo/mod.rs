@@ -2,6 +2,8 @@
 
 mod call;
 mod messages;
+mod options;
 
 pub use call::{Call, call, tool};
 pub use messages::{Artifact, Diagnostic, Output, Package, Severity};
+pub use options::{OPTIONS, QUICK};

@@ -21,7 +21,7 @@ pub enum AuthoringCommand {
         #[command(subcommand)]
         command: WrongCommand,
     },
-    /// For authors: record the runs shown in the book, quizzes and hunts
+    /// For authors: record the runs for the book, quizzes, hunts and hints
     Record(RecordArgs),
     /// For authors: generate the schemas that let editors complete manifest keys
     Schema(SchemaArgs),
@@ -176,6 +176,9 @@ pub struct RecordArgs {
     /// Write nothing; fail if a recording would change
     #[arg(long)]
     pub check: bool,
+    /// Build every WebAssembly module again, even if it still does the same
+    #[arg(long, conflicts_with = "check")]
+    pub modules: bool,
 }
 
 /// `schema`.
@@ -212,4 +215,15 @@ pub struct VerifyArgs {
     /// Search for every wrong implementation with N other secrets, and list the run that finds it
     #[arg(long, value_name = "N", conflicts_with_all = ["mutants", "watch"])]
     pub secrets: Option<u32>,
+    /// Verify only the exercises that the changes since a commit can affect [default: the branch's upstream, or HEAD]
+    #[arg(
+        long,
+        value_name = "COMMIT",
+        require_equals = true,
+        conflicts_with = "exercise"
+    )]
+    pub changed: Option<Option<String>>,
+    /// Build every implementation as its own package; this is slower, and must give the same results
+    #[arg(long, conflicts_with_all = ["mutants", "secrets"])]
+    pub separately: bool,
 }

@@ -24,7 +24,7 @@ use super::event::Reached;
 use super::record::{Flaw, Record};
 use super::secret::token;
 use super::sleep::Sleep;
-use super::{Launch, Settings};
+use super::{Launch, SWITCH_VARIABLE, Settings};
 use crate::processes::{Capture, Group, PIECE};
 
 /// How often to read the record.
@@ -237,6 +237,7 @@ fn orders(settings: &Settings, mode: Mode, token: &str) -> Vec<(&'static str, Os
         (JOURNAL_VARIABLE, number(journal)),
         (THOROUGH_VARIABLE, settings.is_thorough.then(|| "1".into())),
         (UNSHRUNK_VARIABLE, (!settings.shrinks).then(|| "1".into())),
+        (SWITCH_VARIABLE, number(settings.switch.map(|it| it as u64))),
     ];
     orders
         .into_iter()

@@ -39,7 +39,7 @@ pub use mistakes::give_hints;
 pub use outcome::{Graded, Outcome, ScenarioResult};
 pub use scenario::ScenarioRun;
 pub use secret::fresh_secret;
-pub use settings::{Confine, Launch, Settings};
+pub use settings::{Confine, Launch, SWITCH_VARIABLE, Settings};
 pub use told::{story_size, told};
 
 /// Builds the suite of `package`, a member of the workspace in `root`.

@@ -11,6 +11,9 @@ use std::time::Duration;
 
 use course::model::Grading;
 
+/// The environment variable with [`Settings::switch`].
+pub const SWITCH_VARIABLE: &str = "FAULTLINE_SWITCH";
+
 /// Settings for running a suite.
 #[derive(Clone, Debug)]
 pub struct Settings {
@@ -40,6 +43,8 @@ pub struct Settings {
     pub jobs: usize,
     /// How a suite is started.
     pub launch: Launch,
+    /// Which implementation to run, if the program has several. It gets the number in [`SWITCH_VARIABLE`].
+    pub switch: Option<usize>,
 }
 
 /// How a suite is started.
@@ -79,6 +84,7 @@ impl Settings {
             color: false,
             jobs: thread::available_parallelism().map_or(1, NonZero::get),
             launch: Launch::Test,
+            switch: None,
         }
     }
 }

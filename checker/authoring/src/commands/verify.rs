@@ -6,10 +6,11 @@ use colored::Colorize;
 use tokio::runtime::Builder;
 
 use super::selected;
-use crate::mutants::{self, Mutants};
-use crate::rare;
-use crate::verify;
+use crate::variants::{self, Sharing};
+use crate::verify::mutants::{self, Mutants};
+use crate::verify::{self, secrets};
 use checker::cli::VerifyArgs;
+use checker::program::meanwhile;
 use checker::watch::Changes;
 use course::error::{Error, Result};
 use course::exit::Exit;
@@ -23,19 +24,35 @@ use course::text::count;
 /// # Errors
 /// If the exercise does not exist, or if cargo cannot be used.
 pub fn verify(course: &Course, args: &VerifyArgs, out: &mut dyn Write) -> Result<Exit> {
-    let exercises = selected(course, args.exercise.as_deref())?;
+    let exercises = match &args.changed {
+        Some(since) => variants::changed(course, since.as_deref())?,
+        None => selected(course, args.exercise.as_deref())?,
+    };
+    if args.changed.is_some() {
+        let all = count(course.exercises().count() as u64, "exercise");
+        meanwhile(&format!("The changes affect {} of {all}.", exercises.len()));
+    }
+    let sharing = match args.separately {
+        true => Sharing::Separately,
+        false => Sharing::Batched,
+    };
     if let Some(secrets) = args.secrets {
-        return rare::run(course, &exercises, secrets.max(1), out);
+        return secrets::run(course, &exercises, secrets.max(1), out);
     }
     match (args.mutants, args.watch, exercises.as_slice()) {
         (true, ..) => mutate(course, &exercises, out),
-        (false, true, [exercise]) => watch(course, exercise, out),
-        _ => verify::verify(course, &exercises, out),
+        (false, true, [exercise]) => watch(course, exercise, sharing, out),
+        _ => verify::verify(course, &exercises, sharing, out),
     }
 }
 
 /// Verifies the exercise again every time a file is saved, until it is interrupted.
-fn watch(course: &Course, exercise: &Exercise, out: &mut dyn Write) -> Result<Exit> {
+fn watch(
+    course: &Course,
+    exercise: &Exercise,
+    sharing: Sharing,
+    out: &mut dyn Write,
+) -> Result<Exit> {
     let start = |error| Error::system("watch files", error, "Run the command without `--watch`.");
     let runtime = Builder::new_current_thread()
         .enable_all()
@@ -47,7 +64,7 @@ fn watch(course: &Course, exercise: &Exercise, out: &mut dyn Write) -> Result<Ex
         // Read the course again, because a manifest may have changed.
         let verified = course::read(&course.root).and_then(|course| {
             let exercise = course::select(&course, &exercise.id)?;
-            verify::verify(&course, &[exercise], out)
+            verify::verify(&course, &[exercise], sharing, out)
         });
         match verified {
             Ok(_) => {}

@@ -3,12 +3,12 @@
 use std::io::Write;
 
 use super::selected;
-use crate::carry::Unclear;
-use crate::draft::{self, Edited};
-use crate::mistakes;
-use crate::refresh::{Fate, Patches};
+use crate::record::mistakes;
 use crate::verify::print_line;
-use crate::wrong::{self, Saved, Wanted};
+use crate::wrong::add::{self, Saved, Wanted};
+use crate::wrong::edit::{self as draft, Edited};
+use crate::wrong::merge::Unclear;
+use crate::wrong::refresh::{Fate, Patches};
 use checker::cli::{WrongAddArgs, WrongCommand};
 use course::error::Result;
 use course::exit::Exit;
@@ -18,7 +18,7 @@ use course::text::count;
 /// Runs `wrong add`, `wrong edit`, `wrong refresh` or `wrong record`.
 ///
 /// # Errors
-/// Those of [`wrong::add`], [`draft::edit`], [`Patches::refresh`] and [`mistakes::record`].
+/// Those of [`add::add`], [`draft::edit`], [`Patches::refresh`] and [`mistakes::record`].
 pub fn wrong(course: &Course, command: &WrongCommand, out: &mut dyn Write) -> Result<Exit> {
     match command {
         WrongCommand::Add(args) => add(course, args, out),
@@ -34,7 +34,7 @@ pub fn wrong(course: &Course, command: &WrongCommand, out: &mut dyn Write) -> Re
 }
 
 fn add(course: &Course, args: &WrongAddArgs, out: &mut dyn Write) -> Result<Exit> {
-    let (saved, restored) = wrong::add(
+    let (saved, restored) = add::add(
         course,
         &Wanted {
             slug: args.slug.clone(),

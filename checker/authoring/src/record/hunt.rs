@@ -1,24 +1,21 @@
 //! Records hunts: one case per wrong implementation that has `Hunt:` in its header.
 //!
 //! A new case needs a search, and every wrong implementation of the exercise, to see which survive its plan. After that,
-//! the case keeps its plan and its survivors for as long as the plan breaks the culprit. So the author's explanation stays
-//! true, and recording builds only the culprit. `verify` builds the survivors anyway, and checks that they still survive.
+//! the case keeps its plan and its survivors for as long as the plan breaks the culprit, so the author's explanation stays
+//! true. `verify` checks that the survivors still survive.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::io;
-use std::path::{Path, PathBuf};
 
 use simulator::record::Story;
 
+use super::files::Texts;
 use super::lines::lines;
-use super::replay::{failure, survives};
-use super::run::{code, patch_file, suites};
-use crate::patch::{self, WrongPatch};
-use crate::verify::runs::settings;
-use crate::verify::variant::variant;
+use crate::variants::patch::WrongPatch;
+use crate::variants::replay::{failure, survives};
+use crate::variants::{Program, all_patches};
 use checker::grading;
-use course::book::shelf::patches;
 use course::error::Result;
 use course::hunt::{self, Bug, Case, FILE, FORMAT, Hunt, Picture};
 use course::model::{Course, Exercise};
@@ -31,10 +28,10 @@ const SURVIVORS: usize = 3;
 const LARGEST: usize = 12_000;
 
 /// A wrong implementation.
-struct Suspect<'c> {
-    exercise: &'c Exercise,
-    slug: String,
-    patch: WrongPatch,
+struct Suspect<'p> {
+    program: &'p Program<'p>,
+    slug: &'p str,
+    patch: &'p WrongPatch,
 }
 
 /// The name of an exercise's file, relative to the course's folder.
@@ -42,88 +39,68 @@ pub fn file(course: &Course, exercise: &Exercise) -> String {
     exercise.relative(&course.root, &exercise.folder.join(FILE))
 }
 
-/// The files of those of the exercises that have a hunt, by name.
+/// Whether a patch of the exercise asks to be hunted.
 ///
 /// # Errors
-/// If a patch is malformed or does not build, or if it makes no question.
-pub fn files(course: &Course, exercises: &[&Exercise]) -> Result<BTreeMap<String, String>> {
-    let mut suspects = Vec::new();
-    for &exercise in exercises {
-        for slug in patches(&exercise.solution.join("wrong")) {
-            let patch = patch::parse(&patch_file(course, exercise, &slug)?)?;
-            suspects.push(Suspect {
-                exercise,
-                slug,
-                patch,
-            });
-        }
-    }
-    let culprits: Vec<&Suspect> = suspects
+/// If a patch is malformed.
+pub fn is_wanted(course: &Course, exercise: &Exercise) -> Result<bool> {
+    Ok(all_patches(course, exercise)?
         .iter()
-        .filter(|it| it.patch.hunt.is_some())
-        .collect();
-    let mut hunts: BTreeMap<String, Vec<Case>> = BTreeMap::new();
-    for (culprit, suite) in culprits.iter().zip(build(course, &culprits)?) {
-        let is_other =
-            |it: &&Suspect| it.exercise.id == culprit.exercise.id && it.slug != culprit.slug;
-        let others: Vec<&Suspect> = suspects.iter().filter(is_other).collect();
-        let case = match kept_case(course, culprit, &suite, &others)? {
-            Some(case) => case,
-            None => new_case(course, culprit, &suite, others)?,
-        };
-        hunts
-            .entry(file(course, culprit.exercise))
-            .or_default()
-            .push(case);
-    }
-    let text = |(name, mut cases): (String, Vec<Case>)| {
-        cases.sort_by_key(|case| case.steps.len());
-        let hunt = Hunt {
-            format: FORMAT,
-            cases,
-        };
-        let json = serde_json::to_string(&hunt).map_err(io::Error::from)?;
-        Ok((name, lines(&json)))
-    };
-    hunts.into_iter().map(text).collect()
+        .any(|patch| patch.hunt.is_some()))
 }
 
-/// The suites of these wrong implementations, in the same order.
-fn build(course: &Course, suspects: &[&Suspect]) -> Result<Vec<PathBuf>> {
-    let mut variants = Vec::new();
-    for Suspect { exercise, slug, .. } in suspects {
-        variants.extend(variant(exercise, code(course, exercise, Some(slug))?));
+/// The files of those of the exercises that have a hunt.
+///
+/// # Errors
+/// If a patch makes no question.
+pub fn texts(course: &Course, exercises: &[&Exercise], programs: &[&Program]) -> Result<Texts> {
+    let mut texts = Texts::new();
+    for exercise in exercises {
+        let mine = programs
+            .iter()
+            .filter(|it| it.variant.exercise.id == exercise.id);
+        let mut suspects: Vec<Suspect> = mine.filter_map(|it| Suspect::of(it)).collect();
+        suspects.sort_by_key(|suspect| suspect.slug);
+        let known = hunt::read(&course.root, exercise).unwrap_or_default();
+        let mut cases = Vec::new();
+        for culprit in suspects.iter().filter(|it| it.patch.hunt.is_some()) {
+            let others: Vec<&Suspect> = suspects
+                .iter()
+                .filter(|it| it.slug != culprit.slug)
+                .collect();
+            cases.push(match kept_case(&known, culprit, &others)? {
+                Some(case) => case,
+                None => new_case(culprit, others)?,
+            });
+        }
+        if !cases.is_empty() {
+            cases.sort_by_key(|case| case.steps.len());
+            let json = serde_json::to_string(&Hunt {
+                format: FORMAT,
+                cases,
+            })
+            .map_err(io::Error::from)?;
+            texts.insert(file(course, exercise), lines(&json));
+        }
     }
-    suites(course, &variants)
+    Ok(texts)
 }
 
 /// The case with the plan and the survivors that it has now. `None` if there is no such case, or if it no longer works.
-fn kept_case(
-    course: &Course,
-    culprit: &Suspect,
-    suite: &Path,
-    others: &[&Suspect],
-) -> Result<Option<Case>> {
-    let cases = hunt::read(&course.root, culprit.exercise).unwrap_or_default();
+fn kept_case(cases: &[Case], culprit: &Suspect, others: &[&Suspect]) -> Result<Option<Case>> {
     let Some(case) = cases.iter().find(|case| case.culprit.slug == culprit.slug) else {
         return Ok(None);
     };
     let named = |bug: &Bug| others.iter().copied().find(|other| other.slug == bug.slug);
     let survivors: Option<Vec<&Suspect>> = case.survivors.iter().map(named).collect();
-    let story = failure(course, culprit.exercise, suite, &case.plan)?;
+    let story = failure(culprit.program, &case.plan)?;
     Ok(story
         .zip(survivors)
         .map(|(story, survivors)| culprit.case(story, &survivors)))
 }
 
-fn new_case(
-    course: &Course,
-    culprit: &Suspect,
-    suite: &Path,
-    mut others: Vec<&Suspect>,
-) -> Result<Case> {
-    let exercise = culprit.exercise;
-    let Some(story) = smallest_story(course, culprit, suite)? else {
+fn new_case(culprit: &Suspect, mut others: Vec<&Suspect>) -> Result<Case> {
+    let Some(story) = smallest_story(culprit.program)? else {
         return Err(culprit
             .unfit("no single run shows how it breaks a promise")
             .into());
@@ -134,9 +111,9 @@ fn new_case(
         (is_akin, Reverse(other.plausibility(culprit, &story)))
     });
     let mut survivors = Vec::new();
-    for (other, suite) in others.iter().zip(build(course, &others)?) {
-        if survives(course, exercise, &suite, &story)? {
-            survivors.push(*other);
+    for other in others {
+        if survives(other.program, &story)? {
+            survivors.push(other);
         }
         if survivors.len() == SURVIVORS {
             return Ok(culprit.case(story, &survivors));
@@ -147,17 +124,24 @@ fn new_case(
 }
 
 /// The story that a learner with this bug would see, as its plan replays it.
-fn smallest_story(course: &Course, culprit: &Suspect, suite: &Path) -> Result<Option<Story>> {
-    let (exercise, settings) = (culprit.exercise, settings(course));
-    let scenarios = culprit.patch.scenarios(exercise);
-    let results = grading::run_suite(suite, &exercise.folder, &scenarios, &settings, &|_| {})?;
+fn smallest_story(program: &Program) -> Result<Option<Story>> {
+    let results = program.results()?;
     match grading::told(&results).and_then(|told| grading::story(&told.outcome)) {
-        Some(story) => failure(course, exercise, suite, &story.plan),
+        Some(story) => failure(program, &story.plan),
         None => Ok(None),
     }
 }
 
-impl Suspect<'_> {
+impl<'p> Suspect<'p> {
+    fn of(program: &'p Program) -> Option<Suspect<'p>> {
+        let (slug, patch) = (&program.variant.slug, program.variant.patch()?);
+        Some(Suspect {
+            program,
+            slug,
+            patch,
+        })
+    }
+
     /// How tempting it is as a wrong answer: first whether the same scenario catches it, then how many words it shares
     /// with the story and the right answer. Otherwise, the only answer that mentions a crash would be the right one.
     fn plausibility(&self, culprit: &Suspect, story: &Story) -> (bool, usize) {
@@ -186,7 +170,7 @@ impl Suspect<'_> {
 
     fn bug(&self) -> Bug {
         Bug {
-            slug: self.slug.clone(),
+            slug: self.slug.to_owned(),
             text: self.patch.bug.clone(),
         }
     }

@@ -1,30 +1,30 @@
-//! `record`: writes the runs that pages and questions show to files.
+//! `record`: writes the files that come from running implementations.
 //!
-//! Every `{{#trace …}}` on a page and every `trace = …` in a quiz (`wanted`) is really run (`run`), so a page shows
-//! what the simulator does. The recordings go to `book/traces`, with the same bytes on every machine (`lines`). The
-//! player that shows them is copied into the book as well. A `{{#play …}}` also needs the plan of its run, and its
-//! designs as WebAssembly (`designs`). The questions of an exercise's `hunt` go into its own folder.
+//! Every `{{#trace …}}` on a page and every `trace = …` in a quiz (`wanted`) is really run (`traces`), so a page shows
+//! what the simulator does. The recordings go to `book/traces`, with the same bytes on every machine (`lines`). A
+//! `{{#play …}}` also needs its designs as WebAssembly (`modules`). The questions of an exercise's `hunt`, and how its
+//! `mistakes` fail, go into its own folder.
 
-mod designs;
+mod files;
 mod hunt;
 mod lines;
-pub mod replay;
-mod run;
+pub mod mistakes;
+mod modules;
+mod traces;
 mod wanted;
 
-use std::collections::BTreeSet;
-use std::fs;
-use std::io::{ErrorKind, Write};
-use std::path::Path;
+use std::io::Write;
 
-use walkdir::WalkDir;
+pub use self::files::{Change, Found};
 
-use course::book::ASSETS;
-use course::book::play::{module_file, plan_file};
-use course::book::reference::{FOLDER, Reference};
+use self::files::Texts;
+use self::wanted::Runs;
+use crate::variants::{self, Program, Rejected, Sharing, Variant};
+use course::book::play::module_file;
+use course::book::reference::{FOLDER, Run};
 use course::error::{Error, Result};
 use course::exit::Exit;
-use course::model::Course;
+use course::model::{Course, Exercise};
 use course::text::count;
 
 /// What to do with the recordings.
@@ -32,176 +32,157 @@ use course::text::count;
 pub enum Mode {
     /// Write new and changed recordings, and remove those that nothing shows.
     Write,
+    /// The same, and build every module again.
+    Rebuild,
     /// Only report which would change.
     Check,
 }
 
-/// Records the runs of one exercise, or of all.
+/// Records everything about these exercises.
 ///
 /// # Errors
-/// If the exercise does not exist; all problems with pages and quizzes; runs that do not end as their reference says;
-/// files that cannot be read or written.
+/// All problems with pages, quizzes and patches; runs that do not end as their reference says; files that cannot be read or
+/// written.
 pub fn record(
     course: &Course,
-    name: Option<&str>,
+    exercises: &[&Exercise],
     mode: Mode,
     out: &mut dyn Write,
 ) -> Result<Exit> {
-    let only = wanted::only(course, name)?;
-    let mut wanted = wanted::wanted(course)?;
-    wanted.retain(|reference, _| only.as_ref().is_none_or(|id| *id == reference.exercise));
-    let played = wanted.iter().filter(|(_, place)| place.is_played);
-    let played: Vec<Reference> = played.map(|(run, _)| run.clone()).collect();
-    wanted.retain(|_, place| place.is_recorded);
-    let traces = match wanted.is_empty() {
-        true => Vec::new(),
-        false => run::run_all(course, &wanted)?,
+    let runs = wanted::wanted(course, exercises)?;
+    let built = variants::build(course, needed(course, exercises, &runs)?, Sharing::Batched)?;
+    let refuse = |Rejected { variant, messages }: &Rejected| Error::DoesNotBuild {
+        messages: format!(
+            "In `{}` of `{}`:\n{}",
+            variant.name(),
+            variant.exercise.id,
+            messages.join("\n")
+        ),
     };
-    let mut exercises: Vec<_> = course.exercises().collect();
-    exercises.retain(|exercise| only.as_ref().is_none_or(|id| *id == exercise.id));
-    let mut files = hunt::files(course, &exercises)?;
-    for (reference, (trace, plan)) in wanted.keys().zip(&traces) {
-        let json = serde_json::to_string(trace).map_err(std::io::Error::from)?;
-        files.insert(reference.file(), lines::lines(&json));
-        if wanted[reference].needs_plan {
-            let json = serde_json::to_string(plan).map_err(std::io::Error::from)?;
-            files.insert(plan_file(reference), json + "\n");
-        }
-    }
-    // A course without a book can still have quizzes that show runs.
-    if only.is_none() && course.root.join("book").join("book.toml").exists() {
-        files.extend(ASSETS.map(|(name, text)| (name.to_owned(), text.to_owned())));
-    }
-    let mut changed = 0u64;
-    for (name, text) in &files {
-        let found = compare(&course.root.join(name), text)?;
-        changed += u64::from(found != Found::Same);
-        if mode == Mode::Write && found != Found::Same {
-            write_file(&course.root.join(name), name, text)?;
-        }
-        writeln!(out, "{}  {name}", found.words(mode))?;
-    }
-    let mut unneeded = unneeded(course, only.as_deref(), &files.keys().collect());
-    let hunts = exercises
+    let programs = built.iter().map(|built| built.as_ref().map_err(refuse));
+    let programs = programs.collect::<Result<Vec<&Program>>>()?;
+    let mut texts = recordings(course, exercises, &runs, &programs)?;
+    let with_mistakes: Vec<_> = exercises
         .iter()
-        .map(|exercise| hunt::file(course, exercise));
-    unneeded
-        .extend(hunts.filter(|name| !files.contains_key(name) && course.root.join(name).exists()));
-    let modules = exercises
-        .iter()
-        .filter(|exercise| played.iter().all(|run| run.exercise != exercise.id));
-    let modules = modules.map(|exercise| module_file(&exercise.id));
-    unneeded.extend(modules.filter(|name| course.root.join(name).exists()));
-    for name in unneeded {
-        changed += 1;
-        if mode == Mode::Write {
-            remove(&course.root.join(&name), &name)?;
+        .copied()
+        .filter(|it| mistakes::are_kept(it))
+        .collect();
+    texts.extend(mistakes::texts(course, &with_mistakes, &programs)?);
+    let mut changes = modules::changes(course, &runs, &texts, mode)?;
+    changes.splice(..0, compare(course, exercises, &runs, texts)?);
+
+    let is_check = mode == Mode::Check;
+    for change in &changes {
+        if !is_check {
+            change.carry_out(&course.root)?;
         }
-        writeln!(out, "{}  {name}", Found::Unneeded.words(mode))?;
+        writeln!(out, "{}", change.line(is_check))?;
     }
-    // A module's bytes depend on the compiler, so they are not checked. The book's tests check its runs.
-    if mode == Mode::Write && !played.is_empty() {
-        for (exercise, module) in designs::build(course, &played)? {
-            write_module(course, &module_file(exercise), &module, out)?;
-        }
+    if changes.is_empty() {
+        let of = match exercises {
+            [exercise] => format!(" of `{}`", exercise.id),
+            _ => String::new(),
+        };
+        writeln!(out, "No page or question shows a run{of}.")?;
     }
-    if files.is_empty() && changed == 0 {
-        writeln!(
-            out,
-            "No page or question shows a run{}.",
-            only.map_or(String::new(), |id| format!(" of `{id}`"))
-        )?;
-    }
-    if mode == Mode::Write || changed == 0 {
+    let Some(advice) = out_of_date(&changes).filter(|_| is_check) else {
         return Ok(Exit::AllPassed);
-    }
-    writeln!(
-        out,
-        "Out of date: {}. Run `cargo checker record`, check the changes, and commit them.",
-        count(changed, "file")
-    )?;
+    };
+    writeln!(out, "{advice}")?;
     Ok(Exit::CourseBroken)
 }
 
-fn write_module(course: &Course, name: &str, module: &[u8], out: &mut dyn Write) -> Result<()> {
-    let path = course.root.join(name);
-    let found = match fs::read(&path) {
-        Ok(old) if old == module => Found::Same,
-        Ok(_) => Found::Differs,
-        Err(_) => Found::Missing,
-    };
-    write_file(&path, name, module)?;
-    Ok(writeln!(out, "{}  {name}", found.words(Mode::Write))?)
+/// Compares the recorded runs and the hunts of these exercises with what their programs do now.
+///
+/// # Errors
+/// Those of [`record`].
+pub fn check(
+    course: &Course,
+    exercises: &[&Exercise],
+    programs: &[&Program],
+) -> Result<Vec<Change>> {
+    let runs = wanted::wanted(course, exercises)?;
+    let texts = recordings(course, exercises, &runs, programs)?;
+    compare(course, exercises, &runs, texts)
 }
 
-/// How a file compares with its expected contents.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Found {
-    Same,
-    Differs,
-    Missing,
-    Unneeded,
+/// What to do about these changes; `None` if they change nothing.
+pub fn out_of_date(changes: &[Change]) -> Option<String> {
+    let stale = changes.iter().filter(|it| it.found != Found::Same).count();
+    let files = count(stale as u64, "file");
+    (stale > 0).then(|| {
+        format!(
+            "Out of date: {files}. Run `cargo checker record`, check the changes, and commit them."
+        )
+    })
 }
 
-impl Found {
-    fn words(self, mode: Mode) -> &'static str {
-        match (self, mode) {
-            (Found::Same, _) => "✓ same      ",
-            (Found::Differs, Mode::Write) => "✓ written   ",
-            (Found::Missing, Mode::Write) => "✓ created   ",
-            (Found::Unneeded, Mode::Write) => "✓ removed   ",
-            (Found::Differs, Mode::Check) => "✗ differs   ",
-            (Found::Missing, Mode::Check) => "✗ missing   ",
-            (Found::Unneeded, Mode::Check) => "✗ not needed",
+/// The implementations to build. The wrong ones of an exercise share a program, so it is all of them or none.
+fn needed<'c>(
+    course: &Course,
+    exercises: &[&'c Exercise],
+    runs: &Runs,
+) -> Result<Vec<Variant<'c>>> {
+    let mut variants = Vec::new();
+    for &exercise in exercises {
+        let shown = || runs.keys().filter(|run| run.exercise == exercise.id);
+        if shown().any(|shown| !matches!(shown.run, Run::Wrong { .. })) {
+            variants.push(Variant::solution(course, exercise)?);
+        }
+        if shown().any(|run| run.slug().is_some())
+            || mistakes::are_kept(exercise)
+            || hunt::is_wanted(course, exercise)?
+        {
+            variants.extend(Variant::all_wrong(course, exercise)?);
         }
     }
+    Ok(variants)
 }
 
-/// Compares a file with its expected contents. Ignores the kind of line breaks, because git may have changed it.
-fn compare(path: &Path, text: &str) -> Result<Found> {
-    match fs::read(path) {
-        Ok(bytes) if String::from_utf8_lossy(&bytes).replace("\r\n", "\n") == text => {
-            Ok(Found::Same)
-        }
-        Ok(_) => Ok(Found::Differs),
-        Err(error) if error.kind() == ErrorKind::NotFound => Ok(Found::Missing),
-        Err(error) => Err(failed("read", &path.to_string_lossy(), error)),
-    }
+fn recordings(
+    course: &Course,
+    exercises: &[&Exercise],
+    runs: &Runs,
+    programs: &[&Program],
+) -> Result<Texts> {
+    let mut texts = traces::texts(runs, programs)?;
+    texts.extend(hunt::texts(course, exercises, programs)?);
+    Ok(texts)
 }
 
-fn write_file(path: &Path, name: &str, contents: impl AsRef<[u8]>) -> Result<()> {
-    let write = || {
-        fs::create_dir_all(path.parent().unwrap_or(Path::new(".")))?;
-        fs::write(path, contents)
+/// Compares the files with their texts, and finds the files that nothing shows any more.
+fn compare(
+    course: &Course,
+    exercises: &[&Exercise],
+    runs: &Runs,
+    texts: Texts,
+) -> Result<Vec<Change>> {
+    let folders = match exercises.len() == course.exercises().count() {
+        // This also finds what exercises have left behind.
+        true => vec![FOLDER.to_owned()],
+        false => exercises
+            .iter()
+            .map(|it| format!("{FOLDER}/{}", it.id))
+            .collect(),
     };
-    write().map_err(|error| failed("write", name, error))
-}
-
-fn remove(path: &Path, name: &str) -> Result<()> {
-    fs::remove_file(path).map_err(|error| failed("remove", name, error))
-}
-
-fn failed(what: &str, name: &str, error: std::io::Error) -> Error {
-    let advice = "Check that you can write to the file and that the disk is not full.";
-    Error::system(format!("{what} `{name}`"), error, advice)
-}
-
-/// Recordings that nothing shows: of this exercise, or of all.
-fn unneeded(course: &Course, only: Option<&str>, needed: &BTreeSet<&String>) -> Vec<String> {
-    let folder = course.root.join(FOLDER).join(only.unwrap_or(""));
-    let files = WalkDir::new(folder)
-        .sort_by_file_name()
+    let mut there: Vec<String> = folders
+        .iter()
+        .flat_map(|it| files::recordings(&course.root, it))
+        .collect();
+    for exercise in exercises {
+        there.push(hunt::file(course, exercise));
+        if modules::played(runs, exercise).next().is_none() {
+            there.extend([
+                module_file(&exercise.id),
+                modules::fingerprint_file(exercise),
+            ]);
+        }
+    }
+    there.retain(|name| !texts.contains_key(name) && course.root.join(name).exists());
+    let wanted = texts
         .into_iter()
-        .flatten();
-    files
-        .filter(|file| file.file_type().is_file())
-        .map(|file| {
-            let path = file.path();
-            let name = path.strip_prefix(&course.root).unwrap_or(path);
-            name.to_string_lossy().replace('\\', "/")
-        })
-        .filter(|name| {
-            (name.ends_with(".json") || name.ends_with(".plan")) && !needed.contains(name)
-        })
+        .map(|(name, text)| Change::to(&course.root, name, text.into()));
+    wanted
+        .chain(there.into_iter().map(|name| Ok(Change::removal(name))))
         .collect()
 }

@@ -13,6 +13,9 @@ use course::model::{Course, Exercise, Kind};
 use course::problem::{Code, Problem};
 use course::source::Source;
 
+/// The runs that are shown, each with the first place that shows it.
+pub type Runs = BTreeMap<Reference, Wanted>;
+
 /// A run that is shown somewhere.
 #[derive(Clone, Debug)]
 pub struct Wanted {
@@ -26,6 +29,8 @@ pub struct Wanted {
     pub is_recorded: bool,
     /// Whether any board needs its plan.
     pub needs_plan: bool,
+    /// Whether any board has its recording to fall back on.
+    pub is_on_board: bool,
 }
 
 impl Wanted {
@@ -35,13 +40,13 @@ impl Wanted {
     }
 }
 
-/// All runs that are shown, each with the first place that shows it.
+/// The runs of these exercises that are shown.
 ///
 /// # Errors
 /// All problems with directives on pages and with quizzes; references to things that do not exist.
-pub fn wanted(course: &Course) -> Result<BTreeMap<Reference, Wanted>> {
+pub fn wanted(course: &Course, exercises: &[&Exercise]) -> Result<Runs> {
     let (uses, mut problems) = uses(course);
-    let mut wanted = BTreeMap::new();
+    let mut wanted = Runs::new();
     let shelf = Shelf::new(&course.root);
     for used in uses {
         let Directive::Trace { run, board, .. } = used.directive else {
@@ -57,15 +62,18 @@ pub fn wanted(course: &Course) -> Result<BTreeMap<Reference, Wanted>> {
                 is_played,
                 is_recorded,
                 needs_plan: false,
+                is_on_board: false,
             };
             problems.extend(check(course, &shelf, reference, &place));
             let first = wanted.entry(reference.clone()).or_insert(place);
             first.is_played |= is_played;
             first.is_recorded |= is_recorded;
             first.needs_plan |= is_played && is_recorded;
+            first.is_on_board |= board.is_some() && is_recorded;
         }
     }
     if problems.is_empty() {
+        wanted.retain(|run, _| exercises.iter().any(|it| it.id == run.exercise));
         return Ok(wanted);
     }
     problems.sort_by_key(Problem::key);
@@ -101,17 +109,8 @@ fn check(course: &Course, shelf: &Shelf, reference: &Reference, place: &Wanted) 
 }
 
 /// The exercise that a reference names.
-pub fn exercise<'c>(course: &'c Course, reference: &Reference) -> Option<&'c Exercise> {
+fn exercise<'c>(course: &'c Course, reference: &Reference) -> Option<&'c Exercise> {
     course
         .exercises()
         .find(|exercise| exercise.id == reference.exercise)
-}
-
-/// The id of the exercise that is named on the command line, if any.
-///
-/// # Errors
-/// If the exercise does not exist.
-pub fn only(course: &Course, name: Option<&str>) -> Result<Option<String>> {
-    name.map(|name| Ok(course::select(course, name)?.id.clone()))
-        .transpose()
 }

@@ -1,11 +1,11 @@
 //! Checks the pages of the book, and the runs that they show.
 
 use super::check::{Line, failed, holds, line, reasons};
-use crate::record::{self, Mode};
+use crate::record::{self, Found};
+use crate::variants::Program;
 use course::book::debrief;
 use course::book::links::{self, PAGES};
 use course::error::{Error, Result};
-use course::exit::Exit;
 use course::model::{Course, Exercise};
 use course::problem::Problem;
 
@@ -31,28 +31,25 @@ pub fn pages(course: &Course) -> Option<Line> {
     ))
 }
 
-/// The check that the recorded runs of these exercises, one or all, are what the simulator does now. `None` if there are none.
+/// The check that the recorded runs of these exercises are what the simulator does now. `None` if there are none.
 ///
 /// # Errors
-/// If the reader interrupts it, or if cargo cannot be started.
-pub fn recordings(course: &Course, exercises: &[&Exercise]) -> Result<Option<Line>> {
-    let only = match exercises {
-        [exercise] => Some(exercise.id.as_str()),
-        _ => None,
-    };
-    let mut said = Vec::new();
-    let exit = match record::record(course, only, Mode::Check, &mut said) {
+/// If the reader interrupts it.
+pub fn recordings(
+    course: &Course,
+    exercises: &[&Exercise],
+    programs: &[&Program],
+) -> Result<Option<Line>> {
+    let changes = match record::check(course, exercises, programs) {
         Err(error @ Error::Problems(_)) => {
             return Ok(Some(line("recordings", reasons(&error), "")));
         }
         other => other?,
     };
-    let said = String::from_utf8_lossy(&said);
-    let (same, others): (Vec<&str>, Vec<&str>) =
-        said.lines().partition(|line| line.starts_with('✓'));
-    Ok(match exit {
-        Exit::AllPassed if same.is_empty() => None,
-        Exit::AllPassed => Some(holds("recordings", "up to date")),
-        _ => Some(failed("recordings", others.join("\n"))),
-    })
+    let Some(advice) = record::out_of_date(&changes) else {
+        return Ok((!changes.is_empty()).then(|| holds("recordings", "up to date")));
+    };
+    let stale = changes.iter().filter(|it| it.found != Found::Same);
+    let lines: Vec<String> = stale.map(|it| it.line(true)).chain([advice]).collect();
+    Ok(Some(failed("recordings", lines.join("\n"))))
 }

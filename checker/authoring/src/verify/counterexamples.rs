@@ -5,7 +5,7 @@ use course::text::count;
 
 use super::judge::{Caught, caught};
 use super::runs::Observed;
-use super::variant::{Kind, Variant};
+use crate::variants::{Kind, Variant};
 
 /// The numbers of faults, operations and rows in counterexamples.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -5,8 +5,8 @@ use std::path::Path;
 
 use super::check::{Checks, failed, holds, line, reasons};
 use super::promises;
-use super::variant::{Kind, Source as Variant};
-use crate::patch::{self, WrongPatch};
+use crate::variants::patch::{self, WrongPatch};
+use crate::variants::{Kind, Variant};
 use checker::stub::markers::{self, Earlier};
 use course::book::links::PAGES;
 use course::error::Error;
@@ -24,7 +24,11 @@ const NOTHING: &str = "nothing";
 const REFUSAL: &str = "refusal";
 
 /// Checks the files and returns the sources of all variants that can be built.
-pub fn check<'c>(course: &Course, exercise: &'c Exercise, checks: &mut Checks<'c>) -> Vec<Variant> {
+pub fn check<'c>(
+    course: &Course,
+    exercise: &'c Exercise,
+    checks: &mut Checks<'c>,
+) -> Vec<Variant<'c>> {
     checks.lines.push(holds(
         "manifest",
         format!(
@@ -45,16 +49,17 @@ pub fn check<'c>(course: &Course, exercise: &'c Exercise, checks: &mut Checks<'c
         }
     };
     let mut variants = stub(course, exercise, &solution, checks);
-    variants.push(Variant {
-        kind: Kind::Solution,
-        slug: "solution".to_owned(),
-        code: solution.text.to_string(),
-    });
+    variants.push(Variant::new(
+        exercise,
+        Kind::Solution,
+        "solution",
+        &solution.text,
+    ));
     variants.extend(wrong(course, exercise, &solution, checks));
     variants.extend(designs(course, exercise, "right", Kind::Right, checks));
     variants.extend(designs(course, exercise, "zero", Kind::Zero, checks));
     if let Some(before) = course.continued_by(exercise) {
-        variants.extend(earlier(course, before));
+        variants.extend(earlier(course, exercise, before));
     }
     variants
 }
@@ -88,7 +93,7 @@ fn stub<'c>(
     exercise: &'c Exercise,
     solution: &Source,
     checks: &mut Checks<'c>,
-) -> Vec<Variant> {
+) -> Vec<Variant<'c>> {
     let earlier = exercise.continues.as_ref();
     let stub = match markers::stub(solution, earlier.map(|_| Earlier::Kept)) {
         Ok(stub) => stub,
@@ -126,11 +131,7 @@ fn stub<'c>(
             }
             Err(problem) => failed("stub file", problem.to_string()),
         });
-    let variant = |slug: &str, code| Variant {
-        kind: Kind::Stub,
-        slug: slug.to_owned(),
-        code,
-    };
+    let variant = |slug, code: String| Variant::new(exercise, Kind::Stub, slug, &code);
     // The stub of the students' edition, if it is another one.
     let exported = markers::stub(solution, earlier.map(|_| Earlier::Removed));
     let exported = exported.ok().filter(|exported| *exported != stub);
@@ -142,7 +143,7 @@ fn stub<'c>(
 }
 
 /// The correct implementations of the exercise before. Learners can start with code like theirs.
-fn earlier(course: &Course, before: &Exercise) -> Vec<Variant> {
+fn earlier<'c>(course: &Course, exercise: &'c Exercise, before: &Exercise) -> Vec<Variant<'c>> {
     let path = before.solution_file();
     let solution = Source::read(&path, &before.relative(&course.root, &path), TEXT_LIMIT);
     let solution = solution.ok().map(|source| ("solution".to_owned(), source));
@@ -151,10 +152,14 @@ fn earlier(course: &Course, before: &Exercise) -> Vec<Variant> {
     let right = right
         .into_iter()
         .map(|(slug, source)| (format!("right/{slug}"), source));
-    let variant = |(slug, source): (String, Source)| Variant {
-        slug: format!("{}/{slug}", before.id),
-        code: source.text.to_string(),
-        kind: Kind::Earlier(source.name.to_string()),
+    let variant = |(slug, source): (String, Source)| {
+        let kind = Kind::Earlier(source.name.to_string());
+        Variant::new(
+            exercise,
+            kind,
+            &format!("{}/{slug}", before.id),
+            &source.text,
+        )
     };
     solution.into_iter().chain(right).map(variant).collect()
 }
@@ -177,7 +182,7 @@ fn wrong<'c>(
     exercise: &'c Exercise,
     solution: &Source,
     checks: &mut Checks<'c>,
-) -> Vec<Variant> {
+) -> Vec<Variant<'c>> {
     let mut variants = Vec::new();
     let files = listed(course, exercise, "wrong", "patch", checks);
     for (slug, source) in &files {
@@ -189,11 +194,9 @@ fn wrong<'c>(
             unknown => Err(unknown),
         });
         match parsed {
-            Ok((patch, code)) => variants.push(Variant {
-                kind: Kind::Wrong(patch),
-                slug: slug.clone(),
-                code,
-            }),
+            Ok((patch, code)) => {
+                variants.push(Variant::new(exercise, Kind::Wrong(patch), slug, &code))
+            }
             Err(problems) => {
                 let error = Error::Problems(problems);
                 checks
@@ -202,13 +205,7 @@ fn wrong<'c>(
             }
         }
     }
-    let patches: Vec<&WrongPatch> = variants
-        .iter()
-        .filter_map(|variant| match &variant.kind {
-            Kind::Wrong(patch) => Some(patch),
-            _ => None,
-        })
-        .collect();
+    let patches: Vec<&WrongPatch> = variants.iter().filter_map(Variant::patch).collect();
     checks
         .lines
         .push(promises::check(course, exercise, &patches));
@@ -228,7 +225,7 @@ fn designs<'c>(
     folder: &str,
     kind: Kind,
     checks: &mut Checks<'c>,
-) -> Vec<Variant> {
+) -> Vec<Variant<'c>> {
     let files = listed(course, exercise, folder, "rs", checks);
     if matches!(kind, Kind::Right) {
         checks.lines.push(enough(
@@ -262,10 +259,8 @@ fn designs<'c>(
         );
         checks.lines.push(line("zero", reasons.collect(), there));
     }
-    let variant = |(slug, source): (String, Source)| Variant {
-        kind: kind.clone(),
-        slug,
-        code: source.text.to_string(),
+    let variant = |(slug, source): (String, Source)| {
+        Variant::new(exercise, kind.clone(), &slug, &source.text)
     };
     files.into_iter().map(variant).collect()
 }

@@ -1,10 +1,8 @@
 //! Checks that every question of a hunt has only one right answer. Its texts are compared like all other recordings.
 
-use super::build::Built;
 use super::check::{Line, failed, line};
-use super::runs::Observed;
-use super::variant::Variant;
-use crate::record::replay::{failure, survives};
+use crate::variants::Program;
+use crate::variants::replay::{failure, survives};
 use course::error::Result;
 use course::hunt::{self, Bug, FILE};
 use course::model::{Course, Exercise};
@@ -14,11 +12,7 @@ use course::text::count;
 ///
 /// # Errors
 /// If a plan cannot be passed to a suite, or if the reader interrupts it.
-pub fn check(
-    course: &Course,
-    exercise: &Exercise,
-    variants: &[(&Variant, &Built, Option<&Observed>)],
-) -> Result<Option<Line>> {
+pub fn check(course: &Course, exercise: &Exercise, programs: &[&Program]) -> Result<Option<Line>> {
     let cases = match hunt::read(&course.root, exercise) {
         Ok(cases) if cases.is_empty() => return Ok(None),
         Ok(cases) => cases,
@@ -26,16 +20,13 @@ pub fn check(
     };
     let suite = |bug: &Bug| {
         let name = format!("wrong/{}", bug.slug);
-        variants.iter().find_map(|(variant, built, _)| match built {
-            Built::Ready { suite, .. } if variant.name() == name => Some(suite),
-            _ => None,
-        })
+        programs.iter().find(|it| it.variant.name() == name)
     };
     let record = format!("run `cargo checker record {}`", exercise.id);
     let mut reasons = Vec::new();
     for case in &cases {
         let culprit = &case.culprit.slug;
-        let story = suite(&case.culprit).map(|suite| failure(course, exercise, suite, &case.plan));
+        let story = suite(&case.culprit).map(|suite| failure(suite, &case.plan));
         let Some(story) = story.transpose()?.flatten() else {
             reasons.push(format!(
                 "the recorded plan does not break `{culprit}`; {record}"
@@ -43,7 +34,7 @@ pub fn check(
             continue;
         };
         for bug in &case.survivors {
-            let survived = suite(bug).map(|suite| survives(course, exercise, suite, &story));
+            let survived = suite(bug).map(|suite| survives(suite, &story));
             if survived.transpose()? != Some(true) {
                 reasons.push(format!(
                     "`{}` does not survive the plan that breaks `{culprit}`; name another survivor in `{FILE}` or \

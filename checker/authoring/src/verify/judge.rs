@@ -5,7 +5,7 @@ use simulator::record::{Effort, READABLE_FAULTS, Story};
 use super::check::{Line, failed, line};
 use super::runs::{Fresh, Observed};
 use super::stories;
-use super::variant::{Kind, Variant};
+use crate::variants::{Built, Kind, Rejected, Variant, variant_of};
 use checker::grading::outcome::{Crash, Outcome};
 use checker::grading::{ScenarioResult, ScenarioRun};
 use course::text::count;
@@ -14,6 +14,48 @@ use course::text::count;
 const OPERATIONS: usize = 6;
 /// How many lines of the compiler's messages to show.
 const MESSAGE_LINES: usize = 24;
+
+/// One line per implementation of an exercise.
+///
+/// They share the suite and the contract, and most are made from the solution. So if the solution does not compile, its
+/// errors are not repeated for the others.
+pub fn all(mine: &[(&Built, &Option<Observed>)]) -> Vec<Line> {
+    let is_solution = |it: &Rejected| matches!(it.variant.kind, Kind::Solution);
+    let rejected = mine.iter().filter_map(|(built, _)| built.as_ref().err());
+    let errors = rejected
+        .filter(|it| is_solution(it))
+        .flat_map(|it| &it.messages);
+    let known: Vec<String> = errors.map(|error| without_place(error)).collect();
+    let is_known = |error: &String| known.contains(&without_place(error));
+    let mut lines = Vec::new();
+    let mut same = 0u64;
+    for (built, observed) in mine {
+        match (built, observed) {
+            (Ok(program), Some(observed)) => {
+                lines.push(judge(&program.variant, &program.warnings, observed))
+            }
+            (Ok(_), None) => lines.push(failed(variant_of(built).name(), "its suite was not run")),
+            (Err(it), _) if !is_solution(it) && it.messages.iter().all(is_known) => same += 1,
+            (Err(rejected), _) => lines.push(does_not_compile(rejected)),
+        }
+    }
+    if same > 0 {
+        let others = count(same, "other implementation");
+        lines.push(failed(others, "the same errors as in `solution`"));
+    }
+    lines
+}
+
+/// A compiler's message without its place: the same error is elsewhere in the solution, the stub and a patched solution.
+fn without_place(error: &str) -> String {
+    let lines = error
+        .lines()
+        .filter(|line| !line.trim_start().starts_with("-->"));
+    lines
+        .flat_map(str::chars)
+        .filter(|char| !char.is_whitespace() && !char.is_ascii_digit())
+        .collect()
+}
 
 /// Judges a variant by its runs.
 pub fn judge(variant: &Variant, warnings: &[String], observed: &Observed) -> Line {
@@ -37,7 +79,7 @@ pub fn judge(variant: &Variant, warnings: &[String], observed: &Observed) -> Lin
 }
 
 /// The result for a variant that does not compile.
-pub fn does_not_compile(variant: &Variant, messages: &[String]) -> Line {
+pub fn does_not_compile(Rejected { variant, messages }: &Rejected) -> Line {
     failed(
         variant.name(),
         format!("it does not compile:\n{}", shortened(&messages.join("\n"))),

@@ -6,12 +6,10 @@ use std::process::{Command, Stdio};
 
 use walkdir::WalkDir;
 
-use super::build::Built;
 use super::check::{Line, line};
-use super::variant::{Kind, Variant};
+use crate::variants::{Kind, Program, Variant, workspace};
 use checker::cargo::tool;
 use checker::processes::failed;
-use checker::scratch::Workspace;
 use course::error::Result;
 use course::model::{Course, Exercise};
 
@@ -57,17 +55,16 @@ fn unformatted(course: &Course, exercise: &Exercise) -> Result<Vec<String>> {
 ///
 /// # Errors
 /// If cargo cannot be started.
-pub fn clippy(
-    workspace: &Workspace,
-    variants: &[Variant],
-    built: &[Built],
-) -> Result<BTreeMap<String, Vec<String>>> {
+pub fn clippy(course: &Course, programs: &[&Program]) -> Result<BTreeMap<String, Vec<String>>> {
     let mut ready: BTreeMap<String, Vec<(&Variant, &[String])>> = BTreeMap::new();
-    for (variant, built) in variants.iter().zip(built) {
-        let known = match (&variant.kind, built) {
+    for Program {
+        variant, warnings, ..
+    } in programs
+    {
+        let known = match variant.kind {
             // The check of the stub reports the compiler's own warnings.
-            (Kind::Stub, Built::Ready { warnings, .. }) => warnings.as_slice(),
-            (Kind::Solution, Built::Ready { .. }) => &[],
+            Kind::Stub => warnings.as_slice(),
+            Kind::Solution => &[],
             _ => continue,
         };
         let all = ready.entry(variant.exercise.id.clone()).or_default();
@@ -89,7 +86,7 @@ pub fn clippy(
     for (variant, _) in ready.values().flatten() {
         arguments.extend(["--package", &variant.package]);
     }
-    let output = workspace.cargo(&arguments)?;
+    let output = workspace(course).cargo(&arguments)?;
     let complaints =
         |(variant, known): &(&Variant, &[String])| match output.packages.get(&variant.package) {
             Some(package) => {

@@ -4,7 +4,7 @@
 //! `Breaks:`, by quoting all or part of it.
 
 use super::check::{Line, line};
-use crate::patch::WrongPatch;
+use crate::variants::patch::WrongPatch;
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 use course::problem::{Code, Problem};

@@ -2,7 +2,7 @@
 
 use std::panic::{self, AssertUnwindSafe};
 
-use authoring::patch;
+use authoring::variants::patch;
 use checker::stub::markers;
 use checker::{plan, progress};
 use course::problem::Problem;

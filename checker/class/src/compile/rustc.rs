@@ -10,6 +10,7 @@ use std::time::Duration;
 use super::Stop;
 use crate::confine::{Confinement, Level, Limits, Purpose, runtime};
 use crate::toolchain::Toolchain;
+use checker::cargo::{OPTIONS, QUICK};
 use checker::processes::{Capture, Group, block_on};
 use course::error::Error;
 use tokio::time::timeout;
@@ -28,32 +29,6 @@ const WALL: Duration = Duration::from_secs(600);
 
 /// How much of its messages to keep, in bytes.
 const MESSAGES: usize = 16 * 1024;
-
-/// The options of every call. They are the same for all, so that no `cfg` can show the rules other code than is built.
-const OPTIONS: [&str; 11] = [
-    "--edition=2024",
-    "-Ccodegen-units=1",
-    "-Cdebuginfo=0",
-    "-Cembed-bitcode=no",
-    "-Cdebug-assertions=on",
-    "-Coverflow-checks=on",
-    // These checks only find misuse of `unsafe` functions, and make unoptimized code much larger.
-    "-Zub-checks=no",
-    // `RUSTC_BOOTSTRAP` unlocks the `-Z` options. The submission gets no unstable features from it.
-    "-Zallow-features=",
-    "-Awarnings",
-    "--color=never",
-    "--error-format=human",
-];
-
-/// The options of a quick build. It inlines small functions and keeps values in registers, which gives most of the speed of
-/// an optimized build for a fraction of its time.
-const QUICK: &[&str] = &[
-    "-Copt-level=0",
-    "-Zinline-mir",
-    "-Zmir-opt-level=2",
-    "-Cpasses=function(sroa),cgscc(inline,function(sroa,early-cse,simplifycfg)),globaldce",
-];
 
 /// The options of an optimized build, as learners make it.
 const OPTIMIZED: &[&str] = &["-Copt-level=1"];

@@ -3,9 +3,9 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::carry::{Carried, Names, Unclear, carry, distance};
-use crate::history;
-use crate::patch::{self, WrongPatch, diff_of};
+use super::history;
+use super::merge::{Carried, Names, Unclear, carry, distance};
+use crate::variants::patch::{self, WrongPatch, diff_of};
 use course::error::Result;
 use course::model::{Course, Exercise};
 use course::problem::Problem;

@@ -7,11 +7,11 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
 
-use crate::carry::{carry, distance, first_marker};
-use crate::history;
-use crate::patch::{self, WrongPatch};
-use crate::refresh::{Version, carried_over, patches, read};
-use crate::wrong::{self, Bug, Saved};
+use super::add::{self, Bug, Saved};
+use super::history;
+use super::merge::{carry, distance, first_marker};
+use super::refresh::{Version, carried_over, patches, read};
+use crate::variants::patch::{self, WrongPatch};
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 use course::source::Source;
@@ -125,7 +125,7 @@ impl Draft<'_> {
             solution,
             code: &carried.text,
         };
-        let saved = wrong::save(self.course, &bug, &|caught_by| {
+        let saved = add::save(self.course, &bug, &|caught_by| {
             header(&self.patch, caught_by)
         })?;
         if let Saved::Written { .. } = saved {

@@ -11,7 +11,7 @@ use std::process::{Command, Stdio};
 
 use serde::Deserialize;
 
-use super::verify::variant::{self, Kind, Source as Implementation, Variant};
+use crate::variants::{Kind, Variant};
 use checker::cargo::tool;
 use checker::program::meanwhile;
 use checker::scratch::Workspace;
@@ -46,12 +46,7 @@ pub fn run(course: &Course, exercise: &Exercise) -> Result<Mutants> {
     let path = exercise.solution_file();
     let name = exercise.relative(&course.root, &path);
     let solution = Source::read(&path, &name, TEXT_LIMIT)?;
-    let source = Implementation {
-        kind: Kind::Solution,
-        slug: "mutants".to_owned(),
-        code: solution.text.to_string(),
-    };
-    let variants: Vec<_> = variant::variant(exercise, source).into_iter().collect();
+    let variant = Variant::new(exercise, Kind::Solution, "mutants", &solution.text);
     let folder = course
         .root
         .join("target")
@@ -62,8 +57,7 @@ pub fn run(course: &Course, exercise: &Exercise) -> Result<Mutants> {
         target: folder.with_file_name("target"),
         root: folder,
     };
-    let packages: Vec<_> = variants.iter().map(Variant::package).collect();
-    workspace.write(course, &packages)?;
+    workspace.write(course, &[variant.package()])?;
     let told = workspace.root.join("told");
     remove(&told)?;
     meanwhile(&format!(

@@ -3,15 +3,13 @@
 use std::path::{Path, PathBuf};
 
 use super::history;
-use super::patch::{self, WrongPatch, diff_of};
-use super::verify::build::{self, Built};
-use super::verify::check::Line;
-use super::verify::judge::{self, Caught};
-use super::verify::promises::{self, plain};
-use super::verify::runs::{self, Observed};
-use super::verify::variant::{self, Kind, Source as Implementation};
-use super::verify::workspace;
 use crate::git;
+use crate::variants::patch::{self, WrongPatch, diff_of};
+use crate::variants::{self, Kind, Sharing, Variant};
+use crate::verify::check::Line;
+use crate::verify::judge::{self, Caught};
+use crate::verify::promises::{self, plain};
+use crate::verify::runs::{self, Observed};
 use checker::files;
 use checker::grading::ScenarioRun;
 use checker::program::meanwhile;
@@ -118,31 +116,16 @@ pub fn save(course: &Course, bug: &Bug, header_for: &dyn Fn(&[&str]) -> String) 
         .map(|scenario| scenario.test.as_str())
         .collect();
     let draft = parsed(&name, &(header(&slug, &every) + &diff))?;
-    let tried = variant::variant(
-        exercise,
-        Implementation {
-            kind: Kind::Wrong(draft),
-            slug: slug.into_owned(),
-            code: bug.code.to_owned(),
-        },
-    );
-    let variants: Vec<_> = tried.into_iter().collect();
-    let workspace = workspace(course, &variants)?;
+    let tried = Variant::new(exercise, Kind::Wrong(draft), &slug, bug.code);
+    let program = match variants::build(course, vec![tried], Sharing::Separately)?.remove(0) {
+        Ok(program) => program,
+        Err(rejected) => return Ok(Saved::DoesNotCompile(judge::does_not_compile(&rejected))),
+    };
     meanwhile(&format!(
         "Running {}.",
         count(every.len() as u64, "scenario")
     ));
-    let built = build::build(&workspace, &variants)?;
-    if let [Built::Failed { messages }] = built.as_slice() {
-        return Ok(Saved::DoesNotCompile(judge::does_not_compile(
-            &variants[0],
-            messages,
-        )));
-    }
-    let observed = runs::run_all(course, &variants, &built)?;
-    let Some(Some(observed)) = observed.into_iter().next() else {
-        return Ok(Saved::NotCaught);
-    };
+    let observed = runs::observe(&program)?;
     let is_caught = |run: &ScenarioRun| !matches!(judge::caught(&run.result.outcome), Caught::Not);
     let observed = only(observed, |first, again| {
         is_caught(first) && is_caught(again)
@@ -163,16 +146,11 @@ pub fn save(course: &Course, bug: &Bug, header_for: &dyn Fn(&[&str]) -> String) 
         .map(|(test, _)| test.clone())
         .collect();
     let observed = only(observed, |run, _| caught_by.contains(&run.result.test));
-    let line = variants.into_iter().next().map_or_else(
-        || Err(nothing_edited()),
-        |variant| {
-            Ok(judge::judge(
-                &variant.into_kind(Kind::Wrong(patch)),
-                &[],
-                &observed,
-            ))
-        },
-    )?;
+    let saved = Variant {
+        kind: Kind::Wrong(patch),
+        ..program.variant
+    };
+    let line = judge::judge(&saved, &[], &observed);
     history::keep(course, exercise, bug.solution)?;
     Ok(Saved::Written {
         backed_up: history::replace(course, exercise, bug.path, &text)?,

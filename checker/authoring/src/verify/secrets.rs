@@ -5,18 +5,15 @@
 
 use std::cmp::Reverse;
 use std::io::Write;
-use std::path::Path;
 
 use colored::Colorize;
 use simulator::record::{Effort, Extent, Run};
 
-use crate::verify::judge::{Caught, caught};
-use crate::verify::runs::{settings, side_by_side};
-use crate::verify::variant::{Kind, Variant};
-use crate::verify::{build, variants, workspace};
-use checker::grading::{self, Outcome, ScenarioResult, Settings};
+use super::judge::{Caught, caught};
+use crate::variants::{self, Program, Variant, side_by_side};
+use checker::grading::{Outcome, ScenarioResult};
 use checker::program::meanwhile;
-use course::error::{Error, Result};
+use course::error::Result;
 use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
 use course::text::count;
@@ -47,13 +44,12 @@ impl Search {
     fn extend(
         &mut self,
         secrets: u32,
-        run: impl Fn(&Scenario, u32) -> Result<Vec<ScenarioResult>>,
+        run: impl Fn(&Scenario, u32) -> Result<ScenarioResult>,
     ) -> Result<()> {
         while !self.is_over(secrets) {
-            for result in run(&self.scenario, self.secrets)? {
-                self.hangs += u32::from(matches!(result.outcome, Outcome::NeverReturns(_)));
-                self.found.extend(Found::of(&result, &self.budget));
-            }
+            let result = run(&self.scenario, self.secrets)?;
+            self.hangs += u32::from(matches!(result.outcome, Outcome::NeverReturns(_)));
+            self.found.extend(Found::of(&result, &self.budget));
             self.secrets += 1;
         }
         self.found.sort_unstable();
@@ -137,51 +133,29 @@ pub fn run(
     secrets: u32,
     out: &mut dyn Write,
 ) -> Result<Exit> {
-    let (_, mut variants) = variants(course, exercises);
-    variants.retain(|variant| matches!(variant.kind, Kind::Solution | Kind::Wrong(_)));
-    let workspace = workspace(course, &variants)?;
-    meanwhile("Building the solutions and the wrong implementations.");
-    let built = build::build(&workspace, &variants)?;
+    let mut variants = Vec::new();
+    for exercise in exercises {
+        variants.push(Variant::solution(course, exercise)?);
+        variants.extend(Variant::all_wrong(course, exercise)?);
+    }
+    let programs = variants::programs(course, variants)?;
     meanwhile(&format!(
         "Searching for {} with {}.",
-        count((variants.len() - exercises.len()) as u64, "bug"),
+        count((programs.len() - exercises.len()) as u64, "bug"),
         count(secrets, "secret")
     ));
-    let settings = Settings {
-        shrinks: false,
-        ..settings(course)
-    };
     let mut rare = 0;
-    let mut built = built.as_slice();
-    for mine in variants.chunk_by(|one, other| one.exercise.id == other.exercise.id) {
-        let suites;
-        (suites, built) = built.split_at(mine.len());
-        let exercise = mine[0].exercise;
+    let mine = programs.chunk_by(|one, other| one.variant.exercise.id == other.variant.exercise.id);
+    for (solution, wrong) in mine.filter_map(<[_]>::split_first) {
+        let exercise = solution.variant.exercise;
         writeln!(out, "{}", exercise.id.bold())?;
-        let solved = side_by_side(mine, suites, |variant, suite| match variant.kind {
-            Kind::Solution => grading::run_suite(
-                suite,
-                &exercise.folder,
-                &exercise.scenarios,
-                &settings,
-                &|_| {},
-            ),
-            _ => Ok(Vec::new()),
+        let solved = side_by_side(&exercise.scenarios, |scenario| {
+            solution.run_one(scenario, |settings| settings.shrinks = false)
         })?;
-        let solved: Vec<ScenarioResult> = solved.into_iter().flatten().flatten().collect();
-        let searched = side_by_side(mine, suites, |variant, suite| {
-            best_search(variant, suite, &solved, &settings, secrets)
-        })?;
-        for (variant, search) in mine.iter().zip(searched) {
-            let Some(search) = search else {
-                let id = &exercise.id;
-                return Err(Error::Usage(format!(
-                    "`{}` does not compile\nRun `cargo checker verify {id}` to see why.",
-                    variant.name()
-                )));
-            };
+        let searched = side_by_side(wrong, |program| best_search(program, &solved, secrets))?;
+        for (program, search) in wrong.iter().zip(searched) {
             if let Some(search) = search {
-                tell(variant, &search, out)?;
+                tell(&program.variant, &search, out)?;
                 rare += u64::from(!search.is_good());
             }
         }
@@ -235,31 +209,18 @@ fn tell(variant: &Variant, search: &Search, out: &mut dyn Write) -> Result<()> {
 /// Searches for a wrong implementation with the scenarios that must catch it, until one of them is good enough. `solved`
 /// has the results of the solution, which makes all runs.
 fn best_search(
-    variant: &Variant,
-    suite: &Path,
+    program: &Program,
     solved: &[ScenarioResult],
-    settings: &Settings,
     secrets: u32,
 ) -> Result<Option<Search>> {
-    let Kind::Wrong(patch) = &variant.kind else {
-        return Ok(None);
-    };
     let run = |scenario: &Scenario, secret: u32| {
-        let settings = Settings {
-            secret: Some(format!("secret {secret}")),
-            ..settings.clone()
-        };
-        let scenarios = std::slice::from_ref(scenario);
-        grading::run_suite(
-            suite,
-            &variant.exercise.folder,
-            scenarios,
-            &settings,
-            &|_| {},
-        )
+        program.run_one(scenario, |settings| {
+            settings.shrinks = false;
+            settings.secret = Some(format!("secret {secret}"));
+        })
     };
     let mut searches = Vec::new();
-    for scenario in patch.scenarios(variant.exercise) {
+    for scenario in program.variant.scenarios() {
         let solved = solved.iter().find(|result| result.test == scenario.test);
         let mut search = Search {
             scenario,

@@ -1,0 +1,209 @@
+//! Makes programs of implementations: in batches where that is possible, and otherwise as packages of a scratch workspace.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+
+use super::batch::{self, Seat};
+use super::parallel::side_by_side;
+use super::program::Program;
+use super::rustc;
+use super::variant::Variant;
+use checker::cargo::{Output, Severity};
+use checker::program::meanwhile;
+use checker::scratch::Workspace;
+use course::error::{Error, Result};
+use course::model::Course;
+use course::text::count;
+
+/// Whether implementations can share an executable.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Sharing {
+    /// They can.
+    Batched,
+    /// Each is a package of its own. This takes several times as long, and must give the same results.
+    Separately,
+}
+
+/// An implementation that does not compile.
+pub struct Rejected<'c> {
+    /// The implementation.
+    pub variant: Variant<'c>,
+    /// The compiler's messages.
+    pub messages: Vec<String>,
+}
+
+/// The result of building an implementation.
+pub type Built<'c> = Result<Program<'c>, Rejected<'c>>;
+
+/// The implementation that was to be built.
+pub fn variant_of<'b, 'c>(built: &'b Built<'c>) -> &'b Variant<'c> {
+    match built {
+        Ok(program) => &program.variant,
+        Err(rejected) => &rejected.variant,
+    }
+}
+
+/// The scratch workspace in which packages are built.
+pub fn workspace(course: &Course) -> Workspace {
+    let target = course.root.join("target");
+    Workspace {
+        root: target.join("faultline").join("verify"),
+        target,
+    }
+}
+
+/// Builds implementations that must all compile, in the same order.
+///
+/// # Errors
+/// Those of [`build`], and the messages about the first that does not compile.
+pub fn programs<'c>(course: &Course, variants: Vec<Variant<'c>>) -> Result<Vec<Program<'c>>> {
+    let refuse = |Rejected { variant, .. }| {
+        let (name, id) = (variant.name(), &variant.exercise.id);
+        Error::Usage(format!(
+            "`{name}` of `{id}` does not compile\nRun `cargo checker verify {id}` to see why."
+        ))
+    };
+    let built = build(course, variants, Sharing::Batched)?.into_iter();
+    built.map(|built| built.map_err(refuse)).collect()
+}
+
+/// Builds implementations, in the same order.
+///
+/// # Errors
+/// If cargo cannot be started, or if something other than an implementation does not build.
+pub fn build<'c>(
+    course: &Course,
+    variants: Vec<Variant<'c>>,
+    sharing: Sharing,
+) -> Result<Vec<Built<'c>>> {
+    if variants.is_empty() {
+        return Ok(Vec::new());
+    }
+    let all = count(variants.len() as u64, "implementation");
+    meanwhile(&format!("Building {all}. The first time takes longest."));
+    let _lock = workspace(course).lock()?;
+    let (mut alone, batches) = sort(&variants, sharing);
+    let mut output = cargo(course, &alone)?;
+    let compiled = side_by_side(&batches, |batch| compile(course, batch, &output))?;
+    let mut seated = BTreeMap::new();
+    let mut apart: Vec<&Variant> = Vec::new();
+    for (batch, compiled) in batches.iter().zip(compiled) {
+        let Some((executable, seats)) = compiled else {
+            apart.extend(batch);
+            continue;
+        };
+        for (variant, seat) in batch.iter().zip(seats) {
+            seated.insert(variant.package.clone(), (executable.clone(), seat));
+        }
+    }
+    if !apart.is_empty() {
+        // Only packages tell which of them is at fault, in the words that their author would read.
+        let all = count(apart.len() as u64, "implementation");
+        meanwhile(&format!(
+            "Building {all} one by one, because they do not compile together."
+        ));
+        alone.extend(apart);
+        output = cargo(course, &alone)?;
+    }
+    let built = |variant: Variant<'c>| match seated.remove(&variant.package) {
+        Some((executable, seat)) => Ok(Ok(Program::new(course, variant, executable, Some(seat)))),
+        None => package(course, variant, &output),
+    };
+    variants.into_iter().map(built).collect()
+}
+
+/// Returns the implementations that become packages, and the batches.
+///
+/// The wrong implementations of an exercise are a batch of their own, which is then the same for every command.
+fn sort<'v, 'c>(
+    variants: &'v [Variant<'c>],
+    sharing: Sharing,
+) -> (Vec<&'v Variant<'c>>, Vec<Vec<&'v Variant<'c>>>) {
+    let mut alone = Vec::new();
+    let mut batches: BTreeMap<String, Vec<&Variant>> = BTreeMap::new();
+    for variant in variants {
+        match sharing == Sharing::Batched && batch::admits(variant) {
+            true => batches
+                .entry(batch_name(variant))
+                .or_default()
+                .push(variant),
+            false => alone.push(variant),
+        }
+    }
+    let mut shared = Vec::new();
+    for batch in batches.into_values() {
+        // A batch needs the libraries that cargo builds for a package of its exercise.
+        if batch.len() == 1
+            || alone
+                .iter()
+                .all(|it| it.exercise.id != batch[0].exercise.id)
+        {
+            alone.push(batch[0]);
+        }
+        shared.extend((batch.len() > 1).then_some(batch));
+    }
+    (alone, shared)
+}
+
+fn batch_name(variant: &Variant) -> String {
+    let kind = variant.patch().map_or("others", |_| "wrong");
+    format!("{}--{kind}", variant.exercise.id)
+}
+
+fn compile(
+    course: &Course,
+    variants: &[&Variant],
+    built: &Output,
+) -> Result<Option<(PathBuf, Vec<Seat>)>> {
+    let exercise = variants[0].exercise;
+    let (files, seats) = batch::write(course, exercise, variants)?;
+    let folder = course.root.join("target/faultline/batches");
+    let executable = rustc::compile(
+        exercise,
+        &files,
+        &folder.join(batch_name(variants[0])),
+        built,
+    )?;
+    Ok(executable.map(|executable| (executable, seats)))
+}
+
+/// Builds packages, with one cargo call.
+fn cargo(course: &Course, variants: &[&Variant]) -> Result<Output> {
+    let mut seen = BTreeSet::new();
+    let distinct = variants
+        .iter()
+        .filter(|variant| seen.insert(&variant.package));
+    let packages: Vec<_> = distinct.map(|variant| variant.package()).collect();
+    let workspace = workspace(course);
+    workspace.write(course, &packages)?;
+    // What would make a second build faster makes the first a third slower.
+    let once = "--config=profile.dev.incremental=false";
+    workspace.cargo(&["build", "--test", "grade", "--keep-going", once])
+}
+
+/// What cargo has made of an implementation.
+fn package<'c>(course: &Course, variant: Variant<'c>, output: &Output) -> Result<Built<'c>> {
+    let package = output
+        .packages
+        .get(&variant.package)
+        .cloned()
+        .unwrap_or_default();
+    if let Some(executable) = package.program("test", "grade") {
+        let said = package.diagnostics.into_iter();
+        let warnings =
+            said.filter(|said| said.severity == Severity::Warning && said.is_about("lib"));
+        let mut program = Program::new(course, variant, executable, None);
+        program.warnings = warnings.map(|said| said.text).collect();
+        return Ok(Ok(program));
+    }
+    let messages = package
+        .texts(Severity::Error)
+        .map(|text| variant.at_home(text));
+    let messages: Vec<String> = messages.collect();
+    if messages.is_empty() {
+        return Err(Error::DoesNotBuild {
+            messages: output.complaints(),
+        });
+    }
+    Ok(Err(Rejected { variant, messages }))
+}

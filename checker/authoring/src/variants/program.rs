@@ -1,0 +1,139 @@
+//! An implementation with its suite, ready to run.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::slice;
+use std::sync::{Mutex, PoisonError};
+
+use super::batch::Seat;
+use super::variant::Variant;
+use checker::grading::outcome::Crash;
+use checker::grading::{self, Outcome, ScenarioResult, ScenarioRun, Settings};
+use course::error::Result;
+use course::model::{Course, Scenario};
+
+/// How many times longer a suite can be silent here than when a learner waits for it. A proof must not depend on how
+/// busy the machine is.
+const PATIENCE: u32 = 4;
+
+/// An implementation with its suite. Its results are the same however it was built.
+pub struct Program<'c> {
+    /// The implementation.
+    pub variant: Variant<'c>,
+    /// The compiler's warnings about it. Only a package of its own has any.
+    pub warnings: Vec<String>,
+    executable: PathBuf,
+    seat: Option<Seat>,
+    settings: Settings,
+    /// The results with the usual settings, by test.
+    known: Mutex<BTreeMap<String, ScenarioRun>>,
+}
+
+impl<'c> Program<'c> {
+    pub(super) fn new(
+        course: &Course,
+        variant: Variant<'c>,
+        executable: PathBuf,
+        seat: Option<Seat>,
+    ) -> Program<'c> {
+        let settings = Settings {
+            // Several programs run at the same time instead.
+            jobs: 1,
+            patience: PATIENCE * course.grading.patience,
+            switch: seat.as_ref().map(|seat| seat.switch),
+            ..Settings::new(&course.grading)
+        };
+        Program {
+            variant,
+            warnings: Vec::new(),
+            executable,
+            seat,
+            settings,
+            known: Mutex::default(),
+        }
+    }
+
+    /// The results that a learner with this code gets. Each scenario runs only the first time that it is asked for.
+    ///
+    /// # Errors
+    /// If the reader interrupts it.
+    pub fn usual(&self, scenarios: &[Scenario]) -> Result<Vec<ScenarioRun>> {
+        // Each result is inserted in one step, so all of them are complete even if a thread panicked.
+        let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut new = scenarios.to_vec();
+        new.retain(|scenario| !known.contains_key(&scenario.test));
+        for run in self.run(&new, |_| {})? {
+            known.insert(run.result.test.clone(), run);
+        }
+        let runs = scenarios.iter().filter_map(|it| known.get(&it.test));
+        Ok(runs.cloned().collect())
+    }
+
+    /// The usual results in the scenarios that the implementation is judged by.
+    ///
+    /// # Errors
+    /// If the reader interrupts it.
+    pub fn results(&self) -> Result<Vec<ScenarioResult>> {
+        let runs = self.usual(&self.variant.scenarios())?;
+        Ok(runs.into_iter().map(|run| run.result).collect())
+    }
+
+    /// Runs scenarios, with the settings that `change` leaves. The results are in the same order.
+    ///
+    /// # Errors
+    /// If the reader interrupts it.
+    pub fn run(
+        &self,
+        scenarios: &[Scenario],
+        change: impl FnOnce(&mut Settings),
+    ) -> Result<Vec<ScenarioRun>> {
+        let mut settings = self.settings.clone();
+        change(&mut settings);
+        let folder = &self.variant.exercise.folder;
+        let mut runs =
+            grading::run_recorded(&self.executable, folder, scenarios, &settings, &|_| {})?;
+        for run in &mut runs {
+            self.bring_home(&mut run.result.outcome);
+        }
+        Ok(runs)
+    }
+
+    /// Like [`Program::run`], for one scenario.
+    ///
+    /// # Errors
+    /// If the reader interrupts it.
+    pub fn run_one(
+        &self,
+        scenario: &Scenario,
+        change: impl FnOnce(&mut Settings),
+    ) -> Result<ScenarioResult> {
+        Ok(self
+            .run(slice::from_ref(scenario), change)?
+            .remove(0)
+            .result)
+    }
+
+    /// Makes an outcome name the files and lines of the course, instead of those that were compiled.
+    fn bring_home(&self, outcome: &mut Outcome) {
+        let place = match outcome {
+            Outcome::Broken(story)
+            | Outcome::Storm(story)
+            | Outcome::Crashed(Crash::Panicked(story)) => story.place.as_mut(),
+            Outcome::NotImplemented { place, .. } => Some(place),
+            _ => None,
+        };
+        let Some(place) = place else { return };
+        let Some(seat) = &self.seat else {
+            place.file = self.variant.at_home(&place.file);
+            return;
+        };
+        let Some(file) = place.file.strip_prefix(&seat.folder) else {
+            return;
+        };
+        if self.variant.exercise.learner_file().ends_with(file) {
+            (place.file, place.line) = (self.variant.file(), seat.lines.own(place.line));
+        } else {
+            place.file = file.to_owned();
+        }
+    }
+}

@@ -1,0 +1,102 @@
+//! Compiles a batch.
+//!
+//! Cargo cannot give the options of a quick build to one package alone, and would compile the simulator again with them. So
+//! this calls the compiler itself, with the libraries that cargo has built.
+
+use std::collections::BTreeSet;
+use std::env::consts::{DLL_EXTENSION, EXE_SUFFIX};
+use std::fs;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::path::{Path, PathBuf};
+
+use tokio::process::Command;
+use toml_edit::{DocumentMut, Item};
+
+use super::batch::{Files, ROOT};
+use checker::cargo::{OPTIONS, Output, QUICK, tool};
+use checker::processes::{Capture, Group, block_on, failed};
+use checker::scratch::write_if_changed;
+use course::error::Result;
+use course::model::Exercise;
+
+/// Compiles the files of a batch in `folder`, unless that has been done. Returns the executable, or `None` if they do not
+/// compile: the messages are then in `folder`. `built` comes from a build of any package of the exercise.
+///
+/// # Errors
+/// If the folder cannot be written, the compiler cannot be started, or the reader interrupts it.
+pub fn compile(
+    exercise: &Exercise,
+    files: &Files,
+    folder: &Path,
+    built: &Output,
+) -> Result<Option<PathBuf>> {
+    let mut arguments = [&[ROOT, "--test", "-o", "draft"][..], &OPTIONS, QUICK].concat();
+    let libraries = dependencies(exercise, built);
+    let searched = built
+        .packages
+        .keys()
+        .filter_map(|name| library(built, name)?.parent());
+    let searched: BTreeSet<&Path> = searched.collect();
+    let searched = searched
+        .iter()
+        .map(|it| format!("-Ldependency={}", it.display()));
+    let externs = libraries
+        .iter()
+        .map(|(name, file)| format!("--extern={name}={}", file.display()));
+    let externs: Vec<String> = externs.collect();
+
+    let mut hasher = DefaultHasher::new();
+    (files, &arguments, &externs).hash(&mut hasher);
+    for (_, file) in &libraries {
+        // Cargo builds a library again if the compiler has changed, or anything that the library is made of.
+        let modified = fs::metadata(file).and_then(|file| file.modified());
+        modified.ok().hash(&mut hasher);
+    }
+    let program = folder.join(format!("{:016x}{EXE_SUFFIX}", hasher.finish()));
+    if program.is_file() {
+        return Ok(Some(program));
+    }
+
+    // If this fails, writing fails too.
+    let _ = fs::remove_dir_all(folder);
+    for (name, contents) in files {
+        write_if_changed(&folder.join(name), contents)?;
+    }
+    arguments.extend(externs.iter().map(String::as_str));
+    let mut command = Command::new(tool("rustc"));
+    command.args(arguments).args(searched);
+    command.current_dir(folder).env("RUSTC_BOOTSTRAP", "1");
+    let run = async {
+        let mut group = Group::spawn(command, None).await?;
+        let (mut messages, (_, mut stderr)) = (Capture::default(), group.outputs());
+        messages.drain(&mut stderr).await;
+        if !group.wait().await?.success() {
+            return fs::write(folder.join("errors.txt"), messages.text()).map(|()| None);
+        }
+        // An interrupted build must not leave half a program under that name.
+        fs::rename(folder.join("draft"), &program).map(|()| Some(program))
+    };
+    block_on(run)?.map_err(|error| failed("run rustc", error))
+}
+
+/// The names and files of the libraries in the exercise's manifest. If one is missing here, the batch does not compile.
+fn dependencies<'b>(exercise: &Exercise, built: &'b Output) -> Vec<(String, &'b Path)> {
+    let manifest = fs::read_to_string(exercise.folder.join("Cargo.toml")).unwrap_or_default();
+    let manifest: DocumentMut = manifest.parse().unwrap_or_default();
+    let tables = ["dependencies", "dev-dependencies"].map(|table| manifest.get(table));
+    let tables = tables.into_iter().flatten().filter_map(Item::as_table_like);
+    let found = |(name, _): (&str, _)| Some((name.replace('-', "_"), library(built, name)?));
+    tables
+        .flat_map(|table| table.iter())
+        .filter_map(found)
+        .collect()
+}
+
+fn library<'b>(built: &'b Output, package: &str) -> Option<&'b Path> {
+    let artifacts = built.packages.get(package)?.artifacts.iter();
+    let mut files = artifacts.flat_map(|it| &it.files).map(PathBuf::as_path);
+    files.find(|it| {
+        it.extension()
+            .is_some_and(|end| end == "rlib" || end == DLL_EXTENSION)
+    })
+}

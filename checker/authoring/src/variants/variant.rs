@@ -1,0 +1,178 @@
+//! The source of an implementation that an exercise's suite must judge correctly.
+
+use super::patch::{self, WrongPatch};
+use checker::scratch::Package;
+use checker::stub::without_api_path;
+use course::book::shelf::patches;
+use course::error::Result;
+use course::model::{Course, Exercise, Scenario};
+use course::problem::Problem;
+use course::source::{Source, TEXT_LIMIT};
+
+/// The kind of an implementation, which decides the result that it must have.
+#[derive(Clone, Debug)]
+pub enum Kind {
+    /// Generated from the solution. Every scenario must report that it is not implemented.
+    Stub,
+    /// Must pass every scenario.
+    Solution,
+    /// Must be caught by the scenarios that it names.
+    Wrong(WrongPatch),
+    /// Must pass every scenario.
+    Right,
+    /// Must pass no scenario.
+    Zero,
+    /// A correct implementation of the exercise that this one continues, from this file. Must compile here, too.
+    Earlier(String),
+}
+
+/// An implementation of an exercise.
+#[derive(Clone)]
+pub struct Variant<'c> {
+    /// The exercise that it implements.
+    pub exercise: &'c Exercise,
+    /// Its kind.
+    pub kind: Kind,
+    /// Its name among those of its kind.
+    pub slug: String,
+    /// The name of its package, unique in the scratch workspace.
+    pub package: String,
+    /// Its `src/lib.rs`, with the contract beside it.
+    pub code: String,
+}
+
+impl<'c> Variant<'c> {
+    /// The implementation whose `src/lib.rs` is `code`.
+    pub fn new(exercise: &'c Exercise, kind: Kind, slug: &str, code: &str) -> Variant<'c> {
+        let prefix = match kind {
+            Kind::Stub | Kind::Solution => "",
+            Kind::Wrong(_) => "wrong-",
+            Kind::Right => "right-",
+            Kind::Zero => "zero-",
+            Kind::Earlier(_) => "earlier-",
+        };
+        Variant {
+            exercise,
+            kind,
+            slug: slug.to_owned(),
+            // No id contains two hyphens in a row, so no two packages have the same name.
+            package: format!("{}--{prefix}{}", exercise.id, slug.replace('/', "-")),
+            code: without_api_path(code),
+        }
+    }
+
+    /// The solution of an exercise.
+    ///
+    /// # Errors
+    /// If it cannot be read.
+    pub fn solution(course: &Course, exercise: &'c Exercise) -> Result<Variant<'c>> {
+        let code = solution_source(course, exercise)?.text;
+        Ok(Variant::new(exercise, Kind::Solution, "solution", &code))
+    }
+
+    /// The solution with the patch `wrong/SLUG.patch`.
+    ///
+    /// # Errors
+    /// If a file cannot be read, or if the patch is malformed or does not apply.
+    pub fn wrong(course: &Course, exercise: &'c Exercise, slug: &str) -> Result<Variant<'c>> {
+        let patch = read_patch(course, exercise, slug)?;
+        let code = patch.apply(&solution_source(course, exercise)?)?;
+        Ok(Variant::new(exercise, Kind::Wrong(patch), slug, &code))
+    }
+
+    /// All wrong implementations of an exercise, sorted by their files.
+    ///
+    /// # Errors
+    /// Those of [`Variant::wrong`].
+    pub fn all_wrong(course: &Course, exercise: &'c Exercise) -> Result<Vec<Variant<'c>>> {
+        let wrong = |slug: &String| Variant::wrong(course, exercise, slug);
+        slugs(exercise).iter().map(wrong).collect()
+    }
+
+    /// Its patch, if it is a wrong implementation.
+    pub fn patch(&self) -> Option<&WrongPatch> {
+        match &self.kind {
+            Kind::Wrong(patch) => Some(patch),
+            _ => None,
+        }
+    }
+
+    /// The scenarios that say whether it has the result of its kind.
+    pub fn scenarios(&self) -> Vec<Scenario> {
+        match &self.kind {
+            Kind::Wrong(patch) => patch.scenarios(self.exercise),
+            Kind::Earlier(_) => Vec::new(),
+            _ => self.exercise.scenarios.clone(),
+        }
+    }
+
+    /// Its package in the scratch workspace. Only suites that run to their end are worth optimizing.
+    pub fn package(&self) -> Package<'_> {
+        Package {
+            exercise: self.exercise,
+            name: &self.package,
+            code: &self.code,
+            is_optimized: matches!(self.kind, Kind::Solution | Kind::Right),
+        }
+    }
+
+    /// The file that its code comes from, relative to the course's folder.
+    pub fn file(&self) -> String {
+        let folder = format!("{}/{}", self.exercise.chapter, self.exercise.id);
+        match &self.kind {
+            Kind::Stub if self.slug == "stub" => format!("exercises/{folder}/src/lib.rs"),
+            // Only the students' edition has that file.
+            Kind::Stub => format!("exercises/{folder}/stub.rs"),
+            // The lines are those of the patched solution.
+            Kind::Solution | Kind::Wrong(_) => format!("solutions/{folder}/src/lib.rs"),
+            Kind::Right | Kind::Zero => format!("solutions/{folder}/{}.rs", self.name()),
+            Kind::Earlier(file) => file.clone(),
+        }
+    }
+
+    /// The text with the places of the files themselves instead of their copies in the scratch workspace.
+    pub fn at_home(&self, text: &str) -> String {
+        let copy = format!("packages/{}/", self.package);
+        let home = format!("exercises/{}/{}/", self.exercise.chapter, self.exercise.id);
+        text.replace(&format!("{copy}src/lib.rs"), &self.file())
+            .replace(&copy, &home)
+    }
+
+    /// Its name in the report, such as `solution` or `wrong/forgets-sync`.
+    pub fn name(&self) -> String {
+        match self.kind {
+            Kind::Stub | Kind::Solution | Kind::Earlier(_) => self.slug.clone(),
+            Kind::Wrong(_) => format!("wrong/{}", self.slug),
+            Kind::Right => format!("right/{}", self.slug),
+            Kind::Zero => format!("zero/{}", self.slug),
+        }
+    }
+}
+
+/// The patches of an exercise, whether they apply or not.
+///
+/// # Errors
+/// If one cannot be read, or is malformed.
+pub fn all_patches(course: &Course, exercise: &Exercise) -> Result<Vec<WrongPatch>> {
+    let read = |slug: &String| read_patch(course, exercise, slug);
+    slugs(exercise).iter().map(read).collect()
+}
+
+fn slugs(exercise: &Exercise) -> Vec<String> {
+    let mut slugs = patches(&exercise.solution.join("wrong"));
+    // Editors and archives leave hidden files behind.
+    slugs.retain(|slug| !slug.starts_with('.'));
+    slugs.sort_by_cached_key(|slug| format!("{slug}.patch"));
+    slugs
+}
+
+fn read_patch(course: &Course, exercise: &Exercise, slug: &str) -> Result<WrongPatch> {
+    let path = exercise.solution.join(format!("wrong/{slug}.patch"));
+    let source = Source::read(&path, &exercise.relative(&course.root, &path), TEXT_LIMIT)?;
+    Ok(patch::parse(&source)?)
+}
+
+fn solution_source(course: &Course, exercise: &Exercise) -> Result<Source, Problem> {
+    let path = exercise.solution_file();
+    Source::read(&path, &exercise.relative(&course.root, &path), TEXT_LIMIT)
+}
