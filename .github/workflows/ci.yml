@@ -18,6 +18,9 @@ jobs:
       CHROMIUM: google-chrome
     steps:
       - uses: actions/checkout@v4
+        with:
+          # The tests of releases read their files from the history.
+          fetch-depth: 0
       - run: .ci/run
 
   readers:
