@@ -53,6 +53,7 @@
 //!     });
 //! ```
 
+// Each folder is a layer. `tests/layers.rs` has their order, and keeps it.
 mod basics;
 mod examine;
 mod faults;

@@ -25,6 +25,13 @@ pub(crate) struct Caught {
 /// The panic payload of a check that cannot judge a run, through no fault of the learner.
 pub(crate) struct SuiteAtFault(pub String);
 
+/// The panic payload of a run that breaks a promise that must always hold.
+pub(crate) struct AlwaysBroken {
+    pub index: usize,
+    pub title: String,
+    pub text: String,
+}
+
 /// Ends a run that the check cannot judge, and says why. If this happens in most of the runs, the suite needs to be
 /// fixed.
 #[track_caller]

@@ -6,14 +6,14 @@ use std::rc::Rc;
 use serde_json::Value;
 
 use super::explore::Explorable;
-use crate::basics::panics::{Caught, SuiteAtFault};
-use crate::faults::{Eventful, Faults};
+use crate::basics::panics::{AlwaysBroken, Caught, SuiteAtFault};
+use crate::faults::Faults;
 use crate::node::payload::Payload;
+use crate::node::storm::Storm;
 use crate::plan::{Fault, MessageKey};
 use crate::record::Place;
-use crate::suite::simulation::AlwaysBroken;
 use crate::trace::Trace;
-use crate::world::{Journal, Kinds, Limits, Spent, Storm};
+use crate::world::{Eventful, Journal, Kinds, Limits, Spent};
 use crate::{NodeId, Time};
 
 /// A scenario without its types.

@@ -4,7 +4,6 @@
 use super::experiment::{Cause, Failure, FaultChoice, Input, Outcome, Watch};
 use super::inquiry::{Inquiry, Stop};
 use crate::basics::memory;
-use crate::harness::orders;
 use crate::plan::Fault;
 use crate::record::{Run, Verdict};
 use crate::world::{Kinds, free_spare};
@@ -101,7 +100,7 @@ impl Inquiry<'_> {
             state: true,
             ..Watch::default()
         };
-        if !orders::is_untrusted() {
+        if !self.is_untrusted {
             return self.run(input, Run::Plan, watch);
         }
         let left = || {

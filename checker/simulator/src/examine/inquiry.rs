@@ -10,16 +10,17 @@ use super::search::search;
 use super::shrink::{Goal, shrink};
 use super::tell::{Finding, tell};
 use crate::basics::salt::Salt;
-use crate::faults::Eventful;
 use crate::plan::Plan;
 use crate::record::{Effort, Explored, Extent, Line, Place, READABLE_FAULTS, Run, Verdict};
-use crate::world::{Journal, Kinds};
+use crate::world::{Eventful, Journal, Kinds};
 
 /// The request of whoever runs the suite.
 #[derive(Clone)]
 pub(crate) struct Order {
     pub which: Which,
     pub salt: Salt,
+    /// Whether the code under test was submitted for grading.
+    pub is_untrusted: bool,
 }
 
 /// Which runs to make.
@@ -58,6 +59,8 @@ pub(crate) struct Inquiry<'a> {
     pub shrinks: bool,
     /// Whether the exploration gets more room.
     pub is_thorough: bool,
+    /// Whether the code under test was submitted for grading.
+    pub is_untrusted: bool,
     /// The number of runs so far, of all kinds.
     runs: u64,
     expected: u64,
@@ -116,6 +119,7 @@ pub(crate) fn examine<'a>(
         effort: Effort::default(),
         shrinks: !matches!(order.which, Which::UntilFound),
         is_thorough: matches!(order.which, Which::Thorough),
+        is_untrusted: order.is_untrusted,
         runs: 0,
         expected,
         progress,

@@ -9,9 +9,10 @@ use std::mem::discriminant;
 use super::experiment::{FaultChoice, Input, Settings};
 use super::inquiry::{Ending, Inquiry};
 use crate::basics::random::Random;
-use crate::faults::{Eventful, Faults};
+use crate::faults::Faults;
 use crate::plan::Fault;
 use crate::record::Run;
+use crate::world::Eventful;
 
 /// The maximum number of very long faults to try.
 const SILENCES: usize = 40;

@@ -9,11 +9,22 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::env;
 use std::fs::{File, OpenOptions};
-use std::path::PathBuf;
+use std::panic::Location;
+use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::thread;
 
-use crate::record::RECORD_VARIABLE;
+use crate::basics::salt::Salt;
+use crate::examine::{Order, Which};
+use crate::plan::{PLAN_FORMAT, Plan};
+use crate::record::{
+    PLAN_VARIABLE, PROBE_VARIABLE, RECORD_VARIABLE, SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE,
+    THOROUGH_VARIABLE, UNSHRUNK_VARIABLE,
+};
+
+/// The salt for all seeds if there is no secret. It never changes, so the same code always gets the same verdict.
+pub(crate) const USUAL_SALT: Salt = Salt::Open(0x0fa1_71f1_e000_0001);
 
 /// Orders that have been handed over but not claimed yet.
 static HANDED_OVER: Mutex<Option<Handed>> = Mutex::new(None);
@@ -48,11 +59,35 @@ pub(crate) fn hand_over(orders: Handed) {
 /// Returns the name of the scenario in the orders, but only to the first caller from the file that the orders were
 /// handed over for. Only this caller can act on them. A suite may well run submitted code before it begins its
 /// scenario: comparing a constant is enough.
-pub(crate) fn claim(file: &str) -> Option<String> {
+fn claim(file: &str) -> Option<String> {
     let handed = unpoisoned().take_if(|handed| handed.suite == file)?;
     let name = handed.scenario.clone();
     CLAIMED.set(Some(handed));
     Some(name)
+}
+
+/// Returns the name of the running test function. It comes from the orders, or from the name of the thread, which
+/// libtest sets to the name of the test.
+#[track_caller]
+pub(crate) fn scenario_name() -> String {
+    if let Some(name) = claim(Location::caller().file()) {
+        return name;
+    }
+    let thread = thread::current();
+    let path = thread.name().unwrap_or("main");
+    path.rsplit("::").next().unwrap_or(path).to_owned()
+}
+
+/// Returns `usual` as the number of nodes, or 5 if a reader plays the scenario with five nodes or replays such a run.
+/// Grading always uses `usual`.
+pub fn or_five(usual: usize) -> usize {
+    let file = trusted_path(PROBE_VARIABLE).or_else(|| trusted_path(PLAN_VARIABLE));
+    let text = file.and_then(|file| std::fs::read_to_string(file).ok());
+    let wanted = text.and_then(|text| serde_json::from_str::<serde_json::Value>(&text).ok());
+    match wanted {
+        Some(wanted) if wanted["five-nodes"] == true => 5,
+        _ => usual,
+    }
 }
 
 /// Returns whether the code under test was submitted for grading.
@@ -117,4 +152,45 @@ impl Orders {
     pub fn number<T: std::str::FromStr>(&self, name: &str) -> Option<T> {
         self.get(name)?.parse().ok()
     }
+}
+
+/// Reads the orders: which runs to make.
+pub(super) fn order(orders: &Orders) -> Result<Order, String> {
+    let salt = match orders.get(SECRET_VARIABLE) {
+        Some(secret) => Salt::secret(&secret),
+        None => USUAL_SALT,
+    };
+    let which = if let Some(path) = orders.path(PLAN_VARIABLE) {
+        Which::Plan(plan(&path)?)
+    } else if let Some(seed) = orders.number(SEED_VARIABLE) {
+        Which::Seed(std::cmp::max(seed, 1))
+    } else if orders.get(UNSHRUNK_VARIABLE).is_some() {
+        Which::UntilFound
+    } else if orders.get(THOROUGH_VARIABLE).is_some() {
+        Which::Thorough
+    } else {
+        Which::All {
+            seeds: orders.number(SEEDS_VARIABLE),
+        }
+    };
+    Ok(Order {
+        which,
+        salt,
+        is_untrusted: is_untrusted(),
+    })
+}
+
+fn plan(path: &Path) -> Result<Plan, String> {
+    let text = std::fs::read_to_string(path);
+    let path = path.display();
+    let text = text.map_err(|problem| format!("{path} cannot be read: {problem}"))?;
+    let plan: Plan = serde_json::from_str(&text)
+        .map_err(|problem| format!("{path} holds no plan: {problem}"))?;
+    if plan.format != PLAN_FORMAT {
+        return Err(format!(
+            "{path} has format {}, but this version reads format {PLAN_FORMAT}",
+            plan.format
+        ));
+    }
+    Ok(plan)
 }

@@ -9,7 +9,7 @@ use crate::basics::random::{Random, combine};
 use crate::node::disk::Disk;
 use crate::node::payload::Payload;
 use crate::node::store::{Handle, Store, Typed};
-use crate::world::storm;
+use crate::node::storm::storm;
 use crate::{Call, Node, NodeId, Time};
 use formats::micros::micros;
 

@@ -5,6 +5,7 @@ pub(crate) mod context;
 pub(crate) mod disk;
 pub(crate) mod payload;
 pub(crate) mod store;
+pub(crate) mod storm;
 
 use std::fmt::Debug;
 

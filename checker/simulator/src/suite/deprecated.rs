@@ -3,8 +3,8 @@
 use std::fmt::Debug;
 use std::panic::panic_any;
 
+use crate::basics::panics::AlwaysBroken;
 use crate::history::{Model, SequentialError, Translated};
-use crate::suite::simulation::AlwaysBroken;
 use crate::{Node, NodeId, Scenario, Simulation, suite_is_at_fault};
 
 impl<N: Node> Scenario<N> {

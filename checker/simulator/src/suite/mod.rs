@@ -7,6 +7,7 @@ mod deprecated;
 pub mod example;
 pub(crate) mod referee;
 pub(crate) mod replayer;
+pub(crate) mod run;
 pub(crate) mod scenario;
 pub(crate) mod simulation;
 pub(crate) mod task;

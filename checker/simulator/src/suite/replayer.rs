@@ -2,6 +2,7 @@
 
 use crate::basics::salt::Salt;
 use crate::examine::{Experiment, Order, Watch, Which, examine, planned};
+use crate::harness::orders::is_untrusted;
 use crate::plan::Plan;
 use crate::record::{Place, Verdict};
 use crate::{Node, Scenario, Simulation};
@@ -39,6 +40,7 @@ impl Replayer {
             &Order {
                 which,
                 salt: Salt::Open(0),
+                is_untrusted: is_untrusted(),
             },
             &mut |_| {},
             None,

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 use std::time::Duration;
 
+use crate::basics::panics::AlwaysBroken;
 use crate::basics::random::combine;
 use crate::history::{CallOutcome, CallRecord, History};
 use crate::node::payload::{unwrap, view};
@@ -78,13 +79,6 @@ pub(crate) struct Always<N: Node> {
 
 /// Returns an error that says what is wrong, if anything.
 pub(crate) type Holds<N> = Box<dyn Fn(&Simulation<N>) -> Result<(), String>>;
-
-/// The panic payload of a run that breaks such a promise.
-pub(crate) struct AlwaysBroken {
-    pub index: usize,
-    pub title: String,
-    pub text: String,
-}
 
 /// A call made with [`Simulation::request`]. Pass it to [`Simulation::response`] to get the answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
+use super::eventful::SyncPoint;
 use super::queue::{Event, Line, Running};
 use super::{Announcement, World};
 use crate::NodeId;
 use crate::basics::cut;
-use crate::faults::SyncPoint;
 use crate::node::context::{Action, Own};
 use crate::node::disk::{DiskAction, DiskEvent, Left};
 use crate::node::store::{Handle, Store};

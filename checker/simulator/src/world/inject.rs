@@ -1,10 +1,10 @@
 //! Faults that begin at a time of their own, and a record of every fault that really happened.
 
+use super::eventful::SyncPoint;
 use super::lateness::Lateness;
 use super::network::{SCRIPTED, bits};
 use super::queue::Event;
 use super::{Clock, Doomed, Slot, Treatment, Weather, World};
-use crate::faults::SyncPoint;
 use crate::node::disk::{CrashAtSync, Left};
 use crate::plan::{Fault, MessageKey};
 use crate::trace::{TraceEventKind, TraceSpanKind};

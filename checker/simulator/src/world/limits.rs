@@ -2,9 +2,7 @@
 
 use std::panic::panic_any;
 
-use crate::node::context::Own;
-use crate::node::store::Store;
-use formats::label::{compact, shorten};
+use crate::node::storm::Storm;
 use formats::micros::micros_in_words;
 
 /// How much a run may do before it counts as a storm.
@@ -43,20 +41,4 @@ impl Limits {
             micros_in_words(now)
         )))
     }
-}
-
-/// The panic payload of a run that exceeds its limits.
-pub(crate) struct Storm(pub String);
-
-/// Ends the run because one callback did too much.
-#[cold]
-pub(crate) fn storm(own: &Own, store: &dyn Store) -> ! {
-    let latest = own
-        .show_latest(store)
-        .map(|action| shorten(&compact(&action, ""), 60));
-    panic_any(Storm(format!(
-        "a single callback took {} actions without returning; the latest: {}",
-        own.actions.len(),
-        latest.unwrap_or_default()
-    )))
 }

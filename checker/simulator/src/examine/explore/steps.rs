@@ -6,8 +6,7 @@ use crate::NodeId;
 use crate::basics::random::combine;
 use crate::examine::Settings;
 use crate::examine::scope::Scope;
-use crate::faults::SyncPoint;
-use crate::world::{Kinds, Pending, Place, World};
+use crate::world::{Kinds, Pending, Place, SyncPoint, World};
 
 /// The next step of a run. The numbers identify events in the queue, and are the same whenever a path is taken again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

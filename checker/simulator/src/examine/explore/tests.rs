@@ -12,7 +12,7 @@ use crate::basics::random::{Random, combine};
 use crate::examine::tests::quorum::{Bug, Register, Request};
 use crate::examine::{Experiment, Input, Watch};
 use crate::record::{Explored, Extent};
-use crate::suite::scenario::Ready;
+use crate::suite::run::Ready;
 use crate::{Call, Context, Faults, Node, NodeId, Scope, ms, scenario, secs};
 
 /// What the check of a run saw.

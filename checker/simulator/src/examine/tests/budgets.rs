@@ -4,7 +4,7 @@ use super::nodes::{Bug, Copier, PRIMARY, Request};
 use super::outcomes::{copier, value_is_everywhere};
 use super::{broken, replay, verdict, verdict_of_seed};
 use crate::record::Verdict;
-use crate::suite::scenario::Ready;
+use crate::suite::run::Ready;
 use crate::{Call, Context, Faults, Node, NodeId, ms, scenario};
 
 fn within(bug: Bug, messages: f64) -> Ready<Copier> {

@@ -8,7 +8,7 @@ use rand::Rng;
 use super::{broken, verdict_of_seed};
 use crate::basics::pulse;
 use crate::record::Verdict;
-use crate::suite::scenario::Ready;
+use crate::suite::run::Ready;
 use crate::{Call, Context, Faults, Node, NodeId, scenario, secs};
 
 /// Sends every message back.

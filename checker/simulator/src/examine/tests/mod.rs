@@ -25,6 +25,7 @@ pub(super) fn verdict(experiment: &dyn Experiment) -> (Verdict, Effort) {
     let order = Order {
         which: Which::All { seeds: None },
         salt: SALT,
+        is_untrusted: false,
     };
     examine(experiment, &order, &mut |_| {}, None)
 }
@@ -34,6 +35,7 @@ fn verdict_of_seeds(experiment: &dyn Experiment, seeds: u64) -> Verdict {
     let order = Order {
         which: Which::All { seeds: Some(seeds) },
         salt: SALT,
+        is_untrusted: false,
     };
     examine(experiment, &order, &mut |_| {}, None).0
 }
@@ -43,6 +45,7 @@ fn verdict_of_seed(experiment: &dyn Experiment, seed: u64) -> Verdict {
     let order = Order {
         which: Which::Seed(seed),
         salt: SALT,
+        is_untrusted: false,
     };
     examine(experiment, &order, &mut |_| {}, None).0
 }
@@ -51,6 +54,7 @@ fn replay(experiment: &dyn Experiment, plan: Plan) -> Verdict {
     let order = Order {
         which: Which::Plan(plan),
         salt: SALT,
+        is_untrusted: false,
     };
     examine(experiment, &order, &mut |_| {}, None).0
 }

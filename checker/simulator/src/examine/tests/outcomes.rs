@@ -3,7 +3,7 @@
 use super::nodes::{Bug, Copier, PRIMARY, Request, Response};
 use super::{broken, replay, verdict, verdict_of_seeds};
 use crate::record::{Run, Verdict};
-use crate::suite::scenario::Ready;
+use crate::suite::run::Ready;
 use crate::trace::TraceEventKind;
 use crate::{Call, Context, Faults, Node, NodeId, Scenario, Simulation, cases, ms, scenario, secs};
 

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::{broken, replay, verdict, verdict_of_seeds};
 use crate::plan::Fault;
 use crate::record::{Run, Verdict};
-use crate::suite::scenario::Ready;
+use crate::suite::run::Ready;
 use crate::{Call, Context, Faults, Node, NodeId, Scenario, Scope, ms, scenario};
 
 const N0: NodeId = NodeId::new(0);

@@ -8,7 +8,7 @@ use crate::basics::salt::Salt;
 use crate::examine::experiment::{Experiment, FaultChoice, Input, Watch};
 use crate::examine::{Order, Which, trace};
 use crate::plan::{Fault, MessageKey};
-use crate::suite::scenario::Ready;
+use crate::suite::run::Ready;
 use crate::{Faults, NodeId, Simulation, ms, scenario};
 
 fn rough() -> Ready<Copier> {
@@ -149,6 +149,7 @@ fn the_run_that_is_repeated_can_be_seen_though_it_passes() {
         let order = Order {
             which,
             salt: Salt::Open(1),
+            is_untrusted: false,
         };
         trace(&experiment, &order).expect("nodes leave a trace")
     };
@@ -177,6 +178,7 @@ fn the_run_that_is_repeated_can_be_seen_though_it_passes() {
     let order = Order {
         which: Which::Plan(plan(serde_json::json!("Nothing of the kind"))),
         salt: Salt::Open(1),
+        is_untrusted: false,
     };
     assert_eq!(trace(&experiment, &order), None);
 }

@@ -9,7 +9,8 @@ use std::time::Duration;
 
 use crate::basics::panics::catch;
 use crate::examine::{Cause, Experiment, Order, Which, classify, examine, trace};
-use crate::harness::{self, Reporter, USUAL_SALT};
+use crate::harness::orders::{USUAL_SALT, is_untrusted};
+use crate::harness::{self, Reporter};
 use crate::history::History;
 use crate::record::{Effort, Line, Run, Verdict};
 use crate::{Faults, Miss, Node, NodeId, Task, Workload, scenario, task};
@@ -258,6 +259,7 @@ impl<Q: 'static, A: 'static> Trial<'_, Q, A> {
         let order = Order {
             which: Which::All { seeds: None },
             salt: USUAL_SALT,
+            is_untrusted: is_untrusted(),
         };
         let (verdict, effort) = examine(experiment, &order, &mut progress, None);
         self.effort.schedules += effort.schedules;

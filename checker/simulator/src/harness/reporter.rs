@@ -1,0 +1,104 @@
+//! Writes the record, from which the checker learns how a scenario is doing and how it ended.
+
+use std::cell::RefCell;
+use std::fs::File;
+use std::io::Write;
+use std::rc::Rc;
+use std::time::{Duration, Instant};
+
+use crate::examine::MakeJournal;
+use crate::record::Line;
+use crate::world::Announcement;
+
+/// Tells the checker what a scenario is doing.
+#[derive(Clone)]
+pub(crate) struct Reporter {
+    pub(super) record: Record,
+    /// The number of runs after which callbacks are announced, if they are.
+    pub(super) journal_after: Option<u64>,
+}
+
+impl Reporter {
+    /// Calls a learner's function that is not a node's callback. If it never returns, the checker can name it.
+    pub fn announcing<T>(&self, function: &str, call: impl FnOnce() -> T) -> T {
+        if self.journal_after.is_none() {
+            return call();
+        }
+        self.record.write(&Line::Entering {
+            node: String::new(),
+            callback: function.to_owned(),
+            with: String::new(),
+            at: String::new(),
+            run: String::new(),
+        });
+        let result = call();
+        self.record.write(&Line::Left);
+        result
+    }
+
+    /// Returns after how many runs callbacks are announced, and how, if they are.
+    pub(super) fn journal(&self) -> Option<(u64, MakeJournal<'static>)> {
+        Some((self.journal_after?, self.record.clone().journal()))
+    }
+
+    /// Reports progress, but no more often than the checker reads it. This is the only real clock here, and no verdict
+    /// depends on it.
+    pub fn progress(&self) -> impl FnMut(Line) + use<> {
+        const PAUSE: Duration = Duration::from_millis(2);
+        let record = self.record.clone();
+        let mut last: Option<Instant> = None;
+        move |line| {
+            if record.is_open() && last.is_none_or(|last| last.elapsed() >= PAUSE) {
+                last = Some(Instant::now());
+                record.write(&line);
+            }
+        }
+    }
+}
+
+/// The record file, if one was requested.
+#[derive(Clone)]
+pub(super) struct Record(Option<Rc<RefCell<File>>>);
+
+impl Record {
+    pub fn new(file: Option<File>) -> Record {
+        Record(file.map(|file| Rc::new(RefCell::new(file))))
+    }
+
+    pub fn is_open(&self) -> bool {
+        self.0.is_some()
+    }
+
+    pub fn write(&self, line: &Line) {
+        let Some(file) = &self.0 else { return };
+        if let Ok(mut text) = serde_json::to_string(line) {
+            text.push('\n');
+            // If a line is lost, there is no verdict, which the checker notices.
+            let _ = file.borrow_mut().write_all(text.as_bytes());
+        }
+    }
+
+    /// Announces callbacks in the record.
+    fn journal(self) -> MakeJournal<'static> {
+        Box::new(move |run: &str| {
+            let (record, run) = (self.clone(), run.to_owned());
+            Rc::new(move |announcement: Announcement<'_>| {
+                record.write(&match announcement {
+                    Announcement::Entering {
+                        node,
+                        callback,
+                        with,
+                        at,
+                    } => Line::Entering {
+                        node: node.to_owned(),
+                        callback: callback.to_owned(),
+                        with: formats::label::shorten(with, 200),
+                        at: at.to_string(),
+                        run: run.clone(),
+                    },
+                    Announcement::Left => Line::Left,
+                });
+            })
+        })
+    }
+}

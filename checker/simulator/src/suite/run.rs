@@ -1,0 +1,304 @@
+//! Makes one run of a scenario that a suite has described.
+
+use std::rc::Rc;
+use std::time::Duration;
+
+use serde::Deserialize;
+use serde_json::Value;
+
+use super::simulation::Always;
+use crate::basics::panics::catch;
+use crate::examine::{
+    Experiment, Explorable, Failure, FaultChoice, Input, Journaling, Operation, Outcome, Settings,
+    Watch, classify,
+};
+use crate::node::payload::Payload;
+use crate::node::store::{Store, Typed};
+use crate::world::{Copying, Eventful, Make, Setup, Treatments, Weather, World};
+use crate::{Node, Scope, Simulation, Time, Workload, secs};
+
+/// How long after the last operation a fault can still begin, in microseconds.
+const AFTERMATH: u64 = 100_000;
+/// How long after the last operation the state that nodes hold is measured.
+const AFTERWARDS: Duration = secs(2);
+/// The time before which faults begin in a scenario without operations, in microseconds.
+const NO_WORKLOAD: u64 = 200_000;
+
+pub(super) type Draw<N> = Box<dyn Fn(&mut Workload<<N as Node>::Request>)>;
+pub(super) type Witness<N> = Box<dyn Fn(&Simulation<N>) -> bool>;
+pub(super) type Check<N> = Box<dyn Fn(&mut Simulation<N>)>;
+
+/// A fully described scenario.
+pub(crate) struct Ready<N: Node> {
+    pub(super) make: Make,
+    pub(super) settings: Settings,
+    pub(super) spacing: Duration,
+    pub(super) patience: u64,
+    pub(super) workload: Option<Draw<N>>,
+    pub(super) always: Rc<[Always<N>]>,
+    pub(super) witnesses: Vec<Witness<N>>,
+    pub(super) explored: Option<(Scope, Copying)>,
+    pub(super) check: Check<N>,
+}
+
+impl<N: Node> Ready<N> {
+    fn play(&self, sim: &mut Simulation<N>, input: &Input) {
+        self.start(&mut sim.world, input);
+        if let Some(before) = self.settings.warm_up.checked_sub(1) {
+            let eventful = sim.world.eventful.take();
+            sim.pass_until(before);
+            sim.world.eventful = eventful.map(|_| Eventful::default());
+        }
+        if let Some(at) = input.check_at {
+            sim.pass_until(at.as_micros());
+        }
+        self.finish(sim);
+    }
+
+    fn start(&self, world: &mut World, input: &Input) {
+        world.start();
+        for operation in &input.operations {
+            let request = Rc::clone(&operation.request);
+            let at = operation.at.as_micros();
+            world.plan_call(operation.client, operation.node, at, self.patience, request);
+        }
+    }
+
+    /// Lets all calls end, then judges the run.
+    fn finish(&self, sim: &mut Simulation<N>) {
+        if self.always.is_empty() {
+            sim.world.run_calls();
+        } else {
+            while sim.world.has_unfinished_calls() && sim.step(u64::MAX) {}
+        }
+        sim.world.end_workload();
+        if let Some(end) = sim.world.silent_until() {
+            sim.pass_until(end.max(sim.world.now));
+        }
+        let at = (sim.world.now, sim.world.calls().len());
+        sim.world.inspected.set(false);
+        #[cfg(feature = "play")]
+        {
+            sim.world.is_checking = true;
+        }
+        (self.check)(sim);
+        if (sim.world.now, sim.world.calls().len()) != at {
+            sim.world.inspected.set(true);
+        }
+    }
+}
+
+impl<N: Node> Experiment for Ready<N> {
+    fn settings(&self) -> &Settings {
+        &self.settings
+    }
+
+    fn draw(&self, size: usize, seed: u64) -> Vec<Operation> {
+        let Some(workload) = &self.workload else {
+            return Vec::new();
+        };
+        let mut drawn = Workload::new(size, seed, self.spacing);
+        drawn.wait(Duration::from_micros(self.settings.warm_up));
+        workload(&mut drawn);
+        drawn
+            .operations
+            .into_iter()
+            .map(|operation| Operation {
+                client: operation.client,
+                node: operation.node,
+                at: operation.at,
+                request: Rc::new(operation.request),
+            })
+            .collect()
+    }
+
+    fn decode(&self, request: &Value) -> Result<Rc<dyn Payload>, String> {
+        match N::Request::deserialize(request) {
+            Ok(request) => Ok(Rc::new(request)),
+            Err(problem) => Err(problem.to_string()),
+        }
+    }
+
+    #[cfg(feature = "play")]
+    fn invariants(&self) -> Vec<&str> {
+        self.always.iter().map(|always| &*always.title).collect()
+    }
+
+    #[cfg(feature = "play")]
+    fn is_explored(&self) -> bool {
+        self.explored.is_some()
+    }
+
+    fn explorable(&self) -> Option<Box<dyn Explorable + '_>> {
+        // This keeps the exploration out of the book's modules.
+        if cfg!(target_family = "wasm") {
+            return None;
+        }
+        let (scope, copying) = self.explored?;
+        let scenario = self;
+        Some(Box::new(Exploration {
+            scenario,
+            scope,
+            copying,
+        }))
+    }
+
+    fn run(&self, input: &Input, watch: Watch) -> Outcome {
+        let mut sim = Simulation::new(
+            world(
+                &self.settings,
+                &self.make,
+                Box::new(Typed::<N>::default()),
+                input,
+                &watch,
+            ),
+            Rc::clone(&self.always),
+        );
+        let result = catch(|| {
+            if watch.state {
+                self.start(&mut sim.world, input);
+                sim.world.run_calls();
+                sim.run_for(AFTERWARDS);
+                return (0, sim.world.weigh());
+            }
+            self.play(&mut sim, input);
+            let seen = self.witnesses.iter().enumerate();
+            let witnessed = seen
+                .filter(|(_, seen)| seen(&sim))
+                .fold(0, |bits, (index, _)| bits | 1 << index);
+            (witnessed, Vec::new())
+        });
+        match result {
+            Ok((witnessed, held)) => Outcome {
+                witnessed,
+                held,
+                ..finish(sim.world, None)
+            },
+            Err(caught) => {
+                let failure = classify(caught, sim.world.inside.is_some(), &self.settings.suite);
+                finish(sim.world, Some(failure))
+            }
+        }
+    }
+}
+
+/// A scenario to be explored.
+struct Exploration<'a, N: Node> {
+    scenario: &'a Ready<N>,
+    scope: Scope,
+    copying: Copying,
+}
+
+impl<N: Node> Explorable for Exploration<'_, N> {
+    fn scope(&self) -> Scope {
+        self.scope
+    }
+
+    fn copying(&self) -> Copying {
+        self.copying
+    }
+
+    fn world(&self, input: &Input, watch: Watch) -> Box<World> {
+        let input = Input {
+            faults: FaultChoice::Given(Vec::new()),
+            ..input.clone()
+        };
+        Box::new(world(
+            &self.scenario.settings,
+            &self.scenario.make,
+            Box::new(Typed::<N>::keeping()),
+            &input,
+            &watch,
+        ))
+    }
+
+    fn start(&self, world: &mut World, input: &Input) {
+        self.scenario.start(world, input);
+    }
+
+    fn holds(&self, world: Box<World>) -> (Box<World>, Option<Failure>) {
+        let Ready {
+            always, settings, ..
+        } = self.scenario;
+        if always.is_empty() {
+            return (world, None);
+        }
+        let sim = Simulation::new(*world, Rc::clone(always));
+        let failure = catch(|| sim.must_hold())
+            .err()
+            .map(|caught| classify(caught, false, &settings.suite));
+        (Box::new(sim.world), failure)
+    }
+
+    fn conclude(&self, world: Box<World>) -> (Box<World>, Option<Failure>) {
+        let scenario = self.scenario;
+        let mut sim = Simulation::new(*world, Rc::clone(&scenario.always));
+        let failure = catch(|| scenario.finish(&mut sim)).err().map(|caught| {
+            let inside = sim.world.inside.is_some();
+            classify(caught, inside, &scenario.settings.suite)
+        });
+        (Box::new(sim.world), failure)
+    }
+}
+
+/// Creates the world of a run, ready to start.
+pub(crate) fn world(
+    settings: &Settings,
+    make: &Make,
+    store: Box<dyn Store>,
+    input: &Input,
+    watch: &Watch,
+) -> World {
+    let (weather, timed) = match &input.faults {
+        FaultChoice::Given(faults) => (Weather::Planned(Treatments::new(faults)), faults.clone()),
+        FaultChoice::Seeded(seed) => {
+            let last = input
+                .operations
+                .last()
+                .map(|operation| operation.at.as_micros());
+            let horizon = last.map_or(NO_WORKLOAD, |last| last - settings.warm_up + AFTERMATH);
+            let mut timed = settings.faults.timed(*seed, settings.names.len(), horizon);
+            for fault in timed.iter_mut().filter(|_| settings.warm_up > 0) {
+                let begins = fault.begins().unwrap_or(Time::ZERO);
+                *fault = fault.beginning(begins + Duration::from_micros(settings.warm_up));
+            }
+            (Weather::Drawn(settings.faults.odds(*seed)), timed)
+        }
+    };
+    World::new(Setup {
+        names: Rc::clone(&settings.names),
+        make: Rc::clone(make),
+        store,
+        random: input.random,
+        weather,
+        timed,
+        limits: settings.limits,
+        trace: watch.trace,
+        list_faults: watch.faults || watch.trace,
+        eventful: watch.eventful,
+        journal: match &watch.journal {
+            Journaling::Silent => None,
+            Journaling::To(journal) => Some(Rc::clone(journal)),
+        },
+    })
+}
+
+/// Returns the outcome of the run in `world`.
+pub(crate) fn finish(mut world: World, failure: Option<Failure>) -> Outcome {
+    Outcome {
+        happened: world.standing().happened.clone(),
+        scripted: world.standing().scripted.clone(),
+        kinds: world.standing().kinds,
+        fingerprint: world.fingerprint,
+        events: world.events,
+        messages: world.messages,
+        spent: world.spent,
+        held: Vec::new(),
+        witnessed: 0,
+        keys: std::mem::take(&mut world.keys),
+        eventful: world.eventful.take(),
+        table: Vec::new(),
+        trace: world.into_trace(failure.as_ref().map(|failure| failure.text.clone())),
+        failure,
+    }
+}
