@@ -1,4 +1,4 @@
-//! Faults: their kinds, when they begin and end, and their milder forms.
+//! Faults, and all that differs by their kind outside a run: names, nodes, times and milder forms.
 
 use std::fmt;
 
@@ -115,6 +115,51 @@ impl Fault {
             | Fault::Delay { .. }
             | Fault::Late { .. }
             | Fault::LoseUnsynced { .. } => None,
+        }
+    }
+
+    /// Names the fault without its nodes, times and numbers: `a lost message`.
+    #[doc(hidden)]
+    pub fn noun(&self) -> &'static str {
+        self.names().0
+    }
+
+    /// Returns the family of the fault.
+    #[doc(hidden)]
+    pub fn family(&self) -> Family {
+        self.names().1
+    }
+
+    fn names(&self) -> (&'static str, Family) {
+        match self {
+            Fault::Lose { .. } => ("a lost message", Family::Loss),
+            Fault::Duplicate { .. } => ("a duplicated message", Family::Duplicate),
+            Fault::Delay { .. } => ("a late message", Family::Delay),
+            Fault::Late { .. } => ("a late timer", Family::Delay),
+            Fault::Partition { .. } => ("a partition", Family::Partition),
+            Fault::Crash { .. } => ("a crash", Family::Crash),
+            Fault::LoseUnsynced { .. } => ("an unsynced write that is lost", Family::Crash),
+            Fault::Pause { .. } => ("a pause", Family::Pause),
+            Fault::Skew { .. } => ("a skewed clock", Family::Clock),
+        }
+    }
+
+    /// Returns why the fault cannot happen in any run, if it cannot.
+    #[doc(hidden)]
+    pub fn flaw(&self) -> Option<String> {
+        match (self, self.kind()?) {
+            (Fault::Partition { from, to, .. }, _) if from.is_empty() || to.is_empty() => {
+                Some("one side of a partition is empty".to_owned())
+            }
+            (Fault::Partition { from, to, .. }, _) if from.iter().any(|node| to.contains(node)) => {
+                Some("a node is on both sides of a partition".to_owned())
+            }
+            (Fault::Partition { start, end, .. } | Fault::Pause { start, end, .. }, kind)
+                if end <= start =>
+            {
+                Some(format!("a {kind} ends before it begins"))
+            }
+            _ => None,
         }
     }
 
@@ -322,6 +367,20 @@ impl fmt::Display for FaultKind {
             FaultKind::Skew => "wrong clock",
         })
     }
+}
+
+/// Faults, as hints speak of them. `mistakes.json` stores these names, in this order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[allow(missing_docs)]
+pub enum Family {
+    Crash,
+    Partition,
+    Pause,
+    Loss,
+    Duplicate,
+    Delay,
+    Clock,
 }
 
 #[cfg(test)]

@@ -14,9 +14,12 @@ mod node_id;
 mod plain;
 pub mod plan;
 pub mod record;
+mod span;
 mod time;
 pub mod trace;
 
+#[doc(hidden)]
+pub use fault::Family;
 pub use fault::FaultKind;
 pub use node_id::NodeId;
 pub use time::{Time, in_words, ms, secs};

@@ -19,6 +19,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::Time;
+pub use crate::span::TraceSpanKind;
 
 /// The [`Trace`] format that this version reads and writes.
 pub const TRACE_FORMAT: u32 = 2;
@@ -199,43 +200,4 @@ pub struct TraceSpan {
     pub events_until: usize,
     /// What was wrong.
     pub what: TraceSpanKind,
-}
-
-/// The kinds of [`TraceSpan`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(
-    deny_unknown_fields,
-    tag = "kind",
-    rename_all = "kebab-case",
-    rename_all_fields = "kebab-case"
-)]
-pub enum TraceSpanKind {
-    /// The node was down.
-    Down {
-        /// The index of the node.
-        node: usize,
-    },
-    /// The node was paused: no message reached it, and its timers waited.
-    Paused {
-        /// The index of the node.
-        node: usize,
-    },
-    /// Messages from one group did not reach the other.
-    Cut {
-        /// The indices of the nodes whose messages were lost.
-        from: Vec<usize>,
-        /// The indices of the nodes that they could not reach.
-        to: Vec<usize>,
-        /// Whether the partition was in both directions.
-        both_ways: bool,
-    },
-    /// The node's clock was wrong.
-    Skewed {
-        /// The index of the node.
-        node: usize,
-        /// How far the clock was ahead, in microseconds; negative if it was behind.
-        offset: i64,
-        /// How much too fast the clock ran, in parts per million; negative if it was too slow.
-        drift: i32,
-    },
 }

@@ -6,9 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
-use formats::plan::Fault as Planned;
+use formats::Family;
+use formats::plan::Fault;
 use formats::record::Story;
-use formats::trace::TraceSpanKind;
 use serde::{Deserialize, Serialize};
 
 use super::artifact::story;
@@ -57,31 +57,18 @@ pub struct Signs {
     said: String,
     /// The faults that it takes.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    faults: BTreeSet<Fault>,
+    faults: BTreeSet<Family>,
     /// How many operations it takes.
     operations: usize,
 }
 
-/// Faults, as stories and hints speak of them.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-enum Fault {
-    Crash,
-    Partition,
-    Pause,
-    Loss,
-    Duplicate,
-    Delay,
-    Clock,
-}
-
 /// The words of hints that only make sense if one of these faults is in the story.
-const MEANT: [(&[Fault], &[&str]); 4] = [
-    (&[Fault::Crash], &["crash", "restart"]),
-    (&[Fault::Partition], &["cut off", "partition"]),
-    (&[Fault::Pause], &["pause"]),
+const MEANT: [(&[Family], &[&str]); 4] = [
+    (&[Family::Crash], &["crash", "restart"]),
+    (&[Family::Partition], &["cut off", "partition"]),
+    (&[Family::Pause], &["pause"]),
     (
-        &[Fault::Loss, Fault::Partition, Fault::Crash],
+        &[Family::Loss, Family::Partition, Family::Crash],
         &[
             "is lost",
             "was lost",
@@ -309,28 +296,15 @@ pub fn text(mistakes: &[Mistake]) -> serde_json::Result<String> {
 }
 
 /// The faults in the story: those of its plan, and those that the check makes itself, which only the trace has.
-fn faults(story: &Story) -> BTreeSet<Fault> {
-    let planned = story.plan.faults.iter().map(|fault| match fault {
-        Planned::Lose { .. } => Fault::Loss,
-        Planned::Duplicate { .. } => Fault::Duplicate,
-        Planned::Delay { .. } | Planned::Late { .. } => Fault::Delay,
-        Planned::Partition { .. } => Fault::Partition,
-        Planned::Crash { .. } | Planned::LoseUnsynced { .. } => Fault::Crash,
-        Planned::Pause { .. } => Fault::Pause,
-        Planned::Skew { .. } => Fault::Clock,
-    });
+fn faults(story: &Story) -> BTreeSet<Family> {
+    let planned = story.plan.faults.iter().map(Fault::family);
     let spans = story.trace.iter().flat_map(|trace| &trace.spans);
-    let seen = spans.map(|span| match span.what {
-        TraceSpanKind::Down { .. } => Fault::Crash,
-        TraceSpanKind::Paused { .. } => Fault::Pause,
-        TraceSpanKind::Cut { .. } => Fault::Partition,
-        TraceSpanKind::Skewed { .. } => Fault::Clock,
-    });
+    let seen = spans.map(|span| span.what.family());
     planned.chain(seen).collect()
 }
 
 /// Whether a hint speaks only of faults that are in the story.
-fn fits(hint: &str, seen: &BTreeSet<Fault>) -> bool {
+fn fits(hint: &str, seen: &BTreeSet<Family>) -> bool {
     let hint = hint.to_lowercase();
     MEANT.iter().all(|(faults, words)| {
         words.iter().all(|word| !hint.contains(word))
@@ -361,7 +335,7 @@ fn overlap<T: Ord>(one: &BTreeSet<T>, other: &BTreeSet<T>) -> f64 {
 mod tests {
     use super::*;
 
-    fn signs(promise: &str, said: &str, faults: &[Fault]) -> Signs {
+    fn signs(promise: &str, said: &str, faults: &[Family]) -> Signs {
         Signs {
             outcome: "broken".to_owned(),
             promise: promise.to_owned(),
@@ -424,18 +398,18 @@ mod tests {
                 signs(
                     "all agree",
                     "n1 answers 3, n2 answers 4",
-                    &[Fault::Duplicate],
+                    &[Family::Duplicate],
                 ),
             )])
             .known("counts-twice"),
             seen(&[
                 (
                     "writes_last",
-                    signs("writes last", "4 is gone", &[Fault::Crash]),
+                    signs("writes last", "4 is gone", &[Family::Crash]),
                 ),
                 (
                     "all_agree",
-                    signs("all agree", "n1 has lost 4", &[Fault::Crash]),
+                    signs("all agree", "n1 has lost 4", &[Family::Crash]),
                 ),
             ])
             .known("never-syncs"),
@@ -449,7 +423,7 @@ mod tests {
         let copy = signs(
             "all agree",
             "n0 answers 7, n1 answers 1",
-            &[Fault::Duplicate],
+            &[Family::Duplicate],
         );
         assert_eq!(
             hint(&[("all_agree", copy)], "all_agree").as_deref(),
@@ -458,15 +432,15 @@ mod tests {
         let crash = [
             (
                 "writes_last",
-                signs("writes last", "7 is gone", &[Fault::Crash]),
+                signs("writes last", "7 is gone", &[Family::Crash]),
             ),
             (
                 "all_agree",
-                signs("all agree", "n0 has lost 7", &[Fault::Crash]),
+                signs("all agree", "n0 has lost 7", &[Family::Crash]),
             ),
         ];
         assert_eq!(hint(&crash, "writes_last").as_deref(), Some("never-syncs"));
-        let another = signs("all agree", "nobody ever said a word", &[Fault::Pause]);
+        let another = signs("all agree", "nobody ever said a word", &[Family::Pause]);
         assert_eq!(
             hint(&[("all_agree", another)], "all_agree").as_deref(),
             Some("all_agree")
@@ -478,11 +452,11 @@ mod tests {
         let failures = [
             (
                 "all_agree",
-                signs("all agree", "n1 answers 3", &[Fault::Duplicate]),
+                signs("all agree", "n1 answers 3", &[Family::Duplicate]),
             ),
             (
                 "writes_last",
-                signs("writes last", "4 is gone", &[Fault::Crash]),
+                signs("writes last", "4 is gone", &[Family::Crash]),
             ),
         ];
         let known = [

@@ -91,7 +91,7 @@ fn counterexample(outcome: &Outcome) -> Option<String> {
     else {
         return None;
     };
-    let mut kinds: Vec<&str> = story.plan.faults.iter().map(kind).collect();
+    let mut kinds: Vec<&str> = story.plan.faults.iter().map(Fault::noun).collect();
     kinds.sort_unstable();
     kinds.dedup();
     let faults = match kinds.is_empty() {
@@ -100,19 +100,4 @@ fn counterexample(outcome: &Outcome) -> Option<String> {
     };
     let operations = count(story.operations.len() as u64, &story.operation_noun);
     Some(format!("{faults}; {operations}"))
-}
-
-/// The kind of a fault, without names of nodes, times and numbers, which differ from run to run.
-fn kind(fault: &Fault) -> &'static str {
-    match fault {
-        Fault::Lose { .. } => "a lost message",
-        Fault::Duplicate { .. } => "a duplicated message",
-        Fault::Delay { .. } => "a late message",
-        Fault::Late { .. } => "a late timer",
-        Fault::Partition { .. } => "a partition",
-        Fault::Crash { .. } => "a crash",
-        Fault::LoseUnsynced { .. } => "an unsynced write that is lost",
-        Fault::Pause { .. } => "a pause",
-        Fault::Skew { .. } => "a skewed clock",
-    }
 }

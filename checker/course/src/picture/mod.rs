@@ -7,6 +7,7 @@
 
 mod about;
 pub mod escape;
+mod faults;
 mod figure;
 mod label;
 mod lanes;

@@ -3,6 +3,8 @@
 use formats::Time;
 use formats::trace::{Fate, Trace, TraceEventKind, TraceMessage, TraceSpanKind};
 
+use super::faults::{Shown, look};
+
 /// The maximum number of rows in a picture.
 pub const ROWS: usize = 400;
 /// How many rows to keep after the violation, if there are too many.
@@ -30,12 +32,7 @@ impl What {
     pub fn node(self, trace: &Trace) -> Option<usize> {
         match self {
             What::Event(event) | What::Disk(event, _) => trace.events[event].node,
-            What::Begins(span) | What::Ends(span) => match trace.spans[span].what {
-                TraceSpanKind::Down { node }
-                | TraceSpanKind::Paused { node }
-                | TraceSpanKind::Skewed { node, .. } => Some(node),
-                TraceSpanKind::Cut { .. } => None,
-            },
+            What::Begins(span) | What::Ends(span) => trace.spans[span].what.node(),
             What::Astray(_) | What::Unreached(_) => None,
         }
     }
@@ -166,12 +163,7 @@ fn ordered(trace: &Trace) -> Vec<Moment> {
         }
     }
     for (index, span) in trace.spans.iter().enumerate() {
-        let has_rows = match span.what {
-            TraceSpanKind::Down { .. } => false,
-            TraceSpanKind::Skewed { .. } => span.from > Time::ZERO,
-            TraceSpanKind::Cut { .. } | TraceSpanKind::Paused { .. } => true,
-        };
-        if has_rows {
+        if matches!(look(trace, span).shown, Shown::InRows) {
             add(span.from, span.events_before, 0, What::Begins(index));
             if span.until < trace.end {
                 add(span.until, span.events_until, 0, What::Ends(index));

@@ -1,6 +1,6 @@
 //! Checks whether a trace can be drawn. A suite wrote it, and suites cannot always be trusted.
 
-use formats::trace::{TRACE_FORMAT, Trace, TraceEventKind, TraceSpanKind};
+use formats::trace::{TRACE_FORMAT, Trace, TraceEventKind};
 
 /// Why a trace cannot be drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -60,11 +60,10 @@ pub fn flaw(trace: &Trace) -> Option<Flaw> {
             && message.cause.is_none_or(|cause| cause < trace.events.len())
     });
     let calls = trace.calls.iter().all(|call| node(call.node));
-    let spans = trace.spans.iter().all(|span| match &span.what {
-        TraceSpanKind::Down { node: index }
-        | TraceSpanKind::Paused { node: index }
-        | TraceSpanKind::Skewed { node: index, .. } => node(*index),
-        TraceSpanKind::Cut { from, to, .. } => from.iter().chain(to).all(|index| node(*index)),
-    });
+    let spans = trace
+        .spans
+        .iter()
+        .flat_map(|span| span.what.nodes())
+        .all(node);
     (!(events && messages && calls && spans)).then_some(Flaw::Dangling)
 }

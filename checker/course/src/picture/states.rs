@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use formats::trace::{Trace, TraceEventKind, TraceSpanKind};
+use formats::trace::{Trace, TraceEventKind};
 use serde::Serialize;
 
 use super::escape::visible;
+use super::faults::look;
 use super::moments::{Moments, Place, What};
 use super::pretty::pretty;
 
@@ -122,11 +123,12 @@ pub fn states(trace: &Trace, moments: &Moments) -> States {
     for (row, moment) in moments.rows.iter().enumerate() {
         let node = moment.what.node(trace);
         if let What::Begins(span) | What::Ends(span) = moment.what
-            && let TraceSpanKind::Paused { node } = trace.spans[span].what
+            && let Some(node) = node
+            && let Some(status) = look(trace, &trace.spans[span]).status
             && current[node].0 != Status::Down
         {
             let begins = matches!(moment.what, What::Begins(_));
-            current[node].0 = if begins { Status::Paused } else { Status::Up };
+            current[node].0 = if begins { status } else { Status::Up };
         }
         let (first, last) = match moment.what {
             What::Event(event) => (event, event),

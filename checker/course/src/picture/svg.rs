@@ -5,9 +5,10 @@ use std::fmt::Write;
 use formats::trace::Trace;
 
 use super::escape::html;
+use super::faults::Mark;
 use super::label::width;
 use super::layout::{
-    Anchor, Answered, Arrow, Condition, Kind, LABEL, Label, Layout, ROW, Sign, Tip, Voice, Wall,
+    Anchor, Answered, Arrow, Kind, LABEL, Label, Layout, ROW, Sign, Tip, Voice, Wall,
 };
 
 /// The head of an arrow: its length and half its width.
@@ -180,24 +181,20 @@ fn life_lines(svg: &mut String, layout: &Layout, id: &str) {
             &format!("M{x} 0V{}", number(layout.height), x = number(x)),
         );
     }
-    for (condition, x, from, until) in &layout.conditions {
+    for (mark, x, from, until) in &layout.conditions {
         let (x, from, until) = (*x, *from, *until);
-        match condition {
-            Condition::Skewed => {
+        match mark {
+            Mark::Line(name) => {
                 path(
                     svg,
-                    "fl-skewed",
+                    &format!("fl-{name}"),
                     &format!("M{x} {}V{}", number(from), number(until), x = number(x)),
                 );
             }
-            Condition::Down | Condition::Paused => {
-                let (class, pattern) = match condition {
-                    Condition::Down => ("fl-down", "down"),
-                    _ => ("fl-paused", "paused"),
-                };
+            Mark::Band(name) => {
                 let _ = write!(
                     svg,
-                    "<rect class=\"{class}\" fill=\"url(#{id}-{pattern})\" x=\"{}\" y=\"{}\" width=\"12\" height=\"{}\"/>",
+                    "<rect class=\"fl-{name}\" fill=\"url(#{id}-{name})\" x=\"{}\" y=\"{}\" width=\"12\" height=\"{}\"/>",
                     number(x - 6.0),
                     number(from),
                     number((until - from).max(0.0))
@@ -212,12 +209,9 @@ fn life_lines(svg: &mut String, layout: &Layout, id: &str) {
             .copied()
             .chain(layout.nodes.iter().copied().flatten())
         {
-            let is_covered = layout
-                .conditions
-                .iter()
-                .any(|(condition, at, from, until)| {
-                    *condition != Condition::Skewed && *at == x && from < y && y < until
-                });
+            let is_covered = layout.conditions.iter().any(|(mark, at, from, until)| {
+                matches!(mark, Mark::Band(_)) && *at == x && from < y && y < until
+            });
             if !is_covered {
                 rect(svg, "fl-ground", (x - 3.0, y - 9.0), (6.0, 18.0));
                 path(

@@ -1,11 +1,12 @@
 //! What a row shows, as a sentence: for the list of events, for screen readers, and where the pointer rests.
 
 use formats::Time;
-use formats::trace::{Fate, Trace, TraceEventKind, TraceSpanKind};
+use formats::trace::{Fate, Trace, TraceEventKind};
 
+use super::faults::edge;
 use super::label::{cut, one_line};
 use super::lanes;
-use super::layout::{clock, disk_words, names};
+use super::layout::disk_words;
 use super::moments::{Moment, What};
 
 /// The longest quotation, in columns.
@@ -38,48 +39,7 @@ pub fn sentence(trace: &Trace, moment: &Moment) -> String {
                 name(trace, call.node)
             )
         }
-        What::Begins(span) => match &trace.spans[span].what {
-            TraceSpanKind::Paused { node } => format!("{} is paused", name(trace, *node)),
-            TraceSpanKind::Skewed {
-                node,
-                offset,
-                drift,
-            } => {
-                format!("{}: {}", name(trace, *node), clock(*offset, *drift))
-            }
-            TraceSpanKind::Down { node } => format!("{} is down", name(trace, *node)),
-            TraceSpanKind::Cut {
-                from,
-                to,
-                both_ways,
-            } => {
-                let sides = (from.len(), to.len());
-                let (from, to) = (names(trace, from), names(trace, to));
-                // With several nodes on a side, "and" would not say where one side ends.
-                match sides {
-                    _ if !*both_ways => format!(
-                        "messages from {from} no longer reach {to}; the other direction works"
-                    ),
-                    (1, 1) => format!("{from} and {to} are cut off from each other"),
-                    (1, _) => format!("{from} is cut off from {to}"),
-                    _ => format!("{from} are cut off from {to}"),
-                }
-            }
-        },
-        What::Ends(span) => match &trace.spans[span].what {
-            TraceSpanKind::Paused { node } => format!("{} resumes", name(trace, *node)),
-            TraceSpanKind::Skewed { node, .. } => {
-                format!("the clock of {} is correct again", name(trace, *node))
-            }
-            TraceSpanKind::Down { node } => format!("{} is up again", name(trace, *node)),
-            TraceSpanKind::Cut { from, to, .. } => {
-                format!(
-                    "{} and {} are connected again",
-                    names(trace, from),
-                    names(trace, to)
-                )
-            }
-        },
+        What::Begins(span) | What::Ends(span) => edge(trace, span, moment.what).sentence,
     }
 }
 
@@ -148,7 +108,8 @@ fn node(trace: &Trace, node: Option<usize>) -> String {
     node.map_or_else(String::new, |node| name(trace, node))
 }
 
-fn name(trace: &Trace, node: usize) -> String {
+/// The name of a node, on one line.
+pub fn name(trace: &Trace, node: usize) -> String {
     trace
         .nodes
         .get(node)

@@ -27,8 +27,7 @@ use std::ops::Range;
 use crate::Time;
 pub use crate::label::condense;
 use crate::label::{fit, shorten};
-use crate::micros::micros_in_words;
-use crate::trace::{Fate, Trace, TraceEventKind, TraceMessage, TraceSpanKind};
+use crate::trace::{Fate, Trace, TraceEventKind, TraceMessage};
 #[doc(hidden)]
 pub use blame::listed_calls;
 use moments::{Moment, What, choose, has_ended, moments};
@@ -360,61 +359,11 @@ fn row(trace: &Trace, layout: &Layout, moment: &Moment<'_>) -> Row {
                 tip,
             );
         }
-        What::Begins(TraceSpanKind::Cut {
-            from,
-            to,
-            both_ways,
-        }) => {
-            let link = if *both_ways { "╳" } else { "╳▶" };
-            row.put_within(
-                TIME + 1,
-                &format!(
-                    "── {} {link} {} cut ──",
-                    names(trace, from),
-                    names(trace, to)
-                ),
-            );
+        What::Begins(span, text) | What::Ends(span, text) => {
+            row.put_within(span.node().map_or(TIME + 1, node), text)
         }
-        What::Ends(TraceSpanKind::Cut { from, to, .. }) => {
-            row.put_within(
-                TIME + 1,
-                &format!(
-                    "── {} and {} reconnected ──",
-                    names(trace, from),
-                    names(trace, to)
-                ),
-            );
-        }
-        What::Begins(TraceSpanKind::Paused { node: paused }) => {
-            row.put_within(node(*paused), "┊ paused");
-        }
-        What::Ends(TraceSpanKind::Paused { node: paused }) => {
-            row.put_within(node(*paused), "│ resumes");
-        }
-        What::Begins(TraceSpanKind::Skewed {
-            node: skewed,
-            offset,
-            drift,
-        }) => {
-            let text = match offset {
-                0 if *drift < 0 => "◴ slow clock".to_owned(),
-                0 => "◴ fast clock".to_owned(),
-                1.. => format!("◴ clock {} ahead", micros_in_words(offset.unsigned_abs())),
-                ..0 => format!("◴ clock {} behind", micros_in_words(offset.unsigned_abs())),
-            };
-            row.put_within(node(*skewed), &text);
-        }
-        What::Begins(TraceSpanKind::Down { .. }) | What::Ends(_) => {}
     }
     row
-}
-
-fn names(trace: &Trace, nodes: &[usize]) -> String {
-    nodes
-        .iter()
-        .map(|node| trace.nodes[*node].as_str())
-        .collect::<Vec<_>>()
-        .join(",")
 }
 
 /// Returns a row with only the lifelines: `│` up, `░` down, `┊` paused.
@@ -425,14 +374,13 @@ fn lifelines(trace: &Trace, layout: &Layout, at: Time) -> Row {
     }
     for (index, column) in layout.nodes.iter().enumerate() {
         let Some(column) = *column else { continue };
-        let trouble = trace.spans.iter().find_map(|span| {
-            let now = span.from <= at && (at < span.until || !has_ended(trace, span));
-            match span.what {
-                TraceSpanKind::Down { node } if now && node == index => Some("░"),
-                TraceSpanKind::Paused { node } if now && node == index => Some("┊"),
-                _ => None,
-            }
-        });
+        let own = trace
+            .spans
+            .iter()
+            .filter(|span| span.what.node() == Some(index));
+        let trouble = own
+            .filter(|span| span.from <= at && (at < span.until || !has_ended(trace, span)))
+            .find_map(|span| span.what.drawn(&trace.nodes).lifeline);
         row.put(column, trouble.unwrap_or("│"));
     }
     row

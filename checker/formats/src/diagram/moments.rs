@@ -45,8 +45,10 @@ pub(super) enum What<'a> {
     },
     /// The index of a message that did not arrive.
     Lost(usize),
-    Begins(&'a TraceSpanKind),
-    Ends(&'a TraceSpanKind),
+    /// A fault begins, in these words.
+    Begins(&'a TraceSpanKind, String),
+    /// A fault ends, in these words.
+    Ends(&'a TraceSpanKind, String),
 }
 
 impl Moment<'_> {
@@ -59,15 +61,14 @@ impl Moment<'_> {
             }
             What::Event(_, node) => node.iter().copied().collect(),
             What::Disk { node, .. } => vec![*node],
-            What::Begins(span) | What::Ends(span) => match span {
-                TraceSpanKind::Down { node }
-                | TraceSpanKind::Paused { node }
-                | TraceSpanKind::Skewed { node, .. } => vec![*node],
-                TraceSpanKind::Cut { from, to, .. } if from.len() + to.len() <= FEW => {
-                    [from.as_slice(), to].concat()
+            What::Begins(span, _) | What::Ends(span, _) => {
+                let nodes = span.nodes();
+                if nodes.len() <= FEW {
+                    nodes
+                } else {
+                    Vec::new()
                 }
-                TraceSpanKind::Cut { .. } => Vec::new(),
-            },
+            }
         }
     }
 }
@@ -155,24 +156,18 @@ pub(super) fn moments(trace: &Trace) -> Vec<Moment<'_>> {
         });
     }
     for span in &trace.spans {
-        let has_rows = match span.what {
-            // These have events of their own.
-            TraceSpanKind::Down { .. } => continue,
-            TraceSpanKind::Skewed { .. } => false,
-            TraceSpanKind::Cut { .. } | TraceSpanKind::Paused { .. } => true,
-        };
-        moments.push(Moment {
+        let drawn = span.what.drawn(&trace.nodes);
+        moments.extend(drawn.begins.map(|text| Moment {
             at: span.from,
             event: span.events_before,
-            what: What::Begins(&span.what),
-        });
-        if has_rows && has_ended(trace, span) {
-            moments.push(Moment {
-                at: span.until,
-                event: span.events_until,
-                what: What::Ends(&span.what),
-            });
-        }
+            what: What::Begins(&span.what, text),
+        }));
+        let ends = drawn.ends.filter(|_| has_ended(trace, span));
+        moments.extend(ends.map(|text| Moment {
+            at: span.until,
+            event: span.events_until,
+            what: What::Ends(&span.what, text),
+        }));
     }
     moments.sort_by_key(|moment| {
         // The broken promise ends the run, whatever else happens at the same time.
@@ -181,7 +176,7 @@ pub(super) fn moments(trace: &Trace) -> Vec<Moment<'_>> {
             What::Event(TraceEventKind::Violation { .. }, _)
         );
         // A fault begins or ends before the event with its number.
-        let is_event = !matches!(moment.what, What::Begins(_) | What::Ends(_));
+        let is_event = !matches!(moment.what, What::Begins(..) | What::Ends(..));
         (moment.at, ends, moment.event, is_event)
     });
     moments
@@ -245,7 +240,7 @@ fn most_telling(trace: &Trace, moments: &[Moment<'_>]) -> BTreeSet<usize> {
             trace.messages[*message].delayed.is_some()
         }
         What::Event(TraceEventKind::Timer { .. } | TraceEventKind::Note { .. }, _) => false,
-        What::Event(..) | What::Begins(_) | What::Ends(_) => true,
+        What::Event(..) | What::Begins(..) | What::Ends(..) => true,
         What::Lost(message) => {
             let message = &trace.messages[*message];
             message.fate == Fate::Lost || message.delayed.is_some()
@@ -339,7 +334,7 @@ fn outline(trace: &Trace, moment: &Moment<'_>) -> String {
             format!("{} {} {:?}", call.node, call.request, call.response)
         }
         What::Event(TraceEventKind::Note { text }, node) => format!("{node:?} {text}"),
-        What::Event(..) | What::Begins(_) | What::Ends(_) => String::new(),
+        What::Event(..) | What::Begins(..) | What::Ends(..) => String::new(),
     }
 }
 

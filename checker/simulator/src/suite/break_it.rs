@@ -360,24 +360,16 @@ where
                 "a fault names a node that does not exist: {fault:?}"
             ));
         }
-        match (fault, fault.kind()?) {
-            (Fault::Partition { from, to, .. }, _) if from.is_empty() || to.is_empty() => {
-                Some("one side of a partition is empty".to_owned())
-            }
-            (Fault::Partition { from, to, .. }, _) if from.iter().any(|node| to.contains(node)) => {
-                Some("a node is on both sides of a partition".to_owned())
-            }
-            (Fault::Partition { start, end, .. } | Fault::Pause { start, end, .. }, kind)
-                if end <= start =>
-            {
-                Some(format!("a {kind} ends before it begins"))
-            }
-            _ if fault.begins()?.as_micros() >= lasting => Some(format!(
+        if let Some(flaw) = fault.flaw() {
+            return Some(flaw);
+        }
+        fault.kind()?;
+        (fault.begins()?.as_micros() >= lasting).then(|| {
+            format!(
                 "a fault begins after the end of the run, which lasts {}",
                 micros_in_words(lasting)
-            )),
-            _ => None,
-        }
+            )
+        })
     }
 }
 

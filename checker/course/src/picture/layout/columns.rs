@@ -1,13 +1,13 @@
 //! The columns for clients and nodes, and the names above them.
 
-use formats::Time;
-use formats::trace::{Trace, TraceEventKind, TraceSpanKind};
+use formats::trace::{Trace, TraceEventKind};
 
+use super::super::faults::{Shown, look};
 use super::super::label::{self, cut, one_line, width};
 use super::super::lanes::Lanes;
 use super::super::moments::{Moments, What};
 use super::labels::{Anchor, BESIDE, Label, Voice};
-use super::phrases::{clock, phrase};
+use super::phrases::phrase;
 
 /// The width of the time axis, including its labels. It is to the left of all columns.
 pub(super) const AXIS: f64 = 92.0;
@@ -137,10 +137,8 @@ fn active(trace: &Trace) -> Vec<bool> {
     for call in &trace.calls {
         active[call.node] = true;
     }
-    for span in &trace.spans {
-        if let TraceSpanKind::Paused { node } | TraceSpanKind::Skewed { node, .. } = span.what {
-            active[node] = true;
-        }
+    for node in trace.spans.iter().filter_map(|span| span.what.node()) {
+        active[node] = true;
     }
     if !active.contains(&true) {
         active.fill(true);
@@ -185,27 +183,22 @@ pub(super) fn heads(trace: &Trace, lanes: &Lanes, columns: &Columns) -> (Vec<Lab
         let numbers = columns.lanes.iter().zip(&lanes.names);
         names.extend(numbers.map(|(x, number)| remark(*x, number.clone())));
     }
-    let wrong_clocks: Vec<(usize, String)> = trace
+    let headings: Vec<(usize, String)> = trace
         .spans
         .iter()
-        .filter(|span| span.from == Time::ZERO)
-        .filter_map(|span| match span.what {
-            TraceSpanKind::Skewed {
-                node,
-                offset,
-                drift,
-            } => Some((node, clock(offset, drift))),
-            _ => None,
+        .filter_map(|span| {
+            let look = look(trace, span);
+            matches!(look.shown, Shown::InHeading).then_some((span.what.node()?, look.begins.label))
         })
         .collect();
     let room = label::columns(columns.pitch - 14.0);
     for (node, x) in columns.nodes.iter().enumerate() {
         let Some(x) = *x else { continue };
         names.push(name(x, cut(&one_line(&trace.nodes[node]), room)));
-        if let Some((_, clock)) = wrong_clocks.iter().find(|(wrong, _)| *wrong == node) {
-            names.push(remark(x, cut(clock, room)));
+        if let Some((_, heading)) = headings.iter().find(|(of, _)| *of == node) {
+            names.push(remark(x, cut(heading, room)));
         }
     }
-    let has_remarks = are_numbered || !wrong_clocks.is_empty();
+    let has_remarks = are_numbered || !headings.is_empty();
     (names, if has_remarks { 58.0 } else { 42.0 })
 }

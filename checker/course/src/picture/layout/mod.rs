@@ -19,6 +19,7 @@ mod spans;
 
 use formats::trace::Trace;
 
+use super::faults::Mark;
 use super::lanes::lanes;
 use super::moments::Moments;
 use columns::Columns;
@@ -27,9 +28,9 @@ use places::Places;
 pub use arrows::{Arrow, Kind, Tip};
 pub use axis::{ROW, milliseconds};
 pub use labels::{Anchor, LABEL, Label, Voice};
-pub use phrases::{clock, disk_words, names};
+pub use phrases::disk_words;
 pub use rows::{Row, Sign};
-pub use spans::{Answered, Condition, Wall};
+pub use spans::{Answered, Wall};
 
 /// The layout of a picture.
 #[derive(Clone, Debug, PartialEq)]
@@ -55,7 +56,7 @@ pub struct Layout {
     /// Calls: the life line of the client, the top and bottom, and whether the call was answered.
     pub calls: Vec<(f64, f64, f64, Answered)>,
     /// Conditions of nodes: the life line of the node, and the top and bottom.
-    pub conditions: Vec<(Condition, f64, f64, f64)>,
+    pub conditions: Vec<(Mark, f64, f64, f64)>,
     /// Partitions.
     pub walls: Vec<Wall>,
     /// Messages that are still in flight when the run ends, with their indices.

@@ -1,8 +1,8 @@
 //! What the label of a row says, in few words.
 
-use formats::Time;
-use formats::trace::{Fate, Trace, TraceEventKind, TraceSpanKind};
+use formats::trace::{Fate, Trace, TraceEventKind};
 
+use super::super::faults::edge;
 use super::super::moments::What;
 use super::axis::short;
 use super::labels::Voice;
@@ -66,51 +66,10 @@ pub(super) fn phrase(trace: &Trace, what: What) -> Phrase {
             ended(&message.label, ending, Voice::Fault)
         }
         What::Unreached(index) => ended(&trace.calls[index].request, " · no answer", Voice::Fault),
-        What::Begins(span) => match &trace.spans[span].what {
-            TraceSpanKind::Paused { .. } => said("paused", Voice::Fault),
-            TraceSpanKind::Skewed { offset, drift, .. } => {
-                said(&clock(*offset, *drift), Voice::Fault)
-            }
-            TraceSpanKind::Cut {
-                from,
-                to,
-                both_ways,
-            } => {
-                let (from, to) = (names(trace, from), names(trace, to));
-                let text = if *both_ways {
-                    format!("cut: {from} ╳ {to}")
-                } else {
-                    format!("cut one way: {from} ╳▶ {to}")
-                };
-                said(&text, Voice::Divider)
-            }
-            // The crash has a row, and so has the restart.
-            TraceSpanKind::Down { .. } => said("", Voice::Note),
-        },
-        What::Ends(span) => match &trace.spans[span].what {
-            TraceSpanKind::Paused { .. } => said("resumes", Voice::Note),
-            TraceSpanKind::Skewed { .. } => said("clock right again", Voice::Note),
-            TraceSpanKind::Cut { from, to, .. } => {
-                let (from, to) = (names(trace, from), names(trace, to));
-                said(&format!("reconnected: {from} – {to}"), Voice::Divider)
-            }
-            TraceSpanKind::Down { .. } => said("", Voice::Note),
-        },
-    }
-}
-
-/// What is wrong with a clock.
-pub fn clock(offset: i64, drift: i32) -> String {
-    let percent = f64::from(drift) / 10_000.0;
-    let ahead = Time::from_micros(offset.unsigned_abs());
-    match (offset, drift) {
-        (0, 0) => "clock right".to_owned(),
-        (0, 1..) => format!("clock {percent:.1}% fast"),
-        (0, _) => format!("clock {:.1}% slow", -percent),
-        (1.., 0) => format!("clock +{ahead}"),
-        (_, 0) => format!("clock −{ahead}"),
-        (1.., _) => format!("clock +{ahead}, {percent:+.1}%"),
-        _ => format!("clock −{ahead}, {percent:+.1}%"),
+        What::Begins(span) | What::Ends(span) => {
+            let edge = edge(trace, span, what);
+            said(&edge.label, edge.voice)
+        }
     }
 }
 
@@ -132,15 +91,6 @@ pub fn disk_words(trace: &Trace, first: usize, last: usize) -> String {
         }
     }
     text
-}
-
-/// `n0, n1`.
-pub fn names(trace: &Trace, nodes: &[usize]) -> String {
-    let names: Vec<&str> = nodes
-        .iter()
-        .map(|node| trace.nodes[*node].as_str())
-        .collect();
-    names.join(", ")
 }
 
 /// `Retry { number: 1 }` as `Retry number=1`.

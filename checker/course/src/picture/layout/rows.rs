@@ -1,7 +1,8 @@
 //! The rows, one per moment, each with its arrow or sign and its label.
 
-use formats::trace::{Trace, TraceEventKind, TraceSpanKind};
+use formats::trace::{Trace, TraceEventKind};
 
+use super::super::faults::edge;
 use super::super::moments::What;
 use super::arrows::Arrow;
 use super::labels::{Label, candidates, clearest};
@@ -103,12 +104,7 @@ fn sign(trace: &Trace, what: What) -> Option<Sign> {
             TraceEventKind::Sync => Some(Sign::Synced),
             _ => Some(Sign::Unsynced),
         },
-        What::Begins(span) | What::Ends(span) => match trace.spans[span].what {
-            TraceSpanKind::Paused { .. } if what == What::Begins(span) => Some(Sign::Pause),
-            TraceSpanKind::Paused { .. } => Some(Sign::Resume),
-            TraceSpanKind::Skewed { .. } => Some(Sign::Clock),
-            TraceSpanKind::Down { .. } | TraceSpanKind::Cut { .. } => None,
-        },
+        What::Begins(span) | What::Ends(span) => edge(trace, span, what).sign,
         What::Astray(_) | What::Unreached(_) => None,
     }
 }

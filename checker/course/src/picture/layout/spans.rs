@@ -3,6 +3,7 @@
 use formats::Time;
 use formats::trace::{TraceEventKind, TraceMessage, TraceSpan, TraceSpanKind};
 
+use super::super::faults::{Mark, Shown, look};
 use super::super::moments::{What, cuts_off};
 use super::places::Places;
 
@@ -13,17 +14,6 @@ pub enum Answered {
     Yes,
     /// It was not answered before the end of the picture.
     No,
-}
-
-/// A condition of a node, shown on its life line.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Condition {
-    /// The node is down.
-    Down,
-    /// The node is paused.
-    Paused,
-    /// The node's clock is wrong.
-    Skewed,
 }
 
 /// A wall between two columns: nothing gets through while it stands.
@@ -74,18 +64,13 @@ pub(super) fn calls(places: &Places<'_>) -> Vec<(f64, f64, f64, Answered)> {
         .collect()
 }
 
-/// Crashes, pauses and wrong clocks: the life line of the node, and the top and bottom of each.
-pub(super) fn conditions(places: &Places<'_>) -> Vec<(Condition, f64, f64, f64)> {
+/// The faults of single nodes: the mark, the life line of the node, and the top and bottom of each.
+pub(super) fn conditions(places: &Places<'_>) -> Vec<(Mark, f64, f64, f64)> {
     shown(places)
         .filter_map(|(index, span)| {
-            let (condition, node) = match span.what {
-                TraceSpanKind::Down { node } => (Condition::Down, node),
-                TraceSpanKind::Paused { node } => (Condition::Paused, node),
-                TraceSpanKind::Skewed { node, .. } => (Condition::Skewed, node),
-                TraceSpanKind::Cut { .. } => return None,
-            };
+            let (mark, node) = (look(places.trace, span).mark?, span.what.node()?);
             let (from, until) = extent(places, index);
-            Some((condition, places.columns.node(node), from, until))
+            Some((mark, places.columns.node(node), from, until))
         })
         .collect()
 }
@@ -156,24 +141,18 @@ fn shown<'a>(places: &'a Places<'_>) -> impl Iterator<Item = (usize, &'a TraceSp
 
 /// The top and bottom of a span.
 fn extent(places: &Places<'_>, span: usize) -> (f64, f64) {
-    let TraceSpan {
-        from, until, what, ..
-    } = &places.trace.spans[span];
-    let (from, until) = match what {
-        // Its rows are the events of the crash and the restart.
-        TraceSpanKind::Down { node } => {
-            let find = |at: &Time, is: fn(&TraceEventKind) -> bool| {
+    let fault = &places.trace.spans[span];
+    let (from, until) = match look(places.trace, fault).shown {
+        Shown::AsEvents([begins, ends]) => {
+            let find = |at: Time, is: fn(&TraceEventKind) -> bool| {
                 let event = places.trace.events.iter().position(|event| {
-                    event.node == Some(*node) && event.at == *at && is(&event.what)
+                    event.node == fault.what.node() && event.at == at && is(&event.what)
                 })?;
                 Some(places.of_event(event))
             };
-            (
-                find(from, |what| matches!(what, TraceEventKind::Crash { .. })),
-                find(until, |what| matches!(what, TraceEventKind::Restart)),
-            )
+            (find(fault.from, begins), find(fault.until, ends))
         }
-        _ => (
+        Shown::InRows | Shown::InHeading => (
             places.of_row(What::Begins(span)),
             places.of_row(What::Ends(span)),
         ),

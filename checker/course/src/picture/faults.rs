@@ -1,0 +1,184 @@
+//! How a picture shows each kind of fault that lasts for a while.
+
+use formats::Time;
+use formats::trace::{Trace, TraceEventKind, TraceSpan, TraceSpanKind};
+
+use super::layout::{Sign, Voice};
+use super::moments::What;
+use super::states::Status;
+use super::words::name;
+
+/// How a picture shows one fault.
+pub struct Look {
+    /// Where its beginning and its end appear.
+    pub shown: Shown,
+    /// What is drawn on the life line of its node.
+    pub mark: Option<Mark>,
+    /// The status of its node between its rows.
+    pub status: Option<Status>,
+    /// How it begins.
+    pub begins: Edge,
+    /// How it ends.
+    pub ends: Edge,
+}
+
+/// Where the beginning and the end of a fault appear.
+#[derive(Clone, Copy)]
+pub enum Shown {
+    /// In rows of their own.
+    InRows,
+    /// In the rows of its node's events that pass these two tests.
+    AsEvents([fn(&TraceEventKind) -> bool; 2]),
+    /// Below the name of its node, because it is there from the start.
+    InHeading,
+}
+
+/// A mark on a life line. Its name, after `fl-`, is its class in `player.css`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mark {
+    /// A line in another style.
+    Line(&'static str),
+    /// A band that covers the line. It is filled with the pattern of this name, which `svg` defines.
+    Band(&'static str),
+}
+
+/// The beginning or the end of a fault.
+pub struct Edge {
+    /// The sign in its row.
+    pub sign: Option<Sign>,
+    /// The label of its row.
+    pub label: String,
+    /// The style of the label.
+    pub voice: Voice,
+    /// What happens, as a sentence.
+    pub sentence: String,
+}
+
+impl Edge {
+    fn new(sign: Option<Sign>, label: &str, voice: Voice, sentence: String) -> Edge {
+        let label = label.to_owned();
+        Edge {
+            sign,
+            label,
+            voice,
+            sentence,
+        }
+    }
+}
+
+/// The edge of a span, by its index, that `row` shows.
+pub fn edge(trace: &Trace, span: usize, row: What) -> Edge {
+    let look = look(trace, &trace.spans[span]);
+    match row == What::Begins(span) {
+        true => look.begins,
+        false => look.ends,
+    }
+}
+
+/// How a picture shows this span.
+pub fn look(trace: &Trace, span: &TraceSpan) -> Look {
+    let node = span
+        .what
+        .node()
+        .map_or_else(String::new, |node| name(trace, node));
+    match &span.what {
+        TraceSpanKind::Down { .. } => Look {
+            shown: Shown::AsEvents([
+                |event| matches!(event, TraceEventKind::Crash { .. }),
+                |event| matches!(event, TraceEventKind::Restart),
+            ]),
+            mark: Some(Mark::Band("down")),
+            status: None,
+            begins: Edge::new(None, "", Voice::Note, format!("{node} is down")),
+            ends: Edge::new(None, "", Voice::Note, format!("{node} is up again")),
+        },
+        TraceSpanKind::Paused { .. } => Look {
+            shown: Shown::InRows,
+            mark: Some(Mark::Band("paused")),
+            status: Some(Status::Paused),
+            begins: Edge::new(
+                Some(Sign::Pause),
+                "paused",
+                Voice::Fault,
+                format!("{node} is paused"),
+            ),
+            ends: Edge::new(
+                Some(Sign::Resume),
+                "resumes",
+                Voice::Note,
+                format!("{node} resumes"),
+            ),
+        },
+        TraceSpanKind::Skewed { offset, drift, .. } => {
+            let (sign, clock) = (Some(Sign::Clock), clock(*offset, *drift));
+            let right = format!("the clock of {node} is correct again");
+            Look {
+                shown: match span.from {
+                    Time::ZERO => Shown::InHeading,
+                    _ => Shown::InRows,
+                },
+                mark: Some(Mark::Line("skewed")),
+                status: None,
+                begins: Edge::new(sign, &clock, Voice::Fault, format!("{node}: {clock}")),
+                ends: Edge::new(sign, "clock right again", Voice::Note, right),
+            }
+        }
+        TraceSpanKind::Cut {
+            from,
+            to,
+            both_ways,
+        } => {
+            let sides = (from.len(), to.len());
+            let (from, to) = (names(trace, from), names(trace, to));
+            let label = match both_ways {
+                true => format!("cut: {from} ╳ {to}"),
+                false => format!("cut one way: {from} ╳▶ {to}"),
+            };
+            // With several nodes on a side, "and" would not say where one side ends.
+            let sentence = match sides {
+                _ if !*both_ways => {
+                    format!("messages from {from} no longer reach {to}; the other direction works")
+                }
+                (1, 1) => format!("{from} and {to} are cut off from each other"),
+                (1, _) => format!("{from} is cut off from {to}"),
+                _ => format!("{from} are cut off from {to}"),
+            };
+            Look {
+                shown: Shown::InRows,
+                mark: None,
+                status: None,
+                begins: Edge::new(None, &label, Voice::Divider, sentence),
+                ends: Edge::new(
+                    None,
+                    &format!("reconnected: {from} – {to}"),
+                    Voice::Divider,
+                    format!("{from} and {to} are connected again"),
+                ),
+            }
+        }
+    }
+}
+
+/// What is wrong with a clock.
+fn clock(offset: i64, drift: i32) -> String {
+    let percent = f64::from(drift) / 10_000.0;
+    let ahead = Time::from_micros(offset.unsigned_abs());
+    match (offset, drift) {
+        (0, 0) => "clock right".to_owned(),
+        (0, 1..) => format!("clock {percent:.1}% fast"),
+        (0, _) => format!("clock {:.1}% slow", -percent),
+        (1.., 0) => format!("clock +{ahead}"),
+        (_, 0) => format!("clock −{ahead}"),
+        (1.., _) => format!("clock +{ahead}, {percent:+.1}%"),
+        _ => format!("clock −{ahead}, {percent:+.1}%"),
+    }
+}
+
+/// `n0, n1`.
+fn names(trace: &Trace, nodes: &[usize]) -> String {
+    let names: Vec<&str> = nodes
+        .iter()
+        .map(|node| trace.nodes[*node].as_str())
+        .collect();
+    names.join(", ")
+}
