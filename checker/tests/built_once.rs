@@ -33,13 +33,14 @@ fn built_again(selection: &[&str]) -> BTreeSet<String> {
         ["checker", "simulator"]
             .map(|name| packages(&["--edges", "normal,build", "--package", name]))
     });
-    let differs = |package: &String, built: &BTreeSet<String>| {
-        !built.contains(package) && built.iter().any(|known| name(known) == name(package))
-    };
-    let again = packages(selection).into_iter();
-    again
-        .filter(|package| BUILT.iter().any(|built| differs(package, built)))
-        .collect()
+    let wanted = packages(selection);
+    // A room may add its own copy of a package that macros use: nothing is built again as long as theirs stays the same.
+    let missed = BUILT.iter().flat_map(|built| built.difference(&wanted));
+    let missed: BTreeSet<String> = missed.map(|package| name(package)).collect();
+    let again = wanted
+        .iter()
+        .filter(|package| missed.contains(&name(package)));
+    again.cloned().collect()
 }
 
 #[test]
