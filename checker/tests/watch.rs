@@ -253,6 +253,48 @@ fn a_save_during_a_run_is_not_lost() {
     assert_eq!(terminal.end(), 0);
 }
 
+/// The build script of this course's simulator counts its starts, and waits until it may go on.
+#[test]
+fn the_task_is_shown_and_saves_wait_while_the_simulator_compiles() {
+    let scratch = Scratch::new(600);
+    let [starts, go] = ["starts", "go"].map(|name| scratch.root().join(name));
+    let script = format!(
+        "fn main() {{
+            let before = std::fs::read_to_string({starts:?}).unwrap_or_default();
+            std::fs::write({starts:?}, before + \"x\").unwrap();
+            while !std::fs::exists({go:?}).unwrap() {{
+                std::thread::sleep(std::time::Duration::from_millis(10));
+            }}
+        }}"
+    );
+    scratch.write("simulator/build.rs", &script);
+    scratch.write("simulator/src/lib.rs", "");
+    scratch.write(
+        "simulator/Cargo.toml",
+        "[package]\nname = \"simulator\"\nversion = \"0.1.0\"\nedition = \"2024\"\n",
+    );
+    let manifest = "exercises/basics/answer/Cargo.toml";
+    let own = std::fs::read_to_string(scratch.root().join(manifest)).unwrap();
+    scratch.write(
+        manifest,
+        &format!("{own}\n[dependencies]\nsimulator.path = \"../../../simulator\"\n"),
+    );
+    let mut terminal = Terminal::start(&scratch);
+    terminal.wait_for(&["Task      Answer.", "Compiling the simulator.", KEYS]);
+    until(|| std::fs::read(&starts).is_ok_and(|starts| !starts.is_empty()));
+
+    // Enter does what a save does, and the hint shows that it was handled.
+    scratch.answer("answer", "41");
+    terminal.press("\rh");
+    terminal.wait_for(&["A nudge.", KEYS]);
+    terminal.press(" ");
+    scratch.write("go", "");
+    terminal.wait_for(&["it is 41", KEYS]);
+    assert_eq!(std::fs::read_to_string(&starts).unwrap(), "x");
+    terminal.press("q");
+    assert_eq!(terminal.end(), 0);
+}
+
 #[test]
 fn an_endless_loop_is_named_and_keys_work_meanwhile() {
     let scratch = Scratch::new(2);

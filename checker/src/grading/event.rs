@@ -39,3 +39,10 @@ pub enum Event {
         scenario: usize,
     },
 }
+
+impl Event {
+    /// Whether cargo begins to compile the simulator, which takes far longer than an exercise.
+    pub fn starts_the_simulator_build(&self) -> bool {
+        matches!(self, Event::Cargo(doing) if doing.starts_with("Compiling simulator "))
+    }
+}

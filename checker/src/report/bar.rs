@@ -23,6 +23,9 @@ const TURN: Duration = Duration::from_millis(100);
 /// The length of the bar itself, in columns.
 const LENGTH: u64 = 30;
 
+/// What the bar says for the rest of a build that includes the simulator.
+const SIMULATOR: &str = "Compiling the simulator. This happens only once.";
+
 /// A progress bar on standard error: first what cargo is doing while it builds the suite, then the runs of all scenarios. It
 /// appears after half a second, only on a terminal. Dropping it erases it.
 ///
@@ -111,6 +114,9 @@ impl Progress {
     fn take_in(&mut self, event: &Event) {
         self.remark = None;
         match event {
+            _ if event.starts_the_simulator_build() => SIMULATOR.clone_into(&mut self.building),
+            // Cargo names the exercise long before it has finished the simulator.
+            Event::Cargo(_) if self.building == SIMULATOR => {}
             Event::Cargo(doing) => doing.clone_into(&mut self.building),
             Event::Built { scenarios } => self.runs = vec![Runs::default(); *scenarios],
             Event::Reached { scenario, reached } => {

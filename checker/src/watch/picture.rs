@@ -2,6 +2,8 @@
 
 use colored::Colorize;
 
+use crate::progress::Record;
+use crate::report::layout::{field, verbatim};
 use course::model::{Course, Exercise};
 use course::text::count;
 
@@ -30,9 +32,13 @@ pub fn draw(
     exercise: &Exercise,
     view: &View,
     checking: bool,
-    passed: bool,
+    record: &Record,
 ) -> String {
     let body = match view {
+        // The very first verdict waits for the simulator to compile, and the reader can begin meanwhile.
+        View::Checking if record.attempts == 0 => {
+            format!("{}\n\nChecking {}…\n", task(course, exercise), exercise.id)
+        }
         View::Checking => format!("Checking {}…\n", exercise.id),
         View::Verdict(text) => text.clone(),
         View::Aside(text) => format!("{}\n\nPress any other key to return.\n", text.trim_end()),
@@ -43,7 +49,7 @@ pub fn draw(
         View::Aside(_) | View::Skip if checking => format!("Checking {}…\n", exercise.id),
         _ => String::new(),
     };
-    let games = match passed {
+    let games = match record.passed() {
         true => format!("{}\n", GAMES.dimmed()),
         false => String::new(),
     };
@@ -70,6 +76,16 @@ fn header(course: &Course, exercise: &Exercise) -> String {
         title.bold(),
         exercise.relative(&course.root, &exercise.learner_file())
     )
+}
+
+/// What to do, as far as it is known without running the code.
+fn task(course: &Course, exercise: &Exercise) -> String {
+    let mut lines = field("Task", &exercise.summary);
+    if let Some(page) = &exercise.page {
+        let page = course.root.join("book/src").join(page);
+        lines.extend(verbatim("Read", &exercise.relative(&course.root, &page)));
+    }
+    lines.join("\n")
 }
 
 const SKIP: &str = "\

@@ -1,7 +1,9 @@
 //! The event loop of watch mode. A single thread waits for keys, saves, signals and the grading at the same time.
 
+use std::cell::Cell;
 use std::future::Future;
 use std::pin::Pin;
+use std::rc::Rc;
 
 use crossterm::event::{Event as Input, KeyCode, KeyEventKind, KeyModifiers};
 
@@ -12,7 +14,7 @@ use super::picture::{View, draw};
 use super::terminal::{Inputs, Terminal};
 use crate::color::Color;
 use crate::commands;
-use crate::grading::{self, Graded, ScenarioResult, Settings, cancellable};
+use crate::grading::{self, Event, Graded, ScenarioResult, Settings, cancellable};
 use crate::opener;
 use crate::processes::Interruption;
 use crate::progress;
@@ -95,6 +97,10 @@ struct Session<'c> {
     terminal: Terminal,
     changes: Changes,
     job: Option<Job<'c>>,
+    /// Whether the job is compiling the simulator.
+    builds_simulator: Rc<Cell<bool>>,
+    /// Whether another check must follow the job.
+    is_outdated: bool,
     view: View,
     /// The report on the current contents, once there is a verdict.
     verdict: Option<String>,
@@ -116,6 +122,8 @@ impl<'c> Session<'c> {
             terminal,
             changes: Changes::in_folder(&exercise.folder),
             job: None,
+            builds_simulator: Rc::default(),
+            is_outdated: false,
             view: View::Checking,
             verdict: None,
             graded: None,
@@ -126,12 +134,24 @@ impl<'c> Session<'c> {
 
     /// Cancels the current job and grades the current contents.
     fn check(&mut self) -> Result<Step> {
+        // Each save would start the simulator's build over, and with automatic saves it would never end.
+        self.is_outdated = self.job.is_some() && self.builds_simulator.get();
+        if self.is_outdated {
+            return self.show(View::Checking);
+        }
         self.verdict = None;
         self.graded = None;
+        self.builds_simulator = Rc::default();
+        let builds_simulator = Rc::clone(&self.builds_simulator);
         let (course, exercise, settings) = (self.course, self.exercise, self.settings());
         self.job = Some(Box::pin(async move {
             let bar = Bar::new();
-            let on_event = |event| bar.take_in(&event);
+            let on_event = |event: Event| {
+                if event.starts_the_simulator_build() || matches!(event, Event::Built { .. }) {
+                    builds_simulator.set(event.starts_the_simulator_build());
+                }
+                bar.take_in(&event);
+            };
             Done::Graded(cancellable::grade(&course.root, exercise, &settings, &on_event).await)
         }));
         self.show(View::Checking)
@@ -140,6 +160,9 @@ impl<'c> Session<'c> {
     /// Shows the result of a job.
     fn verdict(&mut self, done: Done) -> Result<Step> {
         self.job = None;
+        if self.is_outdated {
+            return self.check();
+        }
         match done {
             Done::Graded(result) => {
                 let text = match result {
@@ -340,8 +363,9 @@ impl<'c> Session<'c> {
     }
 
     fn show_again(&mut self) -> Result<Step> {
-        let (checking, passed) = (self.job.is_some(), self.has_passed()?);
-        let text = draw(self.course, self.exercise, &self.view, checking, passed);
+        let record = progress::read(&self.course.root)?.record(&self.exercise.id);
+        let checking = self.job.is_some();
+        let text = draw(self.course, self.exercise, &self.view, checking, &record);
         self.terminal.show(&text)?;
         Ok(Step::Stay)
     }
