@@ -83,7 +83,8 @@ pub(crate) fn scenario_name() -> String {
 pub fn or_five(usual: usize) -> usize {
     let file = trusted_path(PROBE_VARIABLE).or_else(|| trusted_path(PLAN_VARIABLE));
     let text = file.and_then(|file| std::fs::read_to_string(file).ok());
-    let wanted = text.and_then(|text| serde_json::from_str::<serde_json::Value>(&text).ok());
+    let wanted =
+        text.and_then(|text| serde_json::from_str::<serde_json::Value>(without_bom(&text)).ok());
     match wanted {
         Some(wanted) if wanted["five-nodes"] == true => 5,
         _ => usual,
@@ -180,11 +181,16 @@ pub(super) fn order(orders: &Orders) -> Result<Order, String> {
     })
 }
 
+/// Skips the byte order mark that editors on Windows add.
+fn without_bom(text: &str) -> &str {
+    text.trim_start_matches('\u{feff}')
+}
+
 fn plan(path: &Path) -> Result<Plan, String> {
     let text = std::fs::read_to_string(path);
     let path = path.display();
     let text = text.map_err(|problem| format!("{path} cannot be read: {problem}"))?;
-    let plan: Plan = serde_json::from_str(&text)
+    let plan: Plan = serde_json::from_str(without_bom(&text))
         .map_err(|problem| format!("{path} holds no plan: {problem}"))?;
     if plan.format != PLAN_FORMAT {
         return Err(format!(
