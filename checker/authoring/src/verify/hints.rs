@@ -24,7 +24,7 @@ pub fn check(exercise: &Exercise, programs: &[&Program]) -> Result<Option<Line>>
         };
         let is_known = known.iter().any(|known| {
             let has = |(test, signs)| known.failures.get(test) == Some(signs);
-            known.hint == now.hint && now.failures.iter().all(has)
+            known.hint == exercise.current_name(&now.hint) && now.failures.iter().all(has)
         });
         names.extend((!is_known).then(|| format!("`{}`", program.variant.name())));
     }

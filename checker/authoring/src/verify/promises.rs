@@ -23,6 +23,11 @@ pub fn check(course: &Course, exercise: &Exercise, patches: &[&WrongPatch]) -> L
         Err(problem) => return line("promises", vec![problem.to_string()], ""),
     };
     let promises = promises(&contract.text);
+    // The first release had no such lists, and exercises that were written for it are still sound.
+    if promises.is_empty() && patches.iter().all(|patch| patch.breaks.is_none()) {
+        let skipped = "not checked; list them as `//! - …` at the top of the contract";
+        return line("promises", Vec::new(), skipped);
+    }
     let mut reasons = Vec::new();
     if promises.is_empty() {
         reasons.push(format!(
