@@ -66,12 +66,7 @@ pub fn audit(
         match again {
             Some(again) if again.basis.file == line.basis.file => {
                 found.again += 1;
-                // Another version of the course or the compiler tells the same verdict in other words.
-                let is_same = match again.basis == line.basis {
-                    true => again == *line,
-                    false => (again.points, again.possible) == (line.points, line.possible),
-                };
-                if !is_same {
+                if !again.confirms(line) {
                     found.differences.push((line.clone(), again));
                 }
             }

@@ -121,6 +121,15 @@ pub(crate) fn cut(mut text: String, limit: usize) -> String {
 }
 
 impl Line {
+    /// Whether this has the result of an earlier grading of the same file. Another version of the course or the compiler
+    /// tells the same result in other words, so then only the points count.
+    pub fn confirms(&self, earlier: &Line) -> bool {
+        match self.basis == earlier.basis {
+            true => self == earlier,
+            false => (self.points, self.possible) == (earlier.points, earlier.possible),
+        }
+    }
+
     /// Whether every scenario of the exercise passed.
     pub fn is_full(&self) -> bool {
         self.points == self.possible && matches!(self.finding, Finding::Ran { .. })

@@ -4,14 +4,54 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+use course::model::Course;
+use serde_json::Value;
+use tempfile::TempDir;
+
 /// The released commits, oldest first.
 pub const RELEASES: [&str; 2] = ["4a2e31e", "ede3515"];
+
+/// The first release whose points and hidden seeds must stay.
+pub const GRADING_SINCE: &str = "ede3515";
 
 /// The folder of this project.
 pub fn root() -> PathBuf {
     let package = Path::new(env!("CARGO_MANIFEST_DIR"));
     let is_root = |folder: &&Path| folder.join("course.toml").exists();
     package.ancestors().find(is_root).unwrap().to_owned()
+}
+
+/// A file that a release wrote when `add-release` ran it.
+pub fn fixture(release: &str, name: &str) -> PathBuf {
+    let fixtures = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures");
+    fixtures.join(release).join(name)
+}
+
+/// The course of a release, as today's code reads it. The folder holds its files.
+pub fn released(release: &str) -> (TempDir, Course) {
+    let folder = tempfile::tempdir().unwrap();
+    let paths = ["course.toml", "exercises", "book/src", "book/traces"];
+    unpack(release, &paths, folder.path());
+    let course = course::read(folder.path()).unwrap_or_else(|error| panic!("{release}: {error}"));
+    (folder, course)
+}
+
+/// Today's course.
+pub fn today() -> Course {
+    course::read(&root()).unwrap()
+}
+
+/// Whether `now` has every value of `then`, in the same place.
+pub fn keeps(now: &Value, then: &Value) -> bool {
+    match (now, then) {
+        (Value::Object(now), Value::Object(then)) => then
+            .iter()
+            .all(|(key, then)| now.get(key).is_some_and(|now| keeps(now, then))),
+        (Value::Array(now), Value::Array(then)) => {
+            now.len() == then.len() && now.iter().zip(then).all(|(now, then)| keeps(now, then))
+        }
+        _ => now == then,
+    }
 }
 
 /// What git prints in this project.

@@ -1,0 +1,242 @@
+//! Today's programs, used as readers and instructors used a release, and with the files that they kept.
+#![cfg(unix)]
+
+use std::collections::BTreeSet;
+use std::fs::{self, File};
+use std::os::unix::fs::symlink;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use releases::{GRADING_SINCE, RELEASES, fixture, program, root, show};
+use serde_json::Value;
+use toml_edit::{Array, DocumentMut, value};
+
+const ID: &str = "request-reply";
+
+const COURSE: &str = r#"format = 1
+title = "Released"
+
+[[chapter]]
+id = "released"
+title = "Released"
+exercises = ["request-reply"]
+"#;
+
+/// A course with one of today's exercises. It shares the project's target folder, and so the compiled simulator. Its
+/// chapter has another name, because cargo would otherwise confuse the exercise with the project's own.
+struct Desk {
+    folder: PathBuf,
+    _lock: File,
+}
+
+impl Desk {
+    fn new() -> Desk {
+        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("releases-desk");
+        let lock = File::create(folder.with_extension("lock")).unwrap();
+        lock.lock().unwrap();
+        let _ = fs::remove_dir_all(&folder);
+        let desk = Desk {
+            folder,
+            _lock: lock,
+        };
+        let mut manifest: DocumentMut = text(root().join("Cargo.toml")).parse().unwrap();
+        for key in ["members", "default-members"] {
+            manifest["workspace"][key] = value(Array::from_iter(["exercises/*/*"]));
+        }
+        desk.write("Cargo.toml", &manifest.to_string());
+        desk.write("Cargo.lock", &text(root().join("Cargo.lock")));
+        desk.write("course.toml", COURSE);
+        symlink(root().join("checker"), desk.folder.join("checker")).unwrap();
+        let exercise = root().join("exercises/why-distribute").join(ID);
+        for file in [
+            "Cargo.toml",
+            "exercise.toml",
+            "src/api.rs",
+            "src/lib.rs",
+            "tests/grade.rs",
+        ] {
+            let copy = format!("exercises/released/{ID}/{file}");
+            desk.write(&copy, &text(exercise.join(file)));
+        }
+        desk
+    }
+
+    fn write(&self, name: &str, contents: &str) {
+        let path = self.folder.join(name);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(path, contents).unwrap();
+    }
+
+    fn edit(&self, code: &str) {
+        self.write(&format!("exercises/released/{ID}/src/lib.rs"), code);
+    }
+
+    /// The exit code, and all that the command prints.
+    fn output(&self, mut command: Command, arguments: &str) -> (i32, String) {
+        let target = Path::new(env!("CARGO_TARGET_TMPDIR")).parent().unwrap();
+        command
+            .current_dir(&self.folder)
+            .env("CARGO_TARGET_DIR", target);
+        let output = command.args(arguments.split(' ')).output().unwrap();
+        let printed = String::from_utf8([output.stdout, output.stderr].concat());
+        (output.status.code().unwrap(), printed.unwrap())
+    }
+
+    /// Runs `cargo checker` with these arguments, expects this exit code, and returns what it prints.
+    fn run(&self, arguments: &str, expected: i32) -> String {
+        let is_grading = arguments.starts_with("grade");
+        let package = if is_grading { "class" } else { "checker" };
+        let (code, printed) = self.output(program(package), arguments);
+        assert_eq!(code, expected, "{arguments}\n{printed}");
+        printed
+    }
+}
+
+fn text(path: PathBuf) -> String {
+    fs::read_to_string(path).unwrap()
+}
+
+fn stored(release: &str, name: &str) -> String {
+    text(fixture(release, name))
+}
+
+/// The JSON values at the start of a text.
+fn values(text: &str) -> Vec<Value> {
+    let values = serde_json::Deserializer::from_str(text).into_iter();
+    values.map_while(Result::ok).collect()
+}
+
+/// The paths of all fields, with their types, and with the values that scripts branch on.
+fn fields(value: &Value, path: &str) -> BTreeSet<String> {
+    let is_a_choice =
+        [".format", ".status", ".outcome", ".exit-code"].map(|end| path.ends_with(end));
+    match value {
+        Value::Object(object) => object
+            .iter()
+            .flat_map(|(key, value)| fields(value, &format!("{path}.{key}")))
+            .collect(),
+        Value::Array(array) => array
+            .iter()
+            .flat_map(|value| fields(value, &format!("{path}[]")))
+            .collect(),
+        Value::Null => BTreeSet::new(),
+        _ if is_a_choice.contains(&true) => [format!("{path} = {value}")].into(),
+        Value::Bool(_) => [format!("{path}: flag")].into(),
+        Value::Number(_) => [format!("{path}: number")].into(),
+        Value::String(_) => [format!("{path}: text")].into(),
+    }
+}
+
+/// Which fields a plan or a trace has depends on the run that the search finds. `files.rs` checks their formats.
+fn assert_fields(now: &str, release: &str, name: &str) {
+    let [now, then] = [now, &stored(release, name)].map(|text| fields(&values(text)[0], ""));
+    let is_of_a_run =
+        |field: &&String| field.contains(".plan.faults[]") || field.contains(".trace.");
+    let gone: Vec<_> = then
+        .difference(&now)
+        .filter(|field| !is_of_a_run(field))
+        .collect();
+    assert!(gone.is_empty(), "{name} of {release} had {gone:#?}");
+}
+
+#[test]
+fn reports_keep_their_fields_and_commands_their_exit_codes() {
+    let desk = Desk::new();
+    let check = |name: &str, code| {
+        let report = desk.run("run request-reply --format json", code);
+        for release in RELEASES {
+            assert_fields(&report, release, name);
+        }
+    };
+    check("stub.json", 1);
+    desk.edit("not Rust");
+    check("malformed.json", 3);
+    desk.edit(&stored(RELEASES[0], "submission.rs"));
+    check("broken.json", 1);
+    let solution = format!("solutions/why-distribute/{ID}/src/lib.rs");
+    // Unlike a solution, a reader's file lies beside its contract.
+    desk.edit(&show(RELEASES[0], &solution).replace("#[path", "// #[path"));
+    desk.run("run request-reply", 0);
+    desk.run("run no-such-exercise", 2);
+    desk.write("course.toml", "not TOML");
+    desk.run("list", 4);
+}
+
+#[test]
+fn a_kept_plan_shows_its_failure_again() {
+    let desk = Desk::new();
+    for release in RELEASES {
+        desk.edit(&stored(release, "submission.rs"));
+        let plan = stored(release, "plan.json");
+        let scenario = values(&plan)[0]["scenario"].as_str().unwrap().to_owned();
+        desk.write("kept.json", &plan);
+        let story = desk.run("replay request-reply --plan kept.json", 1);
+        assert!(story.contains("Broken"), "{story}");
+        desk.write("kept.json", &format!("\u{feff}{plan}"));
+        assert_eq!(desk.run("replay request-reply --plan kept.json", 1), story);
+
+        let saved = format!("target/faultline/{ID}-{scenario}.plan.json");
+        desk.write(&saved, &plan);
+        assert_eq!(desk.run("replay request-reply", 1), story);
+        let by_name = format!("replay request-reply --scenario {scenario}");
+        assert_eq!(desk.run(&by_name, 1), story);
+        fs::remove_file(desk.folder.join(saved)).unwrap();
+    }
+}
+
+#[test]
+fn a_rounded_plan_never_passes_in_silence() {
+    let desk = Desk::new();
+    desk.edit(&stored(RELEASES[0], "submission.rs"));
+    let original = values(&stored(RELEASES[0], "plan.json")).remove(0);
+    let replay = |plan: &Value, code| {
+        desk.write("kept.json", &plan.to_string());
+        desk.run("replay request-reply --plan kept.json", code)
+    };
+    // As JavaScript prints it.
+    let round =
+        |number: &mut Value| *number = values(&number.as_f64().unwrap().to_string()).remove(0);
+    let mut plan = original.clone();
+    for fault in plan["faults"].as_array_mut().unwrap() {
+        round(&mut fault["message"]["contents"]);
+    }
+    assert_ne!(plan, original);
+    assert!(replay(&plan, 1).contains("arrives twice"));
+    round(&mut plan["random"]);
+    assert!(replay(&plan, 4).contains("the numbers in this plan were rounded"));
+    plan["faults"] = Value::Array(Vec::new());
+    assert!(replay(&plan, 0).contains("`random` in this plan looks rounded"));
+}
+
+#[test]
+fn a_secret_word_gives_the_same_seeds() {
+    let desk = Desk::new();
+    desk.edit(&stored(GRADING_SINCE, "submission.rs"));
+    let story = |record: &str| Some(values(record).pop()?["verdict"]["detail"].take());
+    let then = story(&stored(GRADING_SINCE, "record.jsonl")).unwrap();
+    let record = desk.folder.join("record.jsonl");
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.env("FAULTLINE_RECORD", &record);
+    cargo.env("FAULTLINE_SECRET", "a-secret-word");
+    cargo.env("FAULTLINE_SEED", then["run"]["seed"].to_string());
+    let test = "test --package request-reply --test grade -- --exact a_call_is_carried_out_once";
+    let (_, printed) = desk.output(cargo, test);
+    let now = story(&fs::read_to_string(record).unwrap_or_default()).expect(&printed);
+    assert!(then["plan"]["random"].is_u64());
+    assert_eq!(now["plan"]["random"], then["plan"]["random"]);
+}
+
+#[test]
+fn class_results_merge_to_the_same_gradebook() {
+    let desk = Desk::new();
+    desk.write("secret", &stored(".", "secret"));
+    for release in RELEASES {
+        desk.write("part/grades.jsonl", &stored(release, "grades.jsonl"));
+        desk.run("grade merge part --course-secret secret", 0);
+        let written = |name: &str| text(desk.folder.join("grades").join(name));
+        for name in ["grades.jsonl", "grades.csv"] {
+            assert_eq!(written(name), stored(release, name), "{name} of {release}");
+        }
+        assert_fields(&written("gradescope/ada.json"), release, "gradescope.json");
+    }
+}
