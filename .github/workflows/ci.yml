@@ -33,7 +33,7 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
-      - run: cargo test --package simulator --package course
+      - run: cargo test --package formats --package simulator --package course
       - name: The first exercise is graded
         shell: bash
         # Its stub fails, with status 1. Any other status is a fault of the checker.
