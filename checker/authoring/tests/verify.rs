@@ -279,6 +279,20 @@ fn code_from_the_exercise_before_must_compile() {
 }
 
 #[test]
+fn a_deprecated_item_is_mentioned_but_fails_no_check() {
+    let course = Course::new();
+    let contract = "exercises/basics/doubling/src/api.rs";
+    course.replace(
+        contract,
+        "pub type Number",
+        "#[deprecated]\npub type Number",
+    );
+    let told = course.run(&["verify", "doubling"]);
+    assert!(told.starts_with("exit code 0\n"), "{told}");
+    assert!(told.contains("it uses deprecated items"), "{told}");
+}
+
+#[test]
 fn pages_that_readers_cannot_find_are_told() {
     let course = Course::new();
     course

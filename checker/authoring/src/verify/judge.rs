@@ -3,6 +3,7 @@
 use simulator::record::{Effort, READABLE_FAULTS, Story};
 
 use super::check::{Line, failed, line};
+use super::lint::is_deprecation;
 use super::runs::{Fresh, Observed};
 use super::stories;
 use crate::variants::{Built, Kind, Rejected, Variant, variant_of};
@@ -101,6 +102,7 @@ fn shortened(messages: &str) -> String {
 fn stub(warnings: &[String], observed: &Observed) -> Vec<String> {
     let warnings = warnings
         .iter()
+        .filter(|warning| !is_deprecation(warning))
         .map(|warning| format!("it compiles with a warning:\n{}", shortened(warning)));
     let implemented = observed
         .first

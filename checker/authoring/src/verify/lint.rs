@@ -121,12 +121,26 @@ pub fn check(
     linted: &BTreeMap<String, Vec<String>>,
 ) -> Result<Option<Line>> {
     let mut reasons = unformatted(course, exercise)?;
-    match linted.get(&exercise.id) {
-        Some(said) if said.is_empty() => {}
-        Some(said) => reasons.push(format!("clippy complains:\n{}", said.join("\n"))),
-        None if reasons.is_empty() => return Ok(None),
-        None => {}
+    let said = linted.get(&exercise.id);
+    if said.is_none() && reasons.is_empty() {
+        return Ok(None);
     }
-    let accepted = "rustfmt and clippy accept the code";
+    let said = said.into_iter().flatten().map(String::as_str);
+    let (deprecated, complaints): (Vec<&str>, Vec<&str>) = said.partition(|it| is_deprecation(it));
+    if !complaints.is_empty() {
+        reasons.push(format!("clippy complains:\n{}", complaints.join("\n")));
+    }
+    let mut accepted = "rustfmt and clippy accept the code".to_owned();
+    if !deprecated.is_empty() {
+        let package = format!("{}-solution", exercise.id);
+        accepted += &format!(
+            "; it uses deprecated items, and `cargo clippy -p {package} --tests` names their successors"
+        );
+    }
     Ok(Some(line("style", reasons, accepted)))
+}
+
+/// Whether a warning only names the successor of an item. An exercise that was sound with an earlier release stays sound.
+pub fn is_deprecation(warning: &str) -> bool {
+    warning.starts_with("warning: use of deprecated")
 }
