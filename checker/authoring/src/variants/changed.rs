@@ -13,7 +13,7 @@ use course::model::{Course, Exercise};
 use course::quiz;
 
 /// The beginnings of paths that no verdict of an exercise depends on. Any other path that belongs to no exercise affects all.
-const HARMLESS: [&str; 17] = [
+const HARMLESS: [&str; 18] = [
     ".",
     "LICENSE",
     "book/",
@@ -30,6 +30,7 @@ const HARMLESS: [&str; 17] = [
     "checker/simulator/tests/",
     "checker/tests/",
     "docs/",
+    "releases.toml",
     "rust-analyzer.toml",
 ];
 
