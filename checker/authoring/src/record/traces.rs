@@ -126,10 +126,7 @@ impl Recorder<'_> {
         let mut programs = self.programs.iter();
         let program =
             programs.find(|it| it.variant.exercise.id == *exercise && it.variant.name() == name);
-        let found = program.and_then(|program| {
-            let mut scenarios = program.variant.exercise.scenarios.iter();
-            Some((*program, scenarios.find(|it| it.test == *scenario)?))
-        });
+        let found = program.and_then(|it| Some((*it, it.variant.exercise.scenario(scenario)?)));
         // The reference was valid a moment ago.
         found.ok_or_else(|| {
             Error::Usage(

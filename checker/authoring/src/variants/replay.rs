@@ -53,8 +53,7 @@ fn hits(trace: &Trace) -> [usize; 4] {
 
 /// `None` if the plan's scenario no longer exists.
 fn replay(program: &Program, plan: &Plan) -> Result<Option<(Outcome, Option<Trace>)>> {
-    let mut scenarios = program.variant.exercise.scenarios.iter();
-    let scenario = scenarios.find(|scenario| scenario.test == plan.scenario);
+    let scenario = program.variant.exercise.scenario(&plan.scenario);
     let run = |scenario| traced(program, scenario, None, Some(plan));
     scenario.map(run).transpose()
 }
