@@ -21,7 +21,7 @@ pub enum AuthoringCommand {
         #[command(subcommand)]
         command: WrongCommand,
     },
-    /// For authors: record the runs for the book, quizzes, hunts and hints
+    /// For authors: record the runs for pages, quizzes, hunts and hints
     Record(RecordArgs),
     /// For authors: generate the schemas that let editors complete manifest keys
     Schema(SchemaArgs),
