@@ -6,6 +6,7 @@ use super::experiment::{Cause, Failure, Watch};
 use super::inquiry::Inquiry;
 use super::shrink::{Goal, shrink};
 use super::tell::{Finding, tell};
+use crate::basics::salt::Salt;
 use crate::record::{Run, Verdict};
 use crate::world::Kinds;
 
@@ -51,6 +52,10 @@ impl Inquiry<'_> {
                 if over_messages && self.effort.messages == 0 {
                     let text = "the nodes sent no messages, so no fault could affect one";
                     return self.tell_plain(idleness(text.to_owned()));
+                }
+                if matches!(self.salt, Salt::Secret(_)) {
+                    // The usual seeds judge the suite. If a secret's seeds miss a rare fault, that is only chance.
+                    continue;
                 }
                 return Verdict::SuiteFault(format!(
                     "`{}` declares {name}, but it happened in none of {} runs; remove the declaration, or make sure that it happens",

@@ -2,6 +2,8 @@
 
 use super::nodes::{Bug, Copier, PRIMARY, Request, Response};
 use super::{broken, replay, verdict, verdict_of_seeds};
+use crate::basics::salt::Salt;
+use crate::examine::{Order, Which, examine};
 use crate::record::{Run, Verdict};
 use crate::suite::run::Ready;
 use crate::trace::TraceEventKind;
@@ -191,6 +193,17 @@ fn a_fault_that_never_happens_is_the_suites_fault() {
         Verdict::SuiteFault(text) => assert!(text.contains("declares pauses"), "{text}"),
         other => panic!("it was {other}"),
     }
+}
+
+#[test]
+fn a_secret_whose_seeds_miss_a_fault_costs_no_verdict() {
+    let order = Order {
+        which: Which::All { seeds: None },
+        salt: Salt::secret("unlucky"),
+        is_untrusted: false,
+    };
+    let (verdict, _) = examine(&declares_what_never_happens(), &order, &mut |_| {}, None);
+    assert_eq!(verdict, Verdict::Passed);
 }
 
 #[test]
