@@ -57,6 +57,16 @@ async function opened(path, { theme = "light", width = 1280, ...options } = {}) 
   return { page, complaints, close: () => context.close() };
 }
 
+// These pages without JavaScript, one after the other in the same tab, because a new one needs new processes.
+async function* browsed(paths) {
+  const { page, close } = await opened(paths[0], { javaScriptEnabled: false });
+  for (const path of paths) {
+    await page.goto(`${site}/${path}`, { timeout: 300_000 });
+    yield [path, page];
+  }
+  await close();
+}
+
 const unfold = (page) => page.locator("details.spoiler, details.debrief").evaluateAll((all) => all.forEach((fold) => (fold.open = true)));
 
 // The first page on which there is such a thing.
@@ -97,12 +107,10 @@ for (const path of PAGES)
 
 test("every link leads to a page and to a place on it", async () => {
   const places = new Map(), links = [];
-  for (const path of [...PAGES, "print.html"]) {
-    const { page, close } = await opened(path, { javaScriptEnabled: false });
+  for await (const [path, page] of browsed([...PAGES, "print.html"])) {
     places.set(path, new Set(await ids(page)));
     const found = await page.locator("main a[href]").evaluateAll((all) => all.map((link) => link.href));
     links.push(...found.filter((link) => link.startsWith(site)).map((link) => [path, decodeURIComponent(link.slice(site.length + 1))]));
-    await close();
   }
   const dead = links.filter(([, link]) => {
     const [path, place] = link.split("#");
@@ -331,11 +339,7 @@ test("search finds a word", async () => {
 
 test("the page that is printed has every chapter", async () => {
   const titles = [];
-  for (const path of PAGES) {
-    const { page, close } = await opened(path, { javaScriptEnabled: false });
-    titles.push(await page.locator("main h1").innerText());
-    await close();
-  }
+  for await (const [, page] of browsed(PAGES)) titles.push(await page.locator("main h1").innerText());
   const { page, complaints, close } = await opened("print.html");
   await page.emulateMedia({ media: "print" });
   const printed = await page.locator("main h1").allInnerTexts();
