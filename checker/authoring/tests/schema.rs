@@ -100,6 +100,7 @@ fn samples() -> [Sample; 3] {
         .replace(
             "prompt.answerIndex = 1",
             "prompt.answerIndex = 1\nprompt.sortAnswers = false\npromptExplanation = true\n\
+             formerly = [\"d0d68ded302efaf1\"]\n\
              trace = \"doubling/small_numbers wrong=adds\"",
         )
         .replace(
@@ -123,6 +124,7 @@ fn samples() -> [Sample; 3] {
             schema: "exercise.json",
             text: read("checker/authoring/templates/node/exercise/exercise.toml")
                 .replace("kind =", "continues = \"counter\"\nkind =")
+                .replacen("\ntest =", "\nformerly = [\"an_old_name\"]\ntest =", 1)
                 + "\n[[mistake]]\nid = \"counts-twice\"\nhint = \"Who has answered?\"\n",
             accepts: |source| exercise::parse(source).is_ok(),
             bound: &[],
