@@ -21,29 +21,74 @@ pub fn type_name<T: ?Sized>() -> &'static str {
 /// Returns the `Debug` text of a value with less punctuation. If the value has the type `wrapper`, its name is left
 /// out: `Message { term: 2, content: Vote }` becomes `Vote term=2`.
 pub fn compact(debug: &str, wrapper: &str) -> String {
-    let mut rest = debug;
-    let value = Value::parse(&mut rest);
-    if !rest.trim().is_empty() {
-        // This is a custom `Debug` format.
-        return debug.to_owned();
-    }
-    value.phrase(wrapper)
+    Value::of(debug).phrase(wrapper)
 }
 
 /// A parsed value.
-#[derive(Default)]
-struct Value<'a> {
+#[derive(Clone, Debug, Default, Eq)]
+pub struct Value<'a> {
+    /// All of its text.
+    pub text: &'a str,
     /// The text before the bracket, or all of a plain value.
-    name: &'a str,
-    bracket: Option<char>,
+    pub name: &'a str,
+    /// The opening bracket.
+    pub bracket: Option<char>,
     /// The parts inside the bracket, with field names or map keys.
-    parts: Vec<(Option<Value<'a>>, Value<'a>)>,
+    pub parts: Vec<(Option<Value<'a>>, Value<'a>)>,
 }
 
+impl PartialEq for Value<'_> {
+    fn eq(&self, other: &Self) -> bool {
+        self.text == other.text
+    }
+}
+
+/// Values that are nested more deeply stay as they are, so that no text overflows the stack.
+const DEEPEST: usize = 64;
+
 impl<'a> Value<'a> {
-    /// Parses the next value and removes it from the text.
-    fn parse(text: &mut &'a str) -> Value<'a> {
-        *text = text.trim_start();
+    /// Parses a `Debug` text. A text in a custom format is one plain value.
+    pub fn of(debug: &'a str) -> Value<'a> {
+        Value::down_to(debug, DEEPEST)
+    }
+
+    /// Like [`Value::of`], but the parts have only their text. The states of a long run have megabytes, and differ in little.
+    pub fn shallow(debug: &'a str) -> Value<'a> {
+        Value::down_to(debug, 1)
+    }
+
+    fn down_to(debug: &'a str, depth: usize) -> Value<'a> {
+        let mut rest = debug;
+        let value = Value::parse(&mut rest, depth);
+        match rest.trim().is_empty() {
+            true => value,
+            false => Value::plain(debug),
+        }
+    }
+
+    fn plain(text: &'a str) -> Value<'a> {
+        Value {
+            text,
+            name: text,
+            ..Value::default()
+        }
+    }
+
+    /// Parses this many levels of the next value, and removes it from the text.
+    fn parse(text: &mut &'a str, depth: usize) -> Value<'a> {
+        let start = text.trim_start();
+        if depth == 0 {
+            let (own, rest) = start.split_at(length(start.as_bytes()));
+            *text = rest;
+            return Value::plain(own.trim_end());
+        }
+        *text = start;
+        let mut value = Value::parse_parts(text, depth);
+        value.text = start[..start.len() - text.len()].trim_end();
+        value
+    }
+
+    fn parse_parts(text: &mut &'a str, depth: usize) -> Value<'a> {
         if let Some(quoted) = text.strip_prefix('"') {
             let mut is_escaped = false;
             let end = quoted.find(|letter| {
@@ -59,7 +104,8 @@ impl<'a> Value<'a> {
                 ..Value::default()
             };
         }
-        let end = text.find(['(', '[', '{', ')', ']', '}', ',', ':']);
+        let is_sign = |byte| matches!(byte, b'(' | b'[' | b'{' | b')' | b']' | b'}' | b',' | b':');
+        let end = text.bytes().position(is_sign);
         let (name, rest) = text.split_at(end.unwrap_or(text.len()));
         let mut value = Value {
             name: name.trim_end(),
@@ -81,10 +127,10 @@ impl<'a> Value<'a> {
                 return value;
             }
             let before = text.len();
-            let mut part = (None, Value::parse(text));
+            let mut part = (None, Value::parse(text, depth - 1));
             if let Some(rest) = text.strip_prefix(':') {
                 *text = rest;
-                part = (Some(part.1), Value::parse(text));
+                part = (Some(part.1), Value::parse(text, depth - 1));
             }
             value.parts.push(part);
             *text = text.trim_start();
@@ -135,7 +181,7 @@ impl<'a> Value<'a> {
     }
 
     /// Returns the text of a value inside another one, in a field of this name: `[1, 2]`, `(3, n1)`.
-    fn term(&self, field: &str) -> String {
+    pub fn term(&self, field: &str) -> String {
         let Some(bracket) = self.bracket else {
             return self.name.to_owned();
         };
@@ -155,6 +201,24 @@ impl<'a> Value<'a> {
             (name, _) => format!("{name}({parts})"),
         }
     }
+}
+
+/// Returns the number of bytes of the value that a text begins with.
+fn length(text: &[u8]) -> usize {
+    let (mut at, mut depth, mut is_quoted) = (0, 0, false);
+    while at < text.len() {
+        match text[at] {
+            b'\\' if is_quoted => at += 1,
+            b'"' => is_quoted = !is_quoted,
+            _ if is_quoted => {}
+            b'(' | b'[' | b'{' => depth += 1,
+            b')' | b']' | b'}' | b',' | b':' if depth == 0 => break,
+            b')' | b']' | b'}' => depth -= 1,
+            _ => {}
+        }
+        at += 1;
+    }
+    at.min(text.len())
 }
 
 /// Makes a label fit into `room` characters. It is cut off only if it is still too long after [`condense`].
@@ -211,7 +275,7 @@ fn is_in_name(letter: char) -> bool {
 
 /// Returns the text of each field of a struct, from its `Debug` text.
 pub(crate) fn fields(mut debug: &str) -> Vec<String> {
-    let parts = Value::parse(&mut debug).parts;
+    let parts = Value::parse(&mut debug, DEEPEST).parts;
     parts.iter().map(|(_, value)| value.term("")).collect()
 }
 
@@ -297,6 +361,11 @@ mod tests {
             "Append (1, 2) [Put(x, 1)]"
         );
         assert_eq!(fit("Stored(1, 2)", 10), "Stored(1,…");
+    }
+
+    #[test]
+    fn no_text_is_nested_too_deeply() {
+        assert!(label(&"[".repeat(1_000_000)).starts_with("[[["));
     }
 
     #[test]

@@ -51,8 +51,21 @@ pub const JOURNAL_VARIABLE: &str = "FAULTLINE_JOURNAL";
 pub const UNSHRUNK_VARIABLE: &str = "FAULTLINE_UNSHRUNK";
 /// If set, an exploration may visit several times as many states as its scope allows.
 pub const THOROUGH_VARIABLE: &str = "FAULTLINE_THOROUGH";
+/// If set, the suite writes [`MARK`]s to both its outputs, which show what the run of its story printed.
+pub const MARKS_VARIABLE: &str = "FAULTLINE_MARKS";
+/// Begins a mark, which ends with its line. What follows is `begin`; then, for each callback, the index of its event, and
+/// `-` when it returns; then `end` and the [`signature`] of the run. A suite can mark several runs.
+pub const MARK: &str = "\u{1e}faultline ";
 /// Sets how many bytes the suite may have allocated at any one time.
 pub const MEMORY_VARIABLE: &str = "FAULTLINE_MEMORY";
+
+/// Tells a marked run from the others of its suite.
+pub fn signature(trace: Option<&Trace>) -> String {
+    trace.map_or_else(String::new, |trace| {
+        let (events, messages) = (trace.events.len(), trace.messages.len());
+        format!("{events} {messages} {}", trace.end.as_micros())
+    })
+}
 
 /// One line of the record file.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

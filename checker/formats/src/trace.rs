@@ -61,6 +61,35 @@ pub struct TraceEvent {
     pub what: TraceEventKind,
     /// The `Debug` text of the node's state after the event, or `None` if it did not change.
     pub state: Option<String>,
+    /// The timers that the callback set or canceled, in order. Only the event that begins a callback has any.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub timers: Vec<TraceTimer>,
+    /// What the trace of a long run leaves out here.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub gap: Option<Gap>,
+}
+
+/// A timer that a callback set or canceled.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "kebab-case")]
+pub struct TraceTimer {
+    /// The `Debug` text of the timer.
+    pub timer: String,
+    /// How long it runs, in microseconds, or `None` if it was canceled.
+    pub after: Option<u64>,
+}
+
+/// A long run keeps its beginning, what follows its faults, and its end. This marks where the rest is missing.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, tag = "kind", rename_all = "kebab-case")]
+pub enum Gap {
+    /// Callbacks of this node are missing before the event.
+    Before {
+        /// The `Debug` text of the state that they left.
+        state: String,
+    },
+    /// So are the changes that this callback made.
+    Around,
 }
 
 /// The kinds of [`TraceEvent`].

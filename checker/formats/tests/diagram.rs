@@ -17,6 +17,8 @@ fn event(time: u64, node: Option<usize>, what: What) -> TraceEvent {
         node,
         what,
         state: None,
+        timers: Vec::new(),
+        gap: None,
     }
 }
 

@@ -69,6 +69,8 @@ fn event(time: u64, node: Option<usize>, what: Happens) -> TraceEvent {
         node,
         what,
         state: None,
+        timers: Vec::new(),
+        gap: None,
     }
 }
 

@@ -37,6 +37,29 @@ pub fn listed_calls(trace: &Trace) -> BTreeSet<usize> {
     listed
 }
 
+/// What the text of a broken promise refers to.
+pub struct Cited {
+    /// The nodes that it names, beginning with those in the part that says what happened.
+    pub nodes: Vec<usize>,
+    /// The calls that it lists.
+    pub calls: BTreeSet<usize>,
+    /// The call that it marks as wrong.
+    pub wrong: Option<usize>,
+}
+
+/// Returns what the text of the broken promise refers to.
+pub fn cited(trace: &Trace) -> Cited {
+    let wrong = match wrong_answer(trace) {
+        Wrong::Marked(event) => Some(event),
+        Wrong::Guessed(_) | Wrong::Unknown => None,
+    };
+    Cited {
+        nodes: named_nodes(trace),
+        calls: named_calls(trace, wrong),
+        wrong: wrong.and_then(|event| answered_call(trace, event)),
+    }
+}
+
 /// The event with the wrong answer, as far as it is known.
 #[derive(Clone, Copy)]
 pub(super) enum Wrong {

@@ -29,7 +29,7 @@ pub use crate::label::condense;
 use crate::label::{fit, shorten};
 use crate::trace::{Fate, Trace, TraceEventKind, TraceMessage};
 #[doc(hidden)]
-pub use blame::listed_calls;
+pub use blame::{Cited, cited, listed_calls};
 use moments::{Moment, What, choose, has_ended, moments};
 
 /// The maximum width of a diagram, in columns. A report indents it by four and stays within 80.

@@ -2,6 +2,7 @@
 
 pub(crate) mod cut;
 pub(crate) mod fingerprint;
+pub(crate) mod marks;
 pub(crate) mod memory;
 pub(crate) mod panics;
 pub(crate) mod pulse;

@@ -140,6 +140,8 @@ pub(crate) enum FaultChoice {
 #[derive(Clone, Default)]
 pub(crate) struct Watch {
     pub trace: bool,
+    /// After how many events the trace of a long run goes on.
+    pub traced_from: Option<u64>,
     /// Whether to list every fault of a message. A trace always does.
     pub faults: bool,
     pub eventful: bool,

@@ -9,9 +9,12 @@ use super::repeat::{planned, scripted, seeded};
 use super::search::search;
 use super::shrink::{Goal, shrink};
 use super::tell::{Finding, tell};
+use crate::basics::marks;
 use crate::basics::salt::Salt;
 use crate::plan::Plan;
-use crate::record::{Effort, Explored, Extent, Line, Place, READABLE_FAULTS, Run, Verdict};
+use crate::record::{
+    Effort, Explored, Extent, Line, Place, READABLE_FAULTS, Run, Verdict, signature,
+};
 use crate::world::{Eventful, Journal, Kinds};
 
 /// The request of whoever runs the suite.
@@ -49,6 +52,9 @@ const PATIENCE: usize = 16;
 /// The search for a story with fewer faults ends after this many other failing runs, or this many events.
 const OTHER_FAILURES: usize = 3;
 const OTHER_EVENTS: u64 = 3_000_000;
+
+/// The story of a long run keeps this many events of its end.
+const LAST_EVENTS: u64 = 1_000;
 
 /// An examination in progress. It counts its runs and reports on them.
 pub(crate) struct Inquiry<'a> {
@@ -363,16 +369,28 @@ impl Inquiry<'_> {
         best
     }
 
+    /// Makes the run that a story tells. Where a long run ends is known only afterward, so it is made twice.
+    pub(super) fn traced(&mut self, input: &Input, run: Run) -> Outcome {
+        let most = self.experiment.settings().limits.traced_events;
+        let mut traced = |traced_from| {
+            let watch = Watch {
+                trace: self.shrinks,
+                traced_from,
+                ..Watch::default()
+            };
+            let sign = |outcome: &Outcome| signature(outcome.trace.as_ref());
+            marks::around(|| self.run(input, run, watch), sign)
+        };
+        let first = traced(None);
+        match first.trace.iter().any(|trace| trace.events.len() >= most) {
+            true => traced(Some(first.events.saturating_sub(LAST_EVENTS))),
+            false => first,
+        }
+    }
+
     /// Repeats the shrunk run, this time with a trace.
     fn tell(&mut self, found: Found) -> Verdict {
-        let traced = self.run(
-            &found.input,
-            found.run,
-            Watch {
-                trace: self.shrinks,
-                ..Watch::default()
-            },
-        );
+        let traced = self.traced(&found.input, found.run);
         match &traced.failure {
             Some(failure) if failure.cause == found.failure.cause => {}
             _ => return determinism::explain(self, found.run, &found.input),

@@ -8,8 +8,10 @@ use super::budget::Budget;
 use super::experiment::{Cause, FaultChoice, Input, Operation, Outcome, Watch};
 use super::inquiry::Inquiry;
 use crate::Time;
-use crate::plan::Fault;
+use crate::plan::{Fault, MessageKey};
 use crate::record::Run;
+use crate::trace::Fate;
+use crate::world::Kinds;
 
 /// The maximum number of runs for shrinking.
 const BUDGET: u64 = 4_000;
@@ -23,6 +25,9 @@ const FEW: usize = 2;
 const TIMES: [u64; 18] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 12, 15, 20, 25, 30, 40, 60];
 /// Later than anything that matters in a small run, in microseconds.
 const MUCH_LATER: u64 = 160_000;
+
+/// How many of the messages that partitions stop are tried in their place.
+const STOPPED: usize = 8;
 
 /// What every smaller run must still do.
 pub(crate) enum Goal {
@@ -88,7 +93,7 @@ pub(crate) fn shrink(inquiry: &mut Inquiry<'_>, run: Run, input: Input, goal: Go
     best = shrinker.rounded(best);
     best = shrinker.fewer_faults(best);
     best = shrinker.fewer_operations(best);
-    best.input()
+    shrinker.plainer(best).input()
 }
 
 #[derive(Clone)]
@@ -226,6 +231,37 @@ impl Shrinker<'_, '_> {
             }
         }
         best
+    }
+
+    /// Replaces each partition with the loss of one message that it stops, if the scenario loses messages.
+    fn plainer(&mut self, mut best: Candidate) -> Candidate {
+        let declared = self.inquiry.experiment.settings().faults.declared();
+        for index in 0..best.faults.len() {
+            let is_partition = matches!(best.faults[index], Fault::Partition { .. });
+            if !is_partition || !declared.has(Kinds::LOSS) || self.is_spent() {
+                continue;
+            }
+            let plainer = self.stopped(&best).into_iter().find_map(|message| {
+                let mut candidate = best.clone();
+                candidate.faults[index] = Fault::Lose { message };
+                self.reaches(&candidate).then_some(candidate)
+            });
+            best = plainer.unwrap_or(best);
+        }
+        best
+    }
+
+    /// Returns the first messages that the partitions of a run stop.
+    fn stopped(&mut self, candidate: &Candidate) -> Vec<MessageKey> {
+        let watch = Watch {
+            trace: true,
+            ..Watch::default()
+        };
+        let outcome = self.inquiry.run(&candidate.input(), self.run, watch);
+        let messages = outcome.trace.map_or_else(Vec::new, |trace| trace.messages);
+        let keys = outcome.keys.into_iter();
+        let cut = keys.filter(|(_, index)| matches!(messages[*index as usize].fate, Fate::Cut(_)));
+        cut.map(|(key, _)| key).take(STOPPED).collect()
     }
 
     /// Moves operations to whole milliseconds.

@@ -2,7 +2,7 @@
 
 use super::budget::Excess;
 use super::determinism;
-use super::experiment::{Cause, Failure, Watch};
+use super::experiment::{Cause, Failure};
 use super::inquiry::Inquiry;
 use super::shrink::{Goal, shrink};
 use super::tell::{Finding, tell};
@@ -92,14 +92,7 @@ impl Inquiry<'_> {
             true => shrink(self, run, input, Goal::Excess(budget)),
             false => input,
         };
-        let traced = self.run(
-            &input,
-            run,
-            Watch {
-                trace: self.shrinks,
-                ..Watch::default()
-            },
-        );
+        let traced = self.traced(&input, run);
         if !budget.is_shown_by(&traced) {
             return determinism::explain(self, run, &input);
         }
@@ -120,14 +113,7 @@ impl Inquiry<'_> {
         if self.experiment.settings().is_script() {
             input.operations.clear();
         }
-        let traced = self.run(
-            &input,
-            run,
-            Watch {
-                trace: self.shrinks,
-                ..Watch::default()
-            },
-        );
+        let traced = self.traced(&input, run);
         let settings = self.experiment.settings();
         Verdict::Broken(tell(Finding {
             settings,

@@ -15,11 +15,11 @@ pub(crate) use reporter::Reporter;
 
 use self::orders::{Orders, order};
 use self::reporter::Record;
-use crate::basics::{cut, memory, pulse};
+use crate::basics::{cut, marks, memory, pulse};
 use crate::examine::{Experiment, Order, examine, trace};
 use crate::record::{
-    Effort, JOURNAL_VARIABLE, Line, MEMORY_VARIABLE, RECORD_FORMAT, TOKEN_VARIABLE, TRACE_VARIABLE,
-    Verdict,
+    Effort, JOURNAL_VARIABLE, Line, MARK, MARKS_VARIABLE, MEMORY_VARIABLE, RECORD_FORMAT,
+    TOKEN_VARIABLE, TRACE_VARIABLE, Verdict,
 };
 use crate::trace::Trace;
 
@@ -65,6 +65,12 @@ pub(crate) fn report(
         Ok(order) => {
             let alive = record.clone();
             pulse::listen(move || alive.write(&Line::Running));
+            if orders.get(MARKS_VARIABLE).is_some() {
+                marks::listen(|word| {
+                    println!("{MARK}{word}");
+                    eprintln!("{MARK}{word}");
+                });
+            }
             let reporter = Reporter {
                 record: record.clone(),
                 journal_after: orders.number(JOURNAL_VARIABLE),

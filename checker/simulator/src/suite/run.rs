@@ -14,7 +14,7 @@ use crate::examine::{
 };
 use crate::node::payload::Payload;
 use crate::node::store::{Store, Typed};
-use crate::world::{Copying, Eventful, Make, Setup, Treatments, Weather, World};
+use crate::world::{Copying, Eventful, Limits, Make, Setup, Treatments, Weather, World};
 use crate::{Node, Scope, Simulation, Time, Workload, secs};
 
 /// How long after the last operation a fault can still begin, in microseconds.
@@ -272,7 +272,10 @@ pub(crate) fn world(
         random: input.random,
         weather,
         timed,
-        limits: settings.limits,
+        limits: Limits {
+            traced_from: watch.traced_from.unwrap_or(u64::MAX),
+            ..settings.limits
+        },
         trace: watch.trace,
         list_faults: watch.faults || watch.trace,
         eventful: watch.eventful,

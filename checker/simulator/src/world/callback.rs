@@ -6,7 +6,7 @@ use super::eventful::SyncPoint;
 use super::queue::{Event, Line, Running};
 use super::{Announcement, World};
 use crate::NodeId;
-use crate::basics::cut;
+use crate::basics::{cut, marks};
 use crate::node::context::{Action, Own};
 use crate::node::disk::{DiskAction, DiskEvent, Left};
 use crate::node::store::{Handle, Store};
@@ -112,22 +112,44 @@ impl World {
                 self.record_state(node);
             }
             if let Some(&action) = actions.get(done) {
+                self.record_timer(node, action);
                 self.act(node, action);
             }
         }
+        if self.recorder.as_ref().is_some_and(|it| it.is_marked(node)) {
+            marks::mark(&"-");
+        }
+    }
+
+    /// Returns whether the state and the timers of a node are recorded.
+    fn is_followed(&self, node: NodeId) -> bool {
+        // A snapshot has only those of its own moment.
+        #[cfg(feature = "play")]
+        if self.moment.is_some() {
+            return false;
+        }
+        self.recorder.as_ref().is_some_and(|it| it.follows(node))
     }
 
     fn record_state(&mut self, node: NodeId) {
-        // A snapshot has only the states of its own moment.
-        #[cfg(feature = "play")]
-        if self.moment.is_some() {
-            return;
-        }
-        if let Some(recorder) = &mut self.recorder
-            && recorder.takes_states()
+        if self.is_followed(node)
+            && let Some(recorder) = &mut self.recorder
             && let Some(actor) = &self.slots[node.index()].actor
         {
             recorder.state(node, actor.debug());
+        }
+    }
+
+    fn record_timer(&mut self, node: NodeId, action: Action) {
+        let (timer, after) = match action {
+            Action::SetTimer { after, timer } => (timer, Some(after)),
+            Action::CancelTimer { timer } => (timer, None),
+            _ => return,
+        };
+        if self.is_followed(node)
+            && let Some(recorder) = &mut self.recorder
+        {
+            recorder.timer(node, self.store.show_timer(timer), after);
         }
     }
 

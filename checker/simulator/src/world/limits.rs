@@ -14,6 +14,8 @@ pub(crate) struct Limits {
     pub actions: u32,
     /// The maximum number of events in a trace before it is cut off.
     pub traced_events: usize,
+    /// The trace goes on after this many events of the run.
+    pub traced_from: u64,
 }
 
 impl Default for Limits {
@@ -22,6 +24,7 @@ impl Default for Limits {
             events: 50_000,
             actions: 5_000,
             traced_events: 2_000,
+            traced_from: u64::MAX,
         }
     }
 }

@@ -377,6 +377,8 @@ impl World {
                     message: traced as usize,
                 },
             );
+        } else if let Some(recorder) = &mut self.recorder {
+            recorder.miss(to);
         }
         self.imprint(1, to, contents);
         if self.journal.is_some() {
@@ -519,7 +521,7 @@ impl World {
         treatment: Treatment,
     ) -> u32 {
         match &mut self.recorder {
-            Some(recorder) if recorder.takes_message(treatment != Treatment::default()) => {
+            Some(recorder) if recorder.takes_message(from, treatment != Treatment::default()) => {
                 let contents = self.store.show_message(message);
                 let label = self.store.label_message(message);
                 recorder.message(from, to, Time::from_micros(self.now), contents, label) as u32
@@ -529,9 +531,9 @@ impl World {
     }
 
     fn boot(&mut self, node: NodeId, what: TraceEventKind) {
+        self.note(Some(node), what);
         let actor = (self.make)(node);
         self.slots[node.index()].actor = Some(actor);
-        self.note(Some(node), what);
         self.imprint(4, node, 0);
         self.announce(node, Callback::Start, "");
         self.enter(node, Callback::Start, |actor, own, store| {
@@ -541,9 +543,15 @@ impl World {
 
     fn note(&mut self, node: Option<NodeId>, what: TraceEventKind) {
         let at = Time::from_micros(self.now);
-        if let Some(recorder) = &mut self.recorder {
-            recorder.event(at, node, what);
+        let Some(recorder) = &mut self.recorder else {
+            return;
+        };
+        if self.events >= self.limits.traced_from {
+            recorder.near_the_end(self.limits.traced_events);
         }
+        let actor = node.and_then(|node| self.slots[node.index()].actor.as_ref());
+        let state = || actor.map(|actor| actor.debug()).unwrap_or_default();
+        recorder.event(at, node, what, state);
     }
 
     fn set_fate(&mut self, traced: u32, fate: Fate) {

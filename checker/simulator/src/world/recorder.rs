@@ -1,122 +1,208 @@
 //! Records what happens, if a trace is wanted.
 
+use crate::basics::{cut, marks};
 use crate::node::payload::Payload;
 use crate::trace::{
-    Fate, TRACE_FORMAT, Trace, TraceCall, TraceEvent, TraceEventKind, TraceMessage, TraceSpan,
-    TraceSpanKind,
+    Fate, Gap, TRACE_FORMAT, Trace, TraceCall, TraceEvent, TraceEventKind, TraceMessage, TraceSpan,
+    TraceSpanKind, TraceTimer,
 };
 use crate::{NodeId, Time};
 use formats::label::LONGEST;
 
-/// The number of messages after which a trace takes only those that a fault hits. A long run can have millions.
+/// The number of messages after which a trace takes only those that a fault hits, and those of recorded callbacks. A long
+/// run can have millions.
 const MESSAGES: usize = 10_000;
+/// After the beginning of a long run, this many events are recorded when a fault begins or ends, this many times.
+const WINDOW: usize = 250;
+const WINDOWS: usize = 12;
+/// The bytes of states and messages after the beginning. Both can grow for as long as a run lasts.
+const BYTES: usize = 8 << 20;
+/// The maximum number of timers of one callback.
+const TIMERS: usize = 16;
 
 /// A trace under construction.
 pub(crate) struct Recorder {
     trace: Trace,
-    /// The last known state of each node, so that a state is recorded only when it changes.
-    states: Vec<String>,
-    /// The last event that each node handled, as an index into the events.
-    handled: Vec<Option<usize>>,
+    nodes: Vec<Followed>,
     /// Spans that have not ended yet.
     open: Vec<TraceSpan>,
-    /// How many more events to record, so that a message storm does not fill the memory.
+    /// How many more events to record in a row, so that a message storm does not fill the memory.
     events_left: usize,
+    windows_left: usize,
+    /// `None` until something has been left out.
+    bytes_left: Option<usize>,
+    /// Whether the end of the run is near, where every callback is recorded.
+    is_ending: bool,
     /// The event that a node is handling, if there was no room for it. It is added if it leads to an answer or a failure.
     skipped: Option<TraceEvent>,
 }
 
+/// What is known about a node.
+#[derive(Clone, Default)]
+struct Followed {
+    /// Its last known state, so that a state is recorded only when it changes.
+    state: String,
+    /// The last event that it handled, as an index into the events.
+    handled: Option<usize>,
+    /// Whether the effects of its last callback are left out.
+    is_lost: bool,
+}
+
 impl Recorder {
     pub fn new(nodes: Vec<String>, events: usize) -> Recorder {
-        let states = vec![String::new(); nodes.len()];
-        let handled = vec![None; nodes.len()];
-        let trace = Trace {
-            format: TRACE_FORMAT,
-            nodes,
-            events: Vec::new(),
-            messages: Vec::new(),
-            calls: Vec::new(),
-            spans: Vec::new(),
-            violation: None,
-            end: Time::ZERO,
-        };
         Recorder {
-            trace,
-            states,
-            handled,
+            nodes: vec![Followed::default(); nodes.len()],
+            trace: Trace {
+                format: TRACE_FORMAT,
+                nodes,
+                events: Vec::new(),
+                messages: Vec::new(),
+                calls: Vec::new(),
+                spans: Vec::new(),
+                violation: None,
+                end: Time::ZERO,
+            },
             open: Vec::new(),
             events_left: events,
+            windows_left: WINDOWS,
+            bytes_left: None,
+            is_ending: false,
             skipped: None,
         }
     }
 
-    pub fn event(&mut self, at: Time, node: Option<NodeId>, what: TraceEventKind) {
+    /// Records every callback from now on.
+    pub fn near_the_end(&mut self, events: usize) {
+        if !self.is_ending {
+            self.is_ending = true;
+            self.events_left = self.events_left.max(events);
+            self.bytes_left = self.bytes_left.map(|_| BYTES);
+        }
+    }
+
+    fn has_room(&self) -> bool {
+        (self.events_left > 0 || self.is_ending) && self.bytes_left != Some(0)
+    }
+
+    /// Makes room for the response to a fault.
+    fn open_window(&mut self) {
+        if self.events_left < WINDOW / 2 && self.windows_left > 0 {
+            self.windows_left -= 1;
+            self.events_left = WINDOW;
+        }
+    }
+
+    /// Returns as much of a text as there is room for.
+    fn spend(&mut self, text: String) -> String {
+        let Some(left) = &mut self.bytes_left else {
+            return text;
+        };
+        *left = left.saturating_sub(text.len());
+        cut::text(&text)
+    }
+
+    /// Records an event if there is room for it. `state` returns the present state of its node.
+    pub fn event(
+        &mut self,
+        at: Time,
+        node: Option<NodeId>,
+        what: TraceEventKind,
+        state: impl FnOnce() -> String,
+    ) {
+        use TraceEventKind::*;
+        let is_late =
+            matches!(what, Deliver { message } if self.trace.messages[message].delayed.is_some());
+        if is_late || matches!(what, Heal) {
+            self.open_window();
+        }
+        // Events that stories mention are always recorded, however long the run was.
+        let is_outcome = matches!(what, Reply { .. } | Violation { .. });
+        let is_landmark = is_late || matches!(what, Crash { .. } | Restart | Request { .. } | Heal);
         let handles = matches!(
             what,
-            TraceEventKind::Start
-                | TraceEventKind::Restart
-                | TraceEventKind::Request { .. }
-                | TraceEventKind::Deliver { .. }
-                | TraceEventKind::Timer { .. }
+            Start | Restart | Request { .. } | Deliver { .. } | Timer { .. }
         );
-        // Events that stories mention are always recorded, however long the run was.
-        let is_outcome = matches!(
-            what,
-            TraceEventKind::Reply { .. } | TraceEventKind::Violation { .. }
-        );
-        let is_landmark = match what {
-            TraceEventKind::Crash { .. }
-            | TraceEventKind::Restart
-            | TraceEventKind::Request { .. }
-            | TraceEventKind::Heal => true,
-            TraceEventKind::Deliver { message } => self.trace.messages[message].delayed.is_some(),
-            _ => is_outcome,
-        };
-        let is_recorded = self.events_left > 0 || is_landmark;
-        if let (Some(node), true) = (node, handles) {
-            self.handled[node.index()] = is_recorded.then_some(self.trace.events.len());
-        }
-        let event = TraceEvent {
+        let mut event = TraceEvent {
             at,
             node: node.map(NodeId::index),
             what,
             state: None,
+            timers: Vec::new(),
+            gap: None,
         };
-        if is_recorded {
-            self.events_left = self.events_left.saturating_sub(1);
-            let cause = self.skipped.take().filter(|_| is_outcome);
-            self.trace.events.extend(cause.into_iter().chain([event]));
-        } else if handles {
-            self.skipped = Some(event);
+        if let Some(node) = node.filter(|_| handles) {
+            if !self.has_room() {
+                self.miss(node);
+                event.gap = Some(Gap::Around);
+                if !is_landmark {
+                    self.skipped = Some(event);
+                    return;
+                }
+            } else if std::mem::take(&mut self.nodes[node.index()].is_lost) {
+                let state = self.spend(state());
+                // The picture has no other way to learn of the state.
+                self.nodes[node.index()].state.clear();
+                event.gap = Some(Gap::Before { state });
+            }
+            self.nodes[node.index()].handled = Some(self.trace.events.len());
+            marks::mark(&self.trace.events.len());
+        } else if !is_outcome && !is_landmark {
+            let is_crowded = self.events_left == 0 && event.what != Sync;
+            if is_crowded || node.is_some_and(|node| !self.follows(node)) {
+                return;
+            }
         }
+        self.events_left = self.events_left.saturating_sub(1);
+        let cause = self.skipped.take().filter(|_| is_outcome);
+        self.trace.events.extend(cause.into_iter().chain([event]));
     }
 
-    /// Returns whether states are still recorded. After the last recorded event, there is no place for them.
-    pub fn takes_states(&self) -> bool {
-        self.events_left > 0
+    /// Notes that a callback of `node` is left out.
+    pub fn miss(&mut self, node: NodeId) {
+        self.bytes_left.get_or_insert(BYTES);
+        let node = &mut self.nodes[node.index()];
+        (node.handled, node.is_lost) = (None, true);
+    }
+
+    /// Returns whether the node's last callback began with a mark.
+    pub fn is_marked(&self, node: NodeId) -> bool {
+        self.nodes[node.index()].handled.is_some()
+    }
+
+    /// Returns whether the effects of the node's last callback are recorded.
+    pub fn follows(&self, node: NodeId) -> bool {
+        !self.nodes[node.index()].is_lost
     }
 
     /// Records the state of `node` at its latest event, if it changed.
     pub fn state(&mut self, node: NodeId, state: String) {
-        if self.states[node.index()] == state {
+        let state = self.spend(state);
+        let known = &mut self.nodes[node.index()].state;
+        if *known == state {
             return;
         }
-        let latest = self
-            .trace
-            .events
-            .iter_mut()
-            .rev()
-            .find(|event| event.node == Some(node.index()));
-        if let Some(event) = latest {
-            self.states[node.index()].clone_from(&state);
-            event.state = Some(state);
+        let mut events = self.trace.events.iter_mut();
+        if let Some(latest) = events.rfind(|event| event.node == Some(node.index())) {
+            known.clone_from(&state);
+            latest.state = Some(state);
+        }
+    }
+
+    /// Records that the last callback of `node` set or canceled a timer.
+    pub fn timer(&mut self, node: NodeId, timer: String, after: Option<u64>) {
+        let handled = self.nodes[node.index()].handled;
+        let timers = handled.map(|event| &mut self.trace.events[event].timers);
+        if let Some(timers) = timers.filter(|timers| timers.len() < TIMERS) {
+            timers.push(TraceTimer { timer, after });
         }
     }
 
     /// Returns whether there is room for another message. Stories name the messages that faults hit, so there is more room
     /// for those.
-    pub fn takes_message(&self, is_hit: bool) -> bool {
-        self.trace.messages.len() < MESSAGES * (1 + usize::from(is_hit))
+    pub fn takes_message(&self, from: NodeId, is_hit: bool) -> bool {
+        let messages = self.trace.messages.len();
+        messages < MESSAGES * (1 + usize::from(is_hit))
+            || self.follows(from) && self.has_room() && messages < MESSAGES * 3
     }
 
     pub fn message(
@@ -127,6 +213,10 @@ impl Recorder {
         contents: String,
         label: String,
     ) -> usize {
+        let contents = match self.follows(from) {
+            true => self.spend(contents),
+            false => contents,
+        };
         self.trace.messages.push(TraceMessage {
             from: from.index(),
             to: to.index(),
@@ -136,7 +226,7 @@ impl Recorder {
             contents,
             copy_of: None,
             delayed: None,
-            cause: self.handled[from.index()],
+            cause: self.nodes[from.index()].handled,
         });
         self.trace.messages.len() - 1
     }
@@ -183,6 +273,7 @@ impl Recorder {
     }
 
     pub fn open(&mut self, from: Time, what: TraceSpanKind) {
+        self.open_window();
         self.open.push(TraceSpan {
             from,
             until: Time::MAX,
@@ -199,6 +290,9 @@ impl Recorder {
             .partition(|span| ended(&span.what));
         self.open = open;
         let closed: Vec<TraceSpan> = closed;
+        if !closed.is_empty() {
+            self.open_window();
+        }
         let events_until = self.trace.events.len();
         let closed = closed.into_iter().map(|span| TraceSpan {
             until,

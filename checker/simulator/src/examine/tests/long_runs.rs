@@ -9,7 +9,8 @@ use super::{broken, verdict_of_seed};
 use crate::basics::pulse;
 use crate::record::Verdict;
 use crate::suite::run::Ready;
-use crate::{Call, Context, Faults, Node, NodeId, scenario, secs};
+use crate::trace::Gap;
+use crate::{Call, Context, Faults, Node, NodeId, ms, scenario, secs};
 
 /// Sends every message back.
 #[derive(Debug)]
@@ -40,9 +41,59 @@ fn echoing() -> Ready<Echo> {
 }
 
 #[test]
-fn a_trace_keeps_only_the_first_messages() {
-    let trace = broken(&echoing()).trace.unwrap();
-    assert_eq!(trace.messages.len(), 10_000);
+fn a_long_trace_keeps_its_beginning_what_follows_a_fault_and_its_end() {
+    let story = broken(&scenario(|_| Echo).nodes(3).ready(|sim| {
+        sim.request(NodeId::new(0), ());
+        sim.run_for(secs(10));
+        sim.crash(NodeId::new(2));
+        sim.run_for(secs(10));
+        panic!("it never ends");
+    }));
+    let trace = story.trace.unwrap();
+    let within = |from: u64, to: u64| {
+        let times = trace
+            .events
+            .iter()
+            .map(|event| event.at.as_micros() / 1_000);
+        times.filter(|at| (from..to).contains(at)).count()
+    };
+    assert!(within(0, 900) > 1_700 && within(10_000, 10_300) > 200 && within(19_100, 20_000) > 890);
+    assert_eq!((within(2_000, 9_000), within(11_000, 18_000)), (0, 0));
+    let first_of_the_end = trace
+        .events
+        .iter()
+        .find(|event| event.at.as_micros() > 18_000_000)
+        .unwrap();
+    assert_eq!(
+        first_of_the_end.gap,
+        Some(Gap::Before {
+            state: "Echo".to_owned()
+        })
+    );
+}
+
+#[test]
+fn the_loss_of_one_message_is_told_instead_of_a_partition() {
+    let faults = |faults: Faults| {
+        let lossy = scenario(|_| Caller { is_reached: false })
+            .nodes(2)
+            .faults(faults)
+            .schedules(0)
+            .seeds(2_000);
+        let story = broken(&lossy.ready(|sim| {
+            sim.run_for(ms(50));
+            sim.request(NodeId::new(0), ());
+            sim.run_for(secs(1));
+            // Only a run with one message can fail.
+            assert!(sim.messages() > 1 || sim.node(NodeId::new(1)).unwrap().is_reached);
+        }));
+        Vec::from_iter(story.plan.faults.iter().map(|fault| fault.noun()))
+    };
+    assert_eq!(faults(Faults::none().partitions(1)), ["a partition"]);
+    assert_eq!(
+        faults(Faults::none().partitions(1).loss(0.000_001)),
+        ["a lost message"]
+    );
 }
 
 #[test]
