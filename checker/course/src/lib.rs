@@ -27,6 +27,7 @@ pub mod source;
 pub mod suite;
 pub mod table;
 pub mod text;
+pub mod timeline;
 pub mod unique;
 pub mod words;
 

@@ -5,6 +5,7 @@ use std::fmt::Write;
 use formats::trace::{Trace, TraceEventKind};
 use serde::Serialize;
 
+use super::callbacks::{Telling, callbacks};
 use super::escape::{html, json, visible};
 use super::label::one_line;
 use super::lanes;
@@ -28,13 +29,18 @@ pub struct Caption<'a> {
 /// The width of a column of text in a book, in pixels, minus the figure's border.
 const BOOK: f64 = 744.0;
 
-/// A `figure` element with the picture of `trace`: the diagram as SVG, the events as a list, the calls as a table, the
-/// states of all nodes at the end, and what [`PLAYER_JS`](super::PLAYER_JS) needs to move a cursor through it.
+/// A `figure` element with the picture of `trace`: the diagram as SVG, the events as a list, the calls and the callbacks
+/// as tables, the states of all nodes at the end, and what [`PLAYER_JS`](super::PLAYER_JS) needs to move a cursor through it.
 ///
 /// It contains no style and no script: the page must include [`PLAYER_CSS`](super::PLAYER_CSS) and the player, once. It
 /// contains no empty lines, so it can be part of a Markdown page.
 pub fn figure(trace: &Trace, caption: &Caption<'_>) -> String {
-    figure_within(trace, caption, BOOK)
+    figure_within(trace, caption, BOOK, Telling::Folded)
+}
+
+/// A [`figure`] that does not name the cause of its failure.
+pub fn question(trace: &Trace, caption: &Caption<'_>) -> String {
+    figure_within(trace, caption, BOOK, Telling::Question)
 }
 
 /// The `id` of a figure's element.
@@ -44,7 +50,7 @@ pub fn anchor(caption: &Caption<'_>) -> String {
 }
 
 /// A figure that is at most `room` pixels wide, if possible.
-pub fn figure_within(trace: &Trace, caption: &Caption<'_>, room: f64) -> String {
+pub fn figure_within(trace: &Trace, caption: &Caption<'_>, room: f64, telling: Telling) -> String {
     let id = anchor(caption);
     let title = html(caption.title);
     if let Some(flaw) = flaw(trace) {
@@ -79,6 +85,7 @@ pub fn figure_within(trace: &Trace, caption: &Caption<'_>, room: f64) -> String 
     );
     calls(&mut text, trace);
     text.push_str("</div>\n<div class=\"fl-side\"></div>\n</div>\n");
+    callbacks(&mut text, trace, telling);
     text.push_str("<details class=\"fl-last\"><summary>");
     text.push_str(match trace.violation {
         Some(_) => "Every node when the broken promise was found",

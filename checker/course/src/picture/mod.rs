@@ -1,11 +1,12 @@
 //! A run as a space-time diagram: one self-contained HTML page, or figures for the book.
 //!
 //! `moments` orders the events into rows, `layout` places everything, `svg` draws it, `states` tracks the state of every
-//! node, and `page` and `figure` put it all together. Everything important is readable without JavaScript. `player.js` adds
+//! node, `callbacks` lists what changed it, and `page` and `figure` put it all together. Everything important is readable without JavaScript. `player.js` adds
 //! a cursor that steps through the run and shows the state of each node at that point. One player serves all figures on a
 //! page, so a book loads it only once.
 
 mod about;
+mod callbacks;
 pub mod escape;
 mod faults;
 mod figure;
@@ -23,7 +24,7 @@ mod tests;
 mod words;
 
 pub use about::About;
-pub use figure::{Caption, anchor, figure};
+pub use figure::{Caption, anchor, figure, question};
 pub use page::page;
 pub use sound::can_be_drawn;
 

@@ -4,7 +4,8 @@ use std::fmt::Write;
 
 use formats::trace::Trace;
 
-use super::escape::html;
+use super::callbacks::Telling;
+use super::escape::{html, marked};
 use super::figure::{Caption, figure_within};
 use super::{About, PLAYER_CSS, PLAYER_JS};
 
@@ -56,6 +57,7 @@ pub fn page(trace: &Trace, about: &About) -> String {
             title: "What happened, from top to bottom",
         },
         ROOM,
+        Telling::Open,
     ));
     text.push_str("<footer><dl>\n");
     for (label, command) in &about.commands {
@@ -80,23 +82,4 @@ fn class(label: &str) -> String {
         .filter(char::is_ascii_alphabetic)
         .collect::<String>()
         .to_ascii_lowercase()
-}
-
-/// Marks text between backticks as code. The text is already escaped, and backticks have no meaning in HTML.
-fn marked(escaped: &str) -> String {
-    let parts: Vec<&str> = escaped.split('`').collect();
-    if parts.len().is_multiple_of(2) {
-        return escaped.to_owned();
-    }
-    parts
-        .iter()
-        .enumerate()
-        .map(|(index, part)| {
-            if index % 2 == 1 {
-                format!("<code>{part}</code>")
-            } else {
-                (*part).to_owned()
-            }
-        })
-        .collect()
 }

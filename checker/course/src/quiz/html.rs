@@ -7,7 +7,7 @@ use super::grade::{DOES_NOT_COMPILE, clean};
 use super::markup::{LineBreak, block, code, escape, inline};
 use super::model::{Choice, Choices, Kind, ProgramResult, Question, Quiz, Right, Short, Truth};
 use super::stamp;
-use crate::picture::{Caption, figure};
+use crate::picture::{self, Caption};
 
 /// The script for pages with quizzes. It has no dependencies and does not use the network.
 pub const SCRIPT: &str = include_str!("quiz.js");
@@ -51,7 +51,7 @@ fn question(question: &Question, number: usize, of: usize) -> String {
             id: &id,
             title: "The run",
         };
-        lines.push(figure(trace, &caption).trim_end().to_owned());
+        lines.push(picture::question(trace, &caption).trim_end().to_owned());
     }
     match &question.kind {
         Kind::Choice(choices) => {

@@ -1,0 +1,314 @@
+//! One sentence on the cause of a failure, for the patterns that leave little doubt.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use formats::trace::{Fate, Trace, TraceEventKind};
+
+use super::blame::Blame;
+use super::row::keys;
+use super::steps::{Input, Step, timers, variant};
+
+/// The cause of a failure.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Cause {
+    /// The name of its pattern.
+    pub pattern: &'static str,
+    /// The sentence.
+    pub words: String,
+    /// The steps that show it.
+    pub(super) steps: Vec<usize>,
+}
+
+/// A message that comes this many times in vain is no accident.
+const OFTEN: usize = 10;
+
+/// The first pattern that fits.
+pub fn cause(trace: &Trace, steps: &[Step<'_>], blame: &Blame) -> Option<Cause> {
+    trace.violation?;
+    let steps = &steps[..blame.wrong.map_or(steps.len(), |wrong| wrong + 1)];
+    let run = Run {
+        trace,
+        steps,
+        blame,
+    };
+    (run.unsynced())
+        .or_else(|| run.forgotten())
+        .or_else(|| run.twice())
+        .or_else(|| run.ignored())
+        .or_else(|| run.given_up())
+        .or_else(|| run.asleep())
+}
+
+struct Run<'r> {
+    trace: &'r Trace,
+    steps: &'r [Step<'r>],
+    blame: &'r Blame,
+}
+
+fn found(pattern: &'static str, words: String, steps: &[usize]) -> Option<Cause> {
+    let steps = steps.to_vec();
+    Some(Cause {
+        pattern,
+        words,
+        steps,
+    })
+}
+
+impl Run<'_> {
+    fn name(&self, step: &Step<'_>) -> &str {
+        step.node.map_or("", |node| &self.trace.nodes[node])
+    }
+
+    fn has_restart(&self) -> bool {
+        self.steps.iter().any(|step| step.input == Input::Restart)
+    }
+
+    /// The steps of the node of step `end`, before it, from the latest.
+    fn before(&self, end: usize) -> impl Iterator<Item = (usize, &Step<'_>)> {
+        let earlier = self.steps[..end].iter().enumerate().rev();
+        earlier.filter(move |(_, step)| step.node == self.steps[end].node)
+    }
+
+    /// What a step sent or answered, in words.
+    fn said(&self, step: &Step<'_>) -> Option<String> {
+        let answer = step
+            .answered
+            .first()
+            .and_then(|call| self.trace.calls[*call].response.as_ref());
+        let message = step
+            .sent
+            .first()
+            .map(|message| &self.trace.messages[*message].label);
+        (answer.map(|answer| format!("answered `{answer}`")))
+            .or(message.map(|message| format!("sent `{message}`")))
+    }
+
+    /// A node spoke in the callback of a write that a crash then lost.
+    fn unsynced(&self) -> Option<Cause> {
+        self.steps
+            .iter()
+            .enumerate()
+            .rev()
+            .find_map(|(crash, step)| {
+                let Input::Crash(lost) = &step.input else {
+                    return None;
+                };
+                let is_lost = |key: &&str| lost.iter().any(|lost| lost == key);
+                let mut since = self.before(crash).take_while(|(_, step)| !step.is_fault());
+                let (index, writer) = since
+                    .find(|(_, step)| step.has_spoken() && step.unsynced.iter().any(is_lost))?;
+                let (node, said, lost) = (self.name(step), self.said(writer)?, keys(lost));
+                let words = format!(
+                    "{node} {said} before it had synced {lost}, and the crash lost that write."
+                );
+                found("unsynced", words, &[index, crash])
+            })
+    }
+
+    /// A node spoke of a change that it wrote nowhere, and restarted without it. Nodes may keep much in memory only, so this
+    /// counts only if there is little to choose from.
+    fn forgotten(&self) -> Option<Cause> {
+        let mut restarts =
+            (0..self.steps.len()).filter(|index| self.steps[*index].input == Input::Restart);
+        let (restart, None) = (restarts.next()?, restarts.next()) else {
+            return None;
+        };
+        self.blame.wrong?;
+        // No call outlives a crash.
+        let lost = self.steps[restart].changes.iter();
+        let lost = lost.filter(|change| {
+            !change
+                .before
+                .as_ref()
+                .is_some_and(|value| value.contains("Call("))
+        });
+        let fields: BTreeSet<&str> = lost.map(|change| &*change.field).collect();
+        let has_written = |step: &Step<'_>| !step.synced.is_empty() || !step.unsynced.is_empty();
+        let is_diskless = !self.before(restart).any(|(_, step)| has_written(step));
+        if fields.len() > if is_diskless { 3 } else { 1 } {
+            return None;
+        }
+        let sets_it = |step: &Step<'_>| {
+            step.changes
+                .iter()
+                .any(|change| fields.contains(&*change.field))
+        };
+        let (index, setter) = self.before(restart).find(|(_, step)| sets_it(step))?;
+        if has_written(setter) || !setter.has_spoken() {
+            return None;
+        }
+        let (node, them) = (
+            self.name(setter),
+            if fields.len() == 1 { "it" } else { "them" },
+        );
+        let fields = Vec::from_iter(fields).join("` and `");
+        let words = format!("{node} had `{fields}` in memory only, and lost {them} in the crash.");
+        found("forgotten", words, &[index, restart])
+    }
+
+    /// The same message changed the same field twice.
+    fn twice(&self) -> Option<Cause> {
+        let message = |step: &Step<'_>| match step.input {
+            Input::Message(message) => Some(&self.trace.messages[message]),
+            _ => None,
+        };
+        let has_restart = self.has_restart();
+        let mut first = BTreeMap::new();
+        self.steps
+            .iter()
+            .enumerate()
+            .filter(|_| !has_restart)
+            .find_map(|(index, step)| {
+                let message = message(step)?;
+                let earlier = *first
+                    .entry((message.from, message.to, &message.contents))
+                    .or_insert(index);
+                // Equal messages can be meant as two, unless the network made or lost one.
+                let mut answers = self.steps[earlier]
+                    .sent
+                    .iter()
+                    .map(|sent| self.trace.messages[*sent].fate);
+                let is_repeated = message.copy_of.is_some()
+                    || answers.any(|fate| matches!(fate, Fate::Lost | Fate::Cut(_)));
+                let paths = &self.steps[earlier].changes;
+                let mut changes = step
+                    .changes
+                    .iter()
+                    .filter(|_| earlier < index && is_repeated);
+                let path = &changes
+                    .find(|change| paths.iter().any(|other| other.path == change.path))?
+                    .path;
+                let (node, label) = (self.name(step), &message.label);
+                let words = format!("{node} got `{label}` twice, and changed `{path}` both times.");
+                found("twice", words, &[earlier, index])
+            })
+    }
+
+    /// Until the end, a node does nothing about a message that comes again and again, and that was worth an answer before.
+    /// After a restart, that is more often a result of what was lost.
+    fn ignored(&self) -> Option<Cause> {
+        if self.blame.wrong.is_some() || self.has_restart() {
+            return None;
+        }
+        let mut answered = BTreeSet::new();
+        let mut idle: BTreeMap<_, Vec<usize>> = BTreeMap::new();
+        for (index, step) in self.steps.iter().enumerate() {
+            if let Input::Message(message) = step.input {
+                let message = &self.trace.messages[message];
+                // What answers a message needs no answer itself.
+                let cause = message.cause.map(|cause| &self.trace.events[cause].what);
+                let is_retry = matches!(cause, None | Some(TraceEventKind::Timer { .. }));
+                let key = (message.to, &message.label);
+                answered.extend(step.has_spoken().then_some(variant(&message.label)));
+                match step.has_changed()
+                    || step.has_spoken()
+                    || !step.timers.is_empty()
+                    || !is_retry
+                {
+                    true => drop(idle.remove(&key)),
+                    false => idle.entry(key).or_default().push(index),
+                }
+            }
+        }
+        let lasts = |indices: &[usize]| {
+            indices
+                .last()
+                .is_some_and(|last| self.is_near_the_end(*last))
+        };
+        let often = idle.iter().filter(|((_, label), indices)| {
+            indices.len() >= OFTEN && lasts(indices) && answered.contains(variant(label))
+        });
+        let ((_, label), indices) = often.max_by_key(|(_, indices)| indices.len())?;
+        let least = if self.steps.iter().any(|step| step.follows_gap) {
+            "at least "
+        } else {
+            ""
+        };
+        let (node, times) = (self.name(&self.steps[indices[0]]), indices.len());
+        let words =
+            format!("{node} got `{label}` {least}{times} times, and neither changed nor answered.");
+        found("ignored", words, &indices[..1])
+    }
+
+    /// A node that began with a timer, and that the failure names, has none for most of the run.
+    fn asleep(&self) -> Option<Cause> {
+        let mut nodes = self
+            .blame
+            .nodes
+            .iter()
+            .filter(|_| self.blame.wrong.is_none());
+        nodes.find_map(|node| {
+            let mut its = self
+                .steps
+                .iter()
+                .enumerate()
+                .filter(|(_, step)| step.node == Some(*node));
+            let (_, start) = its.clone().find(|(_, step)| step.input == Input::Start)?;
+            let (index, last) = its.rfind(|(_, step)| {
+                !step.timers.is_empty()
+                    || matches!(
+                        step.input,
+                        Input::Timer(_) | Input::Crash(_) | Input::Restart
+                    )
+            })?;
+            let is_down = matches!(last.input, Input::Crash(_));
+            if start.timers.is_empty()
+                || is_down
+                || self.is_near_the_end(index)
+                || !timers(self.steps, *node)?.is_empty()
+            {
+                return None;
+            }
+            let words = format!(
+                "{} has had no timer running since {}.",
+                self.name(last),
+                last.at
+            );
+            found("asleep", words, &[index])
+        })
+    }
+
+    fn is_near_the_end(&self, step: usize) -> bool {
+        self.steps[step].at.as_micros() >= self.trace.end.as_micros() / 10 * 7
+    }
+
+    /// A message did not arrive, and no node sent anything for most of the run.
+    fn given_up(&self) -> Option<Cause> {
+        let last = self
+            .steps
+            .iter()
+            .rposition(|step| !step.sent.is_empty() && step.is_whole)?;
+        let sent = self
+            .steps
+            .iter()
+            .enumerate()
+            .flat_map(|(index, step)| step.sent.iter().map(move |sent| (index, *sent)));
+        let (index, lost) = sent
+            .map(|(index, sent)| (index, &self.trace.messages[sent]))
+            .rfind(|(_, message)| {
+                matches!(message.fate, Fate::Lost | Fate::Cut(_) | Fate::NodeDown(_))
+            })?;
+        let mut later = self
+            .trace
+            .messages
+            .iter()
+            .filter(|message| message.sent > lost.sent);
+        let is_sent_again = later.any(|message| (message.from, message.to) == (lost.from, lost.to));
+        let is_waiting = self
+            .blame
+            .calls
+            .iter()
+            .any(|call| self.trace.calls[*call].answered.is_none());
+        if is_sent_again || !is_waiting || self.is_near_the_end(last) {
+            return None;
+        }
+        let (label, to, at) = (&lost.label, &self.trace.nodes[lost.to], self.steps[last].at);
+        let running = timers(self.steps, lost.from).unwrap_or_default();
+        let timer = running.first().map_or_else(String::new, |timer| {
+            format!(": the timer `{timer}` had still not fired")
+        });
+        let words =
+            format!("`{label}` did not reach {to}, and no node sent anything after {at}{timer}.");
+        found("given-up", words, &[index])
+    }
+}

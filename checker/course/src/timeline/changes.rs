@@ -1,0 +1,300 @@
+//! The difference between two states of a node, from their `Debug` texts.
+
+use std::fmt;
+
+use formats::label::{Value, shorten};
+
+/// A value of at most this many characters is shown whole. Of a longer one, only the parts that differ are.
+const SHORT: usize = 22;
+/// The maximum length of a value in a row.
+const LONGEST: usize = 64;
+
+/// A field that has changed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Change {
+    /// The field of the node that holds the value.
+    pub field: String,
+    /// The way to the value: `progress[n1].stored`.
+    pub path: String,
+    /// `None` if the value was added to a collection.
+    pub before: Option<String>,
+    /// `None` if the value was removed from a collection.
+    pub after: Option<String>,
+    /// Whether a number got smaller, or elements of a collection are gone.
+    pub goes_back: bool,
+}
+
+impl fmt::Display for Change {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let path = if self.path.is_empty() {
+            "state"
+        } else {
+            &self.path
+        };
+        match (&self.before, &self.after) {
+            (Some(before), Some(after)) => write!(f, "{path} {before} → {after}"),
+            (None, Some(after)) => write!(f, "{path} gains {after}"),
+            (Some(before), None) => write!(f, "{path} loses {before}"),
+            (None, None) => Ok(()),
+        }
+    }
+}
+
+/// What differs between the `Debug` texts of two states.
+pub fn changes(before: &str, after: &str) -> Vec<Change> {
+    let mut found = Vec::new();
+    compare("", before, after, &mut found);
+    found
+}
+
+/// The fields of a state that hold something, as `term=2`.
+pub fn fields(state: &Value<'_>) -> Vec<String> {
+    match state.parts.as_slice() {
+        [(None, only)] if state.bracket == Some('(') => fields(only),
+        parts if has_keys(state) => {
+            let named = parts.iter().map(|(key, value)| (key_of(key), value));
+            let full =
+                named.filter(|(_, value)| value.bracket.is_none() || !value.parts.is_empty());
+            full.map(|(key, value)| format!("{key}={}", text(value, &key)))
+                .collect()
+        }
+        _ => vec![text(state, "")],
+    }
+}
+
+type Part<'a> = (Option<Value<'a>>, Value<'a>);
+
+fn has_keys(value: &Value<'_>) -> bool {
+    value.bracket == Some('{') && value.parts.iter().all(|(key, _)| key.is_some())
+}
+
+fn term(value: &Value<'_>) -> String {
+    Value::of(value.text).term("")
+}
+
+fn key_of(key: &Option<Value<'_>>) -> String {
+    key.as_ref().map(term).unwrap_or_default()
+}
+
+/// A value in few characters. A long one keeps its end, where logs and lists have their news.
+fn text(value: &Value<'_>, field: &str) -> String {
+    let value = &Value::of(value.text);
+    let text = plain(&value.term(field));
+    match text.len() > LONGEST {
+        true => elide(&text, LONGEST) + &length(value),
+        false => text,
+    }
+}
+
+/// A remark on the length of the longest list in a value, for a text that leaves out its middle.
+pub fn length(value: &Value<'_>) -> String {
+    fn longest(value: &Value<'_>) -> usize {
+        match value.name.is_empty() && value.bracket != Some('(') {
+            true => value.parts.len(),
+            false => value
+                .parts
+                .iter()
+                .map(|(_, part)| longest(part))
+                .max()
+                .unwrap_or(0),
+        }
+    }
+    match longest(value) {
+        count @ 3.. => format!(" ({count} in all)"),
+        _ => String::new(),
+    }
+}
+
+/// Replaces every `Some(value)` with its value.
+pub fn plain(text: &str) -> String {
+    if !text.contains("Some(") {
+        return text.to_owned();
+    }
+    let (mut plain, mut is_some) = (String::new(), Vec::new());
+    for letter in text.chars() {
+        if letter == '(' {
+            let rest = plain
+                .strip_suffix("Some")
+                .filter(|rest| !rest.ends_with(char::is_alphanumeric));
+            is_some.push(rest.is_some());
+            if let Some(length) = rest.map(str::len) {
+                plain.truncate(length);
+                continue;
+            }
+        } else if letter == ')' && is_some.pop() == Some(true) {
+            continue;
+        }
+        plain.push(letter);
+    }
+    plain
+}
+
+/// Leaves out the middle of a text that has more than `longest` characters.
+pub fn elide(text: &str, longest: usize) -> String {
+    let count = text.chars().count();
+    if count <= longest {
+        return text.to_owned();
+    }
+    let end: String = text.chars().skip(count - longest / 2).collect();
+    shorten(text, longest - longest / 2) + &end
+}
+
+fn push(found: &mut Vec<Change>, path: &str, values: [Option<String>; 2], goes_back: bool) {
+    let [before, after] = values;
+    let field = path.split(['.', '[']).next().unwrap_or_default();
+    found.push(Change {
+        field: field.to_owned(),
+        path: path.to_owned(),
+        before,
+        after,
+        goes_back,
+    });
+}
+
+fn compare(path: &str, before: &str, after: &str, found: &mut Vec<Change>) {
+    if before == after {
+        return;
+    }
+    let (before, after) = (&Value::shallow(before), &Value::shallow(after));
+    let is_alike =
+        (before.name, before.bracket) == (after.name, after.bracket) && before.bracket.is_some();
+    let is_collection = is_alike && before.name.is_empty() && before.bracket != Some('(');
+    if is_alike && has_keys(before) && has_keys(after) {
+        return by_key(path, before, after, found);
+    } else if let ([(None, one)], [(None, other)]) = (&before.parts[..], &after.parts[..])
+        && is_alike
+        && !is_collection
+        && one.text.ends_with('}')
+    {
+        return compare(path, one.text, other.text, found);
+    }
+    // No `Debug` text of this size becomes a short value, and it takes long to find that out.
+    let is_long = before.text.len().max(after.text.len()) > 10 * SHORT;
+    // A list has keys only in a custom format, which `term` does not show.
+    if is_collection
+        && (is_long
+            || after
+                .parts
+                .iter()
+                .chain(&before.parts)
+                .any(|(key, _)| key.is_some()))
+    {
+        return by_element(path, before, after, found);
+    }
+    let field = path.rsplit('.').next().unwrap_or_default();
+    let (old, new) = (text(before, field), text(after, field));
+    if is_collection && old.len().max(new.len()) > SHORT {
+        return by_element(path, before, after, found);
+    }
+    let goes_back = match is_collection {
+        true => {
+            before.parts.iter().any(|part| !after.parts.contains(part))
+                && numbers(&new) <= numbers(&old)
+        }
+        false => !numbers(&new).is_empty() && numbers(&new) < numbers(&old),
+    };
+    push(found, path, [Some(old), Some(new)], goes_back);
+}
+
+fn numbers(text: &str) -> Vec<u64> {
+    let words = text.split(|letter: char| !letter.is_alphanumeric());
+    words.filter_map(|word| word.parse().ok()).collect()
+}
+
+/// Compares two structs or two maps.
+fn by_key(path: &str, before: &Value<'_>, after: &Value<'_>, found: &mut Vec<Change>) {
+    let (old, new) = differing(&before.parts, &after.parts).1;
+    let (mut gone, mut added) = (Vec::new(), Vec::new());
+    for part @ (key, value) in old {
+        match new.iter().find(|(other, _)| other == key) {
+            None => gone.push(part),
+            Some((_, other)) if other == value => {}
+            Some((_, other)) => {
+                let path = match (before.name, path) {
+                    ("", _) => format!("{path}[{}]", key_of(key)),
+                    (_, "") => key_of(key),
+                    _ => format!("{path}.{}", key_of(key)),
+                };
+                compare(&path, value.text, other.text, found);
+            }
+        }
+    }
+    added.extend(
+        new.iter()
+            .filter(|(key, _)| old.iter().all(|(other, _)| other != key)),
+    );
+    gone_and_added(path, &gone, &added, found);
+}
+
+/// Compares two lists or two sets.
+fn by_element(path: &str, before: &Value<'_>, after: &Value<'_>, found: &mut Vec<Change>) {
+    let (first, (old, new)) = differing(&before.parts, &after.parts);
+    let is_list = before.bracket == Some('[');
+    let is_shifted = old.len() > 1
+        && old.len() <= SHORT
+        && old
+            .iter()
+            .any(|part| part.1.text.contains(['(', '{']) && new.contains(part));
+    if is_list && old.len() == new.len() && (old.len() == 1 || old.len() <= SHORT && !is_shifted) {
+        for (index, ((_, one), (_, other))) in (first..).zip(old.iter().zip(new)) {
+            compare(&format!("{path}[{index}]"), one.text, other.text, found);
+        }
+    } else if is_list && !is_shifted && !old.is_empty() && !new.is_empty() {
+        let values = [old, new].map(|parts| Some(listed(&Vec::from_iter(parts))));
+        push(found, &format!("{path}[{first}..]"), values, true);
+    } else {
+        let gone: Vec<_> = old.iter().filter(|part| !new.contains(part)).collect();
+        let added: Vec<_> = new.iter().filter(|part| !old.contains(part)).collect();
+        gone_and_added(path, &gone, &added, found);
+    }
+}
+
+/// Leaves out what both begin and end with. Returns the index of the first difference, too.
+fn differing<'p, 'a>(
+    one: &'p [Part<'a>],
+    other: &'p [Part<'a>],
+) -> (usize, (&'p [Part<'a>], &'p [Part<'a>])) {
+    let first = one
+        .iter()
+        .zip(other)
+        .take_while(|(one, other)| one == other)
+        .count();
+    let (one, other) = (&one[first..], &other[first..]);
+    let last = one
+        .iter()
+        .rev()
+        .zip(other.iter().rev())
+        .take_while(|(one, other)| one == other)
+        .count();
+    (
+        first,
+        (&one[..one.len() - last], &other[..other.len() - last]),
+    )
+}
+
+fn gone_and_added(path: &str, gone: &[&Part<'_>], added: &[&Part<'_>], found: &mut Vec<Change>) {
+    if !gone.is_empty() {
+        push(found, path, [Some(listed(gone)), None], true);
+    }
+    if !added.is_empty() {
+        push(found, path, [None, Some(listed(added))], false);
+    }
+}
+
+fn listed(parts: &[&Part<'_>]) -> String {
+    // The middle of a long list is left out anyway.
+    let ends = parts
+        .iter()
+        .enumerate()
+        .filter(|(index, _)| *index.min(&(parts.len() - 1 - index)) < LONGEST / 4);
+    let words = ends.map(|(_, (key, value))| match key {
+        Some(key) => format!("{}={}", term(key), term(value)),
+        None => term(value),
+    });
+    let all = plain(&words.collect::<Vec<_>>().join(", "));
+    match parts.len() {
+        1 => elide(&all, LONGEST),
+        _ if all.len() <= LONGEST => format!("[{all}]"),
+        count => format!("[{}] ({count} in all)", elide(&all, LONGEST)),
+    }
+}

@@ -1,0 +1,310 @@
+//! Groups the events of a trace into steps: one for each callback, crash, and beginning or end of a fault.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use formats::Time;
+use formats::label::{Value, compact, label};
+use formats::micros::micros_in_words;
+use formats::trace::{Gap, Trace, TraceEventKind, TraceMessage, TraceSpanKind, TraceTimer};
+
+use super::changes::{Change, changes, elide, length, plain};
+
+/// What a step begins with.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Input {
+    Start,
+    Restart,
+    /// An index into the calls.
+    Call(usize),
+    /// An index into the messages.
+    Message(usize),
+    Timer(String),
+    /// A crash, with the keys whose writes it lost.
+    Crash(Vec<String>),
+    /// Another fault begins or ends, in these words.
+    Fault(String),
+}
+
+/// A callback with all that it did, or a fault.
+#[derive(Clone, Debug)]
+pub struct Step<'t> {
+    pub at: Time,
+    /// The index of its first event, or of the event that follows a fault.
+    pub event: usize,
+    pub node: Option<usize>,
+    pub input: Input,
+    pub changes: Vec<Change>,
+    /// The keys that it wrote and then synced, or whose earlier writes it synced.
+    pub synced: Vec<&'t str>,
+    /// The keys that it wrote and left unsynced.
+    pub unsynced: Vec<&'t str>,
+    /// The last value that it wrote under each key, as JSON, if a crash makes the disk matter.
+    pub written: BTreeMap<&'t str, &'t str>,
+    /// Indices into the messages, without the network's duplicates.
+    pub sent: Vec<usize>,
+    /// Indices into the calls.
+    pub answered: Vec<usize>,
+    pub notes: Vec<&'t str>,
+    pub timers: &'t [TraceTimer],
+    /// Whether the trace has its changes.
+    pub is_whole: bool,
+    /// Whether the trace lacks callbacks of its node before it.
+    pub follows_gap: bool,
+    /// The state of its node afterward.
+    pub state: &'t str,
+}
+
+impl Step<'_> {
+    fn new(at: Time, event: usize, node: Option<usize>, input: Input) -> Self {
+        Step {
+            at,
+            event,
+            node,
+            input,
+            changes: Vec::new(),
+            synced: Vec::new(),
+            unsynced: Vec::new(),
+            written: BTreeMap::new(),
+            sent: Vec::new(),
+            answered: Vec::new(),
+            notes: Vec::new(),
+            timers: &[],
+            is_whole: true,
+            follows_gap: false,
+            state: "",
+        }
+    }
+
+    /// Whether it is a fault or its end, rather than an ordinary callback.
+    pub fn is_fault(&self) -> bool {
+        matches!(
+            self.input,
+            Input::Crash(_) | Input::Fault(_) | Input::Restart
+        )
+    }
+
+    /// Whether it changed its node's memory or disk.
+    pub fn has_changed(&self) -> bool {
+        !(self.changes.is_empty() && self.synced.is_empty() && self.unsynced.is_empty())
+    }
+
+    /// Whether it sent a message or an answer.
+    pub fn has_spoken(&self) -> bool {
+        !(self.sent.is_empty() && self.answered.is_empty())
+    }
+}
+
+/// What is known about a node so far.
+#[derive(Clone, Default)]
+struct Node<'t> {
+    /// Its latest step.
+    step: Option<usize>,
+    /// Its state; empty before it has started.
+    text: &'t str,
+    unsynced: Vec<&'t str>,
+}
+
+/// The steps of a trace that can be drawn, in order.
+pub fn steps(trace: &Trace) -> Vec<Step<'_>> {
+    let mut steps: Vec<Step<'_>> = Vec::new();
+    let has_crash = trace
+        .events
+        .iter()
+        .any(|event| matches!(event.what, TraceEventKind::Crash { .. }));
+    let mut nodes = vec![Node::default(); trace.nodes.len()];
+    for (index, event) in trace.events.iter().enumerate() {
+        let Some(node) = event.node.map(|node| &mut nodes[node]) else {
+            continue;
+        };
+        if let Some(input) = input(&event.what) {
+            if let Some(Gap::Before { state }) = &event.gap {
+                node.text = state;
+            }
+            if let (Input::Crash(_), Some(last)) = (&input, node.step) {
+                node.unsynced.clear();
+                // A crash at a sync cuts its callback short, before the state is recorded.
+                let last = &mut steps[last];
+                last.is_whole &= last.at != event.at || !last.changes.is_empty();
+            }
+            node.step = Some(steps.len());
+            steps.push(Step {
+                timers: &event.timers,
+                is_whole: event.gap != Some(Gap::Around),
+                follows_gap: event.gap.is_some(),
+                state: node.text,
+                ..Step::new(event.at, index, event.node, input)
+            });
+        }
+        let Some(step) = node.step.map(|step| &mut steps[step]) else {
+            continue;
+        };
+        match &event.what {
+            TraceEventKind::Reply { call } => step.answered.push(*call),
+            // What a check's unrecorded call notes belongs to no step.
+            TraceEventKind::Note { text } if step.at == event.at => step.notes.push(text),
+            TraceEventKind::Write { key, value } => {
+                step.written.extend(
+                    value
+                        .as_deref()
+                        .filter(|_| has_crash)
+                        .map(|value| (&**key, value)),
+                );
+                // An entry of a list has a key like `log[3]`, but a crash loses `log`.
+                let key = key.split('[').next().unwrap_or(key);
+                add(&mut step.unsynced, key);
+                add(&mut node.unsynced, key);
+            }
+            TraceEventKind::Violation { .. } => step.is_whole = false,
+            TraceEventKind::Sync => {
+                step.unsynced.clear();
+                node.unsynced
+                    .drain(..)
+                    .for_each(|key| add(&mut step.synced, key));
+            }
+            _ => {}
+        }
+        if let Some(text) = &event.state {
+            if !node.text.is_empty() {
+                step.changes.extend(changes(node.text, text));
+            }
+            (step.state, node.text) = (text, text);
+        }
+    }
+    for (index, message) in trace.messages.iter().enumerate() {
+        let sender = message.cause.and_then(|cause| at_event(&steps, cause));
+        if let Some(sender) = sender.filter(|_| message.copy_of.is_none()) {
+            steps[sender].sent.push(index);
+        }
+    }
+    steps.extend(faults(trace));
+    steps.sort_by_key(|step| (step.event, !matches!(step.input, Input::Fault(_)), step.at));
+    steps
+}
+
+/// The timers that a node has running after these steps; `None` if some of its callbacks are missing.
+pub fn timers(steps: &[Step<'_>], node: usize) -> Option<BTreeSet<String>> {
+    let mut running = BTreeSet::new();
+    for step in steps.iter().filter(|step| step.node == Some(node)) {
+        match &step.input {
+            _ if step.follows_gap => return None,
+            Input::Timer(timer) => drop(running.remove(timer)),
+            Input::Crash(_) => running.clear(),
+            _ => {}
+        }
+        for TraceTimer { timer, after } in step.timers {
+            match after {
+                Some(_) => running.insert(label(timer)),
+                None => running.remove(&label(timer)),
+            };
+        }
+    }
+    Some(running)
+}
+
+/// The index of the callback that begins with this event.
+pub fn at_event(steps: &[Step<'_>], event: usize) -> Option<usize> {
+    let index = steps
+        .partition_point(|step| step.event <= event)
+        .checked_sub(1)?;
+    (steps[index].event == event).then_some(index)
+}
+
+fn add<'t>(keys: &mut Vec<&'t str>, key: &'t str) {
+    if !keys.contains(&key) {
+        keys.push(key);
+    }
+}
+
+fn input(what: &TraceEventKind) -> Option<Input> {
+    Some(match what {
+        TraceEventKind::Start => Input::Start,
+        TraceEventKind::Restart => Input::Restart,
+        TraceEventKind::Request { call } => Input::Call(*call),
+        TraceEventKind::Deliver { message } => Input::Message(*message),
+        TraceEventKind::Timer { timer } => Input::Timer(label(timer)),
+        TraceEventKind::Crash { lost } => Input::Crash(lost.clone()),
+        _ => return None,
+    })
+}
+
+/// The beginnings and ends of the faults that last for a while. Crashes and restarts are events.
+fn faults(trace: &Trace) -> Vec<Step<'static>> {
+    let names =
+        |nodes: &[usize]| Vec::from_iter(nodes.iter().map(|node| &*trace.nodes[*node])).join(",");
+    let mut steps = Vec::new();
+    for span in &trace.spans {
+        let (begins, ends) = match &span.what {
+            TraceSpanKind::Down { .. } => continue,
+            TraceSpanKind::Paused { .. } => ("is paused".to_owned(), Some("resumes".to_owned())),
+            TraceSpanKind::Cut {
+                from,
+                to,
+                both_ways,
+            } => {
+                let (from, to) = (names(from), names(to));
+                let begins = match both_ways {
+                    true => format!("{from} cut off from {to}"),
+                    false => format!("nothing from {from} reaches {to}"),
+                };
+                (begins, Some(format!("{from} and {to} reconnected")))
+            }
+            TraceSpanKind::Skewed { offset, drift, .. } => (clock(*offset, *drift), None),
+        };
+        let step = |at, event, words| Step::new(at, event, span.what.node(), Input::Fault(words));
+        steps.push(step(span.from, span.events_before, begins));
+        let has_ended = span.until < trace.end || span.events_until < trace.events.len();
+        steps.extend(
+            ends.filter(|_| has_ended)
+                .map(|words| step(span.until, span.events_until, words)),
+        );
+    }
+    steps
+}
+
+fn clock(offset: i64, drift: i32) -> String {
+    let by = micros_in_words(offset.unsigned_abs());
+    match (offset, drift) {
+        (0, ..0) => "has a slow clock".to_owned(),
+        (0, _) => "has a fast clock".to_owned(),
+        (1.., _) => format!("has a clock that is {by} ahead"),
+        (..0, _) => format!("has a clock that is {by} behind"),
+    }
+}
+
+/// The maximum length of a message in a row.
+const MESSAGE: usize = 100;
+
+/// Every message in words. The long ones are mostly sent again and again.
+pub fn messages(trace: &Trace) -> Vec<String> {
+    let mut known = BTreeMap::new();
+    let messages = trace.messages.iter();
+    messages
+        .map(|message| {
+            known
+                .entry(&message.contents)
+                .or_insert_with(|| words(message))
+                .clone()
+        })
+        .collect()
+}
+
+/// A message in words. Its label has lost what does not fit on an arrow.
+fn words(message: &TraceMessage) -> String {
+    let name = variant(&message.contents);
+    let wrapper = if variant(&message.label) == name {
+        ""
+    } else {
+        name
+    };
+    let words = plain(&compact(&message.contents, wrapper));
+    match words.len() > MESSAGE {
+        true => elide(&words, MESSAGE) + &length(&Value::of(&message.contents)),
+        false => words,
+    }
+}
+
+/// The first word of a label: the variant.
+pub fn variant(label: &str) -> &str {
+    let word = label.split([' ', '(', '=']).next().unwrap_or_default();
+    word.trim_matches(|letter: char| letter.is_ascii_digit())
+}
