@@ -212,6 +212,9 @@ pub struct ReplayArgs {
     /// Open the picture of the run in a browser, even if it passes
     #[arg(long)]
     pub open: bool,
+    /// Show every callback of the run, not only those that matter most
+    #[arg(long)]
+    pub all: bool,
 }
 
 /// `live`.

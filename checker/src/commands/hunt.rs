@@ -9,6 +9,7 @@ use crate::progress::{self, Day};
 use crate::quiz::ask::{Desk, ask};
 use crate::quiz::schedule::{Standing, Verdict};
 use crate::quiz::select::Asked;
+use crate::report;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::hunt::{self, Case};
@@ -72,6 +73,23 @@ fn ask_about(course: &Course, exercise: &Exercise, cases: &[Case], desk: &mut De
         }
         Ok(())
     };
-    ask(&questions, Day::today()?.number(), desk, &mut save)?;
+    let width = desk.width;
+    let abridge = |asked: &Question, height| {
+        let case = quiz
+            .questions
+            .iter()
+            .zip(cases)
+            .find(|(question, _)| question.id == asked.id);
+        case.map_or_else(Vec::new, |(_, case)| {
+            report::hunted(exercise.kind, case, width, height)
+        })
+    };
+    ask(
+        &questions,
+        Day::today()?.number(),
+        desk,
+        Some(&abridge),
+        &mut save,
+    )?;
     Ok(())
 }

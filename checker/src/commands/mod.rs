@@ -30,7 +30,11 @@ pub use run::run;
 pub use sabotage::sabotage;
 pub use solution::solution;
 
+use std::io::{self, Write};
+
+use crate::grading::Scan;
 use crate::progress::{self, Progress, Record};
+use crate::report;
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 
@@ -49,6 +53,15 @@ pub fn chosen<'c>(
             .current(course)
             .ok_or_else(|| Error::Usage(NO_EXERCISE.to_owned())),
     }
+}
+
+/// Scans the reader's code, and prints the warnings at once: with `thread::sleep`, the report can take minutes.
+fn warn(course: &Course, exercise: &Exercise) -> Scan {
+    let scan = Scan::of(&course.root, exercise);
+    for line in report::warnings(&scan) {
+        let _ = writeln!(io::stderr(), "{line}");
+    }
+    scan
 }
 
 /// The chosen exercise and its record, for a `game` that needs a pass.

@@ -169,7 +169,7 @@ fn sit(
         Ok(())
     };
     let seed = args.seed.unwrap_or(today.number());
-    let session = ask(&questions, seed, &mut desk, &mut save)?;
+    let session = ask(&questions, seed, &mut desk, None, &mut save)?;
 
     let progress = progress::read(&course.root)?;
     let closing = Closing {

@@ -1,4 +1,4 @@
-//! `replay`: runs a failure again and shows its full story.
+//! `replay`: runs a failure again and shows its story, with the diagram of its messages or with every row.
 
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -6,18 +6,19 @@ use std::path::{Path, PathBuf};
 use formats::trace::Trace;
 use tempfile::TempDir;
 
+use super::warn;
 use crate::cli::ReplayArgs;
 use crate::color::Color;
 use crate::grading::{self, Build, Event, Graded, Outcome, ScenarioResult, Settings};
 use crate::opener;
 use crate::plan::{self, looks_rounded};
-use crate::report::{self, Bar, Next, Report};
+use crate::report::{self, Bar, Detail, Next, Report};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise, Kind, Scenario};
 use course::picture::About;
 
-/// Runs one scenario and shows the full story of its failure. It runs with the given seed or with a saved plan; if the
+/// Runs one scenario and shows the story of its failure. It runs with the given seed or with a saved plan; if the
 /// scenario has never failed, it runs as with `run`. Without the name of a scenario, runs every saved plan and shows the
 /// failure that `run` would show.
 ///
@@ -32,6 +33,7 @@ pub fn replay(
     let exercise = course::select(course, &args.exercise)?;
     let runs = runs(course, exercise, args)?;
     let wanted = Wanted::new(args.open)?;
+    let scan = warn(course, exercise);
     let bar = Bar::new();
     let show = |event| bar.take_in(&event);
     let graded = match grading::build(&course.root, &exercise.id, color.stdout, &show)? {
@@ -45,6 +47,7 @@ pub fn replay(
                     seed: args.seed,
                     plan,
                     trace: wanted.trace(scenario),
+                    keeps_prints: scan.prints,
                     color: color.stdout,
                     ..Settings::new(&course.grading)
                 };
@@ -57,7 +60,7 @@ pub fn replay(
                     results.push(result);
                 }
             }
-            grading::give_hints(exercise, &mut results);
+            grading::give_hints(exercise, &scan, &mut results);
             Graded::Ran(results)
         }
         Build::DoesNotCompile { messages } => Graded::DoesNotCompile { messages },
@@ -73,7 +76,12 @@ pub fn replay(
         edition: course.edition,
         next: Next::Done,
     };
-    out.write_all(report::replay(&report).as_bytes())?;
+    let detail = if args.all {
+        Detail::All
+    } else {
+        Detail::Diagram
+    };
+    out.write_all(report::replay(&report, detail).as_bytes())?;
     let is_doubtful =
         |file: &PathBuf| plan::read(file, "").is_ok_and(|plan| looks_rounded(plan.random));
     if grading::exit(&graded) == Exit::AllPassed && args.plan.as_ref().is_some_and(is_doubtful) {

@@ -2,7 +2,7 @@
 
 use std::io::Write;
 
-use super::{chosen, offer};
+use super::{chosen, offer, warn};
 use crate::cli::{Format, RunArgs};
 use crate::color::Color;
 use crate::grading::{self, Graded, Settings};
@@ -29,6 +29,7 @@ pub fn run(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Write) -
         color: color.stdout && args.format == Format::Text,
         ..Settings::new(&course.grading)
     };
+    warn(course, exercise);
     let bar = Bar::new();
     let graded = grading::grade(&course.root, exercise, &settings, &|event| {
         bar.take_in(&event)

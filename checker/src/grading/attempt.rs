@@ -8,9 +8,9 @@ use std::process::ExitStatus;
 use std::time::Duration;
 
 use formats::record::{
-    JOURNAL_VARIABLE, MEMORY_VARIABLE, PLAN_VARIABLE, RECORD_VARIABLE, SCENARIO_VARIABLE,
-    SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE, THOROUGH_VARIABLE, TOKEN_VARIABLE,
-    TRACE_VARIABLE, UNSHRUNK_VARIABLE,
+    JOURNAL_VARIABLE, MARKS_VARIABLE, MEMORY_VARIABLE, PLAN_VARIABLE, RECORD_VARIABLE,
+    SCENARIO_VARIABLE, SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE, THOROUGH_VARIABLE,
+    TOKEN_VARIABLE, TRACE_VARIABLE, UNSHRUNK_VARIABLE,
 };
 #[cfg(target_os = "linux")]
 use rustix::process::{Pid, Resource, Rlimit, prlimit};
@@ -21,11 +21,12 @@ use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
 
 use super::busy;
 use super::event::Reached;
+use super::prints::Prints;
 use super::record::{Flaw, Record};
 use super::secret::token;
 use super::sleep::Sleep;
 use super::{Launch, SWITCH_VARIABLE, Settings};
-use crate::processes::{Capture, Group, PIECE};
+use crate::processes::{Capture, Group, PIECE, drain};
 
 /// How often to read the record.
 const TICK: Duration = Duration::from_millis(5);
@@ -98,6 +99,8 @@ pub struct Attempt {
     pub stdout: Capture,
     /// Its standard error.
     pub stderr: Capture,
+    /// What its marked runs printed to each of the two.
+    pub prints: [Prints; 2],
 }
 
 /// A permit to run, which limits how many processes run at the same time.
@@ -120,6 +123,15 @@ pub async fn attempt(
     limit_memory(&group, call.settings.memory);
     let (mut stdout, mut stderr) = group.outputs();
     let (mut printed, mut complained) = (Capture::default(), Capture::default());
+    let (mut out_prints, mut err_prints) = (Prints::default(), Prints::default());
+    let mut on_output = |bytes: &[u8]| {
+        printed.push(bytes);
+        out_prints.push(bytes);
+    };
+    let mut on_error = |bytes: &[u8]| {
+        complained.push(bytes);
+        err_prints.push(bytes);
+    };
     let mut record = Record::new(path, token, call.test.to_owned());
 
     let begun = Instant::now();
@@ -136,8 +148,8 @@ pub async fn attempt(
     let end = loop {
         tokio::select! {
             status = group.wait() => break End::Exited(status?),
-            count = read(&mut stdout, &mut out_buffer) => printed.push(&out_buffer[..count]),
-            count = read(&mut stderr, &mut err_buffer) => complained.push(&err_buffer[..count]),
+            count = read(&mut stdout, &mut out_buffer) => on_output(&out_buffer[..count]),
+            count = read(&mut stderr, &mut err_buffer) => on_error(&err_buffer[..count]),
             _ = ticks.tick() => {
                 // Read first: if this process itself did not get to run for a while, the test was not silent.
                 if record.read_on()? {
@@ -173,10 +185,8 @@ pub async fn attempt(
     };
     group.kill();
     // A process that left the group can still hold the outputs open, so do not wait for them forever.
-    let drain = async {
-        tokio::join!(printed.drain(&mut stdout), complained.drain(&mut stderr));
-    };
-    let _ = timeout(LAST_WORDS, drain).await;
+    let rest = async { tokio::join!(drain(&mut stdout, on_output), drain(&mut stderr, on_error)) };
+    let _ = timeout(LAST_WORDS, rest).await;
     let _ = timeout(LAST_WORDS, group.wait()).await;
     record.read_on()?;
     record.close();
@@ -185,6 +195,7 @@ pub async fn attempt(
         record,
         stdout: printed,
         stderr: complained,
+        prints: [out_prints, err_prints],
     })
 }
 
@@ -237,6 +248,7 @@ fn orders(settings: &Settings, mode: Mode, token: &str) -> Vec<(&'static str, Os
         (JOURNAL_VARIABLE, number(journal)),
         (THOROUGH_VARIABLE, settings.is_thorough.then(|| "1".into())),
         (UNSHRUNK_VARIABLE, (!settings.shrinks).then(|| "1".into())),
+        (MARKS_VARIABLE, settings.keeps_prints.then(|| "1".into())),
         (SWITCH_VARIABLE, number(settings.switch.map(|it| it as u64))),
     ];
     orders
@@ -260,6 +272,7 @@ fn test(call: Call<'_>, orders: &[(&str, OsString)], record: &Path) -> Command {
         TRACE_VARIABLE,
         THOROUGH_VARIABLE,
         UNSHRUNK_VARIABLE,
+        MARKS_VARIABLE,
     ] {
         command.env_remove(variable);
     }

@@ -15,7 +15,8 @@ const LINE: usize = 200;
 const OUTSIDE: [&str; 4] = ["SIGHUP", "SIGINT", "SIGKILL", "SIGTERM"];
 
 /// Output of libtest and the runtime that does not help the reader.
-const NOISE: [&str; 7] = [
+const NOISE: [&str; 8] = [
+    formats::record::MARK,
     "note: run with `RUST_BACKTRACE",
     "running 1 test",
     "test result:",

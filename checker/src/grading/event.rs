@@ -1,5 +1,7 @@
 //! Events during the grading of an exercise.
 
+use super::outcome::ScenarioResult;
+
 /// The progress of a scenario.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Reached {
@@ -12,7 +14,7 @@ pub struct Reached {
 }
 
 /// An event to show until there is a result.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq)]
 pub enum Event {
     /// What cargo is doing, such as `Compiling serde v1.0.229`.
     Cargo(String),
@@ -33,6 +35,8 @@ pub enum Event {
         /// Its index among the requested scenarios.
         scenario: usize,
     },
+    /// A scenario or a saved plan has failed. Its hint is still that of the scenario.
+    Failed(Box<ScenarioResult>),
     /// A scenario has finished.
     Finished {
         /// Its index among the requested scenarios.

@@ -1,16 +1,24 @@
 //! Grades an exercise.
 
 use std::path::Path;
+use std::slice;
+use std::time::Duration;
+
+use tokio::sync::Notify;
+use tokio::time::timeout;
 
 use super::build::{Build, build};
 use super::event::Event;
 use super::mistakes::give_hints;
 use super::outcome::{Graded, Outcome, ScenarioResult};
 use super::scenario::run_all;
-use super::{Settings, artifact};
+use super::{Scan, Settings, artifact};
 use course::error::{Error, Result};
 use course::exit::Exit;
-use course::model::{Exercise, Scenario};
+use course::model::{Exercise, Kind, Scenario};
+
+/// How long the scenarios wait for the plan that failed last, so that it has the processors to itself.
+const HEAD_START: Duration = Duration::from_millis(300);
 
 /// Builds and runs all scenarios of an exercise. See [`super::grade`].
 ///
@@ -22,10 +30,21 @@ pub async fn grade(
     settings: &Settings,
     on_event: &dyn Fn(Event),
 ) -> Result<Graded> {
-    grade_scenarios(root, exercise, &exercise.scenarios, settings, on_event).await
+    grade_scenarios(
+        root,
+        exercise,
+        &exercise.scenarios,
+        None,
+        settings,
+        on_event,
+    )
+    .await
 }
 
 /// Like [`grade`], but only some of the scenarios.
+///
+/// `last` is one of them that failed before. It runs first, after its saved plan. If that plan still fails, only an
+/// [`Event::Failed`] says so: the result does not depend on it.
 ///
 /// # Errors
 /// If cargo cannot be started, or if the course does not build.
@@ -33,6 +52,7 @@ pub async fn grade_scenarios(
     root: &Path,
     exercise: &Exercise,
     scenarios: &[Scenario],
+    last: Option<&Scenario>,
     settings: &Settings,
     on_event: &dyn Fn(Event),
 ) -> Result<Graded> {
@@ -44,14 +64,67 @@ pub async fn grade_scenarios(
     on_event(Event::Built {
         scenarios: scenarios.len(),
     });
-    let runs = run_all(&suite, &exercise.folder, scenarios, settings, on_event).await;
+    let scan = Scan::of(root, exercise);
+    let settings = &Settings {
+        keeps_prints: scan.prints,
+        ..settings.clone()
+    };
+    let mut in_turn = scenarios.to_vec();
+    in_turn.sort_by_key(|scenario| Some(scenario) != last);
+    let replayed = Notify::new();
+    let ((), runs) = tokio::join!(
+        async {
+            if let Some(last) = last {
+                replay(root, exercise, &suite, last, settings, on_event).await;
+            }
+            replayed.notify_one();
+        },
+        async {
+            let _ = timeout(HEAD_START, replayed.notified()).await;
+            run_all(&suite, &exercise.folder, &in_turn, settings, on_event).await
+        }
+    );
     let mut results: Vec<ScenarioResult> = runs.into_iter().map(|run| run.result).collect();
-    give_hints(exercise, &mut results);
+    results.sort_by_key(|result| scenarios.iter().position(|it| it.test == result.test));
+    give_hints(exercise, &scan, &mut results);
     for result in &mut results {
         // Ignore errors: the verdict is valid without its files, and `replay` says if they are missing.
         let _ = artifact::save(root, exercise, result);
     }
     Ok(Graded::Ran(results))
+}
+
+/// Runs the saved plan of a scenario, and reports it if it still has a story.
+async fn replay(
+    root: &Path,
+    exercise: &Exercise,
+    suite: &Path,
+    scenario: &Scenario,
+    settings: &Settings,
+    on_event: &dyn Fn(Event),
+) {
+    let plan = artifact::saved_plan(root, &exercise.id, &scenario.test);
+    // In the other kinds of exercise, the reader writes what happens.
+    if !plan.exists() || !matches!(exercise.kind, Kind::Node | Kind::Function) {
+        return;
+    }
+    let settings = Settings {
+        plan: Some(plan),
+        ..settings.clone()
+    };
+    let on_event = |event| {
+        if matches!(&event, Event::Failed(result) if artifact::story(&result.outcome).is_some()) {
+            on_event(event);
+        }
+    };
+    run_all(
+        suite,
+        &exercise.folder,
+        slice::from_ref(scenario),
+        &settings,
+        &on_event,
+    )
+    .await;
 }
 
 /// The points earned and the points possible.

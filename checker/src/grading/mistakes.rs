@@ -11,16 +11,28 @@ use formats::plan::Fault;
 use formats::record::Story;
 use serde::{Deserialize, Serialize};
 
+use super::Scan;
 use super::artifact::story;
 use super::outcome::{Outcome, ScenarioResult};
 use course::model::{Exercise, Kind};
+use course::timeline::Timeline;
 
 /// The name of the file in the exercise's folder; `cargo checker wrong record` writes it.
 pub const FILE: &str = "mistakes.json";
 
-/// A mistake's hint is given if it fails at least so much like the learner's code, of 1. Below that, the scenario's hint is right as
-/// often.
-const CLEAR: f64 = 0.5;
+/// Two failures are of the same kind, such as no answer or a wrong one, if they share this part of their wording.
+const SAME_KIND: f64 = 0.6;
+/// A mistake's hint is given if it fails this much like the reader's code, of 1. Less will do if a pattern names the same
+/// cause for both.
+const CLEAR: f64 = 0.95;
+const CLEAR_WITH_CAUSE: f64 = 0.7;
+/// Every mistake with another hint must be this much less alike. A wrong hint is worse than a general one.
+const MARGIN: f64 = 0.15;
+/// The number of rows by which stories are compared.
+const STEPS: usize = 8;
+
+/// The hint if that of the scenario speaks of a fault that the story lacks.
+const ANY: &str = "Read the rows from the top. Which is the first in which a node does something that you did not intend?";
 
 /// The format of the file that this version writes and reads.
 const FORMAT: u32 = 1;
@@ -60,6 +72,12 @@ pub struct Signs {
     faults: BTreeSet<Family>,
     /// How many operations it takes.
     operations: usize,
+    /// The pattern that names its cause.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    cause: Option<String>,
+    /// The outlines of its weightiest rows. Functions have none, and neither have the files of `ede3515`.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    steps: BTreeSet<String>,
 }
 
 /// The words of hints that only make sense if one of these faults is in the story.
@@ -91,70 +109,53 @@ impl Signs {
             return None;
         }
         let story = story(outcome);
+        let timeline = story.and_then(|story| Timeline::of(story.trace.as_ref()?));
         Some(Signs {
             outcome: outcome.kind().id().to_owned(),
             promise: story.map_or_else(String::new, |story| story.promise.clone()),
             said: story.map_or_else(String::new, |story| words(&story.broken)),
             faults: story.map_or_else(BTreeSet::new, faults),
             operations: story.map_or(0, |story| story.operations.len()),
+            steps: timeline.iter().flat_map(|it| it.outlines(STEPS)).collect(),
+            cause: timeline.and_then(|it| Some(it.cause?.pattern.to_owned())),
         })
     }
 
-    /// How much two failures look alike, from 0 to 1.
-    fn likeness(&self, other: &Signs) -> f64 {
-        let promise = self.outcome == other.outcome && self.promise == other.promise;
-        (f64::from(u8::from(promise)) + 4.0 * self.story_likeness(other)) / 5.0
+    /// Whether these recorded signs are those of `now`, as far as they were recorded.
+    pub fn describe(&self, now: &Signs) -> bool {
+        let mut now = now.clone();
+        if self.steps.is_empty() {
+            (now.cause, now.steps) = (None, BTreeSet::new());
+        }
+        *self == now
     }
 
-    /// The same without their promises, for failures of different scenarios.
-    fn story_likeness(&self, other: &Signs) -> f64 {
-        if self.outcome != other.outcome {
+    /// How much this failure looks like a known one, from 0 to 1. It is 0 unless they are of the same kind, take the same
+    /// faults, and have the same cause.
+    fn likeness(&self, known: &Signs, is_same_scenario: bool) -> f64 {
+        let has_steps = !known.steps.is_empty();
+        if (&self.outcome, &self.faults) != (&known.outcome, &known.faults)
+            || has_steps && self.cause != known.cause
+            || overlap(&wording(&self.said), &wording(&known.said)) < SAME_KIND
+        {
             return 0.0;
         }
-        let said = overlap(&set(&self.said), &set(&other.said));
-        let faults = overlap(&self.faults, &other.faults);
-        let (fewer, more) = (
-            self.operations.min(other.operations),
-            self.operations.max(other.operations),
-        );
-        let operations = (fewer + 1) as f64 / (more + 1) as f64;
-        // What was said tells mistakes apart better than anything else.
-        (2.0 * said + faults + operations) / 4.0
-    }
-}
-
-/// What came of the scenarios that were run.
-pub struct Seen {
-    tests: BTreeSet<String>,
-    failures: BTreeMap<String, Signs>,
-}
-
-impl Seen {
-    /// What these results look like.
-    pub fn of<'r>(results: impl IntoIterator<Item = &'r ScenarioResult>) -> Seen {
-        let mut seen = Seen {
-            tests: BTreeSet::new(),
-            failures: BTreeMap::new(),
-        };
-        for result in results {
-            seen.tests.insert(result.test.clone());
-            if let Some(signs) = Signs::of(&result.outcome) {
-                seen.failures.insert(result.test.clone(), signs);
-            }
-        }
-        seen
+        let (one, other) = (self.operations + 1, known.operations + 1);
+        let parts = [
+            (2.0, overlap(&set(&self.said), &set(&known.said))),
+            (
+                if has_steps { 4.0 } else { 0.0 },
+                overlap(&self.steps, &known.steps),
+            ),
+            (1.0, one.min(other) as f64 / one.max(other) as f64),
+            (1.0, f64::from(u8::from(is_same_scenario))),
+        ];
+        let sum = |part: fn(&(f64, f64)) -> f64| parts.iter().map(part).sum::<f64>();
+        sum(|(weight, likeness)| weight * likeness) / sum(|(weight, _)| *weight)
     }
 
-    /// The same as a known mistake.
-    pub fn known(self, hint: &str) -> Mistake {
-        Mistake {
-            hint: hint.to_owned(),
-            failures: self.failures,
-        }
-    }
-
-    /// The name of the hint that helps with the failure of `test`: that of the known mistake that fails most like this code, if one
-    /// clearly does, else that of the scenario. `None` if they speak of faults that are not in the story.
+    /// The name of the hint that helps with this failure of `test`: that of the known mistake that clearly fails like it, or
+    /// else that of the scenario. `None` if they speak of faults that are not in the story.
     pub fn hint<'k>(
         &self,
         exercise: &Exercise,
@@ -162,102 +163,85 @@ impl Seen {
         test: &'k str,
     ) -> Option<&'k str> {
         if matches!(exercise.kind, Kind::History | Kind::Scenario) {
-            return self.hint_by_promise(exercise, known, test).or(Some(test));
+            return self.hint_by_promise(exercise, known).or(Some(test));
         }
-        let mut alike: Vec<(f64, &Mistake)> = known
-            .iter()
-            .map(|mistake| {
-                (
-                    self.likeness(mistake)
-                        .midpoint(self.explains(mistake, test)),
-                    mistake,
-                )
-            })
-            .collect();
-        alike.retain(|(likeness, _)| *likeness >= CLEAR);
-        alike.sort_by(|(one, _), (other, _)| other.total_cmp(one));
-        let names = alike
-            .into_iter()
-            .map(|(_, mistake)| mistake.hint.as_str())
-            .chain([test]);
-        let nothing = BTreeSet::new();
-        let faults = self
-            .failures
-            .get(test)
-            .map_or(&nothing, |signs| &signs.faults);
         // Where plans of faults are written, hints are about what is in the plan.
         let makes_sense = |name: &&str| {
             exercise.kind != Kind::Node
-                || exercise.hint(name).is_some_and(|hint| fits(hint, faults))
+                || exercise
+                    .hint(name)
+                    .is_some_and(|hint| fits(hint, &self.faults))
         };
-        names.into_iter().find(makes_sense)
+        let specific = self.hint_by_likeness(known, test);
+        specific.into_iter().chain([test]).find(makes_sense)
     }
 
-    /// How much the failure of `test` looks like any failure of a mistake, from 0 to 1. Code often has two bugs, and the
-    /// hint must be about the one in the story.
-    fn explains(&self, mistake: &Mistake, test: &str) -> f64 {
-        let Some(told) = self.failures.get(test) else {
-            return 0.0;
+    fn hint_by_likeness<'k>(&self, known: &'k [Mistake], test: &str) -> Option<&'k str> {
+        let mut alike: Vec<(f64, &str)> = Vec::new();
+        for Mistake { hint, failures } in known {
+            let likeness =
+                |(other, signs): (&String, _)| (self.likeness(signs, other == test), &**hint);
+            alike.extend(failures.iter().map(likeness));
+        }
+        let (best, hint) = *alike
+            .iter()
+            .max_by(|(one, _), (other, _)| one.total_cmp(other))?;
+        let clear = if self.cause.is_some() {
+            CLEAR_WITH_CAUSE
+        } else {
+            CLEAR
         };
-        let alike = mistake
-            .failures
-            .values()
-            .map(|signs| told.story_likeness(signs));
-        alike.fold(0.0, f64::max)
+        let has_rival = alike
+            .iter()
+            .any(|(likeness, other)| *other != hint && best - likeness < MARGIN);
+        (best >= clear && !has_rival).then_some(hint)
     }
 
     /// The hint of a mistake that breaks the same promise, and no other. This is for exercises in which each scenario is a
-    /// puzzle of its own: what fails in the others says nothing about this one.
-    fn hint_by_promise<'k>(
-        &self,
-        exercise: &Exercise,
-        known: &'k [Mistake],
-        test: &str,
-    ) -> Option<&'k str> {
-        let promise = &self.failures.get(test)?.promise;
+    /// puzzle of its own.
+    fn hint_by_promise<'k>(&self, exercise: &Exercise, known: &'k [Mistake]) -> Option<&'k str> {
         let alike = known.iter().filter(|mistake| {
             mistake
                 .failures
                 .values()
-                .all(|signs| signs.promise == *promise)
+                .all(|signs| signs.promise == self.promise)
         });
-        alike.map(|mistake| mistake.hint.as_str()).find(|hint| {
+        let is_specific = |hint: &&str| {
             exercise
                 .scenarios
                 .iter()
                 .all(|scenario| scenario.test != *hint)
-        })
-    }
-
-    /// How much of the way in which a mistake fails is seen here, from 0 to 1.
-    fn likeness(&self, mistake: &Mistake) -> f64 {
-        let run = mistake
-            .failures
-            .iter()
-            .filter(|(test, _)| self.tests.contains(*test));
-        let alike: Vec<f64> = run
-            .map(|(test, signs)| {
-                self.failures
-                    .get(test)
-                    .map_or(0.0, |seen| seen.likeness(signs))
-            })
-            .collect();
-        alike.iter().sum::<f64>() / (alike.len().max(1) as f64)
+        };
+        alike.map(|mistake| mistake.hint.as_str()).find(is_specific)
     }
 }
 
-/// Gives each failure the hint that fits.
-pub fn give_hints(exercise: &Exercise, results: &mut [ScenarioResult]) {
+impl Mistake {
+    /// The mistake that has these results, and is helped by this hint.
+    pub fn new(hint: &str, results: &[ScenarioResult]) -> Mistake {
+        let failure =
+            |result: &ScenarioResult| Some((result.test.clone(), Signs::of(&result.outcome)?));
+        Mistake {
+            hint: hint.to_owned(),
+            failures: results.iter().filter_map(failure).collect(),
+        }
+    }
+}
+
+/// Gives each failure the hint that fits its own story. With a real clock, none does: the warning about it says more.
+pub fn give_hints(exercise: &Exercise, scan: &Scan, results: &mut [ScenarioResult]) {
     let known = read(exercise);
-    let seen = Seen::of(&*results);
-    for result in results
-        .iter_mut()
-        .filter(|result| Signs::of(&result.outcome).is_some())
-    {
-        let hint = seen
-            .hint(exercise, &known, &result.test)
-            .and_then(|name| exercise.hint(name));
-        result.hint = hint.unwrap_or_default().to_owned();
+    for result in results {
+        let Some(signs) = Signs::of(&result.outcome) else {
+            continue;
+        };
+        let name = signs.hint(exercise, &known, &result.test);
+        let any = (!signs.steps.is_empty()).then_some(ANY);
+        let hint = name.and_then(|name| exercise.hint(name)).or(any);
+        result.hint = hint
+            .filter(|_| !scan.reads_clock)
+            .unwrap_or_default()
+            .to_owned();
     }
 }
 
@@ -296,7 +280,7 @@ pub fn text(mistakes: &[Mistake]) -> serde_json::Result<String> {
 }
 
 /// The faults in the story: those of its plan, and those that the check makes itself, which only the trace has.
-fn faults(story: &Story) -> BTreeSet<Family> {
+pub(super) fn faults(story: &Story) -> BTreeSet<Family> {
     let planned = story.plan.faults.iter().map(Fault::family);
     let spans = story.trace.iter().flat_map(|trace| &trace.spans);
     let seen = spans.map(|span| span.what.family());
@@ -323,6 +307,12 @@ fn set(words: &str) -> BTreeSet<&str> {
     words.split(' ').collect()
 }
 
+/// The words of a text, without its numbers and the names of its nodes.
+fn wording(words: &str) -> BTreeSet<&str> {
+    let is_word = |word: &&str| word.len() > 2 && word.chars().all(char::is_alphabetic);
+    words.split(' ').filter(is_word).collect()
+}
+
 /// The part of all that both have, from 0 to 1.
 fn overlap<T: Ord>(one: &BTreeSet<T>, other: &BTreeSet<T>) -> f64 {
     match one.union(other).count() {
@@ -335,23 +325,22 @@ fn overlap<T: Ord>(one: &BTreeSet<T>, other: &BTreeSet<T>) -> f64 {
 mod tests {
     use super::*;
 
-    fn signs(promise: &str, said: &str, faults: &[Family]) -> Signs {
+    fn signs(said: &str, faults: &[Family], steps: &[&str]) -> Signs {
         Signs {
             outcome: "broken".to_owned(),
-            promise: promise.to_owned(),
+            promise: String::new(),
             said: words(said),
             faults: faults.iter().copied().collect(),
             operations: 1,
+            cause: None,
+            steps: steps.iter().map(|step| (*step).to_owned()).collect(),
         }
     }
 
-    fn seen(failures: &[(&str, Signs)]) -> Seen {
-        let failures = failures
-            .iter()
-            .map(|(test, signs)| ((*test).to_owned(), signs.clone()));
-        Seen {
-            tests: ["writes_last", "all_agree"].map(str::to_owned).into(),
-            failures: failures.collect(),
+    fn known(hint: &str, signs: &Signs) -> Mistake {
+        Mistake {
+            hint: hint.to_owned(),
+            failures: [("all_agree".to_owned(), signs.clone())].into(),
         }
     }
 
@@ -390,91 +379,64 @@ mod tests {
         }
     }
 
-    #[test]
-    fn a_failure_gets_the_hint_of_the_mistake_that_fails_most_like_it() {
-        let known = [
-            seen(&[(
-                "all_agree",
-                signs(
-                    "all agree",
-                    "n1 answers 3, n2 answers 4",
-                    &[Family::Duplicate],
-                ),
-            )])
-            .known("counts-twice"),
-            seen(&[
-                (
-                    "writes_last",
-                    signs("writes last", "4 is gone", &[Family::Crash]),
-                ),
-                (
-                    "all_agree",
-                    signs("all agree", "n1 has lost 4", &[Family::Crash]),
-                ),
-            ])
-            .known("never-syncs"),
-        ];
-        let hint = |failures: &[(&str, Signs)], test| {
-            seen(failures)
-                .hint(&exercise(), &known, test)
-                .map(str::to_owned)
-        };
+    const WRONG: &str = "The answer of n1 is wrong";
 
-        let copy = signs(
-            "all agree",
-            "n0 answers 7, n1 answers 1",
-            &[Family::Duplicate],
+    #[test]
+    fn a_specific_hint_needs_the_same_kind_faults_and_rows() {
+        let copy = signs(WRONG, &[Family::Duplicate], &["Add late changes"]);
+        let mistakes = [known("counts-twice", &copy)];
+        let hint = |signs: Signs| signs.hint(&exercise(), &mistakes, "all_agree");
+        assert_eq!(hint(copy.clone()), Some("counts-twice"));
+        for other in [
+            signs(
+                "There was no answer at all",
+                &[Family::Duplicate],
+                &["Add late changes"],
+            ),
+            signs(WRONG, &[Family::Loss], &["Add late changes"]),
+            signs(WRONG, &[Family::Duplicate], &["Ack late changes"]),
+            Signs {
+                cause: Some("ignored".to_owned()),
+                ..copy
+            },
+        ] {
+            assert_eq!(hint(other), Some("all_agree"));
+        }
+    }
+
+    #[test]
+    fn if_two_mistakes_fail_alike_neither_hint_is_given() {
+        let crash = signs(WRONG, &[Family::Crash], &["Add changes"]);
+        let mistakes = [known("counts-twice", &crash), known("never-syncs", &crash)];
+        assert_eq!(
+            crash.hint(&exercise(), &mistakes[1..], "all_agree"),
+            Some("never-syncs")
         );
         assert_eq!(
-            hint(&[("all_agree", copy)], "all_agree").as_deref(),
-            Some("counts-twice")
-        );
-        let crash = [
-            (
-                "writes_last",
-                signs("writes last", "7 is gone", &[Family::Crash]),
-            ),
-            (
-                "all_agree",
-                signs("all agree", "n0 has lost 7", &[Family::Crash]),
-            ),
-        ];
-        assert_eq!(hint(&crash, "writes_last").as_deref(), Some("never-syncs"));
-        let another = signs("all agree", "nobody ever said a word", &[Family::Pause]);
-        assert_eq!(
-            hint(&[("all_agree", another)], "all_agree").as_deref(),
+            crash.hint(&exercise(), &mistakes, "all_agree"),
             Some("all_agree")
         );
     }
 
     #[test]
-    fn with_two_bugs_each_story_gets_the_hint_of_its_own() {
-        let failures = [
-            (
-                "all_agree",
-                signs("all agree", "n1 answers 3", &[Family::Duplicate]),
-            ),
-            (
-                "writes_last",
-                signs("writes last", "4 is gone", &[Family::Crash]),
-            ),
-        ];
-        let known = [
-            seen(&failures[..1]).known("counts-twice"),
-            seen(&failures[1..]).known("never-syncs"),
-        ];
-        let hints = ["all_agree", "writes_last"]
-            .map(|test| seen(&failures).hint(&exercise(), &known, test));
-        assert_eq!(hints, [Some("counts-twice"), Some("never-syncs")]);
+    fn a_mistake_that_was_recorded_without_rows_is_still_known() {
+        let old = signs(WRONG, &[Family::Duplicate], &[]);
+        let now = Signs {
+            cause: Some("twice".to_owned()),
+            ..signs(WRONG, &[Family::Duplicate], &["Add late changes"])
+        };
+        assert!(old.describe(&now) && !now.describe(&old));
+        assert_eq!(
+            now.hint(&exercise(), &[known("counts-twice", &old)], "all_agree"),
+            Some("counts-twice")
+        );
     }
 
     #[test]
     fn no_hint_speaks_of_a_fault_that_is_not_in_the_story() {
-        let quiet = signs("writes last", "4 is gone", &[]);
-        let failures = [("writes_last", quiet)];
-        let known = [seen(&failures).known("never-syncs")];
+        let quiet = signs(WRONG, &[], &[]);
         assert_eq!(
-            seen(&failures).hint(&exercise(), &known, "writes_last"),
+            quiet.hint(&exercise(), &[known("never-syncs", &quiet)], "writes_last"),
             None
         );
     }

@@ -13,7 +13,9 @@ mod exercise;
 mod function;
 pub mod mistakes;
 pub mod outcome;
+mod prints;
 mod record;
+mod scan;
 mod scenario;
 mod secret;
 mod settings;
@@ -37,10 +39,11 @@ pub use event::{Event, Reached};
 pub use exercise::{exit, points};
 pub use mistakes::give_hints;
 pub use outcome::{Graded, Outcome, ScenarioResult};
+pub use scan::Scan;
 pub use scenario::ScenarioRun;
 pub use secret::fresh_secret;
 pub use settings::{Confine, Launch, SWITCH_VARIABLE, Settings};
-pub use told::{story_size, told};
+pub use told::{failures, story_size, told};
 
 /// Builds the suite of `package`, a member of the workspace in `root`.
 ///

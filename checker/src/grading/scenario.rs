@@ -13,6 +13,7 @@ use super::classify::{Cause, Ending, classify, last_words};
 use super::event::Event;
 use super::function;
 use super::outcome::{Crash, Outcome, ScenarioResult};
+use super::prints::{self, Prints};
 use super::record::Finished;
 use crate::processes::join_all;
 use course::model::Scenario;
@@ -49,6 +50,9 @@ pub async fn run_all(
             settings,
         };
         let run = run(call, scenario, index, JOURNAL_LIMIT, &mut turn, on_event).await;
+        if run.result.outcome != Outcome::Passed {
+            on_event(Event::Failed(Box::new(run.result.clone())));
+        }
         on_event(Event::Finished { scenario: index });
         run
     });
@@ -127,7 +131,7 @@ impl Found {
 fn believed(call: Call<'_>, attempt: &Attempt) -> Option<Found> {
     match (&attempt.record.flaw, &attempt.record.finished) {
         (None, Some(finished)) => Some(Found {
-            outcome: outcome(call, finished),
+            outcome: outcome(call, finished, &attempt.prints),
             effort: finished.effort,
             bytes: finished.bytes.clone(),
         }),
@@ -135,12 +139,18 @@ fn believed(call: Call<'_>, attempt: &Attempt) -> Option<Found> {
     }
 }
 
-fn outcome(call: Call<'_>, finished: &Finished) -> Outcome {
+fn outcome(call: Call<'_>, finished: &Finished, prints: &[Prints]) -> Outcome {
+    let told = |mut story| {
+        if call.settings.keeps_prints {
+            prints::add(&mut story, prints);
+        }
+        Box::new(story)
+    };
     match finished.verdict.clone() {
         Verdict::Passed => Outcome::Passed,
-        Verdict::Broken(story) => Outcome::Broken(Box::new(story)),
-        Verdict::Crashed(story) => Outcome::Crashed(Crash::Panicked(Box::new(story))),
-        Verdict::Storm(story) => Outcome::Storm(Box::new(story)),
+        Verdict::Broken(story) => Outcome::Broken(told(story)),
+        Verdict::Crashed(story) => Outcome::Crashed(Crash::Panicked(told(story))),
+        Verdict::Storm(story) => Outcome::Storm(told(story)),
         Verdict::NotImplemented(place) => {
             let function = function::enclosing_in_file(call.cwd, &place.file, place.line);
             Outcome::NotImplemented { place, function }

@@ -29,6 +29,8 @@ pub struct Settings {
     pub secret: Option<String>,
     /// Whether a failure is shrunk and drawn. That often takes longer than finding it.
     pub shrinks: bool,
+    /// Whether a story gets what its run printed.
+    pub keeps_prints: bool,
     /// Whether an exploration may visit several times as many states as its scope allows.
     pub is_thorough: bool,
     /// How long a suite can write nothing to its record before it is investigated.
@@ -77,6 +79,7 @@ impl Settings {
             trace: None,
             secret: None,
             shrinks: true,
+            keeps_prints: false,
             is_thorough: false,
             patience: grading.patience,
             sleep: None,

@@ -1,28 +1,46 @@
 //! Chooses which of several failures to show in full.
 
-use formats::record::Story;
-
-use formats::record::Run;
+use formats::Family;
+use formats::record::{Run, Story};
 
 use super::artifact::story;
+use super::mistakes::faults;
 use super::outcome::{Kind, Outcome, ScenarioResult};
 
-/// The failure that the reader should fix first, if anything failed: code that is not implemented yet, then a failure that
-/// puts all other verdicts in doubt, then the smallest story.
+/// The families of faults, from the one that is easiest to picture.
+const PLAINEST_FIRST: [Family; 7] = {
+    use Family::*;
+    [Loss, Duplicate, Delay, Crash, Partition, Pause, Clock]
+};
+
+/// The failure that the reader should fix first, if anything failed.
 pub fn told(results: &[ScenarioResult]) -> Option<&ScenarioResult> {
+    failures(results).first().copied()
+}
+
+/// All failures: code that is not implemented yet, then those that put all other verdicts in doubt, then stories from the
+/// smallest. Of two equally small stories, that with the plainer faults comes first.
+pub fn failures(results: &[ScenarioResult]) -> Vec<&ScenarioResult> {
     let failed = results
         .iter()
         .filter(|result| result.outcome != Outcome::Passed);
-    failed.min_by_key(|result| rank(&result.outcome))
+    let mut failed: Vec<&ScenarioResult> = failed.collect();
+    failed.sort_by_cached_key(|result| rank(&result.outcome));
+    failed
 }
 
-/// The failure with the smallest rank is shown.
-fn rank(outcome: &Outcome) -> (u8, [usize; 3]) {
+fn rank(outcome: &Outcome) -> (u8, [usize; 4]) {
     // Readers write answers one by one, so a wrong one must not hide behind those that they have not written yet.
     if story(outcome).is_some_and(|story| story.run == Run::Answer) {
-        return (0, [0; 3]);
+        return (0, [0; 4]);
     }
-    let size = story(outcome).map_or([0; 3], story_size);
+    let size = story(outcome).map_or([0; 4], |story| {
+        let ([count, operations, rows], families) = (story_size(story), faults(story));
+        let oddest = PLAINEST_FIRST
+            .iter()
+            .rposition(|family| families.contains(family));
+        [count, operations, oddest.unwrap_or(0), rows]
+    });
     let group = match outcome.kind() {
         Kind::NotImplemented => 0,
         Kind::NoVerdict | Kind::CourseFault | Kind::Passed => 3,
@@ -32,9 +50,9 @@ fn rank(outcome: &Outcome) -> (u8, [usize; 3]) {
     (group, size)
 }
 
-/// The numbers of faults, operations and rows in a story. The header of its diagram and the remarks below are not rows.
+/// The numbers of faults, operations and rows in a story. The header of its diagram and the remarks and prints below are not rows.
 pub fn story_size(story: &Story) -> [usize; 3] {
-    let is_row = |line: &&String| !line.trim_start_matches(['⋮', ' ']).starts_with('(');
+    let is_row = |line: &&String| !line.trim_start_matches(['⋮', ' ']).starts_with(['(', '●']);
     let rows = story.diagram.iter().skip(1).filter(is_row).count();
     [story.faults.len(), story.operations.len(), rows]
 }

@@ -16,16 +16,21 @@ pub struct Capture {
     left_out: u64,
 }
 
-impl Capture {
-    /// Reads all of `stream`, and sets it to `None` at its end.
-    pub async fn drain(&mut self, stream: &mut Option<impl AsyncRead + Unpin>) {
-        let mut buffer = vec![0; PIECE];
-        while let Some(reader) = stream {
-            match reader.read(&mut buffer).await {
-                Ok(count) if count > 0 => self.push(&buffer[..count]),
-                _ => *stream = None,
-            }
+/// Reads all of `stream`, and sets it to `None` at its end.
+pub async fn drain(stream: &mut Option<impl AsyncRead + Unpin>, mut take_in: impl FnMut(&[u8])) {
+    let mut buffer = vec![0; PIECE];
+    while let Some(reader) = stream {
+        match reader.read(&mut buffer).await {
+            Ok(count) if count > 0 => take_in(&buffer[..count]),
+            _ => *stream = None,
         }
+    }
+}
+
+impl Capture {
+    /// Adds all of `stream`.
+    pub async fn drain(&mut self, stream: &mut Option<impl AsyncRead + Unpin>) {
+        drain(stream, |bytes| self.push(bytes)).await;
     }
 
     /// Adds bytes.

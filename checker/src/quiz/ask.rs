@@ -34,6 +34,12 @@ pub struct Desk<'d> {
     pub width: usize,
 }
 
+/// Tells the story of a question in at most this many lines.
+pub type Abridge<'a> = &'a dyn Fn(&Question, usize) -> Vec<String>;
+
+/// What a person types to see a story that was abridged.
+const WHOLE: &str = "w";
+
 /// Who answers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reader {
@@ -104,7 +110,8 @@ pub struct Session<'q> {
     pub end: End,
 }
 
-/// Asks the questions in order. Each verdict is passed to `save` before it is shown.
+/// Asks the questions in order. Each verdict is passed to `save` before it is shown. With `abridge`, a person gets each
+/// question on one screen.
 ///
 /// # Errors
 /// If nothing can be read or written, or if `save` fails.
@@ -112,6 +119,7 @@ pub fn ask<'q>(
     questions: &[Asked<'q>],
     seed: u64,
     desk: &mut Desk,
+    abridge: Option<Abridge>,
     save: &mut dyn FnMut(&Question, Verdict) -> Result<()>,
 ) -> Result<Session<'q>> {
     let mut session = Session {
@@ -123,7 +131,7 @@ pub fn ask<'q>(
             writeln!(desk.out)?;
         }
         desk.heading(index + 1, questions.len(), &asked.quiz.title)?;
-        let outcome = match desk.question(asked, seed, save)? {
+        let outcome = match desk.question(asked, seed, abridge, save)? {
             Step::Outcome(outcome) => outcome,
             Step::End(end) => {
                 session.end = end;
@@ -168,6 +176,7 @@ impl Desk<'_> {
         &mut self,
         asked: &Asked,
         seed: u64,
+        abridge: Option<Abridge>,
         save: &mut dyn FnMut(&Question, Verdict) -> Result<()>,
     ) -> Result<Step> {
         let question = asked.question;
@@ -179,11 +188,21 @@ impl Desk<'_> {
             Kind::Choice(choices) => choices.shown(seed ^ stamp::number(&question.id)),
             Kind::Short(_) | Kind::Program(_) => Vec::new(),
         };
-        self.prompt(question, &shown)?;
+        let abridge = abridge.filter(|_| self.reader == Reader::Person);
+        match abridge {
+            Some(abridge) => self.abridged(question, &shown, abridge)?,
+            None => self.prompt(question, &shown)?,
+        }
         loop {
             let Some(line) = self.line(&label(&question.kind))? else {
                 return Ok(Step::End(End::EndOfInput));
             };
+            if let Some(abridge) = abridge.filter(|_| line.trim() == WHOLE) {
+                self.lines(abridge(question, usize::MAX))?;
+                writeln!(self.out)?;
+                self.prompt(question, &shown)?;
+                continue;
+            }
             match grade::understand(&question.kind, &line) {
                 Input::Quit => return Ok(Step::End(End::Quit)),
                 Input::Skip => {
@@ -221,16 +240,39 @@ impl Desk<'_> {
             self.lines(code(&program.source))?;
             writeln!(self.out)?;
         }
-        let digits = shown.len().to_string().len();
-        for (index, choice) in shown.iter().enumerate() {
-            let label = format!("  {:>digits$}. ", index + 1);
-            let lines = lines(&choice.text, self.width.saturating_sub(label.len()));
-            self.lines(hanging(&label, lines))?;
-        }
+        self.lines(self.choices(shown))?;
         if !shown.is_empty() {
             writeln!(self.out)?;
         }
         Ok(())
+    }
+
+    /// Shows a question so that the screen also holds the line for its answer.
+    fn abridged(&mut self, question: &Question, shown: &[&Choice], abridge: Abridge) -> Result<()> {
+        let prompt = question.prompt.lines().next().unwrap_or_default();
+        let prompt = lines(
+            &format!("**{prompt}** ({WHOLE} shows the whole story)"),
+            self.width,
+        );
+        let below = [prompt, self.choices(shown)].concat();
+        let (_, rows) = crate::watch::terminal::size();
+        self.lines(abridge(
+            question,
+            rows.saturating_sub(below.len() + 1).max(3),
+        ))?;
+        self.lines(below)
+    }
+
+    fn choices(&self, shown: &[&Choice]) -> Vec<String> {
+        let digits = shown.len().to_string().len();
+        let choice = |(index, choice): (usize, &&Choice)| {
+            let label = format!("  {:>digits$}. ", index + 1);
+            hanging(
+                &label,
+                lines(&choice.text, self.width.saturating_sub(label.len())),
+            )
+        };
+        shown.iter().enumerate().flat_map(choice).collect()
     }
 
     fn feedback(

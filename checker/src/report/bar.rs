@@ -129,6 +129,7 @@ impl Progress {
                 }
             }
             Event::LookingInto { .. } => self.remark = Some("finding the cause".to_owned()),
+            Event::Failed(_) => {}
             Event::Finished { scenario } => {
                 if let Some(runs) = self.runs.get_mut(*scenario) {
                     runs.reached.done = runs.reached.of;

@@ -5,7 +5,8 @@ use serde::Serialize;
 
 use super::Report;
 use crate::grading::outcome::{Crash, Graded, Outcome, ScenarioResult, Stuck};
-use crate::grading::{exit, points, told};
+use crate::grading::{Scan, exit, points, story, told};
+use course::timeline::{ROWS, Row, Timeline};
 use course::words::uncolored;
 
 /// The format of [`json`]. It increases when a field is renamed, removed or given another meaning, but not when one is
@@ -47,6 +48,7 @@ pub fn json(report: &Report<'_>) -> String {
         score: Score { earned, possible },
         messages,
         told,
+        warnings: Scan::of(report.root, report.exercise).warnings,
         scenarios,
     };
     // This cannot fail: all keys are strings and all numbers are finite.
@@ -71,6 +73,9 @@ struct Document<'a> {
     /// The scenario whose failure the text report shows in full.
     #[serde(skip_serializing_if = "Option::is_none")]
     told: Option<&'a str>,
+    /// Uses of real time in the code.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<String>,
     scenarios: Vec<Scenario<'a>>,
 }
 
@@ -92,7 +97,17 @@ struct Scenario<'a> {
     /// The picture of the failure, relative to the course.
     #[serde(skip_serializing_if = "Option::is_none")]
     picture: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    timeline: Option<Rows>,
     detail: Detail<'a>,
+}
+
+/// The rows of a story, as the text report shows them, and the sentence on its cause.
+#[derive(Serialize)]
+struct Rows {
+    rows: Vec<Row>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cause: Option<String>,
 }
 
 /// Details of the outcome. Which fields are present depends on the outcome.
@@ -156,6 +171,7 @@ impl<'a> Scenario<'a> {
         } else {
             0
         };
+        let trace = story(&result.outcome).and_then(|story| story.trace.as_ref());
         Scenario {
             test: &result.test,
             title: &result.title,
@@ -170,6 +186,10 @@ impl<'a> Scenario<'a> {
                 .picture
                 .as_ref()
                 .map(|picture| report.exercise.relative(report.root, picture)),
+            timeline: trace.and_then(Timeline::of).map(|timeline| Rows {
+                rows: timeline.rows(ROWS),
+                cause: timeline.cause.map(|cause| cause.words),
+            }),
             detail: Detail::from(&result.outcome),
         }
     }

@@ -13,7 +13,7 @@ const LABELED: usize = 12;
 
 /// `left`, with `right` aligned at the end of its last line, or on a line of its own if it does not fit there.
 pub fn row(left: &str, right: &str) -> Vec<String> {
-    let mut lines = hanging("", "  ", left);
+    let mut lines = hanging("", "  ", left, WIDTH);
     if right.is_empty() {
         return lines;
     }
@@ -30,7 +30,12 @@ pub fn row(left: &str, right: &str) -> Vec<String> {
 
 /// `  Label     text`, with continuation lines indented to the text.
 pub fn field(label: &str, text: &str) -> Vec<String> {
-    hanging(&format!("  {label:<10}"), &" ".repeat(LABELED), text)
+    labeled(label, text, WIDTH)
+}
+
+/// A [`field`] of another width.
+pub fn labeled(label: &str, text: &str, width: usize) -> Vec<String> {
+    hanging(&format!("  {label:<10}"), &" ".repeat(LABELED), text, width)
 }
 
 /// Like [`field`], for a text in Markdown.
@@ -52,18 +57,18 @@ pub fn verbatim(label: &str, text: &str) -> Vec<String> {
 
 /// A paragraph, indented by two.
 pub fn paragraph(text: &str) -> Vec<String> {
-    hanging("  ", "  ", text)
+    hanging("  ", "  ", text, WIDTH)
 }
 
 /// `    3. text`, with continuation lines indented to the text; `number` is at most `of`.
 pub fn item(number: usize, of: usize, text: &str) -> Vec<String> {
     let digits = of.to_string().len();
     let label = format!("    {number:>digits$}. ");
-    hanging(&label, &" ".repeat(label.len()), text)
+    hanging(&label, &" ".repeat(label.len()), text, WIDTH)
 }
 
-fn hanging(first: &str, rest: &str, text: &str) -> Vec<String> {
-    let lines = wrap(text, WIDTH - first.width().max(rest.width()));
+fn hanging(first: &str, rest: &str, text: &str, width: usize) -> Vec<String> {
+    let lines = wrap(text, width.saturating_sub(first.width().max(rest.width())));
     let indented = lines.iter().enumerate().map(|(index, line)| {
         let indentation = if index == 0 { first } else { rest };
         format!("{indentation}{line}").trim_end().to_owned()

@@ -1,7 +1,9 @@
 //! Reports the result of grading an exercise, for people and for programs.
 
 mod bar;
+mod brief;
 mod debrief;
+mod hunt;
 mod json;
 pub mod junit;
 pub mod layout;
@@ -18,12 +20,15 @@ use crate::grading::Graded;
 use course::model::{Edition, Exercise};
 
 pub use bar::Bar;
+pub use brief::Brief;
 pub use debrief::debrief;
+pub use hunt::hunted;
 pub use json::{FORMAT, json};
 pub use junit::junit;
-pub use outcome::in_full;
+pub use outcome::{headline, hint, in_full};
 pub use sabotage::sabotage;
-pub use text::{replay, text};
+pub use story::Detail;
+pub use text::{failure, others, pass, replay, score, styled, text, warnings};
 
 /// The contents of a report.
 #[derive(Clone, Copy, Debug)]

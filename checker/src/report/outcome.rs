@@ -3,7 +3,7 @@
 use formats::record::Difference;
 
 use super::layout::{field, paragraph, verbatim};
-use super::story::{Told, told};
+use super::story::{Detail, Told, told};
 use super::{Next, Report};
 use crate::grading::ScenarioResult;
 use crate::grading::outcome::{Crash, Kind, Outcome, Stuck};
@@ -30,12 +30,18 @@ pub fn headline(outcome: &Outcome) -> String {
 
 /// The details of the outcome, without its headline.
 pub fn in_full(report: &Report<'_>, result: &ScenarioResult) -> Vec<String> {
+    in_detail(report, result, Detail::Rows)
+}
+
+/// Like [`in_full`], with more or less of the run. The story comes last, where the eye lands in a terminal.
+pub fn in_detail(report: &Report<'_>, result: &ScenarioResult, detail: Detail) -> Vec<String> {
     let exercise = report.exercise;
-    let mut lines = match &result.outcome {
+    let told = |story, about| told(exercise, story, about, report.next, detail);
+    let lines = match &result.outcome {
         Outcome::Passed => Vec::new(),
-        Outcome::Broken(story) => told(exercise, story, Told::Promise, report.next),
-        Outcome::Storm(story) => told(exercise, story, Told::Storm, report.next),
-        Outcome::Crashed(Crash::Panicked(story)) => told(exercise, story, Told::Panic, report.next),
+        Outcome::Broken(story) => told(story, Told::Promise),
+        Outcome::Storm(story) => told(story, Told::Storm),
+        Outcome::Crashed(Crash::Panicked(story)) => told(story, Told::Panic),
         Outcome::NotImplemented { place, function } => {
             let at = format!("{}:{}", place.file, place.line);
             let mut lines = match function {
@@ -97,46 +103,53 @@ pub fn in_full(report: &Report<'_>, result: &ScenarioResult) -> Vec<String> {
             lines
         }
     };
-    lines.extend(way_on(report, result));
+    [commands(report, result), lines, way_on(report, result)].concat()
+}
+
+/// How to see more of the run.
+fn commands(report: &Report<'_>, result: &ScenarioResult) -> Vec<String> {
+    if report.next == Next::Elsewhere || !has_plan(&result.outcome) {
+        return Vec::new();
+    }
+    let mut lines = verbatim("Replay", &replay_command(report.exercise, &result.test));
+    if let Some(picture) = &result.picture {
+        lines.extend(verbatim(
+            "Picture",
+            &report.exercise.relative(report.root, picture),
+        ));
+    }
+    lines.push(String::new());
     lines
 }
 
+/// The hint of a failure, or nothing. A panic message already says what is wrong, and hints are not about other outcomes.
+pub fn hint(result: &ScenarioResult) -> &str {
+    match result.outcome.kind() {
+        Kind::Broken | Kind::Storm => result.hint.trim(),
+        _ => "",
+    }
+}
+
 fn way_on(report: &Report<'_>, result: &ScenarioResult) -> Vec<String> {
-    let exercise = report.exercise;
     let kind = result.outcome.kind();
-    let mut lines = Vec::new();
     if matches!(kind, Kind::Passed | Kind::NoVerdict | Kind::CourseFault) {
-        return lines;
+        return Vec::new();
     }
-    // A panic message already says what is wrong, and hints are not about the other failures.
-    let hint = if matches!(kind, Kind::Broken | Kind::Storm) && !result.hint.trim().is_empty() {
-        field("Hint", result.hint.trim())
-    } else {
-        Vec::new()
+    let mut lines = match hint(result) {
+        "" => Vec::new(),
+        hint => field("Hint", hint),
     };
-    if report.next == Next::Elsewhere {
-        if !hint.is_empty() {
-            lines.push(String::new());
-        }
-        lines.extend(hint);
-        return lines;
-    }
-    lines.push(String::new());
-    lines.extend(hint);
-    if has_plan(&result.outcome) {
-        lines.extend(verbatim("Replay", &replay_command(exercise, &result.test)));
-        if let Some(picture) = &result.picture {
-            lines.extend(verbatim(
-                "Picture",
-                &exercise.relative(report.root, picture),
-            ));
-        }
-    }
     lines.extend(match report.next {
-        Next::Done => verbatim("Stuck?", &format!("cargo checker hint {}", exercise.id)),
+        Next::Done => verbatim(
+            "Stuck?",
+            &format!("cargo checker hint {}", report.exercise.id),
+        ),
         Next::Watching => field("Stuck?", "press h for the next hint"),
         Next::Elsewhere => Vec::new(),
     });
+    if !lines.is_empty() {
+        lines.insert(0, String::new());
+    }
     lines
 }
 

@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use super::Report;
 use super::layout::{row, verbatim};
 use super::text::{failure, joined, styled};
+use super::{Detail, Report};
 use crate::grading::outcome::Kind;
 use crate::grading::{Graded, ScenarioResult};
 use crate::sabotage::Prediction;
@@ -19,7 +19,7 @@ pub fn sabotage(report: &Report<'_>, prediction: Prediction, picture: Option<&Pa
     };
     let mut lines = Vec::new();
     if let Some(told) = prediction.told(results) {
-        lines.extend(failure(report, told));
+        lines.extend(failure(report, told, Detail::Rows));
         lines.push(String::new());
     }
     if let Some(picture) = picture {

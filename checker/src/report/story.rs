@@ -2,14 +2,29 @@
 
 use std::io::{self, IsTerminal};
 
+use colored::Colorize;
 use formats::diagram;
-use formats::record::{Run, Story};
+use formats::record::{READABLE_FAULTS, Run, Story};
 
-use super::Next;
-use super::layout::{field, item, paragraph, verbatim};
+use super::layout::{WIDTH, field, item, labeled, paragraph, verbatim};
+use super::{Brief, Next};
+use crate::grading::Outcome;
+use crate::grading::outcome::Crash;
 use course::model::{Exercise, Kind};
 use course::picture;
+use course::timeline::{self, Density, Line, ROWS, Timeline, Tone};
 use course::words::lead_in;
+
+/// How much of a run is shown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Detail {
+    /// The rows that matter most.
+    Rows,
+    /// The same, after the diagram of the messages.
+    Diagram,
+    /// Every row.
+    All,
+}
 
 /// What the story is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,23 +48,40 @@ pub fn run(run: Run) -> String {
     }
 }
 
+impl Told {
+    /// The story of an outcome, and what it is about.
+    pub fn of(outcome: &Outcome) -> Option<(&Story, Told)> {
+        match outcome {
+            Outcome::Broken(story) => Some((story, Told::Promise)),
+            Outcome::Storm(story) => Some((story, Told::Storm)),
+            Outcome::Crashed(Crash::Panicked(story)) => Some((story, Told::Panic)),
+            _ => None,
+        }
+    }
+
+    /// The labels of the promise, if it is shown, and of what went wrong.
+    pub fn labels(self, run: Run) -> (Option<&'static str>, &'static str) {
+        match self {
+            // The learner wrote a plan or an answer, which has a task instead of a promise.
+            Told::Promise if matches!(run, Run::Written | Run::Answer) => (Some("Task"), "Instead"),
+            Told::Promise => (Some("Promise"), "Broken"),
+            Told::Panic => (None, "Panic"),
+            Told::Storm => (None, "Storm"),
+        }
+    }
+}
+
 /// The story, without its headline.
-pub fn told(exercise: &Exercise, story: &Story, told: Told, next: Next) -> Vec<String> {
-    let mut lines = match told {
-        // The learner wrote a plan or an answer, which has a task instead of a promise.
-        Told::Promise if matches!(story.run, Run::Written | Run::Answer) => [
-            field("Task", &story.promise),
-            field("Instead", &story.broken),
-        ]
-        .concat(),
-        Told::Promise => [
-            field("Promise", &story.promise),
-            field("Broken", &story.broken),
-        ]
-        .concat(),
-        Told::Panic => field("Panic", &story.broken),
-        Told::Storm => field("Storm", &story.broken),
-    };
+pub fn told(
+    exercise: &Exercise,
+    story: &Story,
+    told: Told,
+    next: Next,
+    detail: Detail,
+) -> Vec<String> {
+    let (promise, broken) = told.labels(story.run);
+    let mut lines = promise.map_or_else(Vec::new, |label| field(label, &story.promise));
+    lines.extend(field(broken, &story.broken));
     if let Some(place) = &story.place {
         let label = if told == Told::Promise {
             "Checked"
@@ -62,19 +94,109 @@ pub fn told(exercise: &Exercise, story: &Story, told: Told, next: Next) -> Vec<S
         return lines;
     }
     lines.push(String::new());
-    let (faults, operations) = (story.faults.len(), story.operations.len());
+    let faults = match detail {
+        Detail::All => story.faults.clone(),
+        Detail::Rows | Detail::Diagram => folded(&story.faults),
+    };
+    let count = faults.len() + story.operations.len();
     lines.extend(paragraph(&lead_in(story, exercise.kind != Kind::Function)));
-    lines.extend(list(&story.faults, 1, faults + operations));
-    lines.extend(list(&story.operations, faults + 1, faults + operations));
-    if !story.diagram.is_empty() {
+    lines.extend(list(&faults, 1, count));
+    lines.extend(list(&story.operations, faults.len() + 1, count));
+    let timeline = story.trace.as_ref().and_then(Timeline::of);
+    if !story.diagram.is_empty() && (timeline.is_none() || detail == Detail::Diagram) {
         lines.push(String::new());
+        let diagram = diagram(story, width(next));
         lines.extend(
-            diagram(story, width(next))
+            diagram
                 .iter()
                 .map(|line| format!("{INDENT}{line}").trim_end().to_owned()),
         );
     }
+    if let Some(timeline) = timeline {
+        let width = width(next).map_or(WIDTH, |width| width.clamp(WIDTH, WIDEST));
+        lines.extend(rows(&timeline, (broken, &story.broken), width, detail));
+    }
     lines
+}
+
+/// The rows of a run, what its nodes knew in the end if the rows do not show it, and the cause.
+fn rows(
+    timeline: &Timeline<'_>,
+    broken: (&str, &str),
+    width: usize,
+    detail: Detail,
+) -> Vec<String> {
+    let rows = match detail {
+        Detail::All => timeline.all().to_vec(),
+        Detail::Rows | Detail::Diagram => timeline.rows(ROWS),
+    };
+    let lines = colored(timeline::lines(&rows, width, Density::Roomy));
+    let mut below = Vec::new();
+    if rows.iter().any(|row| row.follows_gap) {
+        let states = timeline.states().into_iter();
+        let states: Vec<String> = states
+            .map(|(node, state)| format!("{node}: {state}"))
+            .collect();
+        below.extend(labeled("End state", &states.join("\n"), width));
+    }
+    // By now, a terminal has scrolled past the beginning.
+    if lines.len() + below.len() > SCREEN {
+        let brief = Brief {
+            broken,
+            ..Brief::default()
+        };
+        below.extend(brief.lines(WIDTH, 3));
+    }
+    below.extend(
+        timeline
+            .cause
+            .iter()
+            .flat_map(|cause| field("Cause", &cause.words)),
+    );
+    let parts = [lines, below];
+    let parts = parts.into_iter().filter(|part| !part.is_empty());
+    parts
+        .flat_map(|part| [String::new()].into_iter().chain(part))
+        .collect()
+}
+
+/// Adds color, which only repeats what the words say.
+pub fn colored(lines: Vec<Line>) -> Vec<String> {
+    let colored = |Line { text, tone }| match tone {
+        Tone::Plain => text,
+        Tone::Fault => text.yellow().to_string(),
+        Tone::Wrong => text.red().to_string(),
+        Tone::Printed => text.cyan().to_string(),
+    };
+    lines.into_iter().map(colored).collect()
+}
+
+/// If there are more faults than anybody reads, each stands for the later ones that differ only in their numbers.
+pub fn folded(faults: &[String]) -> Vec<String> {
+    if faults.len() <= READABLE_FAULTS {
+        return faults.to_vec();
+    }
+    let mut groups: Vec<(Vec<&str>, &String, usize)> = Vec::new();
+    for fault in faults {
+        let (start, _) = fault.split_once(", the ").unwrap_or((fault, ""));
+        // Outside a message, a name such as `n1` tells faults apart.
+        let words = start.split('`').enumerate().flat_map(|(index, part)| {
+            let words = part
+                .split([' ', '('])
+                .filter(|word| word.starts_with(char::is_alphabetic));
+            words.take(if index % 2 == 1 { 1 } else { usize::MAX })
+        });
+        let kind: Vec<&str> = words.filter(|word| !["ms", "s"].contains(word)).collect();
+        match groups.iter_mut().find(|(other, ..)| *other == kind) {
+            Some((.., more)) => *more += 1,
+            None => groups.push((kind, fault, 0)),
+        }
+    }
+    let words = |(_, first, more): (_, &String, usize)| match more {
+        0 => first.clone(),
+        _ => format!("{first} (and {more} more like it)"),
+    };
+    groups.into_iter().map(words).collect()
 }
 
 /// Numbers `texts` from `first` on, in a list that ends with `last`. A flood can leave thousands, which nobody reads.
@@ -86,10 +208,12 @@ fn list(texts: &[String], first: usize, last: usize) -> Vec<String> {
     items.chain(more).collect()
 }
 
+/// So many lines of rows leave the rest of a story on a small screen.
+const SCREEN: usize = 12;
 /// The indentation of a diagram.
 const INDENT: &str = "  ";
 /// The maximum width of a report in a wide terminal, in columns.
-const WIDEST: usize = 120;
+pub const WIDEST: usize = 120;
 
 /// The diagram as the suite drew it, or drawn again if the terminal has more room.
 fn diagram(story: &Story, width: Option<usize>) -> Vec<String> {

@@ -3,16 +3,16 @@
 use colored::{Color, Colorize};
 use formats::record::{Effort, Explored, Extent};
 
-use super::layout::row;
-use super::outcome::{has_plan, headline, in_full, replay_command};
-use super::{Next, Report, debrief};
+use super::layout::{field, row};
+use super::outcome::{has_plan, headline, in_detail, replay_command};
+use super::{Detail, Next, Report, debrief};
 use crate::grading::outcome::Kind;
 use crate::grading::outcome::{Graded, Outcome, ScenarioResult};
-use crate::grading::{points, told};
+use crate::grading::{Scan, points, told};
 use course::book;
 use course::text::count;
 
-/// The whole result of an exercise: one line per passed scenario, one failure in full, one line per other failure, the
+/// The whole result of an exercise: one line per passed scenario, one line per other failure, one failure in full, the
 /// score, and finally what to do next. At most 80 columns wide, except for commands and compiler messages.
 pub fn text(report: &Report<'_>) -> String {
     let lines = match report.graded {
@@ -22,8 +22,8 @@ pub fn text(report: &Report<'_>) -> String {
     joined(lines)
 }
 
-/// The result of `replay`: the full story of one run that still fails, or a note that all runs pass.
-pub fn replay(report: &Report<'_>) -> String {
+/// The result of `replay`: the story of one run that still fails, or a note that all runs pass.
+pub fn replay(report: &Report<'_>, detail: Detail) -> String {
     let results = match report.graded {
         Graded::DoesNotCompile { .. } => return text(report),
         Graded::Ran(results) => results,
@@ -31,7 +31,7 @@ pub fn replay(report: &Report<'_>) -> String {
     let id = &report.exercise.id;
     let told = told(results);
     let mut lines = match told {
-        Some(told) => failure(report, told),
+        Some(told) => failure(report, told, detail),
         None => results
             .iter()
             .flat_map(|result| {
@@ -41,6 +41,7 @@ pub fn replay(report: &Report<'_>) -> String {
             .collect(),
     };
     lines.push(String::new());
+    lines.extend(warned(report));
     match told {
         Some(_) => lines.extend(edit(report)),
         None => lines.push(format!(
@@ -51,65 +52,96 @@ pub fn replay(report: &Report<'_>) -> String {
 }
 
 fn ran(report: &Report<'_>, results: &[ScenarioResult]) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
-    for result in results {
-        if result.outcome == Outcome::Passed {
-            let right = effort_and_points(result);
-            lines.extend(styled(
-                row(&format!("✓ {}", result.title), &right),
-                Kind::Passed,
-            ));
-        }
-    }
     let told = told(results);
+    let mut lines = others(report, results, told);
     if let Some(told) = told {
         if !lines.is_empty() {
             lines.push(String::new());
         }
-        lines.extend(failure(report, told));
-        let others: Vec<&ScenarioResult> = results
-            .iter()
-            .filter(|result| result.outcome != Outcome::Passed && result.test != told.test)
-            .collect();
-        if !others.is_empty() {
+        lines.extend(failure(report, told, Detail::Rows));
+    }
+    lines.push(String::new());
+    lines.extend(warned(report));
+    lines.push(score(report, results));
+    match told {
+        None => {
             lines.push(String::new());
+            lines.extend(pass(report));
+            lines.push("Passed. Continue with `cargo checker`.".to_owned());
         }
-        for other in others {
-            let kind = other.outcome.kind();
-            lines.extend(styled(
-                row(&format!("{} {}", kind.mark(), other.title), kind.words()),
-                kind,
+        Some(told) => lines.extend(edit_or_not(report, told)),
+    }
+    lines
+}
+
+/// The scenarios that passed, then those that failed, except `told`.
+pub fn others(
+    report: &Report<'_>,
+    results: &[ScenarioResult],
+    told: Option<&ScenarioResult>,
+) -> Vec<String> {
+    let others = results
+        .iter()
+        .filter(|result| told.is_none_or(|told| told.test != result.test));
+    let (passed, failed): (Vec<_>, Vec<_>) =
+        others.partition(|result| result.outcome == Outcome::Passed);
+    let mut lines = Vec::new();
+    for result in passed.into_iter().chain(failed) {
+        let kind = result.outcome.kind();
+        let right = match kind {
+            Kind::Passed => effort_and_points(result),
+            _ => kind.words().to_owned(),
+        };
+        lines.extend(styled(
+            row(&format!("{} {}", kind.mark(), result.title), &right),
+            kind,
+        ));
+        if has_plan(&result.outcome) && report.next != Next::Watching {
+            lines.push(format!(
+                "    run `{}`",
+                replay_command(report.exercise, &result.test)
             ));
-            if has_plan(&other.outcome) {
-                lines.push(format!(
-                    "    run `{}`",
-                    replay_command(report.exercise, &other.test)
-                ));
-            }
         }
     }
+    lines
+}
+
+/// The line with the points.
+pub fn score(report: &Report<'_>, results: &[ScenarioResult]) -> String {
     let (earned, possible) = points(results);
-    lines.push(String::new());
     let score = format!("{}: {earned}/{possible} points", report.exercise.id);
     let color = if earned == possible {
         Color::Green
     } else {
         Color::Yellow
     };
-    lines.push(score.color(color).bold().to_string());
-    match told {
-        None => lines.extend(passed(report)),
-        Some(told) => lines.extend(edit_or_not(report, told)),
-    }
-    lines
+    score.color(color).bold().to_string()
 }
 
-pub fn failure(report: &Report<'_>, result: &ScenarioResult) -> Vec<String> {
+/// The warnings about the reader's code, followed by an empty line if there are any.
+pub fn warnings(scan: &Scan) -> Vec<String> {
+    let lines = scan
+        .warnings
+        .iter()
+        .flat_map(|warning| field("Warning", warning));
+    let end = scan.warnings.first().map(|_| String::new());
+    lines
+        .map(|line| line.yellow().to_string())
+        .chain(end)
+        .collect()
+}
+
+fn warned(report: &Report<'_>) -> Vec<String> {
+    warnings(&Scan::of(report.root, report.exercise))
+}
+
+/// A failure in full, with its headline.
+pub fn failure(report: &Report<'_>, result: &ScenarioResult, detail: Detail) -> Vec<String> {
     let kind = result.outcome.kind();
     let title = format!("{} {} · {}", kind.mark(), report.exercise.id, result.title);
     let mut lines = styled(row(&title, &headline(&result.outcome)), kind);
     lines.push(String::new());
-    lines.extend(in_full(report, result));
+    lines.extend(in_detail(report, result, detail));
     lines
 }
 
@@ -173,16 +205,11 @@ fn edit(report: &Report<'_>) -> Vec<String> {
     vec![format!("Edit {file}"), then]
 }
 
-fn passed(report: &Report<'_>) -> Vec<String> {
-    let mut lines = vec![String::new()];
+/// What a pass unlocks.
+pub fn pass(report: &Report<'_>) -> Vec<String> {
     // A damaged page must not spoil a pass. `debrief` and `verify` say what is wrong with it.
     let page = book::debrief::read(report.root, report.exercise).unwrap_or_default();
-    lines.extend(debrief(report.root, report.edition, report.exercise, &page));
-    lines.push(match report.next {
-        Next::Done | Next::Elsewhere => "Passed. Continue with `cargo checker`.".to_owned(),
-        Next::Watching => "Passed. Press n for the next exercise.".to_owned(),
-    });
-    lines
+    debrief(report.root, report.edition, report.exercise, &page)
 }
 
 /// Adds color, which only repeats what the mark and the words already say.

@@ -1,14 +1,16 @@
 //! Grades the current exercise on every save, and responds to keys in the meantime.
 //!
-//! `session` is the event loop, `picture` renders the screen, `terminal` restores the reader's terminal at the end, and
-//! `changes` detects saves. A `game` takes over the terminal between two sessions.
+//! `session` is the event loop, and `changes` detects saves. `verdict` holds what is known so far, `picture` puts it on a
+//! `page` that fits the screen, and `terminal` restores the reader's terminal at the end. A `game` takes over the terminal between two sessions.
 
 mod changes;
 mod doorbell;
 mod game;
+mod page;
 mod picture;
 mod session;
 pub mod terminal;
+mod verdict;
 
 pub use changes::Changes;
 

@@ -6,21 +6,24 @@ use std::pin::Pin;
 use std::rc::Rc;
 
 use crossterm::event::{Event as Input, KeyCode, KeyEventKind, KeyModifiers};
+use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 
 use super::changes::Changes;
 use super::doorbell::Doorbell;
 use super::game::Game;
-use super::picture::{View, draw};
-use super::terminal::{Inputs, Terminal};
+use super::page::Page;
+use super::picture::{Picture, View};
+use super::terminal::{Inputs, Terminal, size};
+use super::verdict::Verdict;
 use crate::color::Color;
 use crate::commands;
 use crate::grading::{self, Event, Graded, ScenarioResult, Settings, cancellable};
 use crate::opener;
 use crate::processes::Interruption;
 use crate::progress;
-use crate::report::{self, Bar, Next, Report};
+use crate::report::{self, Bar, Detail};
 use course::error::{Error, Result};
-use course::model::{Course, Edition, Exercise};
+use course::model::{Course, Edition, Exercise, Scenario};
 
 /// Watches until the reader quits, or asks for a game with the exercise.
 ///
@@ -43,7 +46,8 @@ pub async fn run<'c>(
     };
     // This must come first: from here on, the terminal is restored however this process ends.
     let mut interruption = Interruption::listen().map_err(unusable)?;
-    let terminal = Terminal::borrow().map_err(unusable)?;
+    let mut terminal = Terminal::borrow().map_err(unusable)?;
+    terminal.clear()?;
     let mut inputs = Inputs::start();
     let mut session = Session::begin(course, exercise, color, terminal)?;
     loop {
@@ -57,14 +61,15 @@ pub async fn run<'c>(
             () = interruption.next() => Step::Leave,
             Some(game) = doorbell.rings.recv() => Step::Start(game),
             () = session.changes.next() => session.check()?,
-            result = finished(&mut session.job) => session.verdict(result)?,
+            result = finished(&mut session.job) => session.end(result)?,
+            Some(failure) = session.failures.recv() => session.fail(failure)?,
         };
         match step {
             Step::Stay => {}
             Step::Leave => return Ok(None),
             Step::Start(game) => {
                 inputs.stop();
-                session.terminal.show("")?;
+                session.terminal.clear()?;
                 return Ok(Some((game, session.exercise)));
             }
         }
@@ -101,11 +106,15 @@ struct Session<'c> {
     builds_simulator: Rc<Cell<bool>>,
     /// Whether another check must follow the job.
     is_outdated: bool,
+    /// The failures that the job finds before it ends.
+    failures: UnboundedReceiver<ScenarioResult>,
+    /// The scenario of the last story that was shown.
+    last: Option<&'c Scenario>,
+    verdict: Verdict<'c>,
     view: View,
-    /// The report on the current contents, once there is a verdict.
-    verdict: Option<String>,
-    /// The same verdict, as data.
-    graded: Option<Graded>,
+    page: Page,
+    /// Whether the page has what follows the first screen of a story.
+    is_complete: bool,
 }
 
 impl<'c> Session<'c> {
@@ -124,9 +133,12 @@ impl<'c> Session<'c> {
             job: None,
             builds_simulator: Rc::default(),
             is_outdated: false,
-            view: View::Checking,
-            verdict: None,
-            graded: None,
+            failures: unbounded_channel().1,
+            last: None,
+            verdict: Verdict::new(course, exercise),
+            view: View::Verdict,
+            page: Page::default(),
+            is_complete: false,
         };
         session.check()?;
         Ok(session)
@@ -134,16 +146,20 @@ impl<'c> Session<'c> {
 
     /// Cancels the current job and grades the current contents.
     fn check(&mut self) -> Result<Step> {
+        let (course, exercise, settings) = (self.course, self.exercise, self.settings());
+        if self.verdict.has_story() {
+            self.last = self.failed();
+        }
+        self.verdict = Verdict::new(course, exercise);
+        let (found, failures) = unbounded_channel();
+        self.failures = failures;
         // Each save would start the simulator's build over, and with automatic saves it would never end.
         self.is_outdated = self.job.is_some() && self.builds_simulator.get();
         if self.is_outdated {
-            return self.show(View::Checking);
+            return self.show(View::Verdict);
         }
-        self.verdict = None;
-        self.graded = None;
         self.builds_simulator = Rc::default();
-        let builds_simulator = Rc::clone(&self.builds_simulator);
-        let (course, exercise, settings) = (self.course, self.exercise, self.settings());
+        let (builds_simulator, last) = (Rc::clone(&self.builds_simulator), self.last);
         self.job = Some(Box::pin(async move {
             let bar = Bar::new();
             let on_event = |event: Event| {
@@ -151,50 +167,59 @@ impl<'c> Session<'c> {
                     builds_simulator.set(event.starts_the_simulator_build());
                 }
                 bar.take_in(&event);
+                if let Event::Failed(failure) = event {
+                    // Nobody listens if the code has been saved again.
+                    let _ = found.send(*failure);
+                }
             };
-            Done::Graded(cancellable::grade(&course.root, exercise, &settings, &on_event).await)
+            let (root, all) = (&course.root, &exercise.scenarios);
+            Done::Graded(
+                cancellable::grade_scenarios(root, exercise, all, last, &settings, &on_event).await,
+            )
         }));
-        self.show(View::Checking)
+        self.show(View::Verdict)
+    }
+
+    /// Shows the first failure while the job goes on.
+    fn fail(&mut self, failure: ScenarioResult) -> Result<Step> {
+        match self.verdict.fail(failure) && self.view == View::Verdict {
+            true => self.show(View::Verdict),
+            false => Ok(Step::Stay),
+        }
     }
 
     /// Shows the result of a job.
-    fn verdict(&mut self, done: Done) -> Result<Step> {
+    fn end(&mut self, done: Done) -> Result<Step> {
         self.job = None;
         if self.is_outdated {
             return self.check();
         }
         match done {
             Done::Graded(result) => {
-                let text = match result {
-                    Ok(graded) => {
-                        self.remember(&graded)?;
-                        let text = self.text(&graded);
-                        self.graded = Some(graded);
-                        text
-                    }
-                    Err(error) => format!("{error}\n"),
-                };
-                self.verdict = Some(text.clone());
+                if let Ok(graded) = &result {
+                    self.remember(graded)?;
+                }
+                if let Ok(failure) = self.failures.try_recv() {
+                    self.verdict.fail(failure);
+                }
+                self.verdict.end(result.map_err(|error| error.to_string()));
                 match self.view {
-                    View::Checking | View::Verdict(_) => self.show(View::Verdict(text)),
-                    // Do not interrupt a reader of a hint; only the line "Checking …" disappears.
-                    View::Aside(_) | View::Skip => self.show_again(),
+                    View::Verdict => self.show(View::Verdict),
+                    // Do not interrupt a reader of a hint; only "Checking …" disappears.
+                    _ => self.draw(),
                 }
             }
-            Done::Replayed(result) => {
-                let text = match &result {
-                    Ok(graded) => report::replay(&self.report(graded)),
-                    Err(error) => format!("{error}\n"),
-                };
-                self.show(View::Aside(text))
-            }
+            Done::Replayed(result) => self.show(View::Aside(match &result {
+                Ok(graded) => report::replay(&self.verdict.report(graded), Detail::Diagram),
+                Err(error) => error.to_string(),
+            })),
         }
     }
 
     fn input(&mut self, input: &Input) -> Result<Step> {
         let key = match input {
             Input::Key(key) if key.kind == KeyEventKind::Press => key,
-            Input::Resize(..) => return self.show_again(),
+            Input::Resize(..) => return self.show(self.view.clone()),
             _ => return Ok(Step::Stay),
         };
         // In raw mode, the terminal does not turn Ctrl-C into a signal.
@@ -204,23 +229,12 @@ impl<'c> Session<'c> {
                 _ => Ok(Step::Stay),
             };
         }
-        match (&self.view, key.code) {
-            (_, KeyCode::Char('q')) => Ok(Step::Leave),
-            (_, KeyCode::Char('b')) if self.has_passed()? => Ok(Step::Start(Game::Hunt)),
-            (_, KeyCode::Char('s')) if self.has_passed()? => Ok(Step::Start(Game::Sabotage)),
-            (View::Skip, KeyCode::Char('n')) => self.next(),
-            (
-                View::Aside(_) | View::Skip,
-                KeyCode::Char('h' | 'l' | 'r' | 'o' | 'n') | KeyCode::Enter,
-            )
-            | (View::Checking | View::Verdict(_), _) => self.command(key.code),
-            (View::Aside(_) | View::Skip, _) => self.back(),
-        }
-    }
-
-    fn command(&mut self, key: KeyCode) -> Result<Step> {
-        match key {
-            KeyCode::Char('n') if self.has_passed()? => self.next(),
+        let screen = self.picture()?.height().cast_signed();
+        match key.code {
+            KeyCode::Char('q') => Ok(Step::Leave),
+            KeyCode::Char('b') if self.has_passed()? => Ok(Step::Start(Game::Hunt)),
+            KeyCode::Char('s') if self.has_passed()? => Ok(Step::Start(Game::Sabotage)),
+            KeyCode::Char('n') if self.view == View::Skip || self.has_passed()? => self.next(),
             KeyCode::Char('n') => self.show(View::Skip),
             KeyCode::Char('h') => {
                 let hint = commands::open_hint(self.course, self.exercise)?;
@@ -229,36 +243,53 @@ impl<'c> Session<'c> {
             KeyCode::Char('l') => {
                 let mut list = Vec::new();
                 commands::list(self.course, &mut list)?;
-                self.show(View::Aside(String::from_utf8_lossy(&list).into_owned()))
+                self.show(View::List(String::from_utf8_lossy(&list).into_owned()))
+            }
+            KeyCode::Char('f') if self.view == View::Verdict => {
+                self.verdict.turn();
+                self.show(View::Verdict)
+            }
+            KeyCode::Char('a') if self.view == View::Verdict => {
+                match self.verdict.in_full(Detail::All) {
+                    Some(lines) => self.show(View::Aside(lines.join("\n"))),
+                    None => Ok(Step::Stay),
+                }
             }
             KeyCode::Char('r') => self.replay(),
             KeyCode::Char('o') => self.open(),
             KeyCode::Enter => self.check(),
-            _ => Ok(Step::Stay),
+            KeyCode::Down | KeyCode::Char('j') => self.scroll(1),
+            KeyCode::Up | KeyCode::Char('k') => self.scroll(-1),
+            KeyCode::PageDown => self.scroll(screen),
+            KeyCode::PageUp => self.scroll(-screen),
+            KeyCode::End => self.scroll(isize::MAX),
+            KeyCode::Home => self.scroll(isize::MIN),
+            _ if self.view == View::Verdict => Ok(Step::Stay),
+            _ => self.show(View::Verdict),
         }
     }
 
-    /// Returns to the verdict, or to waiting for it.
-    fn back(&mut self) -> Result<Step> {
-        self.show(self.verdict.clone().map_or(View::Checking, View::Verdict))
-    }
-
-    /// The failure that the report shows in full.
-    fn told(&self) -> Option<&ScenarioResult> {
-        match &self.graded {
-            Some(Graded::Ran(results)) => grading::told(results),
-            _ => None,
+    fn scroll(&mut self, by: isize) -> Result<Step> {
+        let Picture { width, .. } = self.picture()?;
+        let height = self.picture()?.height();
+        if self.view == View::Verdict && !std::mem::replace(&mut self.is_complete, true) {
+            self.page
+                .lines
+                .extend(Page::new(&self.verdict.rest(), width).lines);
         }
+        self.page.scroll(by, height);
+        self.draw()
     }
 
-    /// Replays the failure that the report shows in full, with its shrunk plan.
+    /// The scenario of the failure that is shown.
+    fn failed(&self) -> Option<&'c Scenario> {
+        self.exercise.scenario(&self.verdict.failure()?.test)
+    }
+
+    /// Replays the failure that is shown, with its shrunk plan.
     fn replay(&mut self) -> Result<Step> {
         let (course, exercise, mut settings) = (self.course, self.exercise, self.settings());
-        let failed = self.told().and_then(|told| {
-            let mut scenarios = exercise.scenarios.iter();
-            scenarios.find(|scenario| scenario.test == told.test)
-        });
-        let Some(scenario) = failed else {
+        let Some(scenario) = self.failed().filter(|_| self.verdict.has_ended()) else {
             return self.show(View::Aside(NOTHING_TO_REPLAY.to_owned()));
         };
         let plan = grading::saved_plan(&course.root, &exercise.id, &scenario.test);
@@ -271,17 +302,21 @@ impl<'c> Session<'c> {
                 &course.root,
                 exercise,
                 scenarios,
+                None,
                 &settings,
                 &on_event,
             );
             Done::Replayed(graded.await)
         }));
-        Ok(Step::Stay)
+        self.show(self.view.clone())
     }
 
-    /// Opens the picture of the failure that the report shows in full.
+    /// Opens the picture of the failure that is shown.
     fn open(&mut self) -> Result<Step> {
-        let picture = self.told().and_then(|told| told.picture.as_ref());
+        let picture = self
+            .verdict
+            .failure()
+            .and_then(|told| told.picture.as_ref());
         let told = picture.map_or(NOTHING_TO_OPEN.to_owned(), |picture| {
             let name = self.exercise.relative(&self.course.root, picture);
             opener::told(&opener::open(picture), &name)
@@ -315,7 +350,8 @@ impl<'c> Session<'c> {
         progress::update(&self.course.root, |progress| {
             progress.current = Some(next.id.clone())
         })?;
-        self.exercise = next;
+        (self.exercise, self.last) = (next, None);
+        self.verdict = Verdict::new(self.course, next);
         self.changes = Changes::in_folder(&next.folder);
         self.check()
     }
@@ -343,30 +379,31 @@ impl<'c> Session<'c> {
         }
     }
 
-    fn text(&self, graded: &Graded) -> String {
-        report::text(&self.report(graded)) + &commands::offer(self.course, self.exercise, graded)
-    }
-
-    fn report<'r>(&'r self, graded: &'r Graded) -> Report<'r> {
-        Report {
-            root: &self.course.root,
+    fn picture(&self) -> Result<Picture<'_>> {
+        let (width, rows) = size();
+        Ok(Picture {
+            course: self.course,
             exercise: self.exercise,
-            graded,
-            edition: self.course.edition,
-            next: Next::Watching,
-        }
+            record: progress::read(&self.course.root)?.record(&self.exercise.id),
+            verdict: &self.verdict,
+            view: &self.view,
+            is_busy: self.job.is_some(),
+            width,
+            rows,
+        })
     }
 
+    /// Shows a view from its beginning.
     fn show(&mut self, view: View) -> Result<Step> {
         self.view = view;
-        self.show_again()
+        self.page = self.picture()?.page();
+        self.is_complete = false;
+        self.draw()
     }
 
-    fn show_again(&mut self) -> Result<Step> {
-        let record = progress::read(&self.course.root)?.record(&self.exercise.id);
-        let checking = self.job.is_some();
-        let text = draw(self.course, self.exercise, &self.view, checking, &record);
-        self.terminal.show(&text)?;
+    fn draw(&mut self) -> Result<Step> {
+        let lines = self.picture()?.draw(&self.page);
+        self.terminal.show(&lines)?;
         Ok(Step::Stay)
     }
 }

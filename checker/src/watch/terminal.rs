@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use crossterm::cursor::MoveTo;
 use crossterm::event::{self, Event};
+use crossterm::style::Print;
 use crossterm::terminal::{Clear, ClearType, disable_raw_mode, enable_raw_mode};
 use crossterm::{execute, queue};
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
@@ -24,13 +25,34 @@ impl Terminal {
         Ok(Terminal(()))
     }
 
-    /// Replaces the contents of the screen with `text`. The scrollback is kept.
-    pub fn show(&mut self, text: &str) -> io::Result<()> {
+    /// Replaces the contents of the screen with `lines`, and leaves the cursor in the last. The scrollback is kept.
+    pub fn show(&mut self, lines: &[String]) -> io::Result<()> {
+        // In one write, and line by line: clearing the whole screen flickers, and fills the scrollback of some terminals.
+        let mut frame = Vec::new();
+        for (line, row) in lines.iter().zip(0..) {
+            queue!(
+                frame,
+                MoveTo(0, row),
+                Clear(ClearType::CurrentLine),
+                Print(line)
+            )?;
+        }
         let mut out = io::stdout().lock();
-        queue!(out, Clear(ClearType::All), MoveTo(0, 0))?;
-        // In raw mode, a line feed moves the cursor down but not to the start of the line.
-        out.write_all(text.replace('\n', "\r\n").as_bytes())?;
+        out.write_all(&frame)?;
         out.flush()
+    }
+
+    /// Empties the screen.
+    pub fn clear(&mut self) -> io::Result<()> {
+        execute!(io::stdout(), Clear(ClearType::All), MoveTo(0, 0))
+    }
+}
+
+/// The columns and rows of the terminal. One that does not know its size counts as 80 by 24.
+pub fn size() -> (usize, usize) {
+    match crossterm::terminal::size() {
+        Ok((columns @ 1.., rows @ 1..)) => (columns.into(), rows.into()),
+        _ => (80, 24),
     }
 }
 
@@ -38,7 +60,7 @@ impl Drop for Terminal {
     fn drop(&mut self) {
         give_back();
         // The shell's prompt starts on a new line.
-        let _ = execute!(io::stdout(), crossterm::style::Print("\n"));
+        let _ = execute!(io::stdout(), Print("\n"));
     }
 }
 

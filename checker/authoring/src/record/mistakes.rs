@@ -7,7 +7,7 @@ use colored::Colorize;
 use super::files::{Change, Texts};
 use crate::variants::{self, Program, Variant, side_by_side};
 use checker::grading;
-use checker::grading::mistakes::{self, FILE, Mistake, Seen};
+use checker::grading::mistakes::{self, FILE, Mistake};
 use checker::program::meanwhile;
 use course::error::Result;
 use course::exit::Exit;
@@ -27,7 +27,7 @@ pub fn mistake(program: &Program) -> Result<Option<Mistake>> {
     let Some(hint) = program.variant.patch().and_then(|patch| patch.hint()) else {
         return Ok(None);
     };
-    Ok(Some(Seen::of(&program.results()?).known(hint)))
+    Ok(Some(Mistake::new(hint, &program.results()?)))
 }
 
 /// The files of these exercises.
@@ -96,12 +96,12 @@ pub fn record(course: &Course, exercises: &[&Exercise], out: &mut dyn Write) -> 
     Ok(Exit::AllPassed)
 }
 
-/// How often a mistake gets its own hint.
+/// Which hints the mistakes get.
 #[derive(Default)]
 struct Fit {
-    mistakes: usize,
-    by_likeness: usize,
-    by_scenario: usize,
+    own: usize,
+    general: usize,
+    other: usize,
 }
 
 impl Fit {
@@ -110,33 +110,37 @@ impl Fit {
         let mut fit = Fit::default();
         for (index, program) in programs.iter().enumerate() {
             let results = program.results()?;
-            let Some(told) = grading::told(&results) else {
+            let mut others = known.clone();
+            let own = others.remove(index);
+            let Some((test, signs)) =
+                grading::told(&results).and_then(|it| own.failures.get_key_value(&it.test))
+            else {
                 continue;
             };
-            let mut others = known.clone();
-            let own = others.remove(index).hint;
-            let given = Seen::of(&results)
-                .hint(exercise, &others, &told.test)
-                .map(str::to_owned);
-            fit.mistakes += 1;
-            fit.by_likeness += usize::from(given.as_ref() == Some(&own));
-            fit.by_scenario += usize::from(told.test == own);
+            *match signs.hint(exercise, &others, test) {
+                Some(given) if given == own.hint => &mut fit.own,
+                Some(given) if given != test => &mut fit.other,
+                _ => &mut fit.general,
+            } += 1;
         }
         Ok(fit)
     }
 
     fn add(&mut self, other: &Fit) {
-        self.mistakes += other.mistakes;
-        self.by_likeness += other.by_likeness;
-        self.by_scenario += other.by_scenario;
+        self.own += other.own;
+        self.general += other.general;
+        self.other += other.other;
     }
 
     fn words(&self) -> String {
+        let Fit {
+            own,
+            general,
+            other,
+        } = self;
+        let all = count((own + general + other) as u64, "mistake");
         format!(
-            "{} of {} get their own hint; {} would if the scenario's hint were always shown",
-            self.by_likeness,
-            count(self.mistakes as u64, "mistake"),
-            self.by_scenario
+            "{own} of {all} get their own hint, {general} a general one, and {other} that of another mistake"
         )
     }
 }

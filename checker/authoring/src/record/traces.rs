@@ -45,6 +45,14 @@ pub fn texts(runs: &Runs, programs: &[&Program]) -> Result<Texts> {
     Err(problems.into())
 }
 
+/// A trace as it is committed: without timers, which no figure draws.
+pub(super) fn lean(mut trace: Trace) -> Trace {
+    for event in &mut trace.events {
+        event.timers.clear();
+    }
+    trace
+}
+
 struct Recorder<'r> {
     reference: &'r Reference,
     place: &'r Wanted,
@@ -64,7 +72,7 @@ impl Recorder<'_> {
                 None,
             ),
         };
-        let trace = trace.ok_or_else(|| self.no_trace())?;
+        let trace = trace.map(lean).ok_or_else(|| self.no_trace())?;
         let json = serde_json::to_string(&trace).map_err(io::Error::from)?;
         let mut texts = Texts::from([(self.reference.file(), lines(&json))]);
         if self.place.needs_plan {

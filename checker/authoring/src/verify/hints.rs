@@ -23,7 +23,12 @@ pub fn check(exercise: &Exercise, programs: &[&Program]) -> Result<Option<Line>>
             continue;
         };
         let is_known = known.iter().any(|known| {
-            let has = |(test, signs)| known.failures.get(test) == Some(signs);
+            let has = |(test, signs)| {
+                known
+                    .failures
+                    .get(test)
+                    .is_some_and(|it| it.describe(signs))
+            };
             known.hint == exercise.current_name(&now.hint) && now.failures.iter().all(has)
         });
         names.extend((!is_known).then(|| format!("`{}`", program.variant.name())));

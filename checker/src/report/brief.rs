@@ -1,0 +1,213 @@
+//! A failure in as many lines as a screen has.
+
+use colored::Colorize;
+
+use super::layout::labeled;
+use super::story::{colored, folded};
+use course::timeline::{Density, Timeline};
+
+/// The parts of a failure. Any of them can be empty.
+#[derive(Default)]
+pub struct Brief<'a> {
+    /// Lines that stand above it if there is room.
+    pub header: Vec<String>,
+    /// Its headline.
+    pub title: Vec<String>,
+    /// What the reader must know first.
+    pub warnings: Vec<String>,
+    /// The promise, with its label.
+    pub promise: (&'a str, &'a str),
+    /// What went wrong, with its label.
+    pub broken: (&'a str, &'a str),
+    /// Where the reader's code panicked.
+    pub place: String,
+    /// The faults that it takes.
+    pub faults: &'a [String],
+    /// The inputs of a function.
+    pub inputs: &'a [String],
+    /// The run, if it has nodes.
+    pub timeline: Option<&'a Timeline<'a>>,
+    /// The table of a function, or the diagram of a run without a timeline.
+    pub table: &'a [String],
+    /// The sentence on its cause.
+    pub cause: &'a str,
+    /// The hint.
+    pub hint: &'a str,
+}
+
+/// The parts, from top to bottom.
+#[derive(Clone, Copy)]
+enum Part {
+    Header,
+    Title,
+    Warnings,
+    Promise,
+    Broken,
+    Place,
+    Faults,
+    Inputs,
+    AboveRows,
+    Rows,
+    BelowRows,
+    Cause,
+    Hint,
+}
+
+const PARTS: usize = Part::Hint as usize + 1;
+const ALL: usize = usize::MAX;
+
+/// The order in which the parts get their lines, and how many each may have by then.
+const TURNS: [(Part, usize); 27] = {
+    use Part::*;
+    [
+        (Broken, 2),
+        (Rows, 2),
+        (Faults, 1),
+        (Title, 1),
+        (Place, 2),
+        (Warnings, 3),
+        (Hint, 1),
+        (Broken, 3),
+        (Inputs, 2),
+        (Rows, 6),
+        (Cause, 2),
+        (Faults, 3),
+        (Hint, 2),
+        (Promise, 1),
+        (Rows, 9),
+        (Header, 2),
+        (Broken, 5),
+        (Rows, 16),
+        (Faults, 6),
+        (Hint, ALL),
+        (Promise, ALL),
+        (Broken, 12),
+        (AboveRows, 1),
+        (BelowRows, 1),
+        (Warnings, ALL),
+        (Rows, ALL),
+        (Inputs, ALL),
+    ]
+};
+
+impl Brief<'_> {
+    /// The failure in at most `height` lines of at most `width` columns.
+    pub fn lines(&self, width: usize, height: usize) -> Vec<String> {
+        let mut parts: [Vec<String>; PARTS] = Default::default();
+        for (part, most) in TURNS {
+            let used: usize = parts.iter().map(Vec::len).sum();
+            let own = parts[part as usize].len();
+            let room = most.min(height - used + own);
+            if room > own {
+                parts[part as usize] = self.part(part, width, room);
+            }
+        }
+        parts.concat()
+    }
+
+    fn part(&self, part: Part, width: usize, room: usize) -> Vec<String> {
+        let text = |label, text: &str| match text.is_empty() {
+            true => Vec::new(),
+            false => clipped(labeled(label, text, width), width, room),
+        };
+        match part {
+            Part::Header => self.header.iter().rev().take(room).rev().cloned().collect(),
+            Part::Title => self.title.iter().take(room).cloned().collect(),
+            Part::Warnings => {
+                let lines = text("Warning", &self.warnings.join("\n"));
+                lines.iter().map(|line| line.yellow().to_string()).collect()
+            }
+            Part::Promise => text(self.promise.0, self.promise.1),
+            Part::Broken => text(self.broken.0, &abridged(self.broken.1, width, room)),
+            Part::Place => text("Where", &self.place),
+            Part::Faults => {
+                let label = if self.faults.len() == 1 {
+                    "Fault"
+                } else {
+                    "Faults"
+                };
+                list(label, &folded(self.faults), width, room)
+            }
+            Part::Inputs => text("Input", &self.inputs.join("; ")),
+            Part::AboveRows | Part::BelowRows => Vec::from_iter(
+                (self.timeline.is_some() || !self.table.is_empty()).then(String::new),
+            ),
+            Part::Rows => self.rows(width, room),
+            Part::Cause => text("Cause", self.cause),
+            Part::Hint => text("Hint", self.hint),
+        }
+    }
+
+    fn rows(&self, width: usize, room: usize) -> Vec<String> {
+        let Some(timeline) = self.timeline else {
+            // A table begins with its header, and its last rows decide.
+            let (header, rows) = self.table.split_at(self.table.len().min(1));
+            let rows = &rows[rows.len().saturating_sub(room - 1)..];
+            let line = |line| formats::label::shorten(&format!("  {line}"), width);
+            return header.iter().chain(rows).map(line).collect();
+        };
+        let roomy = course::timeline::lines(
+            &timeline.rows(course::timeline::ROWS),
+            width,
+            Density::Roomy,
+        );
+        colored(match roomy.len() <= room {
+            true => roomy,
+            false => timeline.within(width, room, Density::Tight),
+        })
+    }
+}
+
+/// The first lines. The last one says if there are more.
+fn clipped(mut lines: Vec<String>, width: usize, room: usize) -> Vec<String> {
+    if let Some(next) = lines.get(room).cloned() {
+        lines.truncate(room);
+        if let Some(last) = lines.last_mut() {
+            let longer = format!("{last} {}", next.trim_start());
+            *last = longer
+                .chars()
+                .take(width.saturating_sub(1))
+                .collect::<String>()
+                .trim_end()
+                .to_owned()
+                + "…";
+        }
+    }
+    lines
+}
+
+/// One line for each item, or more if there is room. The last line counts the items that have none.
+fn list(label: &str, items: &[String], width: usize, room: usize) -> Vec<String> {
+    let whole = labeled(label, &items.join("\n"), width);
+    if items.is_empty() || whole.len() <= room {
+        return whole.into_iter().filter(|_| !items.is_empty()).collect();
+    }
+    let line = |(index, item): (usize, &String)| {
+        let more = match items.len().saturating_sub(room) {
+            more @ 1.. if index + 1 == room => format!(" (+{more} more)"),
+            _ => String::new(),
+        };
+        let width = width.saturating_sub(more.len());
+        clipped(
+            labeled(if index == 0 { label } else { "" }, item, width),
+            width,
+            1,
+        )
+        .concat()
+            + &more
+    };
+    items.iter().take(room).enumerate().map(line).collect()
+}
+
+/// A text without as many calls of its history as it takes to fit. The call that is marked as wrong stays.
+fn abridged(text: &str, width: usize, room: usize) -> String {
+    let mut lines: Vec<&str> = text.lines().collect();
+    let is_other_call = |line: &&str| line.starts_with(' ') && !line.trim_start().starts_with('✗');
+    while lines.len() > room || labeled("", &lines.join("\n"), width).len() > room {
+        let Some(call) = lines.iter().position(is_other_call) else {
+            break;
+        };
+        lines.remove(call);
+    }
+    lines.join("\n")
+}

@@ -1,0 +1,37 @@
+//! The story of a hunt, in the lines that its question leaves free.
+
+use super::Brief;
+use course::hunt::{Case, Picture};
+use course::model::Kind;
+use course::timeline::Timeline;
+
+/// The story in at most `height` lines. It names no cause, because that is the question.
+pub fn hunted(kind: Kind, case: &Case, width: usize, height: usize) -> Vec<String> {
+    let (timeline, table) = match &case.picture {
+        Picture::Trace(trace) => (Timeline::of(trace), &[][..]),
+        Picture::Text(lines) => (None, &lines[..]),
+    };
+    // The rows show the calls.
+    let is_call = |step: &&String| {
+        ["a client ", "client ", "and "]
+            .iter()
+            .any(|start| step.starts_with(start))
+    };
+    let faults: Vec<String> = case
+        .steps
+        .iter()
+        .filter(|step| !is_call(step))
+        .cloned()
+        .collect();
+    let is_function = kind == Kind::Function;
+    let brief = Brief {
+        promise: ("Promise", &case.promise),
+        broken: ("Broken", &case.broken),
+        faults: if is_function { &[] } else { &faults },
+        inputs: if is_function { &case.steps } else { &[] },
+        timeline: timeline.as_ref(),
+        table,
+        ..Brief::default()
+    };
+    brief.lines(width, height)
+}

@@ -1,0 +1,143 @@
+//! A text that can be scrolled, in lines that fit a terminal.
+
+use unicode_width::UnicodeWidthChar;
+
+/// Lines, and the first of them that is on the screen.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Page {
+    /// The lines that stay at the top.
+    pub pinned: Vec<String>,
+    pub lines: Vec<String>,
+    pub top: usize,
+}
+
+impl Page {
+    /// A page of lines that are folded to `width` columns.
+    pub fn new(lines: &[impl AsRef<str>], width: usize) -> Page {
+        let lines = lines.iter().flat_map(|text| text.as_ref().split('\n'));
+        Page {
+            lines: lines.flat_map(|line| fold(line, width)).collect(),
+            ..Page::default()
+        }
+    }
+
+    /// Scrolls by this many lines, as far as there are any.
+    pub fn scroll(&mut self, by: isize, height: usize) {
+        let last = (self.pinned.len() + self.lines.len()).saturating_sub(height);
+        self.top = self.top.saturating_add_signed(by).min(last);
+    }
+
+    /// The lines on a screen of this height.
+    pub fn visible(&self, height: usize) -> impl Iterator<Item = &String> {
+        self.pinned
+            .iter()
+            .chain(self.lines.iter().skip(self.top))
+            .take(height)
+    }
+
+    /// Whether there are lines below that screen.
+    pub fn has_more(&self, height: usize) -> bool {
+        self.pinned.len() + self.lines.len() > self.top + height
+    }
+}
+
+/// Breaks a line into lines of at most `width` columns, at spaces if it has any. Each line has its own colors, and no other
+/// control characters.
+pub fn fold(line: &str, width: usize) -> Vec<String> {
+    let mut cells: Vec<(String, char)> = Vec::new();
+    let (mut letters, mut color) = (line.trim_end().chars(), String::new());
+    while let Some(letter) = letters.next() {
+        match letter {
+            '\u{1b}' => {
+                let rest = letters.as_str();
+                let code = rest.strip_prefix('[').map(|rest| {
+                    rest.trim_start_matches(|it: char| it.is_ascii_digit() || it == ';')
+                });
+                if let Some(after) = code.and_then(|code| code.strip_prefix('m')) {
+                    match &rest[..rest.len() - after.len()] {
+                        "[0m" | "[m" => color.clear(),
+                        code => color.extend(["\u{1b}", code]),
+                    }
+                    letters = after.chars();
+                }
+            }
+            '\t' => cells.extend(vec![(color.clone(), ' '); 4]),
+            letter if !letter.is_control() => cells.push((color.clone(), letter)),
+            _ => {}
+        }
+    }
+    let indent = cells
+        .iter()
+        .take_while(|(_, letter)| *letter == ' ')
+        .count()
+        .min(width / 3);
+    let (mut lines, mut rest) = (Vec::new(), cells.as_slice());
+    while lines.is_empty() || !rest.is_empty() {
+        let margin = if lines.is_empty() { 0 } else { indent };
+        let mut used = margin;
+        let fitting = rest.iter().take_while(|(_, letter)| {
+            used += letter.width().unwrap_or(0);
+            used <= width
+        });
+        let fitting = fitting.count().max(1).min(rest.len());
+        let space = rest
+            .get(..=fitting)
+            .and_then(|cells| cells.iter().rposition(|(_, letter)| *letter == ' '));
+        let (line, after) = rest.split_at(
+            space
+                .filter(|space| *space > fitting / 2)
+                .unwrap_or(fitting),
+        );
+        lines.push(" ".repeat(margin) + &painted(line));
+        rest = &after[after
+            .iter()
+            .take_while(|(_, letter)| *letter == ' ')
+            .count()..];
+    }
+    lines
+}
+
+fn painted(cells: &[(String, char)]) -> String {
+    let mut text = String::new();
+    for run in cells.chunk_by(|(one, _), (other, _)| one == other) {
+        let color = &run[0].0;
+        text.push_str(color);
+        text.extend(run.iter().map(|(_, letter)| letter));
+        text.push_str(if color.is_empty() { "" } else { "\u{1b}[0m" });
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_line_is_folded_at_spaces_and_by_columns() {
+        assert_eq!(fold("  one two three", 9), ["  one two", "  three"]);
+        assert_eq!(fold("一二三四五", 4), ["一二", "三四", "五"]);
+        assert_eq!(fold("", 4), [""]);
+        assert_eq!(fold("ab", 0), ["a", "b"]);
+    }
+
+    #[test]
+    fn colors_stay_and_other_escapes_do_nothing() {
+        assert_eq!(
+            fold("\u{1b}[31mred red\u{1b}[0m!", 4),
+            ["\u{1b}[31mred\u{1b}[0m", "\u{1b}[31mred\u{1b}[0m!"]
+        );
+        assert_eq!(fold("\u{1b}[2J\r\u{7}", 9), ["[2J"]);
+    }
+
+    #[test]
+    fn scrolling_ends_with_the_last_line_at_the_bottom() {
+        let mut page = Page::new(&["a\nb", "c", "d"], 9);
+        page.pinned.push("total".to_owned());
+        assert!(page.has_more(3));
+        page.scroll(isize::MAX, 3);
+        assert_eq!(Vec::from_iter(page.visible(3)), ["total", "c", "d"]);
+        assert!(!page.has_more(3));
+        page.scroll(-9, 3);
+        assert_eq!(page.top, 0);
+    }
+}

@@ -1,0 +1,295 @@
+//! What is known about the saved code, and how it is shown.
+
+use colored::Colorize;
+use formats::record::Run;
+
+use super::page::{Page, fold};
+use crate::commands;
+use crate::grading::outcome::Kind;
+use crate::grading::{self, Graded, Outcome, Scan, ScenarioResult};
+use crate::report::story::{Told, WIDEST};
+use crate::report::{self, Brief, Detail, Next, Report};
+use course::model::{Course, Exercise};
+use course::text::{count, fit};
+use course::timeline::Timeline;
+use course::words::uncolored;
+
+/// The verdict on the saved code, as far as it is known.
+pub struct Verdict<'c> {
+    course: &'c Course,
+    exercise: &'c Exercise,
+    scan: Scan,
+    /// The result of the grading, or why there is none.
+    graded: Option<Result<Graded, String>>,
+    /// The first failure that was found. Once the grading has ended: a saved plan that fails although its scenario passes.
+    early: Option<ScenarioResult>,
+    /// Which of the failures is shown.
+    shown: usize,
+}
+
+const ONLY_THE_PLAN: &str = "Only the plan of your last failure still fails. It does not count for points, but the bug is real.";
+
+/// A pass lists its scenarios if that leaves this many lines for the debrief.
+const DEBRIEF: usize = 8;
+
+impl<'c> Verdict<'c> {
+    /// Nothing has run yet.
+    pub fn new(course: &'c Course, exercise: &'c Exercise) -> Verdict<'c> {
+        Verdict {
+            course,
+            exercise,
+            scan: Scan::of(&course.root, exercise),
+            graded: None,
+            early: None,
+            shown: 0,
+        }
+    }
+
+    /// Takes in a failure while the grading goes on. Returns whether it is the first.
+    pub fn fail(&mut self, mut result: ScenarioResult) -> bool {
+        let is_first = self.early.is_none() && self.graded.is_none();
+        if is_first {
+            grading::give_hints(self.exercise, &self.scan, std::slice::from_mut(&mut result));
+            self.early = Some(result);
+        }
+        is_first
+    }
+
+    /// Takes in the result of the grading.
+    pub fn end(&mut self, graded: Result<Graded, String>) {
+        self.graded = Some(graded);
+        let has_passed = |test: &str| {
+            let mut results = self.results().iter();
+            results.any(|result| result.test == test && result.outcome == Outcome::Passed)
+        };
+        let is_left = self
+            .early
+            .as_ref()
+            .is_some_and(|early| has_passed(&early.test));
+        self.early.take_if(|_| !is_left);
+        if let Some(early) = &mut self.early {
+            // Without its picture, `o` says that there is none.
+            let _ = grading::draw(&self.course.root, self.exercise, early);
+        }
+    }
+
+    fn results(&self) -> &[ScenarioResult] {
+        match &self.graded {
+            Some(Ok(Graded::Ran(results))) => results,
+            _ => &[],
+        }
+    }
+
+    fn failures(&self) -> Vec<&ScenarioResult> {
+        let mut failures = grading::failures(self.results());
+        failures.extend(&self.early);
+        failures
+    }
+
+    /// The failure that is shown.
+    pub fn failure(&self) -> Option<&ScenarioResult> {
+        self.failures().get(self.shown).copied()
+    }
+
+    /// Shows the next failure, and after the last one the first.
+    pub fn turn(&mut self) {
+        self.shown = (self.shown + 1) % self.failures().len().max(1);
+    }
+
+    /// Whether the grading has ended.
+    pub fn has_ended(&self) -> bool {
+        self.graded.is_some()
+    }
+
+    /// A report on `graded`.
+    pub fn report<'r>(&'r self, graded: &'r Graded) -> Report<'r> {
+        Report {
+            root: &self.course.root,
+            exercise: self.exercise,
+            graded,
+            edition: self.course.edition,
+            next: Next::Watching,
+        }
+    }
+
+    /// The failure that is shown, in this detail.
+    pub fn in_full(&self, detail: Detail) -> Option<Vec<String>> {
+        let graded = Graded::Ran(Vec::new());
+        Some(report::failure(
+            &self.report(&graded),
+            self.failure()?,
+            detail,
+        ))
+    }
+
+    /// The first screen: as much as fits of a story, or else the beginning of a text. `waiting` stands in until there is
+    /// anything to show.
+    pub fn page(&self, header: &[String], waiting: &[String], width: usize, height: usize) -> Page {
+        if let Some(lines) = self.brief(header, width.min(WIDEST), height) {
+            return Page::new(&lines, width);
+        }
+        let above = [header, &[String::new()], &report::warnings(&self.scan)].concat();
+        let skipped = Page::new(&above, width).lines.len();
+        let (text, first) = match &self.graded {
+            Some(Ok(Graded::DoesNotCompile { messages })) => {
+                let messages = messages.trim_end();
+                let mut lines = messages.lines().skip(1);
+                let first = lines
+                    .position(|line| uncolored(line).is_empty())
+                    .map_or(usize::MAX, |end| end + 1);
+                (Vec::from_iter(messages.lines().map(str::to_owned)), first)
+            }
+            Some(Err(error)) => (vec![error.clone()], 1),
+            Some(Ok(graded)) if self.failure().is_none() => {
+                (self.pass(graded, height.saturating_sub(skipped)), 0)
+            }
+            _ if self.failure().is_some() => (self.whole(), height / 2),
+            _ => (waiting.to_vec(), 0),
+        };
+        let needed = Page::new(&text[..first.min(text.len())], width).lines.len();
+        let mut page = Page::new(&[above, text].concat(), width);
+        // The header gives way to the first error.
+        page.top = (skipped + needed).saturating_sub(height).min(skipped);
+        page
+    }
+
+    /// What follows the first screen of a story; nothing if there is no story.
+    pub fn rest(&self) -> Vec<String> {
+        match self.has_story() {
+            true => [vec![String::new()], self.whole()].concat(),
+            false => Vec::new(),
+        }
+    }
+
+    /// Whether the failure that is shown has a story.
+    pub fn has_story(&self) -> bool {
+        self.failure()
+            .is_some_and(|failure| grading::story(&failure.outcome).is_some())
+    }
+
+    /// The failure in full, and one line for each other scenario.
+    fn whole(&self) -> Vec<String> {
+        let mut lines = self.in_full(Detail::Diagram).unwrap_or_default();
+        if let Some(Ok(graded)) = &self.graded {
+            lines.extend(self.offer(graded));
+            lines.push(String::new());
+            lines.extend(report::others(
+                &self.report(graded),
+                self.results(),
+                self.failure(),
+            ));
+        }
+        lines
+    }
+
+    fn offer(&self, graded: &Graded) -> Vec<String> {
+        let offer = commands::offer(self.course, self.exercise, graded);
+        offer.lines().map(str::to_owned).collect()
+    }
+
+    fn pass(&self, graded: &Graded, height: usize) -> Vec<String> {
+        let (report, offer) = (self.report(graded), self.offer(graded));
+        let (ticks, debrief) = (
+            report::others(&report, self.results(), None),
+            report::pass(&report),
+        );
+        let gap = vec![String::new()];
+        if ticks.len() + offer.len() + DEBRIEF <= height {
+            return [ticks, offer, gap, debrief].concat();
+        }
+        let all = format!("✓ all {}", count(self.results().len() as u64, "scenario"));
+        [
+            report::styled(vec![all], Kind::Passed),
+            offer,
+            gap,
+            debrief,
+            ticks,
+        ]
+        .concat()
+    }
+
+    fn brief(&self, header: &[String], width: usize, height: usize) -> Option<Vec<String>> {
+        let failure = self.failure()?;
+        let (story, told) = Told::of(&failure.outcome)?;
+        let (promise, broken) = told.labels(story.run);
+        let timeline = story.trace.as_ref().and_then(Timeline::of);
+        let (kind, run) = (failure.outcome.kind(), report::headline(&failure.outcome));
+        let title = format!("{} {}", kind.mark(), failure.title);
+        let title = match width.checked_sub(run.chars().count() + 2) {
+            Some(room) if room >= title.chars().count() => format!("{}  {run}", fit(&title, room)),
+            _ => fit(&title, width),
+        };
+        let is_old = self.has_ended()
+            && self
+                .early
+                .as_ref()
+                .is_some_and(|early| std::ptr::eq(early, failure));
+        let old = is_old.then(|| ONLY_THE_PLAN.to_owned());
+        let place = story.place.as_ref().filter(|_| told == Told::Panic);
+        let brief = Brief {
+            header: header.to_vec(),
+            title: report::styled(vec![title], kind),
+            warnings: old.into_iter().chain(self.scan.warnings.clone()).collect(),
+            promise: promise
+                .map(|label| (label, &*story.promise))
+                .unwrap_or_default(),
+            broken: (broken, &story.broken),
+            place: place
+                .map(|place| format!("{}:{}", place.file, place.line))
+                .unwrap_or_default(),
+            faults: &story.faults,
+            inputs: if timeline.is_none() && story.run != Run::Answer {
+                &story.operations
+            } else {
+                &[]
+            },
+            timeline: timeline.as_ref(),
+            table: &story.diagram,
+            cause: timeline
+                .as_ref()
+                .and_then(|it| it.cause.as_ref())
+                .map_or("", |cause| &cause.words),
+            hint: report::hint(failure),
+        };
+        // A word that is longer than a line must not push the hint off the screen.
+        let lines = brief.lines(width, height).into_iter();
+        Some(
+            lines
+                .filter_map(|line| fold(&line, width).into_iter().next())
+                .collect(),
+        )
+    }
+
+    /// The score or what stands for it, and the keys that show more.
+    pub fn status(&self) -> Vec<String> {
+        let id = &self.exercise.id;
+        let mut parts = match &self.graded {
+            None => return vec![format!("Checking {id}…")],
+            Some(Err(_)) => Vec::new(),
+            Some(Ok(Graded::DoesNotCompile { messages })) => {
+                let errors = uncolored(messages)
+                    .lines()
+                    .filter(|line| line.starts_with("error"))
+                    .count();
+                let failed = format!("✗ {id} does not compile").red().to_string();
+                vec![failed, count(errors as u64, "error")]
+            }
+            Some(Ok(graded)) => vec![report::score(&self.report(graded), self.results())],
+        };
+        if let all @ 2.. = self.failures().len() {
+            parts.push(format!("f failure {} of {all}", self.shown + 1));
+        }
+        let story = self
+            .failure()
+            .and_then(|failure| grading::story(&failure.outcome));
+        if story.is_some_and(|story| story.trace.is_some()) {
+            parts.push("a all rows".to_owned());
+        }
+        parts
+    }
+
+    /// Whether every scenario has passed.
+    pub fn is_pass(&self) -> bool {
+        !self.results().is_empty() && grading::told(self.results()).is_none()
+    }
+}
