@@ -243,7 +243,7 @@ impl Seen {
                 match heard.iter().position(|other| *other == text) {
                     Some(position) => drop(heard.remove(position)),
                     None => panic!(
-                        "Expected {node} to have heard every line of {speaker} after a second without faults; {text:?} is \
+                        "Expected {node} to have heard every line of {speaker} a second after all faults ended; {text:?} is \
                          missing."
                     ),
                 }

@@ -686,13 +686,13 @@ fn all_hold_the_same(sim: &mut Simulation<Member>, nodes: Nodes) {
     for (node, list) in EVERYONE.iter().zip(&lists) {
         assert!(
             *list == lists[0],
-            "Expected the same list at every node after a second without faults; n0 holds {:?}, and {node} holds {list:?}.",
+            "Expected the same list at every node a second after all faults ended; n0 holds {:?}, and {node} holds {list:?}.",
             lists[0]
         );
     }
     assert!(
         sent <= MESSAGES_PER_SECOND,
-        "Expected at most {MESSAGES_PER_SECOND} messages in a second without faults; the nodes sent {sent}."
+        "Expected at most {MESSAGES_PER_SECOND} messages per second once all faults ended; the nodes sent {sent}."
     );
     let canceled = |add: usize, seen: fn(&[Change], usize, usize) -> bool| {
         numbers(&changes, false).any(|remove| seen(&changes, remove, add))
@@ -701,7 +701,7 @@ fn all_hold_the_same(sim: &mut Simulation<Member>, nodes: Nodes) {
         let Change { node, at, what, .. } = &changes[add];
         assert!(
             canceled(add, may_have_seen) || lists[0].contains(what),
-            "Expected {what:?} on every list after a second without faults, because it was added at {node} at {at} and no \
+            "Expected {what:?} on every list a second after all faults ended, because it was added at {node} at {at} and no \
              remove can have seen that; every list is {:?}.",
             lists[0]
         );
@@ -710,7 +710,7 @@ fn all_hold_the_same(sim: &mut Simulation<Member>, nodes: Nodes) {
         let is_left = |add: usize| changes[add].what == *what && !canceled(add, has_seen);
         assert!(
             numbers(&changes, true).any(is_left),
-            "Expected {what:?} on no list after a second without faults, because {}; every list is {:?}.",
+            "Expected {what:?} on no list a second after all faults ended, because {}; every list is {:?}.",
             why_not(&changes, what),
             lists[0]
         );

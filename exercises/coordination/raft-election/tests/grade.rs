@@ -178,7 +178,7 @@ impl Record {
         let agree = self.watch_until(sim, SOON, everybody_follows_one_leader);
         assert!(
             agree,
-            "Expected all nodes to follow one leader after 2 s without faults; now {}.",
+            "Expected all nodes to follow one leader 2 s after all faults ended; now {}.",
             in_words(sim)
         );
         let (leader, term) = self.await_leader(sim, &sim.nodes(), 0, SOON);
@@ -379,7 +379,7 @@ fn the_first_leader_stays() {
             );
             assert!(
                 everybody_follows_one_leader(sim),
-                "Expected all nodes to follow {leader}, which has led for 1 s without faults; now {}.",
+                "Expected all nodes to follow {leader}, which has led for 1 s; now {}.",
                 in_words(sim)
             );
             record.elects_another(sim);

@@ -289,7 +289,7 @@ fn free(sim: &mut Simulation<Site>, participant: NodeId) -> u64 {
 
 /// Ends all faults. One second later, every trip must be decided, and every node must know what it has to know.
 fn all_is_decided(sim: &mut Simulation<Site>) {
-    let long = "after 1 s without faults";
+    let long = "a second after all faults ended";
     sim.heal();
     sim.run_for(secs(1));
     look(sim);

@@ -309,7 +309,7 @@ fn followers_catch_up(sim: &mut Simulation<Replica>) {
         let position = position(sim, follower).unwrap_or_default();
         assert!(
             position == length,
-            "Expected {follower} to reach position {length} within one second without faults; it is at position {position}."
+            "Expected {follower} to reach position {length} within 1 s after all faults ended; it is at position {position}."
         );
     }
     reads_match_the_log(sim);
@@ -535,7 +535,7 @@ fn followers_catch_up_after_a_long_partition() {
                 let position = position(sim, follower).unwrap_or_default();
                 assert!(
                     position == MOST_CHANGES,
-                    "Expected {follower} to reach position {MOST_CHANGES} within one second without faults; it is at \
+                    "Expected {follower} to reach position {MOST_CHANGES} within 1 s after all faults ended; it is at \
                      position {position}."
                 );
             }

@@ -290,7 +290,7 @@ fn every_write_is_acknowledged(sim: &mut Simulation<Replica>) {
         .collect();
     assert!(
         unanswered.is_empty(),
-        "Expected {PRIMARY} to acknowledge every write within one second without faults; it did not acknowledge {}.",
+        "Expected {PRIMARY} to acknowledge every write within 1 s after all faults ended; it did not acknowledge {}.",
         unanswered.join(", ")
     );
 }

@@ -132,7 +132,7 @@ fn every_count_is_answered(sim: &mut Simulation<Machine>) {
         .filter(|call| call.outcome.response().is_none());
     if let Some(call) = waiting.next() {
         panic!(
-            "Expected {}, sent at {}, to be answered within one second without faults; it was not.",
+            "Expected {}, sent at {}, to be answered within 1 s after all faults ended; it was not.",
             in_words(&call.request),
             call.called
         );
