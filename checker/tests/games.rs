@@ -162,8 +162,11 @@ fn watch_mode_starts_both_games() {
         &["VISUAL=sh editor", "FAULTLINE_TODAY=2026-01-31"],
     );
     assert!(
-        tmux.press(&[], "q quit")
-            .contains("\nb bug hunt   s sabotage\n")
+        tmux.press(
+            &[],
+            "sabotage\nn next   h hint   l list   r replay   o picture   enter check again   q quit"
+        )
+        .contains("   b bug hunt   s sabotage\n")
     );
     tmux.press(&["b"], "One answer, 1-3:");
     tmux.press(&["1", "Enter"], "q to quit:");

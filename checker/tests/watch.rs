@@ -104,6 +104,22 @@ impl Terminal {
         }
     }
 
+    fn resize(&self, cols: u16, rows: u16) {
+        self.screen
+            .0
+            .lock()
+            .unwrap()
+            .parser
+            .screen_mut()
+            .set_size(rows, cols);
+        let size = PtySize {
+            rows,
+            cols,
+            ..PtySize::default()
+        };
+        self.master.resize(size).unwrap();
+    }
+
     /// Whether `text` was ever on the screen.
     fn saw(&self, text: &str) -> bool {
         self.screen
@@ -191,7 +207,7 @@ const MARKED: &str = "// BEGIN SOLUTION find the answer\n    42\n    // END SOLU
 fn every_save_is_graded() {
     let scratch = Scratch::new(60);
     let mut terminal = Terminal::start(&scratch);
-    let picture = terminal.wait_for(&["not implemented yet", KEYS]);
+    let picture = terminal.wait_for(&["not implemented yet", "0/5 points", KEYS]);
     assert!(
         picture.starts_with(
             "The answer · exercise 1 of 2 · about 5 minutes\nexercises/basics/answer/src/lib.rs\n"
@@ -394,6 +410,112 @@ fn a_failure_is_replayed_by_a_key() {
     assert_eq!(terminal.end(), 0);
 }
 
+#[test]
+fn the_plan_that_failed_last_is_shown_before_the_search_ends() {
+    let scratch = Scratch::new(600);
+    scratch.answer("answer", "41");
+    let terminal = Terminal::start(&scratch);
+    terminal.wait_for(&["it is 41", "0/5 points"]);
+    // A compile error in between does not make it forget the plan.
+    scratch.answer("answer", "41 +");
+    terminal.wait_for(&["does not compile"]);
+    scratch.answer("answer", "1002");
+    terminal.wait_for(&["it is 1002", "Checking answer…", KEYS]);
+}
+
+#[test]
+fn a_plan_that_fails_alone_is_shown_and_costs_no_points() {
+    let scratch = Scratch::new(600);
+    scratch.answer("answer", "41");
+    let terminal = Terminal::start(&scratch);
+    terminal.wait_for(&["it is 41", "0/5 points"]);
+    scratch.answer("answer", "1001");
+    terminal.wait_for(&[
+        "it is 1001",
+        "Only the plan of your last failure",
+        "answer: 5/5 points",
+    ]);
+    assert_eq!(scratch.run(&["run", "answer"]).code, Some(0));
+}
+
+#[test]
+fn the_rest_is_a_key_away() {
+    let scratch = Scratch::new(60);
+    scratch.answer("answer", "41");
+    let mut terminal = Terminal::start(&scratch);
+    let first = terminal.wait_for(&["✗ the answer is right", "f failure 1 of 2", "↓ more"]);
+    assert!(
+        !first.contains("it stays right") && !first.contains("Replay"),
+        "{first}"
+    );
+    terminal.press("f");
+    terminal.wait_for(&["✗ it stays right", "Do not forget it.", "f failure 2 of 2"]);
+    terminal.press("a");
+    terminal.wait_for(&["call Ask", "Press any other key to return."]);
+    terminal.press(" ");
+    terminal.resize(80, 14);
+    terminal.wait_for(&["f failure 2 of 2", KEYS]);
+    terminal.press(&"j".repeat(60));
+    terminal.wait_for(&["✗ the answer is right", "f failure 2 of 2"]);
+}
+
+#[test]
+fn the_screen_follows_a_resize_and_survives_any_size() {
+    let scratch = Scratch::new(60);
+    scratch.answer("answer", "41");
+    let mut terminal = Terminal::start(&scratch);
+    terminal.wait_for(&["it is 41", "0/5 points"]);
+    for (cols, rows) in [(2, 2), (200, 3), (5, 60)] {
+        terminal.resize(cols, rows);
+        terminal.press("hj lj aj ");
+    }
+    terminal.resize(40, 8);
+    terminal.wait_for(&[
+        "Broken    it is 41",
+        "call Ask",
+        "Hint      It is even.",
+        "0/5 points",
+        "h hint  q quit",
+    ]);
+    terminal.press("q");
+    assert_eq!(terminal.end(), 0);
+}
+
+#[test]
+fn the_first_of_many_errors_is_shown_whole() {
+    let scratch = Scratch::new(60);
+    let body =
+        Vec::from_iter((1..=9).map(|number| format!("let _: bool = {number};"))).join("\n    ");
+    scratch.answer("answer", &format!("{body}\n    42"));
+    let terminal = Terminal::start(&scratch);
+    terminal.wait_for(&["9 errors"]);
+    terminal.resize(80, 10);
+    terminal.wait_for(&[
+        "error[E0308]",
+        "let _: bool = 1;",
+        "expected due to this",
+        "does not compile",
+        "9 errors",
+        KEYS,
+    ]);
+}
+
+#[test]
+fn a_sleep_is_named_while_it_lasts() {
+    let scratch = Scratch::new(600);
+    scratch.answer(
+        "answer",
+        "std::thread::sleep(std::time::Duration::from_secs(500));\n    42",
+    );
+    let terminal = Terminal::start(&scratch);
+    terminal.wait_for(&[
+        "`thread::sleep`",
+        "`ctx.set_timer`",
+        "src/lib.rs:4",
+        "Checking answer…",
+    ]);
+}
+
 /// Saving what is there already asks for nothing; the key does.
 #[test]
 fn equal_contents_are_graded_again_only_when_asked() {
@@ -404,7 +526,7 @@ fn equal_contents_are_graded_again_only_when_asked() {
     };
     scratch.answer("answer", "41");
     let mut terminal = Terminal::start(&scratch);
-    terminal.wait_for(&["it is 41", KEYS]);
+    terminal.wait_for(&["it is 41", "0/5 points", KEYS]);
     assert!(attempts(1));
     scratch.answer("answer", "41");
     terminal.press("\r");

@@ -74,7 +74,7 @@ pub struct Bug {
 pub enum Picture {
     /// The whole run, which readers of the book can step through.
     Trace(Trace),
-    /// Lines of text: the table of a function, or the timeline of a run that is too large to keep.
+    /// Lines of text: the table of a function, or the diagram of a run that is too large to keep.
     Text(Vec<String>),
 }
 

@@ -28,11 +28,12 @@ const CLEAR: f64 = 0.95;
 const CLEAR_WITH_CAUSE: f64 = 0.7;
 /// Every mistake with another hint must be this much less alike. A wrong hint is worse than a general one.
 const MARGIN: f64 = 0.15;
-/// The number of rows by which stories are compared.
-const STEPS: usize = 8;
 
-/// The hint if that of the scenario speaks of a fault that the story lacks.
-const ANY: &str = "Read the rows from the top. Which is the first in which a node does something that you did not intend?";
+/// The hints if that of the scenario is about something else: for a story with a row that breaks the promise, and without one.
+const FROM_THE_MARK: &str = "Start at the row marked ✗, and follow its values back. In which row did a node first get one \
+    wrong, or forget one?";
+const FROM_THE_TOP: &str = "Follow the nodes that the failure names, row by row. Where does one first do something wrong, or \
+    fail to do what should come next?";
 
 /// The format of the file that this version writes and reads.
 const FORMAT: u32 = 1;
@@ -116,7 +117,7 @@ impl Signs {
             said: story.map_or_else(String::new, |story| words(&story.broken)),
             faults: story.map_or_else(BTreeSet::new, faults),
             operations: story.map_or(0, |story| story.operations.len()),
-            steps: timeline.iter().flat_map(|it| it.outlines(STEPS)).collect(),
+            steps: timeline.iter().flat_map(|it| it.outlines.clone()).collect(),
             cause: timeline.and_then(|it| Some(it.cause?.pattern.to_owned())),
         })
     }
@@ -134,9 +135,9 @@ impl Signs {
     /// faults, and have the same cause.
     fn likeness(&self, known: &Signs, is_same_scenario: bool) -> f64 {
         let has_steps = !known.steps.is_empty();
-        if (&self.outcome, &self.faults) != (&known.outcome, &known.faults)
+        if !self.is_of_kind(known)
+            || self.faults != known.faults
             || has_steps && self.cause != known.cause
-            || overlap(&wording(&self.said), &wording(&known.said)) < SAME_KIND
         {
             return 0.0;
         }
@@ -155,7 +156,7 @@ impl Signs {
     }
 
     /// The name of the hint that helps with this failure of `test`: that of the known mistake that clearly fails like it, or
-    /// else that of the scenario. `None` if they speak of faults that are not in the story.
+    /// else that of the scenario. `None` if they are about something that is not in the story.
     pub fn hint<'k>(
         &self,
         exercise: &Exercise,
@@ -173,7 +174,24 @@ impl Signs {
                     .is_some_and(|hint| fits(hint, &self.faults))
         };
         let specific = self.hint_by_likeness(known, test);
-        specific.into_iter().chain([test]).find(makes_sense)
+        let general = Some(test).filter(|_| !self.belongs_elsewhere(known, test));
+        specific.into_iter().chain(general).find(makes_sense)
+    }
+
+    fn is_of_kind(&self, other: &Signs) -> bool {
+        self.outcome == other.outcome
+            && overlap(&wording(&self.said), &wording(&other.said)) >= SAME_KIND
+    }
+
+    /// Whether only other scenarios are known to fail in this way. Code that elects no leader fails every scenario that
+    /// needs one, before it gets to what that scenario is about.
+    fn belongs_elsewhere(&self, known: &[Mistake], test: &str) -> bool {
+        let all = known.iter().flat_map(|mistake| &mistake.failures);
+        let (here, elsewhere): (Vec<_>, Vec<_>) = all.partition(|(other, _)| *other == test);
+        let has_kind = |failures: &[(&String, &Signs)]| {
+            failures.iter().any(|(_, signs)| self.is_of_kind(signs))
+        };
+        !self.steps.is_empty() && !here.is_empty() && !has_kind(&here) && has_kind(&elsewhere)
     }
 
     fn hint_by_likeness<'k>(&self, known: &'k [Mistake], test: &str) -> Option<&'k str> {
@@ -236,13 +254,24 @@ pub fn give_hints(exercise: &Exercise, scan: &Scan, results: &mut [ScenarioResul
             continue;
         };
         let name = signs.hint(exercise, &known, &result.test);
-        let any = (!signs.steps.is_empty()).then_some(ANY);
-        let hint = name.and_then(|name| exercise.hint(name)).or(any);
+        let hint = name.and_then(|name| exercise.hint(name));
+        let hint = hint.or_else(|| way_to_read(&result.outcome));
         result.hint = hint
             .filter(|_| !scan.reads_clock)
             .unwrap_or_default()
             .to_owned();
     }
+}
+
+/// A hint that fits any story with rows.
+fn way_to_read(outcome: &Outcome) -> Option<&'static str> {
+    let timeline = Timeline::of(story(outcome)?.trace.as_ref()?)?;
+    let has_mark = timeline.all().iter().any(|row| row.is_wrong);
+    Some(if has_mark {
+        FROM_THE_MARK
+    } else {
+        FROM_THE_TOP
+    })
 }
 
 /// The known mistakes of an exercise. None if nobody has recorded them, or not for this version: then each scenario has its hint.
@@ -430,6 +459,25 @@ mod tests {
             now.hint(&exercise(), &[known("counts-twice", &old)], "all_agree"),
             Some("counts-twice")
         );
+    }
+
+    #[test]
+    fn a_scenario_that_fails_as_only_others_do_keeps_its_hint_to_itself() {
+        let no_leader = signs(
+            "Expected some node to lead",
+            &[Family::Crash],
+            &["Election changes"],
+        );
+        let mut mistakes = vec![known("counts-twice", &signs(WRONG, &[], &["Add changes"]))];
+        assert_eq!(
+            no_leader.hint(&exercise(), &mistakes, "all_agree"),
+            Some("all_agree")
+        );
+        let elsewhere = signs("Expected some node to lead", &[], &["Vote"]);
+        mistakes[0]
+            .failures
+            .insert("writes_last".to_owned(), elsewhere);
+        assert_eq!(no_leader.hint(&exercise(), &mistakes, "all_agree"), None);
     }
 
     #[test]

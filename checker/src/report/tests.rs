@@ -7,7 +7,7 @@ use formats::record::{Difference, Effort, Explored, Extent, Place, Run, Story};
 use insta::assert_snapshot;
 use unicode_width::UnicodeWidthStr;
 
-use super::{Next, Report, json, junit, replay, text};
+use super::{Detail, Next, Report, json, junit, replay, text};
 use crate::grading::outcome::{Crash, Graded, Outcome, ScenarioResult, Stuck};
 use course::model::{Edition, Exercise, Kind, Scenario};
 
@@ -387,7 +387,9 @@ fn a_replay_tells_what_still_fails() {
     };
     let told = |results: &[ScenarioResult]| {
         let graded = Graded::Ran(results.to_vec());
-        with_report(&graded, Kind::Node, Next::Done, replay)
+        with_report(&graded, Kind::Node, Next::Done, |report| {
+            replay(report, Detail::Diagram)
+        })
     };
     assert_snapshot!("replay-broken", told(&results));
     assert_snapshot!("replay-passes", told(&results[..1]));

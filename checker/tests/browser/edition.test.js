@@ -2,7 +2,7 @@
 // the output that a page shows with the real one. INSTA_UPDATE=always rewrites both.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { chromium } from "playwright-core";
@@ -50,7 +50,7 @@ function pageShows(page, output) {
 function storyIn(file, story) {
   const blocks = new RegExp(block("text"), "g");
   const text = read(`${COURSE}/${file}`);
-  const stories = text.match(blocks).filter((shown) => /enough:|Enough to break it:/.test(shown));
+  const stories = text.match(blocks).filter((shown) => /enough:|Enough to break it:|^ {2}Broken /m.test(shown));
   assert.equal(stories.length, 1);
   holds(`${COURSE}/${file}`, text.replace(stories[0], () => story));
 }
@@ -61,47 +61,45 @@ function graded(exercise, text) {
   return run("cargo", "-q", "checker", "run", exercise.split("/")[1]).stdout;
 }
 
-// Starts watch mode on the stub, and waits for its verdict.
-async function watch(context, exercise) {
+// Starts watch mode on this code, in a terminal of 80×24.
+function watch(exercise, text) {
   mkdirSync(`${EDITION}/.faultline`, { recursive: true });
   writeFileSync(`${EDITION}/.faultline/progress.toml`, `format = 1\ncurrent = "${exercise.split("/")[1]}"\n`);
-  save(exercise, stub(exercise));
-  tmux("new-session", "-d", "-x", "80", "-y", "100", "cargo -q checker; read line", ";", "set", "-s", "exit-empty", "off");
-  context.after(() => tmux("kill-session"));
-  await screenWith("not implemented yet");
+  save(exercise, text);
+  tmux("kill-session");
+  tmux("new-session", "-d", "-x", "80", "-y", "24", "cargo -q checker; read line", ";", "set", "-s", "exit-empty", "off");
 }
 
-async function screenWith(text) {
+// Waits until the grading has ended and the screen has `text`, or a whole picture of this many rows.
+async function screenWith(text, rows = 24) {
   for (const start = Date.now(); ; await setTimeout(50)) {
     const screen = tmux("capture-pane", "-p").trimEnd();
-    if (screen.includes(text) && screen.endsWith(KEYS)) return screen;
+    const isWhole = screen.endsWith(KEYS) && screen.split("\n").length === rows && /: \d+\/\d+ points/.test(screen);
+    if (isWhole && screen.includes(text)) return screen;
     assert.ok(Date.now() - start < DEADLINE, `waited for "${text}":\n${screen}`);
   }
 }
 
-// Saves code, and compares the report on the screen, up to its points.
-async function reportOn(exercise, text, awaited, name) {
-  save(exercise, text);
-  const [report] = (await screenWith(awaited)).match(/^[✓✗][^]*?: \d+\/\d+ points\n/m);
+// Compares the report on this code, up to its points.
+function reportOn(exercise, text, name) {
+  const [report] = graded(exercise, text).match(/^[✓✗•][^]*?: \d+\/\d+ points\n/m);
   holds(`screens/${name}.txt`, report);
   return report;
 }
 
-test("between-models explains a kept model and a broken one", async (context) => {
+test("between-models explains a kept model and a broken one", () => {
   const exercise = "consistency/between-models";
-  await watch(context, exercise);
   const example = stub(exercise).replace(/todo!\([^]*?\)/, code(exercise, "rust"));
-  const report = await reportOn(exercise, example, "Your history keeps", "model-kept");
+  const report = reportOn(exercise, example, "model-kept");
   pageShows(exercise, report.match(/ {2}Task[^]*?(?=\n\n {2}Hint)/)[0]);
-  await reportOn(exercise, solution(exercise).replaceAll("client(3)", "client(1)"), "BREAKS", "model-broken");
-  await reportOn(exercise, solution(exercise), "12/12 points", "models-separated");
+  reportOn(exercise, solution(exercise).replaceAll("client(3)", "client(1)"), "model-broken");
+  reportOn(exercise, solution(exercise), "models-separated");
 });
 
 test("referee shows who slipped through, and who was wrongly accused", async (context) => {
   const exercise = "consistency/referee";
-  await watch(context, exercise);
   const weak = `pub mod api;\n${code(exercise, "rust")}`;
-  const report = await reportOn(exercise, weak, "None of your runs", "never-exposed");
+  const report = reportOn(exercise, weak, "never-exposed");
 
   const browser = await chromium.launch({ executablePath: CHROMIUM, args: ["--no-sandbox", "--disable-gpu"] });
   context.after(() => browser.close());
@@ -110,10 +108,10 @@ test("referee shows who slipped through, and who was wrongly accused", async (co
   await page.locator(".fl-stage").press("End");
   holds("screens/never-exposed-picture.txt", (await page.locator("h1, .fl-now").allInnerTexts()).join("\n") + "\n");
 
-  await reportOn(exercise, weak.replace("none()", "none().loss(0.1)"), "False alarm", "false-alarm");
+  reportOn(exercise, weak.replace("none()", "none().loss(0.1)"), "false-alarm");
   const lenient = solution(exercise).replace("DidNotHappen", "MayHaveHappened");
-  await reportOn(exercise, lenient, "Your check accepts every run", "overlooked");
-  await reportOn(exercise, solution(exercise), "13/13 points", "all-caught");
+  reportOn(exercise, lenient, "overlooked");
+  reportOn(exercise, solution(exercise), "all-caught");
 });
 
 test("a reader's own scenario prints the story that its page shows", () => {
@@ -127,14 +125,12 @@ test("a reader's own scenario prints the story that its page shows", () => {
   assert.equal(run("cargo", "checker", "run", "request-reply").status, 0, "the checker ignores the file");
 });
 
-const [FROM_TITLE, FROM_PROMISE] = [/^✗[^]*?(?=\n\n {2}Hint)/m, / {2}Promise[^]*?(?=\n\n {2}Hint)/];
-for (const [file, exercise, slug, part] of [
-  ["README.md", "why-distribute/request-reply", "carries-out-every-copy", FROM_TITLE],
-  ["book/src/welcome.md", "why-distribute/request-reply", "carries-out-every-copy", FROM_PROMISE],
-  ["book/src/consistency/vector-clocks.md", "consistency/vector-clocks", "sums-compared", FROM_TITLE],
-  ["book/src/challenges/overload.md", "challenges/circuit-breaker", "lets-a-crowd-through", FROM_PROMISE],
+const STORY = / {2}Promise[^]*?(?=\n\n {2}Hint)/;
+for (const [file, exercise, slug] of [
+  ["book/src/consistency/vector-clocks.md", "consistency/vector-clocks", "sums-compared"],
+  ["book/src/challenges/overload.md", "challenges/circuit-breaker", "lets-a-crowd-through"],
 ])
-  test(`${file} shows the story of ${slug}`, () => storyIn(file, graded(exercise, wrong(exercise, slug)).match(part)[0]));
+  test(`${file} shows the story of ${slug}`, () => storyIn(file, graded(exercise, wrong(exercise, slug)).match(STORY)[0]));
 
 test("the page about the grader says what it does", () => {
   const [page, exercise] = ["how-the-grader-works", "why-distribute/request-reply"];
@@ -159,3 +155,69 @@ test("the page about the grader says what it does", () => {
   ])
     assert.ok(prose.includes(words), words);
 });
+
+const FIRST = "why-distribute/request-reply";
+
+test("the README and the first page show the screen of the first failure", async () => {
+  watch(FIRST, wrong(FIRST, "carries-out-every-copy"));
+  const screen = await screenWith("Cause");
+  for (const file of ["README.md", "book/src/welcome.md"]) storyIn(file, screen);
+});
+
+test("a pass, the list and a hunt each fit a small screen", async () => {
+  watch(FIRST, solution(FIRST));
+  holds("screens/pass.txt", (await screenWith("Debrief")) + "\n");
+  for (const [key, wanted] of [
+    ["l", /^Faultline {2}1 of 28 passed[^]*^→ ✓ passed +request-reply/m],
+    ["b", /Promise[^]*Broken[^]*✗[^]*Which bug causes this[^]* 1\. [^]* 4\. [^]*One answer/],
+  ]) {
+    tmux("send-keys", key);
+    for (const start = Date.now(); !wanted.test(tmux("capture-pane", "-p")); await setTimeout(50))
+      assert.ok(Date.now() - start < DEADLINE, tmux("capture-pane", "-p"));
+  }
+});
+
+test("what the told run prints is in its story and its picture, and nothing else is", () => {
+  const printing = `println!("run at {}", ctx.now()); dbg!(from);\n        match (self, message)`;
+  const report = graded(FIRST, wrong(FIRST, "carries-out-every-copy").replace("match (self, message)", printing));
+  const lines = report.match(/● .*/g).map((line) => line.replace(/:\d+:\d+/, ""));
+  const said = (time, from) => [`● printed: run at ${time} ms`, `● printed: [lib.rs] from = ${from}`];
+  assert.deepEqual(lines, [...said(1, "NodeId(1)"), ...said(21, "NodeId(1)"), ...said(22, "NodeId(0)")]);
+  assert.ok(read(`${EDITION}/${report.match(/Picture\s+(\S+)/)[1]}`).includes("run at 21 ms"));
+});
+
+// Leaves one scenario in an exercise, which saves most of the time to build and run it.
+function keepOnly(exercise, name) {
+  const edit = (file, change) => writeFileSync(`${EDITION}/exercises/${exercise}/${file}`, change(read(`${EDITION}/exercises/${exercise}/${file}`)));
+  const isKept = (table) => !table.startsWith("[[scenario]]") || table.includes(`test = "${name}"`);
+  edit("exercise.toml", (text) => text.split(/^(?=\[\[)/m).filter(isKept).join(""));
+  edit("tests/grade.rs", (text) => text.replace(/#\[test\]\n(?=fn (\w+))/g, (attribute, other) => (other === name ? attribute : "")));
+}
+
+// These come last, because they cut down the suites.
+const folders = (folder) => readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+for (const { name: chapter } of folders(`${EDITION}/exercises`))
+  for (const { name: id } of folders(`${EDITION}/exercises/${chapter}`))
+    test(`a failure of ${id} fits the screen`, async () => {
+      const [exercise, patches] = [`${chapter}/${id}`, `${COURSE}/solutions/${chapter}/${id}/wrong`];
+      const all = readdirSync(patches).sort();
+      const patch = all.find((name) => /^Hunt:/m.test(read(`${patches}/${name}`))) ?? all[0];
+      keepOnly(exercise, read(`${patches}/${patch}`).match(/^Caught-by: (\w+)/m)[1]);
+      watch(exercise, wrong(exercise, patch.replace(".patch", "")));
+      const small = await screenWith("✗");
+      tmux("resize-window", "-x", "120", "-y", "40");
+      const large = await screenWith("✗", 40);
+
+      const [{ detail, timeline }] = JSON.parse(run("cargo", "-q", "checker", "run", id, "--format", "json").stdout).scenarios;
+      const { broken, faults, diagram } = detail.story;
+      const start = (text) => text.split(/\s+/).slice(0, 4).join(" ").slice(0, 24);
+      // If time ran out, no single row decides.
+      const rows = timeline?.rows.filter((row, _, all) => row["is-wrong"] || !all.some((other) => other["is-wrong"]));
+      const deciding = rows?.map((row) => `${row.node} ${row.input}`) ?? diagram.slice(-1);
+      for (const screen of [small, large].map((screen) => screen.replace(/\s+/g, " "))) {
+        assert.ok(["Broken", "Instead"].some((label) => screen.includes(`${label} ${start(broken)}`)), small);
+        assert.ok(faults.length === 0 || screen.includes(start(faults[0])), small);
+        assert.ok(deciding.length === 0 || deciding.some((row) => screen.includes(start(row.trim()))), small);
+        assert.match(screen, / Hint /);
+      }
+    });

@@ -20,16 +20,12 @@ use course::error::Result;
 use course::hunt::{self, Bug, Case, FILE, FORMAT, Hunt, Picture};
 use course::model::{Course, Exercise};
 use course::problem::{Code, Problem};
-use course::quiz::width::CODE;
-use course::timeline::{Density, Timeline};
 
 /// The number of wrong answers to a question.
 const SURVIVORS: usize = 3;
 
 /// The largest trace that is kept, in bytes. Of a larger one, only the diagram is.
 const LARGEST: usize = 12_000;
-/// The number of lines that stand for a larger one.
-const TALLEST: usize = 24;
 
 /// A wrong implementation.
 struct Suspect<'p> {
@@ -159,11 +155,6 @@ impl<'p> Suspect<'p> {
     fn case(&self, story: Story, survivors: &[&Suspect]) -> Case {
         let is_small =
             |trace: &_| serde_json::to_vec(trace).is_ok_and(|json| json.len() <= LARGEST);
-        let timeline = story.trace.as_ref().and_then(Timeline::of);
-        let rows = timeline.map(|timeline| timeline.within(CODE, TALLEST, Density::Tight));
-        let text = rows.map_or(story.diagram, |rows| {
-            rows.into_iter().map(|line| line.text).collect()
-        });
         let trace = story.trace.map(super::traces::lean).filter(is_small);
         Case {
             culprit: self.bug(),
@@ -173,7 +164,7 @@ impl<'p> Suspect<'p> {
             broken: story.broken,
             steps: [story.faults, story.operations].concat(),
             plan: story.plan,
-            picture: trace.map_or(Picture::Text(text), Picture::Trace),
+            picture: trace.map_or(Picture::Text(story.diagram), Picture::Trace),
         }
     }
 

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use formats::diagram::cited;
 use formats::trace::{Trace, TraceEventKind};
 
-use super::steps::Step;
+use super::steps::{Input, Step};
 
 /// Where a failure points.
 pub struct Blame {
@@ -52,7 +52,7 @@ impl Blame {
                     let step = &steps[*index];
                     let is_named =
                         nodes.is_empty() || step.node.is_some_and(|node| nodes.contains(&node));
-                    is_named && step.has_changed() && !step.is_fault()
+                    is_named && step.has_changed() && !step.is_fault() && !is_routine(steps, step)
                 };
                 let answer = answers
                     .filter(is_now)
@@ -76,6 +76,17 @@ impl Blame {
             text,
         }
     }
+}
+
+/// Whether a step is a timer that has changed the same fields many times before.
+fn is_routine(steps: &[Step<'_>], step: &Step<'_>) -> bool {
+    const OFTEN: usize = 5;
+    let is_alike = |other: &&Step<'_>| {
+        let [own, others] =
+            [step, other].map(|step| step.changes.iter().map(|change| &change.field));
+        (other.node, &other.input) == (step.node, &step.input) && own.eq(others)
+    };
+    matches!(step.input, Input::Timer(_)) && steps.iter().filter(is_alike).count() > OFTEN
 }
 
 /// The calls that a text describes in prose: the last of each that it quotes, and, unless it marks a call as wrong, the

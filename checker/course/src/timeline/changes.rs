@@ -237,7 +237,18 @@ fn by_element(path: &str, before: &Value<'_>, after: &Value<'_>, found: &mut Vec
             .any(|part| part.1.text.contains(['(', '{']) && new.contains(part));
     if is_list && old.len() == new.len() && (old.len() == 1 || old.len() <= SHORT && !is_shifted) {
         for (index, ((_, one), (_, other))) in (first..).zip(old.iter().zip(new)) {
-            compare(&format!("{path}[{index}]"), one.text, other.text, found);
+            let (path, earlier) = (format!("{path}[{index}]"), found.len());
+            compare(&path, one.text, other.text, found);
+            // An element with several new fields has been replaced.
+            if found.len() > earlier + 1 {
+                found.truncate(earlier);
+                push(
+                    found,
+                    &path,
+                    [one, other].map(|value| Some(text(value, ""))),
+                    true,
+                );
+            }
         }
     } else if is_list && !is_shifted && !old.is_empty() && !new.is_empty() {
         let values = [old, new].map(|parts| Some(listed(&Vec::from_iter(parts))));

@@ -30,6 +30,12 @@ use steps::{Input, Step};
 /// The number of rows in a story that has all the room that it needs.
 pub const ROWS: usize = 24;
 
+/// Begins the text of a note that the reader's code printed.
+pub const PRINTED: &str = "printed: ";
+
+/// The number of callbacks by which stories are compared.
+const OUTLINED: usize = 8;
+
 /// A step that weighs less than this gets no row, unless all are asked for.
 const LIGHT: f64 = 0.1;
 
@@ -45,6 +51,9 @@ pub struct Timeline<'t> {
     texts: Vec<usize>,
     /// The steps that deserve a row, from the weightiest.
     ranked: Vec<usize>,
+    /// Its weightiest callbacks, without values and without the names of fields, which every reader chooses anew. Failures
+    /// with the same cause have many of these in common.
+    pub outlines: BTreeSet<String>,
     /// The cause, if a known pattern fits.
     pub cause: Option<Cause>,
 }
@@ -76,11 +85,17 @@ impl<'t> Timeline<'t> {
         if let Some(wrong) = blame.wrong {
             rows[wrong].is_wrong = true;
         }
-        let mut ranked: Vec<usize> = (0..steps.len())
-            .rev()
-            .filter(|step| weights[*step] >= LIGHT)
-            .collect();
-        ranked.sort_by(|one, other| weights[*other].total_cmp(&weights[*one]));
+        let ranked = rank(&weights);
+        let callbacks = ranked.iter().take(OUTLINED).map(|step| &steps[*step]);
+        let callbacks =
+            callbacks.filter(|step| !matches!(step.input, Input::Fault(_) | Input::Crash(_)));
+        let outlines = callbacks.map(|step| weigh::outline(trace, step)).collect();
+        weigh::favor_prints(&steps, &ranked, &mut weights);
+        blame
+            .wrong
+            .iter()
+            .for_each(|wrong| weights[*wrong] = f64::MAX);
+        let ranked = rank(&weights);
         Some(Timeline {
             trace,
             steps,
@@ -89,6 +104,7 @@ impl<'t> Timeline<'t> {
             shapes,
             texts,
             ranked,
+            outlines,
             cause,
         })
     }
@@ -222,17 +238,16 @@ impl<'t> Timeline<'t> {
             .take(3)
             .collect()
     }
+}
 
-    /// Its `most` weightiest callbacks, without values and without the names of fields, which every reader chooses anew.
-    /// Failures with the same cause have many of these in common.
-    pub fn outlines(&self, most: usize) -> BTreeSet<String> {
-        let steps = self.ranked.iter().take(most).map(|step| &self.steps[*step]);
-        let callbacks =
-            steps.filter(|step| !matches!(step.input, Input::Fault(_) | Input::Crash(_)));
-        callbacks
-            .map(|step| weigh::outline(self.trace, step))
-            .collect()
-    }
+/// The steps that deserve a row, from the weightiest. Of equal ones, the later comes first.
+fn rank(weights: &[f64]) -> Vec<usize> {
+    let mut ranked: Vec<usize> = (0..weights.len())
+        .rev()
+        .filter(|step| weights[*step] >= LIGHT)
+        .collect();
+    ranked.sort_by(|one, other| weights[*other].total_cmp(&weights[*one]));
+    ranked
 }
 
 /// A step that has a row, and the later ones that it stands for.

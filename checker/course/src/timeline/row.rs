@@ -43,7 +43,7 @@ const MOST: usize = 12;
 /// The maximum length of a value on the disk.
 const WRITTEN: usize = 40;
 /// The maximum length of a printed line.
-const PRINTED: usize = 200;
+const LINE: usize = 200;
 
 impl Row {
     pub(super) fn of(trace: &Trace, messages: &[String], step: &Step<'_>) -> Row {
@@ -76,7 +76,7 @@ impl Row {
                 "messages and answers",
             ),
             timers: some(trace, timers, "timers"),
-            printed: some(trace, printed.map(|line| shorten(line, PRINTED)), "lines"),
+            printed: some(trace, printed.map(|line| shorten(line, LINE)), "lines"),
             again: Vec::new(),
             is_fault: step.is_fault(),
             is_wrong: false,
@@ -88,7 +88,12 @@ impl Row {
 /// The changes in words. One that is in the same struct as the one before it leaves out the way there.
 fn changes(step: &Step<'_>) -> impl Iterator<Item = String> {
     let mut last = None;
-    step.changes.iter().map(move |change| {
+    // A tight row has room only for the first.
+    let (back, others): (Vec<_>, Vec<_>) = step
+        .changes
+        .iter()
+        .partition(|change| change.goes_back && change.after.is_some() && !step.is_fault());
+    back.into_iter().chain(others).map(move |change| {
         let (words, parent) = (
             change.to_string(),
             change.path.rsplit_once('.').map(|(parent, _)| parent),

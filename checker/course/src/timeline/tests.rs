@@ -74,7 +74,7 @@ fn rows_fit_any_room_and_keep_the_wrong_one() {
 #[test]
 fn a_damaged_or_empty_trace_has_no_timeline() {
     let (mut damaged, mut empty) = (recorded("loss"), recorded("loss"));
-    damaged.messages.clear();
+    damaged.nodes.clear();
     empty.events.clear();
     assert!(Timeline::of(&damaged).is_none() && Timeline::of(&empty).is_none());
 }

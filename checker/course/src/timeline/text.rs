@@ -1,7 +1,7 @@
 //! Lays out rows as lines of text.
 
 use formats::Time;
-use formats::label::{condense, shorten};
+use formats::label::shorten;
 
 use super::Row;
 use super::changes::elide;
@@ -116,7 +116,10 @@ fn body(row: &Row, room: usize, density: Density) -> Vec<String> {
     }
     if density == Density::Roomy {
         // A line break next to an arrow, or in a time, is easy to misread.
-        let glued = all.replace(" → ", "\0→\0").replace(" ms", "\0ms");
+        let glued = all
+            .replace(" → ", "\0→\0")
+            .replace(" ms", "\0ms")
+            .replace(" ✕ ", "\0✕\0");
         let below = wrap(&glued, room - 2)
             .into_iter()
             .map(|line| shorten(&format!("  {}", line.replace('\0', " ")), room));
@@ -133,16 +136,19 @@ fn body(row: &Row, room: usize, density: Density) -> Vec<String> {
             without_timers
         };
     }
-    let mut lines = hanging(
-        &condense(&flowing(&most), (room - 2) * TIGHT - room / 4),
-        room,
-    );
-    if lines.len() > TIGHT {
-        let rest = lines.split_off(TIGHT - 1);
-        let rest: Vec<&str> = rest.iter().map(|line| line.trim()).collect();
-        lines.push(format!("  {}", elide(&rest.join(" "), room - 2)));
-    }
-    lines
+    // One line each for what came in, what changed, and what went out. Which calls wait is of least interest.
+    let changes = row
+        .changes
+        .iter()
+        .filter(|change| !change.contains("Call("));
+    let changes = Vec::from_iter(changes.map(String::as_str)).join(", ");
+    let below = [changes, [&row.effects[..], &row.again].concat().join("; ")];
+    let below = below.iter().filter(|part| !part.is_empty());
+    let below = below.map(|part| format!("  {}", shorten(part, room - 2)));
+    [elide(&input, room - 1) + ":"]
+        .into_iter()
+        .chain(below)
+        .collect()
 }
 
 /// Wraps a text, and indents all lines but the first.

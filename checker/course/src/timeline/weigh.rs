@@ -9,11 +9,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use formats::trace::{Fate, SCRIPT, Trace};
 
 use super::blame::Blame;
+use super::changes::Change;
 use super::steps::{Input, Step, at_event, variant};
+use super::{PRINTED, ROWS};
 
 /// What the failure names always has a row. So does a fault, unless there are many.
 const NAMED: f64 = 100.0;
 const FAULT: f64 = 6.0;
+/// The number of other steps that come before the calls which the failure names.
+const GUESSES: usize = 2;
 
 /// How much of a step's relevance goes to the step that sent its message, and to one that last changed a field of its node.
 const BY_MESSAGE: f64 = 0.95;
@@ -23,6 +27,8 @@ const FAINT: f64 = 0.2;
 
 /// Steps of one shape that happen this often are a loop.
 const LOOP: f64 = 10.0;
+/// What happens this many microseconds before the first fault is a prologue.
+const PROLOGUE: u64 = 300_000;
 
 /// The kinds of what came in and went out, and whether anything changed: `Ask late changes Answer`.
 pub fn outline(trace: &Trace, step: &Step<'_>) -> String {
@@ -107,10 +113,50 @@ pub fn weights(
         };
         weights[*index] = weights[*index].max(weight / crowd / (*times * *times / 4.0).max(1.0));
     }
+    // `Broken` already says what the calls were. On a small screen, the best guesses at the cause come before their rows.
+    let is_callback = |index: &usize| {
+        !matches!(
+            steps[*index].input,
+            Input::Fault(_) | Input::Crash(_) | Input::Call(_)
+        )
+    };
+    let mut guesses: Vec<usize> = (0..blame.wrong.unwrap_or(steps.len()))
+        .filter(|index| !named[*index])
+        .filter(is_callback)
+        .collect();
+    guesses.sort_by(|one, other| weights[*other].total_cmp(&weights[*one]));
+    for index in guesses.into_iter().take(GUESSES) {
+        weights[index] += if weights[index] >= 1.0 {
+            1.1 * NAMED
+        } else {
+            0.0
+        };
+    }
     for index in (0..steps.len()).filter(|index| named[*index]) {
         weights[index] += NAMED * if blame.wrong == Some(index) { 2.0 } else { 1.0 };
     }
     weights
+}
+
+/// Readers print what they want to see. So the weightiest step that prints gets a row on any screen, and the next ones in
+/// any story. `ranked` has the steps in their order so far.
+pub fn favor_prints(steps: &[Step<'_>], ranked: &[usize], weights: &mut [f64]) {
+    let mut seen = BTreeSet::new();
+    let prints = |step: &usize| {
+        steps[*step]
+            .notes
+            .iter()
+            .any(|note| note.starts_with(PRINTED))
+    };
+    let printing = ranked
+        .iter()
+        .copied()
+        .chain((0..steps.len()).rev())
+        .filter(prints);
+    let new = printing.filter(|step| seen.insert(&steps[*step].notes));
+    for (place, step) in new.take(ROWS / 2).enumerate() {
+        weights[step] += if place == 0 { 1.2 * NAMED } else { FAULT };
+    }
 }
 
 /// Whether a step is a fault, sends a message that a fault hits, or gets one.
@@ -188,6 +234,14 @@ fn interest(
         totals[shapes[index]] += 1.0;
         last.insert((step.node, shapes[index]), index);
     }
+    let mut setbacks: BTreeMap<&str, usize> = BTreeMap::new();
+    let changes = steps
+        .iter()
+        .filter(|step| !step.is_fault())
+        .flat_map(|step| &step.changes);
+    for change in changes.filter(|change| change.goes_back) {
+        *setbacks.entry(&change.field).or_default() += 1;
+    }
     let first_fault = steps
         .iter()
         .position(|step| is_hit(trace, step))
@@ -221,9 +275,34 @@ fn interest(
             true => 2.6,
             false => 1.0 + 1.0 / total.sqrt() + if is_new { 0.2 } else { 0.0 },
         };
+        // Nodes find each other and elect a leader in every run. Long before the first fault, that seldom matters.
+        let is_prologue = step.at.as_micros().saturating_add(PROLOGUE)
+            < steps[first_fault].at.as_micros()
+            && !step.changes.iter().any(|change| change.goes_back)
+            && !matches!(step.input, Input::Call(_));
+        let rarity = match is_prologue || total >= 3.0 * LOOP && !is_new && step.has_changed() {
+            true => rarity * 0.4,
+            false => rarity,
+        };
+        let is_setback = total <= 2.0
+            && !step.is_fault()
+            && step
+                .changes
+                .iter()
+                .any(|change| is_setback(change, &setbacks));
+        let rarity = if is_setback { 2.0 * rarity } else { rarity };
         interest.push(kind(trace, step, blame) * rarity * repetition);
     }
     interest
+}
+
+/// Whether a value goes back in a field where that hardly ever happens. That a call stops waiting is no setback.
+fn is_setback(change: &Change, setbacks: &BTreeMap<&str, usize>) -> bool {
+    let is_call = change
+        .before
+        .as_ref()
+        .is_some_and(|value| value.contains("Call("));
+    change.goes_back && !is_call && setbacks[&*change.field] <= 2
 }
 
 /// The interest of a step, apart from how often it happens.
@@ -233,6 +312,7 @@ fn kind(trace: &Trace, step: &Step<'_>, blame: &Blame) -> f64 {
     let own = match &step.input {
         Input::Call(call) if is_checks(call) && is_only_asked => return 0.0,
         Input::Start if step.sent.is_empty() && step.notes.is_empty() => return 0.0,
+        Input::Start => 0.4,
         Input::Call(call) if !is_checks(call) && !is_only_asked => 2.0,
         _ if !step.is_whole && !step.has_changed() && !step.has_spoken() => 0.2,
         _ if step.changes.iter().any(|change| change.goes_back) => 1.5,

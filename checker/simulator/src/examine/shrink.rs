@@ -26,8 +26,8 @@ const TIMES: [u64; 18] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 12, 15, 20, 25, 30, 
 /// Later than anything that matters in a small run, in microseconds.
 const MUCH_LATER: u64 = 160_000;
 
-/// How many of the messages that partitions stop are tried in their place.
-const STOPPED: usize = 8;
+/// The loss of this many messages is tried in place of another fault.
+const SUSPECTS: usize = 8;
 
 /// What every smaller run must still do.
 pub(crate) enum Goal {
@@ -233,15 +233,22 @@ impl Shrinker<'_, '_> {
         best
     }
 
-    /// Replaces each partition with the loss of one message that it stops, if the scenario loses messages.
+    /// Replaces each partition with the loss of one message that it stops, if the scenario loses messages. A duplicate
+    /// that is the only fault gives way to a loss, too: then the nodes' own retry makes the second copy.
     fn plainer(&mut self, mut best: Candidate) -> Candidate {
         let declared = self.inquiry.experiment.settings().faults.declared();
+        if !declared.has(Kinds::LOSS) || self.is_spent() {
+            return best;
+        }
         for index in 0..best.faults.len() {
-            let is_partition = matches!(best.faults[index], Fault::Partition { .. });
-            if !is_partition || !declared.has(Kinds::LOSS) || self.is_spent() {
-                continue;
-            }
-            let plainer = self.stopped(&best).into_iter().find_map(|message| {
+            let suspects = match best.faults[index] {
+                Fault::Partition { .. } => {
+                    self.messages(&best, |fate| matches!(fate, Fate::Cut(_)))
+                }
+                Fault::Duplicate { .. } if best.faults.len() == 1 => self.messages(&best, |_| true),
+                _ => continue,
+            };
+            let plainer = suspects.into_iter().find_map(|message| {
                 let mut candidate = best.clone();
                 candidate.faults[index] = Fault::Lose { message };
                 self.reaches(&candidate).then_some(candidate)
@@ -251,8 +258,8 @@ impl Shrinker<'_, '_> {
         best
     }
 
-    /// Returns the first messages that the partitions of a run stop.
-    fn stopped(&mut self, candidate: &Candidate) -> Vec<MessageKey> {
+    /// Returns the first messages of a run that have such a fate.
+    fn messages(&mut self, candidate: &Candidate, is_it: fn(Fate) -> bool) -> Vec<MessageKey> {
         let watch = Watch {
             trace: true,
             ..Watch::default()
@@ -260,8 +267,8 @@ impl Shrinker<'_, '_> {
         let outcome = self.inquiry.run(&candidate.input(), self.run, watch);
         let messages = outcome.trace.map_or_else(Vec::new, |trace| trace.messages);
         let keys = outcome.keys.into_iter();
-        let cut = keys.filter(|(_, index)| matches!(messages[*index as usize].fate, Fate::Cut(_)));
-        cut.map(|(key, _)| key).take(STOPPED).collect()
+        let keys = keys.filter(|(_, index)| is_it(messages[*index as usize].fate));
+        keys.map(|(key, _)| key).take(SUSPECTS).collect()
     }
 
     /// Moves operations to whole milliseconds.

@@ -377,8 +377,8 @@ impl World {
                     message: traced as usize,
                 },
             );
-        } else if let Some(recorder) = &mut self.recorder {
-            recorder.miss(to);
+        } else if self.recorder.is_some() {
+            self.miss(to);
         }
         self.imprint(1, to, contents);
         if self.journal.is_some() {
@@ -521,7 +521,7 @@ impl World {
         treatment: Treatment,
     ) -> u32 {
         match &mut self.recorder {
-            Some(recorder) if recorder.takes_message(from, treatment != Treatment::default()) => {
+            Some(recorder) if recorder.takes_message(treatment != Treatment::default()) => {
                 let contents = self.store.show_message(message);
                 let label = self.store.label_message(message);
                 recorder.message(from, to, Time::from_micros(self.now), contents, label) as u32
@@ -546,12 +546,19 @@ impl World {
         let Some(recorder) = &mut self.recorder else {
             return;
         };
-        if self.events >= self.limits.traced_from {
-            recorder.near_the_end(self.limits.traced_events);
-        }
+        recorder.reach(self.events, &self.limits);
         let actor = node.and_then(|node| self.slots[node.index()].actor.as_ref());
         let state = || actor.map(|actor| actor.debug()).unwrap_or_default();
         recorder.event(at, node, what, state);
+    }
+
+    /// Notes a callback for a message that the trace had no room for.
+    #[cold]
+    fn miss(&mut self, node: NodeId) {
+        if let Some(recorder) = &mut self.recorder {
+            recorder.reach(self.events, &self.limits);
+            recorder.miss(node);
+        }
     }
 
     fn set_fate(&mut self, traced: u32, fate: Fate) {

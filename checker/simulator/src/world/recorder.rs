@@ -1,5 +1,6 @@
 //! Records what happens, if a trace is wanted.
 
+use super::Limits;
 use crate::basics::{cut, marks};
 use crate::node::payload::Payload;
 use crate::trace::{
@@ -71,11 +72,11 @@ impl Recorder {
         }
     }
 
-    /// Records every callback from now on.
-    pub fn near_the_end(&mut self, events: usize) {
-        if !self.is_ending {
+    /// The run has had this many events. Near its end, every callback is recorded.
+    pub fn reach(&mut self, events: u64, limits: &Limits) {
+        if events >= limits.traced_from && !self.is_ending {
             self.is_ending = true;
-            self.events_left = self.events_left.max(events);
+            self.events_left = self.events_left.max(limits.traced_events);
             self.bytes_left = self.bytes_left.map(|_| BYTES);
         }
     }
@@ -199,10 +200,10 @@ impl Recorder {
 
     /// Returns whether there is room for another message. Stories name the messages that faults hit, so there is more room
     /// for those.
-    pub fn takes_message(&self, from: NodeId, is_hit: bool) -> bool {
+    pub fn takes_message(&self, is_hit: bool) -> bool {
         let messages = self.trace.messages.len();
         messages < MESSAGES * (1 + usize::from(is_hit))
-            || self.follows(from) && self.has_room() && messages < MESSAGES * 3
+            || self.has_room() && messages < MESSAGES * 3
     }
 
     pub fn message(
@@ -213,7 +214,7 @@ impl Recorder {
         contents: String,
         label: String,
     ) -> usize {
-        let contents = match self.follows(from) {
+        let contents = match self.has_room() {
             true => self.spend(contents),
             false => contents,
         };
