@@ -47,7 +47,7 @@ pub async fn run<'c>(
     // This must come first: from here on, the terminal is restored however this process ends.
     let mut interruption = Interruption::listen().map_err(unusable)?;
     let mut terminal = Terminal::borrow().map_err(unusable)?;
-    terminal.clear()?;
+    terminal.show("")?;
     let mut inputs = Inputs::start();
     let mut session = Session::begin(course, exercise, color, terminal)?;
     loop {
@@ -69,7 +69,7 @@ pub async fn run<'c>(
             Step::Leave => return Ok(None),
             Step::Start(game) => {
                 inputs.stop();
-                session.terminal.clear()?;
+                session.terminal.show("")?;
                 return Ok(Some((game, session.exercise)));
             }
         }
@@ -403,7 +403,7 @@ impl<'c> Session<'c> {
 
     fn draw(&mut self) -> Result<Step> {
         let lines = self.picture()?.draw(&self.page);
-        self.terminal.show(&lines)?;
+        self.terminal.draw(&lines)?;
         Ok(Step::Stay)
     }
 }

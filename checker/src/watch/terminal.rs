@@ -25,8 +25,8 @@ impl Terminal {
         Ok(Terminal(()))
     }
 
-    /// Replaces the contents of the screen with `lines`, and leaves the cursor in the last. The scrollback is kept.
-    pub fn show(&mut self, lines: &[String]) -> io::Result<()> {
+    /// Replaces the contents of the screen with `lines`, which must fit, and leaves the cursor in the last. The scrollback is kept.
+    pub fn draw(&mut self, lines: &[String]) -> io::Result<()> {
         // In one write, and line by line: clearing the whole screen flickers, and fills the scrollback of some terminals.
         let mut frame = Vec::new();
         for (line, row) in lines.iter().zip(0..) {
@@ -42,9 +42,16 @@ impl Terminal {
         out.flush()
     }
 
-    /// Empties the screen.
-    pub fn clear(&mut self) -> io::Result<()> {
-        execute!(io::stdout(), Clear(ClearType::All), MoveTo(0, 0))
+    /// Replaces the contents of the screen with `text`, which may scroll.
+    pub fn show(&mut self, text: &str) -> io::Result<()> {
+        // In raw mode, a line feed moves the cursor down but not to the start of the line.
+        let text = text.replace('\n', "\r\n");
+        execute!(
+            io::stdout(),
+            Clear(ClearType::All),
+            MoveTo(0, 0),
+            Print(text)
+        )
     }
 }
 

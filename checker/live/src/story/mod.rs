@@ -8,9 +8,9 @@ use std::time::Duration;
 
 use checker::grading::{draw_run, saved_plan};
 use checker::program::meanwhile;
-use checker::report::Next;
 use checker::report::layout::{paragraph, row, verbatim};
 use checker::report::story::{Told, told};
+use checker::report::{Detail, Next};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::picture::About;
@@ -219,7 +219,7 @@ fn tell(job: Job, verdict: Verdict) -> Result<Exit> {
     story.plan.scenario = SCENARIO.to_owned();
     print(
         &match story.faults.len() + story.operations.len() <= READABLE {
-            true => told(job.exercise, &story, kind, Next::Done),
+            true => told(job.exercise, &story, kind, Next::Done, Detail::Diagram),
             false => paragraph(
                 "The failure depends on the exact timing, and no short run was found that shows it. Another storm may find one.",
             ),
