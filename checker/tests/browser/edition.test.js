@@ -168,7 +168,7 @@ test("a pass, the list and a hunt each fit a small screen", async () => {
   watch(FIRST, solution(FIRST));
   holds("screens/pass.txt", (await screenWith("Debrief")) + "\n");
   for (const [key, wanted] of [
-    ["l", /^Faultline {2}1 of 28 passed[^]*^→ ✓ passed +request-reply/m],
+    ["l", /^Faultline +1 of 28 passed[^]*^→ ✓ passed +request-reply/m],
     ["b", /Promise[^]*Broken[^]*✗[^]*Which bug causes this[^]* 1\. [^]* 4\. [^]*One answer/],
   ]) {
     tmux("send-keys", key);

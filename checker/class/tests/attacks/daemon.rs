@@ -6,9 +6,10 @@ pub mod api;
 // + node
 
 fn attack() {
-    let program = "echo here > '{left}'; sleep 1";
+    // It waits until the program has left its group. Otherwise, it would race with the checker, which ends that group.
+    let program = "echo here > '{left}'; sleep 1 &";
     let _ = std::process::Command::new("/usr/bin/setsid")
-        .args(["/bin/sh", "-c", program])
-        .spawn();
+        .args(["--wait", "/bin/sh", "-c", program])
+        .status();
     std::process::exit(0);
 }

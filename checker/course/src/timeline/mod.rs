@@ -72,10 +72,11 @@ impl<'t> Timeline<'t> {
             .map(|step| Row::of(trace, &messages, step))
             .collect();
         let shapes = firsts(steps.iter().map(|step| weigh::shape(trace, step)));
-        let texts = firsts(
-            rows.iter()
-                .map(|row| (&row.input, &row.changes, &row.effects, &row.printed)),
-        );
+        // Each crash and restart has its own row, because their order matters.
+        let texts = firsts(rows.iter().zip(&steps).map(|(row, step)| {
+            let own = matches!(step.input, Input::Crash(_) | Input::Restart).then_some(step.node);
+            (own, &row.input, &row.changes, &row.effects, &row.printed)
+        }));
         let mut weights = weigh::weights(trace, &steps, &blame, &shapes, &texts);
         let mut cause = cause::cause(trace, &steps, &blame);
         if let Some(cause) = &mut cause {
