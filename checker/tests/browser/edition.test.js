@@ -14,7 +14,7 @@ const KEYS = "q quit";
 const DEADLINE = 600_000;
 
 const read = (file) => readFileSync(file, "utf8");
-const run = (program, ...words) => spawnSync(program, words, { cwd: EDITION, encoding: "utf8" });
+const run = (program, ...words) => spawnSync(program, words, { cwd: EDITION, encoding: "utf8", maxBuffer: Infinity });
 const tmux = (...words) => run("tmux", "-u", "-f", "/dev/null", "-S", "tmux-socket", ...words).stdout;
 const stub = (exercise) => read(`${EDITION}/exercises/${exercise}/stub.rs`);
 const solution = (exercise) => read(`${COURSE}/solutions/${exercise}/src/lib.rs`).replace(/#\[path.*\n/, "");
@@ -181,8 +181,8 @@ test("what the told run prints is in its story and its picture, and nothing else
   const printing = `println!("run at {}", ctx.now()); dbg!(from);\n        match (self, message)`;
   const report = graded(FIRST, wrong(FIRST, "carries-out-every-copy").replace("match (self, message)", printing));
   const lines = report.match(/● .*/g).map((line) => line.replace(/:\d+:\d+/, ""));
-  const said = (time, from) => [`● printed: run at ${time} ms`, `● printed: [lib.rs] from = ${from}`];
-  assert.deepEqual(lines, [...said(1, "NodeId(1)"), ...said(21, "NodeId(1)"), ...said(22, "NodeId(0)")]);
+  const said = ([time, from]) => [`● printed: run at ${time} ms`, `● printed: [lib.rs] from = NodeId(${from})`];
+  assert.deepEqual(lines, [[1, 1], [21, 1], [22, 0], [223, 1], [224, 0]].flatMap(said));
   assert.ok(read(`${EDITION}/${report.match(/Picture\s+(\S+)/)[1]}`).includes("run at 21 ms"));
 });
 
