@@ -138,7 +138,7 @@ test("in watch mode, one key in the picture starts the game; a stranger cannot",
   };
   tmux("new-session", "-d", "-x", "100", "-y", "100", "cargo -q checker");
   context.after(() => tmux("kill-server"));
-  await onScreen(/Picture/);
+  await onScreen(/\d+\/\d+ points/);
   const [host] = readFileSync(join(course, "target/faultline/watch.js"), "utf8").match(/http:..[^/]*/);
   await assert.rejects(fetch(`${host}/${"0".repeat(32)}/planted/${SCENARIO}/0`, { method: "POST" }));
   const { page, board } = await pictureAtCrash();

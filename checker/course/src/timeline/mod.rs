@@ -91,6 +91,11 @@ impl<'t> Timeline<'t> {
         let callbacks =
             callbacks.filter(|step| !matches!(step.input, Input::Fault(_) | Input::Crash(_)));
         let outlines = callbacks.map(|step| weigh::outline(trace, step)).collect();
+        // What merely goes on after the promise broke, such as the check's other calls, explains nothing.
+        let later = weights.iter_mut().skip(blame.wrong.unwrap_or(usize::MAX));
+        later
+            .filter(|weight| **weight < 1.0)
+            .for_each(|weight| *weight = 0.0);
         weigh::favor_prints(&steps, &ranked, &mut weights);
         blame
             .wrong
