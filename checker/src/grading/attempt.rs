@@ -170,7 +170,7 @@ pub async fn attempt(
                 if silence >= call.settings.patience {
                     let now = busy::used(process(&group));
                     let meanwhile = now.zip(used).map(|(now, used)| now.saturating_sub(used));
-                    if busy::has_had_enough(silence, meanwhile, call.settings.patience) {
+                    if busy::has_had_enough(silence, meanwhile, call.settings.patience, call.settings.idle) {
                         break End::Silent;
                     }
                 }

@@ -5,9 +5,6 @@
 
 use std::time::Duration;
 
-/// How many times longer a process can be silent if it uses no processor time, because it might be waiting to run.
-pub const IDLE: u32 = 4;
-
 /// The processor time that the process `id` has used, if the system provides it.
 #[cfg(target_os = "linux")]
 pub fn used(id: Option<u32>) -> Option<Duration> {
@@ -28,14 +25,20 @@ pub fn used(_id: Option<u32>) -> Option<Duration> {
     None
 }
 
-/// Whether a process has had enough time, after being silent for `silence` and using `used` processor time meanwhile.
-pub fn has_had_enough(silence: Duration, used: Option<Duration>, patience: Duration) -> bool {
+/// Whether a process has had enough time, after being silent for `silence` and using `used` processor time meanwhile. See
+/// [`Settings::idle`](super::Settings::idle).
+pub fn has_had_enough(
+    silence: Duration,
+    used: Option<Duration>,
+    patience: Duration,
+    idle: u32,
+) -> bool {
     match used {
         None => silence >= patience,
         // Up to one tick can be missing at either end.
         Some(used) => {
             silence >= patience
-                && (used + Duration::from_millis(30) >= patience || silence >= patience * IDLE)
+                && (used + Duration::from_millis(30) >= patience || silence >= patience * idle)
         }
     }
 }
@@ -47,11 +50,17 @@ mod tests {
     #[test]
     fn a_loop_is_told_from_a_wait() {
         let (second, patience) = (Duration::from_secs(1), Duration::from_secs(3));
-        assert!(has_had_enough(3 * second, Some(3 * second), patience));
-        assert!(!has_had_enough(4 * second, Some(second), patience));
-        assert!(!has_had_enough(2 * second, Some(3 * second), patience));
-        assert!(has_had_enough(30 * second, Some(Duration::ZERO), patience));
-        assert!(has_had_enough(3 * second, None, patience));
+        assert!(has_had_enough(3 * second, Some(3 * second), patience, 4));
+        assert!(!has_had_enough(4 * second, Some(second), patience, 4));
+        assert!(!has_had_enough(2 * second, Some(3 * second), patience, 4));
+        assert!(has_had_enough(
+            30 * second,
+            Some(Duration::ZERO),
+            patience,
+            4
+        ));
+        assert!(!has_had_enough(30 * second, Some(second), patience, 40));
+        assert!(has_had_enough(3 * second, None, patience, 4));
     }
 
     #[cfg(target_os = "linux")]

@@ -35,6 +35,8 @@ pub struct Settings {
     pub is_thorough: bool,
     /// How long a suite can write nothing to its record before it is investigated.
     pub patience: Duration,
+    /// How many times longer it can be silent if it uses little processor time, because it might be waiting to run.
+    pub idle: u32,
     /// How long a scenario can sleep in all. `None` sets no limit.
     pub sleep: Option<Duration>,
     /// How many bytes a suite can have allocated at once.
@@ -82,6 +84,7 @@ impl Settings {
             keeps_prints: false,
             is_thorough: false,
             patience: grading.patience,
+            idle: 4,
             sleep: None,
             memory: grading.memory,
             color: false,

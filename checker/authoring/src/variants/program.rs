@@ -15,6 +15,8 @@ use course::model::{Course, Scenario};
 /// How many times longer a suite can be silent here than when a learner waits for it. A proof must not depend on how
 /// busy the machine is.
 const PATIENCE: u32 = 4;
+/// At the lowest priority, the trace of a large story can wait minutes for a processor.
+const IDLE: u32 = 40;
 
 /// An implementation with its suite. Its results are the same however it was built.
 pub struct Program<'c> {
@@ -40,6 +42,7 @@ impl<'c> Program<'c> {
             // Several programs run at the same time instead.
             jobs: 1,
             patience: PATIENCE * course.grading.patience,
+            idle: IDLE,
             switch: seat.as_ref().map(|seat| seat.switch),
             ..Settings::new(&course.grading)
         };
