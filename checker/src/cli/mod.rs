@@ -69,7 +69,7 @@ pub enum Command {
     Reset(ResetArgs),
     /// Start an exercise with your own code from an earlier one
     Continue(ContinueArgs),
-    /// Run a scenario again and show the full story of its failure
+    /// Run a scenario again and show the story of its failure
     Replay(ReplayArgs),
     /// The page on which the reader is the network
     #[command(flatten)]

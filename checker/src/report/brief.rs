@@ -153,7 +153,7 @@ impl Brief<'_> {
         );
         colored(match roomy.len() <= room {
             true => roomy,
-            false => timeline.within(width, room, Density::Tight),
+            false => timeline.within(width, room),
         })
     }
 }

@@ -1,13 +1,13 @@
 //! Grades the current exercise on every save, and responds to keys in the meantime.
 //!
-//! `session` is the event loop, and `changes` detects saves. `verdict` holds what is known so far, `picture` puts it on a
-//! `page` that fits the screen, and `terminal` restores the reader's terminal at the end. A `game` takes over the terminal between two sessions.
+//! `session` is the event loop, and `changes` detects saves. `verdict` holds what is known so far, `screen` puts it on a
+//! `page` that fits the terminal, and `terminal` restores the reader's terminal at the end. A `game` takes over the terminal between two sessions.
 
 mod changes;
 mod doorbell;
 mod game;
 mod page;
-mod picture;
+mod screen;
 mod session;
 pub mod terminal;
 mod verdict;

@@ -12,7 +12,7 @@ use super::changes::Changes;
 use super::doorbell::Doorbell;
 use super::game::Game;
 use super::page::Page;
-use super::picture::{Picture, View};
+use super::screen::{Screen, View};
 use super::terminal::{Inputs, Terminal, size};
 use super::verdict::Verdict;
 use crate::color::Color;
@@ -229,7 +229,7 @@ impl<'c> Session<'c> {
                 _ => Ok(Step::Stay),
             };
         }
-        let screen = self.picture()?.height().cast_signed();
+        let height = self.screen()?.height().cast_signed();
         match key.code {
             KeyCode::Char('q') => Ok(Step::Leave),
             KeyCode::Char('b') if self.has_passed()? => Ok(Step::Start(Game::Hunt)),
@@ -260,8 +260,8 @@ impl<'c> Session<'c> {
             KeyCode::Enter => self.check(),
             KeyCode::Down | KeyCode::Char('j') => self.scroll(1),
             KeyCode::Up | KeyCode::Char('k') => self.scroll(-1),
-            KeyCode::PageDown => self.scroll(screen),
-            KeyCode::PageUp => self.scroll(-screen),
+            KeyCode::PageDown => self.scroll(height),
+            KeyCode::PageUp => self.scroll(-height),
             KeyCode::End => self.scroll(isize::MAX),
             KeyCode::Home => self.scroll(isize::MIN),
             _ if self.view == View::Verdict => Ok(Step::Stay),
@@ -270,8 +270,8 @@ impl<'c> Session<'c> {
     }
 
     fn scroll(&mut self, by: isize) -> Result<Step> {
-        let Picture { width, .. } = self.picture()?;
-        let height = self.picture()?.height();
+        let screen = self.screen()?;
+        let (width, height) = (screen.width, screen.height());
         if self.view == View::Verdict && !std::mem::replace(&mut self.is_complete, true) {
             self.page
                 .lines
@@ -379,9 +379,9 @@ impl<'c> Session<'c> {
         }
     }
 
-    fn picture(&self) -> Result<Picture<'_>> {
+    fn screen(&self) -> Result<Screen<'_>> {
         let (width, rows) = size();
-        Ok(Picture {
+        Ok(Screen {
             course: self.course,
             exercise: self.exercise,
             record: progress::read(&self.course.root)?.record(&self.exercise.id),
@@ -396,13 +396,13 @@ impl<'c> Session<'c> {
     /// Shows a view from its beginning.
     fn show(&mut self, view: View) -> Result<Step> {
         self.view = view;
-        self.page = self.picture()?.page();
+        self.page = self.screen()?.page();
         self.is_complete = false;
         self.draw()
     }
 
     fn draw(&mut self) -> Result<Step> {
-        let lines = self.picture()?.draw(&self.page);
+        let lines = self.screen()?.draw(&self.page);
         self.terminal.draw(&lines)?;
         Ok(Step::Stay)
     }

@@ -132,11 +132,11 @@ impl<'t> Timeline<'t> {
         self.folded(&chosen)
     }
 
-    /// As many of the weightiest rows as fit into `height` lines.
-    pub fn within(&self, width: usize, height: usize, density: Density) -> Vec<Line> {
+    /// As many of the weightiest rows as fit into `height` lines when they are tight.
+    pub fn within(&self, width: usize, height: usize) -> Vec<Line> {
         let mut fitting = Vec::new();
         for most in 1..=ROWS.min(self.ranked.len()) {
-            let mut lines = lines(&self.rows(most), width, density);
+            let mut lines = lines(&self.rows(most), width, Density::Tight);
             if lines.len() > height && most > 1 {
                 break;
             }

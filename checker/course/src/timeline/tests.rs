@@ -59,7 +59,7 @@ fn rows_fit_any_room_and_keep_the_wrong_one() {
         let timeline = Timeline::of(&trace).unwrap();
         let has_wrong = timeline.all().iter().any(|row| row.is_wrong);
         for (width, height) in [(40, 1), (40, 9), (80, 3), (80, 12), (120, 30)] {
-            let lines = timeline.within(width, height, Density::Tight);
+            let lines = timeline.within(width, height);
             assert!((1..=height).contains(&lines.len()));
             assert!(
                 lines.iter().all(|line| line.text.chars().count() <= width),

@@ -36,7 +36,7 @@ pub enum View {
 }
 
 /// All that the screen depends on.
-pub struct Picture<'p> {
+pub struct Screen<'p> {
     pub course: &'p Course,
     pub exercise: &'p Exercise,
     pub record: Record,
@@ -48,7 +48,7 @@ pub struct Picture<'p> {
     pub rows: usize,
 }
 
-impl Picture<'_> {
+impl Screen<'_> {
     /// The number of lines that the page gets.
     pub fn height(&self) -> usize {
         self.rows.saturating_sub(self.footer(false).len()).max(1)
@@ -123,7 +123,7 @@ impl Picture<'_> {
     }
 
     fn header(&self) -> Vec<String> {
-        let Picture {
+        let Screen {
             course, exercise, ..
         } = self;
         let number = course
@@ -145,7 +145,7 @@ impl Picture<'_> {
     /// What to do, as far as it is known without running the code. The very first verdict waits for the simulator to compile,
     /// and the reader can begin meanwhile.
     fn task(&self) -> Vec<String> {
-        let Picture {
+        let Screen {
             course, exercise, ..
         } = self;
         if self.record.attempts > 0 {
