@@ -20,6 +20,9 @@ pub struct Line {
     pub format: u32,
     /// The student: the name of the folder or the archive, without `.zip`.
     pub student: String,
+    /// What the learning platform says about the submission, if it came from one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sender: Option<Sender>,
     /// The exercise's id.
     pub exercise: String,
     /// What was graded, with what, and how. The same basis always gives the same finding.
@@ -30,6 +33,9 @@ pub struct Line {
     pub points: u32,
     /// The points for a full solution.
     pub possible: u32,
+    /// The path in the submission of the file that was graded.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub path: Option<String>,
     /// Other files in the submission, which were ignored: their paths in it, sorted, at most [`IGNORED_LIMIT`].
     pub ignored: Vec<String>,
     /// The fingerprint of the file's tokens, sorted. Files that share many of these numbers resemble each other. Empty
@@ -37,6 +43,41 @@ pub struct Line {
     pub fingerprint: Vec<u32>,
     /// An authentication code for everything above, made with the course's secret: 64 hexadecimal digits.
     pub seal: String,
+}
+
+/// Who handed in a submission, and when, as far as the learning platform says.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Sender {
+    /// The platform.
+    pub platform: Platform,
+    /// The student's name, as the platform writes it in its download; without one, the id.
+    pub name: String,
+    /// Canvas's user id, Moodle's participant number (another in each assignment), Blackboard's or GitHub's username, or
+    /// Gradescope's email address.
+    pub id: String,
+    /// The attempt: Canvas's highest attachment id, or the time as `2026-10-01 12:00:00`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub attempt: Option<String>,
+    /// Whether it was late, if that is known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub late: Option<bool>,
+}
+
+/// A learning platform.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Platform {
+    /// Canvas.
+    Canvas,
+    /// Moodle.
+    Moodle,
+    /// Blackboard Learn.
+    Blackboard,
+    /// Gradescope.
+    Gradescope,
+    /// GitHub Classroom.
+    Classroom,
 }
 
 /// The maximum number of ignored paths to list.
@@ -80,6 +121,11 @@ pub enum Finding {
     Ran {
         /// The result of each scenario, in the order of the manifest.
         scenarios: Vec<Scenario>,
+    },
+    /// The submission may have work for the exercise, but it is unclear which file is meant. That is not a verdict.
+    Unclear {
+        /// The reason, in words.
+        reason: String,
     },
     /// It could not be judged, and that may not be the student's fault. The next run grades it again.
     NoVerdict {
@@ -130,6 +176,14 @@ impl Line {
         }
     }
 
+    /// Whether there is a verdict. Without one, the cell in the gradebook is empty.
+    pub fn is_judged(&self) -> bool {
+        !matches!(
+            self.finding,
+            Finding::Unclear { .. } | Finding::NoVerdict { .. }
+        )
+    }
+
     /// Whether every scenario of the exercise passed.
     pub fn is_full(&self) -> bool {
         self.points == self.possible && matches!(self.finding, Finding::Ran { .. })
@@ -145,6 +199,8 @@ pub(super) mod tests {
         Line {
             format: LINE_FORMAT,
             student: student.to_owned(),
+            sender: None,
+            path: None,
             exercise: "primary-backup".to_owned(),
             basis: Basis {
                 file: Some("f".to_owned()),

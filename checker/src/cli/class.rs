@@ -5,8 +5,9 @@ use std::num::NonZero;
 use std::path::PathBuf;
 use std::str::FromStr;
 
-use clap::{Args, Subcommand, ValueEnum};
-use serde::{Deserialize, Serialize};
+use clap::{Args, Subcommand};
+
+use super::{Level, RosterArgs};
 
 /// Commands for instructors.
 #[derive(Clone, Debug, PartialEq, Eq, Subcommand)]
@@ -52,6 +53,9 @@ pub struct GradeArgs {
     /// Grade submissions again even if an earlier run into another folder has graded them
     #[arg(long)]
     pub no_cache: bool,
+    /// The platform's gradebook
+    #[command(flatten)]
+    pub roster: RosterArgs,
     /// The command to run
     #[command(subcommand)]
     pub command: Option<GradeCommand>,
@@ -78,6 +82,9 @@ pub struct MergeArgs {
     /// The folder for the merged results
     #[arg(long, value_name = "DIR", default_value = "grades")]
     pub out: PathBuf,
+    /// The platform's gradebook
+    #[command(flatten)]
+    pub roster: RosterArgs,
 }
 
 /// `grade audit`.
@@ -95,29 +102,6 @@ pub struct AuditArgs {
     /// How many results to grade again
     #[arg(long, value_name = "N", default_value_t = 10)]
     pub sample: usize,
-}
-
-/// How strictly a submission is isolated. Each level includes those before it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ValueEnum)]
-#[serde(rename_all = "kebab-case")]
-pub enum Level {
-    /// A separate process, which can do anything that the person running the checker can do.
-    Process,
-    /// The same, with limits on processor time, memory and files; it is killed together with its child processes.
-    Limits,
-    /// The same, and the system denies it files, the network, other processes and signals. Linux only.
-    Sandbox,
-}
-
-impl Level {
-    /// Its name.
-    pub fn words(self) -> &'static str {
-        match self {
-            Level::Process => "process",
-            Level::Limits => "limits",
-            Level::Sandbox => "sandbox",
-        }
-    }
 }
 
 /// Part `number` of `of`, counted from one.

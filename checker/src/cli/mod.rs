@@ -2,7 +2,9 @@
 
 mod authoring;
 mod class;
+mod level;
 mod play;
+mod roster;
 
 use std::path::PathBuf;
 
@@ -14,8 +16,10 @@ pub use authoring::{
     StubArgs, VerifyArgs, WrongAddArgs, WrongCommand, WrongEditArgs, WrongRecordArgs,
     WrongRefreshArgs,
 };
-pub use class::{AuditArgs, ClassCommand, GradeArgs, GradeCommand, Level, MergeArgs, Shard};
+pub use class::{AuditArgs, ClassCommand, GradeArgs, GradeCommand, MergeArgs, Shard};
+pub use level::Level;
 pub use play::{PlayArgs, PlayCommand};
+pub use roster::RosterArgs;
 
 use crate::color::When;
 

@@ -239,6 +239,8 @@ fn line(name: &str, student: usize, exercise: usize, skill: u64, random: &mut Ra
         finding,
         points,
         possible: checks.iter().map(|(_, _, possible)| possible).sum(),
+        sender: None,
+        path: None,
         ignored: if student % 25 == 3 {
             vec!["build.rs".to_owned(), "<b>.cargo/config.toml".to_owned()]
         } else {

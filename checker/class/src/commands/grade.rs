@@ -8,8 +8,9 @@ use std::thread;
 
 use indicatif::{ProgressBar, ProgressStyle};
 
+use super::isolation::isolated;
 use crate::audit::{self, Audit};
-use crate::confine::{self, Level};
+use crate::confine::Level;
 use crate::line::{Finding, Line};
 use crate::merge;
 use crate::report::{About, name};
@@ -81,43 +82,6 @@ fn chosen<'c>(course: &'c Course, names: &[String]) -> Result<Vec<&'c Exercise>>
         .filter(|exercise| wanted.contains(exercise.id.as_str()))
         .collect())
 }
-
-/// Tests the isolation before anything is graded, and prints the result.
-fn isolated(level: Level, out: &mut dyn Write) -> Result<()> {
-    let probed = confine::probe(level).map_err(|error| {
-        Error::Usage(format!(
-            "the isolation level `{}` is not available on this machine: {error}\n{LESS}",
-            level.words()
-        ))
-    })?;
-    if !probed.leaks.is_empty() {
-        let leaks: Vec<&str> = probed.leaks.iter().map(|leak| leak.words()).collect();
-        return Err(Error::Usage(format!(
-            "the isolation level `{}` does not work on this machine: a submission could {}\n{LESS}",
-            level.words(),
-            leaks.join(", ")
-        )));
-    }
-    writeln!(
-        out,
-        "Isolation: {}. A test program tried {} forbidden actions, and {} were refused.",
-        level.words(),
-        probed.tried,
-        probed.refused.len()
-    )?;
-    if level < Level::Sandbox {
-        writeln!(out, "{UNSAFE}")?;
-    }
-    out.flush()?;
-    Ok(())
-}
-
-const LESS: &str = "\
-Grade on Linux 6.2 or later. Or use a lower level, `--isolation limits`, but only on a
-machine with nothing that a student must not see or change: see SECURITY.md.";
-
-const UNSAFE: &str = "\
-Submissions can read and change everything that you can, and forge results: see SECURITY.md.";
 
 fn bar(length: usize) -> ProgressBar {
     if !io::stderr().is_terminal() {

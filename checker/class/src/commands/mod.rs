@@ -2,6 +2,7 @@
 
 mod confined;
 mod grade;
+mod isolation;
 
 pub use confined::{confined, probe};
 pub use grade::grade;

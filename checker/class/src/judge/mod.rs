@@ -128,6 +128,8 @@ impl Desk<'_> {
         let mut line = Line {
             format: LINE_FORMAT,
             student: student.to_owned(),
+            sender: None,
+            path: None,
             exercise: task.exercise.id.clone(),
             basis: self.basis(task, student, taken),
             finding,

@@ -67,6 +67,8 @@ fn line(student: &str, exercise: &str, finding: Finding) -> Line {
         finding,
         points,
         possible: 6,
+        sender: None,
+        path: None,
         ignored: Vec::new(),
         fingerprint: Vec::new(),
         seal: "0".repeat(64),

@@ -151,7 +151,7 @@ pub fn whole(line: &Line) -> Option<Verdict> {
         Finding::Missing => Some(Verdict::Missing),
         Finding::Refused { .. } => Some(Verdict::Refused),
         Finding::DoesNotCompile { .. } => Some(Verdict::DoesNotCompile),
-        Finding::NoVerdict { .. } => Some(Verdict::Unjudged),
+        Finding::Unclear { .. } | Finding::NoVerdict { .. } => Some(Verdict::Unjudged),
         Finding::Ran { .. } => None,
     }
 }
@@ -177,7 +177,9 @@ pub fn rows<'a>(line: &'a Line, about: &'a About) -> Vec<Row<'a>> {
         return Vec::new();
     };
     let told = match &line.finding {
-        Finding::Refused { reason } | Finding::NoVerdict { reason } => Cow::from(reason),
+        Finding::Refused { reason }
+        | Finding::Unclear { reason }
+        | Finding::NoVerdict { reason } => Cow::from(reason),
         Finding::DoesNotCompile { messages } => Cow::from(messages),
         _ => Cow::from(format!("The submission has no file for {}.", line.exercise)),
     };

@@ -157,6 +157,8 @@ mod tests {
             finding: Finding::Missing,
             points: 0,
             possible: 0,
+            sender: None,
+            path: None,
             ignored: Vec::new(),
             fingerprint: fingerprint.into_iter().collect(),
             seal: String::new(),
