@@ -18,6 +18,11 @@ pub(crate) fn listen(listener: impl Fn() + 'static) {
 #[inline]
 pub(crate) fn beat(events: u64) {
     if events.is_multiple_of(EVENTS) {
-        LISTENER.with_borrow(|listener| listener.iter().for_each(|listener| listener()));
+        now();
     }
+}
+
+/// Gives a sign of life.
+pub(crate) fn now() {
+    LISTENER.with_borrow(|listener| listener.iter().for_each(|listener| listener()));
 }

@@ -1,7 +1,7 @@
 //! Records what happens, if a trace is wanted.
 
 use super::Limits;
-use crate::basics::{cut, marks};
+use crate::basics::{cut, marks, pulse};
 use crate::node::payload::Payload;
 use crate::trace::{
     Fate, Gap, TRACE_FORMAT, Trace, TraceCall, TraceEvent, TraceEventKind, TraceMessage, TraceSpan,
@@ -18,6 +18,8 @@ const WINDOW: usize = 250;
 const WINDOWS: usize = 12;
 /// The bytes of states and messages after the beginning. Both can grow for as long as a run lasts.
 const BYTES: usize = 8 << 20;
+/// With states of more bytes than this, even a short run takes seconds to record.
+const SLOW: usize = 4 << 10;
 /// The maximum number of timers of one callback.
 const TIMERS: usize = 16;
 
@@ -95,6 +97,9 @@ impl Recorder {
 
     /// Returns as much of a text as there is room for.
     fn spend(&mut self, text: String) -> String {
+        if text.len() > SLOW {
+            pulse::now();
+        }
         let Some(left) = &mut self.bytes_left else {
             return text;
         };

@@ -105,6 +105,42 @@ fn a_long_run_gives_signs_of_life() {
     assert!(signs.get() >= 2);
 }
 
+/// Has a state that takes long to write down.
+#[derive(Debug)]
+struct Hoarder(Vec<u8>);
+
+impl Node for Hoarder {
+    type Message = ();
+    type Timer = ();
+    type Request = ();
+    type Response = ();
+
+    fn on_request(&mut self, _: &mut Context<Self>, _: Call, (): ()) {
+        self.0.push(0);
+    }
+
+    fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, (): ()) {}
+}
+
+#[test]
+fn a_short_run_with_large_states_gives_signs_of_life() {
+    let signs = Rc::new(Cell::new(0));
+    let counter = Rc::clone(&signs);
+    pulse::listen(move || counter.set(counter.get() + 1));
+    broken(
+        &scenario(|_| Hoarder(vec![0; 10_000]))
+            .nodes(1)
+            .ready(|sim| {
+                for _ in 0..20 {
+                    sim.request(NodeId::new(0), ());
+                }
+                sim.run_for(secs(1));
+                panic!("nobody answers");
+            }),
+    );
+    assert!(signs.get() >= 20);
+}
+
 #[test]
 fn a_long_story_shows_the_last_event_and_lists_a_changed_clock() {
     let story = broken(&scenario(|_| Echo).nodes(2).ready(|sim| {
