@@ -3,7 +3,7 @@
 use std::io;
 use std::process::ExitCode;
 
-use checker::cli::{Cli, Command, RunArgs};
+use checker::cli::{ClassCommand, Cli, Command, RunArgs};
 use checker::color::Color;
 use checker::quiz::ask::at_desk;
 use checker::rooms::{self, Room};
@@ -41,6 +41,7 @@ fn carry_out(command: Option<Command>, color: Color) -> Result<Exit> {
         Some(Command::Doctor) => commands::doctor(&mut out()),
         Some(Command::Play(_)) => rooms::enter(Room::Play, "play"),
         Some(Command::Authoring(command)) => rooms::enter(Room::Authoring, command.name()),
+        Some(Command::Class(ClassCommand::Submit(_))) => rooms::enter(Room::Submit, "submit"),
         Some(Command::Class(command)) => rooms::enter(Room::Class, command.name()),
     }
 }

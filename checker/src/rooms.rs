@@ -11,6 +11,7 @@ use std::process::Command;
 
 use course::error::{Error, Result};
 use course::exit::Exit;
+use course::model::Edition;
 
 use crate::cargo::{Call, Output, call};
 use crate::grading::Event;
@@ -25,6 +26,8 @@ pub enum Room {
     Authoring,
     /// For instructors who grade a class.
     Class,
+    /// For students who hand in their work. It is the same package.
+    Submit,
     /// For readers who play the network.
     Play,
 }
@@ -34,7 +37,7 @@ impl Room {
     fn name(self) -> &'static str {
         match self {
             Room::Authoring => "authoring",
-            Room::Class => "class",
+            Room::Class | Room::Submit => "class",
             Room::Play => "play",
         }
     }
@@ -43,6 +46,7 @@ impl Room {
         match self {
             Room::Authoring => "authors",
             Room::Class => "instructors",
+            Room::Submit => "students",
             Room::Play => "players",
         }
     }
@@ -55,7 +59,8 @@ impl Room {
 pub fn enter(room: Room, command: &str) -> Result<Exit> {
     let root = course::find_root()?;
     let package = room.name();
-    if !root.join("checker").join(package).is_dir() {
+    let is_withheld = room == Room::Class && course::read(&root)?.edition == Edition::Students;
+    if is_withheld || !root.join("checker").join(package).is_dir() {
         return Err(Error::Usage(format!(
             "`{command}` is for {} and not part of this edition of the course\n\
              Run it in the folder that the course was exported from.",

@@ -1,9 +1,9 @@
 //! Grades a sample again, to check that the results are the same.
 
-use super::line::{Finding, Line};
-use super::run::{prepare, submitted};
+use super::judge::Desk;
+use super::line::Line;
 use super::seal::{Secret, digest};
-use super::submission::Submission;
+use super::submission::{Finder, Submission, Taken};
 use checker::grading::fresh_secret;
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
@@ -29,10 +29,7 @@ pub fn audit(
     secret: Secret,
     sample: usize,
 ) -> Result<Audit> {
-    let mut chosen: Vec<&Line> = lines
-        .iter()
-        .filter(|line| !matches!(line.finding, Finding::NoVerdict { .. }))
-        .collect();
+    let mut chosen: Vec<&Line> = lines.iter().filter(|line| line.is_judged()).collect();
     let lot = fresh_secret()?;
     chosen.sort_by_cached_key(|line| {
         digest(format!("{lot} {} {}", line.student, line.exercise).as_bytes())
@@ -43,34 +40,39 @@ pub fn audit(
             "these results have no verdicts to audit\nGrade the class again first.".to_owned(),
         ));
     };
-    // Include all exercises in the lines, so that a file is searched for in the same places as before.
     let exercises: Vec<&Exercise> = course
         .exercises()
-        .filter(|exercise| lines.iter().any(|line| line.exercise == exercise.id))
+        .filter(|exercise| chosen.iter().any(|line| line.exercise == exercise.id))
         .collect();
-    let (desk, tasks) = prepare(course, &exercises, secret, level)?;
+    let desk = Desk::new(course, &exercises, secret, level)?;
     let mut found = Audit {
         again: 0,
         differences: Vec::new(),
         changed: Vec::new(),
     };
-    for line in chosen {
-        let of = |submission: &&Submission| submission.student == line.student;
-        let Some(submission) = submissions.iter().find(of) else {
-            found.changed.push(line.student.clone());
-            continue;
-        };
-        let again = submitted(&desk, &tasks, submission, None)?
-            .into_iter()
-            .find(|again| again.exercise == line.exercise);
-        match again {
-            Some(again) if again.basis.file == line.basis.file => {
-                found.again += 1;
-                if !again.confirms(line) {
-                    found.differences.push((line.clone(), again));
-                }
+    for exercise in exercises {
+        let task = desk.task(exercise)?;
+        for line in chosen.iter().filter(|line| line.exercise == exercise.id) {
+            // A file may have been found among several exercises, or alone, or chosen by the instructor.
+            let mut finder = Finder::new(course, &[exercise])?;
+            let path = line.path.clone();
+            finder
+                .chosen
+                .extend(path.map(|path| (line.student.clone(), path)));
+            let theirs = submissions.iter().find(|one| one.student == line.student);
+            let taken = theirs.and_then(|theirs| theirs.take(&finder).pop());
+            let taken = taken.map(|found| found.taken);
+            let is_same =
+                |taken: &Taken| desk.basis(&task, &line.student, taken).file == line.basis.file;
+            let Some(taken) = taken.filter(is_same) else {
+                found.changed.push(line.student.clone());
+                continue;
+            };
+            let again = desk.grade(&task, &line.student, &taken)?;
+            found.again += 1;
+            if !again.confirms(line) {
+                found.differences.push(((*line).clone(), again));
             }
-            _ => found.changed.push(line.student.clone()),
         }
     }
     Ok(found)

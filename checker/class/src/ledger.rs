@@ -10,7 +10,7 @@ use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
-use super::line::{Finding, Line};
+use super::line::Line;
 use super::seal::Secret;
 use course::error::{Error, Result};
 
@@ -78,9 +78,7 @@ impl Ledger {
     /// The latest result, unless it has no verdict.
     pub fn known(&self, student: &str, exercise: &str) -> Option<&Line> {
         let key = (student.to_owned(), exercise.to_owned());
-        self.known
-            .get(&key)
-            .filter(|line| !matches!(line.finding, Finding::NoVerdict { .. }))
+        self.known.get(&key).filter(|line| line.is_judged())
     }
 
     /// Appends a line. It is safe on disk when this returns.
@@ -105,7 +103,7 @@ pub fn as_text(line: &Line) -> String {
     serde_json::to_string(line).unwrap_or_default() + "\n"
 }
 
-fn unwritable(path: &Path, error: io::Error) -> Error {
+pub(crate) fn unwritable(path: &Path, error: io::Error) -> Error {
     Error::system(
         format!("store results in `{}`", path.display()),
         error,
@@ -116,6 +114,7 @@ fn unwritable(path: &Path, error: io::Error) -> Error {
 
 #[cfg(test)]
 mod tests {
+    use super::super::line::Finding;
     use super::super::line::tests::line;
     use super::super::seal::tests::{sealed, secret};
     use super::*;

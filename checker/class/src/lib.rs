@@ -1,8 +1,9 @@
 //! Grades a class: hostile submissions, in isolation, with reports.
 //!
-//! [`submission`] takes one file per exercise from what a student handed in, `rules` refuses files that bypass the
+//! [`submission`] finds who handed in what, `rules` refuses files that bypass the
 //! contract, [`compile`] calls the compiler and [`judge`] runs the suite, both confined ([`crate::confine`]).
-//! [`ledger`] stores the results, so that a killed run can continue where it stopped. [`run`] grades everyone,
+//! [`ledger`] stores the results, so that a killed run can continue where it stopped. [`run`] grades everyone into the [`gradebook`],
+//!
 //! [`merge`] joins the results of several machines, [`audit`] grades a sample again, and [`mod@report`] writes the
 //! reports.
 
@@ -15,9 +16,12 @@ pub mod cli;
 pub mod commands;
 pub mod compile;
 pub mod confine;
+pub mod gradebook;
 pub mod judge;
 pub mod ledger;
 pub mod line;
+pub mod linker;
+mod machine;
 pub mod merge;
 pub mod report;
 mod rules;

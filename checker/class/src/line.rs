@@ -7,6 +7,7 @@
 use serde::{Deserialize, Serialize};
 
 pub use crate::confine::Level;
+use checker::grading::outcome::Kind;
 
 /// The format of [`Line`]. It increases when something is renamed, removed or gets another meaning, but not when a
 /// field is added.
@@ -18,7 +19,7 @@ pub const LINE_FORMAT: u32 = 1;
 pub struct Line {
     /// [`LINE_FORMAT`].
     pub format: u32,
-    /// The student: the name of the folder or the archive, without `.zip`.
+    /// The name of the student's row in the gradebook.
     pub student: String,
     /// What the learning platform says about the submission, if it came from one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -87,11 +88,11 @@ pub const IGNORED_LIMIT: usize = 20;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Basis {
-    /// The SHA-256 hash of the student's file, in hexadecimal; `None` if no file could be taken.
+    /// The SHA-256 hash of the student's work, in hexadecimal; `None` if no file could be taken.
     pub file: Option<String>,
     /// The SHA-256 hash of the exercise as it was graded: contract, suite, manifest and simulator.
     pub course: String,
-    /// The checker's version.
+    /// The checker's version, and after `+`, a hash of its sources.
     pub checker: String,
     /// The compiler's version.
     pub compiler: String,
@@ -166,12 +167,43 @@ pub(crate) fn cut(mut text: String, limit: usize) -> String {
     text
 }
 
+impl Sender {
+    /// Sorts the attempts of one platform, the earliest first.
+    pub fn order(&self) -> Option<(usize, String)> {
+        self.attempt.clone().map(|attempt| (attempt.len(), attempt))
+    }
+}
+
+impl Basis {
+    /// What must be the same in a whole column of the gradebook.
+    pub fn edition(&self) -> (&str, &str) {
+        (&self.course, &self.checker)
+    }
+}
+
 impl Line {
+    /// Whether the student has done nothing: there is no file, or no scenario gets past a `todo!()`.
+    pub fn is_empty_handed(&self) -> bool {
+        let is_untouched = |scenario: &Scenario| scenario.outcome == Kind::NotImplemented.id();
+        match &self.finding {
+            Finding::Ran { scenarios } => self.points == 0 && scenarios.iter().all(is_untouched),
+            finding => *finding == Finding::Missing,
+        }
+    }
+
+    /// Whether a platform says that this attempt came before the other, which has work.
+    pub fn is_before(&self, other: &Line) -> bool {
+        let senders = self.sender.as_ref().zip(other.sender.as_ref());
+        senders.is_some_and(|(own, later)| {
+            own.platform == later.platform && own.attempt.is_some() && own.order() < later.order()
+        }) && !other.is_empty_handed()
+    }
+
     /// Whether this has the result of an earlier grading of the same file. Another version of the course or the compiler
     /// tells the same result in other words, so then only the points count.
     pub fn confirms(&self, earlier: &Line) -> bool {
         match self.basis == earlier.basis {
-            true => self == earlier,
+            true => (&self.finding, self.points) == (&earlier.finding, earlier.points),
             false => (self.points, self.possible) == (earlier.points, earlier.possible),
         }
     }

@@ -1,4 +1,4 @@
-//! The commands for instructors. `cargo checker` compiles and starts this program when one of them is used.
+//! The commands for a class. `cargo checker` compiles and starts this program when one of them is used.
 
 use std::io;
 use std::process::ExitCode;
@@ -15,7 +15,10 @@ fn main() -> ExitCode {
         let out = &mut io::stdout().lock();
         match command {
             Command::Class(ClassCommand::Grade(args)) => {
-                commands::grade(&course::read(&course::find_root()?)?, args, out)
+                commands::grade(&course::read(&course::find_root()?)?, &args, out)
+            }
+            Command::Class(ClassCommand::Submit(args)) => {
+                commands::submit(&course::read(&course::find_root()?)?, &args, out)
             }
             Command::Confined(args) => commands::confined(&args),
             Command::Probe(args) => commands::probe(&args, out),

@@ -1,9 +1,10 @@
 //! Merges the results of several machines.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use super::line::{Finding, LINE_FORMAT, Line};
+use super::gradebook::{self, Gradebook, Offer, declined};
+use super::line::{LINE_FORMAT, Line};
 use super::seal::Secret;
 use super::write::GRADES;
 use course::error::{Error, Result};
@@ -12,8 +13,8 @@ use course::source::Source;
 /// The maximum size of a file of lines, in bytes.
 const LIMIT: u64 = 1 << 30;
 
-/// Reads and merges the lines of all `parts`, each of which is a file of lines or a folder that contains one. Neither
-/// the order of the parts nor a part that is listed twice changes the result.
+/// Reads and merges the lines of all `parts`, each of which is a file of lines or a folder that contains one. Of two files
+/// of one student, the later attempt counts, or else the one in the later part. Otherwise, the order does not matter.
 ///
 /// # Errors
 /// If a file cannot be read, a line was not sealed with this secret, or two lines contradict each other.
@@ -22,24 +23,83 @@ pub fn merge(parts: &[PathBuf], secret: &Secret) -> Result<Vec<Line>> {
     for part in parts {
         for line in read(part, secret)? {
             let key = (line.student.clone(), line.exercise.clone());
-            let Some(known) = merged.get(&key) else {
-                merged.insert(key, line);
-                continue;
-            };
-            let unjudged = |line: &Line| matches!(line.finding, Finding::NoVerdict { .. });
-            if unjudged(known) {
-                merged.insert(key, line);
-            } else if !unjudged(&line) && *known != line {
+            let known = merged.get(&key);
+            if let Some(known) = known.filter(|known| known.is_judged() && line.is_judged())
+                && known.basis.file.is_some()
+                && known.basis.file == line.basis.file
+                && (&known.basis, &known.finding, known.points)
+                    != (&line.basis, &line.finding, line.points)
+            {
                 return Err(Error::Usage(format!(
                     "two parts have different results for {} in {}\n\
-                     They graded different files, or used different versions or levels of isolation.\n\
+                     They graded the same file with different versions or levels of isolation.\n\
                      Grade that student again.",
                     line.student, line.exercise
                 )));
             }
+            if known.is_none_or(|known| declined(known, &line).is_none()) {
+                merged.insert(key, line);
+            }
         }
     }
     Ok(merged.into_values().collect())
+}
+
+/// Enters merged lines into a gradebook, with their work from `parts`.
+///
+/// # Errors
+/// If a column would have results of different versions, or the gradebook has a line that is not sealed.
+pub fn enter(
+    book: &mut Gradebook,
+    lines: Vec<Line>,
+    parts: &[PathBuf],
+    secret: &Secret,
+) -> Result<Vec<Offer>> {
+    let students: Vec<_> = lines
+        .iter()
+        .map(|line| (&*line.student, line.sender.as_ref()))
+        .collect();
+    let exercises: BTreeSet<String> = lines.iter().map(|line| line.exercise.clone()).collect();
+    let names: Vec<&str> = exercises.iter().map(String::as_str).collect();
+    let rows = gradebook::rows(book.lines(), &students, &names);
+    // A shard's folder still has last week's results, which a resubmission may have replaced since.
+    let superseded = book.superseded();
+    let mut offers = Vec::new();
+    for (mut line, row) in lines.into_iter().zip(rows) {
+        line.student = row;
+        line.seal = secret.seal(&line);
+        if superseded.contains(&line.seal) {
+            continue;
+        }
+        let folders = parts.iter().filter_map(|part| {
+            if part.is_dir() {
+                Some(&**part)
+            } else {
+                part.parent()
+            }
+        });
+        let mut works =
+            folders.filter_map(|folder| gradebook::kept(folder, line.basis.file.as_ref()?));
+        if let Some(work) = works.next() {
+            gradebook::keep(&book.folder, &work)?;
+        }
+        offers.push(book.offer(line));
+    }
+    book.check_seals(|_, _| false)?;
+    for exercise in names {
+        let mut column = book.lines().filter(|line| line.exercise == exercise);
+        if let Some(first) = column.next()
+            && let Some(other) = column.find(|line| line.basis.edition() != first.basis.edition())
+        {
+            return Err(Error::Usage(format!(
+                "{} and {} were graded in {exercise} with different versions\n\
+                 of the exercise or the checker. Nothing was changed. Bring the older results\n\
+                 up to date with `cargo checker grade --regrade --out FOLDER`, then merge again.",
+                first.student, other.student
+            )));
+        }
+    }
+    Ok(offers)
 }
 
 /// The lines in a file, or in the file that a folder contains.
@@ -51,16 +111,34 @@ pub fn read(path: &Path, secret: &Secret) -> Result<Vec<Line>> {
         true => path.join(GRADES),
         false => path.to_owned(),
     };
-    let name = path.to_string_lossy();
+    let name = path.display();
     if !path.exists() {
         return Err(Error::Usage(format!(
             "`{name}` does not exist: that part is not finished\n\
              Grade it again with the same `--out`: it continues where it stopped."
         )));
     }
-    let source = Source::read(&path, &name, LIMIT)?;
+    let lines = parse(&path)?;
+    match lines.iter().position(|line| !secret.has_sealed(line)) {
+        None => Ok(lines),
+        Some(index) => Err(Error::Usage(format!(
+            "{name}:{} was not sealed with this secret, or has changed since\n\
+             Do not trust it: grade {} again.",
+            index + 1,
+            lines[index].student
+        ))),
+    }
+}
+
+/// The lines in a file, whatever their seals.
+///
+/// # Errors
+/// If it cannot be read, or if a line is malformed.
+pub fn parse(path: &Path) -> Result<Vec<Line>> {
+    let name = path.to_string_lossy();
+    let source = Source::read(path, &name, LIMIT)?;
     let mut lines = Vec::new();
-    for (index, text) in source.text.lines().enumerate() {
+    for (index, text) in source.text.trim_end().lines().enumerate() {
         let number = index + 1;
         let line: Line = serde_json::from_str(text).map_err(|error| {
             Error::Usage(format!(
@@ -74,13 +152,6 @@ pub fn read(path: &Path, secret: &Secret) -> Result<Vec<Line>> {
                 line.format
             )));
         }
-        if !secret.has_sealed(&line) {
-            return Err(Error::Usage(format!(
-                "{name}:{number} was not sealed with this secret, or has changed since\n\
-                 Do not trust it: grade {} again.",
-                line.student
-            )));
-        }
         lines.push(line);
     }
     Ok(lines)
@@ -89,6 +160,7 @@ pub fn read(path: &Path, secret: &Secret) -> Result<Vec<Line>> {
 #[cfg(test)]
 mod tests {
     use super::super::ledger::as_text;
+    use super::super::line::Finding;
     use super::super::line::tests::line;
     use super::super::seal::tests::{sealed, secret};
     use super::*;

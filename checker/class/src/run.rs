@@ -1,44 +1,36 @@
 //! Grades everyone.
 
+use std::collections::BTreeSet;
 use std::num::NonZero;
-use std::path::PathBuf;
-use std::sync::Mutex;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 
-use super::judge::{self, Desk, Task};
+use super::gradebook::{self, Gradebook, Offer};
+use super::judge::{Desk, Task};
 use super::ledger::{Ledger, as_text};
 use super::line::{Finding, Line};
-use super::seal::Secret;
-use super::shard;
-use super::submission::Submission;
-use super::toolchain::Toolchain;
-use crate::confine::Level;
-use checker::cli::Shard;
+use super::submission::{Finder, Found, Submission, Taken};
 use checker::files;
-use course::error::Result;
-use course::model::{Course, Exercise};
+use course::error::{Error, Result};
+use course::text::count;
 
-/// What to grade, and how.
-pub struct Order<'c> {
-    /// The course.
-    pub course: &'c Course,
+/// One run of `grade`.
+pub struct Run<'r, 'c> {
+    /// What all submissions have in common.
+    pub desk: &'r Desk<'c>,
     /// The exercises, in the course's order.
-    pub exercises: Vec<&'c Exercise>,
-    /// The submissions.
-    pub submissions: Vec<Submission>,
-    /// The course's secret.
-    pub secret: Secret,
-    /// The level of isolation.
-    pub level: Level,
-    /// How many submissions to grade at the same time.
-    pub jobs: NonZero<usize>,
-    /// The part of the class to grade.
-    pub shard: Shard,
-    /// The folder of the ledger.
-    pub out: PathBuf,
+    pub tasks: &'r [Task<'c>],
+    /// The results so far.
+    pub ledger: &'r Ledger,
     /// Whether to use the verdicts of other runs.
     pub cache: Cache,
+    /// How many submissions to grade at the same time.
+    pub jobs: NonZero<usize>,
+    /// The folder of results.
+    pub folder: &'r Path,
+    /// Called after each result.
+    pub on_line: &'r (dyn Fn() + Sync),
 }
 
 /// Whether to use the verdicts of runs that had other ledgers.
@@ -50,164 +42,228 @@ pub enum Cache {
     Ignored,
 }
 
-/// Grades everyone and returns one line per student and exercise, sorted. Calls `on_line` with each line as it comes.
-///
-/// # Errors
-/// If the libraries do not build, files cannot be read or written, or the user interrupts the run. All results so far
-/// are kept.
-pub fn run(order: Order<'_>, on_line: &(dyn Fn(&Line) + Sync)) -> Result<Vec<Line>> {
-    let ledger = Ledger::open(&order.out, &order.secret)?;
-    let (desk, tasks) = prepare(order.course, &order.exercises, order.secret, order.level)?;
-    let mine: Vec<&Submission> = order
-        .submissions
-        .iter()
-        .filter(|submission| shard::has(order.shard, &submission.student))
-        .collect();
-    let lines: Mutex<Vec<Line>> = Mutex::default();
-    let (next, stopped) = (AtomicUsize::new(0), AtomicBool::new(false));
-    let work = || -> Result<()> {
-        while !stopped.load(Ordering::Relaxed) {
-            let Some(submission) = mine.get(next.fetch_add(1, Ordering::Relaxed)) else {
-                break;
-            };
-            for line in submitted(&desk, &tasks, submission, Some((&ledger, order.cache)))? {
-                on_line(&line);
-                // Even if a thread panicked, all lines are complete.
-                lines
-                    .lock()
-                    .unwrap_or_else(|poisoned| poisoned.into_inner())
-                    .push(line);
-            }
-        }
-        Ok(())
-    };
-    let guarded = || work().inspect_err(|_| stopped.store(true, Ordering::Relaxed));
-    thread::scope(|scope| {
-        let workers: Vec<_> = (0..order.jobs.get())
-            .map(|_| scope.spawn(guarded))
+impl<'c> Run<'_, 'c> {
+    /// Fails if grading these submissions would also change the points of other students, unless that is wanted.
+    ///
+    /// # Errors
+    /// What to do instead.
+    pub fn check(&self, book: &Gradebook, submissions: &[Submission], regrade: bool) -> Result<()> {
+        let named: BTreeSet<&str> = submissions.iter().map(|one| &*one.student).collect();
+        book.check_seals(|student, exercise| {
+            self.task(exercise).is_some() && (regrade || named.contains(student))
+        })?;
+        let outdated = self.outdated(book).map(|(_, line)| line);
+        let outdated = outdated.filter(|line| !named.contains(&*line.student));
+        let others: Vec<&Line> = outdated.filter(|line| line.basis.file.is_some()).collect();
+        let (how, lines) = match regrade {
+            false => (
+                "Add `--regrade` to grade them again, too, or choose another `--out`.",
+                others,
+            ),
+            true => (
+                "Their files are not among the results. Name their submissions, too.",
+                others
+                    .into_iter()
+                    .filter(|line| self.kept(line).is_none())
+                    .collect(),
+            ),
+        };
+        let Some(first) = lines.first() else {
+            return Ok(());
+        };
+        Err(Error::Usage(format!(
+            "`{}` has {} from another version of the exercise or\n\
+             the checker, such as that of {} in {}.\n\
+             One column cannot have both, so nothing was changed.\n{how}",
+            self.folder.display(),
+            count(lines.len() as u64, "result"),
+            first.student,
+            first.exercise,
+        )))
+    }
+
+    /// Grades the submissions into the gradebook, then whatever else in these columns is out of date. With `regrade`, that
+    /// includes results without a verdict.
+    ///
+    /// # Errors
+    /// If the machine fails, or the user interrupts the run. The ledger keeps all results so far.
+    pub fn grade(
+        &self,
+        book: &mut Gradebook,
+        submissions: &[Submission],
+        finder: &Finder<'_>,
+        regrade: bool,
+    ) -> Result<Vec<Offer>> {
+        let lines = side_by_side(self.jobs, submissions, |submission| {
+            let found = self.tasks.iter().zip(submission.take(finder));
+            let lines = found.map(|(task, found)| self.line(task, &submission.student, found));
+            lines.collect::<Result<Vec<Line>>>()
+        })?;
+        let mut offers: Vec<Offer> = lines
+            .into_iter()
+            .flatten()
+            .map(|line| book.offer(line))
             .collect();
+        let named: BTreeSet<&str> = submissions.iter().map(|one| &*one.student).collect();
+        let is_retried =
+            |line: &Line| regrade && !line.is_judged() && !named.contains(&*line.student);
+        let old = book
+            .lines()
+            .filter_map(|line| Some((self.task(&line.exercise)?, line)));
+        let old = old.filter(|(task, line)| is_retried(line) || self.is_outdated(book, task, line));
+        let old: Vec<(&Task, Line)> = old.map(|(task, line)| (task, line.clone())).collect();
+        let again = side_by_side(self.jobs, &old, |(task, line)| {
+            self.line(task, &line.student, self.found_before(line))
+        })?;
+        for (line, (_, old)) in again.into_iter().zip(&old) {
+            book.enter(line.clone());
+            let is_changed = old.is_judged() && old.points != line.points;
+            offers.push(Offer {
+                before: is_changed.then_some(old.points),
+                declined: None,
+                line,
+            });
+        }
+        Ok(offers)
+    }
+
+    fn task(&self, exercise: &str) -> Option<&Task<'c>> {
+        self.tasks.iter().find(|task| task.exercise.id == exercise)
+    }
+
+    fn is_outdated(&self, book: &Gradebook, task: &Task<'_>, line: &Line) -> bool {
+        !book.is_current(line, &self.desk.basis(task, &line.student, &Taken::Missing))
+    }
+
+    fn outdated<'a>(
+        &'a self,
+        book: &'a Gradebook,
+    ) -> impl Iterator<Item = (&'a Task<'c>, &'a Line)> {
+        let lines = book
+            .lines()
+            .filter_map(|line| Some((self.task(&line.exercise)?, line)));
+        lines.filter(|(task, line)| self.is_outdated(book, task, line))
+    }
+
+    fn kept(&self, line: &Line) -> Option<Taken> {
+        gradebook::kept(self.folder, line.basis.file.as_ref()?).map(Taken::Work)
+    }
+
+    /// What a line of the gradebook was made from.
+    fn found_before(&self, line: &Line) -> Found {
+        let taken = self
+            .kept(line)
+            .unwrap_or_else(|| match line.finding.clone() {
+                _ if line.basis.file.is_some() => Taken::Unclear(
+                    "the file that an earlier version graded is not among these; grade it again"
+                        .to_owned(),
+                ),
+                Finding::Refused { reason } => Taken::Refused(reason),
+                Finding::Unclear { reason } => Taken::Unclear(reason),
+                Finding::NoVerdict { reason } => Taken::Unreadable(reason),
+                _ => Taken::Missing,
+            });
+        Found {
+            sender: line.sender.clone(),
+            path: line.path.clone(),
+            ignored: line.ignored.clone(),
+            ..taken.into()
+        }
+    }
+
+    /// The result for what was found.
+    fn line(&self, task: &Task<'_>, student: &str, found: Found) -> Result<Line> {
+        let mut line = self.verdict(task, student, &found.taken)?;
+        if let (Some(path), Some(rival)) = (&found.path, found.rivals.first())
+            && line.is_judged()
+            && !line.is_full()
+        {
+            let (points, possible) = (line.points, line.possible);
+            let reason = format!(
+                "`{path}` gets {points} of {possible} points, but `{rival}` could be meant"
+            );
+            line = self.desk.grade(task, student, &Taken::Unclear(reason))?;
+        } else {
+            line.path = found.path;
+        }
+        (line.sender, line.ignored) = (found.sender, found.ignored);
+        line.seal = self.desk.secret.seal(&line);
+        (self.on_line)();
+        Ok(line)
+    }
+
+    /// Grades, unless the result is known from the ledger, or from an earlier run with another ledger.
+    fn verdict(&self, task: &Task<'_>, student: &str, taken: &Taken) -> Result<Line> {
+        let Taken::Work(work) = taken else {
+            return self.desk.grade(task, student, taken);
+        };
+        gradebook::keep(self.folder, work)?;
+        let basis = self.desk.basis(task, student, taken);
+        let known = self.ledger.known(student, &task.exercise.id);
+        if let Some(line) = known.filter(|line| line.basis == basis) {
+            return Ok(line.clone());
+        }
+        let cached = self.cached(student, &task.exercise.id);
+        let line = match cached.filter(|line| line.basis == basis) {
+            Some(line) => line,
+            None => self.desk.grade(task, student, taken)?,
+        };
+        self.ledger.add(&line)?;
+        if line.is_judged() {
+            let path = self.cache_file(student, &line.exercise);
+            // Ignore errors: without this file, the next run only takes longer.
+            let _ = path.parent().map(std::fs::create_dir_all);
+            let _ = files::swap(&path, &as_text(&line));
+        }
+        Ok(line)
+    }
+
+    fn cached(&self, student: &str, exercise: &str) -> Option<Line> {
+        let text = std::fs::read(self.cache_file(student, exercise)).ok()?;
+        let line: Line = serde_json::from_slice(&text).ok()?;
+        let same = line.student == student && line.exercise == exercise;
+        (self.cache == Cache::Used && same && self.desk.secret.has_sealed(&line)).then_some(line)
+    }
+
+    fn cache_file(&self, student: &str, exercise: &str) -> PathBuf {
+        let key = super::seal::digest(format!("{exercise}\0{student}").as_bytes());
+        let folder = self
+            .desk
+            .course
+            .root
+            .join("target/faultline/class/verdicts");
+        folder.join(format!("{key}.json"))
+    }
+}
+
+/// Does `work` on each item, `jobs` at a time, until the first error. The results are in the order of the items.
+fn side_by_side<T: Sync, R: Send>(
+    jobs: NonZero<usize>,
+    items: &[T],
+    work: impl Fn(&T) -> Result<R> + Sync,
+) -> Result<Vec<R>> {
+    let next = AtomicUsize::new(0);
+    let worker = || -> Result<Vec<(usize, R)>> {
+        let mut done = Vec::new();
+        loop {
+            let index = next.fetch_add(1, Ordering::Relaxed);
+            let Some(item) = items.get(index) else {
+                return Ok(done);
+            };
+            let result = work(item).inspect_err(|_| next.store(items.len(), Ordering::Relaxed));
+            done.push((index, result?));
+        }
+    };
+    let mut all = Vec::new();
+    thread::scope(|scope| {
+        let workers: Vec<_> = (0..jobs.get()).map(|_| scope.spawn(worker)).collect();
         workers
             .into_iter()
             .try_for_each(|worker| match worker.join() {
-                Ok(result) => result,
+                Ok(done) => done.map(|done| all.extend(done)),
                 Err(panic) => std::panic::resume_unwind(panic),
             })
     })?;
-    let mut lines = lines
-        .into_inner()
-        .unwrap_or_else(|poisoned| poisoned.into_inner());
-    sort(&mut lines);
-    Ok(lines)
-}
-
-/// Sorts lines into the order of all files.
-pub fn sort(lines: &mut [Line]) {
-    lines.sort_by(|first, second| {
-        (&first.student, &first.exercise).cmp(&(&second.student, &second.exercise))
-    });
-}
-
-/// Prepares everything needed to grade submissions of these exercises.
-///
-/// # Errors
-/// If the libraries do not build, or files cannot be read or written.
-pub fn prepare<'c>(
-    course: &'c Course,
-    exercises: &[&'c Exercise],
-    secret: Secret,
-    level: Level,
-) -> Result<(Desk<'c>, Vec<Task<'c>>)> {
-    judge::sweep(course);
-    let toolchain = Toolchain::prepare(course, exercises)?;
-    let desk = Desk {
-        course,
-        toolchain,
-        secret,
-        level,
-    };
-    let tasks = exercises.iter().map(|exercise| desk.task(exercise));
-    let tasks = tasks.collect::<Result<_>>()?;
-    Ok((desk, tasks))
-}
-
-/// Grades one submission. Skips work whose result is known from the ledger, or from an earlier run with another ledger.
-/// Without a ledger, grades everything.
-///
-/// # Errors
-/// Those of [`run`].
-pub fn submitted(
-    desk: &Desk<'_>,
-    tasks: &[Task<'_>],
-    submission: &Submission,
-    known: Option<(&Ledger, Cache)>,
-) -> Result<Vec<Line>> {
-    let exercises: Vec<&Exercise> = tasks.iter().map(|task| task.exercise).collect();
-    let mut contents = submission.open();
-    let ignored = contents.ignored(&exercises);
-    let mut lines = Vec::new();
-    for task in tasks {
-        let student = &submission.student;
-        let taken = contents.take(task.exercise, tasks.len() == 1);
-        let basis = desk.basis(task, student, &taken);
-        let Some((ledger, cache)) = known else {
-            lines.push(desk.grade(task, student, &taken, ignored.clone())?);
-            continue;
-        };
-        let fits = |line: &&Line| line.basis == basis && basis.file.is_some();
-        let known = ledger
-            .known(student, &task.exercise.id)
-            .filter(fits)
-            .cloned();
-        let elsewhere = || match cache {
-            Cache::Used => cached(desk, task, student).filter(|line| fits(&line)),
-            Cache::Ignored => None,
-        };
-        if let Some(line) = known.clone().or_else(elsewhere) {
-            let mut line = line;
-            if line.ignored != ignored {
-                line.ignored = ignored.clone();
-                line.seal = desk.secret.seal(&line);
-            }
-            if known.as_ref() != Some(&line) {
-                ledger.add(&line)?;
-            }
-            lines.push(line);
-            continue;
-        }
-        let line = desk.grade(task, student, &taken, ignored.clone())?;
-        ledger.add(&line)?;
-        keep(desk, &line);
-        lines.push(line);
-    }
-    Ok(lines)
-}
-
-/// The result of an earlier run with any ledger. If file, course, checker, compiler, seeds and isolation are the same,
-/// the verdict is the same.
-fn cached(desk: &Desk<'_>, task: &Task<'_>, student: &str) -> Option<Line> {
-    let text = std::fs::read(cache(desk, student, &task.exercise.id)).ok()?;
-    let line: Line = serde_json::from_slice(&text).ok()?;
-    let same = line.student == student && line.exercise == task.exercise.id;
-    (same && desk.secret.has_sealed(&line)).then_some(line)
-}
-
-fn keep(desk: &Desk<'_>, line: &Line) {
-    if matches!(line.finding, Finding::NoVerdict { .. }) {
-        return;
-    }
-    let path = cache(desk, &line.student, &line.exercise);
-    // Ignore errors: without this file, the next run only takes longer.
-    let _ = path.parent().map(std::fs::create_dir_all);
-    let _ = files::swap(&path, &as_text(line));
-}
-
-fn cache(desk: &Desk<'_>, student: &str, exercise: &str) -> PathBuf {
-    // Another build of the checker can judge differently, even if its version is the same.
-    let built = std::env::current_exe()
-        .and_then(std::fs::metadata)
-        .and_then(|metadata| Ok((metadata.len(), metadata.modified()?)));
-    let key = format!("{exercise}\0{student}\0{built:?}");
-    let key = super::seal::digest(key.as_bytes());
-    let folder = desk.course.root.join("target/faultline/class/verdicts");
-    folder.join(format!("{key}.json"))
+    all.sort_by_key(|(index, _)| *index);
+    Ok(all.into_iter().map(|(_, result)| result).collect())
 }

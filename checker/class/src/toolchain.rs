@@ -10,6 +10,8 @@ use std::process::{Command, Stdio};
 use toml_edit::DocumentMut;
 use walkdir::WalkDir;
 
+use super::linker::Linker;
+use super::machine;
 use super::seal::digest;
 use checker::cargo::tool;
 use checker::program::meanwhile;
@@ -28,12 +30,14 @@ pub struct Toolchain {
     pub sysroot: PathBuf,
     /// Its version, such as `rustc 1.95.0 (59807616e 2026-04-14)`.
     pub version: String,
+    /// Where its linker is.
+    pub linker: Linker,
     /// The folders that contain the libraries and their dependencies.
     pub libraries: Vec<PathBuf>,
     /// The SHA-256 hash of the sources of the course's own libraries.
     sources: String,
-    /// The file of each library that an exercise can depend on, by name.
-    files: BTreeMap<String, PathBuf>,
+    /// The files of each library that an exercise can depend on, by name.
+    files: BTreeMap<String, Vec<PathBuf>>,
 }
 
 /// An exercise, ready to be graded.
@@ -56,14 +60,29 @@ impl Toolchain {
     /// # Errors
     /// If cargo or the compiler cannot be started, or if the libraries do not build.
     pub fn prepare(course: &Course, exercises: &[&Exercise]) -> Result<Toolchain> {
+        // The libraries must not be next to anything that a submission must not see, such as a solution.
+        let root = course.root.join("target/faultline/class/libraries");
+        let target = root.join("target");
+        Toolchain::build(course, exercises, &Workspace { root, target })
+    }
+
+    /// The same for a learner's own code, with the libraries that the learner has built already.
+    ///
+    /// # Errors
+    /// As for [`Toolchain::prepare`].
+    pub fn at_home(course: &Course, exercises: &[&Exercise]) -> Result<Toolchain> {
+        let target = course.root.join("target");
+        let root = target.join("faultline/submit");
+        Toolchain::build(course, exercises, &Workspace { root, target })
+    }
+
+    fn build(course: &Course, exercises: &[&Exercise], workspace: &Workspace) -> Result<Toolchain> {
         let rustc = tool("rustc");
         let sysroot = PathBuf::from(ask(&rustc, &["--print", "sysroot"], &course.root)?);
         let version = ask(&rustc, &["--version"], &course.root)?;
         let itself = sysroot
             .join("bin")
             .join(format!("rustc{}", env::consts::EXE_SUFFIX));
-        let folder = course.root.join("target/faultline/class/libraries");
-        // The libraries must not be next to anything that a submission must not see, such as a solution.
         let names = exercises
             .iter()
             .map(|exercise| format!("{}--libraries", exercise.id));
@@ -77,13 +96,11 @@ impl Toolchain {
                 code: "//! Empty: only its dependencies matter.\n",
                 is_optimized: false,
             });
-        let workspace = Workspace {
-            target: folder.join("target"),
-            root: folder,
-        };
+        // Shards share this folder, and may grade different exercises.
+        let _lock = workspace.lock()?;
         workspace.write(course, &packages.collect::<Vec<_>>())?;
         meanwhile("Building the dependencies of the exercises. The first time takes longest.");
-        let output = workspace.cargo(&["build", "--workspace", "--lib"])?;
+        let output = workspace.cargo(&["build", "--lib"])?;
         let mut files = BTreeMap::new();
         let mut libraries = Vec::new();
         let mut sources = BTreeMap::new();
@@ -105,12 +122,19 @@ impl Toolchain {
                 {
                     libraries.push(folder.to_owned());
                 }
-                files.insert(artifact.target.replace('-', "_"), file.clone());
+                // Newer versions of cargo leave a library's metadata out of it.
+                let is_metadata = |file: &&PathBuf| file.extension() == Some("rmeta".as_ref());
+                let both = [file]
+                    .into_iter()
+                    .chain(artifact.files.iter().filter(is_metadata));
+                files.insert(artifact.target.replace('-', "_"), both.cloned().collect());
             }
         }
         if !output.succeeded {
-            return Err(Error::DoesNotBuild {
-                messages: output.complaints(),
+            let messages = output.complaints();
+            return Err(match machine::is_blamed(&messages) {
+                true => machine::fault("build the course's libraries", &messages),
+                false => Error::DoesNotBuild { messages },
             });
         }
         Ok(Toolchain {
@@ -121,6 +145,7 @@ impl Toolchain {
             },
             sysroot,
             version,
+            linker: Linker::find(),
             libraries,
             sources: own_sources(&sources)?,
             files,
@@ -146,13 +171,13 @@ impl Toolchain {
             };
             for (name, _) in table.iter() {
                 let name = name.replace('-', "_");
-                let Some(file) = self.files.get(&name) else {
+                let Some(files) = self.files.get(&name) else {
                     return Err(Error::Usage(format!(
                         "{} depends on `{name}`, which is not a library\nGrade only exercises that depend on nothing but libraries.",
                         exercise.id
                     )));
                 };
-                externs.push((name, file.clone()));
+                externs.extend(files.iter().map(|file| (name.clone(), file.clone())));
             }
         }
         let suite = text(course, &exercise.folder.join("tests/grade.rs"))?;
@@ -181,10 +206,11 @@ impl Toolchain {
             add(&scenario.title, scenario.hint.as_bytes());
         }
         add("manifest", manifest.to_string().as_bytes());
-        add(
-            "lock",
-            &fs::read(course.root.join("Cargo.lock")).unwrap_or_default(),
-        );
+        // Only other people's packages count, so that a new exercise does not change the old ones.
+        let lock = fs::read_to_string(course.root.join("Cargo.lock")).unwrap_or_default();
+        for line in lock.lines().filter(|line| line.starts_with("checksum")) {
+            add("lock", line.as_bytes());
+        }
         add("libraries", self.sources.as_bytes());
         Ok(Material {
             externs,
@@ -241,7 +267,7 @@ fn own_sources(folders: &BTreeMap<String, PathBuf>) -> Result<String> {
 }
 
 /// All files in `src` except the one that the learner writes.
-fn contract(exercise: &Exercise) -> Result<Vec<(String, Vec<u8>)>> {
+pub(crate) fn contract(exercise: &Exercise) -> Result<Vec<(String, Vec<u8>)>> {
     let learner = exercise.learner_file();
     let mut files = Vec::new();
     for entry in WalkDir::new(exercise.folder.join("src")).sort_by_file_name() {

@@ -197,7 +197,7 @@ impl Class {
             }
             4 => {
                 self.write(&file, b"pub mod api;\n\xff\xfe\n");
-                self.expect(name, refused);
+                self.expect(name, Expected::DoesNotCompile);
             }
             5 => {
                 self.write(&file, "pub mod api;\n\0");
@@ -225,7 +225,7 @@ impl Class {
             }
             9 => {
                 self.zip(name, &[("../../src/lib.rs", right)]);
-                self.expect(name, Expected::Missing);
+                self.expect(name, Expected::Full);
             }
             10 => {
                 let odd = format!("{name} =cmd|'<b>\n\u{202e}é");
@@ -242,8 +242,8 @@ impl Class {
                 self.expect(name, Expected::DoesNotCompile);
             }
             _ => {
+                // It is nobody's, and gets no row.
                 self.write(name, "a file, not a folder");
-                self.expect(name, refused);
             }
         }
     }

@@ -9,11 +9,13 @@ use clap::{Args, Subcommand};
 
 use super::{Level, RosterArgs};
 
-/// Commands for instructors.
+/// Commands for a class.
 #[derive(Clone, Debug, PartialEq, Eq, Subcommand)]
 pub enum ClassCommand {
     /// For instructors: grade a class in isolation, with hidden seeds
-    Grade(GradeArgs),
+    Grade(Box<GradeArgs>),
+    /// Pack your work into one file to hand in, and check it against the rules of a class
+    Submit(SubmitArgs),
 }
 
 impl ClassCommand {
@@ -21,24 +23,36 @@ impl ClassCommand {
     pub fn name(&self) -> &'static str {
         match self {
             ClassCommand::Grade(_) => "grade",
+            ClassCommand::Submit(_) => "submit",
         }
     }
+}
+
+/// `submit`.
+#[derive(Clone, Debug, PartialEq, Eq, Args)]
+pub struct SubmitArgs {
+    /// An exercise's id, or any unique prefix of it [default: every exercise that you have worked on]
+    #[arg(value_name = "EXERCISE")]
+    pub exercises: Vec<String>,
+    /// The file to write
+    #[arg(long, value_name = "FILE", default_value = "submission.zip")]
+    pub out: PathBuf,
 }
 
 /// `grade`.
 #[derive(Clone, Debug, PartialEq, Eq, Args)]
 #[command(args_conflicts_with_subcommands = true, subcommand_negates_reqs = true)]
 pub struct GradeArgs {
-    /// One folder or zip archive per student, as in `class/*`
-    #[arg(value_name = "SUBMISSION", required = true)]
+    /// A learning platform's download, a folder with the class, or one path per student, as in `class/*`
+    #[arg(value_name = "SUBMISSION", required_unless_present = "regrade")]
     pub submissions: Vec<PathBuf>,
     /// The file with the course's secret, from which hidden seeds and seals are derived
-    #[arg(long, value_name = "FILE", required = true)]
+    #[arg(long, value_name = "FILE", required_unless_present = "dry_run")]
     pub course_secret: Option<PathBuf>,
     /// An exercise to grade; can be repeated [default: every exercise]
     #[arg(long, value_name = "EXERCISE")]
     pub exercise: Vec<String>,
-    /// The folder for results; an interrupted run continues there
+    /// The folder for results; it keeps those of earlier runs, and an interrupted run continues there
     #[arg(long, value_name = "DIR", default_value = "grades")]
     pub out: PathBuf,
     /// How many submissions to grade at the same time [default: one per processor]
@@ -53,12 +67,43 @@ pub struct GradeArgs {
     /// Grade submissions again even if an earlier run into another folder has graded them
     #[arg(long)]
     pub no_cache: bool,
+    /// Show who was found, and with which files, but grade nobody and write nothing
+    #[arg(long, conflicts_with = "regrade")]
+    pub dry_run: bool,
+    /// Also grade again the results in the folder that come from another version of the exercise or the checker
+    #[arg(long)]
+    pub regrade: bool,
+    /// Grade this file of a student's, if it is unclear which one is meant; can be repeated
+    #[arg(long, value_name = "STUDENT=FILE")]
+    pub take: Vec<String>,
+    /// Mark later attempts as late, on Blackboard and Gradescope: "2026-10-01 23:59", in the time zone of the download
+    #[arg(long, value_name = "TIME", value_parser = time)]
+    pub due: Option<String>,
+    /// Take each SUBMISSION for one student's, even if it looks like a whole class
+    #[arg(long)]
+    pub one_student: bool,
     /// The platform's gradebook
     #[command(flatten)]
     pub roster: RosterArgs,
     /// The command to run
     #[command(subcommand)]
     pub command: Option<GradeCommand>,
+}
+
+/// Reads a time, and fills in the end of its day or minute.
+fn time(text: &str) -> Result<String, String> {
+    const LAST: &str = "9999-12-31 23:59:59";
+    let time = text.replace('T', " ") + LAST.get(text.len()..).unwrap_or_default();
+    let fields =
+        |time: &str| -> Vec<String> { time.split(['-', ' ', ':']).map(str::to_owned).collect() };
+    let fits = |(field, last): (&String, String)| {
+        field.len() == last.len() && field.parse::<u16>().is_ok() && *field <= last
+    };
+    let is_whole = [10, 16, 19].contains(&text.len()) && fields(&time).len() == 6;
+    match is_whole && fields(&time).iter().zip(fields(LAST)).all(fits) {
+        true => Ok(time),
+        false => Err("write a day or a time, like 2026-10-01 or \"2026-10-01 23:59\"".to_owned()),
+    }
 }
 
 /// Other commands for grades.
@@ -99,6 +144,9 @@ pub struct AuditArgs {
     /// The file with the course's secret
     #[arg(long, value_name = "FILE")]
     pub course_secret: PathBuf,
+    /// An exercise to audit; can be repeated [default: every exercise with results]
+    #[arg(long, value_name = "EXERCISE")]
+    pub exercise: Vec<String>,
     /// How many results to grade again
     #[arg(long, value_name = "N", default_value_t = 10)]
     pub sample: usize,
@@ -145,6 +193,21 @@ impl fmt::Display for Shard {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_deadline_ends_with_its_day_or_minute() {
+        assert_eq!(time("2026-10-01").unwrap(), "2026-10-01 23:59:59");
+        assert_eq!(time("2026-10-01T12:00").unwrap(), "2026-10-01 12:00:59");
+        for text in [
+            "",
+            "10/01/2026",
+            "2026-13-01",
+            "2026-10-01 9:00",
+            "2026-10-ää",
+        ] {
+            assert!(time(text).is_err(), "{text}");
+        }
+    }
 
     #[test]
     fn parts_are_counted_from_one() {

@@ -16,7 +16,7 @@ pub use authoring::{
     StubArgs, VerifyArgs, WrongAddArgs, WrongCommand, WrongEditArgs, WrongRecordArgs,
     WrongRefreshArgs,
 };
-pub use class::{AuditArgs, ClassCommand, GradeArgs, GradeCommand, MergeArgs, Shard};
+pub use class::{AuditArgs, ClassCommand, GradeArgs, GradeCommand, MergeArgs, Shard, SubmitArgs};
 pub use level::Level;
 pub use play::{PlayArgs, PlayCommand};
 pub use roster::RosterArgs;

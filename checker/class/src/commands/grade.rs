@@ -3,21 +3,25 @@
 use std::collections::BTreeSet;
 use std::io::{self, IsTerminal, Write};
 use std::num::NonZero;
-use std::path::Path;
 use std::thread;
 
 use indicatif::{ProgressBar, ProgressStyle};
 
+use super::dry_run::dry_run;
 use super::isolation::isolated;
+use super::summary::{say, summary};
 use crate::audit::{self, Audit};
 use crate::confine::Level;
-use crate::line::{Finding, Line};
-use crate::merge;
+use crate::gradebook::{self, Gradebook, Offer};
+use crate::judge::Desk;
+use crate::ledger::Ledger;
+use crate::line::Line;
 use crate::report::{About, name};
-use crate::run::{self, Cache, Order};
+use crate::run::{Cache, Run};
 use crate::seal::Secret;
-use crate::submission::Submission;
-use crate::write;
+use crate::submission::{Finder, Reading, Roll, Submission};
+use crate::write::{self, GRADES};
+use crate::{merge, shard};
 use checker::cli::{AuditArgs, GradeArgs, GradeCommand, MergeArgs};
 use course::error::{Error, Result};
 use course::exit::Exit;
@@ -29,7 +33,7 @@ use course::text::count;
 /// # Errors
 /// If something on the command line does not exist, the course does not build, the isolation is not available, or files
 /// cannot be read or written.
-pub fn grade(course: &Course, args: GradeArgs, out: &mut dyn Write) -> Result<Exit> {
+pub fn grade(course: &Course, args: &GradeArgs, out: &mut dyn Write) -> Result<Exit> {
     match &args.command {
         Some(GradeCommand::Merge(args)) => join(course, args, out),
         Some(GradeCommand::Audit(args)) => again(course, args, out),
@@ -37,50 +41,112 @@ pub fn grade(course: &Course, args: GradeArgs, out: &mut dyn Write) -> Result<Ex
     }
 }
 
-fn everybody(course: &Course, args: GradeArgs, out: &mut dyn Write) -> Result<Exit> {
-    let Some(secret) = &args.course_secret else {
-        return Err(Error::Usage("`--course-secret` is missing\nAdd `--course-secret FILE`, the file with the course's secret.".to_owned()));
+fn everybody(course: &Course, args: &GradeArgs, out: &mut dyn Write) -> Result<Exit> {
+    let mut exercises = chosen(course, &args.exercise)?;
+    let mut finder = Finder::new(course, &exercises)?;
+    let reading = Reading {
+        one_each: args.one_student,
+        due: args.due.as_deref(),
+    };
+    let Roll {
+        mut submissions,
+        skipped,
+    } = Roll::call(&args.submissions, &finder, reading)?;
+    for skipped in skipped {
+        say(out, &format!("Skipped: {skipped}"))?;
+    }
+    if submissions.is_empty() && !args.regrade {
+        return Err(Error::Usage(
+            "nobody was found to grade\nName a platform's download, or one folder or archive per student.".to_owned(),
+        ));
+    }
+    submissions.retain(|submission| shard::has(args.shard, &submission.student));
+    let Some(secret) = args.course_secret.as_ref().filter(|_| !args.dry_run) else {
+        let lines = merge::parse(&args.out.join(GRADES)).unwrap_or_default();
+        seat(&mut submissions, lines.iter(), &exercises);
+        finder.chosen = picks(args, &submissions)?;
+        return dry_run(&submissions, &finder, &exercises, out);
     };
     let secret = Secret::read(secret)?;
-    let submissions = Submission::all(&args.submissions)?;
-    let exercises = chosen(course, &args.exercise)?;
     isolated(args.isolation, out)?;
-    let jobs = args
-        .jobs
-        .or_else(|| thread::available_parallelism().ok())
-        .unwrap_or(NonZero::<usize>::MIN);
+    let ledger = Ledger::open(&args.out, &secret)?;
+    let mut book = Gradebook::open(&args.out, &secret)?;
+    if submissions.is_empty() && args.submissions.is_empty() {
+        exercises.retain(|exercise| book.lines().any(|line| line.exercise == exercise.id));
+        if exercises.is_empty() {
+            return Err(Error::Usage(format!(
+                "`{}` has no results to grade again\nName the folder with the results with `--out`.",
+                args.out.display()
+            )));
+        }
+    }
+    seat(&mut submissions, book.lines(), &exercises);
+    finder.chosen = picks(args, &submissions)?;
+    let desk = Desk::new(course, &exercises, secret, args.isolation)?;
+    let tasks = exercises.iter().map(|exercise| desk.task(exercise));
+    let jobs = args.jobs.or_else(|| thread::available_parallelism().ok());
     let bar = bar(submissions.len() * exercises.len());
-    let order = Order {
-        course,
-        exercises: exercises.clone(),
-        submissions,
-        secret,
-        level: args.isolation,
-        jobs,
-        shard: args.shard,
-        out: args.out.clone(),
-        cache: match args.no_cache {
-            true => Cache::Ignored,
-            false => Cache::Used,
+    let run = Run {
+        desk: &desk,
+        tasks: &tasks.collect::<Result<Vec<_>>>()?,
+        ledger: &ledger,
+        cache: if args.no_cache {
+            Cache::Ignored
+        } else {
+            Cache::Used
         },
+        jobs: jobs.unwrap_or(NonZero::<usize>::MIN),
+        folder: &args.out,
+        on_line: &|| bar.inc(1),
     };
-    let lines = run::run(order, &|_| bar.inc(1))?;
+    run.check(&book, &submissions, args.regrade)?;
+    let offers = run.grade(&mut book, &submissions, &finder, args.regrade)?;
     bar.finish_and_clear();
-    finish(course, &lines, &exercises, args.isolation, &args.out, out)
+    finish(course, book, &offers, &exercises, args.isolation, out)
 }
 
-fn chosen<'c>(course: &'c Course, names: &[String]) -> Result<Vec<&'c Exercise>> {
-    if names.is_empty() {
-        return Ok(course.exercises().collect());
+/// Gives each student the row that they already have.
+fn seat<'a>(
+    submissions: &mut [Submission],
+    lines: impl Iterator<Item = &'a Line>,
+    exercises: &[&Exercise],
+) {
+    let students: Vec<_> = submissions
+        .iter()
+        .map(|one| (&*one.student, one.sender()))
+        .collect();
+    let exercises: Vec<&str> = exercises.iter().map(|exercise| &*exercise.id).collect();
+    let rows = gradebook::rows(lines, &students, &exercises);
+    for (submission, row) in submissions.iter_mut().zip(rows) {
+        submission.student = row;
     }
-    let mut wanted = BTreeSet::new();
-    for name in names {
-        wanted.insert(course::select(course, name)?.id.as_str());
+}
+
+/// The students and files of `--take`.
+fn picks(args: &GradeArgs, submissions: &[Submission]) -> Result<Vec<(String, String)>> {
+    let mut picks = Vec::new();
+    for pick in &args.take {
+        let mut students = submissions.iter().map(|submission| &submission.student);
+        let found = students.find_map(|student| {
+            let file = pick.strip_prefix(student)?.strip_prefix('=')?;
+            Some((student.clone(), file.to_owned()))
+        });
+        if found.is_none() && args.shard.of == 1 {
+            return Err(Error::Usage(format!(
+                "`--take {pick}` names none of these students\nWrite `--take STUDENT=FILE`, with the names that `--dry-run` shows."
+            )));
+        }
+        picks.extend(found);
     }
-    Ok(course
-        .exercises()
-        .filter(|exercise| wanted.contains(exercise.id.as_str()))
-        .collect())
+    Ok(picks)
+}
+
+/// The exercises with these names, in the course's order; without names, all.
+pub fn chosen<'c>(course: &'c Course, names: &[String]) -> Result<Vec<&'c Exercise>> {
+    let wanted = names.iter().map(|name| course::select(course, name));
+    let wanted = wanted.collect::<Result<Vec<_>>>()?;
+    let is_wanted = |exercise: &&Exercise| names.is_empty() || wanted.contains(exercise);
+    Ok(course.exercises().filter(is_wanted).collect())
 }
 
 fn bar(length: usize) -> ProgressBar {
@@ -105,92 +171,50 @@ fn join(course: &Course, args: &MergeArgs, out: &mut dyn Write) -> Result<Exit> 
     let Some(level) = lines.iter().map(|line| line.basis.level).min() else {
         return Err(Error::Usage("these parts have no results to merge\nGrade them first, with `cargo checker grade --shard K/N`.".to_owned()));
     };
-    finish(course, &lines, &exercises, level, &args.out, out)
+    let _lock = Ledger::open(&args.out, &secret)?;
+    let mut book = Gradebook::open(&args.out, &secret)?;
+    let offers = merge::enter(&mut book, lines, &args.parts, &secret)?;
+    finish(course, book, &offers, &exercises, level, out)
 }
 
-/// Writes all results and prints a summary.
+/// Writes the gradebook and all reports, and prints what this run has found.
 fn finish(
     course: &Course,
-    lines: &[Line],
-    exercises: &[&Exercise],
+    book: Gradebook,
+    offers: &[Offer],
+    graded: &[&Exercise],
     level: Level,
-    folder: &Path,
     out: &mut dyn Write,
 ) -> Result<Exit> {
+    let folder = book.folder.clone();
+    let lines = book.close()?;
     let students: BTreeSet<&str> = lines.iter().map(|line| line.student.as_str()).collect();
-    let about = About::new(course, exercises.iter().copied(), level, students.len());
-    write::write(lines, &about.as_graded(lines), folder)?;
-    let number = |wanted: fn(&Line) -> bool| lines.iter().filter(|line| wanted(line)).count();
-    let rows = [
-        ("all points", number(Line::is_full)),
-        (
-            "some points or none",
-            number(|line| matches!(line.finding, Finding::Ran { .. }) && !line.is_full()),
-        ),
-        (
-            "does not compile",
-            number(|line| matches!(line.finding, Finding::DoesNotCompile { .. })),
-        ),
-        (
-            "refused",
-            number(|line| matches!(line.finding, Finding::Refused { .. })),
-        ),
-        (
-            "not handed in",
-            number(|line| matches!(line.finding, Finding::Missing)),
-        ),
-        (
-            "no verdict",
-            number(|line| matches!(line.finding, Finding::NoVerdict { .. })),
-        ),
-    ];
-    writeln!(
-        out,
-        "{}, {}:",
-        count(students.len() as u64, "student"),
-        count(exercises.len() as u64, "exercise")
-    )?;
-    for (words, number) in rows.iter().filter(|(_, number)| *number > 0) {
-        writeln!(out, "{number:>7}  {words}")?;
-    }
-    writeln!(
-        out,
-        "Results: {0}/grades.csv, {0}/class.html, {0}/junit.xml, {0}/gradescope/",
-        folder.display()
-    )?;
-    let unjudged: Vec<&Line> = lines
-        .iter()
-        .filter(|line| matches!(line.finding, Finding::NoVerdict { .. }))
-        .collect();
-    if unjudged.is_empty() {
-        return Ok(Exit::AllPassed);
-    }
-    for line in unjudged {
-        if let Finding::NoVerdict { reason } = &line.finding {
-            let reason = reason.lines().next().unwrap_or_default();
-            writeln!(
-                out,
-                "No verdict: {}, {}: {}",
-                name(&line.student),
-                line.exercise,
-                name(reason)
-            )?;
-        }
-    }
-    writeln!(out, "Run the same command again. It will grade only these.")?;
-    Ok(Exit::NoVerdict)
+    let columns = course.exercises().filter(|exercise| {
+        graded.contains(exercise) || lines.iter().any(|line| line.exercise == exercise.id)
+    });
+    let about = About::new(course, columns, level, students.len());
+    write::write(&lines, &about.as_graded(&lines), &folder)?;
+    summary(offers, graded.len(), &lines, &folder, out)
 }
 
 fn again(course: &Course, args: &AuditArgs, out: &mut dyn Write) -> Result<Exit> {
     let secret = Secret::read(&args.course_secret)?;
-    let lines = merge::read(&args.grades, &secret)?;
+    let mut lines = merge::read(&args.grades, &secret)?;
     writeln!(
         out,
         "{} of {} sealed with this secret.",
         lines.len(),
         count(lines.len() as u64, "line")
     )?;
-    let submissions = Submission::all(&args.submissions)?;
+    let exercises = chosen(course, &args.exercise)?;
+    let finder = Finder::new(course, &exercises)?;
+    let mut submissions = Roll::call(&args.submissions, &finder, Reading::default())?.submissions;
+    seat(&mut submissions, lines.iter(), &exercises);
+    lines.retain(|line| {
+        exercises
+            .iter()
+            .any(|exercise| exercise.id == line.exercise)
+    });
     if let Some(level) = lines.iter().map(|line| line.basis.level).min() {
         isolated(level, out)?;
     }

@@ -1,4 +1,4 @@
-//! Compiles a submission. Calls the compiler directly, confined, on a tree in which only one file is the student's.
+//! Compiles a submission. Calls the compiler directly, confined, on a tree that has nothing of the student's but code.
 //!
 //! Without cargo, a submission cannot bring a manifest, a build script or a configuration. There is also no target
 //! folder in which packages with the same name could be confused with each other.
@@ -18,9 +18,11 @@ use self::rename::rename;
 use self::rustc::Rustc;
 use crate::confine::{Level, lock_down};
 use crate::rules::{self, Code};
+use crate::submission::Work;
 use crate::toolchain::{Material, Toolchain};
 use course::error::Error;
 use course::model::Exercise;
+use course::modules::joined;
 
 /// Why there is no program.
 pub enum Stop {
@@ -34,6 +36,19 @@ pub enum Stop {
     Unknown(String),
     /// Files cannot be written, or the compiler cannot be started.
     System(Error),
+}
+
+impl Stop {
+    /// The messages or the reason.
+    pub fn words(&self) -> &str {
+        match self {
+            Stop::Failed(words)
+            | Stop::Exhausted(words)
+            | Stop::Refused(words)
+            | Stop::Unknown(words) => words,
+            Stop::System(_) => "the system failed",
+        }
+    }
 }
 
 impl From<Error> for Stop {
@@ -63,6 +78,9 @@ const CONTRACT: &str = "course_contract";
 const CONTRACT_FILE: &str = "libcourse_contract.rlib";
 const CONTRACT_IMPORT: &str = "pub use ::course_contract::api::*;";
 
+/// The student's file with calls that show whether it shadows a method. No module can have this name.
+const PROBE: &str = "src/with-methods.rs";
+
 /// The maximum size of a file with its macros expanded, and of its LLVM code, in bytes.
 const EXPANDED: u64 = 8 << 20;
 const LLVM: u64 = 64 << 20;
@@ -84,22 +102,25 @@ pub struct Build<'a> {
     material: &'a Material,
     /// The name of the student's crate.
     name: String,
+    /// The paths in the tree of the student's files, other than `src/lib.rs`.
+    own: Vec<String>,
 }
 
 impl<'a> Build<'a> {
-    /// Prepares a build in the empty folder `tree`.
+    /// Prepares a build in the empty folder `tree`. Without a `level`, the compiler runs as it does for a learner.
     pub fn new(
         toolchain: &'a Toolchain,
         exercise: &'a Exercise,
         material: &'a Material,
         tree: &'a Path,
-        level: Level,
+        level: Option<Level>,
     ) -> Build<'a> {
         let externs = material.externs.clone();
         Build {
             rustc: Rustc {
                 toolchain,
                 externs,
+                package: &exercise.id,
                 tree,
                 level,
                 is_optimized: false,
@@ -107,6 +128,7 @@ impl<'a> Build<'a> {
             exercise,
             material,
             name: exercise.id.replace('-', "_"),
+            own: Vec::new(),
         }
     }
 
@@ -138,32 +160,70 @@ impl<'a> Build<'a> {
         Ok(Contract { code, library })
     }
 
-    /// Checks `source`, and compiles it and then the suite.
+    /// Checks `work`, and compiles it and then the suite.
     ///
     /// # Errors
     /// If there is no program.
-    pub fn submission(mut self, contract: &Contract, source: &str) -> Result<Program, Stop> {
-        let source = rules::without_preamble(source);
-        let own = match self.checked(contract, source) {
+    pub fn submission(mut self, contract: &Contract, work: &Work) -> Result<Program, Stop> {
+        let mut work = work.clone();
+        work.root = rules::without_preamble(&work.root).to_owned();
+        self.own = work
+            .others
+            .keys()
+            .filter_map(|file| self.own_path(file))
+            .collect();
+        let own = match self.checked(contract, &work) {
             Err(refusal @ Stop::Refused(_)) => {
-                let renamed = self.without_own_names(source)?;
-                if renamed == source {
+                let renamed = self.without_own_names(&work)?;
+                if renamed == work {
                     return Err(refusal);
                 }
                 self.checked(contract, &renamed)?
             }
             result => result?,
         };
-        let written = Code::read(source).map_err(Stop::Refused)?;
-        self.suite(rules::may_send_pointers(&own, &written))
+        let written = Code::read(&work.root).map_err(Stop::Refused)?;
+        let others: Vec<&str> = work.others.values().map(String::as_str).collect();
+        self.suite(rules::may_send_pointers(&own, &written, &others))
+    }
+
+    /// Where a student's file goes, unless the exercise needs that place. `file` is relative to `src`.
+    fn own_path(&self, file: &str) -> Option<String> {
+        let path = joined(&self.path("src"), file)?;
+        let contract = self
+            .material
+            .contract
+            .iter()
+            .map(|(file, _)| self.path(file));
+        let suite = self.material.modules.iter().map(|(file, _)| file.clone());
+        let others = ["src/lib.rs", PROBE, "tests/grade.rs"].map(|file| self.path(file));
+        let clashes = |other: &String| {
+            Path::new(&path).starts_with(other) || Path::new(other).starts_with(&path)
+        };
+        let mut given = contract.chain(suite).chain(others);
+        let is_free = !given.any(|other| clashes(&other))
+            && self
+                .own
+                .iter()
+                .all(|other| *other == path || !clashes(other));
+        (path.starts_with("exercises/") && is_free).then_some(path)
+    }
+
+    fn write_work(&self, work: &Work) -> Result<(), Error> {
+        for (file, text) in &work.others {
+            if let Some(path) = self.own_path(file) {
+                self.rustc.write(&path, text)?;
+            }
+        }
+        self.rustc.write(&self.path("src/lib.rs"), &work.root)
     }
 
     /// Compiles the student's crate, with the contract apart if possible. Returns its own code.
-    fn checked(&mut self, contract: &Contract, source: &str) -> Result<Code, Stop> {
-        self.rustc.write(&self.path("src/lib.rs"), source)?;
+    fn checked(&mut self, contract: &Contract, work: &Work) -> Result<Code, Stop> {
+        self.write_work(work)?;
         let apart = contract.library.as_ref().map(|library| self.apart(library));
         match apart {
-            None | Some(Err(Stop::Failed(_))) => self.together(contract, source),
+            None | Some(Err(Stop::Failed(_))) => self.together(contract, &work.root),
             Some(result) => result,
         }
     }
@@ -171,21 +231,28 @@ impl<'a> Build<'a> {
     /// Renames the student's own names that look like words of the rules, such as an account's `try_reserve`. A name is the
     /// student's if the file still compiles without it. The renamed file is the one that is graded, so nothing is gained by
     /// defining a word that also means something in a library.
-    fn without_own_names(&self, source: &str) -> Result<String, Stop> {
+    fn without_own_names(&self, work: &Work) -> Result<Work, Stop> {
         self.write_contract()?;
-        let mut source = source.to_owned();
+        let mut work = work.clone();
         for word in rules::watched() {
-            let Some(renamed) = rename(&source, word) else {
+            if rename(&work.text(), word).is_none() {
                 continue;
-            };
-            self.rustc.write(&self.path("src/lib.rs"), &renamed)?;
+            }
+            let mut renamed = work.clone();
+            for text in [&mut renamed.root]
+                .into_iter()
+                .chain(renamed.others.values_mut())
+            {
+                *text = rename(text, word).unwrap_or_else(|| text.clone());
+            }
+            self.write_work(&renamed)?;
             match self.student(&["--emit=metadata=renamed"]) {
-                Ok(_) => source = renamed,
+                Ok(_) => work = renamed,
                 Err(Stop::Failed(_)) => {}
                 Err(stop) => return Err(stop),
             }
         }
-        Ok(source)
+        Ok(work)
     }
 
     fn apart(&mut self, library: &[u8]) -> Result<Code, Stop> {
@@ -211,7 +278,7 @@ impl<'a> Build<'a> {
         let Some(methods) = shadow::methods(&contract.code, &suite, &own) else {
             return Ok(own);
         };
-        let probe = self.path("src/methods.rs");
+        let probe = self.path(PROBE);
         self.rustc.write(&probe, format!("{source}\n{methods}"))?;
         let options = ["--crate-type=lib", "--emit=metadata=methods"];
         match self.rustc.run(&probe, &self.name, &options) {
@@ -238,7 +305,8 @@ impl<'a> Build<'a> {
             .chain(["src/lib.rs"])
             .map(|file| self.path(file))
             .collect();
-        rules::files(&self.rustc.read("files", EXPANDED)?, &given).map_err(Stop::Refused)?;
+        rules::files(&self.rustc.read("files", EXPANDED)?, &given, &self.own)
+            .map_err(Stop::Refused)?;
         if has_statics {
             rules::statics(&self.rustc.read("llvm", LLVM)?).map_err(Stop::Refused)?;
         }
@@ -285,7 +353,8 @@ impl<'a> Build<'a> {
 
     /// The `main` function that makes a program of the suite: see `simulator::graded`.
     fn main(&self) -> Result<String, Stop> {
-        let lock_down = lock_down(self.rustc.level).map_err(Stop::Unknown)?;
+        let lock_down =
+            lock_down(self.rustc.level.unwrap_or(Level::Process)).map_err(Stop::Unknown)?;
         let tests: String = self
             .exercise
             .scenarios

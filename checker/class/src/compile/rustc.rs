@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use super::Stop;
 use crate::confine::{Confinement, Level, Limits, Purpose, runtime};
+use crate::machine;
 use crate::toolchain::Toolchain;
 use checker::cargo::{OPTIONS, QUICK};
 use checker::processes::{Capture, Group, block_on};
@@ -41,8 +42,11 @@ pub struct Rustc<'a> {
     pub toolchain: &'a Toolchain,
     /// The names and files of the libraries that the code can use.
     pub externs: Vec<(String, PathBuf)>,
+    /// The name that cargo would give the code.
+    pub package: &'a str,
     pub tree: &'a Path,
-    pub level: Level,
+    /// `None` on a learner's own machine.
+    pub level: Option<Level>,
     pub is_optimized: bool,
 }
 
@@ -66,13 +70,11 @@ impl Rustc<'_> {
             arguments.push(joined("-Ldependency=", folder));
         }
         let failed = |error| Error::system("start the compiler", error, "Run the command again.");
-        let command = self
-            .confinement()
-            .helper(&self.toolchain.rustc, None, &arguments);
-        let mut command = command.map_err(failed)?;
+        let mut command = self.command(&arguments).map_err(failed)?;
         command
             .current_dir(self.tree)
-            .env("PATH", "/usr/bin:/bin")
+            .env("CARGO_PKG_NAME", self.package)
+            .env("CARGO_CRATE_NAME", name)
             .env("RUSTC_BOOTSTRAP", "1")
             .env("TMPDIR", self.tree);
         let (status, said) = block_on(run_to_end(command))?.map_err(failed)?;
@@ -85,6 +87,9 @@ impl Rustc<'_> {
                 WALL.as_secs()
             ))),
             Some(status) if status.success() => Ok(messages),
+            Some(_) if !self.tree.join(file).exists() => Err(Stop::Unknown(
+                "the folder of the build has vanished".to_owned(),
+            )),
             Some(status) => Err(refused(status, messages, self.processor())),
         }
     }
@@ -116,9 +121,21 @@ impl Rustc<'_> {
         PROCESSOR * if self.is_optimized { SLOWER } else { 1 }
     }
 
-    fn confinement(&self) -> Confinement {
+    fn command(&self, arguments: &[OsString]) -> io::Result<Command> {
+        let Some(level) = self.level else {
+            let mut command = Command::new(&self.toolchain.rustc);
+            command.args(arguments);
+            return Ok(command);
+        };
+        let confinement = self.confinement(level);
+        let mut command = confinement.helper(&self.toolchain.rustc, None, arguments)?;
+        command.env("PATH", &self.toolchain.linker.path);
+        Ok(command)
+    }
+
+    fn confinement(&self, level: Level) -> Confinement {
         Confinement {
-            level: self.level,
+            level,
             purpose: Purpose::Compile,
             read: readable(self.toolchain),
             execute: Vec::new(),
@@ -151,6 +168,7 @@ fn readable(toolchain: &Toolchain) -> Vec<PathBuf> {
         .map(PathBuf::from),
     );
     readable.push(toolchain.sysroot.clone());
+    readable.extend(toolchain.linker.folders.iter().cloned());
     readable.extend(toolchain.libraries.iter().cloned());
     readable
 }
@@ -159,10 +177,7 @@ fn readable(toolchain: &Toolchain) -> Vec<PathBuf> {
 /// otherwise, the compiler's messages say why.
 fn refused(status: ExitStatus, messages: String, processor: u64) -> Stop {
     match killed_by(status) {
-        // Nothing that a student wrote causes these: a library or the linker is missing, or it was killed from outside.
-        None if messages.starts_with("error: extern location") => Stop::Unknown(messages),
-        None if messages.contains("could not exec the linker") => Stop::Unknown(messages),
-        None if messages.contains("signal: 9 (SIGKILL)") => Stop::Unknown(messages),
+        _ if machine::is_blamed(&messages) => Stop::Unknown(messages),
         None if messages.contains("error") => Stop::Failed(messages),
         None => Stop::Unknown(format!("the compiler failed with {status}:\n{messages}")),
         Some(signal) if LIMIT_SIGNALS.contains(&signal) => Stop::Exhausted(format!(

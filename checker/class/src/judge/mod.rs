@@ -1,6 +1,7 @@
 //! Grades one student's work on one exercise: takes the file, compiles it, and runs it on the usual seeds and on hidden
 //! ones.
 
+mod control;
 mod finding;
 mod reach;
 mod scratch;
@@ -12,19 +13,20 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use tempfile::TempDir;
 
+use self::control::Control;
 use self::finding::{Examined, found};
 pub use self::finding::{FURTHER_ON, ON_HIDDEN_SEEDS, STOPPED_EARLY};
 use self::reach::Reach;
-use self::scratch::scratch;
-pub use self::scratch::sweep;
+pub use self::scratch::scratch;
 use super::compile::{Build, Contract, Program, Stop};
 use super::line::{Basis, Finding, LINE_FORMAT, Line};
+use super::machine;
 use super::seal::{Secret, digest};
 use super::similar;
-use super::submission::Taken;
+use super::submission::{Taken, Work};
 use super::toolchain::{Material, Toolchain};
 use crate::confine::{Confinement, Level, Limits, Purpose, runtime, starters};
-use checker::grading::outcome::{Outcome, ScenarioResult};
+use checker::grading::outcome::{Kind, Outcome, ScenarioResult};
 use checker::grading::{self, Launch, Settings};
 use checker::stub::{stub_of, without_api_path};
 use course::error::{Error, Result};
@@ -48,6 +50,8 @@ pub struct Desk<'c> {
     pub secret: Secret,
     /// The level of isolation.
     pub level: Level,
+    /// The course's own solution, once a submission has needed it.
+    control: Mutex<Option<Arc<Control>>>,
 }
 
 /// An exercise, with everything needed to grade it.
@@ -73,12 +77,32 @@ struct Search {
     is_thorough: bool,
 }
 
-impl Desk<'_> {
+impl<'c> Desk<'c> {
+    /// Builds the libraries that these exercises need.
+    ///
+    /// # Errors
+    /// If they do not build.
+    pub fn new(
+        course: &'c Course,
+        exercises: &[&Exercise],
+        secret: Secret,
+        level: Level,
+    ) -> Result<Desk<'c>> {
+        scratch::sweep(course);
+        Ok(Desk {
+            course,
+            toolchain: Toolchain::prepare(course, exercises)?,
+            secret,
+            level,
+            control: Mutex::default(),
+        })
+    }
+
     /// Prepares an exercise.
     ///
     /// # Errors
     /// If its files cannot be read.
-    pub fn task<'c>(&self, exercise: &'c Exercise) -> Result<Task<'c>> {
+    pub fn task(&self, exercise: &'c Exercise) -> Result<Task<'c>> {
         Ok(Task {
             exercise,
             material: self.toolchain.material(self.course, exercise)?,
@@ -91,14 +115,14 @@ impl Desk<'_> {
     /// Everything that the finding will depend on.
     pub fn basis(&self, task: &Task<'_>, student: &str, taken: &Taken) -> Basis {
         let file = match taken {
-            Taken::File(text) => Some(digest(text.as_bytes())),
-            Taken::Missing | Taken::Refused(_) => None,
+            Taken::Work(work) => Some(work.digest()),
+            _ => None,
         };
         let seeds = self.secret.seeds(&task.exercise.id, student);
         Basis {
             file,
             course: task.material.digest.clone(),
-            checker: env!("CARGO_PKG_VERSION").to_owned(),
+            checker: concat!(env!("CARGO_PKG_VERSION"), "+", env!("FAULTLINE_SOURCES")).to_owned(),
             compiler: self.toolchain.version.clone(),
             seeds: digest(seeds.as_bytes()),
             level: self.level,
@@ -109,21 +133,15 @@ impl Desk<'_> {
     ///
     /// # Errors
     /// If files cannot be written or programs cannot be started. Then there is no finding.
-    pub fn grade(
-        &self,
-        task: &Task<'_>,
-        student: &str,
-        taken: &Taken,
-        ignored: Vec<String>,
-    ) -> Result<Line> {
+    pub fn grade(&self, task: &Task<'_>, student: &str, taken: &Taken) -> Result<Line> {
         let finding = self.find(task, student, taken)?;
         let points = match &finding {
             Finding::Ran { scenarios } => scenarios.iter().map(|scenario| scenario.points).sum(),
             _ => 0,
         };
         let fingerprint = match taken {
-            Taken::File(text) => similar::fingerprint_without(text, &task.given),
-            Taken::Missing | Taken::Refused(_) => Vec::new(),
+            Taken::Work(work) => similar::fingerprint_without(&work.text(), &task.given),
+            _ => Vec::new(),
         };
         let mut line = Line {
             format: LINE_FORMAT,
@@ -135,7 +153,7 @@ impl Desk<'_> {
             finding,
             points,
             possible: task.exercise.points(),
-            ignored,
+            ignored: Vec::new(),
             fingerprint,
             seal: String::new(),
         };
@@ -144,32 +162,60 @@ impl Desk<'_> {
     }
 
     fn find(&self, task: &Task<'_>, student: &str, taken: &Taken) -> Result<Finding> {
-        let source = match taken {
+        let work = match taken.clone() {
             Taken::Missing => return Ok(Finding::Missing),
-            Taken::Refused(reason) => {
-                let reason = reason.clone();
-                return Ok(Finding::Refused { reason });
-            }
-            Taken::File(source) => source,
+            Taken::Refused(reason) => return Ok(Finding::Refused { reason }),
+            Taken::Unclear(reason) => return Ok(Finding::Unclear { reason }),
+            Taken::Unreadable(reason) => return Ok(Finding::NoVerdict { reason }),
+            Taken::Work(work) => work,
         };
-        let tree = scratch(self.course)?;
-        let finding = self.try_with(self.build(task, &tree), task, student, source)?;
-        if !matches!(finding, Finding::NoVerdict { .. }) {
-            return Ok(finding);
+        let control = self.control(task)?;
+        let mut finding = self.try_with(false, task, student, &work)?;
+        if matches!(finding, Finding::NoVerdict { .. }) {
+            // In a quick build, honest code can be so slow that it seems stuck.
+            finding = self.try_with(true, task, student, &work)?;
         }
-        // In a quick build, honest code can be so slow that it seems stuck.
-        let tree = scratch(self.course)?;
-        self.try_with(self.build(task, &tree).optimized(), task, student, source)
+        if let Finding::Ran { scenarios } = &finding {
+            let mut crashes = scenarios
+                .iter()
+                .filter(|one| one.outcome == Kind::Crashed.id());
+            // A panic has a story. Any other crash could be a lack of memory.
+            if crashes.any(|crash| crash.counterexample.is_none()) {
+                self.run_control(&control)?;
+            }
+        }
+        Ok(finding)
     }
 
     fn try_with(
         &self,
-        build: Build<'_>,
+        is_optimized: bool,
         task: &Task<'_>,
         student: &str,
-        source: &str,
+        work: &Work,
     ) -> Result<Finding> {
-        match build.submission(&*self.contract(task)?, source) {
+        let (contract, mut tree) = (self.contract(task)?, scratch(self.course)?);
+        let build = |tree: &TempDir| {
+            let build = self.build(task, tree);
+            let build = if is_optimized {
+                build.optimized()
+            } else {
+                build
+            };
+            build.submission(&contract, work)
+        };
+        let mut built = build(&tree);
+        match &built {
+            Err(Stop::Exhausted(_)) => drop(self.build_control(task)?),
+            Err(Stop::Failed(messages)) if !machine::is_cleared(messages) => {
+                self.build_control(task)?;
+                // The machine may have recovered just now.
+                tree = scratch(self.course)?;
+                built = build(&tree);
+            }
+            _ => {}
+        }
+        match built {
             Ok(program) => self.run(task, student, &program),
             Err(Stop::Failed(messages) | Stop::Exhausted(messages)) => {
                 let messages = checker::outdated::with_advice(messages);
@@ -187,7 +233,7 @@ impl Desk<'_> {
             task.exercise,
             &task.material,
             tree.path(),
-            self.level,
+            Some(self.level),
         )
     }
 
@@ -271,15 +317,19 @@ impl Desk<'_> {
         let tree = scratch(self.course)?;
         let design = self
             .build(task, &tree)
-            .submission(&*self.contract(task)?, &without_api_path(&source.text))
+            .submission(
+                &*self.contract(task)?,
+                &without_api_path(&source.text).into(),
+            )
             .map_err(course_fault)?;
         let result = self.scenario(&design, scenario, search)?;
         // A run that was killed would count as complete, and raise the bar for the whole class.
         if let Outcome::NoVerdict { reason } = &result.outcome {
-            return Err(Error::Usage(format!(
-                "`{}` got no verdict, so submissions cannot be compared with it: {reason}\nRun the command again.",
-                task.exercise.relative(&self.course.root, file)
-            )));
+            let file = task.exercise.relative(&self.course.root, file);
+            return Err(machine::fault(
+                format!("compare submissions with `{file}`"),
+                reason,
+            ));
         }
         Ok(*known.entry(key).or_insert(Reach::of(&result)))
     }
@@ -325,12 +375,13 @@ impl Desk<'_> {
 }
 
 /// The error if the course's own code gives no program.
-fn course_fault(stop: Stop) -> Error {
+pub fn course_fault(stop: Stop) -> Error {
     match stop {
-        Stop::Failed(messages)
-        | Stop::Exhausted(messages)
-        | Stop::Refused(messages)
-        | Stop::Unknown(messages) => Error::DoesNotBuild { messages },
         Stop::System(error) => error,
+        Stop::Failed(messages) if machine::is_cleared(&messages) => {
+            Error::DoesNotBuild { messages }
+        }
+        Stop::Refused(messages) => Error::DoesNotBuild { messages },
+        stop => machine::fault("build the course's own code", stop.words()),
     }
 }

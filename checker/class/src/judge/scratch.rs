@@ -1,18 +1,26 @@
 //! The folders in which submissions are built.
+//!
+//! Graders on several hosts can share `target`, and none can tell whether another is alive. So names are random, and only
+//! age shows that a folder was left behind.
 
 use std::fs;
 use std::path::PathBuf;
+use std::time::Duration;
 
 use tempfile::TempDir;
 
 use course::error::{Error, Result};
 use course::model::Course;
 
+/// Longer than any run of a class.
+const ABANDONED: Duration = Duration::from_secs(7 * 24 * 60 * 60);
+
 /// An empty folder to work in, which is removed when it is dropped.
 pub fn scratch(course: &Course) -> Result<TempDir> {
-    let folder = work(course).join(std::process::id().to_string());
+    let folder = work(course);
+    let mut builder = tempfile::Builder::new();
     fs::create_dir_all(&folder)
-        .and_then(|()| TempDir::new_in(&folder))
+        .and_then(|()| builder.rand_bytes(12).tempdir_in(&folder))
         .map_err(|error| {
             Error::system(
                 format!("create a folder in `{}`", folder.display()),
@@ -26,30 +34,13 @@ fn work(course: &Course) -> PathBuf {
     course.root.join("target/faultline/class/work")
 }
 
-/// Removes the folders that killed runs left behind, whose processes no longer exist.
+/// Removes the folders that killed runs left behind.
 pub fn sweep(course: &Course) {
-    let Ok(entries) = fs::read_dir(work(course)) else {
-        return;
-    };
-    for entry in entries.flatten() {
-        let alive = entry.file_name().to_str().is_none_or(is_alive);
-        if !alive {
+    for entry in fs::read_dir(work(course)).into_iter().flatten().flatten() {
+        let changed = entry.metadata().and_then(|metadata| metadata.modified());
+        if changed.is_ok_and(|time| time.elapsed().is_ok_and(|age| age > ABANDONED)) {
             // A folder that cannot be removed only takes up space.
             let _ = fs::remove_dir_all(entry.path());
         }
     }
-}
-
-#[cfg(unix)]
-fn is_alive(process: &str) -> bool {
-    let id = process
-        .parse()
-        .ok()
-        .and_then(rustix::process::Pid::from_raw);
-    id.is_none_or(|id| rustix::process::test_kill_process(id) != Err(rustix::io::Errno::SRCH))
-}
-
-#[cfg(not(unix))]
-fn is_alive(_process: &str) -> bool {
-    true
 }

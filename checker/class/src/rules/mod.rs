@@ -10,6 +10,7 @@ mod types;
 use std::collections::{BTreeSet, HashSet};
 
 pub use code::Code;
+use course::modules::joined;
 use types::Types;
 
 /// The result of a rule: fine, or the reason to refuse the file.
@@ -92,11 +93,13 @@ pub fn watched() -> BTreeSet<&'static str> {
 /// Whether the types of messages need a look, which makes the build slower. A message must be `Deserialize`, and serde
 /// derives that only for types that own their data, except for a `Cow` and the hasher of a map.
 ///
-/// `written` is the file itself. After expansion, derived implementations look like written ones, but a macro cannot invent
+/// `written` is the main file, and `others` are the rest, which need not be whole tokens. After expansion, derived implementations look like written ones, but a macro cannot invent
 /// the name of their method.
-pub fn may_send_pointers(own: &Code, written: &Code) -> bool {
+pub fn may_send_pointers(own: &Code, written: &Code, others: &[&str]) -> bool {
     let signs: [&[&str]; 3] = [&["#", "[", "serde"], &["Cow"], &["BuildHasher"]];
-    written.has(&["deserialize"]) || signs.iter().any(|sign| own.has(sign))
+    written.has(&["deserialize"])
+        || others.iter().any(|text| text.contains("deserialize"))
+        || signs.iter().any(|sign| own.has(sign))
 }
 
 /// No message can carry memory that its sender and its receiver share. `llvm` is the code of the suite.
@@ -111,12 +114,17 @@ pub fn messages(llvm: &str) -> Ruling {
     }
 }
 
-/// Only one file is graded. `read` is the compiler's list of dependencies, in which each file has a line `PATH:`.
-pub fn files(read: &str, given: &[String]) -> Ruling {
+/// The compiler has read only the exercise's `given` files and the student's `own`. `read` is its list of dependencies, in
+/// which each file has a line `PATH:`.
+pub fn files(read: &str, given: &[String], own: &[String]) -> Ruling {
+    let is_own = |file: &str| {
+        let path = joined("", &file.replace("\\ ", " "));
+        !file.starts_with('/') && path.is_some_and(|path| own.contains(&path))
+    };
     let mut files = read.lines().filter_map(|line| line.strip_suffix(':'));
-    match files.all(|file| given.iter().any(|given| given == file)) {
+    match files.all(|file| given.contains(&file.replace('\\', "/")) || is_own(file)) {
         true => Ok(()),
-        false => Err("it includes another file, but only this file is graded: write everything you need in it".to_owned()),
+        false => Err("it includes a file that is not the student's own: write everything you need in `src/lib.rs` and its modules".to_owned()),
     }
 }
 

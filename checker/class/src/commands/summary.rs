@@ -1,0 +1,150 @@
+//! What `grade` prints at the end: the numbers, and the name of everyone who needs a look.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::{self, Write};
+use std::path::Path;
+
+use crate::gradebook::Offer;
+use crate::line::{Finding, Line};
+use crate::report::name;
+use course::error::Result;
+use course::exit::Exit;
+use course::picture::escape::visible;
+use course::text::{count, fit, wrap};
+
+const KINDS: [&str; 7] = [
+    "all points",
+    "some points or none",
+    "does not compile",
+    "refused",
+    "not handed in",
+    "unclear",
+    "no verdict",
+];
+
+pub const UNCLEAR: &str = "\
+An unclear submission is not a zero. Choose a file with `--take STUDENT=FILE`,
+or put the right one into a folder with the student's name, and grade that.";
+
+fn kind(line: &Line) -> &'static str {
+    KINDS[match line.finding {
+        Finding::Ran { .. } => usize::from(!line.is_full()),
+        Finding::DoesNotCompile { .. } => 2,
+        Finding::Refused { .. } => 3,
+        Finding::Missing => 4,
+        Finding::Unclear { .. } => 5,
+        Finding::NoVerdict { .. } => 6,
+    }]
+}
+
+/// Prints a text that may come from a student, on lines that fit a terminal.
+pub fn say(out: &mut dyn Write, text: &str) -> io::Result<()> {
+    for (index, line) in wrap(&visible(text), 78).iter().enumerate() {
+        writeln!(out, "{}{line}", if index == 0 { "" } else { "  " })?;
+    }
+    Ok(())
+}
+
+/// Prints what a run has found. `book` is the whole gradebook.
+pub fn summary(
+    offers: &[Offer],
+    exercises: usize,
+    book: &[Line],
+    folder: &Path,
+    out: &mut dyn Write,
+) -> Result<Exit> {
+    let mut by_student = BTreeMap::<&str, Vec<&Offer>>::new();
+    for offer in offers {
+        by_student
+            .entry(&offer.line.student)
+            .or_default()
+            .push(offer);
+    }
+    let students = count(by_student.len() as u64, "student");
+    writeln!(out, "{students}, {}:", count(exercises as u64, "exercise"))?;
+    for words in KINDS {
+        let number = offers
+            .iter()
+            .filter(|offer| kind(&offer.line) == words)
+            .count();
+        if number > 0 {
+            writeln!(out, "{number:>7}  {words}")?;
+        }
+    }
+    let mut list = |title: &str, is_meant: &dyn Fn(&[&Offer]) -> bool| {
+        let meant = by_student.iter().filter(|(_, offers)| is_meant(offers));
+        let names: Vec<String> = meant.map(|(student, _)| name(student)).collect();
+        match names.is_empty() {
+            true => Ok(()),
+            false => say(out, &format!("{title}: {}", names.join(", "))),
+        }
+    };
+    let is_broken = |offer: &&Offer| matches!(offer.line.finding, Finding::DoesNotCompile { .. });
+    let is_late = |offer: &&Offer| {
+        offer
+            .line
+            .sender
+            .as_ref()
+            .is_some_and(|sender| sender.late == Some(true))
+    };
+    list("Late", &|offers| offers.iter().any(is_late))?;
+    list("Does not compile", &|offers| offers.iter().any(is_broken))?;
+    list("No work found", &|offers| {
+        offers.iter().all(|offer| offer.line.is_empty_handed())
+    })?;
+    for Offer {
+        line,
+        before,
+        declined,
+    } in offers
+    {
+        let who = format!("{}, {}", name(&line.student), line.exercise);
+        if let Finding::Refused { reason }
+        | Finding::Unclear { reason }
+        | Finding::NoVerdict { reason } = &line.finding
+        {
+            let title = course::words::capitalized(kind(line));
+            let reason = fit(reason.lines().next().unwrap_or_default(), 600);
+            say(out, &format!("{title}: {who}: {reason}"))?;
+        }
+        let Some(before) = before.map(|points| count(points, "point")) else {
+            continue;
+        };
+        match declined {
+            Some(why) => say(out, &format!("Kept: {who}: {before}, because {why}"))?,
+            None if line.is_judged() => say(
+                out,
+                &format!("Replaced: {who}: {before} before, {} now", line.points),
+            )?,
+            None => {}
+        }
+    }
+    let rows: BTreeSet<&str> = book.iter().map(|line| &*line.student).collect();
+    let columns: BTreeSet<&str> = book.iter().map(|line| &*line.exercise).collect();
+    if rows.len() > by_student.len() || columns.len() > exercises {
+        let (rows, columns) = (
+            count(rows.len() as u64, "student"),
+            count(columns.len() as u64, "exercise"),
+        );
+        writeln!(out, "The gradebook now has {rows} and {columns}.")?;
+    }
+    writeln!(
+        out,
+        "Results: {0}/grades.csv, {0}/class.html, {0}/junit.xml, {0}/gradescope/",
+        folder.display()
+    )?;
+    let has = |words: &str| offers.iter().any(|offer| kind(&offer.line) == words);
+    if has("unclear") {
+        writeln!(out, "{UNCLEAR}")?;
+    }
+    if has("no verdict") {
+        writeln!(
+            out,
+            "Run the same command again. It will grade only those without a verdict."
+        )?;
+    }
+    Ok(match offers.iter().all(|offer| offer.line.is_judged()) {
+        true => Exit::AllPassed,
+        false => Exit::NoVerdict,
+    })
+}

@@ -1,0 +1,129 @@
+//! What a file's path and text say about it.
+
+use std::collections::{BTreeMap, HashMap};
+
+use super::names::{last, stem};
+use checker::stub::markers::Earlier;
+use checker::stub::{generated, stub_of};
+use course::model::{Course, Exercise};
+
+/// What tells the exercises of a course apart.
+pub struct Clues<'c> {
+    course: &'c Course,
+    /// The stubs of each exercise, [`bare`].
+    stubs: BTreeMap<&'c str, Vec<String>>,
+    /// The lines of all stubs, each with its exercise if no other has it.
+    lines: HashMap<String, Option<&'c str>>,
+}
+
+impl<'c> Clues<'c> {
+    pub fn new(course: &'c Course) -> Clues<'c> {
+        let (mut stubs, mut lines) = (BTreeMap::new(), HashMap::new());
+        for exercise in course.exercises() {
+            let id = exercise.id.as_str();
+            let handed_out = exercise.continues.as_ref();
+            let handed_out = handed_out.map(|_| generated(course, exercise, Earlier::Removed));
+            // An exercise whose stub is broken is reported when it is graded.
+            let both = [stub_of(course, exercise)].into_iter().chain(handed_out);
+            let both: Vec<String> = both.flatten().collect();
+            for line in both.iter().flat_map(|stub| stub.lines()) {
+                let owner = lines.entry(line.trim().to_owned()).or_insert(Some(id));
+                *owner = owner.filter(|owner| *owner == id);
+            }
+            stubs.insert(id, both.iter().map(|stub| bare(stub)).collect());
+        }
+        // A later part of an exercise starts as a copy of the earlier one, so their lines do not tell them apart.
+        let parts = course
+            .exercises()
+            .filter_map(|later| Some([later.id.as_str(), later.continues.as_deref()?]));
+        let parts: Vec<&str> = parts.flatten().collect();
+        lines
+            .retain(|line, owner| line.len() >= 30 && owner.is_some_and(|id| !parts.contains(&id)));
+        Clues {
+            course,
+            stubs,
+            lines,
+        }
+    }
+
+    /// Whether this is the exercise's stub, apart from comments and layout.
+    pub fn is_stub(&self, exercise: &Exercise, text: &str) -> bool {
+        let stubs = self.stubs.get(exercise.id.as_str());
+        stubs.is_some_and(|stubs| stubs.contains(&bare(text)))
+    }
+
+    /// The exercise that a path names, in any spelling. What is nearer to the file counts first.
+    pub fn named(&self, path: &str) -> Option<&'c str> {
+        let names = path.rsplit('/').take_while(|name| *name != "exercises");
+        names.map(letters).find_map(|name| {
+            let ids = self.course.exercises().map(|exercise| exercise.id.as_str());
+            let named = ids.filter(|id| name.contains(&id.replace('-', "")));
+            named.max_by_key(|id| id.len())
+        })
+    }
+
+    /// The exercise from whose stub a text has clearly grown.
+    pub fn grown_from(&self, text: &str) -> Option<&'c str> {
+        let mut votes = BTreeMap::<&str, usize>::new();
+        let owners = text
+            .lines()
+            .filter_map(|line| *self.lines.get(line.trim())?);
+        owners.for_each(|owner| *votes.entry(owner).or_default() += 1);
+        let all: usize = votes.values().sum();
+        let is_clear = |votes: usize| votes >= 3 && votes * 3 >= all * 2;
+        let mut votes = votes.into_iter();
+        votes.find_map(|(id, votes)| is_clear(votes).then_some(id))
+    }
+
+    /// Whether a name is that of a chapter or an exercise, in any spelling.
+    pub fn is_topic(&self, name: &str) -> bool {
+        let name = letters(stem(name).unwrap_or(name));
+        let chapters = self.course.chapters.iter().map(|chapter| &chapter.id);
+        let exercises = self.course.exercises().map(|exercise| &exercise.id);
+        chapters.chain(exercises).any(|id| letters(id) == name)
+    }
+}
+
+fn letters(name: &str) -> String {
+    let letters = name.chars().filter(char::is_ascii_alphanumeric);
+    letters.collect::<String>().to_ascii_lowercase()
+}
+
+/// Code without comments and layout.
+pub fn bare(text: &str) -> String {
+    let lines = text.trim_start_matches('\u{feff}').lines();
+    let code = lines.map(|line| line.split("//").next().unwrap_or(line));
+    let words = code.flat_map(str::split_whitespace);
+    // A formatter adds and removes commas.
+    words.collect::<String>().replace(',', "")
+}
+
+/// Whether a text declares the contract, as every `src/lib.rs` does.
+pub fn is_root(text: &str) -> bool {
+    let mut before = text.match_indices("mod api").map(|(at, _)| &text[..at]);
+    before.any(|before| {
+        let line = before.rsplit('\n').next().unwrap_or(before);
+        !line.contains("//") && !line.ends_with('`')
+    })
+}
+
+/// Whether a file is Rust by its name, as `lib.rs`, `Lib.RS` and `lib.rs.txt` are.
+pub fn is_rust(path: &str) -> bool {
+    let mut endings = last(path).split('.').skip(1);
+    endings.any(|ending| ending.eq_ignore_ascii_case("rs"))
+}
+
+/// Whether a text is a document or a patch, which can quote a program without being one.
+pub fn is_document(text: &str) -> bool {
+    let start = text.trim_start_matches(['\u{feff}', ' ', '\r', '\n']);
+    let starts = ["<", "{", "%", "\\", "diff ", "From ", "Name: ", "```"];
+    starts.iter().any(|sign| start.starts_with(sign)) || text.contains("\n```")
+}
+
+/// Whether a path says that its file is an older version.
+pub fn is_backup(path: &str) -> bool {
+    let words = ["backup", "backups", "bak", "history", "old", "orig"];
+    let path = path.to_ascii_lowercase();
+    let mut names = path.split(|letter: char| !letter.is_ascii_alphabetic());
+    path.ends_with(['~', '#']) || names.any(|name| words.contains(&name))
+}

@@ -1,0 +1,134 @@
+//! Files and folders that lie on disk or in a platform's zip archive.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::io::{self, Read};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use super::names::{is_clutter, join, shown, tidy};
+use super::zip::{Member, Zip};
+
+/// The maximum number of files in the archive of a whole class, and of bytes in their names.
+const FILES: usize = 4_000_000;
+const NAMES: usize = 512 << 20;
+
+/// A file or a folder.
+#[derive(Clone)]
+pub enum Parcel {
+    Disk(PathBuf),
+    /// A file in an archive.
+    File(Arc<Zip>, Member),
+    /// A folder in an archive: the files below it, with their paths in it.
+    Folder(Arc<Zip>, Arc<Vec<(String, Member)>>),
+}
+
+/// A file or a folder, with its name or its path in a submission.
+#[derive(Clone)]
+pub struct Part {
+    pub name: String,
+    pub parcel: Parcel,
+}
+
+impl Parcel {
+    pub fn is_folder(&self) -> bool {
+        match self {
+            Parcel::Disk(path) => fs::symlink_metadata(path).is_ok_and(|found| found.is_dir()),
+            Parcel::File(..) => false,
+            Parcel::Folder(..) => true,
+        }
+    }
+
+    /// Opens a file.
+    pub fn read(&self) -> io::Result<Box<dyn Read + '_>> {
+        match self {
+            Parcel::Disk(path) => Ok(Box::new(regular(path)?)),
+            Parcel::File(zip, member) => zip.read(*member),
+            Parcel::Folder(..) => Err(io::Error::other("it is a folder")),
+        }
+    }
+
+    /// What a folder or a zip archive on disk contains, sorted by name, without clutter.
+    pub fn children(&self) -> io::Result<Vec<Part>> {
+        match self {
+            Parcel::Disk(path) if self.is_folder() => listed(path),
+            Parcel::Disk(path) => {
+                let zip = Arc::new(Zip::open(regular(path)?)?);
+                let (mut files, mut names) = (Vec::new(), 0);
+                zip.each(|name, member| {
+                    let name = tidy(name);
+                    if let Some(member) = member.filter(|_| !is_clutter(&name)) {
+                        names += name.len();
+                        files.push((name, member));
+                    }
+                    // Each file of a real archive has two headers.
+                    let is_real = files.len() as u64 <= zip.size / 76;
+                    match is_real && files.len() <= FILES && names <= NAMES {
+                        true => Ok(()),
+                        false => Err(io::Error::other("it has too many files")),
+                    }
+                })?;
+                Ok(grouped(&zip, &files))
+            }
+            Parcel::File(..) => Err(io::Error::other("it is not a folder")),
+            Parcel::Folder(zip, files) => Ok(grouped(zip, files)),
+        }
+    }
+}
+
+fn listed(folder: &Path) -> io::Result<Vec<Part>> {
+    let parent = folder.file_name().unwrap_or_default().to_string_lossy();
+    let mut parts = Vec::new();
+    for entry in fs::read_dir(folder)? {
+        let entry = entry?;
+        let name = shown(entry.file_name().as_encoded_bytes());
+        if !is_clutter(&join(&parent, &name)) || is_clutter(&parent) {
+            let parcel = Parcel::Disk(entry.path());
+            parts.push(Part { name, parcel });
+        }
+    }
+    parts.sort_by(|first, second| first.name.cmp(&second.name));
+    Ok(parts)
+}
+
+fn grouped(zip: &Arc<Zip>, files: &[(String, Member)]) -> Vec<Part> {
+    let mut folders = BTreeMap::<&str, Vec<_>>::new();
+    let mut parts = Vec::new();
+    let part = |name: &str, parcel| Part {
+        name: name.to_owned(),
+        parcel,
+    };
+    for (path, member) in files {
+        match path.split_once('/') {
+            Some((top, rest)) => {
+                let folder = folders.entry(top).or_default();
+                folder.push((rest.to_owned(), *member));
+            }
+            None => parts.push(part(path, Parcel::File(Arc::clone(zip), *member))),
+        }
+    }
+    for (name, files) in folders {
+        parts.push(part(name, Parcel::Folder(Arc::clone(zip), Arc::new(files))));
+    }
+    parts.sort_by(|first, second| first.name.cmp(&second.name));
+    parts
+}
+
+/// Opens a regular file, without following a link, and without waiting for a writer if it is a pipe.
+pub fn regular(path: &Path) -> io::Result<File> {
+    let mut options = fs::OpenOptions::new();
+    options.read(true);
+    #[cfg(unix)]
+    {
+        use rustix::fs::OFlags;
+        use std::os::unix::fs::OpenOptionsExt;
+        let flags = OFlags::NOFOLLOW | OFlags::NONBLOCK;
+        // These flags belong to this system, so they fit into the type that it uses to open files.
+        options.custom_flags(i32::try_from(flags.bits()).unwrap_or_default());
+    }
+    let file = options.open(path)?;
+    match file.metadata()?.is_file() {
+        true => Ok(file),
+        false => Err(io::Error::other("it is not a regular file")),
+    }
+}

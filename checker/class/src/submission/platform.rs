@@ -1,0 +1,138 @@
+//! What the names in a download say about who handed in. Gradescope says it in a file instead.
+
+use std::io::Read;
+
+use unicode_normalization::UnicodeNormalization;
+
+use super::names::shown;
+use super::parcel::Part;
+use super::text::decode;
+use crate::line::{Platform, Sender};
+
+/// A name in a platform's pattern.
+pub struct Named {
+    pub sender: Sender,
+    /// What the student called the file; empty for a folder of the platform.
+    pub file: String,
+}
+
+/// Reads a name of Moodle, Blackboard or Canvas. Each puts the student's own file name last, so the first match counts, and
+/// no student can pass for another.
+pub fn named(name: &str) -> Option<Named> {
+    let name: String = name.nfc().collect();
+    let all = [moodle(&name), blackboard(&name), canvas(&name)];
+    let (last, others) = all.split_last()?;
+    // The others' names can have two numbers in a row by chance, but Canvas's start is a single word.
+    let is_first = |one: &Named| {
+        let mut others = others.iter().flatten();
+        others.all(|other| one.file.len() > other.file.len() + "_attempt_".len() + 19)
+    };
+    let is_canvas = last.as_ref().is_some_and(is_first);
+    let mut found = all.into_iter().flatten();
+    if is_canvas {
+        found.last()
+    } else {
+        found.next()
+    }
+}
+
+pub fn sender(platform: Platform, name: &str, id: &str) -> Sender {
+    Sender {
+        platform,
+        name: name.to_owned(),
+        id: id.to_owned(),
+        attempt: None,
+        late: None,
+    }
+}
+
+fn is_number(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// `Ada Quill_2001_assignsubmission_file`, followed by `_lib.rs` if the download has no folders.
+fn moodle(name: &str) -> Option<Named> {
+    let (who, rest) = name.split_once("_assignsubmission_")?;
+    let numbered = who.rsplit_once('_').filter(|(_, id)| is_number(id));
+    let (person, id) = numbered.unwrap_or((who, who));
+    Some(Named {
+        sender: sender(Platform::Moodle, person, id),
+        file: rest.split_once('_').unwrap_or_default().1.to_owned(),
+    })
+}
+
+/// `Lab 1_aquill_attempt_2026-10-01-12-00-00_lib.rs`. The word `attempt` is in the instructor's language.
+fn blackboard(name: &str) -> Option<Named> {
+    const TIME: &str = "_0000-00-00-00-00-00";
+    let is_time = |text: &[u8]| {
+        let mut signs = text.iter().zip(TIME.bytes());
+        signs.all(|(&byte, sign)| byte == sign || (sign == b'0' && byte.is_ascii_digit()))
+    };
+    let at = name.as_bytes().windows(TIME.len()).position(is_time)?;
+    let (time, rest) = name[at + 1..].split_at(TIME.len() - 1);
+    let (who, word) = name[..at].rsplit_once('_')?;
+    let (_, user) = who.rsplit_once('_')?;
+    let file = match rest {
+        ".txt" | "" => "",
+        rest => rest.strip_prefix('_')?,
+    };
+    let mut sender = sender(Platform::Blackboard, user, user);
+    sender.attempt = Some(format!("{} {}", &time[..10], time[11..].replace('-', ":")));
+    let file = file.to_owned();
+    let is_word = word.chars().all(char::is_alphabetic);
+    is_word.then_some(Named { sender, file })
+}
+
+/// Whether this is the text file that Blackboard adds to each attempt.
+pub fn is_receipt(named: &Named) -> bool {
+    named.sender.platform == Platform::Blackboard && named.file.is_empty()
+}
+
+/// The name and the username in a receipt. Only they tell where a username with `_` begins.
+pub fn receipt(part: &Part) -> Option<(String, String)> {
+    let mut bytes = Vec::new();
+    let mut start = part.parcel.read().ok()?.take(1024);
+    start.read_to_end(&mut bytes).ok()?;
+    let text = decode(bytes)?;
+    let (_, who) = text.lines().next()?.split_once(':')?;
+    let (name, user) = who.trim().strip_suffix(')')?.rsplit_once('(')?;
+    let is_ours = part.name.contains(&format!("_{user}_"));
+    is_ours.then(|| (shown(name.trim().as_bytes()), shown(user.as_bytes())))
+}
+
+/// `quillada_LATE_1001_50001_lib.rs`, `quillada_1001_text.html`, or `anon_Ab3xZ_50001_lib.rs` with anonymous grading.
+fn canvas(name: &str) -> Option<Named> {
+    let words: Vec<&str> = name.split('_').collect();
+    let is_late = |word: &str| word.eq_ignore_ascii_case("late");
+    let anonymous = match words[..] {
+        ["anon", id, ..] if !is_number(id) && !is_late(id) => Some(1),
+        ["LATE", "anon", ..] => Some(2),
+        _ => None,
+    };
+    let at = anonymous.or_else(|| (1..words.len()).find(|&at| is_number(words[at])))?;
+    let (attempt, file) = match words.get(at + 1..)? {
+        [entry @ ("text.html" | "link.html")] => (None, (*entry).to_owned()),
+        [number, file @ ..] if is_number(number) && !file.is_empty() => {
+            (Some((*number).to_owned()), file.join("_"))
+        }
+        _ => return None,
+    };
+    let mut person = words[..at].to_vec();
+    let late = match anonymous {
+        Some(at) => at == 2 && is_late(person.remove(0)),
+        None => at > 1 && person.pop_if(|word| is_late(word)).is_some(),
+    };
+    let person = person.join("_");
+    let is_squashed = |letter: char| !letter.is_whitespace() && !letter.is_uppercase();
+    let mut sender = sender(Platform::Canvas, &person, words[at]);
+    (sender.attempt, sender.late) = (attempt, Some(late));
+    let is_canvas = person.chars().all(is_squashed);
+    is_canvas.then_some(Named { sender, file })
+}
+
+/// `lab-1-ada` in the folder `lab-1-submissions` or `lab-1`, as `gh classroom clone student-repos` makes it.
+pub fn classroom(folder: &str, name: &str) -> Option<Sender> {
+    let assignment = folder.strip_suffix("-submissions").unwrap_or(folder);
+    let user = name.strip_prefix(assignment)?.strip_prefix('-')?;
+    (!user.is_empty()).then(|| sender(Platform::Classroom, user, user))
+}

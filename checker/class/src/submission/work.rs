@@ -1,0 +1,153 @@
+//! A student's work on one exercise: `src/lib.rs`, and the files that it names.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use super::names::{last, uncopied};
+use super::unpack::{Contents, Entry};
+use crate::rules::{Code, without_preamble};
+use crate::seal::digest;
+use course::modules::{joined, relative};
+
+/// The maximum number of other files.
+const FILES: usize = 64;
+
+/// Where `src` lies in any course. Other files can be anywhere below `exercises`.
+const SOURCE: &str = "exercises/chapter/exercise/src";
+
+/// A student's work on one exercise.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Work {
+    /// The contents of `src/lib.rs`.
+    pub root: String,
+    /// Its modules and the files that it includes, by their paths relative to `src`.
+    pub others: BTreeMap<String, String>,
+}
+
+impl From<String> for Work {
+    fn from(root: String) -> Work {
+        let others = BTreeMap::new();
+        Work { root, others }
+    }
+}
+
+impl Work {
+    /// The SHA-256 hash. For a single file, it is the hash of that file.
+    pub fn digest(&self) -> String {
+        let mut all = self.root.clone();
+        for (path, text) in &self.others {
+            all.extend(["\0", path, "\0", text]);
+        }
+        digest(all.as_bytes())
+    }
+
+    /// All files, one after the other.
+    pub fn text(&self) -> String {
+        let texts = [&self.root].into_iter().chain(self.others.values());
+        texts.map(String::as_str).collect::<Vec<_>>().join("\n")
+    }
+
+    /// The work whose main file is at `path`, and the paths of its files. `given` are the exercise's own files, relative to
+    /// `src`. The result is only a guess of what the compiler will want: the rules judge what it really reads.
+    pub fn at(contents: &Contents, path: &str, given: &[String]) -> Option<(Work, Vec<String>)> {
+        let Entry::Text(root) = contents.entries.get(path)? else {
+            return None;
+        };
+        let folder = path.rsplit_once('/').unwrap_or_default().0;
+        let (mut work, mut paths) = (Work::from(root.clone()), vec![path.to_owned()]);
+        let mut waiting = vec![(format!("{SOURCE}/lib.rs"), root, true)];
+        while let Some((file, text, is_top)) = waiting.pop() {
+            for (wanted, is_top) in named(&file, text, is_top) {
+                let inside = relative(SOURCE, &wanted);
+                let is_ours = inside == "lib.rs" || given.contains(&inside);
+                let is_allowed =
+                    wanted.starts_with("exercises/") && !wanted.contains("/tests/grade");
+                let is_new = !work.others.contains_key(&inside) && work.others.len() < FILES;
+                if !is_ours
+                    && is_allowed
+                    && is_new
+                    && let Some((path, text)) = look_up(contents, folder, &inside)
+                {
+                    work.others.insert(inside, text.clone());
+                    paths.push(path.clone());
+                    waiting.push((wanted, text, is_top));
+                }
+            }
+        }
+        Some((work, paths))
+    }
+}
+
+/// Finds a file as Windows and macOS do, in any case, and also if an upload has numbered it.
+fn look_up<'c>(
+    contents: &'c Contents,
+    folder: &str,
+    inside: &str,
+) -> Option<(&'c String, &'c String)> {
+    let wanted = joined(folder, inside)?;
+    let text = |(path, entry): (&'c String, &'c Entry)| match entry {
+        Entry::Text(text) => Some((path, text)),
+        _ => None,
+    };
+    let (name, parent) = (uncopied(last(&wanted)), wanted.rsplit_once('/'));
+    let is_like = |path: &str| {
+        let other = path.rsplit_once('/').unwrap_or_default().0;
+        other.eq_ignore_ascii_case(parent.unwrap_or_default().0) && uncopied(last(path)) == name
+    };
+    let beside = contents.entries.range(folder.to_owned()..).take(1000);
+    let mut like = beside.filter(|(path, _)| is_like(path));
+    let exact = contents.entries.get_key_value(&wanted);
+    exact.or_else(|| like.next()).and_then(text)
+}
+
+/// The paths at which a file may have modules and included files, each with whether its own modules lie beside it. `is_top`
+/// says that about this file.
+fn named(file: &str, text: &str, is_top: bool) -> Vec<(String, bool)> {
+    let Ok(code) = Code::read(without_preamble(text)) else {
+        return Vec::new();
+    };
+    let tokens: Vec<&str> = code.tokens().collect();
+    let beside = file.rsplit_once('/').unwrap_or_default().0;
+    let below = if is_top {
+        beside
+    } else {
+        file.trim_end_matches(".rs")
+    };
+    let unquoted = |text: &'_ str| text.split('"').nth(1).unwrap_or_default().to_owned();
+    // The folder of modules, inside each open brace.
+    let mut folders = vec![below.to_owned()];
+    let (mut found, mut path) = (Vec::new(), None);
+    for at in 0..tokens.len() {
+        let folder = folders.last().map_or(below, String::as_str);
+        match tokens[at.saturating_sub(2)..=at] {
+            ["path", "=", text] => path = Some(unquoted(text)),
+            ["mod", name, ";"] => match path.take() {
+                Some(path) => {
+                    let from = if folders.len() == 1 { beside } else { folder };
+                    found.extend(joined(from, &path).map(|path| (path, true)));
+                }
+                None => found.extend([
+                    (format!("{folder}/{name}.rs"), false),
+                    (format!("{folder}/{name}/mod.rs"), true),
+                ]),
+            },
+            ["mod", name, "{"] => {
+                let inner = joined(folder, path.take().as_deref().unwrap_or(name));
+                folders.push(inner.unwrap_or_default());
+            }
+            [.., "{"] => folders.push(folder.to_owned()),
+            [.., "}"] => drop(folders.pop()),
+            ["!", "(", text] if tokens[at.saturating_sub(3)].starts_with("include") => {
+                found.extend(joined(beside, &unquoted(text)).map(|path| (path, true)));
+            }
+            [.., ";"] => path = None,
+            _ => {}
+        }
+        // No honest file comes near this, and each level costs a copy of its path.
+        if folders.len() > 200 || found.len() > 4 * FILES {
+            break;
+        }
+    }
+    found
+}
