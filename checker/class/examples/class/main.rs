@@ -7,7 +7,7 @@ use std::error::Error;
 use std::path::PathBuf;
 use std::{env, fs};
 
-use class::report::{csv, gradescope, html, junit, students};
+use class::report::{csv, gradescope, html, junit, students, submissions};
 
 fn main() -> Result<(), Box<dyn Error>> {
     let mut arguments = env::args().skip(1);
@@ -19,6 +19,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     fs::write(folder.join("class.html"), html(&lines, &about))?;
     fs::write(folder.join("class.xml"), junit(&lines, &about))?;
     fs::write(folder.join("class.csv"), csv(&lines, &about))?;
+    fs::write(folder.join("submissions.csv"), submissions(&lines, &about))?;
     for (index, (_, lines)) in students(&lines).enumerate() {
         let file = folder.join("gradescope").join(format!("{index}.json"));
         fs::write(file, gradescope(lines, &about))?;

@@ -1,6 +1,6 @@
 //! A class that was made up: every finding, hostile names and texts, and some who copied.
 
-use class::line::{Basis, Finding, LINE_FORMAT, Level, Line, Scenario};
+use class::line::{Basis, Finding, LINE_FORMAT, Level, Line, Platform, Scenario, Sender};
 use class::report::{About, Asked, Check};
 use class::similar;
 
@@ -146,6 +146,7 @@ pub fn about(students: usize) -> About {
         exercises: exercises.collect(),
         level: Level::Sandbox,
         submissions: students,
+        absent: vec!["<i>nobody</i>".to_owned(), "wren.ed".to_owned()],
     }
 }
 
@@ -164,6 +165,8 @@ pub fn lines(students: usize) -> Vec<Line> {
             .enumerate()
             .map(|(exercise, _)| line(name, student, exercise, skill, &mut random))
             .collect();
+        // Every ninth of the class has no line for the last week.
+        own.truncate(EXERCISES.len() - usize::from(student % 9 == 8));
         own.sort_by(|first, second| first.exercise.cmp(&second.exercise));
         lines.extend(own);
     }
@@ -205,6 +208,9 @@ fn line(name: &str, student: usize, exercise: usize, skill: u64, random: &mut Ra
         9..10 => Finding::NoVerdict {
             reason: "the machine ran out of memory while the suite was built".to_owned(),
         },
+        10 => Finding::Unclear {
+            reason: "both `a/lib.rs` and `<b>/lib.rs` differ from the stub".to_owned(),
+        },
         _ => Finding::Ran {
             scenarios: scenarios(checks, skill, random),
         },
@@ -213,7 +219,10 @@ fn line(name: &str, student: usize, exercise: usize, skill: u64, random: &mut Ra
         Finding::Ran { scenarios } => scenarios.iter().map(|scenario| scenario.points).sum(),
         _ => 0,
     };
-    let has_file = !matches!(finding, Finding::Missing | Finding::Refused { .. });
+    let has_file = !matches!(
+        finding,
+        Finding::Missing | Finding::Refused { .. } | Finding::Unclear { .. }
+    );
     // Every 17th of the class has the file of the one before.
     let author = if student % 17 == 16 {
         student - 1
@@ -239,8 +248,14 @@ fn line(name: &str, student: usize, exercise: usize, skill: u64, random: &mut Ra
         finding,
         points,
         possible: checks.iter().map(|(_, _, possible)| possible).sum(),
-        sender: None,
-        path: None,
+        sender: Some(Sender {
+            platform: Platform::Canvas,
+            name: name.to_owned(),
+            id: (1000 + student).to_string(),
+            attempt: Some((50_000 + student).to_string()),
+            late: Some(dice % 20 == 19),
+        }),
+        path: has_file.then(|| format!("=<u>{id}/src/lib.rs")),
         ignored: if student % 25 == 3 {
             vec!["build.rs".to_owned(), "<b>.cargo/config.toml".to_owned()]
         } else {

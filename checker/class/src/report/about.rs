@@ -16,6 +16,8 @@ pub struct About {
     pub level: Level,
     /// The number of submissions. Some have no lines if the class was split into shards or the run has not finished.
     pub submissions: usize,
+    /// The students on the roster who have no line, sorted.
+    pub absent: Vec<String>,
 }
 
 /// An exercise to grade.
@@ -57,6 +59,7 @@ impl About {
             exercises: exercises.into_iter().map(Asked::from).collect(),
             level,
             submissions,
+            absent: Vec::new(),
         }
     }
 

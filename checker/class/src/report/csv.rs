@@ -1,4 +1,4 @@
-//! The gradebook: one row per student, one column per exercise.
+//! The gradebook, and the list of submissions.
 //!
 //! The format is RFC 4180, in UTF-8. Spreadsheets treat a cell as a formula if it begins with `=`, `+`, `-` or `@`,
 //! quoted or not, and a formula can start programs. The name of a folder can begin with any of these. Such a name gets
@@ -7,77 +7,110 @@
 
 use std::collections::BTreeMap;
 
+use csv::{QuoteStyle, Terminator, WriterBuilder};
+
 use super::about::About;
 use super::students;
-use super::verdict::{Verdict, rows};
-use crate::line::Line;
+use super::verdict::booked;
+use crate::line::{Finding, Line};
 use course::picture::escape::visible;
 
 /// The gradebook of a class. The first row contains the names of the columns, and the second the points for full
-/// solutions. The students follow in the order of their lines.
+/// solutions. The students follow, sorted, including those on the roster who have no line.
 ///
 /// A file that is missing, refused or does not compile earns 0 points. If a scenario has no verdict, or if there is no
 /// line, the cell is empty, and so is the total: nobody gets a zero before there is a verdict.
 pub fn csv(lines: &[Line], about: &About) -> String {
-    let mut text = String::new();
-    let ids = about.exercises.iter().map(|asked| cell(&asked.id));
-    row(
-        &mut text,
-        [cell("student")]
-            .into_iter()
-            .chain(ids)
-            .chain([cell("total")]),
-    );
-    let possible = about
-        .exercises
-        .iter()
-        .map(|asked| asked.possible().to_string());
-    let all = about.possible().to_string();
-    row(
-        &mut text,
-        [cell("(possible)")]
-            .into_iter()
-            .chain(possible)
-            .chain([all]),
-    );
-    for (student, lines) in students(lines) {
-        let points: BTreeMap<&str, Option<u32>> = lines
-            .iter()
-            .map(|line| (line.exercise.as_str(), booked(line, about)))
-            .collect();
-        let earned: Vec<Option<u32>> = about
-            .exercises
-            .iter()
-            .map(|asked| points.get(asked.id.as_str()).copied().flatten())
-            .collect();
-        let total: Option<u32> = earned.iter().copied().sum();
-        let cells = earned.into_iter().chain([total]);
-        let cells = cells.map(|points| points.map_or(String::new(), |points| points.to_string()));
-        row(&mut text, [cell(student)].into_iter().chain(cells));
+    let row = |name: &str, points: Vec<Option<u32>>| {
+        let total: Option<u32> = points.iter().copied().sum();
+        let cells = points.into_iter().chain([total]).map(number);
+        [cell(name)].into_iter().chain(cells).collect()
+    };
+    let exercises = || about.exercises.iter();
+    let ids = exercises().map(|asked| asked.id.as_str());
+    let header = ["student"].into_iter().chain(ids).chain(["total"]);
+    let possible = exercises().map(|asked| Some(asked.possible())).collect();
+    let absent = about.absent.iter().map(|name| (name.as_str(), &[][..]));
+    let students: BTreeMap<&str, &[Line]> = absent.chain(students(lines)).collect();
+    let students = students.into_iter().map(|(student, lines)| {
+        let earned = |id: &str| booked(lines.iter().find(|line| line.exercise == id)?);
+        row(
+            student,
+            exercises().map(|asked| earned(&asked.id)).collect(),
+        )
+    });
+    let top = [header.map(cell).collect(), row("(possible)", possible)];
+    table(top.into_iter().chain(students), QuoteStyle::Never)
+}
+
+/// One row per line: who handed in what. It begins with a byte order mark, without which Excel garbles accents.
+pub fn submissions(lines: &[Line], about: &About) -> String {
+    let header = "student name id exercise points possible status attempt late file";
+    let row = |line: &Line| {
+        let sender = line.sender.as_ref();
+        let status = match line.finding {
+            Finding::Missing => "missing",
+            Finding::Refused { .. } => "refused",
+            Finding::DoesNotCompile { .. } => "does-not-compile",
+            Finding::Unclear { .. } => "unclear",
+            Finding::Ran { .. } if booked(line).is_some() => "ran",
+            Finding::Ran { .. } | Finding::NoVerdict { .. } => "no-verdict",
+        };
+        let late = sender.and_then(|sender| sender.late);
+        let cells = [
+            line.student.as_str(),
+            sender.map_or("", |sender| &sender.name),
+            sender.map_or("", |sender| &sender.id),
+            &line.exercise,
+            &number(booked(line)),
+            &line.possible.to_string(),
+            status,
+            sender
+                .and_then(|sender| sender.attempt.as_deref())
+                .unwrap_or(""),
+            late.map_or("", |late| if late { "yes" } else { "no" }),
+            line.path.as_deref().unwrap_or(""),
+        ];
+        cells.map(cell).to_vec()
+    };
+    let lines = students(lines).flat_map(|(_, lines)| about.in_order(lines));
+    let rows = [header.split(' ').map(cell).collect()]
+        .into_iter()
+        .chain(lines.map(row));
+    format!("\u{feff}{}", table(rows, QuoteStyle::Never))
+}
+
+/// Rows as CSV.
+pub fn table(rows: impl Iterator<Item = Vec<String>>, quotes: QuoteStyle) -> String {
+    let mut writer = WriterBuilder::new()
+        .quote_style(quotes)
+        .terminator(Terminator::CRLF)
+        .flexible(true)
+        .from_writer(Vec::new());
+    for row in rows {
+        // Writing rows of any length to memory cannot fail.
+        let _ = writer.write_record(row);
     }
-    text
+    String::from_utf8_lossy(&writer.into_inner().unwrap_or_default()).into_owned()
 }
 
-/// The points, if they are final.
-fn booked(line: &Line, about: &About) -> Option<u32> {
-    let open = rows(line, about)
-        .iter()
-        .any(|row| row.verdict == Verdict::Unjudged);
-    (!open).then_some(line.points)
+/// Whether a spreadsheet would take this text for a formula.
+pub fn is_formula(text: &str) -> bool {
+    // The last four are full-width versions of the first four, which some input methods write.
+    text.trim_start().starts_with([
+        '=', '+', '-', '@', '\u{ff1d}', '\u{ff0b}', '\u{ff0d}', '\u{ff20}',
+    ])
 }
 
-fn row(text: &mut String, cells: impl Iterator<Item = String>) {
-    let cells: Vec<String> = cells.collect();
-    text.push_str(&cells.join(","));
-    text.push_str("\r\n");
+fn number(points: Option<u32>) -> String {
+    points.map_or(String::new(), |points| points.to_string())
 }
 
-/// Text as a cell: on one line, not a formula, and quoted unless it is plain.
+/// Text as a cell: on one line, not a formula, and quoted unless it is plain. None of the library's styles quotes like
+/// this: a semicolon must be quoted too, because some spreadsheets split at it.
 fn cell(text: &str) -> String {
     let mut text = visible(text).replace('\n', "\\n");
-    let first = text.trim_start().chars().next();
-    // The last four are full-width versions of the first four, which some input methods write.
-    if first.is_some_and(|first| "=+-@\u{ff1d}\u{ff0b}\u{ff0d}\u{ff20}".contains(first)) {
+    if is_formula(&text) {
         text.insert(0, '\'');
     }
     let is_plain = |letter: char| letter.is_alphanumeric() || "-_.@".contains(letter);

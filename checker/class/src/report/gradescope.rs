@@ -7,8 +7,8 @@ use serde_json::{Value, json};
 use super::FORMAT;
 use super::about::About;
 use super::shown::name;
-use super::verdict::{Verdict, rows};
-use crate::line::Line;
+use super::verdict::{Verdict, is_late, rows, whole};
+use crate::line::{Finding, Line};
 
 /// The results of one student: the contents of `results.json`.
 #[derive(Serialize)]
@@ -39,6 +39,8 @@ struct Test {
     extra_data: Value,
 }
 
+const UNCLEAR: &str = "This is not a zero. It is unclear which file to grade, so your instructor must look at your submission.";
+
 const VISIBLE: &str = "visible";
 
 /// Plain text: nothing that a submission says becomes HTML, Markdown or color.
@@ -58,7 +60,9 @@ pub fn gradescope(lines: &[Line], about: &About) -> String {
                 "failed"
             };
             let mut output = row.shown();
-            if row.verdict == Verdict::Unjudged {
+            if matches!(line.finding, Finding::Unclear { .. }) {
+                output = format!("{UNCLEAR}\n{output}");
+            } else if row.verdict == Verdict::Unjudged {
                 output = format!("There is no verdict. This may not be your fault.\n{output}");
             }
             tests.push(Test {
@@ -93,12 +97,18 @@ pub fn gradescope(lines: &[Line], about: &About) -> String {
 fn summary(lines: &[&Line], about: &About) -> String {
     let mut text = format!("{}\n", about.course);
     for line in lines {
-        let why = super::verdict::whole(line)
-            .map_or(String::new(), |verdict| format!(" ({})", verdict.words()));
-        text.push_str(&format!(
-            "{}: {}/{} points{why}\n",
-            line.exercise, line.points, line.possible
-        ));
+        let why = whole(line).map_or(String::new(), |verdict| format!(" ({})", verdict.words()));
+        let result = match line.finding {
+            Finding::Unclear { .. } => format!("not graded yet\n  {UNCLEAR}"),
+            _ => format!("{}/{} points{why}", line.points, line.possible),
+        };
+        text.push_str(&format!("{}: {result}\n", line.exercise));
+        if let Some(path) = &line.path {
+            text.push_str(&format!("  file: {}\n", name(path)));
+        }
+        if is_late(line) {
+            text.push_str("  handed in late\n");
+        }
         if !line.ignored.is_empty() {
             let paths: Vec<String> = line.ignored.iter().map(|path| name(path)).collect();
             text.push_str(&format!("  ignored: {}\n", paths.join(", ")));

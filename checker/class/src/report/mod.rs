@@ -18,11 +18,13 @@ mod tests;
 use super::line::Line;
 
 pub use about::{About, Asked, Check};
-pub use csv::csv;
+pub use csv::{csv, submissions};
+pub(crate) use csv::{is_formula, table};
 pub use gradescope::gradescope;
 pub use html::html;
 pub use junit::junit;
 pub(crate) use shown::name;
+pub(crate) use verdict::booked;
 
 /// The format of the reports, for those that can contain it. It increases when something in them is renamed, removed or
 /// gets another meaning.

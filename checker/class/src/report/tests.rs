@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use super::shown::LONGEST;
 use super::*;
-use crate::line::{Basis, Finding, LINE_FORMAT, Level, Scenario};
+use crate::line::{Basis, Finding, LINE_FORMAT, Level, Platform, Scenario, Sender};
 
 const CHECKS: [(&str, &str, u32); 2] = [
     ("writes_survive", "acknowledged writes survive a crash", 4),
@@ -44,6 +44,7 @@ fn about(submissions: usize) -> About {
         ],
         level: Level::Sandbox,
         submissions,
+        absent: Vec::new(),
     }
 }
 
@@ -166,6 +167,56 @@ fn every_finding_in_the_gradebook() {
     assert_snapshot!("csv", text.replace("\r\n", "\n"));
 }
 
+/// A late line from Canvas.
+fn late(finding: Finding) -> Line {
+    Line {
+        sender: Some(Sender {
+            platform: Platform::Canvas,
+            name: "núñezzoë".to_owned(),
+            id: "1003".to_owned(),
+            attempt: Some("50003".to_owned()),
+            late: Some(true),
+        }),
+        path: Some("=work/lib (1).rs".to_owned()),
+        ..line("núñezzoë_1003", "hash-ring", finding)
+    }
+}
+
+#[test]
+fn every_finding_in_the_list_of_submissions() {
+    let mut lines = class();
+    lines.push(late(ran([("passed", ""), ("passed", "")])));
+    let text = submissions(&lines, &about(5));
+    let text = text.strip_prefix('\u{feff}').unwrap();
+    assert_snapshot!("submissions", text.replace("\r\n", "\n"));
+}
+
+#[test]
+fn feedback_and_page_show_the_file_and_lateness() {
+    let lines = [late(ran([("passed", ""), ("passed", "")]))];
+    let feedback = gradescope(&lines, &about(1));
+    assert!(feedback.contains("6/6 points\\n  file: =work/lib (1).rs\\n  handed in late"));
+    let page = html(&lines, &about(1));
+    assert!(page.contains("solved · late") && page.contains("File: <code>=work/lib (1).rs"));
+    assert!(!html(&class(), &about(4)).contains("· late"));
+}
+
+#[test]
+fn an_unclear_file_is_not_a_zero() {
+    let reason = "two files differ from the stub".to_owned();
+    let (lines, about) = ([late(Finding::Unclear { reason })], about(1));
+    let feedback: Value = serde_json::from_str(&gradescope(&lines, &about)).unwrap();
+    for output in [&feedback["output"], &feedback["tests"][0]["output"]] {
+        let output = output.as_str().unwrap();
+        assert!(output.contains("not a zero") && output.contains("instructor must look"));
+        assert!(!output.contains("0/6"));
+    }
+    assert!(csv(&lines, &about).ends_with("_1003,,,\r\n"));
+    assert!(submissions(&lines, &about).contains(",hash-ring,,6,unclear,"));
+    let page = html(&lines, &about);
+    assert!(page.contains("<h3>Unclear") && !page.contains("The next run will grade"));
+}
+
 /// The page without its style and script.
 fn body(page: &str) -> &str {
     let from = page.find("<main>").unwrap();
@@ -175,16 +226,20 @@ fn body(page: &str) -> &str {
 
 #[test]
 fn every_finding_on_the_page() {
-    assert_snapshot!("html", body(&html(&class(), &about(4))));
+    assert_snapshot!(
+        "html",
+        body(&html(&class(), &about(4))).replace("><", ">\n<")
+    );
 }
 
 #[test]
 fn what_is_not_the_whole_class_says_so() {
     let lines = class();
     let page = html(&lines[1..], &about(7));
-    assert!(page.contains(
-        "there are no results for 3 submissions, and 1 exercise of a student has not been graded"
-    ));
+    assert!(page.contains("there are no results for 3 students. Merge all shards"));
+    // A term's gradebook has gaps even if nothing went wrong.
+    let page = html(&lines[1..], &about(4));
+    assert!(page.contains("There is no result in 1 cell") && !page.contains("Merge all shards"));
     assert!(html(&[], &about(0)).contains("<p>Nothing.</p>"));
     assert!(csv(&lines[1..], &about(7)).contains("\nada,2,,\r\n"));
 }
@@ -241,6 +296,7 @@ fn nothing_that_a_submission_says_becomes_markup() {
 
     assert_harmless(&junit(&lines, &about));
     assert_harmless(&csv(&lines, &about));
+    assert_harmless(&submissions(&lines, &about));
     for (_, lines) in students(&lines) {
         assert_harmless(&gradescope(lines, &about));
     }
@@ -288,7 +344,7 @@ fn a_message_of_a_megabyte_is_cut() {
 #[test]
 fn the_same_lines_give_the_same_bytes() {
     let (lines, about) = (sample::lines(20), sample::about(20));
-    for report in [html, junit, csv] {
+    for report in [html, junit, csv, submissions] {
         assert_eq!(
             report(&lines, &about),
             report(&lines.clone(), &about.clone())

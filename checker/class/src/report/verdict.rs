@@ -156,6 +156,24 @@ pub fn whole(line: &Line) -> Option<Verdict> {
     }
 }
 
+/// The points, if they are final: every scenario has a verdict.
+pub fn booked(line: &Line) -> Option<u32> {
+    let is_final = match &line.finding {
+        Finding::Ran { scenarios } => scenarios
+            .iter()
+            .all(|ran| Verdict::of(&ran.outcome) != Verdict::Unjudged),
+        _ => line.is_judged(),
+    };
+    is_final.then_some(line.points)
+}
+
+/// Whether the platform marks the submission as late.
+pub fn is_late(line: &Line) -> bool {
+    line.sender
+        .as_ref()
+        .is_some_and(|sender| sender.late == Some(true))
+}
+
 /// One row per scenario of a line, in the order of the manifest. If no suite ran, the first row says why, and the
 /// others refer to it.
 pub fn rows<'a>(line: &'a Line, about: &'a About) -> Vec<Row<'a>> {

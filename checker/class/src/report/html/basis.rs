@@ -2,10 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use super::class::Class;
-use super::text;
+use maud::{Markup, html};
 
-pub fn section(class: &Class<'_>) -> String {
+use super::class::Class;
+use super::{head, name};
+
+pub fn section(class: &Class<'_>) -> Markup {
     let mut rows: BTreeMap<[String; 5], usize> = BTreeMap::new();
     for (_, _, work) in class.all() {
         let basis = &work.line.basis;
@@ -18,28 +20,24 @@ pub fn section(class: &Class<'_>) -> String {
         ];
         *rows.entry(row).or_default() += 1;
     }
-    let mut html = format!(
-        "<section id=\"basis\">\n<h2>Basis</h2>\n<p>What the results depend on. The same basis, the same file and the same \
-         hidden seeds always give the same result; each student has their own seeds. The current isolation level is “{}”.</p>\n\
-         <div class=\"cl-scroll\"><table class=\"cl-basis\">\n<thead><tr><th scope=\"col\">Exercise</th>\
-         <th scope=\"col\">Isolation</th><th scope=\"col\">Checker</th><th scope=\"col\">Compiler</th>\
-         <th scope=\"col\">Exercise as graded</th><th scope=\"col\">Results</th></tr></thead>\n\
-         <tbody>\n",
-        class.about.level.words()
-    );
-    for (row, works) in &rows {
-        let [exercise, rest @ ..] = row;
-        let cells: String = rest
-            .iter()
-            .map(|cell| format!("<td>{}</td>", text(cell)))
-            .collect();
-        html.push_str(&format!(
-            "<tr><th scope=\"row\">{}</th>{cells}<td>{works}</td></tr>\n",
-            text(exercise)
-        ));
+    html! {
+        section #basis {
+            h2 { "Basis" }
+            p {
+                "What the results depend on. The same basis, the same file and the same hidden seeds always give the "
+                "same result; each student has their own seeds. The current isolation level is “"
+                (class.about.level.words()) "”."
+            }
+            .cl-scroll { table.cl-basis {
+                (head(&["Exercise", "Isolation", "Checker", "Compiler", "Exercise as graded", "Results"]))
+                tbody { @for ([exercise, rest @ ..], works) in &rows { tr {
+                    th scope="row" { (name(exercise)) }
+                    @for cell in rest { td { (name(cell)) } }
+                    td { (works) }
+                } } }
+            } }
+        }
     }
-    html.push_str("</tbody></table></div>\n</section>\n");
-    html
 }
 
 /// Enough of a hash to tell two apart.

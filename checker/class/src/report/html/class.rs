@@ -2,6 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use maud::{Markup, html};
+
+use super::name;
 use crate::line::{Finding, Line};
 use crate::report::about::{About, Asked};
 use crate::report::students;
@@ -127,6 +130,20 @@ impl<'a> Class<'a> {
                 let works = student.works.iter().enumerate();
                 works.filter_map(move |(exercise, work)| Some((place, exercise, work.as_ref()?)))
             })
+    }
+
+    /// The number of cells without a line.
+    pub fn gaps(&self) -> usize {
+        self.students.len() * self.about.exercises.len() - self.all().count()
+    }
+
+    /// A student's name, as a link to their results, or to those for one exercise.
+    pub fn link(&self, student: usize, exercise: Option<usize>) -> Markup {
+        let called = self
+            .students
+            .get(student)
+            .map_or("", |student| student.name);
+        html! { a href={ "#s" (student) @if let Some(exercise) = exercise { "-e" (exercise) } } { bdi { (name(called)) } } }
     }
 
     /// The index of a student.

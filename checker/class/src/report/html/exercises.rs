@@ -2,9 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use maud::{Markup, html};
+
 use super::class::{Class, Grade, Work};
 use super::numbers::counted;
-use super::{percent, text};
+use super::{commas, head, name, percent};
 use crate::report::about::{Asked, Check};
 use crate::report::verdict::Verdict;
 use course::text::count;
@@ -12,83 +14,60 @@ use course::text::count;
 /// How many of the most common counterexamples to show per scenario.
 const COMMONEST: usize = 3;
 
-pub fn section(class: &Class<'_>) -> String {
-    let mut html = "<section id=\"exercises\">\n<h2>Exercises</h2>\n".to_owned();
-    for (place, asked) in class.about.exercises.iter().enumerate() {
-        let works: Vec<&Work<'_>> = class.works(place).map(|(_, work)| work).collect();
-        html.push_str(&exercise(asked, &works));
+pub fn section(class: &Class<'_>) -> Markup {
+    html! {
+        section #exercises {
+            h2 { "Exercises" }
+            @for (place, asked) in class.about.exercises.iter().enumerate() {
+                @let works: Vec<&Work<'_>> = class.works(place).map(|(_, work)| work).collect();
+                (exercise(asked, &works, class.students.len() - works.len()))
+            }
+        }
     }
-    html.push_str("</section>\n");
-    html
 }
 
-fn exercise(asked: &Asked, works: &[&Work<'_>]) -> String {
-    let page = match &asked.page {
-        Some(page) => format!(" · page <code>{}</code>", text(page)),
-        None => String::new(),
-    };
-    let mut html = format!(
-        "<article>\n<h3>{} <code>{}</code></h3>\n<p class=\"cl-quiet\">{}{page}</p>\n",
-        text(&asked.title),
-        text(&asked.id),
-        count(asked.possible(), "point"),
-    );
-    html.push_str(&outcomes(works));
+fn exercise(asked: &Asked, works: &[&Work<'_>], gaps: usize) -> Markup {
     let ran = works.iter().filter(|work| work.ran()).count();
-    if ran > 0 {
-        html.push_str(&format!(
-            "<div class=\"cl-scroll\"><table class=\"cl-checks\">\n<caption>Failures in {} that ran</caption>\n\
-             <thead><tr><th scope=\"col\">Scenario</th><th scope=\"col\">Failed</th><th scope=\"col\">How</th>\
-             <th scope=\"col\">Most common counterexamples</th></tr></thead>\n<tbody>\n",
-            counted(ran, "submission")
-        ));
-        for check in &asked.checks {
-            html.push_str(&scenario(check, works));
+    html! {
+        article {
+            h3 { (name(&asked.title)) " " code { (name(&asked.id)) } }
+            p.cl-quiet {
+                (count(asked.possible(), "point"))
+                @if let Some(page) = &asked.page { " · page " code { (name(page)) } }
+            }
+            @if works.is_empty() { p { "No work was graded." } } @else { (outcomes(works, gaps)) }
+            @if ran > 0 { .cl-scroll { table.cl-checks {
+                caption { "Failures in " (counted(ran, "submission")) " that ran" }
+                (head(&["Scenario", "Failed", "How", "Most common counterexamples"]))
+                tbody { @for check in &asked.checks { (scenario(check, works)) } }
+            } } }
         }
-        html.push_str("</tbody></table></div>\n");
     }
-    html.push_str("</article>\n");
-    html
 }
 
 /// The results of everyone's work as a bar, and the same in words.
-fn outcomes(works: &[&Work<'_>]) -> String {
-    let many = Grade::ALL
-        .into_iter()
-        .map(|grade| {
-            (
-                grade,
-                works.iter().filter(|work| work.grade == grade).count(),
-            )
-        })
-        .filter(|(_, many)| *many > 0);
-    let many: Vec<(Grade, usize)> = many.collect();
-    if many.is_empty() {
-        return "<p>No work was graded.</p>\n".to_owned();
+fn outcomes(works: &[&Work<'_>], gaps: usize) -> Markup {
+    let many = Grade::ALL.map(|grade| {
+        (
+            grade,
+            works.iter().filter(|work| work.grade == grade).count(),
+        )
+    });
+    let many = || many.iter().filter(|(_, many)| *many > 0);
+    html! {
+        .cl-stack aria-hidden="true" {
+            @for (grade, many) in many() { span class={ "cl-" (grade.class()) } style={ "flex:" (many) } {} }
+        }
+        ul.cl-legend {
+            @for (grade, many) in many() {
+                li { span class={ "cl-swatch cl-" (grade.class()) } {} (grade.words()) " " strong { (many) } }
+            }
+            @if gaps > 0 { li.cl-quiet { "no result " strong { (gaps) } } }
+        }
     }
-    let parts: String = many
-        .iter()
-        .map(|(grade, many)| {
-            format!(
-                "<span class=\"cl-{}\" style=\"flex:{many}\"></span>",
-                grade.class()
-            )
-        })
-        .collect();
-    let words: String = many
-        .iter()
-        .map(|(grade, many)| {
-            let class = grade.class();
-            let words = grade.words();
-            format!("<li><span class=\"cl-swatch cl-{class}\"></span>{words} <strong>{many}</strong></li>")
-        })
-        .collect();
-    format!(
-        "<div class=\"cl-stack\" aria-hidden=\"true\">{parts}</div>\n<ul class=\"cl-legend\">{words}</ul>\n"
-    )
 }
 
-fn scenario(check: &Check, works: &[&Work<'_>]) -> String {
+fn scenario(check: &Check, works: &[&Work<'_>]) -> Markup {
     let mut judged = 0;
     let mut how: BTreeMap<Verdict, usize> = BTreeMap::new();
     let mut counterexamples: BTreeMap<&str, usize> = BTreeMap::new();
@@ -112,39 +91,21 @@ fn scenario(check: &Check, works: &[&Work<'_>]) -> String {
         .map(|(_, many)| many)
         .sum();
     let share = percent(failed, judged);
-    let how: Vec<String> = how
-        .iter()
-        .map(|(verdict, many)| format!("{} {many}", verdict.words()))
-        .collect();
     let kinds = counterexamples.len();
     let mut commonest: Vec<(&str, usize)> = counterexamples.into_iter().collect();
     commonest.sort_by(|first, second| second.1.cmp(&first.1).then(first.0.cmp(second.0)));
-    let mut told: Vec<String> = commonest
-        .iter()
-        .take(COMMONEST)
-        .map(|(words, many)| format!("<li>{} <strong>{many}</strong></li>", text(words)))
-        .collect();
-    if kinds > COMMONEST {
-        told.push(format!(
-            "<li class=\"cl-quiet\">{} more kinds</li>",
-            kinds - COMMONEST
-        ));
+    html! {
+        tr {
+            th scope="row" { (name(&check.title)) " " small { (count(check.possible, "point")) } }
+            td.cl-rate {
+                span.cl-bar aria-hidden="true" { span style={ "width:" (share) "%" } {} }
+                " " (failed) @if failed > 0 { " " small { (share) " %" } }
+            }
+            td { (commas(how.iter().map(|(verdict, many)| html! { (verdict.words()) " " (many) }))) }
+            td { @if kinds > 0 { ul {
+                @for (words, many) in commonest.iter().take(COMMONEST) { li { (name(words)) " " strong { (many) } } }
+                @if kinds > COMMONEST { li.cl-quiet { (kinds - COMMONEST) " more kinds" } }
+            } } }
+        }
     }
-    let told = if told.is_empty() {
-        String::new()
-    } else {
-        format!("<ul>{}</ul>", told.concat())
-    };
-    let rate = match failed {
-        0 => "0".to_owned(),
-        _ => format!("{failed} <small>{share} %</small>"),
-    };
-    format!(
-        "<tr><th scope=\"row\">{} <small>{}</small></th><td class=\"cl-rate\"><span class=\"cl-bar\" \
-         aria-hidden=\"true\"><span style=\"width:{share}%\"></span></span> {rate}</td>\
-         <td>{}</td><td>{told}</td></tr>\n",
-        text(&check.title),
-        count(check.possible, "point"),
-        how.join(", "),
-    )
 }

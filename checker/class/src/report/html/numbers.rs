@@ -1,24 +1,24 @@
 //! The top of the page: the class in a few numbers.
 
+use maud::{Markup, html};
+
 use super::class::{Class, Grade};
-use super::look::groups;
-use super::{percent, text};
+use super::{name, percent};
 use crate::line::Level;
 use crate::report::verdict::Verdict;
-use crate::similar::Pair;
 use course::text::count;
 
 /// The number of bars in the distribution of points.
 const BARS: usize = 10;
 
-pub fn header(class: &Class<'_>, pairs: &[Pair]) -> String {
+pub fn header(class: &Class<'_>, groups: usize) -> Markup {
     let about = class.about;
     let students = class.students.len();
     let possible = about.possible();
     let submissions = if students == about.submissions {
-        counted(students, "submission")
+        counted(students, "student")
     } else {
-        format!("{students} of {}", counted(about.submissions, "submission"))
+        format!("{students} of {}", counted(about.submissions, "student"))
     };
     let mut totals: Vec<u32> = class
         .students
@@ -39,54 +39,34 @@ pub fn header(class: &Class<'_>, pairs: &[Pair]) -> String {
     };
     let unjudged = grades(Grade::Not(Verdict::Unjudged));
     let refused = grades(Grade::Not(Verdict::Refused));
-    let groups = groups(pairs).len();
-    let tiles = [
-        (
-            "median points",
-            format!("{} <small>of {possible}</small>", median(&totals)),
-            false,
-        ),
-        (
-            "solved everything",
-            format!("{full} <small>of {students}</small>"),
-            false,
-        ),
-        ("no verdict", unjudged.to_string(), unjudged > 0),
-        ("refused", refused.to_string(), refused > 0),
-        ("similar groups", groups.to_string(), groups > 0),
-        (
-            "isolation",
-            about.level.words().to_owned(),
-            about.level != Level::Sandbox,
-        ),
-    ];
-    let mut html = format!(
-        "<header>\n<p class=\"fl-kicker\">{}</p>\n<h1>Class report</h1>\n<p>{submissions}, {}, {}.</p>\n\
-         <dl class=\"cl-tiles\">\n",
-        text(&about.course),
-        counted(about.exercises.len(), "exercise"),
-        count(possible, "point"),
-    );
-    for (label, value, alarms) in tiles {
-        let class = if alarms { " class=\"cl-alarm\"" } else { "" };
-        html.push_str(&format!(
-            "<div{class}><dt>{label}</dt><dd>{value}</dd></div>\n"
-        ));
+    let sandboxed = about.level == Level::Sandbox;
+    let tile = |label: &str, value: Markup, alarms: bool| {
+        html! { div class=[alarms.then_some("cl-alarm")] { dt { (label) } dd { (value) } } }
+    };
+    html! {
+        header {
+            p.fl-kicker { (name(&about.course)) }
+            h1 { "Class report" }
+            p { (submissions) ", " (counted(about.exercises.len(), "exercise")) ", " (count(possible, "point")) "." }
+            dl.cl-tiles {
+                (tile("median points", html! { (median(&totals)) " " small { "of " (possible) } }, false))
+                (tile("solved everything", html! { (full) " " small { "of " (students) } }, false))
+                (tile("no verdict", html! { (unjudged) }, unjudged > 0))
+                (tile("refused", html! { (refused) }, refused > 0))
+                (tile("similar groups", html! { (groups) }, groups > 0))
+                (tile("isolation", html! { (about.level.words()) }, !sandboxed))
+            }
+            @if totals.len() >= 2 && possible > 0 { (distribution(&totals, possible)) }
+            nav aria-label="Sections" {
+                a href="#look" { "Needs attention" } " " a href="#exercises" { "Exercises" } " "
+                a href="#points" { "Points" } " " a href="#students" { "Students" } " " a href="#basis" { "Basis" }
+            }
+        }
     }
-    html.push_str("</dl>\n");
-    html.push_str(&distribution(&totals, possible));
-    html.push_str(
-        "<nav aria-label=\"Sections\"><a href=\"#look\">Needs attention</a> <a href=\"#exercises\">Exercises</a> \
-         <a href=\"#points\">Points</a> <a href=\"#students\">Students</a> <a href=\"#basis\">Basis</a></nav>\n</header>\n",
-    );
-    html
 }
 
 /// How many students earned how many points, in tenths of the points possible.
-fn distribution(totals: &[u32], possible: u32) -> String {
-    if totals.len() < 2 || possible == 0 {
-        return String::new();
-    }
+fn distribution(totals: &[u32], possible: u32) -> Markup {
     let mut bars = [0_usize; BARS];
     for total in totals {
         let tenth = u64::from(*total) * BARS as u64 / u64::from(possible);
@@ -94,23 +74,16 @@ fn distribution(totals: &[u32], possible: u32) -> String {
         bars[tenth] += 1;
     }
     let highest = bars.iter().copied().max().unwrap_or(1).max(1);
-    let columns: Vec<String> = bars
-        .iter()
-        .enumerate()
-        .map(|(index, students)| {
-            let (from, to) = (index * 100 / BARS, (index + 1) * 100 / BARS);
-            let height = percent(*students, highest);
-            format!(
-                "<li><span class=\"cl-many\">{students}</span><span class=\"cl-column\" style=\"height:{height}%\"></span>\
-                 <span class=\"cl-tenth\">{from}–{to}<span class=\"cl-unit\"> %</span></span></li>"
-            )
-        })
-        .collect();
-    format!(
-        "<figure class=\"cl-distribution\"><figcaption>Students by their share of all points, in percent\
-         </figcaption><ol>{}</ol></figure>\n",
-        columns.join("")
-    )
+    html! {
+        figure.cl-distribution {
+            figcaption { "Students by their share of all points, in percent" }
+            ol { @for (index, students) in bars.into_iter().enumerate() { li {
+                span.cl-many { (students) }
+                span.cl-column style={ "height:" (percent(students, highest)) "%" } {}
+                span.cl-tenth { (index * 100 / BARS) "–" ((index + 1) * 100 / BARS) span.cl-unit { " %" } }
+            } } }
+        }
+    }
 }
 
 /// The median of sorted numbers.
