@@ -24,6 +24,7 @@ pub mod linker;
 mod machine;
 pub mod merge;
 pub mod report;
+pub mod roster;
 mod rules;
 pub mod run;
 pub mod seal;

@@ -1,12 +1,14 @@
 //! Writes the results of a class to files.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use super::ledger::as_text;
 use super::line::Line;
 use super::report::{self, About};
+use super::roster;
 use super::seal::digest;
 use checker::files;
 use course::error::{Error, Result};
@@ -14,27 +16,52 @@ use course::error::{Error, Result};
 /// The file with all lines, sorted, which `merge` joins and `audit` checks.
 pub const GRADES: &str = "grades.jsonl";
 
-/// Writes the lines and all reports into `folder`. Each file is replaced atomically.
+/// Writes the lines and all reports into `folder`. Each file is replaced atomically, and the lines come first: if the
+/// process is killed, the next run writes the reports again from them.
 ///
 /// # Errors
-/// I/O errors.
+/// I/O errors, or if the stored roster is damaged.
 pub fn write(lines: &[Line], about: &About, folder: &Path) -> Result<()> {
     let text: String = lines.iter().map(as_text).collect();
     put(&folder.join(GRADES), &text)?;
+    let about = &About {
+        absent: roster::absent(lines, folder)?,
+        ..about.clone()
+    };
     put(&folder.join("grades.csv"), &report::csv(lines, about))?;
+    put(
+        &folder.join("submissions.csv"),
+        &report::submissions(lines, about),
+    )?;
     put(&folder.join("junit.xml"), &report::junit(lines, about))?;
     put(&folder.join("class.html"), &report::html(lines, about))?;
-    let gradescope = folder.join("gradescope");
-    // Remove the files of students who are no longer in the class.
-    match fs::remove_dir_all(&gradescope) {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => {
-            return Err(failed(&gradescope, error));
+    feedback(lines, about, &folder.join("gradescope"))
+}
+
+/// Writes one file per student, and removes the results that belong to no student.
+fn feedback(lines: &[Line], about: &About, folder: &Path) -> Result<()> {
+    let students: BTreeMap<PathBuf, &[Line]> = report::students(lines)
+        .map(|(student, lines)| (folder.join(file_name(student) + ".json"), lines))
+        .collect();
+    let entries = fs::create_dir_all(folder).and_then(|()| fs::read_dir(folder));
+    // Removing comes first: where file names ignore case, a former student's file can be a new student's.
+    for entry in entries.map_err(|error| failed(folder, error))?.flatten() {
+        let (path, name) = (entry.path(), entry.file_name());
+        let name = name.to_string_lossy();
+        let is_ours = name.ends_with(".json") || name.starts_with(files::TEMPORARY_PREFIX);
+        if is_ours && !students.contains_key(&path) {
+            match fs::remove_file(&path) {
+                Err(error) if error.kind() != io::ErrorKind::NotFound => {
+                    return Err(failed(&path, error));
+                }
+                _ => {}
+            }
         }
-        _ => {}
     }
-    for (student, lines) in report::students(lines) {
-        let path = gradescope.join(format!("{}.json", file_name(student)));
-        put(&path, &report::gradescope(lines, about))?;
+    for (path, lines) in students {
+        // Waiting for the disk once per student would take longer than all the rest.
+        files::swap(&path, &report::gradescope(lines, about))
+            .map_err(|error| failed(&path, error))?;
     }
     Ok(())
 }
@@ -58,7 +85,8 @@ fn file_name(student: &str) -> String {
     format!("{}-{number}", plain.trim_start_matches('.'))
 }
 
-fn put(path: &Path, text: &str) -> Result<()> {
+/// Replaces a file atomically, and creates its folder.
+pub(crate) fn put(path: &Path, text: &str) -> Result<()> {
     let write = || {
         fs::create_dir_all(path.parent().unwrap_or(Path::new(".")))?;
         files::replace(path, text)
@@ -77,6 +105,42 @@ fn failed(path: &Path, error: io::Error) -> Error {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::line::Level;
+    use crate::line::tests::line;
+
+    fn about() -> About {
+        About {
+            course: "Faultline".to_owned(),
+            exercises: Vec::new(),
+            level: Level::Sandbox,
+            submissions: 2,
+            absent: Vec::new(),
+        }
+    }
+
+    #[test]
+    fn only_results_that_belong_to_no_student_are_removed() {
+        let folder = tempfile::tempdir().unwrap();
+        let feedback = folder.path().join("gradescope");
+        write(&[line("ada", 1), line("bo", 2)], &about(), folder.path()).unwrap();
+        fs::write(feedback.join("notes.txt"), "the instructor's").unwrap();
+        fs::write(feedback.join(".faultline-killed.tmp"), "half").unwrap();
+        write(&[line("ada", 1)], &about(), folder.path()).unwrap();
+        let entries = fs::read_dir(feedback).unwrap();
+        let mut names: Vec<_> = entries.map(|entry| entry.unwrap().file_name()).collect();
+        names.sort();
+        assert_eq!(names, ["ada.json", "notes.txt"]);
+    }
+
+    #[test]
+    fn the_lines_are_stored_even_if_no_report_can_be_written() {
+        let folder = tempfile::tempdir().unwrap();
+        fs::create_dir(folder.path().join("roster.json")).unwrap();
+        let lines = [line("ada", 1)];
+        assert!(write(&lines, &about(), folder.path()).is_err());
+        let stored = fs::read_to_string(folder.path().join(GRADES)).unwrap();
+        assert_eq!(stored, as_text(&lines[0]));
+    }
 
     #[test]
     fn a_students_file_is_named_after_him_as_far_as_that_goes() {

@@ -1,0 +1,90 @@
+//! Tells the instructor what was filled in, and who needs attention.
+
+use std::io::{self, Write};
+use std::path::Path;
+
+use super::Roster;
+use super::import::{Filled, Note};
+use super::sheet::Kind;
+use crate::report::name;
+use course::text::{count, wrap};
+
+const WIDTH: usize = 80;
+
+/// The most names in a list that asks for no action.
+const MOST: usize = 20;
+
+pub fn print(
+    roster: &Roster,
+    filled: &[Filled<'_>],
+    path: &Path,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let sheet = &roster.sheet;
+    let mut say = |indent: usize, text: String| {
+        let mut lines = wrap(&text, WIDTH - indent - 2).into_iter().enumerate();
+        lines.try_for_each(|(index, line)| {
+            writeln!(out, "{:1$}{line}", "", indent + 2 * index.min(1))
+        })
+    };
+    let students = count(sheet.people.len() as u64, "student");
+    say(
+        0,
+        format!(
+            "Filled in {}, with {students}: {}",
+            sheet.kind.words(),
+            path.display()
+        ),
+    )?;
+    for (target, filled) in roster.targets.iter().zip(filled) {
+        let scale = match (target.maximum, sheet.kind) {
+            (Some(maximum), _) => format!(", out of {maximum}"),
+            (None, Kind::Plain) => String::new(),
+            (None, _) => ", not scaled (use `--out-of` to state the maximum)".to_owned(),
+        };
+        let (title, grades) = (
+            name(&target.column.title),
+            count(filled.cells as u64, "grade"),
+        );
+        say(
+            2,
+            format!(
+                "{title}: {grades} for {}{scale}",
+                target.exercises.join(" + ")
+            ),
+        )?;
+        for (note, students) in &filled.notes {
+            let (words, most) = match note {
+                Note::Unknown => ("Not on the roster, so not filled in", usize::MAX),
+                Note::Ambiguous => ("No unique match, so not filled in", usize::MAX),
+                Note::Unjudged => ("No verdict, so not filled in", usize::MAX),
+                Note::Excused => ("Excused or not assigned, so not filled in", usize::MAX),
+                Note::Absent => ("Handed in nothing", MOST),
+                Note::Replaced => ("Replaces another grade", usize::MAX),
+            };
+            say(
+                4,
+                format!("{words}: {}", list(students.iter().copied(), most)),
+            )?;
+        }
+        if sheet.kind == Kind::Worksheet && filled.notes.contains_key(&Note::Unknown) {
+            say(
+                4,
+                "The worksheet and the download must be of the same assignment.".to_owned(),
+            )?;
+        }
+    }
+    if !roster.left_out.is_empty() {
+        let ids = list(roster.left_out.iter().map(String::as_str), MOST);
+        say(2, format!("No column (choose one with `--column`): {ids}"))?;
+    }
+    Ok(())
+}
+
+/// Names can contain commas, so semicolons separate them.
+fn list<'a>(names: impl ExactSizeIterator<Item = &'a str>, most: usize) -> String {
+    let more = names.len().saturating_sub(most);
+    let more = (more > 0).then(|| format!("and {more} more"));
+    let names: Vec<String> = names.take(most).map(name).chain(more).collect();
+    names.join("; ")
+}
