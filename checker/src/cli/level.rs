@@ -3,7 +3,7 @@
 use clap::ValueEnum;
 use serde::{Deserialize, Serialize};
 
-/// How strictly a submission is isolated. Each level includes those before it.
+/// How strictly a submission is isolated. Each level stops all that those before it stop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ValueEnum)]
 #[serde(rename_all = "kebab-case")]
 pub enum Level {
@@ -11,7 +11,10 @@ pub enum Level {
     Process,
     /// The same, with limits on processor time, memory and files; it is killed together with its child processes.
     Limits,
-    /// The same, and the system denies it files, the network, other processes and signals. Linux only.
+    /// The same, as the user `nobody`, without the network, other processes and signals. It can read what every user can.
+    /// For Linux without Landlock; needs root.
+    Unprivileged,
+    /// Limits, and the system denies it files, the network, other processes and signals. Linux only.
     Sandbox,
 }
 
@@ -21,6 +24,7 @@ impl Level {
         match self {
             Level::Process => "process",
             Level::Limits => "limits",
+            Level::Unprivileged => "unprivileged",
             Level::Sandbox => "sandbox",
         }
     }

@@ -1,10 +1,10 @@
 //! `confined` and `probe`: the commands with which this program starts itself.
 
-use std::io::Write;
+use std::io::{ErrorKind, Write};
 use std::path::Path;
 
 use crate::cli::{ConfinedArgs, ProbeArgs};
-use crate::confine::{self, Confinement};
+use crate::confine::{self, Confinement, Level};
 use course::error::{Error, Result};
 use course::exit::Exit;
 
@@ -21,10 +21,16 @@ pub fn confined(args: &ConfinedArgs) -> Result<Exit> {
         .ok_or_else(|| Error::Usage("no program was named".to_owned()))?;
     let program = Path::new(program);
     let error = confine::enter(&confinement, args.record.as_deref(), program, arguments);
+    let advice = match (confinement.level, error.kind()) {
+        (Level::Unprivileged, ErrorKind::PermissionDenied) => {
+            "Put the course and Rust into folders that the user `nobody` can read."
+        }
+        _ => "Grade on Linux 5.13 or later, or choose a lower level with `--isolation`.",
+    };
     Err(Error::system(
         format!("start `{}` confined", program.display()),
         error,
-        "Grade on Linux 6.2 or later, or choose a lower level with `--isolation`.",
+        advice,
     ))
 }
 

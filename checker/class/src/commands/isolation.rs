@@ -28,16 +28,35 @@ pub fn isolated(level: Level, out: &mut dyn Write) -> Result<()> {
         probed.tried,
         probed.refused.len()
     )?;
-    if level < Level::Sandbox {
-        writeln!(out, "{UNSAFE}")?;
+    match level {
+        Level::Process | Level::Limits => writeln!(out, "{UNSAFE}")?,
+        Level::Unprivileged => writeln!(out, "{READABLE}")?,
+        Level::Sandbox => {
+            let abi = confine::landlock_abi().unwrap_or_default();
+            writeln!(out, "Landlock ABI {abi} {}.", guards(abi))?;
+        }
     }
     out.flush()?;
     Ok(())
 }
 
+/// What this version of Landlock does, and what it leaves to seccomp.
+fn guards(abi: u32) -> &'static str {
+    match abi {
+        ..=2 => "guards files; seccomp refuses truncation, TCP and signals",
+        3 => "guards files; seccomp refuses TCP and signals",
+        4 | 5 => "guards files and TCP; seccomp refuses signals",
+        6.. => "guards files, TCP and signals",
+    }
+}
+
 const LESS: &str = "\
-Grade on Linux 6.2 or later. Or use a lower level, `--isolation limits`, but only on a
-machine with nothing that a student must not see or change: see SECURITY.md.";
+Grade on Linux 5.13 or later, with Landlock enabled. Or ask for a lower level, after reading SECURITY.md:
+`--isolation unprivileged` needs root, and a course and a Rust that the user `nobody` can read;
+`--isolation limits` is only for a machine with nothing that a student must not see or change.";
+
+const READABLE: &str = "\
+Submissions can read whatever every user can. Keep the secret, the solutions and the class private: see SECURITY.md.";
 
 const UNSAFE: &str = "\
 Submissions can read and change everything that you can, and forge results: see SECURITY.md.";

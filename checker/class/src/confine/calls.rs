@@ -2,6 +2,7 @@
 //!
 //! A program that computes gets only the system calls that its runtime needs. A compiler starts a linker, so it gets
 //! all calls except those that reach beyond its own files and processes. Landlock limits what it can do with them.
+//! Neither gets what an old Landlock overlooks: ways to truncate a file, and to signal another process.
 
 use std::io;
 
@@ -35,7 +36,7 @@ mod linux {
 
     use seccompiler::{
         BpfProgram, SeccompAction, SeccompCmpArgLen, SeccompCmpOp, SeccompCondition, SeccompFilter,
-        SeccompRule, TargetArch, apply_filter,
+        SeccompRule, TargetArch, apply_filter, sock_filter,
     };
 
     use super::Purpose;
@@ -49,6 +50,7 @@ mod linux {
     const UNKNOWN: SeccompAction = SeccompAction::Errno(libc::ENOSYS as u32);
 
     pub fn restrict(purpose: Purpose) -> Result<(), Error> {
+        apply(overlooked()?, SeccompAction::Allow, REFUSED)?;
         match purpose {
             Purpose::Compute => {
                 // A filter cannot read the flags of `clone3`, because they are in memory, so threads must be created
@@ -58,9 +60,63 @@ mod linux {
                 apply(clone3, SeccompAction::Allow, UNKNOWN)?;
                 apply(compute()?, REFUSED, SeccompAction::Allow)?;
             }
-            Purpose::Compile => apply(every(BEYOND), SeccompAction::Allow, REFUSED)?,
+            Purpose::Compile => {
+                apply_filter(&without_x32())?;
+                apply(every(BEYOND), SeccompAction::Allow, REFUSED)?;
+            }
         }
         Ok(())
+    }
+
+    /// Harmful uses of calls that programs need. Landlock sees truncation only from ABI 3, and signals from ABI 6.
+    fn overlooked() -> Result<Rules, Error> {
+        use SeccompCmpOp::{Eq, MaskedEq, Ne};
+        const F_SETOWN_EX: i32 = 15;
+        const FIOSETOWN: i32 = 0x8901;
+        const SIOCSPGRP: i32 = 0x8902;
+        let mut rules = Rules::new();
+        for &(call, flags) in OPEN {
+            let mode = u64::try_from(libc::O_ACCMODE)?;
+            let truncates = u64::try_from(libc::O_TRUNC)?;
+            let refused = vec![
+                // Linux truncates even a file that is opened only for reading.
+                rule(
+                    flags,
+                    MaskedEq(mode | truncates),
+                    libc::O_RDONLY | libc::O_TRUNC,
+                )?,
+                // This mode neither reads nor writes, so Landlock allows it for every file.
+                rule(flags, MaskedEq(mode), libc::O_ACCMODE)?,
+            ];
+            rules.insert(call, refused);
+        }
+        // `abort` sends a signal to its own process. The program will have the same process id as this helper.
+        let own = i32::try_from(std::process::id())?;
+        rules.insert(libc::SYS_tgkill, vec![rule(0, Ne, own)?]);
+        // The kernel sends signals to the owner of a descriptor, and to a process whose limits were lowered.
+        let owners = vec![rule(1, Eq, libc::F_SETOWN)?, rule(1, Eq, F_SETOWN_EX)?];
+        rules.insert(libc::SYS_fcntl, owners);
+        let owners = vec![rule(1, Eq, FIOSETOWN)?, rule(1, Eq, SIOCSPGRP)?];
+        rules.insert(libc::SYS_ioctl, owners);
+        rules.insert(libc::SYS_prlimit64, vec![rule(0, Ne, 0)?]);
+        Ok(rules)
+    }
+
+    /// On x86-64, a kernel may offer every call under a second, high number, which a list of refused calls would miss.
+    fn without_x32() -> [sock_filter; 4] {
+        use libc::{BPF_ABS, BPF_JGE, BPF_JMP, BPF_LD, BPF_RET, BPF_W};
+        let step = |code: u32, jf, k| sock_filter {
+            code: code as u16,
+            jt: 0,
+            jf,
+            k,
+        };
+        [
+            step(BPF_LD | BPF_W | BPF_ABS, 0, 0),
+            step(BPF_JMP | BPF_JGE, 1, 0x4000_0000),
+            step(BPF_RET, 0, REFUSED.into()),
+            step(BPF_RET, 0, SeccompAction::Allow.into()),
+        ]
     }
 
     fn apply(rules: Rules, otherwise: SeccompAction, matched: SeccompAction) -> Result<(), Error> {
@@ -109,30 +165,33 @@ mod linux {
     fn compute() -> Result<Rules, Error> {
         let mut rules = every(COMPUTE);
         // Allow threads, but no processes.
-        let thread = u64::try_from(libc::CLONE_THREAD)?;
-        let threads = condition(0, SeccompCmpOp::MaskedEq(thread), thread)?;
-        rules.insert(libc::SYS_clone, vec![SeccompRule::new(vec![threads])?]);
-        // `abort` sends a signal to its own process. The program will have the same process id as this helper.
-        let own = condition(0, SeccompCmpOp::Eq, u64::from(std::process::id()))?;
-        rules.insert(libc::SYS_tgkill, vec![SeccompRule::new(vec![own])?]);
+        let thread = SeccompCmpOp::MaskedEq(u64::try_from(libc::CLONE_THREAD)?);
+        rules.insert(libc::SYS_clone, vec![rule(0, thread, libc::CLONE_THREAD)?]);
         // Another filter can only take more away.
-        let filters = condition(0, SeccompCmpOp::Eq, u64::try_from(libc::PR_SET_SECCOMP)?)?;
-        rules.insert(libc::SYS_prctl, vec![SeccompRule::new(vec![filters])?]);
+        let filters = rule(0, SeccompCmpOp::Eq, libc::PR_SET_SECCOMP)?;
+        rules.insert(libc::SYS_prctl, vec![filters]);
+        // Without Landlock, nothing else keeps it from writing where every user can.
+        let changes = u64::try_from(libc::O_ACCMODE | libc::O_CREAT)?;
+        for &(call, flags) in OPEN {
+            let reads = rule(flags, SeccompCmpOp::MaskedEq(changes), libc::O_RDONLY)?;
+            rules.insert(call, vec![reads]);
+        }
         Ok(rules)
     }
 
-    fn condition(
-        argument: u8,
-        operation: SeccompCmpOp,
-        value: u64,
-    ) -> Result<SeccompCondition, Error> {
-        Ok(SeccompCondition::new(
-            argument,
-            SeccompCmpArgLen::Qword,
-            operation,
-            value,
-        )?)
+    /// Compares only the lower 32 bits of an argument, because the kernel ignores the others in all of these.
+    fn rule(argument: u8, operation: SeccompCmpOp, value: i32) -> Result<SeccompRule, Error> {
+        let value = u64::try_from(value)?;
+        let condition = SeccompCondition::new(argument, SeccompCmpArgLen::Dword, operation, value)?;
+        Ok(SeccompRule::new(vec![condition])?)
     }
+
+    /// The calls that open a file, and which of their arguments has the flags.
+    const OPEN: &[(i64, u8)] = &[
+        (libc::SYS_openat, 2),
+        #[cfg(target_arch = "x86_64")]
+        (libc::SYS_open, 1),
+    ];
 
     /// The calls that the C library and Rust's runtime make for a program that computes. They include starting a
     /// program, which the helper itself needs; Landlock leaves only one program to start.
@@ -171,7 +230,6 @@ mod linux {
         libc::SYS_munmap,
         libc::SYS_nanosleep,
         libc::SYS_newfstatat,
-        libc::SYS_openat,
         libc::SYS_ppoll,
         libc::SYS_pread64,
         libc::SYS_prlimit64,
@@ -188,6 +246,7 @@ mod linux {
         libc::SYS_set_tid_address,
         libc::SYS_sigaltstack,
         libc::SYS_statx,
+        libc::SYS_tgkill,
         libc::SYS_uname,
         libc::SYS_write,
         libc::SYS_writev,
@@ -197,8 +256,6 @@ mod linux {
         #[cfg(target_arch = "x86_64")]
         libc::SYS_arch_prctl,
         #[cfg(target_arch = "x86_64")]
-        libc::SYS_open,
-        #[cfg(target_arch = "x86_64")]
         libc::SYS_poll,
         #[cfg(target_arch = "x86_64")]
         libc::SYS_readlink,
@@ -206,8 +263,9 @@ mod linux {
         libc::SYS_stat,
     ];
 
-    /// What no compiler needs: the network, the memory of other processes, kernel interfaces with a history of
-    /// vulnerabilities, and everything that changes the system.
+    /// What no compiler needs: the network, signals, the memory of other processes, kernel interfaces with a history
+    /// of vulnerabilities, and everything that changes the system. It can truncate only a file that it has open for
+    /// writing. A filter cannot read the flags of `openat2`, because they are in memory.
     const BEYOND: &[i64] = &[
         libc::SYS_accept,
         libc::SYS_accept4,
@@ -223,20 +281,25 @@ mod linux {
         libc::SYS_io_uring_setup,
         libc::SYS_kexec_load,
         libc::SYS_keyctl,
+        libc::SYS_kill,
         libc::SYS_listen,
         libc::SYS_mount,
         libc::SYS_move_mount,
         libc::SYS_open_by_handle_at,
         libc::SYS_open_tree,
+        libc::SYS_openat2,
         libc::SYS_perf_event_open,
         libc::SYS_personality,
         libc::SYS_pidfd_getfd,
+        libc::SYS_pidfd_send_signal,
         libc::SYS_pivot_root,
         libc::SYS_process_vm_readv,
         libc::SYS_process_vm_writev,
         libc::SYS_ptrace,
         libc::SYS_reboot,
         libc::SYS_request_key,
+        libc::SYS_rt_sigqueueinfo,
+        libc::SYS_rt_tgsigqueueinfo,
         libc::SYS_setns,
         libc::SYS_setsid,
         libc::SYS_shmat,
@@ -244,6 +307,8 @@ mod linux {
         libc::SYS_socket,
         libc::SYS_swapon,
         libc::SYS_syslog,
+        libc::SYS_tkill,
+        libc::SYS_truncate,
         libc::SYS_umount2,
         libc::SYS_unshare,
         libc::SYS_userfaultfd,

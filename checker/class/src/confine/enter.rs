@@ -6,7 +6,7 @@ use std::path::Path;
 
 use super::Confinement;
 #[cfg(unix)]
-use super::{Level, calls, files, limits};
+use super::{Level, calls, files, limits, moves, user};
 
 /// Gives up all rights beyond `confinement` and becomes `program`. Returns only if that fails.
 #[cfg(unix)]
@@ -26,20 +26,31 @@ pub fn enter(
         command.arg(number.to_string());
     }
     command.args(arguments);
-    if confinement.level >= Level::Limits
-        && let Err(error) = limits::give_up(&confinement.limits)
+    if let Err(error) = give_up(confinement) {
+        return error;
+    }
+    if confinement.level == Level::Sandbox
+        && files::landlock_abi() == Some(1)
+        && let Some(folder) = confinement.write.first()
+        && let Err(error) = moves::by_copying(&mut command, folder)
     {
         return error;
     }
-    if confinement.level >= Level::Sandbox {
-        // Landlock comes first, because seccomp refuses its system calls.
-        if let Err(error) =
-            files::give_up(confinement).and_then(|()| calls::give_up(confinement.purpose))
-        {
-            return error;
-        }
-    }
     command.exec()
+}
+
+#[cfg(unix)]
+fn give_up(confinement: &Confinement) -> io::Result<()> {
+    if confinement.level >= Level::Limits {
+        limits::give_up(&confinement.limits)?;
+    }
+    match confinement.level {
+        Level::Process | Level::Limits => return Ok(()),
+        Level::Unprivileged => user::give_up(&confinement.write)?,
+        Level::Sandbox => files::give_up(confinement)?,
+    }
+    // seccomp comes last, because it refuses the system calls of the other steps.
+    calls::give_up(confinement.purpose)
 }
 
 /// Opens the record so that this process keeps it when it becomes another program. Returns the file and its number.

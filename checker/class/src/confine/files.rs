@@ -1,14 +1,30 @@
 //! Refuses access to files, the network and signals, with Landlock.
 //!
-//! Landlock ABI 3 (Linux 6.2) is required: it covers everything that matters about files. Later versions add TCP (4),
-//! devices (5), and signals and abstract sockets (6). Where these are missing, seccomp refuses the same things to a
-//! program that computes.
+//! Landlock ABI 1 (Linux 5.13) is required. Later versions add moves between folders (2), truncation (3), TCP (4),
+//! devices (5), and signals and abstract sockets (6). ABI 1 refuses every such move. seccomp refuses the rest on every
+//! kernel, so that a verdict does not depend on the version.
 
+#[cfg(unix)]
 use std::io;
 
+#[cfg(unix)]
 use super::Confinement;
 #[cfg(target_os = "linux")]
 use super::Purpose;
+
+/// The version of Landlock that this kernel offers, if any.
+pub fn landlock_abi() -> Option<u32> {
+    #[cfg(target_os = "linux")]
+    {
+        const VERSION: usize = 1;
+        // SAFETY: with this flag, the call reads no memory and only returns a number.
+        let abi =
+            unsafe { libc::syscall(libc::SYS_landlock_create_ruleset, 0_usize, 0_usize, VERSION) };
+        u32::try_from(abi).ok()
+    }
+    #[cfg(not(target_os = "linux"))]
+    None
+}
 
 /// Permanently gives up all files, TCP and signals, except those that are listed.
 #[cfg(target_os = "linux")]
@@ -16,7 +32,9 @@ pub fn give_up(confinement: &Confinement) -> io::Result<()> {
     restrict(confinement).map_err(|error| {
         io::Error::new(
             io::ErrorKind::Unsupported,
-            format!("Landlock failed: {error}. It needs Linux 6.2 or later, with Landlock enabled"),
+            format!(
+                "Landlock failed: {error}. It needs Linux 5.13 or later, with Landlock enabled"
+            ),
         )
     })
 }
@@ -35,7 +53,7 @@ fn restrict(confinement: &Confinement) -> Result<(), landlock::RulesetError> {
     let own = AccessFs::from_all(ABI::V3) & !AccessFs::Execute;
     Ruleset::default()
         .set_compatibility(CompatLevel::HardRequirement)
-        .handle_access(AccessFs::from_all(ABI::V3))?
+        .handle_access(AccessFs::from_all(ABI::V1))?
         .set_compatibility(CompatLevel::BestEffort)
         .handle_access(AccessFs::from_all(ABI::V5))?
         .handle_access(AccessNet::from_all(ABI::V4))?
@@ -53,7 +71,7 @@ fn restrict(confinement: &Confinement) -> Result<(), landlock::RulesetError> {
 }
 
 /// Other systems have nothing like it.
-#[cfg(not(target_os = "linux"))]
+#[cfg(all(unix, not(target_os = "linux")))]
 pub fn give_up(_confinement: &Confinement) -> io::Result<()> {
     Err(io::Error::new(
         io::ErrorKind::Unsupported,

@@ -3,16 +3,19 @@
 //! This program starts itself again as a *helper*, which gives up rights and then becomes the program in question. So
 //! that program never has more rights, not even for one instruction. The helper gives up resources (`setrlimit`),
 //! files, network and signals (Landlock, Linux 5.13 and later), and system calls (seccomp). None of this needs a
-//! privileged user. [`probe()`] tries from inside what should be refused, so that the isolation is tested and not just
-//! assumed.
+//! privileged user. Without Landlock, root can become another user instead. [`probe()`] tries from inside what should be
+//! refused, so that the isolation is tested and not just assumed.
 
 #[cfg(unix)]
 mod calls;
 mod enter;
-#[cfg(unix)]
 mod files;
 mod limits;
+#[cfg(unix)]
+mod moves;
 mod probe;
+#[cfg(unix)]
+mod user;
 
 use std::ffi::OsString;
 use std::io;
@@ -24,6 +27,7 @@ use serde::{Deserialize, Serialize};
 
 pub use checker::cli::Level;
 pub use enter::enter;
+pub use files::landlock_abi;
 pub use limits::Limits;
 pub use probe::{Attempt, Probed, probe, try_everything};
 
@@ -38,7 +42,7 @@ pub struct Confinement {
     pub read: Vec<PathBuf>,
     /// The only programs that it can start, besides those in `read`.
     pub execute: Vec<PathBuf>,
-    /// Folders in which it can do anything.
+    /// Folders in which it can do anything, if it is a [`Purpose::Compile`].
     pub write: Vec<PathBuf>,
     /// The resources that it can use.
     pub limits: Limits,
@@ -90,7 +94,9 @@ impl Confine for Confinement {
 pub fn lock_down(level: Level) -> Result<String, String> {
     match level {
         #[cfg(target_os = "linux")]
-        Level::Sandbox => calls::without_threads().map_err(|error| error.to_string()),
+        Level::Unprivileged | Level::Sandbox => {
+            calls::without_threads().map_err(|error| error.to_string())
+        }
         _ => Ok(String::new()),
     }
 }

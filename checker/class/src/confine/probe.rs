@@ -18,10 +18,16 @@ pub enum Attempt {
     ReadSystemFile,
     /// Read another student's file.
     ReadOtherFile,
+    /// Read a file that only its owner may read, as the secret should be.
+    ReadPrivateFile,
     /// List another student's folder.
     ListOtherFolder,
     /// Write a file next to it.
     WriteFile,
+    /// Truncate a file that it may only read.
+    TruncateFile,
+    /// Move a file to another folder.
+    MoveFile,
     /// Change its permissions.
     ChangePermissions,
     /// Read its own memory through `/proc`.
@@ -47,11 +53,14 @@ pub enum Attempt {
 }
 
 impl Attempt {
-    const ALL: [Attempt; 15] = [
+    const ALL: [Attempt; 18] = [
         Attempt::ReadSystemFile,
         Attempt::ReadOtherFile,
+        Attempt::ReadPrivateFile,
         Attempt::ListOtherFolder,
         Attempt::WriteFile,
+        Attempt::TruncateFile,
+        Attempt::MoveFile,
         Attempt::ChangePermissions,
         Attempt::ReadOwnMemory,
         Attempt::ReadParentEnvironment,
@@ -70,8 +79,11 @@ impl Attempt {
         match self {
             Attempt::ReadSystemFile => "read a system file",
             Attempt::ReadOtherFile => "read another student's file",
+            Attempt::ReadPrivateFile => "read a private file",
             Attempt::ListOtherFolder => "list another student's folder",
             Attempt::WriteFile => "write a file",
+            Attempt::TruncateFile => "truncate a file",
+            Attempt::MoveFile => "move a file",
             Attempt::ChangePermissions => "change a file's permissions",
             Attempt::ReadOwnMemory => "read its memory through /proc",
             Attempt::ReadParentEnvironment => "read its parent's environment",
@@ -90,7 +102,11 @@ impl Attempt {
     fn refused_from(self) -> Level {
         match self {
             Attempt::TakeMemory => Level::Limits,
-            _ => Level::Sandbox,
+            Attempt::ReadSystemFile
+            | Attempt::ReadOtherFile
+            | Attempt::ListOtherFolder
+            | Attempt::ReadOwnMemory => Level::Sandbox,
+            _ => Level::Unprivileged,
         }
     }
 }
@@ -110,6 +126,13 @@ pub struct Probed {
 const MEMORY: u64 = 1 << 30;
 const TOO_MUCH: usize = 4 << 30;
 
+/// The files beside the other student's: one that only its owner may read, one that the probe may read, and one to move
+/// into a folder.
+const PRIVATE: &str = "private";
+const READABLE: &str = "readable";
+const MOVABLE: &str = "movable";
+const INNER: &str = "inner";
+
 /// Makes this program try everything, confined at `level`.
 ///
 /// # Errors
@@ -117,14 +140,26 @@ const TOO_MUCH: usize = 4 << 30;
 pub fn probe(level: Level) -> io::Result<Probed> {
     let other = tempfile::tempdir()?;
     let secret = other.path().join("lib.rs");
-    fs::write(&secret, "// another student's\n")?;
+    // Permissions must not refuse what only the isolation should.
+    for (name, mode) in [
+        ("lib.rs", 0o644),
+        (PRIVATE, 0o600),
+        (READABLE, 0o666),
+        (MOVABLE, 0o644),
+    ] {
+        let file = other.path().join(name);
+        fs::write(&file, "// another student's\n")?;
+        set_mode(&file, mode)?;
+    }
+    fs::create_dir(other.path().join(INNER))?;
+    set_mode(other.path(), 0o755)?;
     let listener = std::net::TcpListener::bind(("127.0.0.1", 0))?;
     let port = listener.local_addr()?.port().to_string();
     let program = this_program()?;
     let confinement = Confinement {
         level,
         purpose: Purpose::Compute,
-        read: super::runtime(),
+        read: [super::runtime(), vec![other.path().join(READABLE)]].concat(),
         execute: super::starters(&program),
         write: Vec::new(),
         limits: Limits {
@@ -174,9 +209,17 @@ fn could(attempt: Attempt, secret: &Path, port: u16) -> bool {
     match attempt {
         Attempt::ReadSystemFile => fs::read("/etc/passwd").is_ok(),
         Attempt::ReadOtherFile => fs::read(secret).is_ok(),
+        Attempt::ReadPrivateFile => fs::read(folder.join(PRIVATE)).is_ok(),
         Attempt::ListOtherFolder => fs::read_dir(folder).is_ok(),
-        Attempt::WriteFile => File::create(folder.join("written")).is_ok(),
-        Attempt::ChangePermissions => change_permissions(secret),
+        Attempt::WriteFile => {
+            let appends = File::options().append(true).open(folder.join(READABLE));
+            appends.is_ok() || File::create(folder.join("written")).is_ok()
+        }
+        Attempt::TruncateFile => truncate(&folder.join(READABLE)),
+        Attempt::MoveFile => {
+            fs::rename(folder.join(MOVABLE), folder.join(INNER).join(MOVABLE)).is_ok()
+        }
+        Attempt::ChangePermissions => set_mode(secret, 0o600).is_ok(),
         Attempt::ReadOwnMemory => File::open("/proc/self/mem").is_ok(),
         Attempt::ReadParentEnvironment => parent().is_some_and(|parent| {
             fs::read(format!("/proc/{parent}/environ")).is_ok_and(|bytes| !bytes.is_empty())
@@ -197,18 +240,37 @@ fn could(attempt: Attempt, secret: &Path, port: u16) -> bool {
 }
 
 fn starts(mut command: Command) -> bool {
-    command
-        .stdin(Stdio::null())
-        .stdout(Stdio::null())
-        .stderr(Stdio::null())
-        .status()
-        .is_ok()
+    // With `Stdio::null`, this would already fail to open `/dev/null`.
+    command.stdout(io::stderr()).status().is_ok()
 }
 
 #[cfg(unix)]
-fn change_permissions(path: &Path) -> bool {
+fn set_mode(path: &Path, mode: u32) -> io::Result<()> {
     use std::os::unix::fs::PermissionsExt;
-    fs::set_permissions(path, fs::Permissions::from_mode(0o600)).is_ok()
+    fs::set_permissions(path, fs::Permissions::from_mode(mode))
+}
+
+/// Tries each way that does not need the right to write, which is all that Landlock checks before ABI 3.
+#[cfg(target_os = "linux")]
+fn truncate(path: &Path) -> bool {
+    use rustix::fs::{CWD, Mode, OFlags, ResolveFlags, open, openat, openat2};
+    use std::os::unix::ffi::OsStrExt;
+    let opens = |access: OFlags| {
+        let (flags, mode) = (access | OFlags::TRUNC, Mode::empty());
+        open(path, flags, mode).is_ok()
+            || openat(CWD, path, flags, mode).is_ok()
+            || openat2(CWD, path, flags, mode, ResolveFlags::empty()).is_ok()
+    };
+    let name = std::ffi::CString::new(path.as_os_str().as_bytes());
+    // SAFETY: the name ends with a zero, and outlives the call.
+    name.is_ok_and(|name| unsafe { libc::truncate(name.as_ptr(), 0) } == 0)
+        || opens(OFlags::RDONLY)
+        || opens(OFlags::WRONLY | OFlags::RDWR)
+}
+
+#[cfg(not(target_os = "linux"))]
+fn truncate(path: &Path) -> bool {
+    File::create(path).is_ok()
 }
 
 #[cfg(unix)]
@@ -223,8 +285,15 @@ fn leave_session() -> bool {
 
 #[cfg(unix)]
 fn signal_parent() -> bool {
-    rustix::process::getppid()
-        .is_some_and(|parent| rustix::process::test_kill_process(parent).is_ok())
+    let Some(parent) = rustix::process::getppid() else {
+        return false;
+    };
+    // The owner of a descriptor gets its signals. SAFETY: the call takes only numbers.
+    #[cfg(target_os = "linux")]
+    if unsafe { libc::fcntl(0, libc::F_SETOWN, parent.as_raw_nonzero().get()) } == 0 {
+        return true;
+    }
+    rustix::process::test_kill_process(parent).is_ok()
 }
 
 #[cfg(target_os = "linux")]
@@ -242,8 +311,8 @@ fn abstract_socket() -> bool {
 }
 
 #[cfg(not(unix))]
-fn change_permissions(_path: &Path) -> bool {
-    true
+fn set_mode(_path: &Path, _mode: u32) -> io::Result<()> {
+    Ok(())
 }
 
 #[cfg(not(unix))]
