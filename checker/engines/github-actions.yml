@@ -13,6 +13,7 @@ permissions:
 
 env:
   SHARDS: 5
+  RUSTUP_TOOLCHAIN: 1.95.0
 
 jobs:
   shard:
@@ -26,6 +27,7 @@ jobs:
         shard: [1, 2, 3, 4, 5]
     steps:
       - uses: actions/checkout@v4
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
       - uses: actions/checkout@v4
         with:
           repository: ${{ vars.SUBMISSIONS }}
@@ -63,6 +65,7 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v4
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
       # Each artifact becomes a folder with the same name.
       - uses: actions/download-artifact@v4
         with:

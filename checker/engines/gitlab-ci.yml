@@ -9,7 +9,7 @@ stages: [grade, merge]
 
 default:
   # This image contains cargo and git. If your runners start containers, see README.md for what the sandbox needs.
-  image: rust:1-bookworm
+  image: rust:1.95.0-bookworm
 
 workflow:
   rules:
@@ -22,7 +22,8 @@ grade:
   timeout: 4h
   retry:
     max: 2
-    when: [runner_system_failure, stuck_or_timeout_failure]
+    # From GitLab 19, you can add stuck_pending_with_matching_runners and no_updates_running. Older versions reject them.
+    when: [runner_system_failure]
   # The results of an earlier attempt, from which a retry continues.
   cache:
     key: grades-$CI_PIPELINE_ID-$CI_NODE_INDEX

@@ -5,9 +5,9 @@
 #   array=$(sbatch --parsable --array=1-5 checker/engines/slurm.sbatch CLASS SECRET GRADES [EXERCISE...])
 #   sbatch --dependency=afterok:$array checker/engines/slurm-merge.sbatch SECRET GRADES
 #
-# CLASS is the folder with the submissions, SECRET the file with the course's secret (mode 600), and GRADES the folder for
-# results. Paths must be absolute or relative to the root of the course. First run `checker/engines/prepare` once, which
-# builds what grading needs.
+# CLASS is the folder with the submissions or a platform's zip archive, SECRET the file with the course's secret (mode 600),
+# and GRADES the folder for results. Paths must be absolute or relative to the root of the course. First run
+# `checker/engines/prepare` once, which builds what grading needs.
 #
 # If a task failed or ran out of time, start it again alone. It continues where it stopped:
 #
@@ -44,7 +44,11 @@ if [ "$(stat -c %a "$secret")" != 600 ]; then
   exit 2
 fi
 
+submissions=("$class"/*)
+[ -d "$class" ] || submissions=("$class")
+
+export RUSTUP_TOOLCHAIN=${RUSTUP_TOOLCHAIN:-1.95.0}
 # Compute nodes often cannot reach a registry. Everything needed was built or downloaded before.
 export CARGO_NET_OFFLINE=true
-cargo --quiet checker grade "$class"/* --course-secret "$secret" "${exercises[@]}" \
+cargo --quiet checker grade "${submissions[@]}" --course-secret "$secret" "${exercises[@]}" \
   --shard "$SLURM_ARRAY_TASK_ID/$SHARDS" --jobs "${SLURM_CPUS_PER_TASK:-1}" --out "$grades/shard-$SLURM_ARRAY_TASK_ID"

@@ -4,10 +4,10 @@ set -euo pipefail
 export DEBIAN_FRONTEND=noninteractive
 apt-get update
 apt-get install -y --no-install-recommends build-essential ca-certificates curl jq
-curl --proto '=https' --tlsv1.2 -sSf https://sh.rustup.rs | sh -s -- -y --profile minimal
-. "$HOME/.cargo/env"
+# At the level `unprivileged`, the user `nobody` runs the compiler, so Rust cannot be in root's folder.
+umask 022
+export RUSTUP_HOME=/opt/rustup CARGO_HOME=/opt/cargo PATH=/opt/cargo/bin:$PATH
+curl --proto '=https' --tlsv1.2 -sSf https://sh.rustup.rs | sh -s -- -y --no-modify-path --profile minimal --default-toolchain 1.95.0
 cd /autograder/source
-# Only root can read the secret. Submissions also run as root, but in a sandbox that cannot reach it.
-chmod 600 secret
 mapfile -t exercises <exercises
 course/checker/engines/prepare "${exercises[@]}"
