@@ -220,7 +220,7 @@ fn an_autograder_grades_at_the_level_that_was_named() {
         let (output, arguments) = with_fake_cargo(folder, "bash source/run_autograder", 0);
         assert!(output.status.success(), "{output:?}");
         assert!(
-            arguments.contains(&format!(" --isolation {level} ")),
+            arguments.contains(&format!(" --one-student --isolation {level} ")),
             "{arguments}"
         );
         assert!(folder.join("results/results.json").is_file());
