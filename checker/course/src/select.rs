@@ -125,6 +125,7 @@ pub fn find(what: &str, name: &str, known: &[&str], advice: &str) -> Result<usiz
                 .iter()
                 .map(|index| format!("  {}\n", known[*index]))
                 .collect();
+            let what = what.replace(" or ", "s or ");
             let text = format!("`{name}` matches several {what}s:\n{lines}Type more of the name.");
             Err(Error::Usage(text))
         }

@@ -41,15 +41,7 @@ pub fn check(root: &Path) -> Result<(), Vec<Problem>> {
     }
     let mut listed = BTreeSet::new();
     for (path, page) in &pages {
-        let included = super::pages::included(page)
-            .into_iter()
-            .map(|(to, span)| Reference {
-                to: to.to_owned(),
-                span,
-                kind: Kind::Included,
-            });
-        let included: Vec<Reference> = included.collect();
-        for reference in references(page, &mut problems).into_iter().chain(included) {
+        for reference in references(page, &mut problems) {
             match target(&reference.to, path) {
                 Target::Elsewhere if reference.kind != Kind::Followed => {
                     let message = "this is loaded from the network";
@@ -124,6 +116,34 @@ pub fn read_pages(root: &Path, problems: &mut Vec<Problem>) -> BTreeMap<String, 
     pages
 }
 
+/// A reference from a page to a file of the book.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Link {
+    /// The path of the file in the book.
+    pub path: String,
+    /// The anchor in that file.
+    pub anchor: Option<String>,
+    /// The position of the whole link in Markdown, or of the attribute's value in HTML.
+    pub span: Range<usize>,
+    /// Whether the reader follows it. Otherwise the file is a part of the page.
+    pub is_followed: bool,
+}
+
+/// All references to files of the book on the page that has this path in the book.
+pub fn of_page(path: &str, page: &Source) -> Vec<Link> {
+    let link = |reference: Reference| match target(&reference.to, path) {
+        Target::Inside { path, anchor } => Some(Link {
+            path,
+            anchor,
+            span: reference.span,
+            is_followed: reference.kind == Kind::Followed,
+        }),
+        Target::Elsewhere | Target::Outside => None,
+    };
+    let references = references(page, &mut Vec::new());
+    references.into_iter().filter_map(link).collect()
+}
+
 /// A reference from a page to a file or an anchor.
 struct Reference {
     to: String,
@@ -178,6 +198,12 @@ fn references(page: &Source, problems: &mut Vec<Problem>) -> Vec<Reference> {
             _ => {}
         }
     }
+    let included = super::pages::included(page).into_iter();
+    found.extend(included.map(|(to, span)| Reference {
+        to: to.to_owned(),
+        span,
+        kind: Kind::Included,
+    }));
     found
 }
 

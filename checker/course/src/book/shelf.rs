@@ -124,7 +124,11 @@ impl<'c> Shelf<'c> {
             scenario,
             ..
         } = reference;
-        let chapter = self.chapter_of(id)?;
+        let chapter = match self.chapter_of(id) {
+            // A page can show a run of an exercise that has not been handed out.
+            Err(_) if crate::edition(self.root) == Edition::Students => return Ok(()),
+            chapter => chapter?,
+        };
         if let Ok(exercise) = crate::read_exercise(self.root, &chapter, id) {
             let tests: Vec<&str> = exercise
                 .scenarios
