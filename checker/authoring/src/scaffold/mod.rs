@@ -5,6 +5,7 @@
 
 mod course_file;
 mod package;
+mod placeholders;
 mod summary;
 mod template;
 
@@ -21,6 +22,7 @@ use course::model::Course;
 use course::problem::closest;
 use template::Names;
 
+pub use placeholders::placeholders;
 pub use template::Kind;
 
 /// The exercise to create.

@@ -170,6 +170,13 @@ pub fn page(names: &Names) -> String {
     filled(template!("page.md"), names)
 }
 
+/// What `new` writes into this file of an exercise's folder, for each kind.
+pub fn of_all_kinds(file: &str, names: &Names) -> String {
+    let templates = NODE.exercise.iter().chain(FUNCTION.exercise);
+    let texts = templates.filter(|(name, _)| *name == file);
+    texts.map(|(_, text)| filled(text, names)).collect()
+}
+
 fn filled(text: &str, names: &Names) -> String {
     // Remove characters with a special meaning in TOML, also on the page, so that the titles on the page and in the
     // manifest match.

@@ -134,6 +134,23 @@ pub fn print_line(line: &Line, out: &mut dyn Write) -> Result<()> {
     Ok(())
 }
 
+/// Prints what deserves a look but fails nothing, followed by an empty line. Prints nothing if there are no warnings.
+///
+/// # Errors
+/// If the output cannot be written.
+pub fn warn(warnings: impl Iterator<Item = String>, out: &mut dyn Write) -> Result<()> {
+    let mut warnings = warnings.peekable();
+    if warnings.peek().is_none() {
+        return Ok(());
+    }
+    writeln!(out, "{}", "warnings".bold())?;
+    for warning in warnings {
+        let text = wrap(&warning, WIDTH - INDENT).join("\n      ");
+        writeln!(out, "  {} {text}", "!".yellow())?;
+    }
+    Ok(writeln!(out)?)
+}
+
 /// Wraps a reason, unless it has several lines: then its layout is already final.
 fn print_reason(reason: &str, out: &mut dyn Write) -> Result<()> {
     let lines = match reason.contains('\n') {

@@ -29,6 +29,7 @@ use self::check::{Checks, Line, failed};
 use self::counterexamples::Counterexamples;
 use self::runs::Observed;
 use crate::export::{self, Files};
+use crate::scaffold::placeholders;
 use crate::variants::{self, Built, Program, Sharing, Variant, side_by_side};
 use checker::program::meanwhile;
 use course::error::Result;
@@ -83,7 +84,10 @@ pub fn verify(
         counterexamples.add(&program.variant, observed);
     }
     let of_course = of_course(course, exercises, &programs, &checks, &edition)?;
-    print(&checks, &of_course, &counterexamples, out)
+    let warnings = exercises
+        .iter()
+        .flat_map(|exercise| placeholders(course, exercise));
+    print(&checks, &of_course, warnings, &counterexamples, out)
 }
 
 /// The checks that do not belong to one exercise, under their titles.
@@ -141,6 +145,7 @@ pub fn variants<'c>(
 fn print(
     checks: &[Checks],
     of_course: &[(&str, Vec<Line>)],
+    warnings: impl Iterator<Item = String>,
     counterexamples: &Counterexamples,
     out: &mut dyn Write,
 ) -> Result<Exit> {
@@ -150,6 +155,7 @@ fn print(
     for (title, lines) in of_course.iter().filter(|(_, lines)| !lines.is_empty()) {
         check::print(title, lines, out)?;
     }
+    check::warn(warnings, out)?;
     if let Some(summary) = counterexamples.summary() {
         writeln!(out, "{summary}")?;
     }
