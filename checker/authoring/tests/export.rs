@@ -2,11 +2,13 @@
 
 #[path = "../../tests/support/mod.rs"]
 mod support;
+mod weeks;
 
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use authoring::export::{self, Withheld};
 use authoring::verify::leaks;
 use support::{Course, root};
 use walkdir::WalkDir;
@@ -77,9 +79,17 @@ impl Export {
         self.run_into(&self.folder())
     }
 
+    fn run_with(&self, options: &[&str]) -> String {
+        self.run_into_with(&self.folder(), options)
+    }
+
     fn run_into(&self, folder: &Path) -> String {
-        let folder = folder.to_str().unwrap();
-        let told = self.course.run(&["export", "--students", folder]);
+        self.run_into_with(folder, &[])
+    }
+
+    fn run_into_with(&self, folder: &Path, options: &[&str]) -> String {
+        let export = ["export", "--students", folder.to_str().unwrap()];
+        let told = self.course.run(&[&export, options].concat());
         told.replace(self.students.path().to_str().unwrap(), "[elsewhere]")
     }
 
@@ -153,6 +163,7 @@ fn only_what_a_student_needs_is_in_it() {
         "checker/Cargo.toml",
         "book/src/SUMMARY.md",
         "exercises/basics/doubling/src/lib.rs",
+        "exercises/basics/doubling/given.json",
     ] {
         told.push_str(&format!("\n----- {name} -----\n{}", export.read(name)));
     }
@@ -235,7 +246,7 @@ fn the_same_course_gives_the_same_bytes() {
     one.run();
     other.run();
     let first = files(&one.folder());
-    assert_eq!(first.len(), 29);
+    assert_eq!(first.len(), 32);
     assert!(first == files(&other.folder()));
     one.run();
     assert!(first == files(&one.folder()));
@@ -313,6 +324,31 @@ fn a_suite_can_use_modules_of_the_exercise_that_it_continues() {
     assert_eq!(told, [(true, false), (false, true)]);
 }
 
+#[test]
+fn placeholder_text_is_warned_of_until_it_is_replaced() {
+    let export = Export::new();
+    let course = &export.course;
+    let dependencies =
+        "[workspace.dependencies]\nserde = \"1\"\nsimulator = \"1\"\n[profile.dev]\n";
+    course
+        .replace("Cargo.toml", "[profile.dev]\n", dependencies)
+        .remove("Cargo.lock");
+    course.run(&["new", "beyond/gaps", "--kind", "function"]);
+    let mut told = export.run();
+    told += &export.run_with(&["--chapter", "basics"]);
+    course
+        .write(
+            "book/src/beyond/gaps.md",
+            "## Debrief\n\n**Run.** `cargo checker run gaps`.\n",
+        )
+        .write(
+            "exercises/beyond/gaps/src/api.rs",
+            "//! - All messages up to this number have arrived.\r\n",
+        );
+    told += &export.run();
+    insta::assert_snapshot!("placeholders", told);
+}
+
 /// Code that students have to write.
 const HIDDEN: &str = "\
     // BEGIN SOLUTION double it
@@ -346,7 +382,7 @@ fn what_students_can_read_of_a_solution_is_told() {
         let before = course.read(file);
         course.write(file, format!("{before}{shown}"));
         let read = course::read(&course.path("")).unwrap();
-        let edition = authoring::export::gathered(&read, &[]).unwrap();
+        let edition = export::gathered(&read, &Withheld::default(), &[]).unwrap();
         let exercise = course::select(&read, "doubling").unwrap();
         let line = leaks::check(&read, exercise, &edition).unwrap();
         told.push_str(&format!("{title}:\n{:#?}\n\n", line.found));
@@ -373,7 +409,7 @@ fn an_exercise_that_continues_another_shows_only_what_is_marked() {
     let found = [marked, code].map(|earlier| {
         course.write(tripling, format!("{solution}{earlier}"));
         let read = course::read(&course.path("")).unwrap();
-        let edition = authoring::export::gathered(&read, &[]).unwrap();
+        let edition = export::gathered(&read, &Withheld::default(), &[]).unwrap();
         let exercise = course::select(&read, "doubling").unwrap();
         leaks::check(&read, exercise, &edition).unwrap().found
     });
@@ -384,7 +420,7 @@ fn an_exercise_that_continues_another_shows_only_what_is_marked() {
 #[test]
 fn no_solution_leaks() {
     let course = course::read(&root()).unwrap();
-    let edition = authoring::export::files(&course, &[]).unwrap();
+    let edition = export::files(&course, &Withheld::default(), &[]).unwrap();
     for exercise in course.exercises() {
         let folder = format!("exercises/{}/{}", exercise.chapter, exercise.id);
         assert_eq!(
@@ -393,7 +429,12 @@ fn no_solution_leaks() {
         );
         let checked = leaks::check(&course, exercise, &edition).unwrap();
         assert!(!checked.failed(), "{}", checked.reasons().join("\n"));
+        assert_eq!(
+            authoring::scaffold::placeholders(&course, exercise),
+            [""; 0]
+        );
     }
+    assert!(edition.contains_key("checker/class/src/main.rs"));
     let unwanted = [
         "solutions/",
         "wrong/",
@@ -406,7 +447,10 @@ fn no_solution_leaks() {
         "writing-suites",
         "/tests/fixtures/",
         "checker/authoring/",
-        "checker/class/",
+        "checker/class/tests/",
+        "checker/class/examples/",
+        "_tests.rs",
+        "/snapshots/",
     ];
     let found: Vec<&String> = edition
         .keys()

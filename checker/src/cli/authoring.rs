@@ -195,6 +195,15 @@ pub struct ExportArgs {
     /// The folder to write to: a new one, an empty one, or an earlier export
     #[arg(long, value_name = "DIR")]
     pub students: PathBuf,
+    /// Export the course up to and including this exercise or chapter [default: the whole course]
+    #[arg(long, value_name = "EXERCISE|CHAPTER")]
+    pub through: Option<String>,
+    /// Export this chapter, and leave out what no option names; can be repeated
+    #[arg(long, value_name = "CHAPTER")]
+    pub chapter: Vec<String>,
+    /// Export this exercise, and leave out what no option names; can be repeated
+    #[arg(long, value_name = "EXERCISE")]
+    pub exercise: Vec<String>,
     /// Show the code of this exercise in the ones that continue it; can be repeated
     #[arg(long, value_name = "EXERCISE")]
     pub reveal: Vec<String>,

@@ -6,9 +6,10 @@ use std::path::{Path, PathBuf};
 use super::Files;
 use course::problem::{Code, Problem};
 
-/// The packages that learners need. Their manifests and sources are exported.
-pub const PACKAGES: [&str; 7] = [
+/// The packages that learners need. Their manifests and sources are exported. `class` has `submit`.
+pub const PACKAGES: [&str; 8] = [
     "checker",
+    "checker/class",
     "checker/consistency",
     "checker/course",
     "checker/formats",
@@ -205,7 +206,7 @@ fn is_test(name: &str) -> bool {
     let is_source = PACKAGES
         .iter()
         .any(|package| name.starts_with(&format!("{package}/src/")));
-    is_source && matches!(last, "tests" | "tests.rs" | "snapshots")
+    is_source && (matches!(last, "tests" | "tests.rs" | "snapshots") || last.ends_with("_tests.rs"))
 }
 
 fn is_leftover(name: &str) -> bool {

@@ -1,12 +1,18 @@
 //! The students' edition: the course without solutions, ready to hand out.
 //!
 //! [`files()`] decides what it contains, from lists of what to include, never of what to exclude; [`put`] writes it.
+//! If a part of the course is [`Withheld`], `book`, `recordings` and `lists` take it out of the other files.
 //! The same course always gives the same bytes, whatever the time, the machine and the reader's own work.
 
+mod book;
 mod gather;
+mod given;
+mod lists;
 mod lock;
 mod modules;
 mod place;
+mod recordings;
+mod withheld;
 mod workspace;
 
 use std::collections::BTreeMap;
@@ -24,6 +30,7 @@ use course::problem::{Code, Problem};
 use gather::Gatherer;
 
 pub use place::put;
+pub use withheld::Withheld;
 
 /// The contents of files by their paths, with `/` on every system.
 pub type Files = BTreeMap<String, Vec<u8>>;
@@ -32,17 +39,17 @@ pub type Files = BTreeMap<String, Vec<u8>>;
 ///
 /// # Errors
 /// As for [`gathered`]; packages that cargo cannot resolve.
-pub fn files(course: &Course, revealed: &[&Exercise]) -> Result<Files> {
-    let mut files = gathered(course, revealed)?;
+pub fn files(course: &Course, withheld: &Withheld, revealed: &[&Exercise]) -> Result<Files> {
+    let mut files = gathered(course, withheld, revealed)?;
     workspace::rewrite(&course.title, &mut files)?;
     Ok(files)
 }
 
-/// The same files, before those that list others are rewritten.
+/// The same files, before the workspace is rewritten.
 ///
 /// # Errors
 /// All files that cannot be read or that are symbolic links; all solutions from which no stub can be generated.
-pub fn gathered(course: &Course, revealed: &[&Exercise]) -> Result<Files> {
+pub fn gathered(course: &Course, withheld: &Withheld, revealed: &[&Exercise]) -> Result<Files> {
     let mut gatherer = Gatherer::new(&course.root);
     for name in gather::FILES {
         gatherer.optional(name);
@@ -52,13 +59,22 @@ pub fn gathered(course: &Course, revealed: &[&Exercise]) -> Result<Files> {
     }
     for package in gather::PACKAGES {
         gatherer.optional(&format!("{package}/Cargo.toml"));
+        gatherer.optional(&format!("{package}/build.rs"));
         gatherer.folder(&format!("{package}/src"));
     }
     let mut problems: Vec<Problem> = Vec::new();
-    for chapter in &course.chapters {
+    for chapter in course
+        .chapters
+        .iter()
+        .filter(|it| !withheld.chapter(&it.id))
+    {
         gatherer.optional(&course::quiz::model::file(&chapter.id));
-        for exercise in &chapter.exercises {
-            let folder = format!("exercises/{}/{}", exercise.chapter, exercise.id);
+        for exercise in chapter
+            .exercises
+            .iter()
+            .filter(|it| !withheld.exercise(&it.id))
+        {
+            let folder = folder(exercise);
             let earlier = match course.continued_by(exercise) {
                 Some(earlier) if revealed.contains(&earlier) => Earlier::Kept,
                 _ => Earlier::Removed,
@@ -86,10 +102,7 @@ pub fn gathered(course: &Course, revealed: &[&Exercise]) -> Result<Files> {
             let earlier = successors(course.continued_by(exercise), |part| {
                 course.continued_by(part)
             });
-            folders.extend(
-                earlier
-                    .map(|earlier| format!("exercises/{}/{}/tests", earlier.chapter, earlier.id)),
-            );
+            folders.extend(earlier.map(|earlier| format!("{}/tests", self::folder(earlier))));
             modules::gather(&mut gatherer, &folders, &library);
             modules::gather(&mut gatherer, &folders, &suite);
         }
@@ -100,6 +113,14 @@ pub fn gathered(course: &Course, revealed: &[&Exercise]) -> Result<Files> {
     // They are only there if the book has been built.
     for (copy, _) in ASSETS {
         files.remove(copy);
+    }
+    for exercise in course.exercises().filter(|it| !withheld.exercise(&it.id)) {
+        given::add(&folder(exercise), &mut files);
+    }
+    if !withheld.is_nothing() {
+        book::cut(course, withheld, &mut files);
+        recordings::cut(course, withheld, &mut files);
+        problems.extend(lists::cut(course, withheld, &mut files).err());
     }
     for left in leftovers(course) {
         if files.remove(&left.path).is_some() && left.path.ends_with(".md") {
@@ -113,4 +134,9 @@ pub fn gathered(course: &Course, revealed: &[&Exercise]) -> Result<Files> {
     }
     problems.sort_by_key(Problem::key);
     Err(problems.into())
+}
+
+/// The folder of an exercise, relative to the course's.
+pub fn folder(exercise: &Exercise) -> String {
+    format!("exercises/{}/{}", exercise.chapter, exercise.id)
 }

@@ -16,11 +16,12 @@ const FORMAT: &str = "faultline-export 1";
 const NAMED: usize = 5;
 
 /// Writes `files` into `folder`, which must be new or empty, or contain an earlier export that nobody has changed.
-/// Removes files that only the earlier export had, and keeps files that someone added.
+/// Removes files that only the earlier export had, and keeps files that someone added. Returns the files of the earlier
+/// export that are now different or gone.
 ///
 /// # Errors
 /// If the folder cannot be used, before anything is written; I/O errors.
-pub fn put(course: &Path, folder: &Path, files: &Files) -> Result<()> {
+pub fn put(course: &Path, folder: &Path, files: &Files) -> Result<Vec<String>> {
     let shown = folder.display().to_string();
     check_place(course, folder, &shown)?;
     let known = earlier(folder, &shown)?;
@@ -35,7 +36,12 @@ pub fn put(course: &Path, folder: &Path, files: &Files) -> Result<()> {
         for (name, contents) in files {
             write(folder, name, contents)?;
         }
-        Ok(())
+        let differs = |name: &&String| {
+            files
+                .get(*name)
+                .is_none_or(|new| stamp(new) != known[*name])
+        };
+        Ok(known.keys().filter(differs).cloned().collect())
     };
     write().map_err(|error| {
         let advice = "Check that you can write to the folder and that the disk is not full, then export again.";
@@ -117,7 +123,9 @@ fn check_place(course: &Path, folder: &Path, shown: &str) -> Result<()> {
 
 /// The files that an earlier export wrote to the folder; none if the folder is empty or does not exist.
 fn earlier(folder: &Path, shown: &str) -> Result<BTreeMap<String, String>> {
-    let empty = fs::read_dir(folder).map(|mut entries| entries.next().is_none());
+    // A new repository, or a clone of one, is as good as empty.
+    let empty = fs::read_dir(folder)
+        .map(|mut entries| entries.all(|entry| entry.is_ok_and(|it| it.file_name() == ".git")));
     if empty.unwrap_or(true) {
         return Ok(BTreeMap::new());
     }
@@ -147,8 +155,7 @@ fn check_known(folder: &Path, shown: &str, known: &BTreeMap<String, String>) -> 
         match fs::symlink_metadata(&path) {
             Err(error) => error.kind() != ErrorKind::NotFound,
             Ok(metadata) => {
-                !metadata.is_file()
-                    || fs::read(&path).map_or(true, |contents| self::stamp(&contents) != **stamp)
+                !metadata.is_file() || !fs::read(&path).is_ok_and(|contents| fits(&contents, stamp))
             }
         }
     });
@@ -157,6 +164,12 @@ fn check_known(folder: &Path, shown: &str, known: &BTreeMap<String, String>) -> 
         &format!("these exported files in `{shown}` have been changed"),
         "Name another folder, or restore these files.",
     )
+}
+
+/// Whether the contents have this stamp. On Windows, git changes the line breaks when it checks a file out.
+fn fits(contents: &[u8], known: &str) -> bool {
+    let unix = || String::from_utf8_lossy(contents).replace("\r\n", "\n");
+    stamp(contents) == known || stamp(unix().as_bytes()) == known
 }
 
 /// Checks that nothing is in the way that no export wrote, and that no folder is a link.
@@ -214,7 +227,7 @@ fn parse(text: &str) -> Option<BTreeMap<String, String>> {
         let (stamp, name) = line.split_once(' ')?;
         (inside(name) && !name.contains(['\\', ':'])).then(|| (name.to_owned(), stamp.to_owned()))
     };
-    (format == FORMAT).then(|| lines.lines().map(entry).collect())?
+    (format.trim_end() == FORMAT).then(|| lines.lines().map(entry).collect())?
 }
 
 /// The 64-bit FNV-1a hash. It detects files that someone edited; it does not have to resist attacks.

@@ -45,7 +45,7 @@ pub fn rewrite(title: &str, files: &mut Files) -> Result<()> {
 }
 
 /// Changes a file, if it is exported.
-fn rewrite_file(
+pub fn rewrite_file(
     files: &mut Files,
     name: &str,
     change: &dyn Fn(&mut DocumentMut, &Files),
@@ -112,7 +112,9 @@ fn settings(manifest: &mut DocumentMut, packages: &BTreeSet<String>) {
 
 /// Declares that a package has no tests, because they are not exported. Editors would otherwise try to build them.
 fn without_tests(manifest: &mut DocumentMut, _: &Files) {
-    manifest.remove("dev-dependencies");
+    for key in ["dev-dependencies", "test", "example", "bench"] {
+        manifest.remove(key);
+    }
     if let Some(library) = manifest
         .entry("lib")
         .or_insert(Item::Table(Table::new()))

@@ -8,7 +8,7 @@ mod carry_out;
 pub mod change;
 mod course_file;
 mod cut;
-mod edits;
+pub(crate) mod edits;
 mod lock;
 pub mod names;
 mod order;

@@ -28,7 +28,7 @@ pub use self::check::print_line;
 use self::check::{Checks, Line, failed};
 use self::counterexamples::Counterexamples;
 use self::runs::Observed;
-use crate::export::{self, Files};
+use crate::export::{self, Files, Withheld};
 use crate::scaffold::placeholders;
 use crate::variants::{self, Built, Program, Sharing, Variant, side_by_side};
 use checker::program::meanwhile;
@@ -62,7 +62,7 @@ pub fn verify(
     })?;
     let all: Vec<(&Built, &Option<Observed>)> = built.iter().zip(&observed).collect();
 
-    let edition = export::gathered(course, &[]);
+    let edition = export::gathered(course, &Withheld::default(), &[]);
     for found in &mut checks {
         let exercise = found.exercise;
         let mut mine = all.clone();

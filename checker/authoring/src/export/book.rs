@@ -1,0 +1,164 @@
+//! Takes what is withheld out of the book, so that the rest builds and has no dead link.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use super::{Files, Withheld};
+use crate::rename::edits::{Edit, apply, line_around};
+use course::book::directive::Directive;
+use course::book::expand::Expansion;
+use course::book::links::{self, Link, PAGES};
+use course::book::pages::directives;
+use course::model::{Course, Exercise};
+use course::source::Source;
+
+const SUMMARY: &str = "SUMMARY.md";
+
+/// The pages by their paths in the book, each with its references.
+type Pages = BTreeMap<String, (Source, Vec<Link>)>;
+
+/// Removes the pages of what is withheld, the files that only they need, and the links and directives that name it.
+pub fn cut(course: &Course, withheld: &Withheld, files: &mut Files) {
+    let mut pages = Pages::new();
+    for path in paths(files).filter(|path| path.ends_with(".md")) {
+        let name = name(path);
+        let page = Source::new(&name, &String::from_utf8_lossy(&files[&name]));
+        let links = links::of_page(path, &page);
+        pages.insert(path.to_owned(), (page, links));
+    }
+    let gone = gone(course, withheld, files, &pages);
+    files.retain(|name, _| path(name).is_none_or(|path| !gone.contains(path)));
+    pages.retain(|path, _| !gone.contains(path));
+
+    let mut edits = BTreeMap::new();
+    let mut lost = BTreeMap::new();
+    for (path, (page, _)) in &pages {
+        let cuts = withheld_directives(withheld, page);
+        let anchors = cuts
+            .iter()
+            .flat_map(|(span, _)| anchors(course, page, span.clone()));
+        lost.insert(path, BTreeSet::from_iter(anchors));
+        edits.insert(path, cuts);
+    }
+    let is_dead = |link: &&Link| {
+        let anchor = link.anchor.as_ref().zip(lost.get(&link.path));
+        gone.contains(&link.path) || anchor.is_some_and(|(anchor, lost)| lost.contains(anchor))
+    };
+    for (path, mut edits) in edits {
+        let (page, links) = &pages[path];
+        if path == SUMMARY {
+            edits.extend(entries(&page.text, links, is_dead));
+        } else {
+            let dead = links.iter().filter(is_dead);
+            edits.extend(dead.map(|link| unlinked(&page.text, link.span.clone())));
+        }
+        if !edits.is_empty() {
+            files.insert(name(path), apply(&page.text, &mut edits).into_bytes());
+        }
+    }
+}
+
+fn name(path: &str) -> String {
+    format!("{PAGES}/{path}")
+}
+
+fn path(name: &str) -> Option<&str> {
+    name.strip_prefix(PAGES)?.strip_prefix('/')
+}
+
+fn paths(files: &Files) -> impl Iterator<Item = &str> {
+    files.keys().filter_map(|name| path(name))
+}
+
+/// The paths of the files to leave out.
+fn gone(course: &Course, withheld: &Withheld, files: &Files, pages: &Pages) -> BTreeSet<String> {
+    let page = |exercise: &Exercise| {
+        let page = exercise.page.as_ref()?.to_string_lossy().replace('\\', "/");
+        course::modules::joined("", &page)
+    };
+    let in_chapter = |path: &&str| {
+        path.split_once('/')
+            .is_some_and(|it| withheld.chapter(it.0))
+    };
+    let mut gone: BTreeSet<String> = paths(files).filter(in_chapter).map(Into::into).collect();
+    gone.extend(withheld.exercises.iter().filter_map(|it| page(it)));
+    let released = course.exercises().filter(|it| !withheld.exercise(&it.id));
+    for page in released.filter_map(page) {
+        gone.remove(&page);
+    }
+    // A drawing or an included text goes with its page, unless a page that stays needs it, too.
+    gone.extend(needed(pages, gone.iter()));
+    &gone - &needed(pages, pages.keys().filter(|path| !gone.contains(*path)))
+}
+
+/// The files that these pages need, directly or not: all that they name, except pages that they only link to.
+fn needed<'p>(pages: &'p Pages, from: impl Iterator<Item = &'p String>) -> BTreeSet<String> {
+    let (mut found, mut open) = (BTreeSet::new(), Vec::from_iter(from));
+    while let Some(path) = open.pop() {
+        for link in pages.get(path).iter().flat_map(|(_, links)| links) {
+            let is_needed = !link.is_followed || !link.path.ends_with(".md");
+            if is_needed && found.insert(link.path.clone()) {
+                open.push(&link.path);
+            }
+        }
+    }
+    found
+}
+
+fn withheld_directives(withheld: &Withheld, page: &Source) -> Vec<Edit> {
+    let (mut placed, _) = directives(page);
+    placed.retain(|placed| match &placed.directive {
+        Directive::Exercise { id } => withheld.exercise(id),
+        Directive::Quiz { chapter } => withheld.chapter(chapter),
+        Directive::Api { .. } | Directive::Trace { .. } => false,
+    });
+    let cuts = placed.into_iter().map(|it| (it.span, String::new()));
+    cuts.collect()
+}
+
+/// The anchors that a directive adds to its page. If it is broken, `verify` says so.
+fn anchors(course: &Course, page: &Source, directive: Range<usize>) -> BTreeSet<String> {
+    let alone = Source::new(&page.name, &page.text[directive]);
+    let expanded = Expansion::without_drawings(&course.root).page(&alone);
+    links::anchors(&expanded.unwrap_or_default())
+}
+
+/// Turns a link into its words.
+fn unlinked(text: &str, span: Range<usize>) -> Edit {
+    const HREF: &str = "href=\"";
+    if text[..span.start].ends_with(HREF) {
+        return (span.start - HREF.len()..span.end + 1, String::new());
+    }
+    let link = &text[span.clone()];
+    // The link is `[words](target)`, `[words][label]` or `[words]`.
+    let middle = link.rfind("](").or(link.rfind("]["));
+    let words = link.get(1..middle.unwrap_or(link.len() - 1));
+    let words = words.unwrap_or_default().to_owned();
+    // The span of `[words][]` ends before the empty brackets.
+    let brackets = if text[span.end..].starts_with("[]") {
+        2
+    } else {
+        0
+    };
+    (span.start..span.end + brackets, words)
+}
+
+/// Removes the dead entries of the table of contents. One with a page below it stays, as a title without a page.
+fn entries(text: &str, links: &[Link], is_dead: impl Fn(&&Link) -> bool) -> Vec<Edit> {
+    let mut edits = Vec::new();
+    let mut next_depth = 0;
+    for link in links.iter().rev() {
+        let line = line_around(text, link.span.start);
+        let depth = line.len() - text[line.clone()].trim_start().len();
+        if is_dead(&link) {
+            if next_depth <= depth {
+                edits.push((line, String::new()));
+                continue;
+            }
+            let (span, title) = unlinked(text, link.span.clone());
+            edits.push((span, format!("[{title}]()")));
+        }
+        next_depth = depth;
+    }
+    edits
+}

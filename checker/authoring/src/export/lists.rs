@@ -1,0 +1,82 @@
+//! Takes what is withheld out of the manifests that name it.
+
+use toml_edit::{Array, DocumentMut, Item, TableLike, Value, value};
+
+use super::workspace::rewrite_file;
+use super::{Files, Withheld, folder};
+use course::model::Course;
+use course::problem::Problem;
+use course::{COURSE_FILE, releases};
+
+/// Rewrites `course.toml`, `releases.toml`, `Cargo.toml`, and the manifests of exercises that continue a withheld one.
+///
+/// # Errors
+/// If one of them is not valid TOML.
+pub fn cut(course: &Course, withheld: &Withheld, files: &mut Files) -> Result<(), Problem> {
+    rewrite_file(files, COURSE_FILE, &|course, _| {
+        retain(course.get_mut("chapter"), |id| !withheld.chapter(id));
+        for chapter in tables(course.get_mut("chapter")) {
+            retain(chapter.get_mut("exercises"), |id| !withheld.exercise(id));
+        }
+    })?;
+    rewrite_file(files, releases::FILE, &|releases, _| {
+        for release in tables(releases.get_mut("release")) {
+            retain(release.get_mut("exercises"), |id| !withheld.exercise(id));
+        }
+    })?;
+    for exercise in course.exercises() {
+        if exercise.continues.iter().any(|id| withheld.exercise(id)) {
+            let name = format!("{}/exercise.toml", folder(exercise));
+            rewrite_file(files, &name, &|manifest, _| {
+                drop(manifest.remove("continues"))
+            })?;
+        }
+    }
+    rewrite_file(files, "Cargo.toml", &|manifest, files| {
+        exclude(manifest, withheld, files)
+    })
+}
+
+/// A suite can need modules from the folder of a withheld exercise. Cargo must not look for a package there.
+fn exclude(manifest: &mut DocumentMut, withheld: &Withheld, files: &Files) {
+    for folder in withheld.exercises.iter().map(|exercise| folder(exercise)) {
+        let inside = format!("{folder}/");
+        if files.keys().any(|name| name.starts_with(&inside))
+            && let Some(workspace) = manifest
+                .get_mut("workspace")
+                .and_then(Item::as_table_like_mut)
+            && let Some(excluded) = workspace
+                .entry("exclude")
+                .or_insert(value(Array::new()))
+                .as_array_mut()
+        {
+            excluded.push(folder);
+        }
+    }
+}
+
+/// Filters a list of ids, or of tables with an `id`.
+fn retain(list: Option<&mut Item>, keep: impl Fn(&str) -> bool) {
+    let keep_table =
+        |table: &dyn TableLike| table.get("id").and_then(Item::as_str).is_none_or(&keep);
+    match list {
+        Some(Item::ArrayOfTables(tables)) => tables.retain(|table| keep_table(table)),
+        Some(Item::Value(Value::Array(values))) => values.retain(|value| match value {
+            Value::InlineTable(table) => keep_table(table),
+            id => id.as_str().is_none_or(&keep),
+        }),
+        _ => {}
+    }
+}
+
+/// The tables of a list, in either of the two ways to write them.
+fn tables(list: Option<&mut Item>) -> Vec<&mut dyn TableLike> {
+    match list {
+        Some(Item::ArrayOfTables(tables)) => tables.iter_mut().map(|table| table as _).collect(),
+        Some(Item::Value(Value::Array(values))) => {
+            let tables = values.iter_mut().filter_map(Value::as_inline_table_mut);
+            tables.map(|table| table as _).collect()
+        }
+        _ => Vec::new(),
+    }
+}

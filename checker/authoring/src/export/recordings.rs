@@ -1,0 +1,56 @@
+//! Removes the recorded runs and boards of withheld exercises, except those that an exported page or question shows.
+
+use std::collections::BTreeSet;
+
+use super::{Files, Withheld};
+use course::book::directive::Directive;
+use course::book::play::{module_file, plan_file, recorded};
+use course::book::reference::FOLDER;
+use course::book::uses::uses;
+use course::model::Course;
+
+/// Call it when the pages and quizzes that are withheld are no longer among `files`.
+pub fn cut(course: &Course, withheld: &Withheld, files: &mut Files) {
+    let mut shown = BTreeSet::new();
+    for place in uses(course).0 {
+        let Directive::Trace { run, board, .. } = &place.directive else {
+            continue;
+        };
+        let file = files.get_mut(&*place.source.name);
+        let Some(file) = file.filter(|_| withheld.exercise(&run.exercise)) else {
+            continue;
+        };
+        let recorded = recorded(run, board.as_ref());
+        shown.insert(recorded.file());
+        if board.is_some() {
+            shown.extend([plan_file(run), module_file(&run.exercise)]);
+        }
+        // The former names of scenarios are in the exercise's manifest, which students do not get.
+        let written = &place.source.text[place.span];
+        let current = with_name(written, &format!("{}/", run.exercise), &run.scenario);
+        let current = with_name(&current, " recording=", &recorded.scenario);
+        if current != written {
+            *file = String::from_utf8_lossy(file)
+                .replace(written, &current)
+                .into();
+        }
+    }
+    for exercise in &withheld.exercises {
+        let (folder, module) = (
+            format!("{FOLDER}/{}/", exercise.id),
+            module_file(&exercise.id),
+        );
+        files.retain(|name, _| {
+            shown.contains(name) || !name.starts_with(&folder) && *name != module
+        });
+    }
+}
+
+/// Replaces the name of the scenario that follows `key`.
+fn with_name(text: &str, key: &str, name: &str) -> String {
+    let Some((before, after)) = text.split_once(key) else {
+        return text.to_owned();
+    };
+    let after = after.trim_start_matches(|letter: char| letter.is_alphanumeric() || letter == '_');
+    format!("{before}{key}{name}{after}")
+}
