@@ -17,6 +17,7 @@ use crate::judge::Desk;
 use crate::ledger::Ledger;
 use crate::line::Line;
 use crate::report::{About, name};
+use crate::roster::Roster;
 use crate::run::{Cache, Run};
 use crate::seal::Secret;
 use crate::submission::{Finder, Reading, Roll, Submission};
@@ -61,10 +62,16 @@ fn everybody(course: &Course, args: &GradeArgs, out: &mut dyn Write) -> Result<E
         ));
     }
     submissions.retain(|submission| shard::has(args.shard, &submission.student));
+    if args.roster.roster.is_some() && args.shard.of > 1 {
+        return Err(Error::Usage(
+            "a shard has only a part of the roster's students\nGive `--roster` to `grade merge` instead.".to_owned(),
+        ));
+    }
     let Some(secret) = args.course_secret.as_ref().filter(|_| !args.dry_run) else {
         let lines = merge::parse(&args.out.join(GRADES)).unwrap_or_default();
         seat(&mut submissions, lines.iter(), &exercises);
         finder.chosen = picks(args, &submissions)?;
+        Roster::read(&args.roster, &exercises)?;
         return dry_run(&submissions, &finder, &exercises, out);
     };
     let secret = Secret::read(secret)?;
@@ -80,6 +87,7 @@ fn everybody(course: &Course, args: &GradeArgs, out: &mut dyn Write) -> Result<E
             )));
         }
     }
+    let roster = Roster::read(&args.roster, &exercises)?;
     seat(&mut submissions, book.lines(), &exercises);
     finder.chosen = picks(args, &submissions)?;
     let desk = Desk::new(course, &exercises, secret, args.isolation)?;
@@ -102,7 +110,15 @@ fn everybody(course: &Course, args: &GradeArgs, out: &mut dyn Write) -> Result<E
     run.check(&book, &submissions, args.regrade)?;
     let offers = run.grade(&mut book, &submissions, &finder, args.regrade)?;
     bar.finish_and_clear();
-    finish(course, book, &offers, &exercises, args.isolation, out)
+    finish(
+        course,
+        book,
+        &offers,
+        &exercises,
+        args.isolation,
+        roster,
+        out,
+    )
 }
 
 /// Gives each student the row that they already have.
@@ -171,10 +187,11 @@ fn join(course: &Course, args: &MergeArgs, out: &mut dyn Write) -> Result<Exit> 
     let Some(level) = lines.iter().map(|line| line.basis.level).min() else {
         return Err(Error::Usage("these parts have no results to merge\nGrade them first, with `cargo checker grade --shard K/N`.".to_owned()));
     };
+    let roster = Roster::read(&args.roster, &exercises)?;
     let _lock = Ledger::open(&args.out, &secret)?;
     let mut book = Gradebook::open(&args.out, &secret)?;
     let offers = merge::enter(&mut book, lines, &args.parts, &secret)?;
-    finish(course, book, &offers, &exercises, level, out)
+    finish(course, book, &offers, &exercises, level, roster, out)
 }
 
 /// Writes the gradebook and all reports, and prints what this run has found.
@@ -184,6 +201,7 @@ fn finish(
     offers: &[Offer],
     graded: &[&Exercise],
     level: Level,
+    roster: Option<Roster>,
     out: &mut dyn Write,
 ) -> Result<Exit> {
     let folder = book.folder.clone();
@@ -193,8 +211,15 @@ fn finish(
         graded.contains(exercise) || lines.iter().any(|line| line.exercise == exercise.id)
     });
     let about = About::new(course, columns, level, students.len());
+    let mut filled = Vec::new();
+    if let Some(roster) = roster {
+        roster.fill(&lines, &folder, &mut filled)?;
+    }
+    // Before anything is printed, which ends the program if nobody reads it.
     write::write(&lines, &about.as_graded(&lines), &folder)?;
-    summary(offers, graded.len(), &lines, &folder, out)
+    let exit = summary(offers, graded.len(), &lines, &folder, out)?;
+    out.write_all(&filled)?;
+    Ok(exit)
 }
 
 fn again(course: &Course, args: &AuditArgs, out: &mut dyn Write) -> Result<Exit> {
