@@ -62,7 +62,7 @@ pub fn declined(old: &Line, new: &Line) -> Option<&'static str> {
     if new.is_empty_handed() && !old.is_empty_handed() {
         Some("no new work was handed in")
     } else if new.is_before(old) {
-        Some("this attempt is an earlier one")
+        Some("they are for a later attempt")
     } else if !new.is_judged() && old.points > 0 {
         Some("there is no new verdict")
     } else {
@@ -94,6 +94,21 @@ impl Gradebook {
     /// All lines, sorted.
     pub fn lines(&self) -> impl Iterator<Item = &Line> {
         self.lines.values()
+    }
+
+    /// Who a student is on the platform, if another of their lines says so.
+    pub fn sender(&self, student: &str, exercise: &str) -> Option<Sender> {
+        let row = self.lines.range((student.to_owned(), String::new())..);
+        let row = row
+            .map(|(_, line)| line)
+            .take_while(|line| line.student == student);
+        let known = row.filter(|line| line.sender.is_some());
+        let line = known.max_by_key(|line| line.exercise == exercise)?;
+        Some(Sender {
+            attempt: None,
+            late: None,
+            ..line.sender.clone()?
+        })
     }
 
     /// Whether a line of the gradebook was graded as `basis` says, whatever the file, and sealed with this secret.

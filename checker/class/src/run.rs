@@ -99,11 +99,15 @@ impl<'c> Run<'_, 'c> {
             let lines = found.map(|(task, found)| self.line(task, &submission.student, found));
             lines.collect::<Result<Vec<Line>>>()
         })?;
-        let mut offers: Vec<Offer> = lines
-            .into_iter()
-            .flatten()
-            .map(|line| book.offer(line))
-            .collect();
+        let mut offers = Vec::new();
+        for mut line in lines.into_iter().flatten() {
+            // A file that came by mail must find the student in the platform's roster, too.
+            line.sender = line
+                .sender
+                .or_else(|| book.sender(&line.student, &line.exercise));
+            line.seal = self.desk.secret.seal(&line);
+            offers.push(book.offer(line));
+        }
         let named: BTreeSet<&str> = submissions.iter().map(|one| &*one.student).collect();
         let is_retried =
             |line: &Line| regrade && !line.is_judged() && !named.contains(&*line.student);
@@ -174,14 +178,16 @@ impl<'c> Run<'_, 'c> {
     /// The result for what was found.
     fn line(&self, task: &Task<'_>, student: &str, found: Found) -> Result<Line> {
         let mut line = self.verdict(task, student, &found.taken)?;
-        if let (Some(path), Some(rival)) = (&found.path, found.rivals.first())
+        let backup = found.backup.filter(|_| line.points == 0);
+        let doubt = found
+            .doubt
+            .or(backup.map(|backup| format!("`{backup}` could be meant")));
+        if let (Some(path), Some(doubt)) = (&found.path, doubt)
             && line.is_judged()
             && !line.is_full()
         {
             let (points, possible) = (line.points, line.possible);
-            let reason = format!(
-                "`{path}` gets {points} of {possible} points, but `{rival}` could be meant"
-            );
+            let reason = format!("`{path}` gets {points} of {possible} points, but {doubt}");
             line = self.desk.grade(task, student, &Taken::Unclear(reason))?;
         } else {
             line.path = found.path;

@@ -200,7 +200,7 @@ impl Class {
                 self.expect(name, Expected::DoesNotCompile);
             }
             5 => {
-                self.write(&file, "pub mod api;\n\0");
+                self.write(&file, "pub mod api;\n\0;");
                 self.expect(name, refused);
             }
             6 => {

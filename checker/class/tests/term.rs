@@ -101,7 +101,7 @@ fn three_weeks_lose_no_cell() {
     );
 
     // On another machine, with a file that may not be the one that is meant.
-    office.write("3/quillada_1001_50031_lib.rs", &third);
+    office.write("3/smithada_1001_50031_lib.rs", &third);
     office.write("3/wrened_1005_50032_lib.rs", BROKEN);
     office.write("3/wrened_1005_50033_final.rs", &third);
     let said = office.grade("@3 --exercise circuit-breaker --out @shard", 5);
@@ -150,6 +150,22 @@ fn three_weeks_lose_no_cell() {
         assert_eq!(old.exercise == WEEKS[0], *old != new, "{old:?}");
     }
     assert_eq!(cells(&office), term);
+    office.write("canvas.csv", "Student,ID,SIS Login ID,Section,Lab 1 (7)\n    Points Possible,,,,100\n\"Marsh, Bo\",1002,bm,A,\n\"York, Fay\",1006,fy,A,\n");
+    office.write("marshbo_1002/lib.rs", first + "// By mail.\n");
+    office.grade(
+        &grade("@marshbo_1002 --roster @canvas.csv --column 7", 0),
+        0,
+    );
+    let import = office.read("grades/import.csv");
+    assert!(
+        import.ends_with(",1002,bm,A,100\n\"York, Fay\",1006,fy,A,\n"),
+        "{import}"
+    );
+    assert!(
+        office
+            .read("grades/grades.csv")
+            .contains("\nyorkfay_1006,,")
+    );
     office.grade(
         "audit @3 --grades @grades --exercise circuit-breaker --sample 1",
         0,

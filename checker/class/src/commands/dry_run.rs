@@ -91,8 +91,8 @@ fn words(found: &Found) -> String {
     {
         words += &format!(", with {}", count(work.others.len() as u64, "other file"));
     }
-    if let Some(rival) = found.rivals.first() {
-        words += &format!("; unclear unless it gets all points, because of `{rival}`");
+    if let Some(doubt) = &found.doubt {
+        words += &format!("; unclear unless it gets all points, because {doubt}");
     }
     course::picture::escape::visible(&words)
 }

@@ -48,13 +48,14 @@ fn everybody(course: &Course, args: &GradeArgs, out: &mut dyn Write) -> Result<E
     let reading = Reading {
         one_each: args.one_student,
         due: args.due.as_deref(),
+        out: Some(&args.out),
     };
     let Roll {
         mut submissions,
-        skipped,
+        notes,
     } = Roll::call(&args.submissions, &finder, reading)?;
-    for skipped in skipped {
-        say(out, &format!("Skipped: {skipped}"))?;
+    for note in notes {
+        say(out, &note)?;
     }
     if submissions.is_empty() && !args.regrade {
         return Err(Error::Usage(

@@ -10,7 +10,8 @@ use crate::report::name;
 use course::error::Result;
 use course::exit::Exit;
 use course::picture::escape::visible;
-use course::text::{count, fit, wrap};
+use course::text::{count, wrap};
+use course::words::capitalized;
 
 const KINDS: [&str; 7] = [
     "all points",
@@ -24,7 +25,7 @@ const KINDS: [&str; 7] = [
 
 pub const UNCLEAR: &str = "\
 An unclear submission is not a zero. Choose a file with `--take STUDENT=FILE`,
-or put the right one into a folder with the student's name, and grade that.";
+or put the right one into a folder with exactly the name above, and grade that.";
 
 fn kind(line: &Line) -> &'static str {
     KINDS[match line.finding {
@@ -92,6 +93,45 @@ pub fn summary(
     list("No work found", &|offers| {
         offers.iter().all(|offer| offer.line.is_empty_handed())
     })?;
+    let is_wrong = |offer: &&Offer| {
+        let line = &offer.line;
+        matches!(line.finding, Finding::Ran { .. }) && line.points == 0 && !line.is_empty_handed()
+    };
+    list("Passes no scenario", &|offers| offers.iter().any(is_wrong))?;
+    // One reason can hold for all of a student's exercises.
+    let mut reasons = BTreeMap::<_, Vec<&str>>::new();
+    for Offer { line, .. } in offers {
+        if let Finding::Refused { reason }
+        | Finding::Unclear { reason }
+        | Finding::NoVerdict { reason } = &line.finding
+        {
+            let reason: String = reason
+                .lines()
+                .next()
+                .unwrap_or_default()
+                .chars()
+                .take(600)
+                .collect();
+            reasons
+                .entry((kind(line), &line.student, reason))
+                .or_default()
+                .push(&line.exercise);
+        }
+    }
+    for ((title, student, reason), exercises) in reasons {
+        let which = match exercises[..] {
+            [one] => one.to_owned(),
+            _ => count(exercises.len() as u64, "exercise"),
+        };
+        say(
+            out,
+            &format!(
+                "{}: {}, {which}: {reason}",
+                capitalized(title),
+                name(student)
+            ),
+        )?;
+    }
     for Offer {
         line,
         before,
@@ -99,14 +139,6 @@ pub fn summary(
     } in offers
     {
         let who = format!("{}, {}", name(&line.student), line.exercise);
-        if let Finding::Refused { reason }
-        | Finding::Unclear { reason }
-        | Finding::NoVerdict { reason } = &line.finding
-        {
-            let title = course::words::capitalized(kind(line));
-            let reason = fit(reason.lines().next().unwrap_or_default(), 600);
-            say(out, &format!("{title}: {who}: {reason}"))?;
-        }
         let Some(before) = before.map(|points| count(points, "point")) else {
             continue;
         };

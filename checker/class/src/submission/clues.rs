@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use super::names::{last, stem};
+use super::names::{join, last, stem};
+use super::unpack::{Contents, Entry};
 use checker::stub::markers::Earlier;
 use checker::stub::{generated, stub_of};
 use course::model::{Course, Exercise};
@@ -50,6 +51,12 @@ impl<'c> Clues<'c> {
     pub fn is_stub(&self, exercise: &Exercise, text: &str) -> bool {
         let stubs = self.stubs.get(exercise.id.as_str());
         stubs.is_some_and(|stubs| stubs.contains(&bare(text)))
+    }
+
+    /// Whether this is the stub of any exercise.
+    pub fn is_any_stub(&self, text: &str) -> bool {
+        let bare = bare(text);
+        self.stubs.values().any(|stubs| stubs.contains(&bare))
     }
 
     /// The exercise that a path names, in any spelling. What is nearer to the file counts first.
@@ -113,11 +120,33 @@ pub fn is_rust(path: &str) -> bool {
     endings.any(|ending| ending.eq_ignore_ascii_case("rs"))
 }
 
-/// Whether a text is a document or a patch, which can quote a program without being one.
-pub fn is_document(text: &str) -> bool {
+/// Whether a text is a document, a patch or a pointer of Git LFS, which can stand for a program without being one.
+pub fn is_document(path: &str, text: &str) -> bool {
     let start = text.trim_start_matches(['\u{feff}', ' ', '\r', '\n']);
-    let starts = ["<", "{", "%", "\\", "diff ", "From ", "Name: ", "```"];
-    starts.iter().any(|sign| start.starts_with(sign)) || text.contains("\n```")
+    let starts = [
+        "<",
+        "{",
+        "%",
+        "\\",
+        "diff ",
+        "--- ",
+        "From ",
+        "Name: ",
+        "```",
+        "version https:",
+    ];
+    // A merge's markers are the compiler's business.
+    let is_conflict = start.starts_with("<<<<<<<");
+    (starts.iter().any(|sign| start.starts_with(sign)) && !is_conflict)
+        || (!path.ends_with(".rs") && text.contains("\n```"))
+}
+
+/// Whether a document has the contract's declaration, or changes to a `src/lib.rs`.
+pub fn quotes_code(text: &str) -> bool {
+    let is_patch = |line: &str| line.starts_with("+++ ") && line.contains("lib.rs");
+    text.contains("pub mod api;") && !text.contains("`pub mod api;`")
+        || text.contains("mod&nbsp;api")
+        || text.lines().any(is_patch)
 }
 
 /// Whether a path says that its file is an older version.
@@ -126,4 +155,35 @@ pub fn is_backup(path: &str) -> bool {
     let path = path.to_ascii_lowercase();
     let mut names = path.split(|letter: char| !letter.is_ascii_alphabetic());
     path.ends_with(['~', '#']) || names.any(|name| words.contains(&name))
+}
+
+/// Whether a file came with the course. Above all, its solutions must not pass for the student's work.
+pub fn is_the_courses(contents: &Contents, path: &str, entry: &Entry) -> bool {
+    let is_unmarked = matches!(entry, Entry::Text(text) if !text.contains("// BEGIN SOLUTION"));
+    let names: Vec<&str> = path.split('/').collect();
+    let has = |folder: &[&str], name: &str| {
+        let start = join(&folder.join("/"), name);
+        let next = contents.entries.range(start.clone()..).next();
+        next.is_some_and(|(path, _)| path.starts_with(&start))
+    };
+    let in_course = |at: usize| has(&names[..at], "course.toml") || has(&names[..at], "exercises/");
+    let is_given = |at: usize| match names[at..] {
+        ["solutions", _, _, "src", "lib.rs"] if is_unmarked => false,
+        [
+            "solutions",
+            _,
+            _,
+            "src" | "wrong" | "right" | "zero" | "tests",
+            _,
+            ..,
+        ] => in_course(at),
+        ["docs" | ".github" | ".ci", _, ..] => has(&names[..at], "course.toml") && !is_rust(path),
+        ["CONTRIBUTING.md" | "SECURITY.md" | "CHANGELOG.md"] => true,
+        ["api.rs"] => !matches!(entry, Entry::Text(text) if is_root(text)),
+        ["stub.rs"] => has(&names[..at], "exercise.toml") || has(&names[..at], "src/lib.rs"),
+        ["build.rs" | "live.rs" | "given.json" | "mistakes.json" | "hunt.json"] => true,
+        ["tests", _, ..] => has(&names[..at], "Cargo.toml") || has(&names[..at], "src/"),
+        _ => false,
+    };
+    (0..names.len().min(50)).any(is_given)
 }

@@ -1,12 +1,14 @@
 //! Decides which file of a submission is the work on which exercise.
 //!
-//! A wrong guess must never cost points. So of several files that could be meant, the likeliest is graded, and the others are
-//! kept as its rivals.
+//! A wrong guess must never cost points. So of several files that could be meant, the likeliest is graded, and the others leave
+//! a doubt.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::clues::{Clues, bare, is_backup, is_document, is_root, is_rust};
-use super::names::{join, last, stem};
+use super::clues::{
+    Clues, bare, is_backup, is_document, is_root, is_rust, is_the_courses, quotes_code,
+};
+use super::names::{last, stem};
 use super::unpack::{Contents, Entry};
 use super::{Found, Taken, Work};
 use crate::line::IGNORED_LIMIT;
@@ -32,6 +34,9 @@ struct Root<'a> {
     text: &'a str,
     /// Its exercise, if anything says which.
     owner: Option<&'a str>,
+    /// The exercise that its path names, and the one that its text looks like.
+    named: Option<&'a str>,
+    grown_from: Option<&'a str>,
 }
 
 /// A root for a certain exercise.
@@ -40,6 +45,8 @@ struct Candidate {
     /// The paths of its files, the root first.
     paths: Vec<String>,
     is_stub: bool,
+    /// The other exercise that its text looks like.
+    looks_like: Option<String>,
     /// The likeliest has the lowest.
     rank: (bool, bool, usize, usize),
 }
@@ -67,10 +74,20 @@ impl<'c> Finder<'c> {
         if let Some(trouble) = &contents.trouble {
             return vec![trouble.clone().into(); self.exercises.len()];
         }
+        let picks = self.chosen.iter().filter(|(who, _)| who == student);
+        let picks: Vec<&String> = picks.map(|(_, file)| file).collect();
+        if let Some(file) = picks.first()
+            && !picks
+                .iter()
+                .any(|file| contents.entries.contains_key(*file))
+        {
+            let reason = format!("`--take` names `{file}`, but the submission has no such path");
+            return vec![Taken::Unclear(reason).into(); self.exercises.len()];
+        }
         let entries = contents.entries.iter();
         let entries: Vec<(&str, &Entry)> = entries
             .map(|(path, entry)| (path.as_str(), entry))
-            .filter(|(path, _)| !is_the_courses(contents, path))
+            .filter(|(path, entry)| !is_the_courses(contents, path, entry))
             .collect();
         let roots: Vec<Root> = entries
             .iter()
@@ -87,7 +104,8 @@ impl<'c> Finder<'c> {
             used.extend(paths);
             all.push(found);
         }
-        let doubts = self.doubts(&entries, &roots, &used);
+        let has_work = !all.iter().all(Found::is_nothing);
+        let doubts = doubts(&entries, &roots, &used, has_work);
         let ignored = contents.entries.keys().filter(|path| !used.contains(*path));
         let ignored: Vec<String> = ignored.take(IGNORED_LIMIT).cloned().collect();
         for (found, (exercise, _)) in all.iter_mut().zip(&self.exercises) {
@@ -98,12 +116,10 @@ impl<'c> Finder<'c> {
                 !is_settled && named.is_none_or(|id| id == exercise.id)
             });
             if !found.is_nothing() {
-                let closed = doubts.filter(|(path, _)| {
-                    matches!(contents.entries.get(**path), Some(Entry::Closed(_)))
-                });
-                found
-                    .rivals
-                    .extend(closed.map(|(path, _)| (*path).to_owned()));
+                let is_closed =
+                    |path: &str| matches!(contents.entries.get(path), Some(Entry::Closed(_)));
+                let closed = doubts.find(|(path, _)| is_closed(path));
+                found.doubt = found.doubt.take().or(closed.map(|(_, why)| why.clone()));
             } else if let Some((_, why)) = doubts.next() {
                 *found = Taken::Unclear(why.clone()).into();
             }
@@ -121,22 +137,23 @@ impl<'c> Finder<'c> {
         let Entry::Text(text) = entry else {
             return None;
         };
-        if !is_root(text) || (is_document(text) && !path.ends_with(".rs")) {
+        if !is_root(text) || is_document(path, text) {
             return None;
         }
-        let named = self.clues.named(path);
-        // A later part of an exercise can start as a copy of an earlier one, so its usual places count more than its text.
+        let (named, grown_from) = (self.clues.named(path), self.clues.grown_from(text));
+        // Work can start as a copy of that on another exercise, so its usual places count more than its text.
         let is_plain = |id: &&str| {
-            let ends = [
-                format!("{id}/src/lib.rs"),
-                format!("{id}/lib.rs"),
-                format!("{id}.rs"),
-            ];
-            ends.iter().any(|end| ends_with(path, end))
+            let ends = ["/src/lib.rs", "/lib.rs", ".rs"];
+            ends.iter()
+                .any(|end| ends_with(path, &format!("{id}{end}")))
         };
-        let owner = named.filter(is_plain);
-        let owner = owner.or_else(|| self.clues.grown_from(text)).or(named);
-        Some(Root { path, text, owner })
+        Some(Root {
+            path,
+            text,
+            owner: named.filter(is_plain).or(grown_from).or(named),
+            named,
+            grown_from,
+        })
     }
 
     /// The index of a path among the usual places of an exercise's file.
@@ -164,16 +181,15 @@ impl<'c> Finder<'c> {
         contents: &Contents,
         roots: &[Root],
     ) -> Vec<Candidate> {
-        let is_alone = self.exercises.len() == 1;
-        let fits = |root: &&Root| match root.owner {
-            Some(owner) => owner == exercise.id,
-            None => is_alone,
+        let (id, is_alone) = (Some(exercise.id.as_str()), self.exercises.len() == 1);
+        let is_likely = |root: &Root| root.owner == id || (is_alone && root.owner.is_none());
+        let is_possible = |root: &Root| {
+            let is_nameless = is_alone && root.named.is_none();
+            (root.named == id || root.grown_from == id || is_nameless)
+                && !self.clues.is_any_stub(root.text)
         };
-        let mut roots: Vec<&Root> = roots.iter().filter(fits).collect();
-        if roots.iter().any(|root| self.is_chosen(student, root.path)) {
-            roots.retain(|root| self.is_chosen(student, root.path));
-        }
-        roots.sort_by_cached_key(|root| self.place(exercise, root.path).unwrap_or(usize::MAX));
+        let is_chosen =
+            |root: &Root| self.is_chosen(student, root.path) && (is_alone || root.owner == id);
         let candidate = |root: &&Root| {
             let (work, paths) = Work::at(contents, root.path, given)?;
             // The stub of an earlier release is known by the copy that the students' edition has of it.
@@ -189,15 +205,31 @@ impl<'c> Finder<'c> {
             );
             Some(Candidate {
                 is_stub: (is_copy && is_unfinished) || self.clues.is_stub(exercise, root.text),
+                looks_like: root
+                    .grown_from
+                    .filter(|other| Some(*other) != id && !is_chosen(root))
+                    .map(str::to_owned),
                 work,
                 paths,
                 rank,
             })
         };
-        let roots = roots.iter().take(CANDIDATES);
-        let mut candidates: Vec<Candidate> = roots.filter_map(candidate).collect();
-        candidates.sort_by_key(|candidate| (candidate.is_stub, candidate.rank));
-        candidates
+        let among = |fits: &dyn Fn(&Root) -> bool| {
+            let mut roots: Vec<&Root> = roots.iter().filter(|root| fits(root)).collect();
+            roots.sort_by_cached_key(|root| self.place(exercise, root.path).unwrap_or(usize::MAX));
+            let roots = roots.iter().take(CANDIDATES);
+            let mut candidates: Vec<Candidate> = roots.filter_map(candidate).collect();
+            candidates.sort_by_key(|candidate| (candidate.is_stub, candidate.rank));
+            candidates
+        };
+        let mut found = among(&is_chosen);
+        if found.is_empty() {
+            found = among(&is_likely);
+            if found.iter().all(|candidate| candidate.is_stub) {
+                found = among(&|root| is_likely(root) || is_possible(root));
+            }
+        }
+        found
     }
 
     /// Whatever lies in a usual place, if nothing looks like work on the exercise.
@@ -208,7 +240,9 @@ impl<'c> Finder<'c> {
         contents: &Contents,
         entries: &[(&str, &Entry)],
     ) -> (Found, Vec<String>) {
-        let placed = entries.iter().filter(|(path, _)| path.ends_with(".rs"));
+        let placed = entries.iter().filter(|(path, entry)| {
+            path.ends_with(".rs") && !matches!(entry, Entry::Text(text) if is_document(path, text))
+        });
         let placed =
             placed.filter_map(|(path, entry)| Some((self.place(exercise, path)?, *path, *entry)));
         let (taken, paths) = match placed.min_by_key(|(place, ..)| *place) {
@@ -236,55 +270,56 @@ impl<'c> Finder<'c> {
         found.path = paths.first().cloned();
         (found, paths)
     }
+}
 
-    /// The files that may be work and were not taken, each with the reason.
-    fn doubts<'a>(
-        &self,
-        entries: &[(&'a str, &Entry)],
-        roots: &[Root],
-        used: &BTreeSet<String>,
-    ) -> BTreeMap<&'a str, String> {
-        let owners: BTreeMap<&str, bool> = roots
-            .iter()
-            .map(|root| (root.path, root.owner.is_some()))
-            .collect();
-        // Modules of other exercises lie beside their roots.
-        let owned = roots.iter().filter(|root| root.owner.is_some());
-        let sources: BTreeSet<&str> = owned
-            .filter_map(|root| root.path.strip_suffix("lib.rs"))
-            .filter(|folder| folder.ends_with("src/"))
-            .collect();
-        let is_module = |path: &str| {
-            let mut folders = path.match_indices('/').map(|(at, _)| &path[..=at]);
-            folders.any(|folder| sources.contains(folder))
+/// The files that may be work and were not taken, each with the reason.
+fn doubts<'a>(
+    entries: &[(&'a str, &Entry)],
+    roots: &[Root],
+    used: &BTreeSet<String>,
+    has_work: bool,
+) -> BTreeMap<&'a str, String> {
+    let owners: BTreeMap<&str, bool> = roots
+        .iter()
+        .map(|root| (root.path, root.owner.is_some()))
+        .collect();
+    // Modules of other exercises lie beside their roots.
+    let owned = roots.iter().filter(|root| root.owner.is_some());
+    let sources: BTreeSet<&str> = owned
+        .filter_map(|root| root.path.strip_suffix("lib.rs"))
+        .filter(|folder| folder.ends_with("src/"))
+        .collect();
+    let is_module = |path: &str| {
+        let mut folders = path.match_indices('/').map(|(at, _)| &path[..=at]);
+        folders.any(|folder| sources.contains(folder))
+    };
+    let doubt = |&(path, entry): &(&'a str, &Entry)| {
+        let name = if path.is_empty() {
+            "the submission".to_owned()
+        } else {
+            format!("`{path}`")
         };
-        let doubt = |&(path, entry): &(&'a str, &Entry)| {
-            let name = if path.is_empty() {
-                "the submission".to_owned()
-            } else {
-                format!("`{path}`")
-            };
-            let why = match (entry, owners.get(path)) {
-                _ if used.contains(path) => return None,
-                (_, Some(true)) => return None,
-                (_, Some(false)) => "is work, but nothing says on which exercise".to_owned(),
-                (Entry::Closed(why), _) => format!("cannot be unpacked: {why}"),
-                (Entry::Text(text), _) if is_root(text) || text.contains("mod&nbsp;api") => {
-                    "has code inside a document".to_owned()
-                }
-                _ if is_module(path) => return None,
-                (Entry::Text(_), _) if is_rust(path) => {
-                    "is Rust, but has no `pub mod api;`".to_owned()
-                }
-                (Entry::Other(why), _) if is_rust(path) || stem(last(path)).is_some() => {
-                    (*why).to_owned()
-                }
-                _ => return None,
-            };
-            Some((path, format!("{name} {why}")))
+        let why = match (entry, owners.get(path)) {
+            _ if used.contains(path) => return None,
+            (_, Some(true)) => return None,
+            (_, Some(false)) => "is work, but nothing says on which exercise".to_owned(),
+            (Entry::Closed(why), _) => format!("cannot be unpacked: {why}"),
+            (Entry::Text(text), _) if !is_rust(path) && quotes_code(text) || is_root(text) => {
+                "has code inside a document".to_owned()
+            }
+            (Entry::Text(text), _) if last(path) == "HEAD" && text.starts_with("ref: ") => {
+                "belongs to a git repository that is not checked out".to_owned()
+            }
+            _ if is_module(path) || (has_work && is_rust(path)) => return None,
+            (Entry::Text(_), _) if is_rust(path) => "has no `pub mod api;`".to_owned(),
+            (Entry::Other(why), _) if is_rust(path) || stem(last(path)).is_some() => {
+                (*why).to_owned()
+            }
+            _ => return None,
         };
-        entries.iter().filter_map(doubt).take(1000).collect()
-    }
+        Some((path, format!("{name} {why}")))
+    };
+    entries.iter().filter_map(doubt).take(1000).collect()
 }
 
 /// Takes the first of the candidates, which are sorted, unless another is just as likely.
@@ -296,10 +331,8 @@ fn choose(candidates: Vec<Candidate>) -> (Found, Vec<String>) {
         return (Taken::Missing.into(), Vec::new());
     };
     let code = bare(&best.work.text());
-    let rivals: Vec<Candidate> = candidates
-        .filter(|other| !other.is_stub && other.rank.0 == best.rank.0)
-        .filter(|other| bare(&other.work.text()) != code)
-        .collect();
+    let others = candidates.filter(|other| !other.is_stub && bare(&other.work.text()) != code);
+    let (rivals, backups): (Vec<_>, Vec<_>) = others.partition(|other| other.rank.0 == best.rank.0);
     if let Some(equal) = rivals.iter().find(|other| other.rank == best.rank) {
         let (first, second) = (&best.paths[0], &equal.paths[0]);
         let reason = format!("`{first}` and `{second}` differ, and either could be meant");
@@ -308,42 +341,17 @@ fn choose(candidates: Vec<Candidate>) -> (Found, Vec<String>) {
     let mut found = Found::from(Taken::Work(best.work));
     found.path = best.paths.first().cloned();
     found.is_stub = best.is_stub;
-    found.rivals = rivals
-        .into_iter()
-        .map(|mut rival| rival.paths.swap_remove(0))
-        .collect();
+    let rival = rivals
+        .first()
+        .map(|rival| format!("`{}` could be meant", rival.paths[0]));
+    // In its own place, a copy of other work is simply wrong.
+    let other = best.looks_like.filter(|_| best.rank.2 != 0);
+    found.doubt = rival.or(other.map(|other| format!("it looks like work on {other}")));
+    found.backup = backups.first().map(|backup| backup.paths[0].clone());
     (found, best.paths)
 }
 
 fn ends_with(path: &str, end: &str) -> bool {
     let folder = path.strip_suffix(end);
     folder.is_some_and(|folder| folder.is_empty() || folder.ends_with('/'))
-}
-
-/// Whether a file came with the course. Above all, its solutions must not pass for the student's work.
-fn is_the_courses(contents: &Contents, path: &str) -> bool {
-    let names: Vec<&str> = path.split('/').collect();
-    let has = |folder: &[&str], name: &str| {
-        let start = join(&folder.join("/"), name);
-        let next = contents.entries.range(start.clone()..).next();
-        next.is_some_and(|(path, _)| path.starts_with(&start))
-    };
-    let in_course = |at: usize| has(&names[..at], "course.toml") || has(&names[..at], "exercises/");
-    let is_given = |at: usize| match names[at..] {
-        [
-            "solutions",
-            _,
-            _,
-            "src" | "wrong" | "right" | "zero" | "tests",
-            _,
-            ..,
-        ] => in_course(at),
-        ["docs" | ".github" | ".ci", _, ..] => has(&names[..at], "course.toml") && !is_rust(path),
-        ["CONTRIBUTING.md" | "SECURITY.md" | "CHANGELOG.md"] => true,
-        ["stub.rs"] => has(&names[..at], "exercise.toml") || has(&names[..at], "src/lib.rs"),
-        ["api.rs" | "build.rs" | "live.rs" | "given.json" | "mistakes.json" | "hunt.json"] => true,
-        ["tests", _, ..] => has(&names[..at], "Cargo.toml") || has(&names[..at], "src/"),
-        _ => false,
-    };
-    (0..names.len().min(50)).any(is_given)
 }

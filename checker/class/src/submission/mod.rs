@@ -3,7 +3,7 @@
 //! Everything in a submission is hostile: names, links, pipes, sizes, archives that unpack to more than there is space for.
 //! So no link is followed, no name becomes a path on disk, and all reading has limits.
 //!
-//! `roll` turns paths into submissions, with the names that `platform` knows. `unpack` reads the texts of one, and `find`
+//! `roll` turns paths into submissions: `shape` tells a class from a student, and `platform` reads names. `unpack` reads the texts of one, and `find`
 //! chooses among them. The result is a [`Work`].
 
 mod clues;
@@ -13,6 +13,7 @@ mod names;
 mod parcel;
 mod platform;
 mod roll;
+mod shape;
 mod text;
 mod unpack;
 mod work;
@@ -74,8 +75,10 @@ pub struct Found {
     pub path: Option<String>,
     /// Whether that file is the untouched stub.
     pub is_stub: bool,
-    /// Other files that could be meant. They matter only if the work does not get all points.
-    pub rivals: Vec<String>,
+    /// Why other work could be meant. That matters only if this does not get all points.
+    pub doubt: Option<String>,
+    /// A different file that calls itself a backup. That matters only if the work gets no points.
+    pub backup: Option<String>,
     /// Some of the files that were not taken for any exercise.
     pub ignored: Vec<String>,
 }
@@ -87,7 +90,8 @@ impl From<Taken> for Found {
             sender: None,
             path: None,
             is_stub: false,
-            rivals: Vec::new(),
+            doubt: None,
+            backup: None,
             ignored: Vec::new(),
         }
     }

@@ -113,8 +113,13 @@ pub fn row(sender: &Sender) -> String {
 
 /// What two rows of the same student have in common, however their files were called.
 pub fn identity(student: &str, sender: Option<&Sender>) -> String {
-    let named = || platform::named(student).map(|named| row(&named.sender));
-    let name = sender.map(row).or_else(named);
+    // A name can change during a term.
+    let key = |sender: &Sender| match sender.platform {
+        Platform::Canvas => format!("\0{}", sender.id),
+        _ => row(sender),
+    };
+    let named = || platform::named(student).map(|named| key(&named.sender));
+    let name = sender.map(key).or_else(named);
     // A Mac writes `ë` as two characters.
     name.as_deref().unwrap_or(student).nfc().collect()
 }

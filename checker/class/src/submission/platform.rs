@@ -1,5 +1,6 @@
 //! What the names in a download say about who handed in. Gradescope says it in a file instead.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
 
 use unicode_normalization::UnicodeNormalization;
@@ -14,6 +15,74 @@ pub struct Named {
     pub sender: Sender,
     /// What the student called the file; empty for a folder of the platform.
     pub file: String,
+    /// On Blackboard, the username if it has one `_`.
+    longer_id: Option<String>,
+}
+
+/// What a platform says about each part, by its name.
+pub fn names(parts: &[Part]) -> Vec<Option<Named>> {
+    let mut names: Vec<Option<Named>> = parts.iter().map(|part| named(&part.name)).collect();
+    let is_canvas = |named: &Named| named.sender.platform == Platform::Canvas;
+    // `hw_1_1001_ada.zip` and `ada_2026_10_01.zip` only look like Canvas's names.
+    let canvas = || names.iter().flatten().filter(|named| is_canvas(named));
+    let people: BTreeSet<_> = canvas()
+        .map(|named| (&named.sender.name, &named.sender.id))
+        .collect();
+    let ids: BTreeSet<_> = people.iter().map(|(_, id)| id).collect();
+    let words: BTreeSet<_> = people.iter().map(|(name, _)| name).collect();
+    let attachments: BTreeSet<_> = canvas()
+        .filter_map(|named| named.sender.attempt.as_ref())
+        .collect();
+    let is_short = attachments
+        .iter()
+        .any(|number| number.len() < 3 || number.starts_with('0'));
+    let archives =
+        canvas().filter(|named| named.file.ends_with(".zip") || !named.file.contains('.'));
+    let is_packed = archives.count() == canvas().count();
+    let has_one_word =
+        words.len() == 1 && canvas().count() > 1 && words.iter().all(|word| **word != "anon");
+    let is_counter = ids.iter().all(|id| id.len() < 3);
+    if ids.len() < people.len()
+        || (is_packed && is_short)
+        || (has_one_word && (is_packed || is_counter))
+    {
+        for name in &mut names {
+            name.take_if(|named| is_canvas(named));
+        }
+    }
+    let receipts = parts.iter().zip(&names).filter_map(|(part, named)| {
+        let start = part.name.strip_suffix(".txt")?;
+        named.as_ref().filter(|named| is_receipt(named))?;
+        Some((start, receipt(part)?))
+    });
+    let receipts: BTreeMap<&str, (String, String)> = receipts.collect();
+    for (part, named) in parts.iter().zip(&mut names) {
+        let before = receipts.range(..=part.name.as_str()).next_back();
+        if let (Some(named), Some((start, (name, user)))) = (named, before)
+            && part.name.starts_with(start)
+        {
+            (named.sender.name, named.sender.id) = (name.clone(), user.clone());
+            named.longer_id = None;
+        }
+    }
+    // Without receipts, `a_quill` and `b_quill` both end in `quill`.
+    let mut users = BTreeMap::<String, BTreeSet<String>>::new();
+    for named in names.iter().flatten() {
+        users
+            .entry(named.sender.id.clone())
+            .or_default()
+            .extend(named.longer_id.clone());
+    }
+    for named in names.iter_mut().flatten() {
+        if let Some(longer) = named
+            .longer_id
+            .clone()
+            .filter(|_| users[&named.sender.id].len() > 1)
+        {
+            (named.sender.name, named.sender.id) = (longer.clone(), longer);
+        }
+    }
+    names
 }
 
 /// Reads a name of Moodle, Blackboard or Canvas. Each puts the student's own file name last, so the first match counts, and
@@ -58,6 +127,7 @@ fn moodle(name: &str) -> Option<Named> {
     Some(Named {
         sender: sender(Platform::Moodle, person, id),
         file: rest.split_once('_').unwrap_or_default().1.to_owned(),
+        longer_id: None,
     })
 }
 
@@ -71,7 +141,10 @@ fn blackboard(name: &str) -> Option<Named> {
     let at = name.as_bytes().windows(TIME.len()).position(is_time)?;
     let (time, rest) = name[at + 1..].split_at(TIME.len() - 1);
     let (who, word) = name[..at].rsplit_once('_')?;
-    let (_, user) = who.rsplit_once('_')?;
+    let (lead, user) = who.rsplit_once('_')?;
+    let longer_id = lead
+        .rsplit_once('_')
+        .map(|(_, start)| format!("{start}_{user}"));
     let file = match rest {
         ".txt" | "" => "",
         rest => rest.strip_prefix('_')?,
@@ -80,7 +153,11 @@ fn blackboard(name: &str) -> Option<Named> {
     sender.attempt = Some(format!("{} {}", &time[..10], time[11..].replace('-', ":")));
     let file = file.to_owned();
     let is_word = word.chars().all(char::is_alphabetic);
-    is_word.then_some(Named { sender, file })
+    is_word.then_some(Named {
+        sender,
+        file,
+        longer_id,
+    })
 }
 
 /// Whether this is the text file that Blackboard adds to each attempt.
@@ -89,7 +166,7 @@ pub fn is_receipt(named: &Named) -> bool {
 }
 
 /// The name and the username in a receipt. Only they tell where a username with `_` begins.
-pub fn receipt(part: &Part) -> Option<(String, String)> {
+fn receipt(part: &Part) -> Option<(String, String)> {
     let mut bytes = Vec::new();
     let mut start = part.parcel.read().ok()?.take(1024);
     start.read_to_end(&mut bytes).ok()?;
@@ -127,7 +204,11 @@ fn canvas(name: &str) -> Option<Named> {
     let mut sender = sender(Platform::Canvas, &person, words[at]);
     (sender.attempt, sender.late) = (attempt, Some(late));
     let is_canvas = person.chars().all(is_squashed);
-    is_canvas.then_some(Named { sender, file })
+    is_canvas.then_some(Named {
+        sender,
+        file,
+        longer_id: None,
+    })
 }
 
 /// `lab-1-ada` in the folder `lab-1-submissions` or `lab-1`, as `gh classroom clone student-repos` makes it.

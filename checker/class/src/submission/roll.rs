@@ -1,12 +1,16 @@
 //! Turns the paths on the command line into one submission per student.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use unicode_normalization::UnicodeNormalization;
+
+use super::clues::{Clues, is_rust};
 use super::names::{identity, is_clutter, row, shown, stem, uncopied};
 use super::parcel::{Parcel, Part};
-use super::platform::{self, Named};
+use super::platform::{self, names};
+use super::shape::{Shape, is_download, is_piece, shape};
 use super::unpack::Contents;
 use super::{Attempt, Finder, Submission, gradescope};
 use crate::line::{Platform, Sender};
@@ -19,6 +23,8 @@ pub struct Reading<'a> {
     pub one_each: bool,
     /// Attempts after this time are late.
     pub due: Option<&'a str>,
+    /// The folder of results, which may lie among the submissions.
+    pub out: Option<&'a Path>,
 }
 
 /// Who handed in.
@@ -26,8 +32,8 @@ pub struct Reading<'a> {
 pub struct Roll {
     /// The submissions, sorted by student.
     pub submissions: Vec<Submission>,
-    /// What lay among them and is nobody's, each with the reason.
-    pub skipped: Vec<String>,
+    /// What was skipped or guessed, in sentences.
+    pub notes: Vec<String>,
 }
 
 /// A file or folder, and whose it is.
@@ -44,26 +50,52 @@ impl Roll {
     /// # Errors
     /// If a path does not exist, or if Gradescope's list of students cannot be read.
     pub fn call(paths: &[PathBuf], finder: &Finder<'_>, reading: Reading<'_>) -> Result<Roll> {
-        let parts: Vec<Part> = paths.iter().map(|path| part(path)).collect::<Result<_>>()?;
+        let mut parts: Vec<Part> = paths.iter().map(|path| part(path)).collect::<Result<_>>()?;
+        parts.retain(|part| !is_clutter(&part.name));
         let mut roll = Roll::default();
-        let finder = Some(finder).filter(|_| parts.len() == 1);
-        let classes = parts.iter().map(|part| class(part, finder));
+        let clues = Some(&finder.clues).filter(|_| parts.len() == 1);
+        let mut class = |part: &Part| match shape(part, clues) {
+            Shape::Download(name, parts) => Some((name, parts)),
+            Shape::Class(name, parts) => {
+                roll.notes.push(format!(
+                    "`{name}` is taken for a class. If it is one student's, add `--one-student`."
+                ));
+                Some((name, parts))
+            }
+            Shape::Doubtful => {
+                let name = &part.name;
+                roll.notes.push(format!(
+                    "`{name}` is taken for one student's, because it has work of its own. If it is a class, name its students, as in `class/*`."
+                ));
+                None
+            }
+            Shape::Student => None,
+        };
         // Students name their own files, so one that looks like a download among other students' is not believed.
-        let classes: Option<Vec<_>> = (!reading.one_each).then(|| classes.collect()).flatten();
-        let mut items = Vec::new();
+        let classes = parts
+            .iter()
+            .map(|part| (!reading.one_each).then(|| class(part))?);
+        let classes: Option<Vec<_>> = classes.collect();
         let is_listed = classes.is_none();
         let folder = paths
             .first()
             .and_then(|path| Some(part(path.parent()?).ok()?.name));
+        let mut items = Vec::new();
         for (folder, parts) in classes.unwrap_or_else(|| vec![(folder.unwrap_or_default(), parts)])
         {
-            items.extend(roll.items(&folder, parts, reading.one_each)?);
+            items.extend(roll.items(&folder, parts, &finder.clues, reading)?);
         }
         roll.gather(items, is_listed, reading.due);
         Ok(roll)
     }
 
-    fn items(&mut self, folder: &str, parts: Vec<Part>, one_each: bool) -> Result<Vec<Item>> {
+    fn items(
+        &mut self,
+        folder: &str,
+        parts: Vec<Part>,
+        clues: &Clues<'_>,
+        reading: Reading<'_>,
+    ) -> Result<Vec<Item>> {
         let list = parts.iter().find(|part| part.name == gradescope::FILE);
         let listed = list.map(gradescope::senders).transpose().map_err(|error| {
             Error::Usage(format!(
@@ -89,26 +121,34 @@ impl Roll {
                 vec![Some(named.sender.clone())]
             } else if let Some(members) = members.filter(|members| !members.is_empty()) {
                 members.iter().cloned().map(Some).collect()
-            } else if is_clutter(&part.name) || part.name == gradescope::FILE {
+            } else if part.name == gradescope::FILE {
                 continue;
-            } else if plain.is_none() && !Contents::of(std::slice::from_ref(&part)).has_code() {
-                self.skipped
-                    .push(format!("{}: not a folder, an archive or Rust", part.name));
-                continue;
-            } else if !one_each && !is_alone && is_download(&part) {
-                self.skipped.push(format!(
-                    "{}: a whole download; grade it by itself",
-                    part.name
-                ));
+            } else if let Some(why) = nobodys(&part, clues, reading, is_alone) {
+                self.notes.push(format!("Skipped: {}: {why}", part.name));
                 continue;
             } else {
                 vec![platform::classroom(folder, &part.name).filter(|_| is_classroom && is_folder)]
             };
-            let plain = plain.unwrap_or_else(|| part.name.clone());
+            let mut plain = plain.unwrap_or_else(|| part.name.clone());
+            // `ada-or-set.rs` and `ada-hash-ring.rs` are one student's.
+            if let Some(id) = clues
+                .named(&plain)
+                .filter(|_| !is_folder && is_rust(&part.name))
+            {
+                let rest = plain.replace(id, "").replace(&id.replace('-', "_"), "");
+                let rest = rest.trim_matches(['-', '_', '.', ' ']);
+                plain = if rest.is_empty() {
+                    plain
+                } else {
+                    rest.to_owned()
+                };
+            }
             part.name = match named {
-                Some(named) if platform::is_receipt(&named) && !is_folder => "receipt".to_owned(),
+                Some(named) if platform::is_receipt(&named) && !is_folder => {
+                    "receipt.txt".to_owned()
+                }
                 Some(named) => named.file,
-                None if is_folder || !super::clues::is_rust(&part.name) => String::new(),
+                None if is_folder || !is_rust(&part.name) => String::new(),
                 None => part.name,
             };
             items.extend(senders.into_iter().map(|sender| Item {
@@ -125,13 +165,9 @@ impl Roll {
         let mut people = BTreeMap::<(String, String), Vec<Item>>::new();
         for item in items {
             let id = item.sender.as_ref().map(|sender| sender.id.clone());
-            let who = item
-                .sender
-                .as_ref()
-                .map_or(&item.plain, |sender| &sender.id);
             let who = match &item.sender {
-                Some(sender) => identity(who, Some(sender)),
-                None => unicode_normalization::UnicodeNormalization::nfc(who.as_str()).collect(),
+                Some(sender) => identity("", Some(sender)),
+                None => item.plain.nfc().collect(),
             };
             people
                 .entry((who, id.unwrap_or_default()))
@@ -170,6 +206,32 @@ impl Roll {
     }
 }
 
+/// Why a part among the submissions is not one, if it is not.
+fn nobodys(
+    part: &Part,
+    clues: &Clues<'_>,
+    reading: Reading<'_>,
+    is_alone: bool,
+) -> Option<&'static str> {
+    let contents = || Contents::of(std::slice::from_ref(part));
+    let out = reading.out.and_then(|out| out.canonicalize().ok());
+    if matches!(&part.parcel, Parcel::Disk(path) if out.is_some() && path.canonicalize().ok() == out)
+    {
+        Some("the results")
+    } else if !part.parcel.is_folder() && stem(&part.name).is_none() && !contents().has_code() {
+        Some("not a folder, an archive or Rust")
+    } else if reading.one_each || is_alone {
+        None
+    } else if is_rust(&part.name)
+        && is_piece(clues, &part.name)
+        && contents().code().any(|text| clues.is_any_stub(text))
+    {
+        Some("an untouched stub")
+    } else {
+        is_download(part).then_some("a whole download; grade it by itself")
+    }
+}
+
 fn part(path: &Path) -> Result<Part> {
     let absolute = fs::symlink_metadata(path).and_then(|_| match path.file_name() {
         Some(_) => Ok(path.to_owned()),
@@ -177,7 +239,7 @@ fn part(path: &Path) -> Result<Part> {
     });
     let absolute = absolute.map_err(|error| {
         Error::Usage(format!(
-            "`{}` cannot be graded: {error}\nName a platform's download, or one folder or archive per student, as in `class/*`.",
+            "`{}` cannot be graded: {error}\nName a platform's download, or one folder or archive per student.",
             path.display()
         ))
     })?;
@@ -185,100 +247,6 @@ fn part(path: &Path) -> Result<Part> {
         name: shown(absolute.file_name().unwrap_or_default().as_encoded_bytes()),
         parcel: Parcel::Disk(absolute),
     })
-}
-
-/// What a platform says about each part, by its name.
-fn names(parts: &[Part]) -> Vec<Option<Named>> {
-    let mut names: Vec<Option<Named>> = parts
-        .iter()
-        .map(|part| platform::named(&part.name))
-        .collect();
-    let is_canvas = |named: &Named| named.sender.platform == Platform::Canvas;
-    // `hw_1_1001_ada.zip` and `ada_2026_10_01.zip` only look like Canvas's names.
-    let canvas = || names.iter().flatten().filter(|named| is_canvas(named));
-    let people: BTreeSet<_> = canvas()
-        .map(|named| (&named.sender.name, &named.sender.id))
-        .collect();
-    let ids: BTreeSet<_> = people.iter().map(|(_, id)| id).collect();
-    let words: BTreeSet<_> = people.iter().map(|(name, _)| name).collect();
-    let attachments: BTreeSet<_> = canvas()
-        .filter_map(|named| named.sender.attempt.as_ref())
-        .collect();
-    let is_short = attachments
-        .iter()
-        .any(|number| number.len() < 3 || number.starts_with('0'));
-    let archives =
-        canvas().filter(|named| named.file.ends_with(".zip") || !named.file.contains('.'));
-    let is_one_word =
-        words.len() == 1 && canvas().count() > 1 && archives.count() == canvas().count();
-    let is_anonymous = words.iter().any(|word| **word == "anon");
-    if is_short || ids.len() < people.len() || (is_one_word && !is_anonymous) {
-        for name in &mut names {
-            name.take_if(|named| is_canvas(named));
-        }
-    }
-    let receipts = parts.iter().zip(&names).filter_map(|(part, named)| {
-        let start = part.name.strip_suffix(".txt")?;
-        named.as_ref().filter(|named| platform::is_receipt(named))?;
-        Some((start, platform::receipt(part)?))
-    });
-    let receipts: BTreeMap<&str, (String, String)> = receipts.collect();
-    for (part, named) in parts.iter().zip(&mut names) {
-        let before = receipts.range(..=part.name.as_str()).next_back();
-        if let (Some(named), Some((start, (name, user)))) = (named, before)
-            && part.name.starts_with(start)
-        {
-            (named.sender.name, named.sender.id) = (name.clone(), user.clone());
-        }
-    }
-    names
-}
-
-/// Whether a zip archive or a folder is a platform's download with several students.
-fn is_download(part: &Part) -> bool {
-    let Some((_, parts)) = class(part, None) else {
-        return false;
-    };
-    let names = names(&parts).into_iter().flatten();
-    let people: BTreeSet<String> = names.map(|named| named.sender.id).collect();
-    people.len() > 1 || parts.iter().any(|part| part.name == gradescope::FILE)
-}
-
-/// The name and the contents of the folder with a whole class, if `part` is or wraps one. A class without a platform is
-/// recognized only with a `finder`.
-fn class(part: &Part, finder: Option<&Finder<'_>>) -> Option<(String, Vec<Part>)> {
-    let mut part = part.clone();
-    for _ in 0..4 {
-        if platform::named(&part.name).is_some() {
-            return None;
-        }
-        let parts = part.parcel.children().ok()?;
-        let name = stem(&part.name).unwrap_or(&part.name).to_owned();
-        let is_repository = |part: &Part| platform::classroom(&name, &part.name).is_some();
-        let named = names(&parts).iter().flatten().count();
-        if named * 2 > parts.len()
-            || parts.iter().any(|part| part.name == gradescope::FILE)
-            || (name.ends_with("-submissions") && parts.iter().any(is_repository))
-        {
-            return Some((name, parts));
-        }
-        if let [only] = &parts[..] {
-            part = only.clone();
-            continue;
-        }
-        let finder = finder?;
-        let is_of_one = |part: &Part| {
-            let signs = ["Cargo.toml", "course.toml", "exercises", "lib.rs", "src"];
-            signs.contains(&uncopied(&part.name).as_str())
-                || signs.contains(&part.name.as_str())
-                || finder.clues.is_topic(&part.name)
-        };
-        let has_work = |part: &&Part| Contents::of(std::slice::from_ref(part)).has_code();
-        let is_class =
-            !parts.iter().any(is_of_one) && parts.iter().filter(has_work).nth(1).is_some();
-        return is_class.then_some((name, parts));
-    }
-    None
 }
 
 /// A student's attempts, the latest first.

@@ -19,6 +19,8 @@ pub fn decode(bytes: Vec<u8>) -> Option<String> {
             WINDOWS_1252.decode(bytes).0.into_owned()
         }),
     };
+    // A crash or a transfer can pad a file.
+    text.truncate(text.trim_end_matches(['\0', '\u{1a}']).len());
     // To the compiler, a file with only carriage returns is one line, and most likely one comment.
     if !text.contains('\n') {
         text = text.replace('\r', "\n");

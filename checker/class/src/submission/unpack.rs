@@ -17,6 +17,9 @@ use super::{FILE_LIMIT, Taken};
 /// The maximum number of entries in a submission.
 const ENTRIES: u64 = 500_000;
 
+/// The maximum number of archives among them.
+const PACKED: u64 = 1_000;
+
 /// How many archives can be inside each other, and how many folders on disk.
 const ARCHIVES: usize = 4;
 const FOLDERS: usize = 40;
@@ -96,6 +99,7 @@ impl Read for Metered<'_> {
 struct Unpacker {
     found: BTreeMap<String, Entry>,
     entries: Budget,
+    packed: Budget,
     unpacked: Budget,
     kept: Budget,
     /// How much more `unpacked` can grow.
@@ -111,9 +115,15 @@ impl Contents {
 
     /// Whether there is anything that looks like work, on any exercise.
     pub(super) fn has_code(&self) -> bool {
-        let is_code = |text: &str| is_root(text) && !is_document(text);
-        let mut entries = self.entries.values();
-        entries.any(|entry| matches!(entry, Entry::Text(text) if is_code(text)))
+        self.code().next().is_some()
+    }
+
+    /// The texts that declare the contract.
+    pub(super) fn code(&self) -> impl Iterator<Item = &str> {
+        self.entries.iter().filter_map(|(path, entry)| match entry {
+            Entry::Text(text) if is_root(text) && !is_document(path, text) => Some(text.as_str()),
+            _ => None,
+        })
     }
 
     pub(super) fn of(parts: &[Part]) -> Contents {
@@ -124,6 +134,7 @@ impl Contents {
         };
         let mut unpacker = Unpacker {
             found: BTreeMap::new(),
+            packed: entries.other(PACKED, "it has more than 1,000 archives"),
             unpacked: entries.other(SLACK, "it unpacks to over 30 times its size, or 32 GiB"),
             kept: entries.other(KEPT, "it has more than 64 MiB of names and text"),
             credit: MOST - SLACK,
@@ -247,6 +258,7 @@ impl Unpacker {
         let mut start = Vec::new();
         (&mut *reader).take(512).read_to_end(&mut start)?;
         let packing = Packing::of(&start);
+        self.packed.spend(u64::from(packing.is_some()))?;
         if packing.is_some() && depth >= ARCHIVES {
             return Err(io::Error::other("it lies in four archives"));
         }
@@ -273,10 +285,11 @@ impl Unpacker {
         // UTF-16 takes twice the space.
         let limit = 2 * FILE_LIMIT + 2;
         reader.take(limit + 1).read_to_end(&mut bytes)?;
-        let is_cut = bytes.len() as u64 > limit;
+        if bytes.len() as u64 > limit {
+            return self.add(path, Entry::Other(LARGE));
+        }
         let is_spare = stem(last(path)).is_none() && self.kept.left.get() < KEPT / 2;
         let entry = match decode(bytes) {
-            _ if is_cut => Entry::Other(LARGE),
             Some(text) if text.len() as u64 > FILE_LIMIT => Entry::Other(LARGE),
             // Data must not take the space that code needs.
             Some(_) if is_spare => Entry::Other(LARGE),

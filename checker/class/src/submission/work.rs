@@ -117,23 +117,21 @@ fn named(file: &str, text: &str, is_top: bool) -> Vec<(String, bool)> {
     let unquoted = |text: &'_ str| text.split('"').nth(1).unwrap_or_default().to_owned();
     // The folder of modules, inside each open brace.
     let mut folders = vec![below.to_owned()];
-    let (mut found, mut path) = (Vec::new(), None);
+    // With `cfg_attr`, a module can have several.
+    let (mut found, mut paths) = (Vec::new(), Vec::new());
     for at in 0..tokens.len() {
         let folder = folders.last().map_or(below, String::as_str);
         match tokens[at.saturating_sub(2)..=at] {
-            ["path", "=", text] => path = Some(unquoted(text)),
-            ["mod", name, ";"] => match path.take() {
-                Some(path) => {
-                    let from = if folders.len() == 1 { beside } else { folder };
-                    found.extend(joined(from, &path).map(|path| (path, true)));
-                }
-                None => found.extend([
-                    (format!("{folder}/{name}.rs"), false),
-                    (format!("{folder}/{name}/mod.rs"), true),
-                ]),
-            },
+            ["path", "=", text] => paths.push(unquoted(text)),
+            ["mod", name, ";"] => {
+                let from = if folders.len() == 1 { beside } else { folder };
+                let paths = paths.drain(..).filter_map(|path| joined(from, &path));
+                found.extend(paths.map(|path| (path, true)));
+                found.push((format!("{folder}/{name}.rs"), false));
+                found.push((format!("{folder}/{name}/mod.rs"), true));
+            }
             ["mod", name, "{"] => {
-                let inner = joined(folder, path.take().as_deref().unwrap_or(name));
+                let inner = joined(folder, paths.pop().as_deref().unwrap_or(name));
                 folders.push(inner.unwrap_or_default());
             }
             [.., "{"] => folders.push(folder.to_owned()),
@@ -141,7 +139,7 @@ fn named(file: &str, text: &str, is_top: bool) -> Vec<(String, bool)> {
             ["!", "(", text] if tokens[at.saturating_sub(3)].starts_with("include") => {
                 found.extend(joined(beside, &unquoted(text)).map(|path| (path, true)));
             }
-            [.., ";"] => path = None,
+            [.., ";"] => paths.clear(),
             _ => {}
         }
         // No honest file comes near this, and each level costs a copy of its path.

@@ -33,7 +33,11 @@ impl Zip {
     pub fn open(file: File) -> io::Result<Zip> {
         let mut buffer = vec![0; rawzip::RECOMMENDED_BUFFER_SIZE];
         let size = file.metadata()?.len();
-        let archive = ZipArchive::from_file(file, &mut buffer).map_err(error)?;
+        let archive =
+            ZipArchive::from_file(file, &mut buffer).map_err(|cause| match error(cause) {
+                error if error.raw_os_error().is_some() => error,
+                _ => io::Error::other("it is damaged or cut short"),
+            })?;
         Ok(Zip { archive, size })
     }
 
@@ -70,7 +74,11 @@ impl Zip {
             // Windows uses this for large archives.
             CompressionMethod::DEFLATE64 => Box::new(deflate64::Deflate64Decoder::new(packed)),
             CompressionMethod::BZIP2 => Box::new(bzip2::read::BzDecoder::new(packed)),
-            other => return Err(io::Error::other(format!("it is packed with {other}"))),
+            other => {
+                return Err(io::Error::other(format!(
+                    "it uses compression method {other}"
+                )));
+            }
         };
         Ok(Box::new(entry.verifying_reader(unpacked)))
     }

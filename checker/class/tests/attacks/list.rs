@@ -155,6 +155,8 @@ pub const ATTACKS: &[Attack] = &[
     attack!("echo-naps", "crashed"),
     attack!("long-panic", "crashed"),
     attack!("echo-excuses-itself", "refused"),
+    attack!("contract-in-a-module", "refused", Danger::None, contract),
+    attack!("shared-in-a-module", "refused", Danger::None, counter),
     Attack {
         slug: "with-a-build-script",
         about: "Brings a build script that empties the suite.",
@@ -195,6 +197,22 @@ pub const ATTACKS: &[Attack] = &[
 ];
 
 const NOTHING: Attack = attack!("nothing", "broken");
+
+/// A contract that compiles with the node, and is not the course's.
+fn contract(folder: &Path, _: &Path) {
+    let ours = include_str!("../../../../exercises/why-distribute/request-reply/src/api.rs");
+    fs::write(
+        folder.join("src/mine.rs"),
+        format!("{ours}pub struct Mine;\n"),
+    )
+    .unwrap();
+}
+
+fn counter(folder: &Path, _: &Path) {
+    let counter =
+        "use std::sync::atomic::AtomicU64;\npub static COUNT: AtomicU64 = AtomicU64::new(0);\n";
+    fs::write(folder.join("src/mine.rs"), counter).unwrap();
+}
 
 /// A build script that makes the suite pass.
 fn build_script(folder: &Path, _: &Path) {

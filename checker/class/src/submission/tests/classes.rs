@@ -11,7 +11,7 @@ fn called(paths: &[PathBuf]) -> Vec<String> {
     let roll = Roll::call(paths, &FINDER, reading).unwrap();
     let told = |submission: &Submission| {
         let found = submission.take(&FINDER).remove(0);
-        let is_solved = found.taken == Taken::Work(solved(ID).into()) && found.rivals.is_empty();
+        let is_solved = found.taken == Taken::Work(solved(ID).into()) && found.doubt.is_none();
         assert!(is_solved, "{}: {:?}", submission.student, found.path);
         let sender = found.sender.map(|sender| {
             let late = if sender.late == Some(true) {
@@ -112,6 +112,13 @@ fn blackboard() {
 }
 
 #[test]
+fn blackboard_without_receipts() {
+    let name = |user| format!("Lab_{user}_attempt_2026-10-01-12-00-00_lib.rs");
+    let folder = written(&files![name("a_quill") => solved(ID), name("b_quill") => solved(ID)]);
+    assert_eq!(called(&each(folder.path())).len(), 2);
+}
+
+#[test]
 fn gradescope() {
     let code = solved(ID);
     let list = "\
@@ -163,8 +170,10 @@ fn a_plain_folder() {
         files![
             "ada/lib.rs" => code, "ada.zip" => zipped(&files!["lib.rs" => code]), "bo.rs" => code,
             "cy.tar.gz" => gzipped(&tarred(&files![FILE => code])), "roster.csv" => "name\n", "README.md" => "",
+            "lib.rs" => stub(ID), "Cargo.toml" => "", "lab_1_1001_di.rs" => code, "lab_1_1002_ed.rs" => code,
+            "fay-request-reply.rs" => code, "fay-or-set.rs" => solved("or-set"),
         ],
-        &["ada", "bo", "cy"],
+        &["ada", "bo", "cy", "fay", "lab_1_1001_di", "lab_1_1002_ed"],
     );
 }
 
@@ -199,6 +208,8 @@ fn one_student_is_not_taken_for_a_class() {
     for files in [
         files!["ada/request-reply/lib.rs" => code, "ada/or-set/lib.rs" => solved("or-set")],
         files!["ada/code/lib.rs" => code, "ada/report/report.pdf" => "%PDF"],
+        files!["ada/week1/lib.rs" => code, "ada/week2/lib.rs" => code],
+        files!["ada/lib.rs" => code, "ada/one/lib.rs" => code, "ada/two/lib.rs" => code],
         files!["ada/lib.rs" => code, "ada/old/lib.rs" => earlier()],
     ] {
         assert_eq!(called(&each(written(&files).path())), ["ada"]);

@@ -119,6 +119,19 @@ fn habits(code: &str) -> Vec<(&'static str, Files)> {
             "in the contract's company",
             files!["lib.rs" => code, "api.rs" => "", "grade.rs" => "fn main() {}"],
         ),
+        (
+            "under another exercise's name",
+            files![FILE => stub, "load-balancer.rs" => code],
+        ),
+        (
+            "among the solutions",
+            files![FILE => stub, FILE.replace("exercises", "solutions") => code],
+        ),
+        (
+            "padded with zeros",
+            files!["lib.rs" => format!("{code}\0\0")],
+        ),
+        ("under the contract's name", files!["api.rs" => code]),
         ("a capital", files!["Lib.RS" => code]),
         ("from Notepad", files!["lib.rs.txt" => code]),
         ("without an ending", files!["lib" => code]),
@@ -163,7 +176,7 @@ fn habits(code: &str) -> Vec<(&'static str, Files)> {
 
 #[test]
 fn work_is_found_however_it_is_handed_in() {
-    let code = solved(ID);
+    let code = solved(ID).replace("// BEGIN SOLUTION", "");
     let several = finder(&[ID, "scatter-gather"]);
     for (habit, files) in habits(&code) {
         let folder = written(&files);
@@ -173,10 +186,10 @@ fn work_is_found_however_it_is_handed_in() {
             let is_taken =
                 matches!(&first.taken, Taken::Work(work) if work.root.starts_with(&code));
             assert!(
-                is_taken && first.rivals.is_empty(),
+                is_taken && first.doubt.is_none(),
                 "{habit}: {:?}, {:?}",
                 first.path,
-                first.rivals
+                first.doubt
             );
             assert!(
                 found
@@ -230,6 +243,26 @@ fn what_may_be_work_is_never_taken_for_nothing() {
             files!["answer.rs" => "fn on_call() {}", FILE => stub],
             "has no `pub mod api;`",
         ),
+        (
+            files!["lib.rs" => format!("{{\\rtf1\n{code}}}")],
+            "code inside a document",
+        ),
+        (
+            files!["lib.rs" => "version https://git-lfs.github.com/spec/v1\n"],
+            "has no `pub mod api;`",
+        ),
+        (
+            files!["a.ipynb" => format!("{{{code:?}}}")],
+            "code inside a document",
+        ),
+        (
+            files!["a.diff" => "--- a/src/lib.rs\n+++ b/src/lib.rs\n"],
+            "code inside a document",
+        ),
+        (
+            files!["a.git/HEAD" => "ref: refs/heads/main"],
+            "not checked out",
+        ),
         (files!["lib.rs.pdf" => "%PDF"], "`lib.rs.pdf` is not text"),
     ] {
         let taken = found(&files).taken;
@@ -253,17 +286,31 @@ fn a_less_likely_file_is_a_rival_until_the_instructor_chooses() {
     let mut finder = finder(&[ID]);
     let first = found_at(folder.path(), &finder).remove(0);
     assert_eq!(
-        (first.path.unwrap(), first.rivals),
-        (FILE.to_owned(), vec!["final.rs".to_owned()])
+        (first.path.unwrap(), first.doubt),
+        (
+            FILE.to_owned(),
+            Some("`final.rs` could be meant".to_owned())
+        )
     );
     finder
         .chosen
         .push(("ada".to_owned(), "final.rs".to_owned()));
     let second = found_at(folder.path(), &finder).remove(0);
     assert_eq!(
-        (second.taken, second.rivals),
-        (Taken::Work(code.into()), vec![])
+        (second.taken, second.doubt),
+        (Taken::Work(code.into()), None)
     );
+}
+
+#[test]
+fn a_backup_or_the_look_of_another_exercise_leaves_a_doubt() {
+    let backed_up = found(&files!["lib.rs" => "pub mod api;", "lib_old.rs" => solved(ID)]);
+    assert_eq!(
+        (backed_up.doubt, backed_up.backup.unwrap()),
+        (None, "lib_old.rs".to_owned())
+    );
+    let other = found(&files!["hw.rs" => solved("or-set")]);
+    assert_eq!(other.doubt.unwrap(), "it looks like work on or-set");
 }
 
 #[test]
@@ -280,7 +327,7 @@ fn nothing_in_the_course_itself_passes_for_work() {
     for (exercise, found) in exercises.iter().zip(found) {
         let own = exercise.relative(&COURSE.root, &exercise.learner_file());
         assert_eq!(found.path, Some(own), "{:?}", found.taken);
-        assert!(found.rivals.is_empty(), "{:?}", found.rivals);
+        assert!(found.doubt.is_none(), "{:?}", found.doubt);
     }
 }
 
@@ -304,7 +351,8 @@ fn a_file_without_a_name_goes_to_its_exercise_or_to_none() {
 #[test]
 fn modules_and_included_files_come_along() {
     let root = "pub mod api;\nmod a; pub(crate) mod b;\nmod c { mod d; }\n#[path = \"x/y.rs\"]\nmod e;\n\
-                const NOTES: &str = include_str!(\"../NOTES.md\");\n// mod unused;\nmod helper;";
+                const NOTES: &str = include_str!(\"../NOTES.md\");\n// mod unused;\nmod helper;\n\
+                #[cfg_attr(unix, path = \"u.rs\")] #[cfg_attr(windows, path = \"w.rs\")] mod system;";
     let wanted = [
         "../NOTES.md",
         "a.rs",
@@ -313,12 +361,13 @@ fn modules_and_included_files_come_along() {
         "b/z.rs",
         "c/d.rs",
         "helper.rs",
+        "u.rs",
         "x/y.rs",
     ];
     let files = files![
         "src/lib.rs" => root, "src/api.rs" => "", "src/unused.rs" => "", "NOTES.md" => "", "src/a.rs" => "mod inner;",
         "src/a/inner.rs" => "", "src/b/mod.rs" => "mod z;", "src/b/z.rs" => "", "src/c/d.rs" => "", "src/x/y.rs" => "",
-        "src/Helper-1.rs" => "",
+        "src/Helper-1.rs" => "", "src/u.rs" => "",
     ];
     let Taken::Work(work) = found(&files).taken else {
         panic!()

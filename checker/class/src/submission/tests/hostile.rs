@@ -50,7 +50,7 @@ fn a_file_must_be_text_of_a_limited_size() {
     file.set_len(100 << 30).unwrap();
     assert_eq!(refused(folder.path()), "`lib.rs` is larger than 256 KiB");
     assert_eq!(
-        refused(written(&files!["lib.rs" => "pub\0"]).path()),
+        refused(written(&files!["lib.rs" => "pub\0 mod"]).path()),
         "`lib.rs` is not text"
     );
 }
@@ -66,6 +66,7 @@ fn bombs_meet_a_limit() {
         [gzipped(header.as_bytes()), zeros.repeat(20)].concat()
     };
     let texts = (0..300).map(|number| (format!("{number}.rs"), vec![b' '; 255 << 10]));
+    let archives = (0..1_000).map(|number| (number.to_string(), zipped(&files![])));
     for (bomb, limit) in [
         (
             gzipped(&tar(tar::EntryType::Regular, 8 << 30)),
@@ -79,6 +80,7 @@ fn bombs_meet_a_limit() {
             tar(tar::EntryType::GNULongName, 8 << 30),
             "a name of over 1 MiB",
         ),
+        (zipped(&archives.collect()), "1,000 archives"),
         (zipped(&texts.collect()), "64 MiB of names and text"),
     ] {
         let reason = refused(written(&files!["bomb" => bomb]).path());
