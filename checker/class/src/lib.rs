@@ -16,6 +16,7 @@ pub mod cli;
 pub mod commands;
 pub mod compile;
 pub mod confine;
+mod given;
 pub mod gradebook;
 pub mod judge;
 pub mod ledger;

@@ -10,6 +10,7 @@ use std::process::{Command, Stdio};
 use toml_edit::DocumentMut;
 use walkdir::WalkDir;
 
+use super::given::contract;
 use super::linker::Linker;
 use super::machine;
 use super::seal::digest;
@@ -188,7 +189,7 @@ impl Toolchain {
             Ok((name, text))
         });
         let modules = modules.collect::<Result<Vec<_>>>()?;
-        let contract = contract(exercise)?;
+        let contract = contract(course, exercise)?;
         let mut hashed = Vec::new();
         let mut add = |name: &str, bytes: &[u8]| {
             hashed.extend_from_slice(format!("{name}\0{}\0", bytes.len()).as_bytes());
@@ -264,31 +265,4 @@ fn own_sources(folders: &BTreeMap<String, PathBuf>) -> Result<String> {
         }
     }
     Ok(digest(&hashed))
-}
-
-/// All files in `src` except the one that the learner writes.
-pub(crate) fn contract(exercise: &Exercise) -> Result<Vec<(String, Vec<u8>)>> {
-    let learner = exercise.learner_file();
-    let mut files = Vec::new();
-    for entry in WalkDir::new(exercise.folder.join("src")).sort_by_file_name() {
-        let failed = |error: std::io::Error| {
-            Error::system(
-                format!("read the files of {}", exercise.id),
-                error,
-                "Restore them from git or from a fresh copy of the course.",
-            )
-        };
-        let entry = entry.map_err(|error| failed(error.into()))?;
-        if !entry.file_type().is_file() || entry.path() == learner {
-            continue;
-        }
-        let inside = entry
-            .path()
-            .strip_prefix(&exercise.folder)
-            .unwrap_or(entry.path())
-            .to_string_lossy()
-            .replace('\\', "/");
-        files.push((inside, fs::read(entry.path()).map_err(failed)?));
-    }
-    Ok(files)
 }

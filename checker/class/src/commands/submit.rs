@@ -5,15 +5,13 @@ use std::fs;
 use std::io::{self, Write};
 use std::path::Path;
 
-use serde::Deserialize;
-
 use super::grade::chosen;
 use super::summary::say;
 use crate::compile::{Build, Stop};
 use crate::judge::{course_fault, scratch};
-use crate::machine;
 use crate::submission::{Contents, Finder, Taken, Work, zip};
 use crate::toolchain::Toolchain;
+use crate::{given, machine};
 use checker::cli::SubmitArgs;
 use checker::stub::stub_of;
 use course::error::{Error, Result};
@@ -21,12 +19,6 @@ use course::exit::Exit;
 use course::model::{Course, Exercise};
 use course::modules::joined;
 use course::text::count;
-
-/// The files of an exercise as the students' edition had them.
-#[derive(Default, Deserialize)]
-struct Given {
-    files: BTreeMap<String, String>,
-}
 
 /// Writes the file to hand in, even if a class would give some of it no points.
 ///
@@ -126,8 +118,7 @@ fn check(
     out: &mut dyn Write,
 ) -> Result<Exit> {
     let mut material = toolchain.material(course, exercise)?;
-    let given = fs::read(exercise.folder.join("given.json")).unwrap_or_default();
-    let Given { files } = serde_json::from_slice(&given).unwrap_or_default();
+    let files = given::exported(exercise).unwrap_or_default();
     let is_changed = |(file, text): &(&String, &String)| {
         let now = fs::read_to_string(exercise.folder.join(file)).unwrap_or_default();
         !now.lines().eq(text.lines())
@@ -143,10 +134,6 @@ fn check(
             .filter_map(|line| line.split(['.', ' ', '=']).next());
         let keys: Vec<String> = keys.map(|key| key.replace('-', "_")).collect();
         material.externs.retain(|(name, _)| keys.contains(name));
-        let sources = files.iter().filter(|(file, _)| file.starts_with("src/"));
-        material.contract = sources
-            .map(|(file, text)| (file.clone(), text.clone().into_bytes()))
-            .collect();
     }
     let (first, second) = (scratch(course)?, scratch(course)?);
     let build = |tree| Build::new(toolchain, exercise, &material, tree, None);

@@ -11,8 +11,8 @@ use super::clues::{
 use super::names::{last, stem};
 use super::unpack::{Contents, Entry};
 use super::{Found, Taken, Work};
+use crate::given::contract;
 use crate::line::IGNORED_LIMIT;
-use crate::toolchain::contract;
 use course::error::Result;
 use course::model::{Course, Exercise};
 
@@ -58,7 +58,7 @@ impl<'c> Finder<'c> {
     /// If their files cannot be read.
     pub fn new(course: &'c Course, exercises: &[&'c Exercise]) -> Result<Finder<'c>> {
         let given = |exercise: &&'c Exercise| {
-            let files = contract(exercise)?.into_iter();
+            let files = contract(course, exercise)?.into_iter();
             let names = files.map(|(name, _)| name.replacen("src/", "", 1));
             Ok((*exercise, names.collect()))
         };

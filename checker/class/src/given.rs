@@ -1,0 +1,82 @@
+//! Tells the files that an exercise comes with from those that a learner has added beside them.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::PathBuf;
+
+use serde::Deserialize;
+use walkdir::WalkDir;
+
+use checker::stub::stub_of;
+use course::error::{Error, Result};
+use course::model::{Course, Exercise};
+use course::modules;
+
+#[derive(Deserialize)]
+struct Given {
+    format: u32,
+    files: BTreeMap<String, String>,
+}
+
+/// In the students' edition, the texts of `Cargo.toml` and of the contract's files, as they were exported.
+pub fn exported(exercise: &Exercise) -> Option<BTreeMap<String, String>> {
+    let bytes = fs::read(exercise.folder.join("given.json")).ok()?;
+    let Given { format, files } = serde_json::from_slice(&bytes).ok()?;
+    (format == 1).then_some(files)
+}
+
+/// The learner's file, and those of its modules that the stub does not have.
+fn learners(course: &Course, exercise: &Exercise) -> Result<Vec<PathBuf>> {
+    let root = exercise.relative(&course.root, &exercise.learner_file());
+    let declared = modules::declared(&stub_of(course, exercise)?);
+    let tops = declared
+        .iter()
+        .flat_map(|module| modules::candidates(&root, module));
+    let mut given: Vec<String> = tops.flatten().collect();
+    let below = given
+        .iter()
+        .flat_map(|top| modules::below(&course.root, top));
+    given.extend(below.collect::<Vec<_>>());
+    let mut own = modules::below(&course.root, &root);
+    own.retain(|file| !given.contains(file));
+    Ok(own
+        .iter()
+        .chain([&root])
+        .map(|file| course.root.join(file))
+        .collect())
+}
+
+/// All files in `src` except those that the learner writes.
+pub fn contract(course: &Course, exercise: &Exercise) -> Result<Vec<(String, Vec<u8>)>> {
+    if let Some(files) = exported(exercise) {
+        let sources = files
+            .into_iter()
+            .filter(|(file, _)| file.starts_with("src/"));
+        return Ok(sources
+            .map(|(file, text)| (file, text.into_bytes()))
+            .collect());
+    }
+    let learners = learners(course, exercise)?;
+    let mut files = Vec::new();
+    for entry in WalkDir::new(exercise.folder.join("src")).sort_by_file_name() {
+        let failed = |error: std::io::Error| {
+            Error::system(
+                format!("read the files of {}", exercise.id),
+                error,
+                "Restore them from git or from a fresh copy of the course.",
+            )
+        };
+        let entry = entry.map_err(|error| failed(error.into()))?;
+        if !entry.file_type().is_file() || learners.iter().any(|own| own == entry.path()) {
+            continue;
+        }
+        let inside = entry
+            .path()
+            .strip_prefix(&exercise.folder)
+            .unwrap_or(entry.path())
+            .to_string_lossy()
+            .replace('\\', "/");
+        files.push((inside, fs::read(entry.path()).map_err(failed)?));
+    }
+    Ok(files)
+}
