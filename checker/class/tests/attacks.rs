@@ -127,14 +127,18 @@ fn padding_does_not_hide_a_copy() {
         |count, parts: &[&str]| -> String { (0..count).map(|_| *random.pick(parts)).collect() };
     let signs = noise(200_000, &["+", "-", "%", ";", "="]);
     let terms = noise(3_000, &["+ 1", "- a", "* (a)", "; a"]);
-    hand_in_text(&base, "a", &original);
-    hand_in_text(
-        &base,
+    // Only in the exercise's own place is such a file not unclear.
+    let hand_in = |student: &str, text: &str| {
+        let folder = base.join(format!("class/{student}/exercises/why-distribute/echo/src"));
+        fs::create_dir_all(&folder).unwrap();
+        fs::write(folder.join("lib.rs"), text).unwrap();
+    };
+    hand_in("a", &original);
+    hand_in(
         "dead-code",
         &format!("{original}fn unused(a: u8) {{ a {terms}; }}"),
     );
-    hand_in_text(
-        &base,
+    hand_in(
         "macro",
         &format!("{original}macro_rules! unused {{ () => {{ {signs} }} }}"),
     );
