@@ -64,7 +64,7 @@ pub struct Call<'a> {
 pub enum Mode {
     /// As fast as possible, for as long as there is progress.
     Plain,
-    /// Each callback is recorded after the first `after` runs, for at most `limit`.
+    /// Each callback is recorded after the first `after` runs, until it is still making progress after `limit`.
     Journal {
         /// The number of runs that are known to be harmless.
         after: u64,
@@ -177,7 +177,8 @@ pub async fn attempt(
                 if let Some(limit) = call.settings.sleep && sleep.total(process(&group)) > limit {
                     break End::Overslept(limit);
                 }
-                if matches!(mode, Mode::Journal { limit, .. } if begun.elapsed() >= limit) {
+                // Silence has its own limit, in processor time, which can take much longer on a busy machine.
+                if matches!(mode, Mode::Journal { limit, .. } if last_word - begun >= limit) {
                     break End::TooLong;
                 }
             }

@@ -505,3 +505,25 @@ fn dropping_the_future_kills_the_whole_group() {
         std::thread::yield_now();
     }
 }
+
+#[test]
+fn an_endless_loop_is_found_even_if_its_silence_outlasts_the_second_run() {
+    let (suite, cwd) = suite();
+    let scenario = scenario("spins");
+    let settings = Settings {
+        patience: Duration::from_secs(4),
+        ..settings()
+    };
+    let call = Call {
+        suite,
+        cwd,
+        test: &scenario.test,
+        settings: &settings,
+    };
+    let limit = Duration::from_millis(3_900);
+    let found = block_on(run(call, &scenario, 0, limit, &mut None, &|_| {})).unwrap();
+    assert!(
+        matches!(found.result.outcome, Outcome::NeverReturns(_)),
+        "{found:?}"
+    );
+}

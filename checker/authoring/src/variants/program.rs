@@ -14,8 +14,8 @@ use course::model::{Course, Scenario};
 
 /// How many times longer a suite can be silent here than when a learner waits for it. A proof must not depend on how
 /// busy the machine is.
-const PATIENCE: u32 = 4;
-/// At the lowest priority, the trace of a large story can wait minutes for a processor.
+const PATIENCE: u32 = 6;
+/// At the lowest priority, a suite can wait minutes for a processor.
 const IDLE: u32 = 40;
 
 /// An implementation with its suite. Its results are the same however it was built.
