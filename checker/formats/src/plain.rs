@@ -56,6 +56,7 @@ impl fmt::Display for Story {
             Run::Seed { seed, .. } => write!(f, "\n  Replay    FAULTLINE_SEED={seed} cargo test …"),
             Run::Schedule { .. }
             | Run::Explored { .. }
+            | Run::Detour { .. }
             | Run::Plan
             | Run::Example
             | Run::Script

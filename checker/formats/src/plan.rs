@@ -46,6 +46,24 @@ pub struct Plan {
     /// Whether the run has five nodes instead of the usual number. See `or_five`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub five_nodes: bool,
+    /// Where the run leaves its scenario, if it does.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub detour: Option<Detour>,
+}
+
+/// The part of a run that is not its scenario's. The plan's faults take effect only here. So do its operations with the
+/// client [`SCRIPT`](crate::trace::SCRIPT), each of which stands for a client of its own.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "kebab-case")]
+pub struct Detour {
+    /// The last moment of the scenario. Its check goes no further.
+    pub at: Time,
+    /// When the faults that the check has caused end.
+    pub mended: Time,
+    /// When all faults end, and the last check begins.
+    pub until: Time,
+    /// Mixed into the random numbers of the last check.
+    pub random: u32,
 }
 
 /// A request that a client will send.

@@ -49,7 +49,8 @@ pub const SECRET_VARIABLE: &str = "FAULTLINE_SECRET";
 pub const JOURNAL_VARIABLE: &str = "FAULTLINE_JOURNAL";
 /// If set, a failure is reported as it was found: it is neither shrunk nor drawn.
 pub const UNSHRUNK_VARIABLE: &str = "FAULTLINE_UNSHRUNK";
-/// If set, an exploration may visit several times as many states as its scope allows.
+/// If set, an exploration may visit several times as many states as its scope allows, and there are ten times as many
+/// detours.
 pub const THOROUGH_VARIABLE: &str = "FAULTLINE_THOROUGH";
 /// If set, the suite writes [`MARK`]s to both its outputs, which show what the run of its story printed.
 pub const MARKS_VARIABLE: &str = "FAULTLINE_MARKS";
@@ -219,6 +220,11 @@ pub enum Run {
         /// The number of states visited by then.
         state: u64,
     },
+    /// A run that leaves its scenario at a rare callback.
+    Detour {
+        /// The number of the run, counted from one.
+        detour: u64,
+    },
     /// The run of a saved plan.
     Plan,
     /// The only run of a scripted scenario.
@@ -239,6 +245,9 @@ pub struct Effort {
     pub schedules: u64,
     /// The number of random runs.
     pub seeds: u64,
+    /// The number of detours.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub detours: u64,
     /// The number of runs for shrinking.
     pub shrinks: u64,
     /// The number of events in all runs.
@@ -248,6 +257,10 @@ pub struct Effort {
     /// How far an exhaustive exploration went, if the scenario has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub explored: Option<Explored>,
+}
+
+fn is_zero(count: &u64) -> bool {
+    *count == 0
 }
 
 /// How far an exhaustive exploration went.

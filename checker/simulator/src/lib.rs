@@ -79,6 +79,7 @@ pub use node::disk::Disk;
 pub use story::table::{row, table};
 pub use suite::break_it::{BreakIt, break_it};
 pub use suite::cases::{Cases, cases};
+pub use suite::detours::Detours;
 #[doc(hidden)]
 #[allow(deprecated)]
 pub use suite::example;

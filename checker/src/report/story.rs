@@ -43,6 +43,7 @@ pub fn run(run: Run) -> String {
         Run::Seed { seed, of } => format!("seed {seed} of {of}"),
         Run::Schedule { schedule } => format!("schedule {schedule}"),
         Run::Explored { state } => format!("explored state {state}"),
+        Run::Detour { detour } => format!("detour {detour}"),
         Run::Plan => "saved plan".to_owned(),
         Run::Script | Run::Written | Run::Answer | Run::Example => String::new(),
     }

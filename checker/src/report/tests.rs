@@ -114,6 +114,7 @@ fn story(faults: &[&str], operations: &[&str]) -> Box<Story> {
             operations: Vec::new(),
             faults: Vec::new(),
             check_at: None,
+            detour: None,
             five_nodes: false,
         },
         trace: None,

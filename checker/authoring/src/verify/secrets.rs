@@ -108,6 +108,7 @@ impl Found {
                 .explored
                 .filter(|explored| explored.extent != Extent::Everything)
                 .map(|explored| ("state", state.max(1), explored.states)),
+            Some(Run::Detour { detour }) => Some(("detour", detour, budget.detours)),
             Some(Run::Example | Run::Plan | Run::Script) => None,
             // The search went on, so this run is only the example of a cost that is too high on average.
             Some(Run::Seed { seed, .. }) if seed < effort.seeds => None,

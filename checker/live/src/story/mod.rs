@@ -179,6 +179,7 @@ fn plan(random: u64, mut operations: Vec<PlannedOperation>, faults: Vec<Fault>) 
         operations,
         faults,
         check_at: None,
+        detour: None,
         five_nodes: false,
     }
 }

@@ -10,11 +10,24 @@ use crate::basics::random::mix;
 /// Returns a hash of the contents of `value`.
 #[inline]
 pub(crate) fn fingerprint<T: Serialize + ?Sized>(value: &T) -> u64 {
-    let mut hasher = Fingerprint(0x51_7c_c1_b7_27_22_0a_95);
-    match value.serialize(&mut hasher) {
-        Ok(()) => mix(hasher.0),
-        Err(Unserializable) => UNSERIALIZABLE,
-    }
+    hashed(value).map_or(UNSERIALIZABLE, |hasher| mix(hasher.contents))
+}
+
+/// Returns a hash of the variants and booleans in `value`, and of which lists and maps are empty. Their elements do not
+/// count.
+pub(crate) fn shape<T: Serialize + ?Sized>(value: &T) -> u64 {
+    hashed(value).map_or(UNSERIALIZABLE, |hasher| hasher.shape)
+}
+
+/// One pass gives both hashes. A second serializer would be compiled again for every type of every exercise.
+#[inline]
+fn hashed<T: Serialize + ?Sized>(value: &T) -> Option<Fingerprint> {
+    let mut hasher = Fingerprint {
+        contents: 0x51_7c_c1_b7_27_22_0a_95,
+        shape: 0,
+        depth: 0,
+    };
+    value.serialize(&mut hasher).ok().map(|()| hasher)
 }
 
 /// Rounds a hash as JavaScript and `jq` do. The keys of a plan are compared in this form, so that they survive such tools.
@@ -25,12 +38,39 @@ pub(crate) fn rounded(hash: u64) -> u64 {
 /// The hash of all values that fail to serialize. Only their copy numbers distinguish them.
 const UNSERIALIZABLE: u64 = 0;
 
-struct Fingerprint(u64);
+struct Fingerprint {
+    contents: u64,
+    shape: u64,
+    /// The number of lists and maps that are open.
+    depth: u32,
+}
 
 impl Fingerprint {
     #[inline]
     fn word(&mut self, word: u64) {
-        self.0 = (self.0.rotate_left(5) ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+        self.contents = (self.contents.rotate_left(5) ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+    }
+
+    /// Adds one of a few alternatives, which is a part of the shape.
+    #[inline]
+    fn choice(&mut self, word: u64) {
+        self.word(word);
+        self.outline(word);
+    }
+
+    #[inline]
+    fn outline(&mut self, word: u64) {
+        if self.depth == 0 {
+            self.shape = self.shape.rotate_left(7) ^ (word + 1);
+        }
+    }
+
+    /// Begins a list or a map.
+    #[inline]
+    fn open(&mut self, length: Option<usize>) {
+        self.word(length.map_or(u64::MAX, |length| length as u64));
+        self.outline(u64::from(length == Some(0)));
+        self.depth += 1;
     }
 
     fn bytes(&mut self, bytes: &[u8]) {
@@ -87,9 +127,15 @@ impl ser::Serializer for &mut Fingerprint {
     type SerializeStructVariant = Self;
 
     words! {
-        serialize_bool: bool, serialize_char: char,
+        serialize_char: char,
         serialize_i8: i8, serialize_i16: i16, serialize_i32: i32, serialize_i64: i64,
         serialize_u8: u8, serialize_u16: u16, serialize_u32: u32, serialize_u64: u64,
+    }
+
+    #[inline]
+    fn serialize_bool(self, value: bool) -> Done {
+        self.choice(value.into());
+        Ok(())
     }
 
     #[inline]
@@ -130,13 +176,13 @@ impl ser::Serializer for &mut Fingerprint {
 
     #[inline]
     fn serialize_none(self) -> Done {
-        self.word(0);
+        self.choice(0);
         Ok(())
     }
 
     #[inline]
     fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Done {
-        self.word(1);
+        self.choice(1);
         value.serialize(self)
     }
 
@@ -154,7 +200,7 @@ impl ser::Serializer for &mut Fingerprint {
 
     #[inline]
     fn serialize_unit_variant(self, _: &'static str, variant: u32, _: &'static str) -> Done {
-        self.word(u64::from(variant));
+        self.choice(u64::from(variant));
         Ok(())
     }
 
@@ -171,13 +217,13 @@ impl ser::Serializer for &mut Fingerprint {
         _: &'static str,
         value: &T,
     ) -> Done {
-        self.word(u64::from(variant));
+        self.choice(u64::from(variant));
         value.serialize(self)
     }
 
     #[inline]
     fn serialize_seq(self, length: Option<usize>) -> Result<Self, Unserializable> {
-        self.word(length.map_or(u64::MAX, |length| length as u64));
+        self.open(length);
         Ok(self)
     }
 
@@ -199,13 +245,13 @@ impl ser::Serializer for &mut Fingerprint {
         _: &'static str,
         _: usize,
     ) -> Result<Self, Unserializable> {
-        self.word(u64::from(variant));
+        self.choice(u64::from(variant));
         Ok(self)
     }
 
     #[inline]
     fn serialize_map(self, length: Option<usize>) -> Result<Self, Unserializable> {
-        self.word(length.map_or(u64::MAX, |length| length as u64));
+        self.open(length);
         Ok(self)
     }
 
@@ -222,7 +268,7 @@ impl ser::Serializer for &mut Fingerprint {
         _: &'static str,
         _: usize,
     ) -> Result<Self, Unserializable> {
-        self.word(u64::from(variant));
+        self.choice(u64::from(variant));
         Ok(self)
     }
 
@@ -232,7 +278,7 @@ impl ser::Serializer for &mut Fingerprint {
 }
 
 macro_rules! elements {
-    ($($trait:ident::$method:ident),* $(,)?) => {
+    ($($trait:ident::$method:ident closes $closed:literal),* $(,)?) => {
         $(impl ser::$trait for &mut Fingerprint {
             type Ok = ();
             type Error = Unserializable;
@@ -244,6 +290,7 @@ macro_rules! elements {
 
             #[inline]
             fn end(self) -> Done {
+                self.depth -= $closed;
                 Ok(())
             }
         })*
@@ -251,10 +298,10 @@ macro_rules! elements {
 }
 
 elements! {
-    SerializeSeq::serialize_element,
-    SerializeTuple::serialize_element,
-    SerializeTupleStruct::serialize_field,
-    SerializeTupleVariant::serialize_field,
+    SerializeSeq::serialize_element closes 1,
+    SerializeTuple::serialize_element closes 0,
+    SerializeTupleStruct::serialize_field closes 0,
+    SerializeTupleVariant::serialize_field closes 0,
 }
 
 impl ser::SerializeMap for &mut Fingerprint {
@@ -273,6 +320,7 @@ impl ser::SerializeMap for &mut Fingerprint {
 
     #[inline]
     fn end(self) -> Done {
+        self.depth -= 1;
         Ok(())
     }
 }
@@ -308,6 +356,14 @@ mod tests {
             fingerprint(&("put", 7_u64, Some('x'))),
             12_672_447_984_170_089_247
         );
+    }
+
+    #[test]
+    fn a_shape_ignores_numbers_texts_and_lengths() {
+        let usual = shape(&(1, "a", vec![Some(1)], true));
+        assert_eq!(usual, shape(&(2, "bc", vec![None, Some(3)], true)));
+        assert_ne!(usual, shape(&(1, "a", vec![Some(1)], false)));
+        assert_ne!(usual, shape(&(1, "a", Vec::<Option<i32>>::new(), true)));
     }
 
     #[test]

@@ -5,16 +5,17 @@ use std::rc::Rc;
 
 use serde_json::Value;
 
+use super::detours::Detouring;
 use super::explore::Explorable;
 use crate::basics::panics::{AlwaysBroken, Caught, SuiteAtFault};
 use crate::faults::Faults;
 use crate::node::payload::Payload;
 use crate::node::storm::Storm;
-use crate::plan::{Fault, MessageKey};
+use crate::plan::{Detour, Fault, MessageKey};
 use crate::record::Place;
 use crate::trace::Trace;
-use crate::world::{Eventful, Journal, Kinds, Limits, Spent};
-use crate::{NodeId, Time};
+use crate::world::{Eventful, Journal, Kinds, Limits, Sightings, Spent};
+use crate::{NodeId, Random, Time};
 
 /// A scenario without its types.
 pub(crate) trait Experiment {
@@ -24,6 +25,10 @@ pub(crate) trait Experiment {
     /// Decodes a request from a saved plan.
     fn decode(&self, request: &Value) -> Result<Rc<dyn Payload>, String>;
     fn run(&self, input: &Input, watch: Watch) -> Outcome;
+    /// Draws the request with this number for a detour, unless the node takes none.
+    fn request(&self, _: &mut Random, _: NodeId, _number: usize) -> Option<Rc<dyn Payload>> {
+        None
+    }
     /// Returns the faults of the only run if learners write the plan that is judged.
     fn written_plan(&self) -> Option<Vec<Fault>> {
         None
@@ -76,6 +81,7 @@ pub(crate) struct Settings {
     pub warm_up: u64,
     /// The nodes whose state must not grow with the number of operations.
     pub bounded: Vec<NodeId>,
+    pub detours: Option<Detouring>,
     pub limits: Limits,
     /// The suite's source file. A panic there is a broken promise; a panic elsewhere is a crash.
     pub suite: String,
@@ -125,6 +131,7 @@ pub(crate) struct Input {
     pub faults: FaultChoice,
     /// See [`crate::plan::Plan::check_at`].
     pub check_at: Option<Time>,
+    pub detour: Option<Detour>,
 }
 
 /// The source of a run's faults.
@@ -145,6 +152,8 @@ pub(crate) struct Watch {
     /// Whether to list every fault of a message. A trace always does.
     pub faults: bool,
     pub eventful: bool,
+    /// From which time on the kinds of callbacks are recorded, in microseconds.
+    pub sightings: Option<u64>,
     /// Whether to measure the state of the nodes after the last operation, instead of judging the run.
     pub state: bool,
     pub journal: Journaling,
@@ -182,6 +191,7 @@ pub(crate) struct Outcome {
     /// The keys of the messages in the trace.
     pub keys: Vec<(MessageKey, u32)>,
     pub eventful: Option<Eventful>,
+    pub sightings: Option<Box<Sightings>>,
 }
 
 /// Why a run failed.

@@ -149,6 +149,7 @@ impl Inquiry<'_> {
             operations: self.experiment.draw(operations, seed),
             faults: faults.clone(),
             check_at: None,
+            detour: None,
         }
     }
 

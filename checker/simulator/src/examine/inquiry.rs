@@ -1,7 +1,6 @@
 //! The complete examination of a scenario: search for a failure, shrink it, and tell its story.
 
 use super::budget::Costs;
-use super::determinism;
 use super::experiment::{
     Cause, Experiment, Failure, FaultChoice, Input, Journaling, Outcome, Watch,
 };
@@ -9,6 +8,7 @@ use super::repeat::{planned, scripted, seeded};
 use super::search::search;
 use super::shrink::{Goal, shrink};
 use super::tell::{Finding, tell};
+use super::{determinism, detours};
 use crate::basics::marks;
 use crate::basics::salt::Salt;
 use crate::plan::Plan;
@@ -63,7 +63,7 @@ pub(crate) struct Inquiry<'a> {
     pub effort: Effort,
     /// Whether a failure is made as small as possible.
     pub shrinks: bool,
-    /// Whether the exploration gets more room.
+    /// Whether the exploration gets more room, and there are more detours.
     pub is_thorough: bool,
     /// Whether the code under test was submitted for grading.
     pub is_untrusted: bool,
@@ -118,7 +118,7 @@ pub(crate) fn examine<'a>(
         1
     } else {
         settings.schedules + seeds
-    };
+    } + settings.detours.as_ref().map_or(0, |detours| detours.runs);
     let mut inquiry = Inquiry {
         experiment,
         salt: order.salt,
@@ -155,7 +155,18 @@ impl Inquiry<'_> {
             Err(Stop::Failed(found)) => self.judge_simplest(*found, seeds),
             Err(Stop::Differed(run, input)) => determinism::explain(self, run, &input),
             Ok(()) if matches!(which, Which::Seed(_)) => self.one_passed(),
-            Ok(()) => self.sum_up(),
+            Ok(()) => match self.sum_up() {
+                Verdict::Passed => self.detours(),
+                failed => failed,
+            },
+        }
+    }
+
+    /// Detours come last: they have the longest stories, and must not delay any other failure.
+    fn detours(&mut self) -> Verdict {
+        match detours::search(self) {
+            Err(Stop::Failed(found)) => self.judge(*found),
+            Ok(()) | Err(Stop::Differed(..)) => Verdict::Passed,
         }
     }
 
@@ -439,6 +450,7 @@ impl Inquiry<'_> {
             operations: self.experiment.draw(size, self.salt.part(seed, 13)),
             faults: FaultChoice::Given(Vec::new()),
             check_at: None,
+            detour: None,
         }
     }
 }
@@ -481,6 +493,7 @@ pub(crate) fn in_words(run: Run) -> String {
         Run::Schedule { schedule } => format!("schedule {schedule}"),
         Run::Explored { state: 0 } => "the exploration".to_owned(),
         Run::Explored { state } => format!("explored state {state}"),
+        Run::Detour { detour } => format!("detour {detour}"),
         Run::Plan => "the saved plan".to_owned(),
         Run::Script => "the script".to_owned(),
         Run::Example => "an example".to_owned(),

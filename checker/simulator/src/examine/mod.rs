@@ -4,6 +4,7 @@
 
 mod budget;
 mod determinism;
+mod detours;
 mod experiment;
 mod explore;
 mod growth;
@@ -18,6 +19,7 @@ mod tell;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use detours::Detouring;
 #[cfg(all(feature = "play", target_family = "wasm"))]
 pub(crate) use experiment::classify_payload;
 pub(crate) use experiment::{

@@ -32,6 +32,7 @@ pub(super) fn seeded(experiment: &dyn Experiment, salt: Salt, seed: u64) -> Inpu
         operations: experiment.draw(size, salt.part(seed, 11)),
         faults: FaultChoice::Seeded(salt.part(seed, 12)),
         check_at: None,
+        detour: None,
     }
 }
 
@@ -42,11 +43,15 @@ pub(super) fn scripted(experiment: &dyn Experiment, salt: Salt) -> Input {
         operations: Vec::new(),
         faults: FaultChoice::Given(experiment.written_plan().unwrap_or_default()),
         check_at: None,
+        detour: None,
     }
 }
 
 /// Returns the input of the run of a saved plan, or why the plan cannot be read.
 pub(crate) fn planned(experiment: &dyn Experiment, plan: &Plan) -> Result<Input, String> {
+    if plan.detour.is_some() && experiment.settings().detours.is_none() {
+        return Err("the saved plan takes a detour, but this scenario has none".to_owned());
+    }
     let mut operations = Vec::new();
     for planned in &plan.operations {
         let request = experiment.decode(&planned.request).map_err(|problem| {
@@ -67,5 +72,6 @@ pub(crate) fn planned(experiment: &dyn Experiment, plan: &Plan) -> Result<Input,
         operations,
         faults: FaultChoice::Given(plan.faults.clone()),
         check_at: plan.check_at,
+        detour: plan.detour,
     })
 }

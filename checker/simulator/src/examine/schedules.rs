@@ -220,6 +220,7 @@ mod tests {
                 operations: Vec::new(),
                 faults: FaultChoice::Given(Vec::new()),
                 check_at: None,
+                detour: None,
             },
             calm: Eventful::default(),
             first: vec![Vec::new(); 500],

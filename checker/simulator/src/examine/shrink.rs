@@ -8,7 +8,7 @@ use super::budget::Budget;
 use super::experiment::{Cause, FaultChoice, Input, Operation, Outcome, Watch};
 use super::inquiry::Inquiry;
 use crate::Time;
-use crate::plan::{Fault, MessageKey};
+use crate::plan::{Detour, Fault, MessageKey};
 use crate::record::Run;
 use crate::trace::Fate;
 use crate::world::Kinds;
@@ -70,6 +70,7 @@ pub(crate) fn shrink(inquiry: &mut Inquiry<'_>, run: Run, input: Input, goal: Go
         random: input.random,
         operations: input.operations.clone(),
         faults: planned,
+        detour: input.detour.map(|detour| (detour, input.check_at)),
     };
     if !shrinker.reaches(&best) {
         // The random faults cannot be repeated as a plan, so the nodes are not deterministic. The caller notices.
@@ -87,10 +88,17 @@ pub(crate) fn shrink(inquiry: &mut Inquiry<'_>, run: Run, input: Input, goal: Go
             break;
         }
     }
-    best = shrinker.at_other_times(best);
-    best = shrinker.milder(best);
-    best = shrinker.earlier(best);
-    best = shrinker.rounded(best);
+    if best.detour.is_some() {
+        // Its operations are timed to the faults, and cannot be moved.
+        best = shrinker.shorter_detour(best);
+        best = shrinker.milder(best);
+        best = shrinker.shorter_detour(best);
+    } else {
+        best = shrinker.at_other_times(best);
+        best = shrinker.milder(best);
+        best = shrinker.earlier(best);
+        best = shrinker.rounded(best);
+    }
     best = shrinker.fewer_faults(best);
     best = shrinker.fewer_operations(best);
     shrinker.plainer(best).input()
@@ -101,6 +109,8 @@ struct Candidate {
     random: u64,
     operations: Vec<Operation>,
     faults: Vec<Fault>,
+    /// With the time until which it holds back the check.
+    detour: Option<(Detour, Option<Time>)>,
 }
 
 impl Candidate {
@@ -114,7 +124,8 @@ impl Candidate {
             random,
             operations,
             faults: FaultChoice::Given(self.faults.clone()),
-            check_at: None,
+            check_at: self.detour.and_then(|(_, check_at)| check_at),
+            detour: self.detour.map(|(detour, _)| detour),
         }
     }
 }
@@ -202,6 +213,31 @@ impl Shrinker<'_, '_> {
         None
     }
 
+    /// Leaves the scenario's check out, and ends the detour as early as it can.
+    fn shorter_detour(&mut self, mut best: Candidate) -> Candidate {
+        let Some((detour, _)) = best.detour else {
+            return best;
+        };
+        let after = |time: Time, micros| Time::from_micros(time.as_micros() + micros);
+        let mut unchecked = best.clone();
+        unchecked.detour = Some((detour, Some(after(detour.at, 1))));
+        if self.reaches(&unchecked) {
+            best = unchecked;
+        }
+        let begins = best.faults.iter().filter_map(Fault::begins);
+        let last = begins.chain(best.operations.iter().map(|it| it.at));
+        let last = last.fold(detour.at, Time::max);
+        let ends = (0..14).map(|power| after(last, 1_000 << power));
+        let shorter = ends
+            .filter(|until| *until < detour.until)
+            .find_map(|until| {
+                let mut candidate = best.clone();
+                candidate.detour.as_mut()?.0.until = until;
+                self.reaches(&candidate).then_some(candidate)
+            });
+        shorter.unwrap_or(best)
+    }
+
     /// Makes late events much later if the run still reaches the goal, to get them out of the way.
     fn later(&mut self, mut best: Candidate) -> Candidate {
         for index in 0..best.faults.len() {
@@ -236,7 +272,9 @@ impl Shrinker<'_, '_> {
     /// Replaces each partition with the loss of one message that it stops, if the scenario loses messages. A duplicate
     /// that is the only fault gives way to a loss, too: then the nodes' own retry makes the second copy.
     fn plainer(&mut self, mut best: Candidate) -> Candidate {
-        let declared = self.inquiry.experiment.settings().faults.declared();
+        let settings = self.inquiry.experiment.settings();
+        let detours = settings.detours.as_ref().filter(|_| best.detour.is_some());
+        let declared = detours.map_or(&settings.faults, |it| &it.faults).declared();
         if !declared.has(Kinds::LOSS) || self.is_spent() {
             return best;
         }

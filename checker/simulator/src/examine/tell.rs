@@ -5,7 +5,7 @@ use crate::diagram::{draw, listed_calls};
 use crate::plan::{Fault, PLAN_FORMAT, Plan, PlannedOperation};
 use crate::record::{Run, Story};
 use crate::story::words::Names;
-use crate::trace::{Trace, TraceCall};
+use crate::trace::{SCRIPT, Trace, TraceCall};
 
 /// The longest list of faults that readers can follow.
 const MOST_LISTED: usize = 6;
@@ -59,7 +59,11 @@ pub(crate) fn tell(finding: Finding<'_>) -> Story {
     let promise = match &failure.cause {
         Cause::Always(_, title) if !title.is_empty() => title.clone(),
         Cause::Excess(promise) => (*promise).to_owned(),
-        _ => settings.promise.clone(),
+        _ => {
+            let detours = settings.detours.as_ref().filter(|_| input.detour.is_some());
+            let own = detours.and_then(|detours| detours.promise.as_ref());
+            own.unwrap_or(&settings.promise).clone()
+        }
     };
     let plan = Plan {
         format: PLAN_FORMAT,
@@ -77,6 +81,7 @@ pub(crate) fn tell(finding: Finding<'_>) -> Story {
             .collect(),
         faults: planned.clone(),
         check_at: input.check_at,
+        detour: input.detour,
         five_nodes: false,
     };
     let diagram = match &traced.trace {
@@ -130,6 +135,9 @@ fn operations(settings: &Settings, input: &Input, trace: Option<&Trace>) -> Vec<
     // A client that waits for an answer sends its next request later than planned.
     let asked = |index: usize| {
         let operation = &input.operations[index];
+        if operation.client == SCRIPT {
+            return operation.at;
+        }
         let is_earlier = |other: &&Operation| other.client == operation.client;
         let earlier = input.operations[..index].iter().filter(is_earlier).count();
         let calls = trace
@@ -150,7 +158,7 @@ fn operations(settings: &Settings, input: &Input, trace: Option<&Trace>) -> Vec<
             let at = asked(index);
             let request = operation.request.label(LONGEST);
             let node = name(operation.node.index());
-            if many_clients {
+            if many_clients && operation.client != SCRIPT {
                 format!(
                     "client {} sends `{request}` to {node} at {at}",
                     operation.client

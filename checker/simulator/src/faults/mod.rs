@@ -1,8 +1,11 @@
-//! The faults that may occur in a scenario, and how often. `drawn` chooses those of a random run, and `placed` those of
-//! the systematic runs.
+//! The faults that may occur in a scenario, and how often. `drawn` chooses those of a random run, `placed` those of
+//! the systematic runs, and `episode` those of a detour.
 
 mod drawn;
+mod episode;
 mod placed;
+
+pub(crate) use episode::{Episode, Turn};
 
 use std::ops::Range;
 use std::time::Duration;

@@ -93,7 +93,7 @@ impl Faults {
         })
     }
 
-    fn may_pause(&self, node: NodeId) -> bool {
+    pub(super) fn may_pause(&self, node: NodeId) -> bool {
         let named = self.pause_of.as_ref();
         self.pauses > 0 && named.is_none_or(|nodes| nodes.contains(&node))
     }

@@ -7,12 +7,13 @@ use std::rc::Rc;
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::basics::fingerprint::fingerprint;
+use crate::basics::fingerprint::{fingerprint, shape};
 use formats::label::{compact, shorten, type_name};
 
 /// A request or response that can be shown and saved.
 pub(crate) trait Payload: Any {
     fn fingerprint(&self) -> u64;
+    fn shape(&self) -> u64;
     fn debug(&self) -> String;
     /// Returns its label, with at most this many characters.
     fn label(&self, longest: usize) -> String;
@@ -22,6 +23,10 @@ pub(crate) trait Payload: Any {
 impl<T: Debug + Serialize + 'static> Payload for T {
     fn fingerprint(&self) -> u64 {
         fingerprint(self)
+    }
+
+    fn shape(&self) -> u64 {
+        shape(self)
     }
 
     fn debug(&self) -> String {

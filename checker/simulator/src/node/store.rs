@@ -5,6 +5,7 @@ use std::any::Any;
 use std::collections::BTreeMap;
 
 use crate::Node;
+use crate::basics::fingerprint::shape;
 use crate::node::payload::wrong_type;
 use formats::label;
 
@@ -22,6 +23,7 @@ impl Handle {
 pub(crate) trait Store: Any {
     fn copy_message(&mut self, message: Handle) -> Handle;
     fn drop_message(&mut self, message: Handle);
+    fn shape_of_message(&self, message: Handle) -> u64;
     fn show_message(&self, message: Handle) -> String;
     /// Returns the message as a label for an arrow.
     fn label_message(&self, message: Handle) -> String;
@@ -88,6 +90,10 @@ impl<N: Node> Store for Typed<N> {
 
     fn drop_message(&mut self, message: Handle) {
         self.messages.drop(message);
+    }
+
+    fn shape_of_message(&self, message: Handle) -> u64 {
+        shape(self.messages.get(message))
     }
 
     fn show_message(&self, message: Handle) -> String {

@@ -125,6 +125,7 @@ where
             many_operations: None,
             warm_up: 0,
             bounded: Vec::new(),
+            detours: None,
             limits: Limits::default(),
             suite: tidy(Location::caller().file()),
         },
@@ -295,6 +296,7 @@ where
             operations: Vec::new(),
             faults: FaultChoice::Given(faults.to_vec()),
             check_at: None,
+            detour: None,
         };
         let store = Box::new(Typed::<N>::default());
         let world = world(&described.settings, make, store, &input, watch);

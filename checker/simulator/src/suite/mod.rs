@@ -3,6 +3,7 @@
 pub(crate) mod break_it;
 pub(crate) mod cases;
 mod deprecated;
+pub(crate) mod detours;
 #[doc(hidden)]
 pub mod example;
 pub(crate) mod referee;

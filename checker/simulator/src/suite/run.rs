@@ -14,8 +14,9 @@ use crate::examine::{
 };
 use crate::node::payload::Payload;
 use crate::node::store::{Store, Typed};
+use crate::trace::SCRIPT;
 use crate::world::{Copying, Eventful, Limits, Make, Setup, Treatments, Weather, World};
-use crate::{Node, Scope, Simulation, Time, Workload, secs};
+use crate::{Detours, Node, NodeId, Random, Scope, Simulation, Time, Workload, secs};
 
 /// How long after the last operation a fault can still begin, in microseconds.
 const AFTERMATH: u64 = 100_000;
@@ -38,6 +39,7 @@ pub(crate) struct Ready<N: Node> {
     pub(super) always: Rc<[Always<N>]>,
     pub(super) witnesses: Vec<Witness<N>>,
     pub(super) explored: Option<(Scope, Copying)>,
+    pub(super) detours: Option<Detours<N>>,
     pub(super) check: Check<N>,
 }
 
@@ -57,7 +59,8 @@ impl<N: Node> Ready<N> {
 
     fn start(&self, world: &mut World, input: &Input) {
         world.start();
-        for operation in &input.operations {
+        let is_planned = |it: &&Operation| input.detour.is_none() || it.client != SCRIPT;
+        for operation in input.operations.iter().filter(is_planned) {
             let request = Rc::clone(&operation.request);
             let at = operation.at.as_micros();
             world.plan_call(operation.client, operation.node, at, self.patience, request);
@@ -66,7 +69,7 @@ impl<N: Node> Ready<N> {
 
     /// Lets all calls end, then judges the run.
     fn finish(&self, sim: &mut Simulation<N>) {
-        if self.always.is_empty() {
+        if !sim.has_invariants() {
             sim.world.run_calls();
         } else {
             while sim.world.has_unfinished_calls() && sim.step(u64::MAX) {}
@@ -80,6 +83,9 @@ impl<N: Node> Ready<N> {
         #[cfg(feature = "play")]
         {
             sim.world.is_checking = true;
+        }
+        if let Some(sightings) = &mut sim.world.sightings {
+            sightings.is_checking = true;
         }
         (self.check)(sim);
         if (sim.world.now, sim.world.calls().len()) != at {
@@ -119,6 +125,11 @@ impl<N: Node> Experiment for Ready<N> {
         }
     }
 
+    fn request(&self, random: &mut Random, node: NodeId, number: usize) -> Option<Rc<dyn Payload>> {
+        let request = (self.detours.as_ref()?.requests)(random, node, number)?;
+        Some(Rc::new(request))
+    }
+
     #[cfg(feature = "play")]
     fn invariants(&self) -> Vec<&str> {
         self.always.iter().map(|always| &*always.title).collect()
@@ -144,6 +155,16 @@ impl<N: Node> Experiment for Ready<N> {
     }
 
     fn run(&self, input: &Input, watch: Watch) -> Outcome {
+        let detour = self.detours.as_ref().zip(input.detour);
+        let always = match detour {
+            Some((detours, _)) => self
+                .always
+                .iter()
+                .cloned()
+                .chain(detours.promises())
+                .collect(),
+            None => Rc::clone(&self.always),
+        };
         let mut sim = Simulation::new(
             world(
                 &self.settings,
@@ -152,9 +173,18 @@ impl<N: Node> Experiment for Ready<N> {
                 input,
                 &watch,
             ),
-            Rc::clone(&self.always),
+            always,
         );
+        if let Some(since) = watch.sightings {
+            sim.world.sight_from(since);
+        }
         let result = catch(|| {
+            if let Some((detours, detour)) = detour {
+                detours.take(&mut sim, detour, &input.operations, &|sim| {
+                    self.play(sim, input)
+                });
+                return (0, Vec::new());
+            }
             if watch.state {
                 self.start(&mut sim.world, input);
                 sim.world.run_calls();
@@ -300,6 +330,7 @@ pub(crate) fn finish(mut world: World, failure: Option<Failure>) -> Outcome {
         witnessed: 0,
         keys: std::mem::take(&mut world.keys),
         eventful: world.eventful.take(),
+        sightings: world.sightings.take(),
         table: Vec::new(),
         trace: world.into_trace(failure.as_ref().map(|failure| failure.text.clone())),
         failure,

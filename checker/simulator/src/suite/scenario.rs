@@ -15,7 +15,7 @@ use crate::basics::panics::tidy;
 use crate::examine::Settings;
 use crate::history::FixedHasher;
 use crate::world::{Actor, Copying, Limits, Make, Shell};
-use crate::{Faults, Node, NodeId, Scope, Simulation, Workload, harness, ms, secs};
+use crate::{Detours, Faults, Node, NodeId, Scope, Simulation, Workload, harness, ms, secs};
 
 /// Creates a scenario whose nodes are built by `make`. Call it in a `#[test]` function: the scenario takes its name
 /// from the function. See [`Scenario`] for an example.
@@ -41,6 +41,7 @@ pub fn scenario<N: Node>(make: impl Fn(NodeId) -> N + 'static) -> Scenario<N> {
             many_operations: None,
             warm_up: 0,
             bounded: Vec::new(),
+            detours: None,
             limits: Limits::default(),
             suite: tidy(Location::caller().file()),
         },
@@ -50,6 +51,7 @@ pub fn scenario<N: Node>(make: impl Fn(NodeId) -> N + 'static) -> Scenario<N> {
         always: Vec::new(),
         witnesses: Vec::new(),
         explored: None,
+        detours: None,
         after_check: None,
     }
 }
@@ -112,6 +114,7 @@ pub struct Scenario<N: Node> {
     always: Vec<Always<N>>,
     witnesses: Vec<Witness<N>>,
     explored: Option<(Scope, Copying)>,
+    detours: Option<Detours<N>>,
     /// Judges each run that the suite's own check has accepted.
     pub(super) after_check: Option<Check<N>>,
 }
@@ -234,7 +237,7 @@ impl<N: Node> Scenario<N> {
     ) -> Self {
         self.always.push(Always {
             title: title.to_owned(),
-            holds: Box::new(holds),
+            holds: Rc::new(holds),
         });
         self
     }
@@ -249,6 +252,13 @@ impl<N: Node> Scenario<N> {
         );
         self.settings.witnesses.push(title.to_owned());
         self.witnesses.push(Box::new(seen));
+        self
+    }
+
+    /// Adds runs that leave the scenario at rare callbacks. They come after all others have passed. Default: none.
+    pub fn detours(mut self, detours: Detours<N>) -> Self {
+        self.settings.detours = Some(detours.settings.clone());
+        self.detours = Some(detours);
         self
     }
 
@@ -271,6 +281,7 @@ impl<N: Node> Scenario<N> {
             always: self.always.into(),
             witnesses: self.witnesses,
             explored: self.explored,
+            detours: self.detours,
             check: match self.after_check {
                 None => Box::new(check),
                 Some(after) => Box::new(move |sim| {

@@ -77,8 +77,17 @@ pub(crate) struct Always<N: Node> {
     pub holds: Holds<N>,
 }
 
+impl<N: Node> Clone for Always<N> {
+    fn clone(&self) -> Self {
+        Always {
+            title: self.title.clone(),
+            holds: Rc::clone(&self.holds),
+        }
+    }
+}
+
 /// Returns an error that says what is wrong, if anything.
-pub(crate) type Holds<N> = Box<dyn Fn(&Simulation<N>) -> Result<(), String>>;
+pub(crate) type Holds<N> = Rc<dyn Fn(&Simulation<N>) -> Result<(), String>>;
 
 /// A call made with [`Simulation::request`]. Pass it to [`Simulation::response`] to get the answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -115,6 +124,10 @@ impl<N: Node> Simulation<N> {
             self.must_hold();
         }
         stepped
+    }
+
+    pub(crate) fn has_invariants(&self) -> bool {
+        !self.always.is_empty()
     }
 
     /// Checks every promise that must always hold, and panics if one is broken.

@@ -98,6 +98,7 @@ impl Task {
             plan: Plan {
                 format: PLAN_FORMAT,
                 check_at: None,
+                detour: None,
                 five_nodes: false,
                 scenario: self.scenario.clone(),
                 random: 0,

@@ -58,6 +58,9 @@ impl World {
         run(actor.as_mut(), &mut slot.own, self.store.as_mut());
         // The seed of the run decides a node's random numbers, not the node.
         assert!(slot.own.random.is_marked(), "{REPLACED}");
+        if self.sightings.is_some() {
+            self.sight(node, callback);
+        }
         self.leave(node);
     }
 

@@ -186,7 +186,7 @@ impl World {
             self.announce(node, Callback::Request, &request.debug());
         }
         // A check that calls a node knows whether it is up, and relies on an answer that needs nothing else.
-        let is_check = self.clients.calls[index].client >= SCRIPT;
+        let is_check = self.clients.calls[index].client >= SCRIPT && !self.is_on_detour();
         let disk = &mut self.slots[node.index()].own.disk;
         let crash = if is_check { disk.set_crash(None) } else { None };
         self.enter(node, Callback::Request, |actor, own, store| {

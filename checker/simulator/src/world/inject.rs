@@ -297,7 +297,7 @@ impl World {
         }
     }
 
-    fn close_cut(&mut self, from: &[NodeId], to: &[NodeId]) {
+    pub(super) fn close_cut(&mut self, from: &[NodeId], to: &[NodeId]) {
         let (from, to) = (indices(from), indices(to));
         if let Some(recorder) = &mut self.recorder {
             recorder.close(Time::from_micros(self.now), |what| {
@@ -458,9 +458,12 @@ impl World {
 
     /// Ends all faults and prevents new ones: messages are no longer lost, and crashed nodes restart.
     pub fn heal(&mut self) {
-        self.standing.healed = true;
-        self.network.weather = Weather::Calm;
-        self.note(None, TraceEventKind::Heal);
+        // The faults of a detour are still to come.
+        if self.away.is_none() {
+            self.standing.healed = true;
+            self.network.weather = Weather::Calm;
+            self.note(None, TraceEventKind::Heal);
+        }
         self.mend();
         for index in 0..self.slots.len() {
             self.slots[index].spare();
@@ -535,7 +538,7 @@ impl World {
     }
 
     /// Sets the end of all scripted faults that `ended` selects and that have not ended yet.
-    fn end_scripted(&mut self, ended: impl Fn(&Fault) -> bool) {
+    pub(super) fn end_scripted(&mut self, ended: impl Fn(&Fault) -> bool) {
         let now = Time::from_micros(self.now);
         let scripted = self.standing.scripted.iter_mut();
         for fault in scripted.filter(|fault| ended(fault)) {

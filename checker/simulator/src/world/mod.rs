@@ -9,6 +9,7 @@ mod callback;
 mod calls;
 mod copies;
 mod cost;
+mod detour;
 mod eventful;
 mod fork;
 mod inject;
@@ -17,6 +18,7 @@ mod limits;
 mod network;
 mod queue;
 mod recorder;
+mod sightings;
 #[cfg(feature = "play")]
 pub(crate) mod snapshot;
 #[cfg(test)]
@@ -30,15 +32,18 @@ pub(crate) use actor::{Actor, Shell};
 pub(crate) use callback::Callback;
 pub(crate) use calls::{Caller, Status, UNSEEN};
 pub(crate) use cost::Spent;
+pub(crate) use detour::Leaving;
 pub(crate) use eventful::{Eventful, SyncPoint};
 pub(crate) use fork::{Copying, Pending, State};
 pub(crate) use inject::Kinds;
 pub(crate) use limits::Limits;
 pub(crate) use network::{Network, Odds, Treatments, Weather};
 pub(crate) use queue::Place;
+pub(crate) use sightings::{Sent, Sighting, Sightings};
 
 use self::calls::Clients;
 use self::copies::Copies;
+use self::detour::Away;
 use self::inject::Standing;
 use self::lateness::Lateness;
 use self::network::Treatment;
@@ -118,6 +123,11 @@ pub(crate) struct World {
     pub keys: Vec<(MessageKey, u32)>,
     /// Where faults could have been placed, if that is recorded.
     pub eventful: Option<Eventful>,
+    /// The kinds of callbacks, if they are recorded.
+    pub sightings: Option<Box<Sightings>>,
+    away: Option<Away>,
+    /// The time at which the run leaves its scenario, or `u64::MAX`.
+    horizon: u64,
     /// The syncs of the latest callback that had any.
     pub syncs: Vec<SyncPoint>,
     /// The callback that is running. It stays set after a panic.
@@ -265,6 +275,9 @@ impl World {
             journal: setup.journal,
             keys: Vec::new(),
             eventful: setup.eventful.then(Eventful::default),
+            sightings: None,
+            away: None,
+            horizon: u64::MAX,
             syncs: Vec::new(),
             inside: None,
             fingerprint: 0,
@@ -301,7 +314,10 @@ impl World {
     }
 
     fn advance(&mut self, until: u64) -> bool {
-        let Some((at, event)) = self.queue.pop(until) else {
+        let Some((at, event)) = self.queue.pop(until.min(self.horizon)) else {
+            if until > self.horizon {
+                self.unwind();
+            }
             return false;
         };
         self.now = at;
@@ -357,8 +373,9 @@ impl World {
             contents,
             message,
             traced,
+            passes_cuts,
         } = delivery;
-        if self.network.is_cut(from, to) {
+        if self.network.is_cut(from, to) && !passes_cuts {
             self.standing.hit_partition();
             self.set_fate(traced, Fate::Cut(Time::from_micros(self.now)));
             self.store.drop_message(message);
@@ -381,6 +398,9 @@ impl World {
             self.miss(to);
         }
         self.imprint(1, to, contents);
+        if self.sightings.is_some() {
+            self.sight_delivery(from, message);
+        }
         if self.journal.is_some() {
             let shown = self.store.show_message(message);
             self.announce(
@@ -432,12 +452,15 @@ impl World {
                 contents,
                 message,
                 traced,
+                passes_cuts: false,
             };
             self.queue
                 .push(self.now + LOOPBACK, Event::Deliver(delivery));
             return;
         }
-        if self.network.is_calm() && self.recorder.is_none() && self.eventful.is_none() {
+        let is_watched =
+            self.recorder.is_some() || self.eventful.is_some() || self.sightings.is_some();
+        if self.network.is_calm() && !is_watched {
             // In this case, it does not matter which of several equal messages this is.
             let delivery = Delivery {
                 from,
@@ -445,6 +468,7 @@ impl World {
                 contents,
                 message,
                 traced: UNTRACED,
+                passes_cuts: false,
             };
             let at = self.now + LATENCY;
             self.queue
@@ -455,7 +479,10 @@ impl World {
         if let Some(eventful) = &mut self.eventful {
             eventful.messages.push(key);
         }
-        let treatment = self.network.treatment(key);
+        let mut treatment = self.network.treatment(key);
+        if self.away.is_some() {
+            treatment = self.confine(treatment);
+        }
         let traced = self.trace_message(from, to, message, treatment);
         if traced != UNTRACED {
             self.keys.push((key, traced));
@@ -469,6 +496,9 @@ impl World {
             self.set_fate(traced, Fate::Cut(sent));
             self.store.drop_message(message);
         } else {
+            if self.sightings.is_some() {
+                self.sight_send(key, message);
+            }
             if treatment.delay > 0
                 && let Some(traced) = self
                     .recorder
@@ -484,6 +514,7 @@ impl World {
                 contents,
                 message,
                 traced,
+                passes_cuts: false,
             });
             if treatment.delay == 0 {
                 self.queue.push_in_line(Line::Messages, at, delivery);
@@ -504,6 +535,7 @@ impl World {
                     contents,
                     message,
                     traced,
+                    passes_cuts: self.away.is_some(),
                 };
                 self.queue
                     .push(self.now + LATENCY + after, Event::Deliver(delivery));

@@ -34,6 +34,8 @@ pub(crate) struct Delivery {
     pub message: Handle,
     /// The message's index in the trace, or [`UNTRACED`] if no trace is recorded.
     pub traced: u32,
+    /// Whether it arrives even during a partition, as the old duplicates of a detour do.
+    pub passes_cuts: bool,
 }
 
 /// The trace index of a message in a run that records no trace.

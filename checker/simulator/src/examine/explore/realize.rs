@@ -214,6 +214,7 @@ impl Realized {
             operations,
             faults: FaultChoice::Given(faults),
             check_at: None,
+            detour: None,
         }
     }
 }

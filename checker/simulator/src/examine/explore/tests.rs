@@ -88,6 +88,7 @@ fn a_path_is_a_run() {
             operations: ready.draw(1 + seed as usize % 5, combine(seed, 1)),
             faults: crate::examine::FaultChoice::Given(Vec::new()),
             check_at: None,
+            detour: None,
         };
         let path = random_path(&ready, &input, combine(seed, 2), 80);
         let explored = seen.take();

@@ -25,6 +25,7 @@ fn told(experiment: &dyn Experiment) -> Vec<String> {
         operations: experiment.draw(1, 1),
         faults: FaultChoice::Given(Vec::new()),
         check_at: None,
+        detour: None,
     };
     let journal = Journaling::To(Rc::new(journal));
     let watch = Watch {

@@ -74,6 +74,7 @@ fn seeded(experiment: &dyn Experiment, seed: u64) -> (Input, Outcome) {
         operations,
         faults: FaultChoice::Seeded(seed),
         check_at: None,
+        detour: None,
     };
     let outcome = experiment.run(
         &input,

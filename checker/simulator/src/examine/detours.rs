@@ -1,0 +1,247 @@
+//! The search for failures off a scenario's own path.
+//!
+//! It sorts all callbacks that it sees into kinds, and keeps one example of each. A detour repeats the run of a rare kind up
+//! to that callback, and goes on with new faults. What happens then gives more examples, so a series of unlikely events is
+//! reached one step at a time.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use super::experiment::{Cause, FaultChoice, Input, Operation, Watch};
+use super::inquiry::{Ending, Found, Inquiry, Stop};
+use crate::Time;
+use crate::basics::random::Random;
+use crate::faults::{Episode, Faults, Turn};
+use crate::plan::Detour;
+use crate::record::Run;
+use crate::trace::SCRIPT;
+use crate::world::{Sent, Sighting, Sightings};
+
+/// One in this many runs is a new run of the scenario itself, and so are the first ones.
+const FRESH: u64 = 10;
+const FIRST: u64 = 4;
+/// How often a run may turn. Every turn makes its story longer.
+const DEEPEST: u32 = 5;
+/// The rarest of this many kinds gets the next detour.
+const RIVALS: usize = 3;
+/// The search ends early if its runs have more events than this on average, so that busy nodes take no longer.
+const EVENTS: u64 = 2_000;
+/// How many times as many detours a thorough search takes.
+const THOROUGH: u64 = 10;
+
+/// What the author of a scenario has set for its detours.
+#[derive(Clone, Debug)]
+pub(crate) struct Detouring {
+    pub faults: Faults,
+    pub runs: u64,
+    pub promise: Option<String>,
+}
+
+/// A run that has passed.
+struct Trail {
+    input: Input,
+    episode: Option<Episode>,
+    sent: Vec<Sent>,
+    depth: u32,
+}
+
+/// A kind of callback.
+struct Kind {
+    /// In how many runs it was seen, and the latest of them.
+    runs: u64,
+    latest: u64,
+    /// How many detours began at it.
+    turns: u64,
+    trail: Rc<Trail>,
+    sighting: Sighting,
+}
+
+#[derive(Default)]
+struct Kinds {
+    all: Vec<Kind>,
+    by_signature: BTreeMap<u64, usize>,
+}
+
+/// Takes the scenario's detours, if it has any.
+pub(super) fn search(inquiry: &mut Inquiry<'_>) -> Ending {
+    let Some(detouring) = &inquiry.experiment.settings().detours else {
+        return Ok(());
+    };
+    let runs = detouring.runs * if inquiry.is_thorough { THOROUGH } else { 1 };
+    let last_event = inquiry.effort.events + runs * EVENTS;
+    let mut kinds = Kinds::default();
+    for number in 1..=runs {
+        if inquiry.effort.events > last_event {
+            break;
+        }
+        let random = &mut Random::from_seed(inquiry.salt.part(number, 20));
+        let is_fresh = number <= FIRST || number.is_multiple_of(FRESH) || kinds.all.is_empty();
+        let (mut trail, since) = match is_fresh {
+            true => fresh(inquiry, number, random),
+            false => turn(
+                inquiry,
+                &detouring.faults,
+                kinds.rare(random),
+                number,
+                random,
+            ),
+        };
+        let run = Run::Detour { detour: number };
+        let watch = Watch {
+            sightings: Some(since).filter(|_| trail.depth < DEEPEST),
+            ..Watch::default()
+        };
+        inquiry.effort.detours += 1;
+        let outcome = inquiry.run(&trail.input, run, watch);
+        match (outcome.failure, outcome.sightings) {
+            // The history was too much for the check, which says nothing about the nodes.
+            (Some(failure), _) if failure.cause == Cause::Suite => {}
+            (Some(failure), _) => {
+                let input = trail.input;
+                return Err(Stop::Failed(Box::new(Found {
+                    run,
+                    input,
+                    failure,
+                })));
+            }
+            (None, Some(sightings)) => {
+                let Sightings {
+                    callbacks, sent, ..
+                } = *sightings;
+                trail.sent = sent;
+                kinds.learn(&Rc::new(trail), callbacks, number, random);
+            }
+            (None, None) => {}
+        }
+    }
+    Ok(())
+}
+
+/// Returns a run of the scenario without faults, and the time from which its callbacks count.
+fn fresh(inquiry: &Inquiry<'_>, number: u64, random: &mut Random) -> (Trail, u64) {
+    let settings = inquiry.experiment.settings();
+    let (fewest, most) = settings.sizes;
+    let size = random.within(fewest as u64..most as u64 + 1) as usize;
+    let input = Input {
+        random: inquiry.salt.part(number, 21),
+        operations: inquiry.experiment.draw(size, inquiry.salt.part(number, 22)),
+        faults: FaultChoice::Given(Vec::new()),
+        check_at: None,
+        detour: None,
+    };
+    let trail = Trail {
+        input,
+        episode: None,
+        sent: Vec::new(),
+        depth: 0,
+    };
+    (trail, settings.warm_up.max(1))
+}
+
+/// Returns a run that is like the example of `kind` up to its callback, and the time from which it differs.
+fn turn(
+    inquiry: &Inquiry<'_>,
+    faults: &Faults,
+    kind: &Kind,
+    number: u64,
+    random: &mut Random,
+) -> (Trail, u64) {
+    let (
+        Kind {
+            trail, sighting, ..
+        },
+        experiment,
+    ) = (kind, inquiry.experiment);
+    let earlier = trail.input.detour;
+    let turn = Turn {
+        earlier: trail.episode.as_ref(),
+        sighting,
+        sent: &trail.sent,
+        nodes: experiment.settings().names.len(),
+    };
+    let (episode, calls) = faults.episode(&turn, random);
+    let mut operations = trail.input.operations.clone();
+    operations.retain(|operation| operation.at.as_micros() <= sighting.at);
+    for (at, node) in calls {
+        if let Some(request) = experiment.request(random, node, operations.len()) {
+            operations.push(Operation {
+                client: SCRIPT,
+                node,
+                at: Time::from_micros(at),
+                request,
+            });
+        }
+    }
+    let is_hit = episode.faults.iter().any(|(born, _)| *born == sighting.at);
+    let left = Time::from_micros(sighting.at - u64::from(is_hit));
+    // Without its later operations, the workload would end sooner, and the check would begin.
+    let held_back = (!sighting.is_checking).then(|| Time::from_micros(sighting.at + 1));
+    let input = Input {
+        random: trail.input.random,
+        operations,
+        faults: FaultChoice::Given(episode.faults.iter().map(|it| it.1.clone()).collect()),
+        check_at: earlier.map_or(held_back, |_| trail.input.check_at),
+        detour: Some(Detour {
+            at: earlier.map_or(left, |earlier| earlier.at.min(left)),
+            mended: Time::from_micros(episode.mended),
+            until: Time::from_micros(episode.until),
+            random: inquiry.salt.part(number, 23) as u32,
+        }),
+    };
+    let trail = Trail {
+        input,
+        episode: Some(episode),
+        sent: Vec::new(),
+        depth: trail.depth + 1,
+    };
+    (trail, sighting.at + 1)
+}
+
+impl Kinds {
+    /// Counts the kinds of these callbacks, and keeps some as examples. Early ones are cheap to repeat and short to tell.
+    fn learn(
+        &mut self,
+        trail: &Rc<Trail>,
+        callbacks: Vec<Sighting>,
+        run: u64,
+        random: &mut Random,
+    ) {
+        for sighting in callbacks {
+            let next = self.all.len();
+            let index = *self.by_signature.entry(sighting.signature).or_insert(next);
+            let Some(kind) = self.all.get_mut(index) else {
+                self.all.push(Kind {
+                    runs: 1,
+                    latest: run,
+                    turns: 0,
+                    trail: Rc::clone(trail),
+                    sighting,
+                });
+                continue;
+            };
+            if std::mem::replace(&mut kind.latest, run) != run {
+                kind.runs += 1;
+                let odds = if sighting.events < kind.sighting.events {
+                    3
+                } else {
+                    12
+                };
+                if random.below(kind.runs.min(odds)) == 0 {
+                    (kind.trail, kind.sighting) = (Rc::clone(trail), sighting);
+                }
+            }
+        }
+    }
+
+    /// Picks a kind that was seldom seen and seldom tried. Several syncs in one callback make it more worth trying.
+    fn rare(&mut self, random: &mut Random) -> &Kind {
+        let rivals = [(); RIVALS].map(|()| random.below(self.all.len() as u64) as usize);
+        let worn = |index: &usize| {
+            let kind = &self.all[*index];
+            (kind.runs + 2 * kind.turns) * if kind.sighting.syncs.len() > 1 { 1 } else { 3 }
+        };
+        let index = rivals.into_iter().min_by_key(worn).unwrap_or(0);
+        self.all[index].turns += 1;
+        &self.all[index]
+    }
+}

@@ -1,0 +1,126 @@
+//! What kinds of callbacks a run has. The search leaves a scenario at those that it has seldom seen.
+
+use std::ops::Range;
+
+use super::{Callback, World};
+use crate::NodeId;
+use crate::basics::random::{combine, mix};
+use crate::node::context::Action;
+use crate::plan::MessageKey;
+
+/// Only the beginning of a run is recorded: every detour has to repeat all that comes before it.
+const MOST_EVENTS: u64 = 4_000;
+
+/// The callbacks and messages of a run.
+#[derive(Default)]
+pub(crate) struct Sightings {
+    /// Callbacks before this time, in microseconds, are known already.
+    since: u64,
+    pub callbacks: Vec<Sighting>,
+    /// The messages that the network took, in order.
+    pub sent: Vec<Sent>,
+    /// The sender and the shape of the message that is being delivered.
+    input: Option<(NodeId, u64)>,
+    /// How often each node had written to its disk after its latest callback.
+    writes: Vec<u64>,
+    /// Whether the scenario's check has begun.
+    pub is_checking: bool,
+    /// Whether the last check of a detour has begun. No plan can leave that one.
+    pub(super) is_over: bool,
+}
+
+/// A callback.
+#[derive(Clone)]
+pub(crate) struct Sighting {
+    /// Its time, in microseconds.
+    pub at: u64,
+    pub node: NodeId,
+    /// The sender of its message, or the node itself.
+    pub from: NodeId,
+    /// Equal for callbacks of one kind: they take and send messages of the same shapes, and write and sync as often.
+    pub signature: u64,
+    /// The numbers of its syncs among those of the node at this time.
+    pub syncs: Range<u32>,
+    /// The number of events before it.
+    pub events: u64,
+    pub is_checking: bool,
+}
+
+/// A message.
+#[derive(Clone, Copy)]
+pub(crate) struct Sent {
+    pub at: u64,
+    pub key: MessageKey,
+    pub shape: u64,
+}
+
+impl World {
+    /// Records the messages from now on, and the callbacks from this time on.
+    pub fn sight_from(&mut self, since: u64) {
+        self.sightings = Some(Box::new(Sightings {
+            since,
+            writes: vec![0; self.slots.len()],
+            ..Sightings::default()
+        }));
+    }
+
+    #[cold]
+    pub(super) fn sight_send(&mut self, key: MessageKey, message: super::Handle) {
+        if let Some(sightings) = self
+            .sightings
+            .as_mut()
+            .filter(|_| self.events < MOST_EVENTS)
+        {
+            let (at, shape) = (self.now, self.store.shape_of_message(message));
+            sightings.sent.push(Sent { at, key, shape });
+        }
+    }
+
+    #[cold]
+    pub(super) fn sight_delivery(&mut self, from: NodeId, message: super::Handle) {
+        if let Some(sightings) = self.sightings.as_mut().filter(|it| self.now >= it.since) {
+            sightings.input = Some((from, self.store.shape_of_message(message)));
+        }
+    }
+
+    /// Records a callback that has returned, before its actions take effect.
+    #[cold]
+    pub(super) fn sight(&mut self, node: NodeId, callback: Callback) {
+        let Some(sightings) = &mut self.sightings else {
+            return;
+        };
+        let slot = &self.slots[node.index()];
+        let writes = slot.own.disk.writes();
+        let written = writes - std::mem::replace(&mut sightings.writes[node.index()], writes);
+        let (from, input) = sightings.input.take().unwrap_or((node, callback as u64));
+        if self.now < sightings.since || sightings.is_over || self.events >= MOST_EVENTS {
+            return;
+        }
+        // A set, as bits: how many nodes get a message, and how many calls an answer, makes no new kind.
+        let outputs = slot.own.actions.iter().fold(0, |outputs, action| {
+            let shape = match *action {
+                Action::Send { message, .. } => self.store.shape_of_message(message),
+                Action::Reply { response, .. } => !slot.own.responses[response].shape(),
+                Action::SetTimer { .. } => 1,
+                Action::CancelTimer { .. } => 2,
+                Action::Note(_) => return outputs,
+            };
+            outputs | 1 << (mix(shape) % 64)
+        });
+        let syncs = slot.own.disk.syncs().len() as u32;
+        let first = match slot.synced {
+            (at, count) if at == self.now => count + 1,
+            _ => 1,
+        };
+        let disk = written.min(3) << 8 | u64::from(syncs.min(3));
+        sightings.callbacks.push(Sighting {
+            at: self.now,
+            node,
+            from,
+            signature: combine(combine(input, outputs), disk),
+            syncs: first..first + syncs,
+            events: self.events,
+            is_checking: sightings.is_checking,
+        });
+    }
+}
