@@ -149,12 +149,14 @@ pub fn failure(report: &Report<'_>, result: &ScenarioResult, detail: Detail) -> 
 fn effort_and_points(result: &ScenarioResult) -> String {
     let Effort {
         schedules,
+        detours,
         seeds,
         explored,
         ..
     } = result.effort;
     // A script or a plan has only one run. Beside thousands, "1 run" would look as if the search had broken off.
-    let runs = (schedules > 1 || seeds > 0).then(|| count(schedules + seeds, "run"));
+    let runs =
+        (schedules > 1 || seeds + detours > 0).then(|| count(schedules + seeds + detours, "run"));
     let states = explored.map(|Explored { states, extent, .. }| match extent {
         Extent::Everything => format!("all {}", count(states, "state")),
         Extent::States | Extent::Memory => format!("the first {}", count(states, "state")),

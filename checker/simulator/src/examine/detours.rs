@@ -10,7 +10,7 @@ use std::rc::Rc;
 use super::experiment::{Cause, FaultChoice, Input, Operation, Watch};
 use super::inquiry::{Ending, Found, Inquiry, Stop};
 use crate::Time;
-use crate::basics::random::Random;
+use crate::basics::random::{Random, combine};
 use crate::faults::{Episode, Faults, Turn};
 use crate::plan::Detour;
 use crate::record::Run;
@@ -21,7 +21,7 @@ use crate::world::{Sent, Sighting, Sightings};
 const FRESH: u64 = 10;
 const FIRST: u64 = 4;
 /// How often a run may turn. Every turn makes its story longer.
-const DEEPEST: u32 = 5;
+const DEEPEST: u32 = 6;
 /// The rarest of this many kinds gets the next detour.
 const RIVALS: usize = 3;
 /// The search ends early if its runs have more events than this on average, so that busy nodes take no longer.
@@ -69,13 +69,19 @@ pub(super) fn search(inquiry: &mut Inquiry<'_>) -> Ending {
     };
     let runs = detouring.runs * if inquiry.is_thorough { THOROUGH } else { 1 };
     let last_event = inquiry.effort.events + runs * EVENTS;
-    let mut kinds = Kinds::default();
+    // A pair is a callback together with the last one of another kind at the same node.
+    let (mut singles, mut pairs) = (Kinds::default(), Kinds::default());
     for number in 1..=runs {
         if inquiry.effort.events > last_event {
             break;
         }
         let random = &mut Random::from_seed(inquiry.salt.part(number, 20));
-        let is_fresh = number <= FIRST || number.is_multiple_of(FRESH) || kinds.all.is_empty();
+        let is_fresh = number <= FIRST || number.is_multiple_of(FRESH) || singles.all.is_empty();
+        let kinds = if random.chance(0.5) {
+            &mut singles
+        } else {
+            &mut pairs
+        };
         let (mut trail, since) = match is_fresh {
             true => fresh(inquiry, number, random),
             false => turn(
@@ -109,7 +115,16 @@ pub(super) fn search(inquiry: &mut Inquiry<'_>) -> Ending {
                     callbacks, sent, ..
                 } = *sightings;
                 trail.sent = sent;
-                kinds.learn(&Rc::new(trail), callbacks, number, random);
+                let trail = &Rc::new(trail);
+                for seen in &callbacks {
+                    singles.learn(seen.signature, (trail, seen), number, random);
+                    pairs.learn(
+                        combine(seen.signature, seen.before),
+                        (trail, seen),
+                        number,
+                        random,
+                    );
+                }
             }
             (None, None) => {}
         }
@@ -198,37 +213,35 @@ fn turn(
 }
 
 impl Kinds {
-    /// Counts the kinds of these callbacks, and keeps some as examples. Early ones are cheap to repeat and short to tell.
+    /// Counts the kind of a callback, and may keep it as the example. Early ones are cheap to repeat and short to tell.
     fn learn(
         &mut self,
-        trail: &Rc<Trail>,
-        callbacks: Vec<Sighting>,
+        signature: u64,
+        example: (&Rc<Trail>, &Sighting),
         run: u64,
         random: &mut Random,
     ) {
-        for sighting in callbacks {
-            let next = self.all.len();
-            let index = *self.by_signature.entry(sighting.signature).or_insert(next);
-            let Some(kind) = self.all.get_mut(index) else {
-                self.all.push(Kind {
-                    runs: 1,
-                    latest: run,
-                    turns: 0,
-                    trail: Rc::clone(trail),
-                    sighting,
-                });
-                continue;
+        let (trail, sighting) = example;
+        let index = *self.by_signature.entry(signature).or_insert(self.all.len());
+        let Some(kind) = self.all.get_mut(index) else {
+            self.all.push(Kind {
+                runs: 1,
+                latest: run,
+                turns: 0,
+                trail: Rc::clone(trail),
+                sighting: sighting.clone(),
+            });
+            return;
+        };
+        if std::mem::replace(&mut kind.latest, run) != run {
+            kind.runs += 1;
+            let odds = if sighting.events < kind.sighting.events {
+                3
+            } else {
+                12
             };
-            if std::mem::replace(&mut kind.latest, run) != run {
-                kind.runs += 1;
-                let odds = if sighting.events < kind.sighting.events {
-                    3
-                } else {
-                    12
-                };
-                if random.below(kind.runs.min(odds)) == 0 {
-                    (kind.trail, kind.sighting) = (Rc::clone(trail), sighting);
-                }
+            if random.below(kind.runs.min(odds)) == 0 {
+                (kind.trail, kind.sighting) = (Rc::clone(trail), sighting.clone());
             }
         }
     }

@@ -81,6 +81,8 @@ pub(crate) struct Settings {
     pub warm_up: u64,
     /// The nodes whose state must not grow with the number of operations.
     pub bounded: Vec<NodeId>,
+    /// Whether that also holds if all requests are of one kind.
+    pub is_bounded_for_each_kind: bool,
     pub detours: Option<Detouring>,
     pub limits: Limits,
     /// The suite's source file. A panic there is a broken promise; a panic elsewhere is a crash.

@@ -1,7 +1,9 @@
 //! The state of nodes must not grow with the number of operations: this module compares a run with few operations and
 //! one with many.
 
-use super::experiment::{Cause, Failure, FaultChoice, Input, Outcome, Watch};
+use std::collections::BTreeMap;
+
+use super::experiment::{Cause, Failure, FaultChoice, Input, Operation, Outcome, Watch};
 use super::inquiry::{Inquiry, Stop};
 use crate::basics::memory;
 use crate::plan::Fault;
@@ -20,6 +22,16 @@ const SHARE: usize = 10;
 const LONGER: usize = 3;
 /// More additional bytes per operation than this count as growth. A number that is never forgotten takes eight.
 const SLOPE: usize = 2;
+
+/// A workload of one kind is taken from one that is this many times as long.
+const MIXED: usize = 8;
+
+/// The conditions under which the state is measured.
+struct Setting {
+    faults: FaultChoice,
+    /// The shape of all requests, if they have only one.
+    shape: Option<u64>,
+}
 
 impl Inquiry<'_> {
     /// Returns a verdict if the state of a node grows with the number of operations, or if a run with many operations
@@ -54,9 +66,12 @@ impl Inquiry<'_> {
             let faults = FaultChoice::Seeded(seed);
             circumstances.push((", with the usual faults".to_owned(), faults));
         }
-        for (when, faults) in circumstances {
-            let held = self.held(few, &faults);
-            let (less, more) = match held.and_then(|less| Ok((less, self.held(many, &faults)?))) {
+        let shape = None;
+        let mixed = circumstances.into_iter();
+        let mixed = mixed.map(|(when, faults)| (when, Setting { faults, shape }));
+        for (when, setting) in mixed.chain(self.kinds_of_requests(few)) {
+            let held = self.held(few, &setting);
+            let (less, more) = match held.and_then(|less| Ok((less, self.held(many, &setting)?))) {
                 Ok(held) => held,
                 Err(verdict) => return Some(*verdict),
             };
@@ -68,7 +83,7 @@ impl Inquiry<'_> {
             let most = grown.max_by_key(|(_, grown)| *grown);
             if let Some((node, grown)) = most
                 && grown > SLOPE * (many - few)
-                && !self.levels_off(many, &faults, node, more[node] + grown / 2)
+                && !self.levels_off(many, &setting, node, more[node] + grown / 2)
             {
                 let (noun, name) = (&settings.noun, &settings.names[node]);
                 let text = format!(
@@ -76,7 +91,7 @@ impl Inquiry<'_> {
                      (the memory it has allocated, and its disk){}",
                     less[node],
                     more[node],
-                    self.state_after(few, &faults, node)
+                    self.state_after(few, &setting, node)
                 );
                 let cause = Cause::Excess(PROMISE);
                 let place = None;
@@ -86,10 +101,27 @@ impl Inquiry<'_> {
         None
     }
 
+    /// Returns a setting for each kind of request in a workload of this size, if the scenario asks for that.
+    fn kinds_of_requests(&self, size: usize) -> Vec<(String, Setting)> {
+        const LONGEST: usize = 40;
+        if !self.experiment.settings().is_bounded_for_each_kind {
+            return Vec::new();
+        }
+        let operations = self.experiment.draw(size, self.salt.seed(300));
+        let requests = operations.into_iter().rev().map(|it| it.request);
+        let kinds: BTreeMap<_, _> = requests.map(|it| (it.shape(), it)).collect();
+        let settings = kinds.into_iter().map(|(shape, example)| {
+            let (faults, shape) = (FaultChoice::Given(Vec::new()), Some(shape));
+            let when = format!(", all of them like `{}`", example.label(LONGEST));
+            (when, Setting { faults, shape })
+        });
+        settings.collect()
+    }
+
     /// Returns whether a node stays within `limit` bytes in a run that is longer still. An emptied list keeps its
     /// capacity, so one burst that the short run lacked looks like growth, and so does a cache that is filling up.
-    fn levels_off(&mut self, many: usize, faults: &FaultChoice, node: usize, limit: usize) -> bool {
-        let outcome = self.weigh(&self.many(LONGER * many, faults));
+    fn levels_off(&mut self, many: usize, setting: &Setting, node: usize, limit: usize) -> bool {
+        let outcome = self.weigh(&self.many(LONGER * many, setting));
         outcome.failure.is_none() && outcome.held.get(node).is_some_and(|held| *held <= limit)
     }
 
@@ -121,9 +153,9 @@ impl Inquiry<'_> {
     }
 
     /// Returns the state of a node after this many operations, if known. It shows what the node has failed to discard.
-    fn state_after(&mut self, operations: usize, faults: &FaultChoice, node: usize) -> String {
+    fn state_after(&mut self, operations: usize, setting: &Setting, node: usize) -> String {
         const LONGEST: usize = 300;
-        let input = self.many(operations, faults);
+        let input = self.many(operations, setting);
         let watch = Watch {
             trace: true,
             ..Watch::default()
@@ -142,24 +174,28 @@ impl Inquiry<'_> {
     }
 
     /// Returns the input of a run with this many operations.
-    fn many(&self, operations: usize, faults: &FaultChoice) -> Input {
+    fn many(&self, operations: usize, setting: &Setting) -> Input {
         let seed = self.salt.seed(300);
+        let operations = match setting.shape {
+            None => self.experiment.draw(operations, seed),
+            Some(shape) => {
+                let mixed = self.experiment.draw(MIXED * operations, seed).into_iter();
+                let has_shape = |it: &Operation| it.request.shape() == shape;
+                mixed.filter(has_shape).take(operations).collect()
+            }
+        };
         Input {
             random: self.salt.hide(seed),
-            operations: self.experiment.draw(operations, seed),
-            faults: faults.clone(),
+            operations,
+            faults: setting.faults.clone(),
             check_at: None,
             detour: None,
         }
     }
 
     /// Returns the size of each node's state after this many operations, or the verdict if the run failed first.
-    fn held(
-        &mut self,
-        operations: usize,
-        faults: &FaultChoice,
-    ) -> Result<Vec<usize>, Box<Verdict>> {
-        let input = self.many(operations, faults);
+    fn held(&mut self, operations: usize, setting: &Setting) -> Result<Vec<usize>, Box<Verdict>> {
+        let input = self.many(operations, setting);
         let outcome = self.weigh(&input);
         let Some(failure) = outcome.failure else {
             return Ok(outcome.held);

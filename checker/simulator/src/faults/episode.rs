@@ -162,8 +162,8 @@ impl Drawing<'_> {
     }
 
     fn make_a_move(&mut self, node: NodeId) {
-        let others = self.others(node);
-        match self.random.below(18) {
+        let mut others = self.others(node);
+        match self.random.below(20) {
             0..3 => self.crash(node, LATENCY),
             3 => self.crash(node, OPEN),
             4 => self.revive(|_| true),
@@ -194,6 +194,19 @@ impl Drawing<'_> {
                 }
             }
             16 => self.pause(node),
+            18 => {
+                self.mend();
+                self.random.shuffle(&mut others);
+                let mut half = others.split_off(others.len() - others.len() / 2);
+                half.push(node);
+                self.cut(half, others, false);
+            }
+            19 => {
+                // Alone, all nodes time out at about the same time.
+                for (index, node) in self.all.clone().into_iter().enumerate() {
+                    self.cut(vec![node], self.all[index + 1..].to_vec(), false);
+                }
+            }
             _ => {
                 let other = *self.random.pick(&self.all);
                 self.cut(

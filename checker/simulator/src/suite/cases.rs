@@ -46,6 +46,7 @@ where
             many_operations: None,
             warm_up: 0,
             bounded: Vec::new(),
+            is_bounded_for_each_kind: false,
             detours: None,
             limits: Limits::default(),
             suite: tidy(Location::caller().file()),

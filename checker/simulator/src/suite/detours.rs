@@ -160,10 +160,12 @@ impl<N: Node> Detours<N> {
                 sim.world.call_now(*node, Rc::clone(request), Caller::Own);
             }
         }
+        if mended.is_some() {
+            sim.world.end_script();
+        }
         while sim.world.now < sim.world.late_until() {
             sim.pass_until(sim.world.late_until());
         }
-        sim.world.end_script();
         sim.world.end_detour();
         sim.world.random = combine(sim.world.random, detour.random.into());
         (self.check)(sim);

@@ -41,6 +41,7 @@ pub fn scenario<N: Node>(make: impl Fn(NodeId) -> N + 'static) -> Scenario<N> {
             many_operations: None,
             warm_up: 0,
             bounded: Vec::new(),
+            is_bounded_for_each_kind: false,
             detours: None,
             limits: Limits::default(),
             suite: tidy(Location::caller().file()),
@@ -225,6 +226,13 @@ impl<N: Node> Scenario<N> {
     /// its disk. Growth of more than two bytes per operation breaks the promise.
     pub fn state_is_bounded_at(mut self, nodes: impl IntoIterator<Item = NodeId>) -> Self {
         self.settings.bounded = nodes.into_iter().collect();
+        self
+    }
+
+    /// Also makes the comparison of [`Scenario::state_is_bounded_at`] for each kind of request alone: only reads, only
+    /// writes. Requests are of one kind if they have the same variants. A node may clean up only when one kind arrives.
+    pub fn also_for_each_kind_of_request(mut self) -> Self {
+        self.settings.is_bounded_for_each_kind = true;
         self
     }
 

@@ -3,7 +3,7 @@
 use std::panic::resume_unwind;
 
 use super::network::SCRIPTED;
-use super::{LATENCY, Treatment, World};
+use super::{LATENCY, Slot, Treatment, Weather, World};
 use crate::plan::Fault;
 use crate::{NodeId, Time};
 
@@ -15,7 +15,7 @@ pub(crate) struct Leaving;
 pub(super) struct Away {
     /// The last moment of the scenario, in microseconds.
     at: u64,
-    /// When the last delayed or duplicated message arrives.
+    /// When the last late message arrives, or the last late timer fires.
     late_until: u64,
 }
 
@@ -42,18 +42,21 @@ impl World {
         self.away.is_some_and(|away| self.now > away.at)
     }
 
-    /// Returns when the last late message of the detour arrives.
+    /// Returns when the last late message or timer of the detour is due.
     pub fn late_until(&self) -> u64 {
         self.away.map_or(0, |away| away.late_until)
     }
 
     /// Ends the detour and all its faults.
     pub fn end_detour(&mut self) {
+        // In this order, the story gets no row for it. The last check usually heals, too.
+        self.heal();
         self.away = None;
+        self.standing.healed = true;
+        self.network.weather = Weather::Calm;
         if let Some(sightings) = &mut self.sightings {
             sightings.is_over = true;
         }
-        self.heal();
     }
 
     /// Keeps the faults of a detour out of the time before it, where the scenario's check does not expect them. Only a
@@ -95,7 +98,15 @@ impl World {
         }
         self.end_scripted(|fault| matches!(fault, Fault::Partition { .. }));
         for node in (0..self.slots.len()).map(NodeId::new) {
-            if self.slots[node.index()].clock.drift != 0 {
+            let Slot { clock, timers, .. } = &self.slots[node.index()];
+            if clock.drift != 0 {
+                // A timer that a slow clock has set is a fault until it fires.
+                let due = timers
+                    .iter()
+                    .map(|timer| self.now + clock.real(timer.after));
+                if let Some(away) = &mut self.away {
+                    away.late_until = due.fold(away.late_until, u64::max);
+                }
                 self.script_drift(node, 0);
             }
         }

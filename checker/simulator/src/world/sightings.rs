@@ -21,12 +21,20 @@ pub(crate) struct Sightings {
     pub sent: Vec<Sent>,
     /// The sender and the shape of the message that is being delivered.
     input: Option<(NodeId, u64)>,
-    /// How often each node had written to its disk after its latest callback.
-    writes: Vec<u64>,
+    nodes: Vec<Past>,
     /// Whether the scenario's check has begun.
     pub is_checking: bool,
     /// Whether the last check of a detour has begun. No plan can leave that one.
     pub(super) is_over: bool,
+}
+
+/// What is known of a node after its latest callback.
+#[derive(Clone, Copy, Default)]
+struct Past {
+    /// How often it had written to its disk.
+    writes: u64,
+    signature: u64,
+    before: u64,
 }
 
 /// A callback.
@@ -39,6 +47,8 @@ pub(crate) struct Sighting {
     pub from: NodeId,
     /// Equal for callbacks of one kind: they take and send messages of the same shapes, and write and sync as often.
     pub signature: u64,
+    /// The latest signature of the node that was another one.
+    pub before: u64,
     /// The numbers of its syncs among those of the node at this time.
     pub syncs: Range<u32>,
     /// The number of events before it.
@@ -59,7 +69,7 @@ impl World {
     pub fn sight_from(&mut self, since: u64) {
         self.sightings = Some(Box::new(Sightings {
             since,
-            writes: vec![0; self.slots.len()],
+            nodes: vec![Past::default(); self.slots.len()],
             ..Sightings::default()
         }));
     }
@@ -91,7 +101,8 @@ impl World {
         };
         let slot = &self.slots[node.index()];
         let writes = slot.own.disk.writes();
-        let written = writes - std::mem::replace(&mut sightings.writes[node.index()], writes);
+        let past = &mut sightings.nodes[node.index()];
+        let written = writes - std::mem::replace(&mut past.writes, writes);
         let (from, input) = sightings.input.take().unwrap_or((node, callback as u64));
         if self.now < sightings.since || sightings.is_over || self.events >= MOST_EVENTS {
             return;
@@ -113,11 +124,16 @@ impl World {
             _ => 1,
         };
         let disk = written.min(3) << 8 | u64::from(syncs.min(3));
+        let signature = combine(combine(input, outputs), disk);
+        if signature != past.signature {
+            (past.before, past.signature) = (past.signature, signature);
+        }
         sightings.callbacks.push(Sighting {
             at: self.now,
             node,
             from,
-            signature: combine(combine(input, outputs), disk),
+            signature,
+            before: past.before,
             syncs: first..first + syncs,
             events: self.events,
             is_checking: sightings.is_checking,

@@ -7,7 +7,8 @@ use std::time::Duration;
 use raft_election::Server;
 use raft_election::api::{Request, Response, Role, Status};
 use simulator::{
-    Faults, NodeId, Pending, Scenario, Scope, Simulation, Time, Workload, ms, scenario, secs,
+    Detours, Faults, NodeId, Pending, Scenario, Scope, Simulation, Time, Workload, ms, scenario,
+    secs,
 };
 
 const N0: NodeId = NodeId::new(0);
@@ -37,7 +38,8 @@ fn servers() -> Scenario<Server> {
 
 /// What each node that is up reports about itself.
 fn statuses(sim: &Simulation<Server>) -> impl Iterator<Item = (NodeId, Status)> {
-    let nodes = sim.nodes().into_iter();
+    // This runs after every event, and `sim.nodes()` would allocate.
+    let nodes = (0..MOST_NODES).map(NodeId::new);
     nodes.filter_map(|node| Some((node, sim.node(node)?.status())))
 }
 
@@ -245,6 +247,44 @@ impl Record {
             );
         }
     }
+}
+
+/// Detours with every fault that the contract allows.
+fn detours() -> Detours<Server> {
+    let faults = Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(150))
+        .partitions(1)
+        .one_way_partitions(1)
+        .crashes(MOST_NODES as u32)
+        .lose_unsynced()
+        .pauses(1);
+    let last_check = |sim: &mut Simulation<Server>| {
+        let (mut record, mut nodes) = (Record::default(), sim.nodes());
+        let random = &mut sim.random();
+        record.ask(sim);
+        if random.chance(0.5) {
+            random.shuffle(&mut nodes);
+            let (majority, rest) = nodes.split_at_mut(sim.nodes().len() / 2 + 1);
+            majority.sort();
+            rest.sort();
+            match random.chance(0.5) {
+                true => sim.partition(rest, majority),
+                false => sim.cut(rest, majority),
+            }
+            record.await_leader(sim, majority, 0, SOON);
+        }
+        match random.chance(0.5) {
+            true => record.settles(sim),
+            false => record.elects_another(sim),
+        }
+    };
+    let look = |record: &mut Record, sim: &Simulation<Server>| {
+        record.look(sim);
+        Ok(())
+    };
+    Detours::new(faults, last_check).always("", look)
 }
 
 /// Whether all nodes are in the same term, one of them leads, and all others follow.
@@ -732,6 +772,7 @@ fn a_term_has_one_leader_whatever_goes_wrong() {
                 .drift(200),
         )
         .schedules(800)
+        .detours(detours().runs(1_000))
         .check(|sim| {
             let mut record = Record::default();
             for _ in 0..6 {

@@ -7,6 +7,7 @@
 //! - **They answer like one store.** One order of all commands explains every answer. In this order, a command that was answered
 //!   comes before every command that was sent after that answer.
 //! - **An answered command is never lost**, even if every node crashes afterwards.
+//! - **Only a majority commits.** A node carries out a command only once more than half of the nodes have it: three of four.
 //! - **Refused means never.** A refused command has no effect, now or later. A command without an answer may have been carried
 //!   out, or may still be.
 //! - **All stores go through the same states.** If the stores of two nodes have the same revision, they have the same values.
@@ -14,7 +15,7 @@
 //!   is down or cut off. Then one node of this majority leads within two seconds, and carries out and answers every command
 //!   within 500 ms.
 //! - **Every node responds.** Without faults, a node that does not lead refuses a command within 500 ms, or passes it on and
-//!   answers it.
+//!   answers it. Without faults, the first leader is elected within 500 ms, too.
 //! - **All nodes catch up.** Suppose that a node has missed up to 300 commands. One second after the leader can reach this node
 //!   again and has answered a new command, the node has carried out all commands.
 //! - **Elections are safe.** No term has two leaders, and a node that at most half of the cluster can reach cannot win an
@@ -24,6 +25,8 @@
 //! partitioned for any length of time. The clocks of the nodes can differ, and run at different speeds. Any node can pause, or
 //! crash at any moment, even halfway through a callback; messages that it has already sent stay sent. A node that crashes loses
 //! its memory and its unsynced writes, forgets the calls that it has not answered, and restarts.
+//!
+//! The grader copies and compares nodes to try every order of events, so `Server` must implement `Clone` and `Hash`.
 
 use std::collections::BTreeMap;
 use std::fmt;

@@ -3,15 +3,15 @@
 
 use raft_log::Server;
 use raft_log::api::{self, Command, Request, Role};
-use simulator::{Faults, NodeId, Scope, ms, secs};
+use simulator::{Faults, NodeId, Scope, Simulation, ms, secs};
 
 // The suites of the next exercises use more of it.
 #[allow(dead_code)]
 mod cluster;
 
 use cluster::{
-    Record, SOON, assert_one_store, divide, list, put, send_many, servers, servers_with_clients,
-    statuses, without,
+    Record, SOON, any_command, assert_one_store, detours, divide, put, send_many, servers,
+    servers_with_clients, statuses, without,
 };
 
 #[test]
@@ -54,18 +54,7 @@ fn half_of_the_nodes_cannot_carry_out_a_command() {
         .seeds(50)
         .check(|sim| {
             let mut record = Record::default();
-            let nodes = sim.nodes();
-            let leader = record.carry_out(sim, &nodes, put("a"));
-            let others = without(&nodes, leader);
-            let (half, other_half) = ([leader, others[0]], &others[1..]);
-            divide(sim, &[&half, other_half]);
-            record.cannot_carry_out(sim, leader, put("b"));
-            let elected = record.watch_until(sim, SOON, |sim| cluster::leader(sim, other_half).is_some());
-            assert!(
-                !elected,
-                "Expected neither of {} to lead, because two of four nodes are not a majority; one does.",
-                list(other_half)
-            );
+            record.halve(sim);
             record.settles(sim);
         });
 }
@@ -313,6 +302,58 @@ fn a_term_has_one_leader() {
 }
 
 #[test]
+fn a_later_vote_survives_a_crash() {
+    servers()
+        .nodes(5)
+        .promise(
+            "a term has one leader, even if nodes crash that knew the term before they voted in it",
+        )
+        .workload(|_| {})
+        .schedules(0)
+        .seeds(10)
+        .check(|sim| {
+            let mut record = Record::default();
+            let nodes = sim.nodes();
+            let old = record.carry_out(sim, &nodes, put("a"));
+            record.watch(sim, ms(50));
+            let [behind, first, second, other] = without(&nodes, old)[..] else {
+                return;
+            };
+            sim.crash(behind);
+            record.carry_out(sim, &without(&nodes, behind), put("b"));
+            record.watch(sim, ms(50));
+            nodes.iter().for_each(|node| sim.crash(*node));
+            // Three candidates run in the next term, one after the other. The first lacks a command, and gets no vote.
+            for candidate in [behind, first, second] {
+                for voter in [old, other] {
+                    if candidate != first {
+                        sim.crash_losing_unsynced(voter);
+                        sim.drift(voter, -900_000);
+                        sim.restart(voter);
+                    }
+                }
+                sim.restart(candidate);
+                let has_role = |role| {
+                    move |sim: &Simulation<Server>| {
+                        statuses(sim).any(|(node, it)| (node, it.role) == (candidate, role))
+                    }
+                };
+                let _ = sim.run_until(has_role(Role::Candidate), ms(400));
+                let _ = sim.run_until(has_role(Role::Leader), ms(10));
+                record.watch(sim, ms(0));
+                // Its first entries are still on their way.
+                sim.partition(&[candidate], &without(&nodes, candidate));
+                sim.crash(candidate);
+            }
+            for voter in [old, other] {
+                sim.crash(voter);
+                sim.drift(voter, 0);
+            }
+            record.settles(sim);
+        });
+}
+
+#[test]
 fn a_command_survives_every_order_of_events() {
     servers()
         .promise("in every order of events, a crash removes no answered command")
@@ -502,6 +543,23 @@ fn leaders_fall_in_quick_succession() {
         .workload(|_| {})
         .schedules(0)
         .seeds(2_000)
+        .detours(detours(any_command, Record::settles).runs(2_000))
+        .check(|sim| {
+            let mut record = Record::default();
+            record.topple_leaders(sim, cluster::write);
+            record.settles(sim);
+        });
+}
+
+#[test]
+fn leaders_of_five_nodes_fall_in_quick_succession() {
+    servers()
+        .nodes(5)
+        .promise("however quickly one leader follows another, the nodes answer like one store")
+        .workload(|_| {})
+        .schedules(0)
+        .seeds(100)
+        .detours(detours(any_command, Record::settles).runs(1_000))
         .check(|sim| {
             let mut record = Record::default();
             record.topple_leaders(sim, cluster::write);
@@ -525,5 +583,6 @@ fn nothing_is_lost_whatever_goes_wrong() {
                 .pauses(1),
         )
         .schedules(600)
+        .detours(detours(any_command, Record::settles).runs(500))
         .check(|sim| Record::default().settles(sim));
 }

@@ -14,6 +14,7 @@
 //! - **They answer like one store.** One order of all commands explains every answer. In this order, a command that was answered
 //!   comes before every command that was sent after that answer.
 //! - **An answered command is never lost**, even if every node crashes afterwards.
+//! - **Only a majority commits.** A node carries out a command only once more than half of the nodes have it: three of four.
 //! - **Refused means never.** A refused command has no effect, now or later. A command without an answer may have been carried
 //!   out, or may still be.
 //! - **All stores go through the same states.** If the stores of two nodes have the same revision, they have the same values.

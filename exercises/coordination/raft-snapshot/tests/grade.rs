@@ -10,7 +10,8 @@ use simulator::{Faults, NodeId, Pending, Simulation, ms};
 mod cluster;
 
 use cluster::{
-    Record, SOON, await_message, divide, put, servers, servers_with_clients, store, without,
+    Record, SOON, any_command, await_message, detours, divide, put, servers, servers_with_clients,
+    store, without,
 };
 
 /// Carries out so many commands that all of these nodes take a snapshot. If a node carried them out again, its store would change.
@@ -42,6 +43,7 @@ fn old_commands_are_removed() {
         .seeds(50)
         .many_operations(1_000)
         .state_is_bounded_at([0, 1, 2].map(NodeId::new))
+        .also_for_each_kind_of_request()
         .check(|sim| Record::default().settles(sim));
 }
 
@@ -340,12 +342,28 @@ fn snapshots_survive_crashes() {
 }
 
 #[test]
+fn half_of_the_nodes_cannot_carry_out_a_command() {
+    servers()
+        .nodes(4)
+        .promise("a command is not carried out if only two of four nodes can have it")
+        .workload(|_| {})
+        .schedules(0)
+        .seeds(10)
+        .check(|sim| {
+            let mut record = Record::default();
+            record.halve(sim);
+            record.settles(sim);
+        });
+}
+
+#[test]
 fn leaders_fall_in_quick_succession() {
     servers()
         .promise("however quickly one leader follows another, the nodes answer like one store")
         .workload(|_| {})
         .schedules(0)
         .seeds(2_000)
+        .detours(detours(any_command, Record::settles).runs(2_000))
         .check(|sim| {
             let mut record = Record::default();
             record.topple_leaders(sim, cluster::write);
@@ -361,6 +379,7 @@ fn leaders_of_five_nodes_fall_in_quick_succession() {
         .workload(|_| {})
         .schedules(0)
         .seeds(1_000)
+        .detours(detours(any_command, Record::settles).runs(600))
         .check(|sim| {
             let mut record = Record::default();
             record.topple_leaders(sim, cluster::write);
@@ -384,5 +403,6 @@ fn nothing_is_lost_whatever_goes_wrong() {
                 .pauses(1),
         )
         .schedules(600)
+        .detours(detours(any_command, Record::settles).runs(700))
         .check(|sim| Record::default().settles(sim));
 }

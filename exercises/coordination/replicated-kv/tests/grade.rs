@@ -3,7 +3,9 @@
 
 use replicated_kv::Server;
 use replicated_kv::api::{self, Command, CommandId, MOST_KEPT, Request, Response};
-use simulator::{Faults, NodeId, Pending, Scenario, Simulation, Workload, ms, secs};
+use simulator::{
+    Detours, Faults, NodeId, Pending, Random, Scenario, Simulation, Workload, ms, secs,
+};
 
 mod answers;
 #[allow(dead_code)]
@@ -11,7 +13,9 @@ mod answers;
 mod cluster;
 
 use answers::{judge, settles};
-use cluster::{CAUGHT_UP, Record, SOON, WARM_UP, await_message, divide, servers, store, without};
+use cluster::{
+    CAUGHT_UP, Record, SOON, WARM_UP, await_message, detours, divide, servers, store, without,
+};
 
 /// How much too fast or too slow a clock can run, in parts per million.
 const DRIFT: i32 = 100_000;
@@ -58,6 +62,16 @@ fn requests(w: &mut Workload<Request>) {
         for node in nodes {
             w.ask(client, node, request.clone());
         }
+    }
+}
+
+/// A read, or a command that is often a repetition: the id decides which command it is.
+fn any_request(random: &mut Random, number: usize) -> Request {
+    let id = random.within(number as u64 - 3..number as u64 + 1);
+    match random.below(8) {
+        0..4 => read(),
+        4 => cluster::any_command(random, 1_000 + number),
+        _ => once(id, 1, put(&id.to_string())),
     }
 }
 
@@ -460,6 +474,29 @@ fn a_reelected_leader_returns_no_stale_value() {
 }
 
 #[test]
+fn a_replaced_leader_trusts_no_old_message() {
+    let old_messages = Faults::none().duplication(0.1);
+    script()
+        .promise(
+            "a leader that has been replaced returns no stale value, whichever old messages arrive",
+        )
+        .detours(
+            Detours::new(old_messages, |sim| drop(judge(sim))).requests(|_, _, _| Some(read())),
+        )
+        .check(|sim| {
+            let (record, nodes) = (&mut Record::default(), sim.nodes());
+            let old = record.carry_out(sim, &nodes, put("a"));
+            let others = without(&nodes, old);
+            for node in sim.nodes() {
+                let _ = sim.ask(node, read(), SOON);
+            }
+            divide(sim, &[&others, &[old]]);
+            record.carry_out(sim, &others, put("b"));
+            try_read(sim, old);
+        });
+}
+
+#[test]
 fn a_slow_clock_causes_no_stale_read() {
     script()
         .promise("a leader with a slow clock returns no stale value, even right after the next leader's first command")
@@ -548,10 +585,24 @@ fn every_read_is_answered() {
 }
 
 #[test]
+fn half_of_the_nodes_cannot_carry_out_a_command() {
+    script()
+        .nodes(4)
+        .promise("a command is not carried out if only two of four nodes can have it")
+        .seeds(10)
+        .check(|sim| {
+            let mut record = Record::default();
+            record.halve(sim);
+            settles(&mut record, sim);
+        });
+}
+
+#[test]
 fn leaders_fall_in_quick_succession() {
     script()
         .promise("however quickly one leader follows another, each command takes effect once, and no read is stale")
         .seeds(2_000)
+        .detours(detours(any_request, settles).runs(2_500))
         .check(|sim| {
             let record = &mut Record::default();
             record.topple_leaders(sim, |random, number| {
@@ -577,6 +628,7 @@ fn old_answers_are_removed() {
         .seeds(50)
         .many_operations(1_000)
         .state_is_bounded_at([0, 1, 2].map(NodeId::new))
+        .also_for_each_kind_of_request()
         .check(|sim| settles(&mut Record::default(), sim));
 }
 
@@ -606,5 +658,6 @@ fn the_nodes_answer_like_one_store_whatever_goes_wrong() {
         )
         .schedules(600)
         .seeds(500)
+        .detours(detours(any_request, settles).runs(700))
         .check(|sim| settles(&mut Record::default(), sim));
 }

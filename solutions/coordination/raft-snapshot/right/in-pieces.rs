@@ -512,6 +512,8 @@ impl Server {
         self.term = term;
         self.voted_for = None;
         self.leader = None;
+        // The next leader's snapshot may end earlier than the one that these pieces belong to.
+        self.pieces = Default::default();
         self.save(ctx);
     }
 

@@ -169,3 +169,35 @@ fn the_capacity_of_an_emptied_list_is_not_growth() {
             .contains("does not grow")
     );
 }
+
+/// Keeps every read until the next write, which is `true`.
+#[derive(Debug, Default)]
+struct Hoarder(Vec<Call>);
+
+impl Node for Hoarder {
+    type Message = ();
+    type Timer = ();
+    type Request = bool;
+    type Response = ();
+
+    fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, is_write: bool) {
+        self.0.push(call);
+        self.0.retain(|_| !is_write);
+        ctx.reply(call, ());
+    }
+
+    fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, (): ()) {}
+}
+
+#[test]
+fn growth_that_a_mixed_workload_hides_shows_with_one_kind_of_request() {
+    let mixed = || {
+        scenario(|_| Hoarder::default())
+            .nodes(1)
+            .workload(|w| (0..w.size()).for_each(|number| w.ask(0, PRIMARY, number % 2 == 0)))
+            .state_is_bounded_at([PRIMARY])
+    };
+    assert_eq!(verdict(&mixed().ready(|_| {})).0, Verdict::Passed);
+    let story = broken(&mixed().also_for_each_kind_of_request().ready(|_| {}));
+    assert!(story.broken.contains("all of them like `false`"), "{story}");
+}

@@ -8,6 +8,11 @@ use simulator::{
     Faults, NodeId, Pending, Random, Scenario, Simulation, Workload, ms, scenario, secs,
 };
 
+mod detours;
+
+#[allow(unused_imports)]
+pub use detours::{any_command, detours};
+
 use crate::Server;
 use crate::api::{Command, Request, Response, Role, Status, Store};
 
@@ -19,6 +24,8 @@ pub const ELECTION: Duration = secs(2);
 pub const CAUGHT_UP: Duration = secs(1);
 /// How long clients wait for the first election.
 pub const WARM_UP: Duration = ms(500);
+/// The size of the largest cluster.
+const MOST_NODES: usize = 5;
 /// How often the stores of the nodes are compared.
 pub const LOOK: Duration = ms(10);
 
@@ -149,7 +156,8 @@ pub fn assert_one_store(sim: &Simulation<Server>) {
 
 /// What each node that is up reports about itself.
 pub fn statuses(sim: &Simulation<Server>) -> impl Iterator<Item = (NodeId, Status)> {
-    let nodes = sim.nodes().into_iter();
+    // This runs after every event, and `sim.nodes()` would allocate.
+    let nodes = (0..MOST_NODES).map(NodeId::new);
     nodes.filter_map(|node| Some((node, sim.node(node)?.status())))
 }
 
@@ -454,6 +462,22 @@ impl Record {
         self.settles(sim);
     }
 
+    /// Divides four nodes into two halves. Neither may carry out a command, or elect a leader.
+    pub fn halve(&mut self, sim: &mut Simulation<Server>) {
+        let nodes = sim.nodes();
+        let old = self.carry_out(sim, &nodes, put("a"));
+        let others = without(&nodes, old);
+        let (half, other_half) = ([old, others[0]], &others[1..]);
+        divide(sim, &[&half, other_half]);
+        self.cannot_carry_out(sim, old, put("b"));
+        let elected = self.watch_until(sim, SOON, |sim| leader(sim, other_half).is_some());
+        assert!(
+            !elected,
+            "Expected neither of {} to lead, because two of four nodes are not a majority; one does.",
+            list(other_half)
+        );
+    }
+
     /// Sends a command to a leader that no majority can reach.
     pub fn cannot_carry_out(
         &mut self,
@@ -491,10 +515,17 @@ impl Record {
             leader = self.carry_out(sim, &nodes, Command::Get(key));
         }
         let mut stores = Vec::new();
-        let caught_up = self.watch_until(sim, CAUGHT_UP, |sim| {
+        let mut agree = |sim: &mut Simulation<Server>| {
             stores = nodes.iter().map(|node| store(sim, *node)).collect();
             stores.iter().all(|store| *store == stores[0])
-        });
+        };
+        let status = sim.node(leader).map(Server::status);
+        let mut caught_up = self.watch_until(sim, CAUGHT_UP, &mut agree);
+        if !caught_up && sim.node(leader).map(Server::status) != status {
+            // An election was still under way. The next leader need not commit anything before it has a command of its own.
+            leader = self.carry_out(sim, &nodes, put("last"));
+            caught_up = self.watch_until(sim, CAUGHT_UP, &mut agree);
+        }
         let revisions = || {
             let pairs = nodes.iter().zip(&stores);
             let revision = |store: &Option<Store>| store.as_ref().map_or(0, |store| store.revision);
@@ -507,6 +538,10 @@ impl Record {
             caught_up,
             "Expected all nodes to have the same store 1 s after {leader} answered a new command; {}.",
             revisions()
+        );
+        assert!(
+            stores[0].is_some(),
+            "Expected every node to answer Store at once; none does."
         );
     }
 }
