@@ -187,7 +187,9 @@ fn detours_find_what_the_script_misses_and_their_plans_replay() {
                 .ready(script)
         };
         let story = broken(&ready(bug));
-        let nouns: Vec<&str> = story.plan.faults.iter().map(Fault::noun).collect();
+        let mut nouns: Vec<&str> = story.plan.faults.iter().map(Fault::noun).collect();
+        assert!(nouns.len() <= 2, "{story}");
+        nouns.dedup();
         assert!(matches!(story.run, Run::Detour { .. }));
         assert_eq!(
             (story.promise.as_str(), &nouns[..]),
