@@ -33,6 +33,33 @@ fn from_the_stub_to_full_points() {
 }
 
 #[test]
+fn a_deep_search_goes_on_after_a_pass() {
+    let scratch = Scratch::new(60);
+    let before = scratch.run(&["list"]).stdout;
+    let stub = shown(&scratch.run(&["run", "answer", "--deep"]));
+    scratch.answer("answer", "42");
+    let passed = scratch.run(&["run", "answer", "--deep=1"]);
+    assert_eq!(passed.code, Some(0));
+    assert!(passed.stdout.contains("\nNo failure in "), "{passed:?}");
+
+    // One scenario fails, only in a thorough search, and with one secret in eight.
+    scratch.answer(
+        "answer",
+        r#"let order = |name| std::env::var(name).unwrap_or_default();
+        let is_rare = order("FAULTLINE_SECRET").ends_with(['0', '1']) && order("FAULTLINE_THOROUGH") == "1";
+        42 - u32::from(is_rare && std::env::args().any(|it| it == "it_stays_right"))"#,
+    );
+    assert_snapshot!("deep", shown(&scratch.run(&["run", "answer", "--deep"])));
+    let plan = "target/faultline/answer-it_stays_right.plan.json";
+    assert!(scratch.root().join(plan).exists());
+    assert_eq!(scratch.run(&["list"]).stdout, before);
+
+    // Without a pass, there is only the usual report.
+    scratch.write("exercises/basics/answer/src/lib.rs", scratch::STUB);
+    assert_eq!(stub, shown(&scratch.run(&["run", "answer"])));
+}
+
+#[test]
 fn a_failure_leaves_its_plan() {
     let scratch = Scratch::new(60);
     scratch.answer("answer", "41");

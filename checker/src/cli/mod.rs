@@ -132,6 +132,9 @@ pub struct RunArgs {
     /// Use seeds that nobody has seen before
     #[arg(long)]
     pub fresh: bool,
+    /// After a pass, search on with fresh seeds until something fails; changes no points [default: until Ctrl-C]
+    #[arg(long, value_name = "SECONDS", require_equals = true, conflicts_with_all = ["format", "seeds"], value_parser = clap::value_parser!(u64).range(1..))]
+    pub deep: Option<Option<u64>>,
 }
 
 /// How `run` prints its result.

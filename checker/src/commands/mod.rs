@@ -3,6 +3,7 @@
 mod completions;
 mod continue_exercise;
 mod debrief;
+mod deep;
 mod doctor;
 mod hint;
 mod hunt;

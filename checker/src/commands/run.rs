@@ -2,6 +2,7 @@
 
 use std::io::Write;
 
+use super::deep::search_on;
 use super::{chosen, offer, warn};
 use crate::cli::{Format, RunArgs};
 use crate::color::Color;
@@ -35,7 +36,7 @@ pub fn run(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Write) -
         bar.take_in(&event)
     })?;
     drop(bar);
-    if args.seeds.is_none() {
+    if args.seeds.is_none() && args.deep.is_none() {
         remember(course, exercise, &graded)?;
     }
     let report = Report {
@@ -45,6 +46,11 @@ pub fn run(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Write) -
         edition: course.edition,
         next: Next::Done,
     };
+    if let (Some(seconds), Graded::Ran(results)) = (args.deep, &graded)
+        && grading::exit(&graded) == Exit::AllPassed
+    {
+        return search_on(&report, results, settings, seconds, out);
+    }
     let text = match args.format {
         Format::Text => report::text(&report) + &offer(course, exercise, &graded),
         Format::Json => report::json(&report),
@@ -54,8 +60,8 @@ pub fn run(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Write) -
     Ok(grading::exit(&graded))
 }
 
-/// Saves the result, unless the code does not compile. Results of runs with `--seeds` are not saved, because they prove less
-/// or more than the course asks for.
+/// Saves the result, unless the code does not compile. Results of runs with `--seeds` or `--deep` are not saved, because they
+/// prove less or more than the course asks for.
 fn remember(course: &Course, exercise: &Exercise, graded: &Graded) -> Result<()> {
     if let Graded::Ran(results) = graded {
         let (earned, _) = grading::points(results);

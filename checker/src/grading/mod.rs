@@ -8,6 +8,7 @@ mod attempt;
 mod build;
 mod busy;
 mod classify;
+pub mod deep;
 mod event;
 mod exercise;
 mod function;
@@ -32,7 +33,8 @@ use course::model::{Exercise, Scenario};
 use crate::processes::block_on;
 
 pub use artifact::{
-    about, draw, draw_run, last_plan, saved_picture, saved_plan, saved_trace, signpost, slug, story,
+    about, draw, draw_run, last_plan, save, saved_picture, saved_plan, saved_trace, signpost, slug,
+    story,
 };
 pub use build::{Build, CONTRACT_ADVICE};
 pub use event::{Event, Reached};

@@ -75,6 +75,15 @@ impl Bar {
             .unwrap_or_else(PoisonError::into_inner)
             .take_in(event);
     }
+
+    /// Shows these words instead of the runs.
+    pub fn say(&self, words: String) {
+        let progress = self.progress.lock();
+        *progress.unwrap_or_else(PoisonError::into_inner) = Progress {
+            building: words,
+            ..Progress::default()
+        };
+    }
 }
 
 impl Default for Bar {

@@ -1,0 +1,73 @@
+//! `run --deep`: searches on after a pass. Nothing that it finds changes points or progress.
+
+use std::cell::Cell;
+use std::io::Write;
+use std::slice;
+use std::time::Duration;
+
+use crate::grading::deep::{self, Depth, Found};
+use crate::grading::{self, Build, Graded, Scan, ScenarioResult, Settings};
+use crate::report::{self, Bar, Detail, Report};
+use course::error::{Error, Result};
+use course::exit::Exit;
+use course::text::count;
+
+/// Prints the scenarios that have `passed`, and searches until one fails, until `seconds` have passed, or until Ctrl-C.
+///
+/// # Errors
+/// If the suite no longer builds, or if the output cannot be written.
+pub fn search_on(
+    report: &Report<'_>,
+    passed: &[ScenarioResult],
+    mut settings: Settings,
+    seconds: Option<u64>,
+    out: &mut dyn Write,
+) -> Result<Exit> {
+    let Report { root, exercise, .. } = *report;
+    writeln!(out, "{}\n", report::others(report, passed, None).join("\n"))?;
+    writeln!(out, "{}\n", report::score(report, passed))?;
+    out.flush()?;
+    let suite = match grading::build(root, &exercise.id, settings.color, &|_| {})? {
+        Build::Ready { suite } => suite,
+        Build::DoesNotCompile { messages } => {
+            let graded = &Graded::DoesNotCompile { messages };
+            write!(out, "{}", report::text(&Report { graded, ..*report }))?;
+            return Ok(Exit::DoesNotCompile);
+        }
+        Build::Broken { messages } => return Err(Error::DoesNotBuild { messages }),
+    };
+    let scan = Scan::of(root, exercise);
+    settings.keeps_prints = scan.prints;
+
+    let (bar, reached) = (Bar::new(), Cell::default());
+    let show = |depth: Depth| {
+        reached.set(depth);
+        let (round, runs) = (depth.rounds + 1, count(depth.runs, "run"));
+        bar.say(format!(
+            "Searching on: round {round}, {runs}. Press Ctrl-C to stop."
+        ));
+    };
+    show(Depth::default());
+    let limit = seconds.map_or(Duration::MAX, Duration::from_secs);
+    let (folder, scenarios) = (&exercise.folder, &exercise.scenarios);
+    let found = match deep::search(&suite, folder, scenarios, &settings, limit, &show) {
+        Err(Error::Interrupted) => None,
+        found => found?,
+    };
+    drop(bar);
+
+    let Depth { rounds, runs } = reached.get();
+    let Some(Found { mut result, .. }) = found else {
+        let (runs, rounds) = (count(runs, "more run"), count(rounds, "complete round"));
+        writeln!(out, "No failure in {runs} ({rounds}).")?;
+        return Ok(Exit::AllPassed);
+    };
+    grading::give_hints(exercise, &scan, slice::from_mut(&mut result));
+    // The story is valid without its files, and `replay` says if they are missing.
+    let _ = grading::save(root, exercise, &mut result);
+    let story = report::failure(report, &result, Detail::Rows).join("\n");
+    writeln!(out, "{story}\n\n{FOUND}")?;
+    Ok(grading::exit(&Graded::Ran(vec![result])))
+}
+
+const FOUND: &str = "Only the deep search found this. It does not change your points.";

@@ -1,0 +1,85 @@
+//! Searches on after a pass: runs all scenarios again and again, thoroughly, and with a fresh secret in each round.
+
+use std::cell::RefCell;
+use std::path::Path;
+use std::time::Duration;
+
+use tokio::sync::mpsc::unbounded_channel;
+use tokio::time::timeout;
+
+use super::scenario::run_all;
+use super::{Event, ScenarioResult, Settings, fresh_secret};
+use crate::processes::block_on;
+use course::error::Result;
+use course::model::Scenario;
+
+/// How far a search has come.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Depth {
+    /// The number of complete rounds.
+    pub rounds: u64,
+    /// The number of runs.
+    pub runs: u64,
+}
+
+/// A failure that a search has found.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Found {
+    /// The secret of its round.
+    pub secret: String,
+    /// The result of its scenario.
+    pub result: ScenarioResult,
+}
+
+/// The settings of the round with this secret.
+pub fn round(settings: &mut Settings, secret: &str) {
+    settings.secret = Some(secret.to_owned());
+    settings.is_thorough = true;
+    // A suite that is told not to shrink is not thorough.
+    settings.shrinks = true;
+}
+
+/// Runs rounds of a built suite in the folder `cwd`, until a scenario fails or `limit` has passed.
+///
+/// # Errors
+/// If the reader interrupts it, or if the system has no random numbers.
+pub fn search(
+    suite: &Path,
+    cwd: &Path,
+    scenarios: &[Scenario],
+    settings: &Settings,
+    limit: Duration,
+    on_depth: &dyn Fn(Depth),
+) -> Result<Option<Found>> {
+    let rounds = async {
+        let (mut settings, mut depth) = (settings.clone(), Depth::default());
+        loop {
+            let secret = fresh_secret()?;
+            round(&mut settings, &secret);
+            let (failed, mut failures) = unbounded_channel();
+            let done = RefCell::new(vec![0; scenarios.len()]);
+            let on_event = |event| match event {
+                Event::Failed(result) => drop(failed.send(*result)),
+                Event::Reached { scenario, reached } => {
+                    done.borrow_mut()[scenario] = reached.done;
+                    let runs = depth.runs + done.borrow().iter().sum::<u64>();
+                    on_depth(Depth { runs, ..depth });
+                }
+                _ => {}
+            };
+            let (runs, failure) = tokio::select! {
+                // The last scenario of a round fails in the same step in which the round ends.
+                runs = run_all(suite, cwd, scenarios, &settings, &on_event) => (runs, failures.try_recv().ok()),
+                failure = failures.recv() => (Vec::new(), failure),
+            };
+            if let Some(result) = failure {
+                return Ok(Some(Found { secret, result }));
+            }
+            let efforts = runs.iter().map(|run| run.result.effort);
+            depth.runs += efforts.map(|it| it.schedules + it.seeds).sum::<u64>();
+            depth.rounds += 1;
+            on_depth(depth);
+        }
+    };
+    block_on(async { timeout(limit, rounds).await })?.unwrap_or(Ok(None))
+}
