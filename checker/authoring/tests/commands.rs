@@ -1,4 +1,4 @@
-//! What authors do: a new exercise is sound, a broken solution becomes a patch, and what a suite does not notice is told.
+//! What authors do: a new exercise is sound, and a broken solution becomes a patch.
 
 #[path = "../../tests/support/mod.rs"]
 mod support;
@@ -7,10 +7,9 @@ mod guide;
 
 use std::fs;
 use std::io::{BufRead, BufReader};
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 use course::hunt::Hunt;
-use serde_json::{Value, json};
 use support::{Course, root};
 
 /// A course without exercises around the real simulator. Its folder stays, because building the simulator takes longest.
@@ -279,67 +278,6 @@ fn stub_writes_what_differs_and_check_writes_nothing() {
     assert_eq!(course.read(file), stub);
     let again = course.run(&["stub", "--check", "doubts"]);
     insta::assert_snapshot!("stub", format!("{checked}\n{written}\n{again}"));
-}
-
-/// A program in the place of cargo.
-#[cfg(unix)]
-fn cargo(course: &Course, script: &str) -> Command {
-    use std::os::unix::fs::PermissionsExt;
-    let path = course.path("cargo.sh");
-    fs::write(&path, format!("#!/bin/sh\n{script}")).unwrap();
-    fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).unwrap();
-    let mut command = course.command(&["verify", "doubling", "--mutants"]);
-    command.env("CARGO", path);
-    command
-}
-
-#[cfg(unix)]
-#[test]
-fn mutants_that_survive_are_told() {
-    let course = Course::new();
-    // What cargo says of a word that it does not know.
-    let mut missing = cargo(
-        &course,
-        "echo 'error: no such command: `mutants`' >&2; exit 101\n",
-    );
-    insta::assert_snapshot!("mutants-missing", course.told(&missing.output().unwrap()));
-    let mutant = |name: &str, line: u32, columns: [u32; 2], replacement: &str| {
-        let [start, end] = columns.map(|column| json!({ "line": line, "column": column }));
-        json!({
-            "name": format!("packages/doubling--solution/src/lib.rs:{line}:{}: {name}", columns[0]),
-            "span": { "start": start, "end": end },
-            "replacement": replacement,
-        })
-    };
-    let caught = mutant("replace multiply -> Number with 0", 18, [5, 32], "0");
-    let listed = json!([
-        caught,
-        mutant("replace 2 with 3", 11, [24, 25], "3"),
-        mutant("replace FACTOR with 2", 18, [25, 31], "2"),
-        mutant("replace multiply -> Number with ()", 18, [5, 32], "()"),
-        mutant("replace 2 with true", 11, [24, 25], "true"),
-    ]);
-    let told = |listed: Value| {
-        let script = format!(
-            "case \"$*\" in\n\
-             'mutants '*' --file packages/*/src/lib.rs '*) echo '{listed}' ;;\n\
-             *) exec {:?} \"$@\" ;;\nesac\n",
-            env!("CARGO")
-        );
-        course.told(&cargo(&course, &script).output().unwrap())
-    };
-    insta::assert_snapshot!("mutants", told(listed));
-    // The batch was built again without the two that have errors.
-    let batch = course.path("target/faultline/batches/doubling--mutants");
-    assert!(batch.join("member1").exists() && !batch.join("errors.txt").exists());
-    assert_eq!(
-        told(json!([caught])),
-        "exit code 0\n----- stdout -----\ndoubling\n  ✓ 1 of 1 mutant caught\n"
-    );
-
-    // Otherwise every mutant would seem caught.
-    course.replace("solutions/basics/doubling/src/lib.rs", "= 2;", "= 4;");
-    insta::assert_snapshot!("mutants-of-a-failing-solution", told(json!([caught])));
 }
 
 #[test]

@@ -218,9 +218,23 @@ pub struct VerifyArgs {
     /// Verify again whenever a file of the exercise or of its solution is saved
     #[arg(long, requires = "exercise", conflicts_with = "mutants")]
     pub watch: bool,
-    /// Let cargo-mutants make every change it knows to the solution, and list the changes that no scenario catches
+    /// Make small changes to the solution and to every right design, and list the changes that no scenario catches
     #[arg(long)]
     pub mutants: bool,
+    /// Grade only N mutants per exercise, spread over all operators and designs
+    #[arg(long, value_name = "N", requires = "mutants")]
+    pub sample: Option<usize>,
+    /// Choose the sample with this seed
+    #[arg(long, value_name = "N", requires = "sample", default_value_t = 1)]
+    pub seed: u64,
+    /// Search this long for a failure of each mutant that survives; 0 skips the search
+    #[arg(
+        long,
+        value_name = "SECONDS",
+        requires = "mutants",
+        default_value_t = 60
+    )]
+    pub deep: u64,
     /// Search for every wrong implementation with N other secrets, and list the run that finds it
     #[arg(long, value_name = "N", conflicts_with_all = ["mutants", "watch"])]
     pub secrets: Option<u32>,

@@ -1,13 +1,14 @@
 //! `verify`: checks that exercises are sound.
 
 use std::io::Write;
+use std::time::Duration;
 
 use colored::Colorize;
 use tokio::runtime::Builder;
 
 use super::selected;
 use crate::variants::{self, Sharing};
-use crate::verify::mutants::{self, Mutants};
+use crate::verify::mutants::{self, Options};
 use crate::verify::{self, secrets};
 use checker::cli::VerifyArgs;
 use checker::program::meanwhile;
@@ -40,7 +41,14 @@ pub fn verify(course: &Course, args: &VerifyArgs, out: &mut dyn Write) -> Result
         return secrets::run(course, &exercises, secrets.max(1), out);
     }
     match (args.mutants, args.watch, exercises.as_slice()) {
-        (true, ..) => mutate(course, &exercises, out),
+        (true, ..) => {
+            let options = Options {
+                sample: args.sample,
+                seed: args.seed,
+                deep: Duration::from_secs(args.deep),
+            };
+            mutants::run(course, &exercises, options, out)
+        }
         (false, true, [exercise]) => watch(course, exercise, sharing, out),
         _ => verify::verify(course, &exercises, sharing, out),
     }
@@ -85,42 +93,3 @@ fn watch(
         });
     }
 }
-
-fn mutate(course: &Course, exercises: &[&Exercise], out: &mut dyn Write) -> Result<Exit> {
-    let mut any_survives = false;
-    for (index, exercise) in exercises.iter().enumerate() {
-        let Mutants {
-            caught,
-            survivors,
-            unviable,
-        } = mutants::run(course, exercise)?;
-        let all = caught + survivors.len() as u64;
-        if index > 0 {
-            writeln!(out)?;
-        }
-        writeln!(out, "{}", exercise.id.bold())?;
-        writeln!(
-            out,
-            "  {} {caught} of {} caught",
-            "✓".green(),
-            count(all, "mutant")
-        )?;
-        if unviable > 0 {
-            writeln!(out, "    {unviable} more did not compile")?;
-        }
-        any_survives |= !survivors.is_empty();
-        for mutant in survivors {
-            writeln!(out, "  {} survives: {mutant}", "•".yellow())?;
-        }
-        out.flush()?;
-    }
-    if any_survives {
-        writeln!(out, "\n{SURVIVORS}")?;
-    }
-    Ok(Exit::AllPassed)
-}
-
-const SURVIVORS: &str = "\
-A mutant survives for one of three reasons: it is equivalent (it does the same),
-it is allowed (the contract leaves it open), or the suite has a hole. Write a
-scenario for every hole.";

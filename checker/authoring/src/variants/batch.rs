@@ -143,12 +143,16 @@ fn members(
     exercise: &Exercise,
     variants: &[&Variant],
 ) -> Vec<(String, Vec<(usize, Lines)>)> {
-    // Without a solution, nothing is woven.
-    let solution = Variant::solution(course, exercise).map_or(String::new(), |it| it.code);
+    let solution = match variants[0].kind {
+        // A batch of mutants begins with their design.
+        Kind::Mutant(_) => variants[0].code.clone(),
+        // Without a solution, nothing is woven.
+        _ => Variant::solution(course, exercise).map_or(String::new(), |it| it.code),
+    };
     let solution = Cut::new(&solution);
     let (mut members, mut woven) = (Vec::new(), Vec::new());
     for (switch, variant) in variants.iter().enumerate() {
-        let is_edited = matches!(variant.kind, Kind::Wrong(_) | Kind::Mutant);
+        let is_edited = matches!(variant.kind, Kind::Wrong(_) | Kind::Mutant(_));
         match is_edited.then(|| Cut::new(&variant.code)) {
             Some(cut) if solution.admits(&cut) => woven.push((switch, cut)),
             _ => members.push((variant.code.clone(), vec![(switch, Lines::default())])),

@@ -35,8 +35,8 @@ pub struct Rejected<'c> {
 /// The result of building an implementation.
 pub type Built<'c> = Result<Program<'c>, Rejected<'c>>;
 
-/// The executable and the seat of implementations in batches, by package.
-type Seated = BTreeMap<String, (PathBuf, Seat)>;
+/// The executable and the seat of implementations in batches, by package. A mutant with errors has neither.
+type Seated = BTreeMap<String, Option<(PathBuf, Seat)>>;
 
 /// The implementation that was to be built.
 pub fn variant_of<'b, 'c>(built: &'b Built<'c>) -> &'b Variant<'c> {
@@ -101,7 +101,13 @@ pub fn build<'c>(
         output = cargo(course, &alone)?;
     }
     let built = |variant: Variant<'c>| match seated.remove(&variant.package) {
-        Some((executable, seat)) => Ok(Ok(Program::new(course, variant, executable, Some(seat)))),
+        Some(Some((executable, seat))) => {
+            Ok(Ok(Program::new(course, variant, executable, Some(seat))))
+        }
+        Some(None) => Ok(Err(Rejected {
+            variant,
+            messages: Vec::new(),
+        })),
         None => package(course, variant, &output),
     };
     variants.into_iter().map(built).collect()
@@ -141,9 +147,9 @@ fn sort<'v, 'c>(
 }
 
 fn batch_name(variant: &Variant) -> String {
-    let kind = match variant.kind {
+    let kind = match &variant.kind {
         Kind::Wrong(_) => "wrong",
-        Kind::Mutant => "mutants",
+        Kind::Mutant(design) => &format!("mutants-{}", design.replace('/', "-")),
         _ => "others",
     };
     format!("{}--{kind}", variant.exercise.id)
@@ -158,15 +164,22 @@ fn compile(course: &Course, variants: &[&Variant], built: &Output) -> Result<Sea
     let seated = variants.iter().copied().zip(seats);
     match rustc::compile(exercise, &files, &folder, built)? {
         Ok(executable) => Ok(seated
-            .map(|(variant, seat)| (variant.package.clone(), (executable.clone(), seat)))
+            .map(|(variant, seat)| (variant.package.clone(), Some((executable.clone(), seat))))
             .collect()),
         Err(errors) => {
-            let rest = seated.filter(|(_, seat)| !seat.is_named_in(&errors));
-            let rest: Vec<&Variant> = rest.map(|(variant, _)| variant).collect();
-            match (1..variants.len()).contains(&rest.len()) {
-                true => compile(course, &rest, built),
-                false => Ok(Seated::new()),
-            }
+            let (named, rest): (Vec<_>, Vec<_>) =
+                seated.partition(|(_, seat)| seat.is_named_in(&errors));
+            let rest: Vec<&Variant> = rest.into_iter().map(|(variant, _)| variant).collect();
+            let mut seated = match (1..variants.len()).contains(&rest.len()) {
+                true => compile(course, &rest, built)?,
+                false => Seated::new(),
+            };
+            // Nobody reads the errors of a mutant, so it is not built again as a package.
+            let mutants = named
+                .iter()
+                .filter(|(it, _)| matches!(it.kind, Kind::Mutant(_)));
+            seated.extend(mutants.map(|(it, _)| (it.package.clone(), None)));
+            Ok(seated)
         }
     }
 }

@@ -4,13 +4,18 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::slice;
 use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+use tokio::time::timeout;
 
 use super::batch::Seat;
 use super::variant::Variant;
+use checker::grading::deep::{self, Depth, Found};
 use checker::grading::outcome::Crash;
-use checker::grading::{self, Outcome, ScenarioResult, ScenarioRun, Settings};
+use checker::grading::{self, Outcome, ScenarioResult, ScenarioRun, Settings, cancellable};
+use checker::processes::block_on;
 use course::error::Result;
-use course::model::{Course, Scenario};
+use course::model::{Course, Exercise, Scenario};
 
 /// How many times longer a suite can be silent here than when a learner waits for it. A proof must not depend on how
 /// busy the machine is.
@@ -114,6 +119,46 @@ impl<'c> Program<'c> {
             .run(slice::from_ref(scenario), change)?
             .remove(0)
             .result)
+    }
+
+    /// Whether a scenario passes on the usual seeds, with this patience. `None` if that is not known after `limit`.
+    ///
+    /// # Errors
+    /// If the reader interrupts it.
+    pub fn passes(
+        &self,
+        scenario: &Scenario,
+        patience: Duration,
+        limit: Duration,
+    ) -> Result<Option<bool>> {
+        let settings = Settings {
+            shrinks: false,
+            patience,
+            ..self.settings.clone()
+        };
+        let (folder, scenarios) = (&self.variant.exercise.folder, slice::from_ref(scenario));
+        let run =
+            cancellable::run_recorded(&self.executable, folder, scenarios, &settings, &|_| {});
+        let runs = block_on(async { timeout(limit, run).await })?.ok();
+        Ok(runs.map(|runs| runs[0].result.outcome == Outcome::Passed))
+    }
+
+    /// Searches on one processor for a failure that the usual seeds miss, for up to `limit`.
+    ///
+    /// # Errors
+    /// If the reader interrupts it.
+    pub fn search(&self, limit: Duration, on_depth: &dyn Fn(Depth)) -> Result<Option<Found>> {
+        let Exercise {
+            folder, scenarios, ..
+        } = self.variant.exercise;
+        deep::search(
+            &self.executable,
+            folder,
+            scenarios,
+            &self.settings,
+            limit,
+            on_depth,
+        )
     }
 
     /// Makes an outcome name the files and lines of the course, instead of those that were compiled.

@@ -24,8 +24,8 @@ pub enum Kind {
     Zero,
     /// A correct implementation of the exercise that this one continues, from this file. Must compile here, too.
     Earlier(String),
-    /// The solution with a change by cargo-mutants. Nothing is known about it, not even that it compiles.
-    Mutant,
+    /// The right design of this name, with a generated change. Nothing is known about it, not even that it compiles.
+    Mutant(String),
 }
 
 /// An implementation of an exercise.
@@ -52,7 +52,7 @@ impl<'c> Variant<'c> {
             Kind::Right => "right-",
             Kind::Zero => "zero-",
             Kind::Earlier(_) => "earlier-",
-            Kind::Mutant => "mutant-",
+            Kind::Mutant(_) => "mutant-",
         };
         Variant {
             exercise,
@@ -126,8 +126,11 @@ impl<'c> Variant<'c> {
             Kind::Stub if self.slug == "stub" => format!("exercises/{folder}/src/lib.rs"),
             // Only the students' edition has that file.
             Kind::Stub => format!("exercises/{folder}/stub.rs"),
+            Kind::Mutant(design) if design != "solution" => {
+                format!("solutions/{folder}/{design}.rs")
+            }
             // The lines are those of the patched solution.
-            Kind::Solution | Kind::Wrong(_) | Kind::Mutant => {
+            Kind::Solution | Kind::Wrong(_) | Kind::Mutant(_) => {
                 format!("solutions/{folder}/src/lib.rs")
             }
             Kind::Right | Kind::Zero => format!("solutions/{folder}/{}.rs", self.name()),
@@ -150,7 +153,7 @@ impl<'c> Variant<'c> {
             Kind::Wrong(_) => format!("wrong/{}", self.slug),
             Kind::Right => format!("right/{}", self.slug),
             Kind::Zero => format!("zero/{}", self.slug),
-            Kind::Mutant => format!("mutant/{}", self.slug),
+            Kind::Mutant(_) => format!("mutant/{}", self.slug),
         }
     }
 }

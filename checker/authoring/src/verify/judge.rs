@@ -67,7 +67,7 @@ pub fn judge(variant: &Variant, warnings: &[String], observed: &Observed) -> Lin
                 .to_owned(),
         ),
         Kind::Solution => solution(observed),
-        Kind::Wrong(_) | Kind::Mutant => wrong(observed),
+        Kind::Wrong(_) | Kind::Mutant(_) => wrong(observed),
         Kind::Right => (
             all_pass(&observed.first),
             "passes every scenario".to_owned(),

@@ -1,0 +1,72 @@
+//! Reads the right designs of an exercise: its solution, and those in `right/`.
+
+use std::fs;
+use std::path::PathBuf;
+
+use super::operators::{Change, changes};
+use super::probe::Probe;
+use crate::variants::{Kind, Variant};
+use course::error::{Error, Result};
+use course::model::{Course, Exercise};
+use course::source::{Source, TEXT_LIMIT};
+
+/// A right design, and what can be made of it.
+pub struct Design<'c> {
+    /// The design itself.
+    pub variant: Variant<'c>,
+    /// The changes that make its mutants.
+    pub changes: Vec<Change>,
+    /// The copy that shows which lines are reached.
+    pub probe: Probe,
+    /// The folder for the marks of the probe, and for the mutants that are holes.
+    pub folder: PathBuf,
+}
+
+impl<'c> Design<'c> {
+    fn new(course: &Course, variant: Variant<'c>) -> Result<Design<'c>> {
+        let file: syn::File = syn::parse_str(&variant.code).map_err(|error| {
+            let (file, line) = (variant.file(), error.span().start().line);
+            let id = &variant.exercise.id;
+            Error::Usage(format!(
+                "{file}:{line}: {error}\nRun `cargo checker verify {id}` for the compiler's message."
+            ))
+        })?;
+        let folder = course.root.join("target/faultline/mutants");
+        let folder = folder.join(&variant.exercise.id).join(variant.name());
+        Ok(Design {
+            changes: changes(&variant.code, &file.items),
+            probe: Probe::new(&variant.code, &file.items, &folder),
+            folder,
+            variant,
+        })
+    }
+
+    /// The implementation with this code, which is woven with the others of this design.
+    pub fn mutant(&self, slug: &str, code: &str) -> Variant<'c> {
+        let design = self.variant.name();
+        let slug = format!("{design}/{slug}");
+        Variant::new(self.variant.exercise, Kind::Mutant(design), &slug, code)
+    }
+}
+
+/// The solution, and then the other designs by name.
+///
+/// # Errors
+/// If one cannot be read, or is not Rust.
+pub fn all<'c>(course: &Course, exercise: &'c Exercise) -> Result<Vec<Design<'c>>> {
+    let mut designs = vec![Design::new(course, Variant::solution(course, exercise)?)?];
+    let entries = fs::read_dir(exercise.solution.join("right")).into_iter();
+    let mut paths: Vec<PathBuf> = entries.flatten().flatten().map(|it| it.path()).collect();
+    paths.sort();
+    for path in paths {
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        // `verify` reports the other files.
+        let slug = name.strip_suffix(".rs");
+        if let Some(slug) = slug.filter(|slug| course::id::is_kebab_case(slug)) {
+            let source = Source::read(&path, &exercise.relative(&course.root, &path), TEXT_LIMIT)?;
+            let variant = Variant::new(exercise, Kind::Right, slug, &source.text);
+            designs.push(Design::new(course, variant)?);
+        }
+    }
+    Ok(designs)
+}
