@@ -48,7 +48,7 @@ fn survivors_and_unreached_lines_are_listed() {
     // The mutant with errors was not built again as a package.
     let packages = std::fs::read_dir(course.path("target/faultline/verify/packages"));
     assert_eq!(packages.unwrap().count(), 1);
-    insta::assert_snapshot!("sample", mutants(&course, &["--deep=0", "--sample=2"]));
+    insta::assert_snapshot!("sample", mutants(&course, &["--deep=0", "--sample=3"]));
 
     // Otherwise every mutant would seem caught.
     course.replace(SOLUTION, "= 2;", "= 4;");
@@ -61,7 +61,7 @@ fn survivors_and_unreached_lines_are_listed() {
 fn what_only_the_deep_search_breaks_is_a_hole() {
     let course = course();
     insta::assert_snapshot!("hole", mutants(&course, &["--deep=600"]));
-    let code = course.read("target/faultline/mutants/doubling/solution/hole-0.rs");
+    let code = course.read("target/faultline/mutants/doubling/solution/hole-1.rs");
     assert!(code.contains("2466 - 2"), "{code}");
 
     course.replace(SOLUTION, "2466", "2400");

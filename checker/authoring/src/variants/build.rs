@@ -8,7 +8,7 @@ use super::parallel::side_by_side;
 use super::program::Program;
 use super::rustc;
 use super::variant::{Kind, Variant};
-use checker::cargo::{Output, Severity};
+use checker::cargo::{Output, QUICK, Severity};
 use checker::program::meanwhile;
 use checker::scratch::Workspace;
 use course::error::{Error, Result};
@@ -162,7 +162,12 @@ fn compile(course: &Course, variants: &[&Variant], built: &Output) -> Result<Sea
     let folder = folder.join(batch_name(variants[0]));
     let (files, seats) = batch::write(course, exercise, variants)?;
     let seated = variants.iter().copied().zip(seats);
-    match rustc::compile(exercise, &files, &folder, built)? {
+    let speed = match variants[0].kind {
+        // Survivors run the whole suite many times, and this halves their time.
+        Kind::Mutant(_) => &["-Copt-level=1"],
+        _ => QUICK,
+    };
+    match rustc::compile(exercise, &files, &folder, built, speed)? {
         Ok(executable) => Ok(seated
             .map(|(variant, seat)| (variant.package.clone(), Some((executable.clone(), seat))))
             .collect()),

@@ -13,7 +13,7 @@ use tokio::process::Command;
 use toml_edit::{DocumentMut, Item};
 
 use super::batch::{Files, ROOT};
-use checker::cargo::{OPTIONS, Output, QUICK, tool};
+use checker::cargo::{OPTIONS, Output, tool};
 use checker::processes::{Capture, Group, block_on, failed};
 use checker::scratch::write_if_changed;
 use course::error::Result;
@@ -21,6 +21,7 @@ use course::model::Exercise;
 
 /// Compiles the files of a batch in `folder`, unless that has been done. Returns the executable, or the compiler's
 /// errors, which are also left in `folder`. `built` comes from a build of any package of the exercise.
+/// `speed` has the options that decide how much is optimized.
 ///
 /// # Errors
 /// If the folder cannot be written, the compiler cannot be started, or the reader interrupts it.
@@ -29,8 +30,9 @@ pub fn compile(
     files: &Files,
     folder: &Path,
     built: &Output,
+    speed: &[&str],
 ) -> Result<Result<PathBuf, String>> {
-    let mut arguments = [&[ROOT, "--test", "-o", "draft"][..], &OPTIONS, QUICK].concat();
+    let mut arguments = [&[ROOT, "--test", "-o", "draft"][..], &OPTIONS, speed].concat();
     let libraries = dependencies(exercise, built);
     let searched = built
         .packages

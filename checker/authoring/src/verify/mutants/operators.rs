@@ -119,10 +119,10 @@ impl<'f> Function<'f> {
         let values: &[&str] = match self.text(returned).split('<').next().unwrap_or_default() {
             "bool" => &["true", "false"],
             "u8" | "u16" | "u32" | "u64" | "usize" | "i32" | "i64" => &["0", "1"],
-            "Option" | "Vec" | "String" | "Duration" | "BTreeMap" | "BTreeSet" => {
-                &["Default::default()"]
-            }
-            _ => &[],
+            // A constructor often returns the default anyway.
+            _ if self.signature.ident == "new" => &[],
+            other if other.starts_with(['&', '!']) || other.starts_with("impl ") => &[],
+            _ => &["Default::default()"],
         };
         for value in values {
             let edits = vec![(bytes(self.body), format!("{{ {value} }}"))];
