@@ -3,6 +3,7 @@
 
 use std::collections::VecDeque;
 use std::fmt;
+use std::time::Duration;
 
 use circuit_breaker::api::{Outcome, Policy};
 use circuit_breaker::{Breaker, Permit};
@@ -34,6 +35,10 @@ enum Step {
     Outage,
     /// A new breaker replaces the old one, with these conditions for opening.
     New { fewest: u32, percent: u32 },
+    /// A new breaker replaces the old one, with this many probes, and with these times in microseconds.
+    Timed { window: u64, wait: u64, probes: u32 },
+    /// This many microseconds pass.
+    PassMicros(u64),
 }
 
 /// The noun that goes with this number.
@@ -81,6 +86,23 @@ impl fmt::Debug for Step {
             Step::New { fewest, percent } => {
                 write!(f, "a new breaker with fewest={fewest} percent={percent}")
             }
+            Step::Timed {
+                window,
+                wait,
+                probes,
+            } => {
+                let [window, wait] =
+                    [window, wait].map(|time| in_words(Duration::from_micros(time)));
+                write!(
+                    f,
+                    "a new breaker with window {window}, wait {wait}, probes {probes}"
+                )
+            }
+            Step::PassMicros(time) => write!(
+                f,
+                "nothing happens for {}",
+                in_words(Duration::from_micros(time))
+            ),
         }
     }
 }
@@ -157,6 +179,20 @@ impl Client {
                     ..self.policy
                 });
             }
+            Step::Timed {
+                window,
+                wait,
+                probes,
+            } => {
+                let [window, wait] = [window, wait].map(Duration::from_micros);
+                *self = Client::new(Policy {
+                    window,
+                    wait,
+                    probes,
+                    ..self.policy
+                });
+            }
+            Step::PassMicros(time) => self.now = self.now + Duration::from_micros(time),
         }
     }
 
@@ -338,12 +374,19 @@ fn policies() -> [Policy; 4] {
 }
 
 /// Lists of steps, each drawn by `step`, under all policies. One more call comes in at the end, in case the last step
-/// broke something.
+/// broke something. `vary` changes some of the longer lists, so the simplest failures have the usual policies.
 fn clients(
     step: impl Fn(&mut Random) -> Step + 'static,
+    vary: fn(&mut Random, &mut Vec<Step>),
     check: impl Fn(Policy) -> Policy + 'static,
 ) -> (Cases<Step>, impl Fn(&[Step])) {
-    let generate = move |random: &mut Random, size| (0..size).map(|_| step(random)).collect();
+    let generate = move |random: &mut Random, size| {
+        let mut steps = (0..size).map(|_| step(random)).collect();
+        if size >= 6 && random.chance(0.4) {
+            vary(random, &mut steps);
+        }
+        steps
+    };
     let run = move |steps: &[Step]| {
         for policy in policies() {
             let mut client = Client::new(check(policy));
@@ -356,6 +399,72 @@ fn clients(
         }
     };
     (cases(generate), run)
+}
+
+/// Any length in microseconds, from one to several days. Few are whole milliseconds.
+fn length(random: &mut Random) -> u64 {
+    let longest = *random.pick(&[10, 1_000, 3_000, 200_000, 5_000_000, 500_000_000_000]);
+    random.within(1..longest)
+}
+
+/// Begins the steps with a new breaker at any time, and lets every pause end close to one of these limits, or halfway there.
+fn retime(random: &mut Random, steps: &mut Vec<Step>, breaker: Step, limits: &[u64]) {
+    for step in steps
+        .iter_mut()
+        .filter(|step| matches!(step, Step::Pass(_)))
+    {
+        let limit = *random.pick(limits);
+        *step = Step::PassMicros(*random.pick(&[
+            limit - 1,
+            limit - 1,
+            limit,
+            limit,
+            limit + 1,
+            limit / 2,
+        ]));
+    }
+    steps.splice(0..0, [breaker, Step::PassMicros(length(random))]);
+}
+
+/// Changes the window. Once open, the breaker stays open for longer than any list takes.
+fn any_window(random: &mut Random, steps: &mut Vec<Step>) {
+    let window = length(random);
+    let (wait, probes) = (100 * window + 3_600_000_000, 1);
+    retime(
+        random,
+        steps,
+        Step::Timed {
+            window,
+            wait,
+            probes,
+        },
+        &[window],
+    );
+}
+
+/// Changes the window, the wait and the number of probes. Sometimes, there are more probes than a byte can count.
+fn any_policy(random: &mut Random, steps: &mut Vec<Step>) {
+    let (window, wait) = (length(random), length(random));
+    let probes = if random.chance(0.05) {
+        260
+    } else {
+        random.within(1..7) as u32
+    };
+    for step in steps.iter_mut().filter(|_| probes > 10) {
+        if let Step::Succeed(count) | Step::Begin(count) = step {
+            *count = probes + *count - 3;
+        }
+    }
+    retime(
+        random,
+        steps,
+        Step::Timed {
+            window,
+            wait,
+            probes,
+        },
+        &[wait, wait, window],
+    );
 }
 
 fn outcome(random: &mut Random) -> Outcome {
@@ -401,7 +510,7 @@ fn the_breaker_opens_when_too_many_calls_fail() {
     cases(generate)
         .promise("the breaker opens when a call fails and enough recent calls have failed, and not before")
         // Last, because `clients` begins a scenario too, and in a class only the first one counts.
-        .check(clients(results, |policy| policy).1);
+        .check(clients(results, any_window, |policy| policy).1);
 }
 
 #[test]
@@ -416,7 +525,7 @@ fn old_results_do_not_count() {
         wait: ms(3_600_000),
         ..policy
     };
-    let (cases, run) = clients(step, for_good);
+    let (cases, run) = clients(step, any_window, for_good);
     cases
         .promise("the result of a call counts until it is as old as the window, and no longer")
         .check(run);
@@ -429,7 +538,7 @@ fn an_open_breaker_probes_the_server_after_the_wait() {
         2 => Step::Outage,
         _ => results(random),
     };
-    let (cases, run) = clients(step, |policy| policy);
+    let (cases, run) = clients(step, any_policy, |policy| policy);
     cases
         .promise("after the wait, the breaker probes the server, then closes or opens again")
         .check(run);
@@ -444,7 +553,7 @@ fn a_half_open_breaker_lets_only_its_probes_through() {
         2 | 3 => Step::Begin(1 + random.below(4) as u32),
         _ => Step::NewestEnds(outcome(random)),
     };
-    let (cases, run) = clients(step, |policy| policy);
+    let (cases, run) = clients(step, any_policy, |policy| policy);
     cases
         .promise("a half-open breaker lets only its probes through, however many calls come in")
         .check(run);
@@ -460,7 +569,7 @@ fn calls_in_flight_during_a_state_change_do_not_count() {
         5 | 6 => Step::OldestEnds(outcome(random)),
         _ => Step::NewestEnds(outcome(random)),
     };
-    let (cases, run) = clients(step, |policy| policy);
+    let (cases, run) = clients(step, any_policy, |policy| policy);
     cases
         .promise("a result counts only if the breaker has not changed state since it let the call through")
         .steps(1, 30)

@@ -198,7 +198,7 @@ fn only_safe_and_useful_retries_are_made() {
     )
     .step_is_a("attempt")
     .check(|attempts| {
-        for most in [1, 2, 4, 100, u32::MAX] {
+        for most in [1, 2, 4, 100, u32::MAX, 3, 257, 65_537] {
             let policy = Policy {
                 attempts: most,
                 ..GENEROUS
@@ -279,6 +279,19 @@ fn waits_are_spread_evenly() {
                     exact(ceiling),
                     failure.told()
                 );
+                // By chance, all waits miss one end of the range in fewer than one in 10^13 samples.
+                let margin = ceiling.mul_f64(0.08) + ROUNDING;
+                let shortest = waits.iter().min().copied().unwrap_or_default();
+                let longest = waits.iter().max().copied().unwrap_or_default();
+                assert!(
+                    shortest <= margin && longest.saturating_add(margin) >= ceiling,
+                    "Expected {SAMPLE} waits to come close to both zero and the ceiling of {}, after {}; they range \
+                     from {} to {}.",
+                    exact(ceiling),
+                    failure.told(),
+                    exact(shortest),
+                    exact(longest)
+                );
                 let different = waits.into_iter().collect::<BTreeSet<Duration>>().len();
                 assert!(
                     ceiling < 10_000 * ROUNDING || different > SAMPLE / 2,
@@ -303,6 +316,8 @@ fn retries_stay_within_the_budget() {
         Fails(Attempt),
         /// This many attempts are refused.
         Refusals(u32),
+        /// This many attempts end like this one.
+        Several(u32, Attempt),
     }
     /// A large budget: a few retries are used and put back, then all are used.
     fn large(random: &mut Random) -> Vec<Step> {
@@ -347,6 +362,25 @@ fn retries_stay_within_the_budget() {
                 }),
             });
         }
+        // Only in longer lists, so the simplest failures have first attempts.
+        if size >= 6 && random.chance(0.5) {
+            for step in &mut steps {
+                let (times, outcome, numbers) = match *step {
+                    Step::Answers(times) => (times, Outcome::Answered, 1..5),
+                    Step::Refusals(times) => (times, Outcome::Refused, 1..4),
+                    _ => continue,
+                };
+                let (number, effect) = (random.within(numbers) as u32, effect(random));
+                *step = Step::Several(
+                    times,
+                    Attempt {
+                        number,
+                        effect,
+                        outcome,
+                    },
+                );
+            }
+        }
         steps
     })
     .promise(
@@ -367,6 +401,7 @@ fn retries_stay_within_the_budget() {
                 Step::Answers(times) => (times, first(Outcome::Answered)),
                 Step::Refusals(times) => (times, first(Outcome::Refused)),
                 Step::Fails(attempt) => (1, attempt),
+                Step::Several(times, attempt) => (times, attempt),
             };
             for _ in 0..times {
                 client.ends(attempt);

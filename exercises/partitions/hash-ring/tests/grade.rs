@@ -305,11 +305,21 @@ fn keys() -> Vec<String> {
     let largest = keys[keys.len() - EDGE..].to_vec();
     let usual = (0..KEYS).map(name);
     let odd = ODD_KEYS.map(str::to_owned);
+    // Keys that differ from a usual one only in case or length, and long ones that cannot be cut at every byte.
+    let similar = [
+        "USER-17",
+        "user-17 ",
+        "user-17\0",
+        &"é".repeat(150),
+        &format!("-{}", "é".repeat(150)),
+    ]
+    .map(str::to_owned);
     largest
         .into_iter()
         .chain(smallest)
         .chain(odd)
         .chain(usual)
+        .chain(similar)
         .collect()
 }
 
@@ -546,9 +556,30 @@ fn holders_depend_only_on_the_current_members() {
         });
 }
 
+/// As many members as possible, one of them much smaller or much larger than the rest. Its share is the first to be unfair.
+/// It has been a member before, with the capacity of the others.
+fn lopsided(random: &mut Random) -> Vec<Step> {
+    let mut machines = MACHINES.map(MachineId);
+    random.shuffle(&mut machines);
+    let (own, others) = *random.pick(&[(1, 3), (3, 1)]);
+    let joins = machines[..MOST]
+        .iter()
+        .map(|machine| Step::Join(*machine, others));
+    joins
+        .chain([Step::Leave(machines[0]), Step::Join(machines[0], own)])
+        .collect()
+}
+
 #[test]
 fn shares_are_fair() {
-    cases(|random, size| steps(random, size, 20))
+    let generate = |random: &mut Random, size| {
+        let steps = steps(random, size, 20);
+        match size >= 8 && random.chance(0.25) {
+            true => lopsided(random),
+            false => steps,
+        }
+    };
+    cases(generate)
         .promise("every machine owns at least half and at most twice its fair share of the keys")
         .steps(4, 12)
         .seeds(150)

@@ -9,7 +9,7 @@ use load_balancer::api::{Health, Outcome, Policy, ServerId};
 use serde::{Deserialize, Serialize};
 use simulator::{Random, cases, row, table};
 
-/// Every list of steps is tried with each of these numbers of servers, in this order: the first failure has the fewest.
+/// Most lists of steps are tried with each of these numbers of servers, in this order: the first failure has the fewest.
 const FLEETS: [usize; 5] = [1, 2, 3, 4, 10];
 /// How many requests follow the last step. They reveal whatever went wrong before.
 const CLOSING: usize = 8;
@@ -34,6 +34,8 @@ enum Step {
     Restarts(ServerId),
     /// All servers are reported down except this one, which is reported up.
     OnlyOneIsUp(ServerId),
+    /// The list is tried only with this many servers.
+    Servers(usize),
 }
 
 /// How a balancer must choose between servers that are equally busy.
@@ -143,7 +145,7 @@ impl Fleet {
                     self.check(other, if is_up { Health::Up } else { Health::Down });
                 }
             }
-            Step::OnlyOneIsUp(_) => {}
+            Step::OnlyOneIsUp(_) | Step::Servers(_) => {}
         }
     }
 
@@ -283,6 +285,13 @@ impl Fleet {
             let Some(picked) = self.balancer.pick(&mut self.random) else {
                 return;
             };
+            if self
+                .servers
+                .get(picked.0)
+                .is_none_or(|server| server.health == Health::Down)
+            {
+                self.assert_up(picked);
+            }
             self.balancer.ended(picked, Outcome::Answered);
             picks[picked.0] += 1;
         }
@@ -293,14 +302,11 @@ impl Fleet {
             let busier = |server: &&ServerId| self.outstanding(**server) > limit;
             let both_busier = pairs(up.iter().filter(busier).count());
             let expected = SAMPLE * both_busier / pairs(up.len()).max(1);
-            if expected < SAMPLE / 6 {
-                // So few requests would prove nothing.
-                continue;
-            }
             let seen: usize = up.iter().filter(busier).map(|server| picks[server.0]).sum();
             // By chance, the count is this far off in fewer than one in 10^12 samples (Chernoff, 1952).
+            let is_close = seen.abs_diff(expected) <= SAMPLE / 8;
             assert!(
-                (expected / 2..=2 * expected).contains(&seen),
+                is_close && (expected < SAMPLE / 6 || seen >= expected / 2),
                 "Expected about {expected} of {SAMPLE} requests to go to servers with more than {limit} outstanding, \
                  because both servers have more in {both_busier} of {} equally likely pairs; {seen} did.\n{self}",
                 pairs(up.len()),
@@ -351,7 +357,7 @@ fn steps(random: &mut Random, length: usize, weights: &Weights) -> Vec<Step> {
         .iter()
         .flat_map(|server| vec![*server; random.within(1..5) as usize])
         .collect();
-    (0..length)
+    let steps = (0..length)
         .map(|_| {
             let server = *random.pick(&servers);
             let dice = random.below(weights.requests + weights.answers + weights.troubles);
@@ -371,7 +377,44 @@ fn steps(random: &mut Random, length: usize, weights: &Weights) -> Vec<Step> {
                 ])
             }
         })
-        .collect()
+        .collect();
+    // Only longer lists, so the simplest failures have few servers.
+    match length >= 6 && many == 1 && random.chance(0.06) {
+        true => on_many_servers(random, steps),
+        false => steps,
+    }
+}
+
+/// Spreads steps for four servers over many, sometimes more than a word has bits. Requests come in proportion.
+fn on_many_servers(random: &mut Random, steps: Vec<Step>) -> Vec<Step> {
+    let servers = *random.pick(&[6, 7, 12, 17, 33, 65, 70, 130]);
+    let mut any = || random.below(servers as u64) as usize;
+    let chosen = [
+        servers - 1,
+        (servers - 1) % 64 % (servers - 1),
+        any(),
+        any(),
+    ];
+    let moved = |server: ServerId| ServerId(chosen[server.0]);
+    let spread = steps.into_iter().map(|step| match step {
+        Step::Requests(count) => Step::Requests(count * servers / 4),
+        Step::Answers(server, count) => Step::Answers(moved(server), count),
+        Step::Fails(server) => Step::Fails(moved(server)),
+        Step::Checked(server, health) => Step::Checked(moved(server), health),
+        Step::Flaps(server) => Step::Flaps(moved(server)),
+        Step::Restarts(server) => Step::Restarts(moved(server)),
+        Step::OnlyOneIsUp(server) => Step::OnlyOneIsUp(moved(server)),
+        Step::Servers(_) => step,
+    });
+    [Step::Servers(servers)].into_iter().chain(spread).collect()
+}
+
+/// The numbers of servers with which these steps are tried.
+fn fleets(steps: &[Step]) -> Vec<usize> {
+    match steps.first() {
+        Some(Step::Servers(servers)) => vec![*servers],
+        _ => FLEETS.to_vec(),
+    }
 }
 
 #[test]
@@ -385,7 +428,7 @@ fn servers_take_turns() {
     .steps(1, 8)
     .seeds(100)
     .check(|steps| {
-        for servers in FLEETS {
+        for servers in fleets(steps) {
             Fleet::after(steps, servers, Policy::RoundRobin, Ties::InTurn);
         }
     });
@@ -398,11 +441,23 @@ fn a_server_that_is_down_is_skipped() {
         answers: 0,
         troubles: 3,
     };
-    cases(move |random, size| steps(random, size, &weights))
+    let generate = move |random: &mut Random, size| {
+        let mut steps = steps(random, size, &weights);
+        // Answers must not change whose turn it is.
+        if size >= 6 && random.chance(0.5) {
+            for step in &mut steps {
+                if let Step::Fails(server) = *step {
+                    *step = Step::Answers(server, 1);
+                }
+            }
+        }
+        steps
+    };
+    cases(generate)
         .promise("a server that is down gets no requests, and all servers that are up take turns")
         .steps(1, 16)
         .check(|steps| {
-            for servers in FLEETS {
+            for servers in fleets(steps) {
                 Fleet::after(steps, servers, Policy::RoundRobin, Ties::InTurn).close();
             }
         });
@@ -419,7 +474,7 @@ fn the_least_busy_server_gets_the_request() {
         .promise("every request goes to a server with the fewest outstanding requests")
         .steps(1, 20)
         .check(|steps| {
-            for servers in FLEETS {
+            for servers in fleets(steps) {
                 Fleet::after(steps, servers, Policy::LeastOutstanding, Ties::Any);
             }
         });
@@ -436,7 +491,7 @@ fn equally_busy_servers_take_turns() {
         .promise("no server gets its next request before every other server that is equally busy gets one")
         .steps(1, 16)
         .check(|steps| {
-            for servers in FLEETS {
+            for servers in fleets(steps) {
                 Fleet::after(steps, servers, Policy::LeastOutstanding, Ties::InTurn).close();
             }
         });
@@ -456,7 +511,7 @@ fn the_less_busy_of_two_random_servers_is_picked() {
         .steps(1, 12)
         .seeds(200)
         .check(|steps| {
-            for servers in FLEETS {
+            for servers in fleets(steps) {
                 Fleet::after(steps, servers, Policy::TwoChoices, Ties::Any)
                     .assert_pairs_drawn_evenly();
             }
@@ -476,9 +531,16 @@ fn the_less_busy_server_is_picked_whatever_fails() {
         )
         .steps(1, 20)
         .check(|steps| {
-            for servers in FLEETS {
+            for servers in fleets(steps) {
                 Fleet::after(steps, servers, Policy::LeastOutstanding, Ties::InTurn).close();
                 Fleet::after(steps, servers, Policy::TwoChoices, Ties::Any).close();
+            }
+            // Pairs must be equally likely when servers are down, too. That takes long, so few lists test it.
+            if steps.len().is_multiple_of(4) {
+                let servers = fleets(steps).into_iter().find(|servers| *servers >= 4);
+                let servers = servers.unwrap_or(4);
+                Fleet::after(steps, servers, Policy::TwoChoices, Ties::Any)
+                    .assert_pairs_drawn_evenly();
             }
         });
 }
