@@ -6,8 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use ap_register::Replica;
 use ap_register::api::{AT_ONCE, CONVERGENCE, Request, Response};
 use simulator::history::{CallRecord, History};
+use simulator::trace::SCRIPT;
 use simulator::{
-    Faults, NodeId, Scenario, Simulation, TimedOut, Workload, in_words, ms, scenario, secs,
+    Detours, Faults, NodeId, Scenario, Simulation, TimedOut, Workload, in_words, ms, scenario, secs,
 };
 
 const N0: NodeId = NodeId::new(0);
@@ -121,9 +122,10 @@ fn without_going_back<'c>(seen: &[u64], calls: &[&'c Asked]) -> Option<Vec<&'c A
     };
     let now = calls.iter().take_while(|call| call.called == first.called);
     now.enumerate().find_map(|(index, call)| {
+        // The calls of checks and detours arrive in the order in which they were made, like those of one client.
         if calls[..index]
             .iter()
-            .any(|other| other.client == call.client)
+            .any(|other| other.client.min(SCRIPT) == call.client.min(SCRIPT))
         {
             return None;
         }
@@ -172,9 +174,12 @@ fn each_node_goes_on(sim: &Simulation<Replica>) -> Writes {
         let node = call.node;
         let seen = seen.entry(node).or_insert_with(|| vec![0]);
         if let Request::Write(value) = call.request {
-            let mut earlier: BTreeSet<u64> = seen.iter().copied().collect();
-            for known in seen.iter() {
-                earlier.extend(writes.earlier.get(known).into_iter().flatten());
+            let mut earlier = BTreeSet::new();
+            // The newest first: it usually brings all the others with it.
+            for known in seen.iter().rev() {
+                if earlier.insert(*known) {
+                    earlier.extend(writes.earlier.get(known).into_iter().flatten());
+                }
             }
             writes.earlier.insert(value, earlier);
         }
@@ -230,7 +235,7 @@ fn all_answered(sim: &Simulation<Replica>) {
     for call in sim.history().calls() {
         assert!(
             call.outcome.response().is_some(),
-            "Expected {} to answer {:?}, which a client sent at {}; it never did.",
+            "Expected {} to answer {:?}, which a client sent at {}, at once; it did not.",
             call.node,
             call.request,
             call.called
@@ -242,6 +247,11 @@ fn all_answered(sim: &Simulation<Replica>) {
 fn all_agree_in_the_end(sim: &mut Simulation<Replica>) {
     sim.heal();
     sim.run_for(CONVERGENCE);
+    all_agree(sim);
+}
+
+/// Reads from each node, when the promised time since the last fault is over.
+fn all_agree(sim: &mut Simulation<Replica>) {
     let mut shown = Vec::new();
     for node in sim.nodes() {
         match sim.ask(node, Request::Read, AT_ONCE) {
@@ -465,9 +475,74 @@ fn acknowledged_and_shown_writes_survive_a_crash() {
         )
         .operations(2, 8)
         .seeds(4_000)
+        .detours(detours())
         .check(|sim| {
             each_node_goes_on(sim);
             all_agree_in_the_end(sim);
             remembers_what_it_showed(sim, N1);
         });
+}
+
+/// Detours with every fault that the contract allows.
+fn detours() -> Detours<Replica> {
+    let faults = Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1)
+        .crashes(3)
+        .lose_unsynced();
+    Detours::new(faults, last_check)
+        .promise("whatever goes wrong, no node goes back, and all nodes agree in time on a write that is not outdated")
+        .requests(|random, _, number| {
+            // The values differ from those of workloads, and a later one is not always larger.
+            let value = 1_000 * random.within(1..10) + number as u64;
+            Some(match random.chance(0.4) {
+                true => Request::Write(value),
+                false => Request::Read,
+            })
+        })
+        .runs(1_200)
+}
+
+fn last_check(sim: &mut Simulation<Replica>) {
+    let (mut nodes, random) = (sim.nodes(), &mut sim.random());
+    all_agree_while_clients_read(sim, *random.pick(&[0, 1, 1, 1, 1, 1, 1, 12]));
+    random.shuffle(&mut nodes);
+    remembers_what_it_showed(sim, nodes[0]);
+    if random.chance(0.2) {
+        // A node accepts writes while it is cut off. It must tell the others however many it has, and however long it waits.
+        sim.partition(&nodes[..1], &nodes[1..]);
+        let count = if random.chance(0.025) {
+            270
+        } else {
+            *random.pick(&[1, 1, 20])
+        };
+        for number in 0..count {
+            let request = Request::Write(900 - number);
+            let answer = sim.ask(nodes[0], request, AT_ONCE);
+            assert!(
+                answer.is_ok(),
+                "Expected {} to answer {request:?} within {}, even if it can reach no other node; it did not.",
+                nodes[0],
+                in_words(AT_ONCE)
+            );
+        }
+        sim.run_for(ms(random.below(3_000)));
+        all_agree_in_the_end(sim);
+    }
+}
+
+/// All faults have just ended. Reads must not delay the agreement, so each node gets `reads` of them in the meantime.
+fn all_agree_while_clients_read(sim: &mut Simulation<Replica>, reads: u32) {
+    let end = sim.now() + CONVERGENCE;
+    for _ in 0..reads {
+        for node in sim.nodes() {
+            sim.request(node, Request::Read);
+        }
+        sim.run_for(CONVERGENCE / reads);
+    }
+    sim.run_for(end.since(sim.now()));
+    all_agree(sim);
 }

@@ -6,7 +6,9 @@ use std::time::Duration;
 use cp_register::Replica;
 use cp_register::api::{DEADLINE, Request, Response};
 use simulator::history::{Meaning, Register, register};
-use simulator::{Faults, NodeId, Scenario, Scope, Simulation, Workload, in_words, ms, scenario};
+use simulator::{
+    Detours, Faults, NodeId, Random, Scenario, Scope, Simulation, Workload, in_words, ms, scenario,
+};
 
 const N0: NodeId = NodeId::new(0);
 const N1: NodeId = NodeId::new(1);
@@ -107,7 +109,7 @@ fn in_time(sim: &Simulation<Replica>) {
     for call in sim.history().calls() {
         let Some(at) = call.outcome.answered_at() else {
             panic!(
-                "Expected {} to answer {:?}, sent at {}, within {}; it never answered.",
+                "Expected {} to answer {:?}, sent at {}, within {}; it did not.",
                 call.node,
                 call.request,
                 call.called,
@@ -498,9 +500,95 @@ fn every_call_is_answered_by_its_deadline() {
                 .partition_for(ms(100)..ms(800)),
         )
         .operations(2, 8)
+        .detours(detours())
         .check(|sim| {
             in_time(sim);
             healed_nodes_can_be_read(sim, &[N0, N2]);
             together_they_are_one_register(sim);
         });
+}
+
+/// Detours with every fault that the contract allows.
+fn detours() -> Detours<Replica> {
+    let faults = Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1);
+    Detours::new(faults, last_check)
+        // Few calls are writes: they hide what earlier writes have left. The numbers differ from the values of workloads.
+        .requests(|random, _, number| {
+            Some(match random.chance(0.3) {
+                true => Request::Write(1_000 + number as u64),
+                false => Request::Read,
+            })
+        })
+        .runs(160)
+}
+
+fn last_check(sim: &mut Simulation<Replica>) {
+    let (mut nodes, random) = (sim.nodes(), &mut sim.random());
+    for _ in 0..random.below(3) {
+        // The other nodes must not be needed, and cannot hide what these lack.
+        random.shuffle(&mut nodes);
+        let (majority, rest) = nodes.split_at(nodes.len() / 2 + 1);
+        sim.partition(majority, rest);
+        must_succeed(sim, majority[0], Request::Read);
+        sim.mend();
+    }
+    must_succeed(sim, *random.pick(&nodes), Request::Read);
+    wait_for_all_calls(sim);
+    if random.chance(0.3) {
+        calls_outlast_a_partition(sim, random);
+    }
+    in_time(sim);
+    healed_nodes_can_be_read(sim, &nodes[..2]);
+    together_they_are_one_register(sim);
+}
+
+/// Many calls wait at a node that is cut off, and the partition heals just in time for them.
+fn calls_outlast_a_partition(sim: &mut Simulation<Replica>, random: &mut Random) {
+    let mut nodes = sim.nodes();
+    random.shuffle(&mut nodes);
+    let node = nodes[0];
+    sim.partition(&[node], &nodes[1..]);
+    // A node that has failed for a while must not try any less hard.
+    for number in 0..*random.pick(&[0, 1, 8]) {
+        must_be_refused(sim, node, Request::Write(900 + number));
+    }
+    let count = if random.chance(0.05) {
+        270
+    } else {
+        *random.pick(&[1, 1, 2, 20])
+    };
+    let calls: Vec<_> = (0..count)
+        .map(|_| sim.request(node, Request::Read))
+        .collect();
+    let early = ms(100 + *random.pick(&[1, 1, 10, 30, 70]));
+    sim.run_for(DEADLINE - early);
+    sim.mend();
+    sim.run_for(early);
+    for answer in calls.into_iter().filter_map(|call| sim.response(call)) {
+        assert!(
+            matches!(answer, Response::Value(_)),
+            "Expected {node} to complete Read, because the partition healed {} before the deadline; it answered {answer:?}.",
+            in_words(early)
+        );
+    }
+}
+
+/// Lets time pass until every call is answered or overdue. Clients go on with their next calls in the meantime.
+fn wait_for_all_calls(sim: &mut Simulation<Replica>) {
+    sim.run_for(Duration::ZERO);
+    loop {
+        let history = sim.history();
+        let mut waiting = history
+            .calls()
+            .filter(|call| call.outcome.response().is_none());
+        if waiting.all(|call| call.called + DEADLINE <= sim.now()) {
+            return;
+        }
+        sim.run_for(DEADLINE);
+    }
 }

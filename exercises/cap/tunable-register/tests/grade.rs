@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use simulator::history::CallRecord;
 use simulator::{
-    Faults, NodeId, Scenario, Simulation, TimedOut, Workload, in_words, ms, scenario, secs,
+    Detours, Faults, NodeId, Scenario, Simulation, TimedOut, Workload, in_words, ms, scenario, secs,
 };
 use tunable_register::Replica;
 use tunable_register::api::{AT_ONCE, DEADLINE, Level, Request, Response};
@@ -235,8 +235,11 @@ fn in_time(sim: &Simulation<Replica>) {
         };
         let Some(at) = call.outcome.answered_at() else {
             panic!(
-                "Expected {} to answer {:?}, which a client sent at {}; it never did.",
-                call.node, call.request, call.called
+                "Expected {} to answer {:?}, which a client sent at {}, within {}; it did not.",
+                call.node,
+                call.request,
+                call.called,
+                in_words(within)
             );
         };
         assert!(
@@ -485,6 +488,7 @@ fn calls_at_different_levels_keep_their_promises() {
                 .partition_for(ms(50)..ms(500)),
         )
         .operations(2, 8)
+        .detours(detours())
         .check(|sim| {
             in_time(sim);
             levels_keep_their_promises(sim);
@@ -495,4 +499,89 @@ fn calls_at_different_levels_keep_their_promises() {
             }
             levels_keep_their_promises(sim);
         });
+}
+
+const LEVELS: [Level; 3] = [Level::One, Level::Quorum, Level::All];
+
+/// Detours with every fault that the contract allows.
+fn detours() -> Detours<Replica> {
+    let faults = Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1);
+    Detours::new(faults, last_check)
+        .requests(|random, _, number| {
+            let level = *random.pick(&LEVELS);
+            // The numbers differ from the values of workloads.
+            Some(match random.chance(0.4) {
+                true => Request::Write(1_000 + number as u64, level),
+                false => Request::Read(level),
+            })
+        })
+        .runs(450)
+}
+
+fn last_check(sim: &mut Simulation<Replica>) {
+    let (mut nodes, random) = (sim.nodes(), &mut sim.random());
+    random.shuffle(&mut nodes);
+    for &node in &nodes {
+        must_succeed(sim, node, Request::Read(*random.pick(&LEVELS)), 1);
+    }
+    wait_for_all_calls(sim);
+    // Only a read at One shows what the faults have done to a single node.
+    for &node in &nodes {
+        must_succeed(sim, node, Request::Read(Level::One), 1);
+    }
+    let count = if random.chance(0.015) {
+        270
+    } else {
+        *random.pick(&[1, 1, 1, 20])
+    };
+    // Calls that wait for a node in vain must not hold up those that do not need it.
+    sim.partition(&nodes[..2], &nodes[2..]);
+    sim.request(nodes[0], Request::Read(Level::All));
+    must_succeed(sim, nodes[0], Request::Write(999, Level::Quorum), 1);
+    sim.mend();
+    sim.partition(&nodes[..1], &nodes[1..]);
+    must_succeed(sim, nodes[2], Request::Read(Level::Quorum), count);
+    wait_for_all_calls(sim);
+    in_time(sim);
+    levels_keep_their_promises(sim);
+}
+
+/// Makes `count` equal calls at once, at a node that can reach enough nodes, and checks that they all succeed.
+fn must_succeed(sim: &mut Simulation<Replica>, node: NodeId, request: Request, count: usize) {
+    let calls: Vec<_> = (0..count).map(|_| sim.request(node, request)).collect();
+    let within = DEADLINE;
+    let _ = sim.run_until(
+        |sim| calls.iter().all(|call| sim.response(*call).is_some()),
+        within,
+    );
+    for call in calls {
+        let answer = sim.response(call).ok_or(TimedOut { within });
+        assert!(
+            matches!(answer, Ok(Response::Written | Response::Value(_))),
+            "Expected {node} to carry out {request:?}, because it can reach enough nodes; {}.",
+            told(&answer)
+        );
+    }
+    // Of calls at the same moment, the history cannot tell which came first.
+    sim.run_for(Duration::from_micros(1));
+}
+
+/// Lets time pass until every call is answered or overdue. Clients go on with their next calls in the meantime.
+fn wait_for_all_calls(sim: &mut Simulation<Replica>) {
+    sim.run_for(Duration::ZERO);
+    loop {
+        let history = sim.history();
+        let mut waiting = history
+            .calls()
+            .filter(|call| call.outcome.response().is_none());
+        if waiting.all(|call| call.called + DEADLINE <= sim.now()) {
+            return;
+        }
+        sim.run_for(DEADLINE);
+    }
 }

@@ -6,8 +6,10 @@ use std::time::Duration;
 use quorum_register::Replica;
 use quorum_register::api::{Request, Response};
 use simulator::history::{Meaning, Register, register};
+use simulator::trace::SCRIPT;
 use simulator::{
-    Faults, NodeId, Scenario, Scope, Simulation, Workload, in_words, ms, scenario, secs,
+    Detours, Faults, NodeId, Random, Scenario, Scope, Simulation, Workload, in_words, ms, scenario,
+    secs,
 };
 
 const N0: NodeId = NodeId::new(0);
@@ -98,10 +100,11 @@ fn all_answered(sim: &mut Simulation<Replica>) {
     for call in sim.history().calls() {
         assert!(
             call.outcome.response().is_some(),
-            "Expected {} to answer {:?}, sent at {}; it never answered.",
+            "Expected {} to answer {:?}, sent at {}; it had not answered after {}.",
             call.node,
             call.request,
-            call.called
+            call.called,
+            in_words(SOON)
         );
     }
 }
@@ -333,6 +336,7 @@ fn late_and_duplicate_messages_cause_no_wrong_answers() {
                 .partition_for(ms(100)..ms(800)),
         )
         .operations(2, 7)
+        .detours(detours(bad_network(), waiting_calls_are_answered).runs(200))
         .check(|sim| {
             all_answered(sim);
             together_they_are_one_register(sim);
@@ -377,6 +381,7 @@ fn acknowledged_writes_survive_crashes() {
         )
         .operations(1, 8)
         .explore(Scope::new().faults(1).states(60_000))
+        .detours(detours(bad_network().crashes(3).lose_unsynced(), any_majority_agrees).runs(500))
         .check(|sim| {
             healed_nodes_can_be_read(sim, &[N0, N1]);
             together_they_are_one_register(sim);
@@ -536,8 +541,112 @@ fn five_nodes_answer_like_a_single_machine() {
                 .skew(ms(30)),
         )
         .operations(2, 8)
+        .detours(
+            detours(
+                bad_network().crashes(5).lose_unsynced(),
+                any_majority_agrees,
+            )
+            .runs(150),
+        )
         .check(|sim| {
             healed_nodes_can_be_read(sim, &[N0, N2]);
             together_they_are_one_register(sim);
         });
+}
+
+/// Everything that the contract allows the network to do.
+fn bad_network() -> Faults {
+    Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1)
+}
+
+fn detours(faults: Faults, last_check: fn(&mut Simulation<Replica>)) -> Detours<Replica> {
+    // Few calls are writes: they hide what earlier writes have left. The numbers differ from the values of workloads.
+    Detours::new(faults, last_check).requests(|random, _, number| {
+        Some(match random.chance(0.3) {
+            true => Request::Write(1_000 + number as u64),
+            false => Request::Read,
+        })
+    })
+}
+
+/// Reads among bare majorities first: the other nodes must not be needed, and cannot hide what these have lost.
+fn any_majority_agrees(sim: &mut Simulation<Replica>) {
+    let (mut nodes, random) = (sim.nodes(), &mut sim.random());
+    for _ in 0..random.below(3) {
+        random.shuffle(&mut nodes);
+        let (majority, rest) = nodes.split_at(nodes.len() / 2 + 1);
+        sim.partition(majority, rest);
+        must_answer(sim, majority[0], Request::Read);
+        sim.mend();
+    }
+    if random.chance(0.3) {
+        must_answer(sim, *random.pick(&nodes), Request::Write(999));
+    }
+    healed_nodes_can_be_read(sim, &nodes[..2]);
+    together_they_are_one_register(sim);
+}
+
+/// The last check of detours without crashes, in which every call must be answered.
+fn waiting_calls_are_answered(sim: &mut Simulation<Replica>) {
+    let random = &mut sim.random();
+    calls_are_answered_soon(sim);
+    if random.chance(0.15) {
+        calls_outlast_a_partition(sim, random);
+    }
+    any_majority_agrees(sim);
+}
+
+/// The network has just begun to work again. Every call so far must be answered soon.
+fn calls_are_answered_soon(sim: &mut Simulation<Replica>) {
+    let since = sim.now();
+    let waiting = |sim: &Simulation<Replica>| {
+        let history = sim.history();
+        // The clients of the workload may give up before the time is over.
+        let mut calls = history.calls().filter(|call| call.client >= SCRIPT);
+        calls
+            .find(|call| call.outcome.response().is_none())
+            .cloned()
+    };
+    sim.run_for(ms(50));
+    if waiting(sim).is_some() {
+        sim.run_for(SOON - ms(50));
+    }
+    if let Some(call) = waiting(sim) {
+        panic!(
+            "Expected {} to answer {:?}, sent at {}, within {} after all faults ended at {since}; it did not.",
+            call.node,
+            call.request,
+            call.called,
+            in_words(SOON)
+        );
+    }
+}
+
+/// A node is cut off with many calls, or for long. Both at once would take too many messages.
+fn calls_outlast_a_partition(sim: &mut Simulation<Replica>, random: &mut Random) {
+    let mut nodes = sim.nodes();
+    random.shuffle(&mut nodes);
+    sim.partition(&nodes[..1], &nodes[1..]);
+    let count = if random.chance(0.12) {
+        300
+    } else {
+        *random.pick(&[1, 1, 1, 20])
+    };
+    let calls: Vec<_> = (0..count)
+        .map(|_| sim.request(nodes[0], Request::Read))
+        .collect();
+    sim.run_for(ms(random.below(25_000 / count)));
+    if let Some(answer) = calls.into_iter().find_map(|call| sim.response(call)) {
+        panic!(
+            "Expected {} not to answer Read while it can reach no other node; it answered with {answer:?}.",
+            nodes[0]
+        );
+    }
+    sim.mend();
+    calls_are_answered_soon(sim);
 }
