@@ -6,7 +6,10 @@ use std::time::Duration;
 
 use idempotent_payments::Payments;
 use idempotent_payments::api::{BANK, Bank, Machine, Payment, Request, Response, SERVICE};
-use simulator::{Faults, Scenario, Simulation, Workload, in_words, ms, scenario, secs};
+use simulator::trace::SCRIPT;
+use simulator::{
+    Detours, Faults, NodeId, Random, Scenario, Simulation, Workload, in_words, ms, scenario, secs,
+};
 
 type Sim = Simulation<Machine<Payments>>;
 
@@ -105,7 +108,7 @@ fn all_answered(sim: &Sim) {
     for call in sim.history().calls() {
         assert!(
             call.outcome.response().is_some(),
-            "Expected the service to answer {:?}, sent at {}; it never answered.",
+            "Expected the service to answer {:?}, sent at {}; it did not answer in time.",
             call.request,
             call.called
         );
@@ -298,6 +301,12 @@ fn retries_over_an_unreliable_network_never_charge_twice() {
         )
         .operations(1, 8)
         .witness("a payment was made", |sim| was_told(sim, is_paid))
+        .detours(
+            Detours::new(bad_network(), waiting_calls_are_answered)
+                .promise("a payment is made only once, and every call is answered within two seconds after the last fault")
+                .requests(any_request)
+                .runs(400),
+        )
         .check(|sim| {
             all_answered(sim);
             the_books_agree(sim);
@@ -470,6 +479,7 @@ fn known_outcomes_are_returned_even_if_the_bank_is_unreachable() {
                     }
                 }
             }
+            known_outcomes_are_answered_at_once(sim);
             the_books_agree(sim);
         });
 }
@@ -538,5 +548,162 @@ fn payments_happen_once_whatever_goes_wrong() {
         )
         .operations(1, 10)
         .witness("a payment was made", |sim| was_told(sim, is_paid))
+        .detours(
+            Detours::new(bad_network().crashes_of(1, [SERVICE]).lose_unsynced().pauses(1), last_check)
+                .requests(any_request)
+                .runs(400),
+        )
         .check(the_books_agree);
+}
+
+/// Everything that the contract allows the network to do.
+fn bad_network() -> Faults {
+    Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1)
+}
+
+/// Pairs of keys that a service may take for one key if it derives a short reference from them.
+const TWINS: [[&str; 2]; 16] = [
+    // The same in another case, the same sum of bytes, and the same polynomial in 31.
+    ["order", "ORDER"],
+    ["ab", "ba"],
+    ["Aa", "BB"],
+    ["8", "08"],
+    // The same hash of 32 bits: FNV-1a, FNV-1, djb2 and CRC-32.
+    ["costarring", "liquid"],
+    ["creamwove", "quists"],
+    ["hetairas", "mentioner"],
+    ["plumless", "buckeroo"],
+    // The same lower half, upper half, XOR of both halves, and last nine digits of FNV-1a with 64 bits.
+    ["7ed86484", "7c581bb8"],
+    ["6acbcc57", "26bafd6a"],
+    ["336963ee", "fc488217"],
+    ["aaaa3eca", "7b66380f"],
+    // Likewise for SipHash-1-3, which is the standard library's `DefaultHasher`.
+    ["5f45f408", "c3e03434"],
+    ["b6507660", "9d3441b3"],
+    ["25e9b6d7", "390e7f5d"],
+    ["ebfdb9a4", "fb0776c7"],
+];
+
+/// A request of a detour: mostly about the keys of the workload, sometimes with a key of its own.
+fn any_request(random: &mut Random, node: NodeId, number: usize) -> Option<Request> {
+    let key = match random.chance(0.3) {
+        true => 100 + number as u64,
+        false => random.below(3),
+    };
+    if node == BANK {
+        return random
+            .chance(0.3)
+            .then(|| Request::Deposit(payment(key, MUCH)));
+    }
+    Some(match random.below(8) {
+        0 | 1 => find(key),
+        2 => pay(key, other(key, random.chance(0.5))),
+        3 => pay(key, payment(key, MUCH)),
+        _ => pay(key, payment(key, LITTLE)),
+    })
+}
+
+/// The last check of detours without crashes, in which every call must be answered.
+fn waiting_calls_are_answered(sim: &mut Sim) {
+    let since = sim.now();
+    sim.run_for(secs(2));
+    // The clients of the workload may have given up during a long fault.
+    for call in sim.history().calls().filter(|call| call.client >= SCRIPT) {
+        assert!(
+            call.outcome.response().is_some(),
+            "Expected the service to answer {:?}, sent at {}, within 2 s after all faults ended at {since}; it did not.",
+            call.request,
+            call.called
+        );
+    }
+    wait_for_all_clients(sim);
+    the_books_agree(sim);
+}
+
+fn last_check(sim: &mut Sim) {
+    let random = &mut sim.random();
+    // A crash may have ended earlier calls, so ask again about all keys, and at the same time.
+    sim.run_for(Duration::ZERO);
+    let history = sim.history();
+    let keys: BTreeSet<&String> = history
+        .calls()
+        .filter_map(|call| key_of(&call.request))
+        .collect();
+    let finds = keys
+        .into_iter()
+        .map(|key| Request::Find { key: key.clone() });
+    all_are_answered_after(sim, finds.collect(), Duration::ZERO);
+    let long = |middle| format!("{0}{middle}{0}", "-".repeat(70));
+    let twins = match random.chance(0.06) {
+        true => ["1", "2"].map(long),
+        false => random.pick(&TWINS).map(str::to_owned),
+    };
+    let pay_alike = |key| Request::Pay {
+        key,
+        payment: payment(5_000, LITTLE),
+    };
+    let longest = *random.pick(&[50, 50, 6_000]);
+    all_are_answered_after(
+        sim,
+        twins.map(pay_alike).to_vec(),
+        ms(random.below(longest)),
+    );
+    the_books_agree(sim);
+    if random.chance(0.1) {
+        let count = if random.chance(0.12) { 260 } else { 20 };
+        many_payments_outlast_an_outage(sim, count);
+    }
+}
+
+/// Many payments wait for the bank at the same time. Their accounts have enough money, so each must be charged once.
+fn many_payments_outlast_an_outage(sim: &mut Sim, count: usize) {
+    let before = charges(sim).len();
+    let requests = (500..)
+        .take(count)
+        .map(|key| pay(key, payment(key, LITTLE)));
+    all_are_answered_after(sim, requests.collect(), ms(30));
+    let charged = charges(sim).len() - before;
+    assert!(
+        charged == count,
+        "Expected the bank to carry out {count} charges, one for each payment that waited for it; it carried out {charged}."
+    );
+}
+
+/// Sends these requests while the bank's answers are lost for this long. Each must be answered within two seconds after that.
+fn all_are_answered_after(sim: &mut Sim, requests: Vec<Request>, outage: Duration) {
+    if !outage.is_zero() {
+        sim.cut(&[BANK], &[SERVICE]);
+    }
+    let calls: Vec<_> = requests
+        .iter()
+        .map(|request| sim.request(SERVICE, request.clone()))
+        .collect();
+    sim.run_for(outage);
+    sim.mend();
+    let since = sim.now();
+    sim.run_for(secs(2));
+    for (call, request) in calls.into_iter().zip(requests) {
+        assert!(
+            sim.response(call).is_some(),
+            "Expected the service to answer {request:?} within 2 s after all faults ended at {since}; it did not."
+        );
+    }
+    wait_for_all_clients(sim);
+}
+
+/// Lets time pass for as long as clients that got a late answer go on with their next calls.
+fn wait_for_all_clients(sim: &mut Sim) {
+    while sim
+        .history()
+        .calls()
+        .any(|call| sim.now() < call.called + secs(2))
+    {
+        sim.run_for(secs(2));
+    }
 }

@@ -6,7 +6,8 @@ use std::time::Duration;
 use fenced_lock::api::{HANDOVER, LEASE, MESSAGES, Request, Response};
 use fenced_lock::{LOCK, Process, STORE};
 use simulator::{
-    Faults, NodeId, Scenario, Simulation, Time, Workload, in_words, ms, scenario, secs,
+    Detours, Faults, NodeId, Random, Scenario, Simulation, Time, Workload, in_words, ms, scenario,
+    secs,
 };
 
 const W1: NodeId = NodeId::new(2);
@@ -153,11 +154,12 @@ fn no_line_is_lost(sim: &mut Simulation<Process>) {
             None => {}
         }
     }
-    for before in &appends {
-        for after in &appends {
-            let (Some(first), Some(second)) = (place(before), place(after)) else {
-                continue;
-            };
+    let placed: Vec<(&Append, usize)> = appends
+        .iter()
+        .filter_map(|append| Some((append, place(append)?)))
+        .collect();
+    for (before, first) in &placed {
+        for (after, second) in &placed {
             let in_order = before.at().is_none_or(|at| at >= after.called) || first < second;
             assert!(
                 in_order,
@@ -202,7 +204,7 @@ fn all_are_answered(sim: &Simulation<Process>, workers: &[NodeId]) {
     for append in appends(sim) {
         assert!(
             append.answered.is_some() || !workers.contains(&append.worker),
-            "Expected {} to answer Done or Lost for line {}, requested at {}; it never answered.",
+            "Expected {} to answer Done or Lost for line {}, requested at {}; it did not answer in time.",
             sim.name(append.worker),
             append.line,
             append.called
@@ -278,15 +280,19 @@ fn the_lock_is_passed_on(sim: &Simulation<Process>, workers: &[NodeId], disturba
 /// Once everything works, the workers take turns: all get a request at the same time, and all answer `Done`, one after
 /// another.
 fn they_take_turns_afterwards(sim: &mut Simulation<Process>) {
-    const FIRST: u64 = 1001;
+    they_take_turns_from(sim, 1001);
+}
+
+/// The same with lines from `first` on. All earlier lines must be smaller.
+fn they_take_turns_from(sim: &mut Simulation<Process>, first: u64) {
     let takes = ms(30);
     let workers = workers(sim);
-    for (&worker, line) in workers.iter().zip(FIRST..) {
+    for (&worker, line) in workers.iter().zip(first..) {
         sim.request(worker, Request::Append { line, takes });
     }
     let these = |sim: &Simulation<Process>| -> Vec<Append> {
         let mut appends = appends(sim);
-        appends.retain(|append| append.line >= FIRST);
+        appends.retain(|append| append.line >= first);
         appends
     };
     let all = |sim: &Simulation<Process>| {
@@ -499,6 +505,7 @@ fn a_restarted_store_keeps_its_lines_and_refuses_stale_tokens() {
         .operations(2, 5)
         .spacing(ms(60))
         .seeds(1_400)
+        .detours(detours_without_crashes_of_workers())
         .check(|sim| {
             settle(sim);
             all_are_answered(sim, &workers(sim));
@@ -554,10 +561,122 @@ fn every_answer_is_true_whatever_goes_wrong() {
         )
         .operations(1, 6)
         .spacing(ms(40))
+        // Longer than any detour: a client that gave up would send its next request to a worker that is still busy.
+        .client_patience(secs(60))
+        .detours(detours())
         .check(|sim| {
             settle(sim);
             no_line_is_lost(sim);
             they_take_turns_afterwards(sim);
             no_line_is_lost(sim);
         });
+}
+
+/// Detours with every fault that the contract allows. They add no lines, because a worker has only one client.
+fn detours() -> Detours<Process> {
+    let faults = Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1)
+        .crashes(5)
+        .lose_unsynced()
+        .pauses(1);
+    Detours::new(faults, last_check)
+        .promise("whatever goes wrong, every answer is true, and comes in time")
+        .requests(|_, node, _| (node == STORE).then_some(Request::Show))
+        .runs(600)
+}
+
+/// Detours in which every worker must answer. Their faults are so short that no client gives up.
+fn detours_without_crashes_of_workers() -> Detours<Process> {
+    let faults = Faults::none()
+        .duplication(0.1)
+        .duplicates_after(ms(1)..secs(2))
+        .partitions(1)
+        .one_way_partitions(1)
+        .partition_for(ms(50)..ms(300))
+        .crashes_of(2, [LOCK, STORE])
+        .down_for(ms(1)..ms(300))
+        .lose_unsynced()
+        .never_longer();
+    let last_check = |sim: &mut Simulation<Process>| {
+        wait_for_all_clients(sim);
+        all_are_answered(sim, &workers(sim));
+        no_line_is_lost(sim);
+    };
+    Detours::new(faults, last_check)
+        .promise("after restarts of the lock and the store, every worker answers in time, and its answer is true")
+        .runs(300)
+}
+
+/// Waits for two seconds, and again for as long as clients go on with their next lines.
+fn wait_for_all_clients(sim: &mut Simulation<Process>) {
+    let mut since = sim.now();
+    while sim.now() < since + secs(2) {
+        sim.run_for((since + secs(2)).since(sim.now()));
+        since = appends(sim)
+            .iter()
+            .map(|append| append.called)
+            .fold(since, Time::max);
+    }
+}
+
+fn last_check(sim: &mut Simulation<Process>) {
+    let random = &mut sim.random();
+    wait_for_all_clients(sim);
+    shown_documents_match_the_answers(sim);
+    no_line_is_lost(sim);
+    // The scenario's own check may have used smaller numbers.
+    they_take_turns_from(sim, 2001);
+    if random.chance(0.4) {
+        an_answer_outlasts_an_outage(sim, random);
+    }
+    no_line_is_lost(sim);
+}
+
+/// Cuts a worker off in the middle of a line. If the store has written that line, another worker appends many more.
+fn an_answer_outlasts_an_outage(sim: &mut Simulation<Process>, random: &mut Random) {
+    let mut others = workers(sim);
+    random.shuffle(&mut others);
+    let (worker, busy) = (others.remove(0), others[0]);
+    others.extend([LOCK, STORE]);
+    let append = |line| Request::Append {
+        line,
+        takes: Duration::ZERO,
+    };
+    // A first line shows how long this design takes. The write comes shortly before the answer.
+    sim.run_for(HANDOVER);
+    let begun = sim.now();
+    if sim.ask(worker, append(3001), secs(2)).is_err() {
+        panic!(
+            "Expected {} to answer for line 3001 within 2 s while everything works; it did not.",
+            sim.name(worker)
+        );
+    }
+    let takes = sim.now() - begun;
+    sim.run_for(HANDOVER);
+    let call = sim.request(worker, append(3002));
+    let longest = *random.pick(&[2_000, 2_000, 2_000, 10_000]);
+    sim.run_for(takes.saturating_sub(Duration::from_micros(random.below(longest))));
+    sim.partition(&[worker], &others);
+    sim.run_for(ms(2));
+    if sim.response(call).is_none() && document(sim).contains(&3002) {
+        let count = if random.chance(0.08) { 270 } else { 20 };
+        for line in (3003..).take(count) {
+            // The contract promises no answer while a fault lasts.
+            if sim.ask(busy, append(line), secs(2)).is_err() {
+                break;
+            }
+        }
+    } else {
+        sim.run_for(ms(random.below(6_000)));
+    }
+    settle(sim);
+    assert!(
+        sim.response(call).is_some(),
+        "Expected {} to answer for line 3002 within 2 s after the partition healed; it did not.",
+        sim.name(worker)
+    );
 }

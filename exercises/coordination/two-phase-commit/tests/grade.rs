@@ -5,7 +5,11 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use simulator::history::CallOutcome;
-use simulator::{Faults, NodeId, Scenario, Scope, Simulation, Time, Workload, ms, scenario, secs};
+use simulator::trace::SCRIPT;
+use simulator::{
+    Detours, Faults, NodeId, Random, Scenario, Scope, Simulation, Time, Workload, ms, scenario,
+    secs,
+};
 use two_phase_commit::Site;
 use two_phase_commit::api::{COORDINATOR, PARTICIPANTS, PLACES, Request, Response, Trip};
 
@@ -331,11 +335,16 @@ fn all_is_decided(sim: &mut Simulation<Site>) {
 
 /// Books one more trip without faults. It must be committed if there is room for it.
 fn one_more_can_be_booked(sim: &mut Simulation<Site>) {
+    can_be_booked(sim, 1_000);
+}
+
+/// The same for the trip with this number.
+fn can_be_booked(sim: &mut Simulation<Site>, number: u64) {
     if trips(sim).is_empty() {
         // Without this, a story could consist of nothing but this last trip.
         return;
     }
-    let (number, rooms, seats) = (1_000, 1, 1);
+    let (rooms, seats) = (1, 1);
     let trip = Trip {
         number,
         rooms,
@@ -361,11 +370,16 @@ fn one_more_can_be_booked(sim: &mut Simulation<Site>) {
 
 /// Checks that every booking has been answered, for scenarios in which the coordinator does not crash.
 fn all_bookings_are_answered(sim: &Simulation<Site>) {
-    for call in sim.history().calls() {
+    bookings_are_answered(sim, 0);
+}
+
+/// The same for the clients with this number or a larger one.
+fn bookings_are_answered(sim: &Simulation<Site>, first: usize) {
+    for call in sim.history().calls().filter(|call| call.client >= first) {
         if let Request::Book(trip) = call.request {
             assert!(
                 call.outcome.response().is_some(),
-                "Expected the {} to answer `Committed` or `Aborted` to the client that booked trip {}; it never answered.",
+                "Expected the {} to answer `Committed` or `Aborted` to the client that booked trip {}; it did not answer in time.",
                 sim.name(call.node),
                 trip.number
             );
@@ -555,6 +569,15 @@ fn a_restarted_participant_remembers_its_votes() {
         )
         .operations(1, 6)
         .explore(Scope::new().faults(1).timeouts(1).states(60_000))
+        .detours(
+            detours(bad_network().crashes_of(2, PARTICIPANTS), |sim| {
+                all_is_decided(sim);
+                // The clients of the workload may have given up during a long fault.
+                bookings_are_answered(sim, SCRIPT);
+                decisions_survive_a_crash(sim);
+            })
+            .runs(600),
+        )
         .check(|sim| {
             look(sim);
             sim.run_for(ms(100));
@@ -581,6 +604,7 @@ fn all_nodes_agree_on_every_trip_whatever_goes_wrong() {
                 .lose_unsynced(),
         )
         .operations(2, 8)
+        .detours(detours(bad_network().crashes(3), last_check).runs(1_200))
         .check(|sim| {
             look(sim);
             sim.run_for(ms(200));
@@ -589,4 +613,87 @@ fn all_nodes_agree_on_every_trip_whatever_goes_wrong() {
             one_more_can_be_booked(sim);
             all_are_silent(sim);
         });
+}
+
+/// Everything that the contract allows the network to do.
+fn bad_network() -> Faults {
+    Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1)
+}
+
+/// Detours ask for no outcomes, because they do not know which trips were booked. Their last checks do.
+fn detours(faults: Faults, last_check: fn(&mut Simulation<Site>)) -> Detours<Site> {
+    let last_check = move |sim: &mut Simulation<Site>| {
+        // A node that has just restarted must stand by its answers before it has heard from the others.
+        look(sim);
+        last_check(sim);
+    };
+    Detours::new(faults.lose_unsynced(), last_check).requests(|random, node, number| {
+        if node != COORDINATOR {
+            return Some(Request::Free);
+        }
+        // Many trips fit at only one participant, so that the places last.
+        let [rooms, seats] =
+            *random.pick(&[[1, 1], [1, 1], [2, 1], [1, PLACES + 1], [PLACES + 1, 1]]);
+        let number = 2_000 + number as u64;
+        Some(Request::Book(Trip {
+            number,
+            rooms,
+            seats,
+        }))
+    })
+}
+
+fn last_check(sim: &mut Simulation<Site>) {
+    let random = &mut sim.random();
+    all_is_decided(sim);
+    if PARTICIPANTS
+        .iter()
+        .all(|participant| free(sim, *participant) > 0)
+        && random.chance(0.7)
+    {
+        a_trip_outlasts_an_outage(sim, random);
+    }
+    all_are_silent(sim);
+    decisions_survive_a_crash(sim);
+    // The scenario's own check may have booked trip 1,000.
+    can_be_booked(sim, 1_002);
+}
+
+/// Cuts a node off in the middle of a booking. The length varies, so that some outages end just after a node has tried again.
+fn a_trip_outlasts_an_outage(sim: &mut Simulation<Site>, random: &mut Random) {
+    let (number, rooms, seats) = (1_001, 1, 1);
+    let call = sim.request(
+        COORDINATOR,
+        Request::Book(Trip {
+            number,
+            rooms,
+            seats,
+        }),
+    );
+    sim.run_for(Duration::from_micros(random.below(4_000)));
+    let mut nodes = NODES;
+    random.shuffle(&mut nodes);
+    sim.partition(&nodes[..1], &nodes[1..]);
+    sim.run_for(ms(random.below(6_000)));
+    all_is_decided(sim);
+    assert!(
+        sim.response(call).is_some(),
+        "Expected the {} to answer `Book` for trip {number} within 1 s after all faults ended; it did not.",
+        sim.name(COORDINATOR)
+    );
+}
+
+/// Restarts all nodes. They must give the same answers as before, and hold no places for aborted trips a second later.
+fn decisions_survive_a_crash(sim: &mut Simulation<Site>) {
+    for node in NODES {
+        sim.crash_losing_unsynced(node);
+        sim.restart(node);
+    }
+    look(sim);
+    all_is_decided(sim);
 }
