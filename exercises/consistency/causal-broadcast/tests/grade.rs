@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use causal_broadcast::Member;
 use causal_broadcast::api::{Line, NODES, Request, Response};
-use simulator::{Faults, NodeId, Scenario, Simulation, Workload, ms, scenario, secs};
+use simulator::{Detours, Faults, NodeId, Scenario, Simulation, Workload, ms, scenario, secs};
 
 const EVERYONE: [NodeId; NODES] = [NodeId::new(0), NodeId::new(1), NodeId::new(2)];
 const TALKING: [NodeId; 2] = [EVERYONE[0], EVERYONE[1]];
@@ -202,7 +202,16 @@ impl Seen {
                     continue;
                 };
                 let here = &self.heard(node)[..position];
-                if let Some(missing) = there[..said].iter().find(|other| !here.contains(other)) {
+                let lacks = |other: &&Line| !here.contains(other);
+                // The lines before the speaker's previous line were checked with that line.
+                let previous = there[..said]
+                    .iter()
+                    .rposition(|other| other.speaker == speaker);
+                if there[previous.unwrap_or(0)..said]
+                    .iter()
+                    .any(|other| lacks(&other))
+                    && let Some(missing) = there[..said].iter().find(lacks)
+                {
                     let actual = if self.heard(node).contains(missing) {
                         format!("{node} heard {line:?} first")
                     } else {
@@ -237,9 +246,14 @@ impl Seen {
 
     /// Every node has heard every line.
     fn assert_all_heard(&self) {
+        self.assert_has_heard_all_of(self);
+    }
+
+    /// Every node has heard every line that had been said in `earlier`.
+    fn assert_has_heard_all_of(&self, earlier: &Seen) {
         for (node, speaker) in pairs() {
             let mut heard = texts_of(self.heard(node), speaker);
-            for text in self.said(speaker) {
+            for text in earlier.said(speaker) {
                 match heard.iter().position(|other| *other == text) {
                     Some(position) => drop(heard.remove(position)),
                     None => panic!(
@@ -459,6 +473,18 @@ fn causal_order_survives_a_long_partition() {
             seen.assert_causal_order();
             seen.assert_lists_grow();
             seen.assert_all_heard();
+            // Once more, with more lines than a byte can count: first those that a node misses, then those that must wait.
+            sim.partition(&[asker], &[other]);
+            for (node, mark) in [(asker, '?'), (answerer, '!')] {
+                for number in 1..=270 {
+                    let _ = sim.ask(node, Request::Say(format!("{number}{mark}")), Duration::ZERO);
+                }
+                sim.run_for(ms(50));
+            }
+            let seen = listen_in_the_end(sim);
+            seen.assert_speakers_in_order();
+            seen.assert_causal_order();
+            seen.assert_all_heard();
         });
 }
 
@@ -476,6 +502,7 @@ fn every_node_hears_everything_once_in_causal_order() {
         .faults(faults)
         .operations(2, 10)
         .spacing(ms(40))
+        .detours(detours())
         .check(|sim| {
             let seen = listen_in_the_end(sim);
             seen.assert_causal_order();
@@ -485,4 +512,58 @@ fn every_node_hears_everything_once_in_causal_order() {
             seen.assert_all_heard();
             assert_silence(sim);
         });
+}
+
+/// Detours with every fault that the contract allows.
+fn detours() -> Detours<Member> {
+    let faults = Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1)
+        .pauses(1);
+    Detours::new(faults, last_check)
+        .requests(|random, _, number| {
+            // No workload has these texts.
+            Some(match random.chance(0.7) {
+                true => Request::Say(format!("{}{number}", random.pick(&["a", "A", "z"]))),
+                false => Request::Heard,
+            })
+        })
+        .runs(600)
+}
+
+fn last_check(sim: &mut Simulation<Member>) {
+    let (mut nodes, random) = (EVERYONE, &mut sim.random());
+    random.shuffle(&mut nodes);
+    let [one, other, third] = nodes;
+    // Calls that waited for a paused node reach it now.
+    sim.run_for(Duration::ZERO);
+    match random.below(10) {
+        0..3 => {
+            sim.partition(&[one, other], &[third]);
+            let _ = sim.ask(one, Request::Say("hello?".to_owned()), Duration::ZERO);
+            sim.run_for(secs(1));
+            listen_at(sim, &EVERYONE).assert_no_line_waits_in_vain(one, other);
+            sim.run_for(ms(random.below(2_000)));
+        }
+        3 => {
+            // New lines must not keep a node from sending older ones again.
+            let before = listen_at(sim, &EVERYONE);
+            for number in 0..64 {
+                sim.request(one, Request::Say(format!("and {number}")));
+                sim.run_for(secs(1) / 64);
+            }
+            listen_at(sim, &EVERYONE).assert_has_heard_all_of(&before);
+        }
+        _ => {}
+    }
+    let seen = listen_in_the_end(sim);
+    seen.assert_causal_order();
+    seen.assert_speakers_in_order();
+    seen.assert_lists_grow();
+    seen.assert_nothing_twice();
+    seen.assert_all_heard();
+    assert_silence(sim);
 }

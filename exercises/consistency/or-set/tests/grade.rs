@@ -9,8 +9,8 @@ use or_set::api::{MESSAGES_PER_SECOND, NODES, Request, Response};
 use or_set::{Member, OrSet};
 use serde::{Deserialize, Serialize};
 use simulator::{
-    Faults, NodeId, Random, Scenario, Simulation, Time, Workload, cases, ms, row, scenario, secs,
-    table,
+    Detours, Faults, NodeId, Random, Scenario, Simulation, Time, Workload, cases, ms, row,
+    scenario, secs, table,
 };
 
 const EVERYONE: [NodeId; NODES] = [NodeId::new(0), NodeId::new(1), NodeId::new(2)];
@@ -722,7 +722,14 @@ fn all_hold_the_same(sim: &mut Simulation<Member>, nodes: Nodes) {
 fn the_list_can_be_cleared(sim: &mut Simulation<Member>, nodes: Nodes) {
     let (adder, what) = most_doubtful(sim);
     let remover = EVERYONE[(adder.index() + 1) % NODES];
-    let mut goods = GOODS;
+    let mut goods = GOODS.map(str::to_owned).to_vec();
+    for call in sim.history().calls() {
+        if let Request::Add(what) = &call.request
+            && !goods.contains(what)
+        {
+            goods.push(what.clone());
+        }
+    }
     goods.sort_by_key(|other| *other != what);
     let crashing = match nodes {
         Nodes::StayUp => "",
@@ -732,7 +739,7 @@ fn the_list_can_be_cleared(sim: &mut Simulation<Member>, nodes: Nodes) {
     let added = format!("{removed}, and then added again at {adder}{crashing}");
     let steps = [(remover, false, removed), (adder, true, added)];
     for (node, is_adding, what_happened) in steps {
-        for what in goods.map(str::to_owned) {
+        for what in goods.iter().cloned() {
             let request = match is_adding {
                 true => Request::Add(what),
                 false => Request::Remove(what),
@@ -745,7 +752,7 @@ fn the_list_can_be_cleared(sim: &mut Simulation<Member>, nodes: Nodes) {
         sim.run_for(secs(1));
         let (now, lists) = (sim.now(), look(sim));
         let left = goods.iter().filter(|_| is_adding);
-        let left: BTreeSet<String> = left.map(|what| (*what).to_owned()).collect();
+        let left: BTreeSet<String> = left.cloned().collect();
         for (node, list) in EVERYONE.iter().zip(&lists) {
             assert!(
                 *list == left,
@@ -826,10 +833,59 @@ fn an_add_survives_a_concurrent_remove_across_a_partition() {
         });
 }
 
+/// Checks that every list holds these elements. `since` says when the second for that began.
+fn every_list_holds(sim: &mut Simulation<Member>, elements: &[String], since: &str) {
+    for (node, list) in EVERYONE.iter().zip(look(sim)) {
+        if let Some(what) = elements.iter().find(|what| !list.contains(*what)) {
+            panic!(
+                "Expected {what:?} on the list of {node} a second after {since}; it is missing."
+            );
+        }
+    }
+}
+
+/// Every node gets requests more often than it may send messages. That must not put off its messages.
+fn changes_spread_under_load(sim: &mut Simulation<Member>) {
+    // These differ only in case or length.
+    let elements = ["Milk", "milk ", "mil"].map(str::to_owned);
+    for (node, what) in EVERYONE.into_iter().zip(&elements) {
+        ask(sim, node, Request::Add(what.clone()));
+    }
+    for number in 0..125 {
+        let change = [Request::Add, Request::Remove][number % 2];
+        ask(sim, EVERYONE[1], change("tea".to_owned()));
+        look(sim);
+        sim.run_for(ms(8));
+    }
+    every_list_holds(
+        sim,
+        &elements,
+        "it was added, even though clients keep sending requests",
+    );
+}
+
+/// A node misses more changes than a byte can count.
+fn many_changes_outlast_a_partition(sim: &mut Simulation<Member>) {
+    let [n0, n1, n2] = EVERYONE;
+    let elements: Vec<String> = (0..260).map(|number| number.to_string()).collect();
+    sim.partition(&[n0], &[n1, n2]);
+    for what in &elements {
+        ask(sim, n0, Request::Add(what.clone()));
+    }
+    sim.run_for(ms(200));
+    sim.mend();
+    sim.run_for(secs(1));
+    every_list_holds(
+        sim,
+        &elements,
+        "the end of the partition during which it was added",
+    );
+}
+
 #[test]
 fn nodes_stay_within_the_message_limit_under_load() {
     members()
-        .promise("nodes send no more messages than the limit allows, however many requests clients send")
+        .promise("however many requests clients send, nodes stay within the message limit, and changes reach every node in time")
         .check(|sim| {
             sim.run_for(secs(1));
             let before = sim.messages();
@@ -846,6 +902,8 @@ fn nodes_stay_within_the_message_limit_under_load() {
             );
             all_hold_the_same(sim, Nodes::StayUp);
             the_list_can_be_cleared(sim, Nodes::MayCrash);
+            changes_spread_under_load(sim);
+            many_changes_outlast_a_partition(sim);
         });
 }
 
@@ -865,6 +923,7 @@ fn acknowledged_changes_survive_a_crash() {
         .spacing(ms(30))
         .seeds(300)
         .schedules(800)
+        .detours(detours())
         .check(|sim| {
             all_hold_the_same(sim, Nodes::MayCrash);
             // The crashed node has forgotten what it had only heard from other nodes. That must reach it again.
@@ -873,4 +932,44 @@ fn acknowledged_changes_survive_a_crash() {
             all_hold_the_same(sim, Nodes::MayCrash);
             the_list_can_be_cleared(sim, Nodes::MayCrash);
         });
+}
+
+/// Detours with every fault that the contract allows.
+fn detours() -> Detours<Member> {
+    let faults = Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1)
+        .crashes(3)
+        .lose_unsynced();
+    Detours::new(faults, last_check)
+        .promise("whatever goes wrong, no change that was answered with Done is lost, and all nodes know of it a second later")
+        .requests(|random, _, number| {
+            let what = random.pick(&GOODS[..2]).to_string();
+            Some(match random.below(6) {
+                // No other change hides what became of an element of its own.
+                0 => Request::Add(format!("item {number}")),
+                1 | 2 => Request::Add(what),
+                3 | 4 => Request::Remove(what),
+                _ => Request::List,
+            })
+        })
+        .runs(200)
+}
+
+fn last_check(sim: &mut Simulation<Member>) {
+    let random = &mut sim.random();
+    // No node has had the time to hear again what it lost in a crash.
+    look(sim);
+    all_hold_the_same(sim, Nodes::MayCrash);
+    match random.below(3) {
+        0 => {
+            crash(sim, *random.pick(&EVERYONE));
+            all_hold_the_same(sim, Nodes::MayCrash);
+        }
+        1 => the_list_can_be_cleared(sim, Nodes::MayCrash),
+        _ => the_list_can_be_cleared(sim, Nodes::StayUp),
+    }
 }

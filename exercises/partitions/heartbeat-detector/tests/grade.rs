@@ -9,7 +9,7 @@ use heartbeat_detector::api::{
     DETECTED, DETECTED_AT_THE_LATEST, FORGIVEN, MESSAGES_PER_SECOND, MISTAKES, PAUSE, Request,
     Response, TRUSTED,
 };
-use simulator::{Faults, NodeId, Scenario, Simulation, in_words, ms, scenario, secs};
+use simulator::{Detours, Faults, NodeId, Scenario, Simulation, in_words, ms, scenario, secs};
 
 const N0: NodeId = NodeId::new(0);
 const N1: NodeId = NodeId::new(1);
@@ -421,6 +421,7 @@ fn repeated_silences_raise_at_most_two_suspicions() {
 fn a_crash_is_detected_in_time_even_after_mistakes() {
     detectors()
         .promise("after mistakes about one node, a crash of any node is still detected in time")
+        .detours(detours())
         .check(|sim| {
             sim.run_for(ms(500));
             for _ in 0..3 {
@@ -435,4 +436,55 @@ fn a_crash_is_detected_in_time_even_after_mistakes() {
             sim.crash(N1);
             suspected(sim, &[N1, N2], &[N0], DETECTED_AT_THE_LATEST);
         });
+}
+
+/// Detours with every fault that the contract allows.
+fn detours() -> Detours<Detector> {
+    let faults = Faults::none()
+        .loss(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1)
+        .crashes(3)
+        .lose_unsynced()
+        .pauses(1);
+    Detours::new(faults, last_check)
+        .promise("whatever went wrong before, nodes are trusted again in time, and a silent node is suspected in time")
+        .requests(|_, _, _| Some(Request::Suspects))
+        .runs(200)
+}
+
+fn last_check(sim: &mut Simulation<Detector>) {
+    let (mut nodes, random) = (sim.nodes(), &mut sim.random());
+    sim.run_for(TRUSTED);
+    nobody_is_suspected(sim, &nodes, ms(random.below(200)));
+    random.shuffle(&mut nodes);
+    let (silent, others) = (nodes[0], &nodes[1..]);
+    // A node that restarts has suspected nobody since its start, so it has no reason to be patient.
+    let (by, within) = match random.chance(0.5) {
+        true => {
+            sim.crash(others[0]);
+            sim.restart(others[0]);
+            nobody_is_suspected(sim, &nodes, TRUSTED);
+            (&others[..1], DETECTED)
+        }
+        false => (others, DETECTED_AT_THE_LATEST),
+    };
+    let kind = random.below(3);
+    let silence = |sim: &mut Simulation<Detector>| match kind {
+        0 => sim.crash_losing_unsynced(silent),
+        1 => sim.pause(silent),
+        _ => sim.partition(&[silent], others),
+    };
+    if random.chance(0.5) {
+        silence(sim);
+        nobody_is_suspected(sim, others, FORGIVEN);
+        sim.heal();
+        nobody_is_suspected(sim, others, TRUSTED);
+    }
+    silence(sim);
+    suspected(sim, &[silent], by, within);
+    sim.heal();
+    sim.run_for(TRUSTED);
+    nobody_is_suspected(sim, &nodes, LOOK);
 }

@@ -6,7 +6,9 @@ use std::time::Duration;
 
 use primary_backup::api::{Request, Response};
 use primary_backup::{PRIMARY, Replica};
-use simulator::{Faults, NodeId, Random, Scenario, Simulation, Time, Workload, ms, scenario, secs};
+use simulator::{
+    Detours, Faults, NodeId, Random, Scenario, Simulation, Time, Workload, ms, scenario, secs,
+};
 
 const BACKUPS: [NodeId; 2] = [NodeId::new(1), NodeId::new(2)];
 /// Backups first: they are the nodes that lag behind, and a story ends at the first stale copy.
@@ -283,8 +285,15 @@ fn every_copy_is_fresh_after_a_restart(sim: &mut Simulation<Replica>, within: Du
 fn every_write_is_acknowledged(sim: &mut Simulation<Replica>) {
     sim.heal();
     sim.run_for(secs(1));
+    writes_are_acknowledged(sim, sim.now());
+}
+
+/// All faults ended a second ago. The writes that had reached the primary by `until` must be acknowledged.
+fn writes_are_acknowledged(sim: &Simulation<Replica>, until: Time) {
     let writes = writes(sim);
-    let unanswered = writes.iter().filter(|write| write.acknowledged.is_none());
+    let unanswered = writes
+        .iter()
+        .filter(|write| write.called <= until && write.acknowledged.is_none());
     let unanswered: Vec<String> = unanswered
         .map(|write| format!("{}={}", write.key, write.value))
         .collect();
@@ -449,6 +458,7 @@ fn all_copies_agree_once_all_faults_are_over() {
         .faults(faults)
         .operations(2, 8)
         .many_operations(MANY)
+        .detours(detours())
         .check(|sim| {
             every_write_is_acknowledged(sim);
             every_copy_is_fresh(sim);
@@ -460,4 +470,83 @@ fn all_copies_agree_once_all_faults_are_over() {
             }
             every_copy_is_the_same(sim);
         });
+}
+
+/// Detours with every fault that the contract allows.
+fn detours() -> Detours<Replica> {
+    let faults = Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1)
+        .crashes_of(2, BACKUPS)
+        .lose_unsynced();
+    Detours::new(faults, last_check)
+        .promise("whatever goes wrong, no acknowledged write is undone, and all nodes have the same values a second later")
+        .requests(|random, node, number| {
+            let key = random.pick(&["x", "x", "x", "y", "X"]).to_string();
+            // The numbers differ from the values of workloads.
+            let value = 1_000 + number as u64;
+            Some(match random.below(4) {
+                // No later write hides what became of a write with a key of its own.
+                0 if node == PRIMARY => Request::Put { key: number.to_string(), value },
+                1 | 2 if node == PRIMARY => Request::Put { key, value },
+                _ => Request::Get { key },
+            })
+        })
+        .runs(600)
+}
+
+fn last_check(sim: &mut Simulation<Replica>) {
+    let random = &mut sim.random();
+    // The primary has had no time to resend what a backup lost in a crash.
+    sim.run_for(Duration::ZERO);
+    every_read_was_fresh(sim);
+    every_copy_is_fresh(sim);
+    all_catch_up(sim);
+    if random.chance(0.2) {
+        writes_outlast_an_outage(sim, random);
+    }
+    for backup in BACKUPS {
+        sim.crash_losing_unsynced(backup);
+        sim.restart(backup);
+    }
+    every_copy_is_the_same(sim);
+}
+
+/// All faults have just ended. A second later, every write so far is acknowledged, and all nodes have the same values.
+fn all_catch_up(sim: &mut Simulation<Replica>) {
+    let since = sim.now();
+    sim.run_for(secs(1));
+    writes_are_acknowledged(sim, since);
+    if writes(sim).iter().any(|write| write.acknowledged.is_none()) {
+        // A client that got a late answer has gone on with its next write.
+        every_write_is_acknowledged(sim);
+    }
+    every_copy_is_fresh(sim);
+    every_copy_is_the_same(sim);
+}
+
+/// A backup misses many writes, or is away for long. Both at once would take too many messages.
+fn writes_outlast_an_outage(sim: &mut Simulation<Replica>, random: &mut Random) {
+    let backup = *random.pick(&BACKUPS);
+    match random.below(3) {
+        0 => sim.crash_losing_unsynced(backup),
+        1 => sim.cut(&[PRIMARY], &[backup]),
+        _ => sim.cut(&[backup], &[PRIMARY]),
+    }
+    let count = if random.chance(0.06) {
+        300
+    } else {
+        *random.pick(&[1, 1, 2, 20])
+    };
+    for number in 0..count {
+        let (key, value) = (format!("k{}", number % 280), 10_000 + number);
+        sim.request(PRIMARY, Request::Put { key, value });
+        sim.run_for(Duration::from_micros(100));
+    }
+    sim.run_for(ms(random.below(6_000 / count)));
+    sim.heal();
+    all_catch_up(sim);
 }

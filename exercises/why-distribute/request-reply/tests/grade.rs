@@ -4,9 +4,10 @@
 use request_reply::api::{Request, Response};
 use request_reply::{Peer, SERVER};
 use simulator::history::{Counter, Meaning, counter};
-use simulator::{Faults, NodeId, Scenario, Simulation, Workload, ms, scenario, secs};
+use simulator::{Detours, Faults, NodeId, Scenario, Simulation, Workload, ms, scenario, secs};
 
 const STUB_A: NodeId = NodeId::new(1);
+const STUB_B: NodeId = NodeId::new(2);
 const TWO_STUBS: &[&str] = &["server", "stub-a", "stub-b"];
 /// More stubs than a server would remember by chance.
 const MANY_STUBS: &[&str] = &[
@@ -193,6 +194,7 @@ fn late_duplicates_change_nothing() {
             sim.run_for(secs(1));
             ask_for_the_total(sim);
             every_call_is_counted_once(sim);
+            every_call_is_answered(sim);
         });
 }
 
@@ -222,9 +224,81 @@ fn a_call_survives_a_partition() {
                 .partition_for(ms(50)..ms(600)),
         )
         .operations(1, 5)
+        .detours(detours())
         .check(|sim| {
             every_call_is_answered(sim);
             every_call_is_counted_once(sim);
             a_silent_server_is_not_flooded(sim);
         });
+}
+
+/// Detours with every fault that the contract allows. They add no calls, because a stub has only one client.
+fn detours() -> Detours<Peer> {
+    let faults = Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1);
+    Detours::new(faults, last_check)
+        .promise("whatever the network does, every call is carried out exactly once, and is answered in time")
+        .runs(800)
+}
+
+fn last_check(sim: &mut Simulation<Peer>) {
+    waiting_calls_are_answered(sim);
+    // Clients that got a late answer have gone on with their next calls.
+    every_call_is_answered(sim);
+    let random = &mut sim.random();
+    if random.chance(0.3) {
+        // The server carries out the call, but its answers are lost while it serves another stub.
+        sim.cut(&[SERVER], &[STUB_A]);
+        sim.request(STUB_A, Request::Add(3));
+        let calls = if random.chance(0.05) {
+            300
+        } else {
+            *random.pick(&[0, 20])
+        };
+        for _ in 0..calls {
+            if sim.ask(STUB_B, Request::Add(1), secs(1)).is_err() {
+                break;
+            }
+        }
+        sim.run_for(ms(random.below(5_000)));
+        sim.mend();
+        waiting_calls_are_answered(sim);
+    }
+    ask_for_the_total(sim);
+    every_call_is_counted_once(sim);
+    every_call_is_answered(sim);
+    the_total_can_be_the_largest_number(sim);
+}
+
+/// The network has just begun to work again. Every call so far must be answered within a second.
+fn waiting_calls_are_answered(sim: &mut Simulation<Peer>) {
+    let since = sim.now();
+    sim.run_for(secs(1));
+    for call in sim.history().calls().filter(|call| call.called <= since) {
+        assert!(
+            call.outcome.response().is_some(),
+            "Expected {} to answer {:?} within 1 s after the network began to work again at {since}; it did not.",
+            sim.name(call.node),
+            call.request
+        );
+    }
+}
+
+fn the_total_can_be_the_largest_number(sim: &mut Simulation<Peer>) {
+    let added: u64 = sim.history().calls().map(|call| amount(call.request)).sum();
+    let request = Request::Add(u64::MAX - added);
+    match sim.ask(STUB_B, request, secs(1)) {
+        Ok(Response::Total(u64::MAX)) => {}
+        Ok(answer) => panic!(
+            "Expected stub-b to answer {request:?} with Total({}); it answered with {answer:?}.",
+            u64::MAX
+        ),
+        Err(_) => panic!(
+            "Expected stub-b to answer {request:?} within 1 s, because the network works; it did not."
+        ),
+    }
 }

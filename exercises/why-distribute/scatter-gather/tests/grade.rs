@@ -5,7 +5,9 @@ use std::time::Duration;
 
 use scatter_gather::api::{LIMIT, Lines, Request, Response, Text, Words, Worker};
 use scatter_gather::{COORDINATOR, Machine};
-use simulator::{Faults, NodeId, Scenario, Simulation, Workload, ms, scenario, secs};
+use simulator::{
+    Detours, Faults, NodeId, Random, Scenario, Simulation, Workload, ms, scenario, secs,
+};
 
 const WORKERS: [NodeId; 3] = [NodeId::new(1), NodeId::new(2), NodeId::new(3)];
 const THREE_WORKERS: &[&str] = &["coordinator", "worker-1", "worker-2", "worker-3"];
@@ -57,7 +59,6 @@ fn idle_machines(names: &[&str]) -> Scenario<Machine> {
 
 /// Clients that want some lines counted: two, or so many that no count waits for the answer to another.
 fn counts(w: &mut Workload<Request>) {
-    let last = FIRST_WORDS.len() as u64;
     let clients = match w.size() {
         // These runs measure memory. A queue keeps its capacity when it is emptied, so a backlog would look like growth.
         100.. => 2,
@@ -65,10 +66,16 @@ fn counts(w: &mut Workload<Request>) {
     };
     for _ in 0..w.size() {
         let client = w.random().below(clients) as usize;
-        let start = w.random().below(last);
-        let end = w.random().within(start + 1..last + 1);
-        w.ask(client, COORDINATOR, Request::Count(Lines { start, end }));
+        let request = any_count(w.random());
+        w.ask(client, COORDINATOR, request);
     }
+}
+
+fn any_count(random: &mut Random) -> Request {
+    let last = FIRST_WORDS.len() as u64;
+    let start = random.below(last);
+    let end = random.within(start + 1..last + 1);
+    Request::Count(Lines { start, end })
 }
 
 /// The lines that a client asks for.
@@ -141,8 +148,13 @@ fn every_count_is_answered(sim: &mut Simulation<Machine>) {
 
 /// Every count that was sent at least this long ago was answered within this time.
 fn every_count_is_answered_within(sim: &mut Simulation<Machine>, limit: Duration) {
+    counts_are_answered_within(sim, 0, limit);
+}
+
+/// The same, except for the first `skipped` counts.
+fn counts_are_answered_within(sim: &mut Simulation<Machine>, skipped: usize, limit: Duration) {
     sim.run_for(limit);
-    for call in sim.history().calls() {
+    for call in sim.history().calls().skip(skipped) {
         let words = in_words(&call.request);
         match call.outcome.answered_at() {
             Some(at) => assert!(
@@ -320,6 +332,7 @@ fn late_results_change_nothing() {
         )
         .state_is_bounded_at([COORDINATOR])
         .operations(1, 6)
+        .detours(detours())
         .check(|sim| {
             every_answer_is_right(sim);
             every_count_is_answered(sim);
@@ -354,4 +367,54 @@ fn only_missing_parts_are_counted_again() {
                 );
             }
         });
+}
+
+/// Detours with every fault that the contract allows. A partition is a series of lost messages.
+fn detours() -> Detours<Machine> {
+    let faults = Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1)
+        .crashes_of(3, WORKERS)
+        .pauses_of(1, WORKERS);
+    Detours::new(faults, last_check)
+        .promise("whatever went wrong, every count is answered in time, and the answer includes every line once")
+        .requests(|random, node, _| (node == COORDINATOR).then(|| any_count(random)))
+        .runs(500)
+}
+
+fn last_check(sim: &mut Simulation<Machine>) {
+    let (since, random) = (sim.now(), &mut sim.random());
+    sim.run_for(secs(1));
+    for call in sim.history().calls().filter(|call| call.called <= since) {
+        assert!(
+            call.outcome.response().is_some(),
+            "Expected {}, sent at {}, to be answered within 1 s after all faults ended at {since}; it was not.",
+            in_words(&call.request),
+            call.called
+        );
+    }
+    // Clients that got a late answer have gone on with their next counts.
+    every_count_is_answered(sim);
+    // Earlier faults must leave no trace: any one worker can be missing, however many counts are waiting.
+    let (skipped, worker) = (sim.history().len(), *random.pick(&WORKERS));
+    match random.chance(0.5) {
+        true => sim.crash(worker),
+        false => sim.pause(worker),
+    }
+    if random.chance(0.03) {
+        // Each has only one line, so that a design that hands out one line at a time can keep up.
+        for start in (0..FIRST_WORDS.len() as u64).cycle().take(130) {
+            let end = start + 1;
+            sim.request(COORDINATOR, Request::Count(Lines { start, end }));
+        }
+    } else {
+        for _ in 0..*random.pick(&[1, 1, 1, 3, 18]) {
+            sim.request(COORDINATOR, any_count(random));
+        }
+    }
+    counts_are_answered_within(sim, skipped, LIMIT);
+    every_answer_is_right(sim);
 }
