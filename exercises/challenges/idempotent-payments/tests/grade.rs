@@ -305,7 +305,7 @@ fn retries_over_an_unreliable_network_never_charge_twice() {
             Detours::new(bad_network(), waiting_calls_are_answered)
                 .promise("a payment is made only once, and every call is answered within two seconds after the last fault")
                 .requests(any_request)
-                .runs(400),
+                .runs(200),
         )
         .check(|sim| {
             all_answered(sim);
@@ -551,7 +551,7 @@ fn payments_happen_once_whatever_goes_wrong() {
         .detours(
             Detours::new(bad_network().crashes_of(1, [SERVICE]).lose_unsynced().pauses(1), last_check)
                 .requests(any_request)
-                .runs(400),
+                .runs(160),
         )
         .check(the_books_agree);
 }

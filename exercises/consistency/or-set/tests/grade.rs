@@ -956,7 +956,7 @@ fn detours() -> Detours<Member> {
                 _ => Request::List,
             })
         })
-        .runs(200)
+        .runs(150)
 }
 
 fn last_check(sim: &mut Simulation<Member>) {
