@@ -76,7 +76,9 @@ pub fn search(
                 return Ok(Some(Found { secret, result }));
             }
             let efforts = runs.iter().map(|run| run.result.effort);
-            depth.runs += efforts.map(|it| it.schedules + it.seeds + it.detours).sum::<u64>();
+            depth.runs += efforts
+                .map(|it| it.schedules + it.seeds + it.detours)
+                .sum::<u64>();
             depth.rounds += 1;
             on_depth(depth);
         }

@@ -103,6 +103,10 @@ struct Drawing<'a> {
 impl Drawing<'_> {
     fn draw(&mut self) {
         let Sighting { node, from, .. } = *self.turn.sighting;
+        if self.random.chance(0.15) {
+            let stranded = *self.random.pick(&[node, from]);
+            return self.strand(stranded);
+        }
         let is_hit = self.hit_the_callback();
         let moves = self.random.below(4) + u64::from(!is_hit);
         for _ in 0..moves {
@@ -231,6 +235,28 @@ impl Drawing<'_> {
         self.now += 3 * LATENCY;
     }
 
+    /// Cuts the node off while the others move on. Then it gets a request, and old messages that look like answers.
+    fn strand(&mut self, node: NodeId) {
+        let others = self.others(node);
+        self.mend();
+        self.cut(vec![node], others.clone(), false);
+        self.now += *self.random.pick(&[1, TIMEOUT]);
+        for _ in 0..2 {
+            let now = self.now;
+            self.calls.extend(others.iter().map(|other| (now, *other)));
+            self.now += 5 * LATENCY;
+        }
+        if self.random.chance(0.4) {
+            self.crash(node, LATENCY);
+            self.now += 2 * LATENCY;
+        }
+        for _ in 0..2 {
+            self.calls.push((self.now, node));
+            self.echo(node);
+            self.now += LATENCY;
+        }
+    }
+
     /// Lets the faults go on for up to eight seconds, often under load. Nodes that back off, forget or give up need that.
     fn linger(&mut self) {
         let length = self.random.within(TIMEOUT..2 * TIMEOUT) << self.random.below(5);
@@ -276,7 +302,9 @@ impl Drawing<'_> {
         let mut kinds: Vec<&[&Sent]> = kinds.collect();
         self.random.shuffle(&mut kinds);
         for kind in kinds.into_iter().take(ECHOES) {
-            let sent = *self.random.pick(kind);
+            // The latest may answer what the node still waits for, and the first may have a number that it uses again.
+            let any = *self.random.pick(kind);
+            let sent = *self.random.pick(&[kind[0], kind[kind.len() - 1], any]);
             let (message, extra) = (sent.key, self.now - sent.at - LATENCY);
             let again = Fault::Duplicate { message, extra };
             // A message has one duplicate, so another one would change the past.

@@ -508,6 +508,13 @@ fn last_check(sim: &mut Simulation<Replica>) {
     if random.chance(0.2) {
         writes_outlast_an_outage(sim, random);
     }
+    if random.chance(0.015) {
+        // More writes than three digits or a small log can hold, before the backups read their disks.
+        for value in 20_000..21_100 {
+            let key = "x".to_owned();
+            let _ = sim.ask(PRIMARY, Request::Put { key, value }, secs(1));
+        }
+    }
     for backup in BACKUPS {
         sim.crash_losing_unsynced(backup);
         sim.restart(backup);

@@ -252,9 +252,11 @@ fn last_check(sim: &mut Simulation<Peer>) {
     let random = &mut sim.random();
     if random.chance(0.3) {
         // The server carries out the call, but its answers are lost while it serves another stub.
-        sim.cut(&[SERVER], &[STUB_A]);
         sim.request(STUB_A, Request::Add(3));
-        let calls = if random.chance(0.05) {
+        // A design may need a round trip before the one that counts.
+        sim.run_for(ms(*random.pick(&[1, 3])));
+        sim.cut(&[SERVER], &[STUB_A]);
+        let calls = if random.chance(0.08) {
             300
         } else {
             *random.pick(&[0, 20])
