@@ -5,13 +5,18 @@ use std::time::Duration;
 
 use log_shipping::api::{Change, Request, Response};
 use log_shipping::{LEADER, Replica};
-use simulator::{Faults, NodeId, Scenario, Simulation, Time, Workload, ms, scenario, secs};
+use simulator::{
+    Faults, NodeId, Scenario, Simulation, Time, Workload, in_words, ms, scenario, secs,
+};
 
 const FOLLOWERS: [NodeId; 2] = [NodeId::new(1), NodeId::new(2)];
 /// The largest number of nodes that the contract allows.
 const MOST_NODES: usize = 9;
 /// The largest number of changes that the contract allows.
 const MOST_CHANGES: u64 = 2_000;
+/// How long a client waits for a read that must be answered. The contract sets no limit while messages are lost, so this
+/// allows a design that needs its whole second per attempt to fail dozens of times in a row.
+const READ_PATIENCE: Duration = secs(60);
 
 fn replicas() -> Scenario<Replica> {
     assert_eq!(LEADER, NodeId::new(0));
@@ -81,14 +86,11 @@ fn log(sim: &Simulation<Replica>) -> Vec<(Time, Change)> {
                     "Expected {LEADER} to answer a write with `Written`; it answered with `{other:?}`."
                 )
             }
-            None => panic!(
-                "Expected {LEADER} to answer the write at {} at once; it never answered.",
-                call.called
-            ),
+            None => {}
         }
         assert!(
             call.outcome.answered_at() == Some(call.called),
-            "Expected {LEADER} to answer the write at {} at once; it answered later.",
+            "Expected {LEADER} to answer the write at {} at once; it did not.",
             call.called
         );
     }
@@ -112,7 +114,6 @@ fn log(sim: &Simulation<Replica>) -> Vec<(Time, Change)> {
 /// A read, as its client saw it.
 struct Answer {
     node: NodeId,
-    called: Time,
     at: Time,
     at_least: u64,
     number: u64,
@@ -131,7 +132,6 @@ fn reads(sim: &Simulation<Replica>) -> Vec<Answer> {
         match *response {
             Response::Number { number, position } => reads.push(Answer {
                 node,
-                called: call.called,
                 at,
                 at_least,
                 number,
@@ -195,16 +195,30 @@ fn reads_match_the_log(sim: &mut Simulation<Replica>) {
     }
 }
 
-/// No read was answered from an earlier position than it asked for, if the client could know of that position.
+/// Judges only runs in which every read asks for a position that its client can know of. Workloads do, but shrinking
+/// removes writes.
+fn if_reads_are_valid(
+    check: impl Fn(&mut Simulation<Replica>),
+) -> impl Fn(&mut Simulation<Replica>) {
+    move |sim| {
+        let log = log(sim);
+        let is_valid = sim.history().calls().all(|call| match call.request {
+            Request::Read { at_least } => {
+                at_least <= log.partition_point(|(written, _)| *written < call.called) as u64
+            }
+            _ => true,
+        });
+        if is_valid {
+            check(sim);
+        }
+    }
+}
+
+/// No read was answered from an earlier position than it asked for.
 fn no_read_was_answered_too_early(sim: &mut Simulation<Replica>) {
-    let log = log(sim);
     for read in reads(sim) {
-        let known = log
-            .iter()
-            .filter(|(written, _)| *written < read.called)
-            .count() as u64;
         assert!(
-            read.position >= read.at_least.min(known),
+            read.position >= read.at_least,
             "Expected {} to answer a read for position {} only once it had applied that position; it answered at {} with \
              position {}.",
             read.node,
@@ -240,21 +254,51 @@ fn no_read_was_answered_too_late(sim: &mut Simulation<Replica>) {
     }
 }
 
-/// Every read for a position that is in the log has been answered.
+/// Every read has been answered.
 fn no_read_still_waits(sim: &mut Simulation<Replica>) {
-    let length = log(sim).len() as u64;
     for call in sim.history().calls() {
-        if let Request::Read { at_least } = call.request
-            && at_least <= length
-        {
+        if let Request::Read { at_least } = call.request {
             assert!(
                 call.outcome.response().is_some(),
-                "Expected {} to answer the read at {} for position {at_least}, which is in the log; it never answered.",
+                "Expected {} to answer the read at {} for position {at_least}, which is in the log; it did not answer \
+                 within {}.",
                 call.node,
-                call.called
+                call.called,
+                in_words(READ_PATIENCE)
             );
         }
     }
+}
+
+/// On a network that works, a read for a new position is answered as soon as its follower shows that position.
+fn a_waiting_read_is_answered_promptly(sim: &mut Simulation<Replica>) {
+    let mut random = sim.random();
+    let follower = *random.pick(&FOLLOWERS);
+    let _ = sim.ask(LEADER, Request::Write(Change::Add(1)), Duration::ZERO);
+    let at_least = log(sim).len() as u64;
+    let read = sim.request(follower, Request::Read { at_least });
+    // A request could be what makes a follower answer its waiting reads, so some runs send none.
+    let looks = *random.pick(&[1, 500]);
+    for look in 1..=looks {
+        let answered = sim.run_until(|sim| sim.response(read).is_some(), secs(1) / looks);
+        if answered.is_ok() {
+            return;
+        }
+        if look == looks {
+            break;
+        }
+        let shown = sim.peek(follower, Request::Read { at_least: 0 });
+        assert!(
+            sim.response(read).is_some()
+                || !matches!(shown, Some(Response::Number { position, .. }) if position >= at_least),
+            "Expected {follower} to answer the read for position {at_least} by {}, because it had applied that position; it \
+             did not.",
+            sim.now()
+        );
+    }
+    panic!(
+        "Expected {follower} to answer the read for position {at_least} within 1 s on a network that works; it did not."
+    );
 }
 
 /// The position of this follower now, unless it is down or crashes before it answers.
@@ -394,7 +438,7 @@ fn followers_apply_the_log() {
         .workload(writes_and_reads(ms(10)))
         .operations(1, 8)
         .seeds(100)
-        .check(|sim| {
+        .check(if_reads_are_valid(|sim| {
             no_message_is_wasted(sim);
             reads_match_the_log(sim);
             followers_catch_up(sim);
@@ -403,7 +447,7 @@ fn followers_apply_the_log() {
             let _ = sim.ask(LEADER, Request::Write(Change::Add(1)), Duration::ZERO);
             sim.run_for(secs(1));
             no_message_is_wasted(sim);
-        });
+        }));
 }
 
 #[test]
@@ -419,7 +463,7 @@ fn a_write_does_not_wait_yet_reaches_every_follower() {
                 .crashes_of(1, FOLLOWERS),
         )
         .operations(1, 8)
-        .check(followers_catch_up);
+        .check(if_reads_are_valid(followers_catch_up));
 }
 
 #[test]
@@ -436,12 +480,12 @@ fn followers_show_only_states_the_leader_had() {
                 .delay(ms(2)..ms(80)),
         )
         .operations(2, 8)
-        .check(|sim| {
+        .check(if_reads_are_valid(|sim| {
             for _ in 0..4 {
                 look(sim);
                 sim.run_for(ms(20));
             }
-        });
+        }));
 }
 
 #[test]
@@ -461,10 +505,10 @@ fn a_restarted_follower_resumes_where_it_stopped() {
         .operations(2, 8)
         .many_operations(300)
         .seeds(3_000)
-        .check(|sim| {
+        .check(if_reads_are_valid(|sim| {
             look_after_restarts(sim, ms(500));
             followers_catch_up(sim);
-        });
+        }));
 }
 
 #[test]
@@ -474,12 +518,14 @@ fn a_read_waits_for_its_position() {
         .workload(writes_and_reads(ms(3)))
         .faults(Faults::none().loss(0.2).delay(ms(2)..ms(60)))
         .operations(2, 8)
-        .check(|sim| {
+        .client_patience(READ_PATIENCE)
+        .check(if_reads_are_valid(|sim| {
             no_read_was_answered_too_late(sim);
             followers_catch_up(sim);
             no_read_was_answered_too_early(sim);
             no_read_still_waits(sim);
-        });
+            a_waiting_read_is_answered_promptly(sim);
+        }));
 }
 
 #[test]
@@ -499,14 +545,14 @@ fn the_lag_is_never_too_small() {
                 .lose_unsynced(),
         )
         .operations(1, 8)
-        .check(|sim| {
+        .check(if_reads_are_valid(|sim| {
             for _ in 0..5 {
                 no_lag_is_too_small(sim);
                 sim.run_for(ms(13));
             }
             followers_catch_up(sim);
             no_lag_is_left(sim, &FOLLOWERS);
-        });
+        }));
 }
 
 #[test]
