@@ -258,7 +258,7 @@ fn a_save_during_a_run_is_not_lost() {
     until(|| told.exists());
     scratch.answer("answer", "41");
     terminal.wait_for(&["it is 41", KEYS]);
-    assert!(!terminal.saw("never returns"));
+    assert!(!terminal.saw("takes too long"));
 
     // During a build as well: whatever was being built, the last save counts.
     for body in ["1", "2", "3", "4", "42"] {
@@ -330,7 +330,10 @@ fn an_endless_loop_is_named_and_keys_work_meanwhile() {
     terminal.press("l");
     terminal.wait_for(&["A scratch course", "→", KEYS]);
     terminal.press(" ");
-    terminal.wait_for(&["`on_request` on n0 does not return.", KEYS]);
+    terminal.wait_for(&[
+        "`on_request` on n0 was still running at the time limit.",
+        KEYS,
+    ]);
     terminal.press("q");
     assert_eq!(terminal.end(), 0);
     terminal.assert_given_back();

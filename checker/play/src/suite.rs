@@ -40,7 +40,7 @@ pub async fn ask(suite: &Path, test: &str, question: &str) -> io::Result<String>
     };
     let Ok(status) = tokio::time::timeout(PATIENCE, ended).await else {
         return Err(io::Error::other(format!(
-            "Your code does not return: it may be in an endless loop. {ADVICE}"
+            "Your code takes too long: it may be in an endless loop. {ADVICE}"
         )));
     };
     if !status?.success() {

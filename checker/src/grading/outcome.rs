@@ -51,7 +51,7 @@ pub enum Outcome {
     },
     /// Two runs of the same plan differed.
     NotDeterministic(Difference),
-    /// A callback did not return.
+    /// A callback was still running at the time limit.
     NeverReturns(Stuck),
     /// Messages or timers multiplied without end.
     Storm(Box<Story>),
@@ -142,7 +142,7 @@ pub enum Kind {
     NotImplemented,
     /// Two runs of the same plan differed.
     NotDeterministic,
-    /// A callback did not return.
+    /// A callback was still running at the time limit.
     NeverReturns,
     /// Messages or timers multiplied without end.
     Storm,
@@ -177,7 +177,7 @@ impl Kind {
             Kind::Broken => "broken",
             Kind::NotImplemented => "not implemented yet",
             Kind::NotDeterministic => "not deterministic",
-            Kind::NeverReturns => "never returns",
+            Kind::NeverReturns => "takes too long",
             Kind::Storm => "message storm",
             Kind::Crashed => "crashed",
             Kind::NoVerdict => "no verdict",

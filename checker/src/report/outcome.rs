@@ -62,7 +62,10 @@ pub fn in_detail(report: &Report<'_>, result: &ScenarioResult, detail: Detail) -
         }
         Outcome::NotDeterministic(difference) => not_deterministic(difference),
         Outcome::NeverReturns(stuck) => {
-            let mut lines = paragraph(&format!("{} does not return.", subject(stuck)));
+            let mut lines = paragraph(&format!(
+                "{} was still running at the time limit.",
+                subject(stuck)
+            ));
             lines.extend(circumstances(stuck));
             lines.push(String::new());
             lines.extend(paragraph(NEVER_RETURNS_ADVICE));
@@ -212,8 +215,9 @@ fn circumstances(stuck: &Stuck) -> Vec<String> {
 }
 
 const NEVER_RETURNS_ADVICE: &str = "\
-Look for a loop whose condition never becomes false, or for code that waits for another event. To wait, set a timer \
-and return.";
+The checker stops code that runs for `patience-seconds` (see `course.toml`), so it cannot tell an endless loop from slow \
+code. Look for a loop whose condition never becomes false, for work that grows with every call, or for code that waits \
+for another event. To wait, set a timer and return.";
 
 const STACK_ADVICE: &str =
     "Look for a function that calls itself without end, or use a loop instead.";

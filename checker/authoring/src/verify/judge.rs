@@ -252,7 +252,7 @@ pub fn caught(outcome: &Outcome) -> Caught<'_> {
         | Outcome::Storm(story)
         | Outcome::Crashed(Crash::Panicked(story)) => Caught::With(story),
         Outcome::Crashed(_) => Caught::Without("a crashed process"),
-        Outcome::NeverReturns(_) => Caught::Without("a call that never returns"),
+        Outcome::NeverReturns(_) => Caught::Without("a call that takes too long"),
         Outcome::NotDeterministic(_) => Caught::Without("runs that are not deterministic"),
         Outcome::Passed
         | Outcome::NotImplemented { .. }
@@ -291,7 +291,7 @@ fn words(result: &ScenarioResult) -> String {
             format!("it is not deterministic: {}", difference.run)
         }
         Outcome::NeverReturns(stuck) => {
-            format!("`{}` of {} never returns", stuck.callback, stuck.node)
+            format!("`{}` of {} takes too long", stuck.callback, stuck.node)
         }
         Outcome::Storm(story) => format!("it causes a message storm: {}", story.broken),
         Outcome::Crashed(Crash::Panicked(story)) => format!("it panicked: {}", story.broken),

@@ -282,7 +282,7 @@ fn scenarios(checks: &[Scored], skill: u64, random: &mut Random) -> Vec<Scenario
             ),
             3 => (
                 "never-returns",
-                "  n1 does not return from on_message.".to_owned(),
+                "  `on_message` on n1 was still running at the time limit.".to_owned(),
                 None,
             ),
             4 => (
