@@ -58,7 +58,7 @@ pub enum CallOutcome<R> {
         /// When the answer arrived.
         at: Time,
     },
-    /// No answer arrived. The operation may have taken effect, may still do so, or may never.
+    /// No answer arrived while the client waited. The operation may have taken effect, may still do so, or may never.
     Unknown,
 }
 

@@ -7,7 +7,8 @@ use super::queue::Event;
 use super::{Callback, World};
 use crate::node::payload::Payload;
 use crate::trace::{SCRIPT, TraceEventKind};
-use crate::{Call, NodeId, Time};
+use crate::{Call, NodeId, Time, in_words};
+use formats::label::LONGEST;
 
 /// A call, from its plan to its end.
 #[derive(Clone)]
@@ -22,6 +23,8 @@ pub(crate) struct CallState {
     pub called: Option<Time>,
     pub status: Status,
     traced: usize,
+    /// When the client gave up, until the node answers after all.
+    given_up: Option<Time>,
 }
 
 /// The status of a call.
@@ -142,6 +145,7 @@ impl World {
             called: None,
             status,
             traced: usize::MAX,
+            given_up: None,
         };
         self.clients.calls.push(call);
         self.clients.calls.len() - 1
@@ -203,7 +207,11 @@ impl World {
             return;
         };
         let mine = state.node == node && state.called.is_some();
-        if !mine || !matches!(state.status, Status::Pending) {
+        if !mine {
+            return;
+        }
+        if !matches!(state.status, Status::Pending) {
+            self.note_late_answer(call.index(), &*response);
             return;
         }
         let (traced, is_seen) = (state.traced, state.client != UNSEEN);
@@ -215,6 +223,25 @@ impl World {
             self.note(Some(node), TraceEventKind::Reply { call: traced });
         }
         self.finish(call.index(), Status::Answered { response, at: now });
+    }
+
+    /// An answer that no client waits for is not in the history. Without a note, the story would show a node that never answers.
+    fn note_late_answer(&mut self, call: usize, response: &dyn Payload) {
+        if self.recorder.is_none() {
+            return;
+        }
+        let call = &mut self.clients.calls[call];
+        let (Some(called), Some(given_up)) = (call.called, call.given_up.take()) else {
+            return;
+        };
+        let text = format!(
+            "answers {} with {}, but the client gave up after {}",
+            call.request.label(LONGEST),
+            response.label(LONGEST),
+            in_words(given_up.since(called))
+        );
+        let node = call.node;
+        self.note(Some(node), TraceEventKind::Note { text });
     }
 
     pub(super) fn give_up(&mut self, call: usize) {
@@ -229,6 +256,7 @@ impl World {
             let at = end.saturating_add(*patience);
             self.queue.push(at, Event::GiveUp { call });
         } else {
+            self.clients.calls[call].given_up = Some(Time::from_micros(self.now));
             self.finish(call, Status::Unknown);
         }
     }
