@@ -257,6 +257,13 @@ pub struct Effort {
     /// How far an exhaustive exploration went, if the scenario has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub explored: Option<Explored>,
+    /// The number of faults in a replayed plan that matched no message or timer.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub unmatched: u64,
+}
+
+fn is_zero(number: &u64) -> bool {
+    *number == 0
 }
 
 fn is_zero(count: &u64) -> bool {
@@ -285,4 +292,6 @@ pub enum Extent {
     States,
     /// It ran out of memory.
     Memory,
+    /// It proves nothing: the nodes need more timeouts to do anything than it could afford.
+    Inconclusive,
 }

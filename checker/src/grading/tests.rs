@@ -25,6 +25,7 @@ const EFFORT: Effort = Effort {
     events: 3,
     messages: 4,
     explored: None,
+    unmatched: 0,
 };
 const MEMORY: u64 = 256 << 20;
 

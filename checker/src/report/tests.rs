@@ -73,7 +73,7 @@ fn results(outcomes: [Outcome; 3]) -> Vec<ScenarioResult> {
                 shrinks: 34,
                 events: 81_000,
                 messages: 9_000,
-                explored: None,
+                ..Effort::default()
             },
         });
     results.collect()
@@ -486,4 +486,20 @@ fn how_far_an_exploration_went_is_told() {
         cut_short.contains("1700 runs, the first 13792 states · "),
         "{cut_short}"
     );
+    let inconclusive = passed(Extent::Inconclusive);
+    assert!(
+        inconclusive.contains("1700 runs, exploration inconclusive · "),
+        "{inconclusive}"
+    );
+}
+
+#[test]
+fn a_replay_warns_of_faults_that_matched_nothing() {
+    let mut results = results([Outcome::Passed, Outcome::Passed, Outcome::Passed]);
+    results.truncate(1);
+    results[0].effort.unmatched = 2;
+    let told = with_report(&Graded::Ran(results), Kind::Node, Next::Done, |report| {
+        replay(report, Detail::Diagram)
+    });
+    assert_snapshot!("replay-unmatched", told);
 }

@@ -22,6 +22,10 @@ pub fn text(report: &Report<'_>) -> String {
     joined(lines)
 }
 
+const UNMATCHED: &str = "\
+A plan identifies messages and timers by their contents. If your code or the
+plan has changed, this is a different run, and the original bug may remain.";
+
 /// The result of `replay`: the story of one run that still fails, or a note that all runs pass.
 pub fn replay(report: &Report<'_>, detail: Detail) -> String {
     let results = match report.graded {
@@ -41,6 +45,14 @@ pub fn replay(report: &Report<'_>, detail: Detail) -> String {
             .collect(),
     };
     lines.push(String::new());
+    let shown = told.map_or(results.as_slice(), std::slice::from_ref);
+    let unmatched: u64 = shown.iter().map(|result| result.effort.unmatched).sum();
+    if unmatched > 0 {
+        let faults = count(unmatched, "planned fault");
+        lines.push(format!("Warning: {faults} matched no message or timer."));
+        lines.extend(UNMATCHED.lines().map(str::to_owned));
+        lines.push(String::new());
+    }
     lines.extend(warned(report));
     match told {
         Some(_) => lines.extend(edit(report)),
@@ -160,6 +172,7 @@ fn effort_and_points(result: &ScenarioResult) -> String {
     let states = explored.map(|Explored { states, extent, .. }| match extent {
         Extent::Everything => format!("all {}", count(states, "state")),
         Extent::States | Extent::Memory => format!("the first {}", count(states, "state")),
+        Extent::Inconclusive => "exploration inconclusive".to_owned(),
     });
     let tried: Vec<String> = runs.into_iter().chain(states).collect();
     let points = count(result.points, "point");

@@ -7,7 +7,8 @@ use checker::grading::outcome::{Outcome, ScenarioResult};
 /// How far a scenario's exploration got.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Reach {
-    /// Nothing is left to explore: it finished, the scenario failed, or it has no exploration.
+    /// Nothing is left to explore: it finished, the scenario failed, or it has no exploration. An inconclusive exploration
+    /// counts, too: it has visited every state within the scope's own number of timeouts.
     Complete,
     /// It stopped at a limit.
     Stopped(Explored),
@@ -16,7 +17,9 @@ pub enum Reach {
 impl Reach {
     pub fn of(result: &ScenarioResult) -> Reach {
         match (&result.outcome, result.effort.explored) {
-            (Outcome::Passed, Some(explored)) if explored.extent != Extent::Everything => {
+            (Outcome::Passed, Some(explored))
+                if matches!(explored.extent, Extent::States | Extent::Memory) =>
+            {
                 Reach::Stopped(explored)
             }
             _ => Reach::Complete,

@@ -4,7 +4,7 @@ use super::budget::Costs;
 use super::experiment::{
     Cause, Experiment, Failure, FaultChoice, Input, Journaling, Outcome, Watch,
 };
-use super::repeat::{planned, scripted, seeded};
+use super::repeat::{matched, planned, scripted, seeded};
 use super::search::search;
 use super::shrink::{Goal, shrink};
 use super::tell::{Finding, tell};
@@ -429,11 +429,21 @@ impl Inquiry<'_> {
 
     /// Replays a saved plan, and nothing else.
     fn replay(&mut self, plan: &Plan, tell: fn(&mut Self, Found) -> Verdict) -> Verdict {
-        let input = match planned(self.experiment, plan) {
+        let mut input = match planned(self.experiment, plan) {
             Ok(input) => input,
             Err(problem) => return Verdict::SuiteFault(problem),
         };
-        match self.try_once(Run::Plan, input) {
+        let watch = Watch {
+            faults: true,
+            ..Watch::default()
+        };
+        let outcome = self.run(&input, Run::Plan, watch);
+        if !self.experiment.settings().is_written {
+            let matched = matched(&plan.faults, &outcome.happened);
+            self.effort.unmatched = (plan.faults.len() - matched.len()) as u64;
+            input.faults = FaultChoice::Given(matched);
+        }
+        match self.ending(Run::Plan, input, outcome) {
             Err(Stop::Failed(found)) => match without_story(&found.failure) {
                 Some(verdict) => verdict,
                 None => tell(self, *found),

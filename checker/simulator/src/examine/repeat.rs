@@ -1,9 +1,12 @@
 //! Runs that were requested by seed, by plan, or as a script.
 
+use std::collections::HashMap;
+
 use super::experiment::{Experiment, FaultChoice, Input, Operation, Watch};
 use super::inquiry::{Order, Which};
+use crate::basics::fingerprint::rounded;
 use crate::basics::salt::Salt;
-use crate::plan::Plan;
+use crate::plan::{Fault, Plan};
 use crate::trace::Trace;
 
 /// Returns the trace of the run that was requested: the run of the plan or seed in the order, or otherwise the first
@@ -74,4 +77,29 @@ pub(crate) fn planned(experiment: &dyn Experiment, plan: &Plan) -> Result<Input,
         check_at: plan.check_at,
         detour: plan.detour,
     })
+}
+
+/// Returns the faults of a plan, without those that matched no message or timer in its run. Those that did match get the
+/// run's own keys, because a tool may have rounded the plan's.
+pub(super) fn matched(planned: &[Fault], happened: &[Fault]) -> Vec<Fault> {
+    let coarse = |fault: &Fault| {
+        let mut fault = fault.clone();
+        match &mut fault {
+            Fault::Lose { message }
+            | Fault::Duplicate { message, .. }
+            | Fault::Delay { message, .. } => message.contents = rounded(message.contents),
+            Fault::Late { timer, .. } => timer.timer = rounded(timer.timer),
+            _ => return None,
+        }
+        Some(fault)
+    };
+    let hits: HashMap<Fault, &Fault> = happened
+        .iter()
+        .filter_map(|fault| Some((coarse(fault)?, fault)))
+        .collect();
+    let matched = planned.iter().filter_map(|fault| match coarse(fault) {
+        Some(coarse) => hits.get(&coarse).copied(),
+        None => Some(fault),
+    });
+    matched.cloned().collect()
 }

@@ -10,6 +10,7 @@ use crate::basics::{cut, marks};
 use crate::node::context::{Action, Own};
 use crate::node::disk::{DiskAction, DiskEvent, Left};
 use crate::node::store::{Handle, Store};
+use crate::plan::Fault;
 use crate::trace::TraceEventKind;
 use crate::world::Actor;
 
@@ -220,6 +221,11 @@ impl World {
                     Some(lateness) => lateness.of_timer(node, id, &self.store.show_timer(timer)),
                     None => 0,
                 };
+                if late > 0
+                    && let Some(timer) = self.timer_key(id)
+                {
+                    self.standing.write_down(Fault::Late { timer, extra: late });
+                }
                 self.stop_timer(node, timer);
                 let slot = &mut self.slots[node.index()];
                 slot.timers.push(Running { id, timer, after });

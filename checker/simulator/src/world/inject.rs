@@ -93,7 +93,7 @@ impl Standing {
 
     /// There are many faults of messages, and their list is not needed just to find out whether a run fails.
     #[inline]
-    fn write_down(&mut self, fault: Fault) {
+    pub fn write_down(&mut self, fault: Fault) {
         if self.keeps_list {
             self.happened.push(fault);
         }

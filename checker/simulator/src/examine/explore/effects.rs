@@ -63,7 +63,11 @@ impl Effects {
             },
             Step::Crash { node, losing } => (node, 0, combine(2, losing.into())),
             Step::Restart(node) => (node, 0, 3),
-            Step::Start | Step::Lose(_) | Step::Double(_) | Step::CrashAtSync { .. } => {
+            Step::Start
+            | Step::Ticks(_)
+            | Step::Lose(_)
+            | Step::Double(_)
+            | Step::CrashAtSync { .. } => {
                 return None;
             }
         };

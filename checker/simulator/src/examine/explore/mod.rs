@@ -27,7 +27,7 @@ use crate::basics::panics::catch;
 use crate::examine::scope::Scope;
 use crate::history::FixedState;
 use crate::record::{Extent, Run};
-use crate::world::{Copying, State, World};
+use crate::world::{Copying, Pending, Place, State, Status, World};
 
 /// What can be explored: the parts of a scenario that depend on its types.
 pub(crate) trait Explorable {
@@ -96,6 +96,7 @@ pub(crate) fn explore(inquiry: &mut Inquiry<'_>) -> Ending {
         for operation in &mut input.operations {
             operation.at = crate::Time::ZERO;
         }
+        let before = inquiry.effort.explored;
         let mut explorer = Explorer::new(explorable, scope, &input, inquiry);
         let mut outcome = explorer.run();
         if explorer.was_misjudged {
@@ -106,6 +107,22 @@ pub(crate) fn explore(inquiry: &mut Inquiry<'_>) -> Ending {
                 ..Explorer::new(explorable, scope, &input, explorer.inquiry)
             };
             outcome = explorer.run();
+        }
+        if matches!(outcome, Outcome::Clean(Extent::Everything)) && explorer.activity.is_stalled() {
+            // A node that counts ticks spends the scope's timeouts long before its own timeout is over.
+            explorer.inquiry.effort.explored = before;
+            explorer = Explorer {
+                judged_by: JudgedBy::Everything,
+                joins_ticks: true,
+                ..Explorer::new(explorable, scope, &input, explorer.inquiry)
+            };
+            outcome = explorer.run();
+            if let Outcome::Clean(extent) = outcome
+                && (extent != Extent::Everything || explorer.activity.is_stalled())
+            {
+                explorer.inquiry.note_extent(Extent::Inconclusive);
+                return Ok(());
+            }
         }
         match outcome {
             Outcome::Clean(Extent::Everything) => {}
@@ -179,6 +196,35 @@ struct Explorer<'a, 'b, 'c> {
     effects: Effects,
     /// What clients saw in runs that were already judged. Used if nothing else counts.
     judged: Seen,
+    activity: Activity,
+    /// Whether timers that make a node say nothing count as one timeout with the first that does.
+    joins_ticks: bool,
+}
+
+/// What has happened in any state so far.
+#[derive(Default)]
+struct Activity {
+    has_timer: bool,
+    /// Whether a call was answered in a run in which nodes sent messages, if there are several nodes.
+    has_worked: bool,
+}
+
+impl Activity {
+    fn note(&mut self, world: &World) {
+        if self.has_worked {
+            return;
+        }
+        let is_timer = |(_, event): &(Place, Pending)| matches!(event, Pending::Timer { .. });
+        let mut calls = world.calls().iter();
+        self.has_timer |= world.pending().iter().any(is_timer);
+        self.has_worked = calls.any(|call| matches!(call.status, Status::Answered { .. }))
+            && (world.messages > 0 || world.node_count() == 1);
+    }
+
+    /// Returns whether the nodes have done nothing but wait for their timers.
+    fn is_stalled(&self) -> bool {
+        self.has_timer && !self.has_worked
+    }
 }
 
 /// A state that has not been expanded yet.
@@ -262,6 +308,8 @@ impl<'a, 'b, 'c> Explorer<'a, 'b, 'c> {
             has_returned: false,
             judged: Seen::default(),
             effects: Effects::default(),
+            activity: Activity::default(),
+            joins_ticks: false,
         }
     }
 
@@ -299,7 +347,12 @@ impl<'a, 'b, 'c> Explorer<'a, 'b, 'c> {
                 None => world.go_back(&waiting.state, self.copying),
             }
             let settings = self.inquiry.experiment.settings();
-            let steps = steps(&world, &waiting.progress, &self.scope, settings);
+            let mut steps = steps(&world, &waiting.progress, &self.scope, settings);
+            for step in steps.iter_mut().filter(|_| self.joins_ticks) {
+                if let Some((place, Pending::Timer { .. })) = step.event(&world) {
+                    *step = Step::Ticks(place.sequence);
+                }
+            }
             self.effects.begin(&world, &waiting.progress);
             self.has_moved = false;
             self.reached.clear();
@@ -422,6 +475,7 @@ impl<'a, 'b, 'c> Explorer<'a, 'b, 'c> {
         }
         let depth = origin.map_or(0, |(from, ..)| from.depth + 1);
         self.inquiry.note_state(depth, self.scope.states);
+        self.activity.note(&world);
         let (mut world, failure) = self.explorable.holds(world);
         if failure.is_some() {
             return (world, failure);

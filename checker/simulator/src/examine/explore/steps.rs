@@ -15,6 +15,8 @@ pub(super) enum Step {
     Start,
     /// A pending event happens.
     Happen(u64),
+    /// A timer fires, and then the next ones of its node, until the node sends a message or answers a call.
+    Ticks(u64),
     /// A message is lost.
     Lose(u64),
     /// The network duplicates a message.
@@ -35,7 +37,7 @@ impl Step {
     /// Returns the event that happens in this step, if it does so without a fault.
     pub fn event(self, world: &World) -> Option<(Place, Pending)> {
         match self {
-            Step::Happen(sequence) => world.waiting(sequence),
+            Step::Happen(sequence) | Step::Ticks(sequence) => world.waiting(sequence),
             _ => None,
         }
     }
@@ -47,7 +49,7 @@ impl Step {
             Step::Start | Step::Lose(_) | Step::Double(_) => (None, None),
             Step::Crash { node, .. } | Step::Restart(node) => (Some(node), None),
             Step::CrashAtSync { sync, .. } => (Some(sync.node), None),
-            Step::Happen(_) => match event {
+            Step::Happen(_) | Step::Ticks(_) => match event {
                 Some((
                     _,
                     Pending::Message {
@@ -66,6 +68,9 @@ impl Step {
 
 /// How long after the previous event a late or spontaneous event happens, in microseconds.
 pub(super) const STEP: u64 = 1_000;
+
+/// The most timers that fire in one [`Step::Ticks`].
+const TICKS: usize = 1_000;
 
 /// Returns all possible next steps within the scope.
 pub(super) fn steps(
@@ -146,6 +151,7 @@ pub(super) fn take(world: &mut World, progress: &mut Progress, step: Step, tell:
                 world.happen(sequence, at);
             }
         }
+        Step::Ticks(sequence) => ticks(world, progress, sequence, tell),
         Step::CrashAtSync {
             sequence,
             sync,
@@ -216,6 +222,28 @@ pub(super) fn take(world: &mut World, progress: &mut Progress, step: Step, tell:
             world.restart(node);
         }
     }
+}
+
+/// Takes a [`Step::Ticks`], which counts as one timeout.
+fn ticks(world: &mut World, progress: &mut Progress, first: u64, tell: Tell<'_>) {
+    let node = world.waiting(first).and_then(|(_, event)| event.node());
+    let said = |world: &World| (world.messages, world.digest_of_calls());
+    let (before, timeouts) = (said(world), progress.timeouts);
+    let mut sequence = first;
+    for _ in 0..TICKS {
+        take(world, progress, Step::Happen(sequence), tell);
+        let is_next = |(_, event): &(Place, Pending)| match *event {
+            Pending::Timer { node: own, id } => Some(own) == node && world.may_fire(own, id),
+            _ => false,
+        };
+        let pending = world.pending();
+        let is_silent = said(world) == before && !pending.iter().any(|(_, e)| is_loopback(*e));
+        match pending.into_iter().find(is_next) {
+            Some((place, _)) if is_silent => sequence = place.sequence,
+            _ => break,
+        }
+    }
+    progress.timeouts = timeouts + 1;
 }
 
 /// Returns the time at which a pending event now happens, unless the run has ended before, and reports the event.
