@@ -9,13 +9,20 @@
 //! - A node that starts, for the first time or after a crash, is on every list within [`JOINED`], and has every running
 //!   node on its own list. This holds even if the other nodes have been running for a long time.
 //! - A node that crashes is off every list within [`DETECTED`], and stays off until it restarts. Messages that arrive up to
-//!   a minute late do not change that, no matter which node sent them.
-//! - A node that has not crashed stays on every list, even if up to one message in ten is lost. It stays there even while it
-//!   is paused or unreachable for up to [`FORGIVEN`], as long as this happens to at most one node within [`HEALED`].
-//! - If a partition splits the network in two, each side treats the nodes on the other as crashed: they are off its
-//!   lists within `DETECTED`. Within [`HEALED`] after the partition heals, every running node is on every list again.
+//!   a minute late do not change that, no matter which node sent them, with two exceptions: a message that was sent less
+//!   than [`HEALED`] before the crash, and one whose receiver has restarted since it was sent. Each of those may put the
+//!   crashed node back on lists for up to `DETECTED`.
+//! - A node that has not crashed stays on every list, even if up to one message in ten is lost. It stays there even through
+//!   a pause or a partition of up to [`FORGIVEN`], as long as these begin at least `HEALED` apart.
+//! - If a longer partition splits the network in two, each side treats the nodes on the other as crashed: they are off its
+//!   lists within `DETECTED`. Within `HEALED` after the partition heals, every running node is on every list again, however
+//!   long it lasted. While it is healing, a list may miss any other node.
 //! - Averaged over a second, all nodes together send at most [`MESSAGES_PER_SECOND`] messages per running node, no
 //!   matter how many nodes there are or what they have to tell each other.
+//!
+//! A group of nodes that can reach each other has it harder if it takes up at most half of the addresses. It has three times
+//! `JOINED` and `HEALED`, and lost messages may take a running node off its lists. With more than eight addresses, nothing is
+//! promised about the lists of a group with fewer than half.
 //!
 //! A node that crashes loses its memory and whatever it has not synced to its disk.
 

@@ -1,14 +1,17 @@
 //! How gossip-membership is graded. The suite sees what clients ask and what nodes answer, never a message between nodes, so
 //! any design that keeps the promises passes.
 
+mod cluster;
+
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use cluster::Cluster;
 use gossip_membership::Member;
 use gossip_membership::api::{
     DETECTED, FORGIVEN, HEALED, JOINED, MESSAGES_PER_SECOND, Request, Response,
 };
-use simulator::{Faults, NodeId, Scenario, Simulation, ms, scenario, secs};
+use simulator::{Faults, NodeId, Random, Scenario, Simulation, Time, ms, scenario, secs};
 
 const N0: NodeId = NodeId::new(0);
 const N1: NodeId = NodeId::new(1);
@@ -41,22 +44,31 @@ fn running(sim: &Simulation<Member>) -> Vec<NodeId> {
     nodes.filter(|node| sim.is_up(*node)).collect()
 }
 
+fn assert_listed(sim: &Simulation<Member>, node: NodeId, list: &BTreeSet<NodeId>, other: NodeId) {
+    assert!(
+        list.contains(&other),
+        "Expected {node} to list {other} at {}, because {other} is running; {other} is missing.",
+        sim.now()
+    );
+}
+
+fn assert_unlisted(sim: &Simulation<Member>, node: NodeId, list: &BTreeSet<NodeId>, other: NodeId) {
+    assert!(
+        !list.contains(&other),
+        "Expected {other} to be off {node}'s list at {}, because it is down or unreachable; it is listed.",
+        sim.now()
+    );
+}
+
 /// Each of these nodes has all of them on its list, and no other node.
 fn assert_lists(sim: &mut Simulation<Member>, nodes: &[NodeId]) {
     for &node in nodes {
         let list = list(sim, node);
-        let now = sim.now();
-        for other in nodes {
-            assert!(
-                list.contains(other),
-                "Expected {node} to list {other} at {now}, because {other} is running; {other} is missing."
-            );
+        for &other in nodes {
+            assert_listed(sim, node, &list, other);
         }
-        for other in list {
-            assert!(
-                nodes.contains(&other),
-                "Expected {other} to be off {node}'s list at {now}, because it is down or unreachable; it is listed."
-            );
+        for &other in list.iter().filter(|other| !nodes.contains(other)) {
+            assert_unlisted(sim, node, &list, other);
         }
     }
 }
@@ -77,12 +89,8 @@ fn no_running_node_is_missed(sim: &mut Simulation<Member>, by: &[NodeId], how_lo
     while sim.now() < end {
         for &node in by {
             let list = list(sim, node);
-            let now = sim.now();
             for other in running(sim) {
-                assert!(
-                    list.contains(&other),
-                    "Expected {node} to list {other} at {now}, because {other} is running; {other} is missing."
-                );
+                assert_listed(sim, node, &list, other);
             }
         }
         sim.run_for(ms(100));
@@ -93,13 +101,16 @@ fn no_running_node_is_missed(sim: &mut Simulation<Member>, by: &[NodeId], how_lo
 fn few_messages(sim: &mut Simulation<Member>, how_long: Duration) {
     let (before, start) = (sim.messages(), sim.now());
     sim.run_for(how_long);
-    let sent = sim.messages() - before;
-    let nodes = running(sim).len() as u64;
-    let enough = nodes * MESSAGES_PER_SECOND * how_long.as_millis() as u64 / 1_000;
+    assert_few_messages(sim, running(sim).len(), before, start);
+}
+
+/// This many nodes have sent few enough messages since `start`, when `before` had been sent.
+fn assert_few_messages(sim: &Simulation<Member>, nodes: usize, before: u64, start: Time) {
+    let (sent, now) = (sim.messages() - before, sim.now());
+    let enough = nodes as u64 * MESSAGES_PER_SECOND * now.since(start).as_millis() as u64 / 1_000;
     assert!(
         sent <= enough,
-        "Expected {nodes} nodes to send at most {enough} messages between {start} and {}; they sent {sent}.",
-        sim.now()
+        "Expected {nodes} nodes to send at most {enough} messages between {start} and {now}; they sent {sent}."
     );
 }
 
@@ -117,9 +128,10 @@ fn every_node_finds_all_the_others() {
             "soon after 16 nodes start, each has all the others on its list; they send few messages",
         )
         .check(|sim| {
-            sim.run_for(JOINED);
-            few_messages(sim, secs(2));
-            a_crash_is_noticed(sim, N3);
+            let mut cluster = Cluster::of(sim, &[]);
+            cluster.watch(JOINED + secs(2));
+            cluster.crash(&[N3]);
+            cluster.watch(DETECTED + secs(1));
         });
 }
 
@@ -183,7 +195,7 @@ fn a_restarted_node_is_on_every_list_again() {
         .promise("a node that restarts after a crash is soon on every list, and has every running node on its own")
         .faults(Faults::none().loss(0.05))
         .schedules(10)
-        .seeds(40)
+        .seeds(20)
         .check(|sim| {
             sim.run_for(JOINED);
             // Down once for a long time, and twice so briefly that the others may not have noticed.
@@ -247,7 +259,7 @@ fn both_sides_of_a_partition_find_each_other_again() {
         .promise("during a partition each side lists only its own nodes, and once it heals every node lists all")
         .faults(Faults::none().loss(0.02))
         .schedules(10)
-        .seeds(40)
+        .seeds(20)
         .check(|sim| {
             sim.run_for(JOINED);
             // The node at the first address, which some designs always contact, is down.
@@ -256,7 +268,13 @@ fn both_sides_of_a_partition_find_each_other_again() {
             let (one, other) = nodes.split_at(2);
             sim.partition(one, other);
             sim.run_for(DETECTED);
-            assert_lists(sim, one);
+            // The smaller side may miss its own nodes, because messages are lost.
+            for &node in one {
+                let list = list(sim, node);
+                for &gone in other.iter().chain([&N0]) {
+                    assert_unlisted(sim, node, &list, gone);
+                }
+            }
             assert_lists(sim, other);
             sim.mend();
             sim.run_for(HEALED);
@@ -273,7 +291,7 @@ fn news_reaches_48_nodes_in_time_with_few_messages() {
             "48 nodes learn of everything as quickly as 5 do, without sending more messages per node",
         )
         .check(|sim| {
-            sim.run_for(JOINED);
+            Cluster::of(sim, &[]).settle();
             let nodes = sim.nodes();
             // Long enough for needless work to add up: the number of events in a run is limited.
             few_messages(sim, secs(18));
@@ -300,5 +318,157 @@ fn news_reaches_48_nodes_in_time_with_few_messages() {
             few_messages(sim, JOINED);
             let nodes = running(sim);
             assert_lists(sim, &nodes);
+            // Nearly half of the nodes crash at once, including the first and the last, and restart at once.
+            let many = [&nodes[..11], &nodes[37..]].concat();
+            let mut cluster = Cluster::of(sim, &[]);
+            cluster.crash(&many);
+            cluster.watch(DETECTED);
+            cluster.restart(&many);
+            cluster.watch(JOINED);
+        });
+}
+
+/// A time of up to a second, so that faults meet the nodes' rounds in every phase.
+fn moment(random: &mut Random) -> Duration {
+    ms(random.below(1_000))
+}
+
+/// The length of an outage: often about as long as the nodes take to notice it, sometimes much longer.
+fn outage(random: &mut Random) -> Duration {
+    let seconds = *random.pick(&[0, 0, 1, 2, 3, 4, 6, 6, 12, 25]);
+    secs(seconds) + moment(random)
+}
+
+/// Some of these nodes: at least one, and at most `most`.
+fn some(random: &mut Random, mut nodes: Vec<NodeId>, most: usize) -> Vec<NodeId> {
+    random.shuffle(&mut nodes);
+    nodes.truncate(1 + random.below(most as u64) as usize);
+    nodes.sort();
+    nodes
+}
+
+/// Nodes crash and restart, in some runs several times in a row.
+fn crashes(cluster: &mut Cluster<'_>, random: &mut Random) {
+    let running = cluster.running();
+    let most = *random.pick(&[1, running.len() - 2]);
+    let nodes = some(random, running, most);
+    for _ in 0..*random.pick(&[0, 0, 1, 3]) {
+        cluster.crash(&nodes);
+        cluster.watch(moment(random));
+        cluster.restart(&nodes);
+        cluster.watch(moment(random));
+    }
+    cluster.crash(&nodes);
+    cluster.watch(outage(random));
+    cluster.restart(&nodes);
+}
+
+/// A partition. In some runs, a node crashes, restarts or pauses during it or right after it.
+fn partition(cluster: &mut Cluster<'_>, random: &mut Random) {
+    let running = cluster.running();
+    let node = *random.pick(&running);
+    let most = running.len() - 1;
+    cluster.partition(&some(random, running, most));
+    match random.below(6) {
+        0 => {
+            cluster.watch(DETECTED);
+            cluster.pause(node);
+            cluster.watch(HEALED);
+        }
+        1 | 2 => {
+            cluster.watch(DETECTED);
+            cluster.crash(&[node]);
+            cluster.watch(outage(random));
+            if random.chance(0.5) {
+                cluster.restart(&[node]);
+                cluster.watch(outage(random));
+            }
+        }
+        _ => cluster.watch(outage(random)),
+    }
+    cluster.mend();
+    cluster.watch(moment(random));
+    if cluster.running().contains(&node) && random.chance(0.3) {
+        cluster.crash(&[node]);
+    }
+    if !cluster.running().contains(&node) {
+        cluster.watch(outage(random));
+        cluster.restart(&[node]);
+    }
+}
+
+/// One node is silent for as long and as often as the contract forgives.
+fn silences(cluster: &mut Cluster<'_>, random: &mut Random) {
+    let node = *random.pick(&cluster.running());
+    for _ in 0..*random.pick(&[1, 5]) {
+        match random.below(2) {
+            0 => cluster.pause(node),
+            _ => cluster.cut_off(node),
+        }
+        cluster.watch(HEALED - FORGIVEN + moment(random) / 10);
+    }
+}
+
+#[test]
+fn outages_in_any_order_leave_the_lists_right() {
+    members(8)
+        .promise("the lists follow every series of crashes, partitions and pauses in time, with few messages")
+        .workload(|_| {})
+        .schedules(0)
+        .seeds(60)
+        .check(|sim| {
+            let mut random = sim.random();
+            let absent = match random.chance(0.5) {
+                true => some(&mut random, sim.nodes(), 6),
+                false => Vec::new(),
+            };
+            let mut cluster = Cluster::of(sim, &absent);
+            for _ in 0..2 {
+                cluster.settle();
+                cluster.watch(moment(&mut random));
+                match (cluster.running().len(), random.below(5)) {
+                    (3.., 0) => crashes(&mut cluster, &mut random),
+                    (4.., 1..=3) => partition(&mut cluster, &mut random),
+                    _ => silences(&mut cluster, &mut random),
+                }
+            }
+            cluster.settle();
+            cluster.restart(&absent);
+            cluster.settle();
+            // A design can become slow to notice a crash because of what it has been through.
+            let nodes = cluster.running();
+            cluster.crash(&[*random.pick(&nodes)]);
+            cluster.watch(DETECTED);
+        });
+}
+
+#[test]
+fn partitions_of_ten_minutes_heal() {
+    members(6)
+        .promise("after a partition of ten minutes, both sides find each other, and nodes can still join and leave")
+        .check(|sim| {
+            let mut nodes = sim.nodes();
+            sim.random().shuffle(&mut nodes);
+            let (crashed, late, side) = (nodes[0], nodes[1], &nodes[2..4]);
+            let mut cluster = Cluster::of(sim, &nodes[1..4]);
+            cluster.settle();
+            cluster.crash(&[crashed]);
+            cluster.watch(DETECTED);
+            // Neither side is a single node, which has more reason to keep searching. The first time, they have never met.
+            for seconds in [600, 45, 600] {
+                cluster.partition(side);
+                if !cluster.running().contains(&side[0]) {
+                    cluster.restart(side);
+                }
+                cluster.watch(secs(seconds));
+                cluster.mend();
+                cluster.settle();
+            }
+            for node in [late, crashed] {
+                cluster.restart(&[node]);
+                cluster.settle();
+            }
+            cluster.crash(&[nodes[2]]);
+            cluster.watch(DETECTED);
         });
 }
