@@ -11,8 +11,9 @@
 //! - After `merge`, a clock knows of exactly those events that it or the other clock knew of. So clocks can be merged in
 //!   any order and any number of times.
 //! - Both promises hold however many events there are.
-//! - The time that a method takes may grow with the number of processes, but not in proportion to the number of events.
-//!   A process can have 100,000 events, and the checker stops code that needs seconds for them.
+//!
+//! The time that a method takes may grow with the number of processes, but not in proportion to the number of events.
+//! A process can have 100,000 events, and the checker stops code that needs seconds for them.
 
 use std::fmt;
 
