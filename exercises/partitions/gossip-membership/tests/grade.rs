@@ -452,10 +452,8 @@ fn partitions_of_ten_minutes_heal() {
             let (crashed, late, side) = (nodes[0], nodes[1], &nodes[2..4]);
             let mut cluster = Cluster::of(sim, &nodes[1..4]);
             cluster.settle();
-            cluster.crash(&[crashed]);
-            cluster.watch(DETECTED);
             // Neither side is a single node, which has more reason to keep searching. The first time, they have never met.
-            for seconds in [600, 45, 600] {
+            let split = |cluster: &mut Cluster<'_>, seconds| {
                 cluster.partition(side);
                 if !cluster.running().contains(&side[0]) {
                     cluster.restart(side);
@@ -463,7 +461,12 @@ fn partitions_of_ten_minutes_heal() {
                 cluster.watch(secs(seconds));
                 cluster.mend();
                 cluster.settle();
-            }
+            };
+            split(&mut cluster, 600);
+            split(&mut cluster, 45);
+            cluster.crash(&[crashed]);
+            cluster.watch(DETECTED);
+            split(&mut cluster, 600);
             for node in [late, crashed] {
                 cluster.restart(&[node]);
                 cluster.settle();
