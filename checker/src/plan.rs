@@ -80,8 +80,13 @@ pub fn parse(source: &Source) -> Result<Plan, Problem> {
     Ok(plan)
 }
 
+/// Whether a tool may have rounded the seed of this plan, which has no exact copy of it.
+pub(crate) fn is_doubtful(plan: &Plan) -> bool {
+    plan.random_text.is_none() && looks_rounded(plan.random)
+}
+
 /// Whether this is what a tool would write that holds numbers as doubles. About one random number in 300 looks so by chance.
-pub(crate) fn looks_rounded(number: u64) -> bool {
+fn looks_rounded(number: u64) -> bool {
     let double = number as f64;
     number > 1 << 53 && (double as u64 == number || double.to_string() == number.to_string())
 }
@@ -97,7 +102,7 @@ fn has_lost_its_seed(plan: &Plan) -> bool {
         _ => None,
     });
     let mut hashes = hashes.filter(|hash| *hash > 1 << 53).peekable();
-    looks_rounded(plan.random) && hashes.peek().is_some() && hashes.all(looks_rounded)
+    is_doubtful(plan) && hashes.peek().is_some() && hashes.all(looks_rounded)
 }
 
 const ORIGINAL: &str = "use the original plan, and edit it as text: JavaScript, jq and spreadsheets round large numbers";

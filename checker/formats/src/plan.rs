@@ -36,6 +36,9 @@ pub struct Plan {
     pub scenario: String,
     /// The seed of `Context::random`.
     pub random: u64,
+    /// The same seed as text, which tools that hold numbers as doubles do not round. See [`Plan::seed`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub random_text: Option<String>,
     /// The requests of clients, ordered by time. For functions: the generated input.
     pub operations: Vec<PlannedOperation>,
     /// The faults of the run.
@@ -49,6 +52,25 @@ pub struct Plan {
     /// Where the run leaves its scenario, if it does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub detour: Option<Detour>,
+}
+
+impl Plan {
+    /// Returns the plan in the form for a file, which survives `jq` and JavaScript.
+    pub fn for_file(&self) -> Plan {
+        let random_text = Some(self.seed().to_string());
+        Plan {
+            random_text,
+            ..self.clone()
+        }
+    }
+
+    /// Returns `random`, as it was before a tool rounded it. If a person has changed it, the text no longer counts.
+    pub fn seed(&self) -> u64 {
+        let exact = self.random_text.as_ref().and_then(|text| text.parse().ok());
+        exact
+            .filter(|exact| *exact as f64 == self.random as f64)
+            .unwrap_or(self.random)
+    }
 }
 
 /// The part of a run that is not its scenario's. The plan's faults take effect only here. So do its operations with the

@@ -266,10 +266,6 @@ fn is_zero(number: &u64) -> bool {
     *number == 0
 }
 
-fn is_zero(count: &u64) -> bool {
-    *count == 0
-}
-
 /// How far an exhaustive exploration went.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]

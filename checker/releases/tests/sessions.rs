@@ -209,6 +209,24 @@ fn a_rounded_plan_never_passes_in_silence() {
 }
 
 #[test]
+fn a_plan_that_is_saved_today_survives_rounding() {
+    let desk = Desk::new();
+    desk.edit(&stored(RELEASES[0], "submission.rs"));
+    desk.write("kept.json", &stored(RELEASES[0], "plan.json"));
+    let told = desk.run("replay request-reply --plan kept.json", 1);
+    let kept: simulator::plan::Plan = serde_json::from_str(&stored(RELEASES[0], "plan.json")).unwrap();
+    let mut plan = serde_json::json!(kept.for_file());
+    let round =
+        |number: &mut Value| *number = values(&number.as_f64().unwrap().to_string()).remove(0);
+    round(&mut plan["random"]);
+    round(&mut plan["faults"][0]["message"]["contents"]);
+    let rounded: simulator::plan::Plan = serde_json::from_value(plan.clone()).unwrap();
+    assert!(rounded.random != kept.random && rounded.seed() == kept.random);
+    desk.write("kept.json", &plan.to_string());
+    assert_eq!(desk.run("replay request-reply --plan kept.json", 1), told);
+}
+
+#[test]
 fn a_secret_word_gives_the_same_seeds() {
     let desk = Desk::new();
     desk.edit(&stored(GRADING_SINCE, "submission.rs"));

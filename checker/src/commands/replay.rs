@@ -11,7 +11,7 @@ use crate::cli::ReplayArgs;
 use crate::color::Color;
 use crate::grading::{self, Build, Event, Graded, Outcome, ScenarioResult, Settings};
 use crate::opener;
-use crate::plan::{self, looks_rounded};
+use crate::plan;
 use crate::report::{self, Bar, Detail, Next, Report};
 use course::error::{Error, Result};
 use course::exit::Exit;
@@ -82,8 +82,7 @@ pub fn replay(
         Detail::Diagram
     };
     out.write_all(report::replay(&report, detail).as_bytes())?;
-    let is_doubtful =
-        |file: &PathBuf| plan::read(file, "").is_ok_and(|plan| looks_rounded(plan.random));
+    let is_doubtful = |file: &PathBuf| plan::read(file, "").is_ok_and(|it| plan::is_doubtful(&it));
     if grading::exit(&graded) == Exit::AllPassed && args.plan.as_ref().is_some_and(is_doubtful) {
         writeln!(out, "\n{PERHAPS_ROUNDED}")?;
     }

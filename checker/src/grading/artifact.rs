@@ -75,7 +75,7 @@ pub fn save(root: &Path, exercise: &Exercise, result: &mut ScenarioResult) -> io
     let (id, test) = (&exercise.id, &result.test);
     fs::write(
         saved_plan(root, id, test),
-        serde_json::to_vec_pretty(&story.plan)?,
+        serde_json::to_vec_pretty(&story.plan.for_file())?,
     )?;
     let trace_file = saved_trace(root, id, test);
     match &story.trace {
@@ -124,7 +124,7 @@ pub fn about(root: &Path, exercise: &Exercise, result: &ScenarioResult) -> Optio
 
 /// Whether the file has the plan of this story. A replay can draw other runs than the last failure.
 fn is_saved(file: &Path, story: &Story) -> bool {
-    crate::plan::read(file, "").is_ok_and(|plan| plan == story.plan)
+    crate::plan::read(file, "").is_ok_and(|plan| plan.for_file() == story.plan.for_file())
 }
 
 /// Draws a run of a scenario and returns the path of the picture.

@@ -115,6 +115,7 @@ fn story(faults: &[&str], operations: &[&str]) -> Box<Story> {
             faults: Vec::new(),
             check_at: None,
             detour: None,
+            random_text: None,
             five_nodes: false,
         },
         trace: None,

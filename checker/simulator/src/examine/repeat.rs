@@ -71,7 +71,7 @@ pub(crate) fn planned(experiment: &dyn Experiment, plan: &Plan) -> Result<Input,
         });
     }
     Ok(Input {
-        random: plan.random,
+        random: plan.seed(),
         operations,
         faults: FaultChoice::Given(plan.faults.clone()),
         check_at: plan.check_at,

@@ -82,6 +82,7 @@ pub(crate) fn tell(finding: Finding<'_>) -> Story {
         faults: planned.clone(),
         check_at: input.check_at,
         detour: input.detour,
+        random_text: None,
         five_nodes: false,
     };
     let diagram = match &traced.trace {

@@ -99,6 +99,7 @@ impl Task {
                 format: PLAN_FORMAT,
                 check_at: None,
                 detour: None,
+                random_text: None,
                 five_nodes: false,
                 scenario: self.scenario.clone(),
                 random: 0,
