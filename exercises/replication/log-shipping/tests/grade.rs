@@ -6,7 +6,7 @@ use std::time::Duration;
 use log_shipping::api::{Change, Request, Response};
 use log_shipping::{LEADER, Replica};
 use simulator::{
-    Faults, NodeId, Scenario, Simulation, Time, Workload, in_words, ms, scenario, secs,
+    Detours, Faults, NodeId, Scenario, Simulation, Time, Workload, in_words, ms, scenario, secs,
 };
 
 const FOLLOWERS: [NodeId; 2] = [NodeId::new(1), NodeId::new(2)];
@@ -545,6 +545,7 @@ fn the_lag_is_never_too_small() {
                 .lose_unsynced(),
         )
         .operations(1, 8)
+        .detours(detours())
         .check(if_reads_are_valid(|sim| {
             for _ in 0..5 {
                 no_lag_is_too_small(sim);
@@ -587,4 +588,30 @@ fn followers_catch_up_after_a_long_partition() {
             }
             no_lag_is_left(sim, &followers);
         });
+}
+
+/// Detours with every fault that the contract allows.
+fn detours() -> Detours<Replica> {
+    let faults = Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1)
+        .crashes_of(2, FOLLOWERS)
+        .lose_unsynced();
+    let last_check = |sim: &mut Simulation<Replica>| {
+        // No follower has had time to fetch again what it lost in a crash.
+        no_lag_is_too_small(sim);
+        followers_catch_up(sim);
+        no_lag_is_left(sim, &FOLLOWERS);
+    };
+    Detours::new(faults, if_reads_are_valid(last_check))
+        .promise("whatever goes wrong, followers never go back, the lag is never too small, and they catch up in time")
+        .requests(|random, node, number| match node {
+            LEADER => Some(Request::Write(Change::Add(1 << (number % 60)))),
+            // A design may sync only what it shows, so many followers are not asked.
+            _ => random.chance(0.5).then_some(Request::Read { at_least: 0 }),
+        })
+        .runs(600)
 }
