@@ -214,7 +214,8 @@ fn a_plan_that_is_saved_today_survives_rounding() {
     desk.edit(&stored(RELEASES[0], "submission.rs"));
     desk.write("kept.json", &stored(RELEASES[0], "plan.json"));
     let told = desk.run("replay request-reply --plan kept.json", 1);
-    let kept: simulator::plan::Plan = serde_json::from_str(&stored(RELEASES[0], "plan.json")).unwrap();
+    let kept: simulator::plan::Plan =
+        serde_json::from_str(&stored(RELEASES[0], "plan.json")).unwrap();
     let mut plan = serde_json::json!(kept.for_file());
     let round =
         |number: &mut Value| *number = values(&number.as_f64().unwrap().to_string()).remove(0);

@@ -19,6 +19,7 @@ use course::model::{Grading, Scenario};
 use crate::processes::block_on;
 
 const EFFORT: Effort = Effort {
+    detours: 0,
     schedules: 1,
     seeds: 500,
     shrinks: 2,

@@ -95,7 +95,7 @@ pub(crate) type Ending = Result<(), Stop>;
 /// Why a search goes no further.
 pub(crate) enum Stop {
     Failed(Box<Found>),
-    Differed(Run, Input),
+    Differed(Run, Box<Input>),
 }
 
 /// Creates a journal for a run, which is described in words.
@@ -230,7 +230,7 @@ impl Inquiry<'_> {
         let first = self.run(&input, run, Watch::default());
         let second = self.run(&input, run, Watch::default());
         if !same(&first, &second) {
-            return Err(Stop::Differed(run, input));
+            return Err(Stop::Differed(run, Box::new(input)));
         }
         self.ending(run, input, first)
     }

@@ -60,10 +60,12 @@ use crate::{Faults, Node, NodeId, Random, Simulation};
 pub struct Detours<N: Node> {
     pub(super) settings: Detouring,
     pub(super) requests: Requests<N>,
-    always: Vec<(String, Box<dyn Fn() -> Holds<N>>)>,
+    always: Vec<(String, Begin<N>)>,
     check: Check<N>,
 }
 
+/// Returns the check of a promise, with an empty memory.
+type Begin<N> = Box<dyn Fn() -> Holds<N>>;
 type Requests<N> = Box<dyn Fn(&mut Random, NodeId, usize) -> Option<<N as Node>::Request>>;
 
 impl<N: Node> Detours<N> {

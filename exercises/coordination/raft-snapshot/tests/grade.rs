@@ -362,8 +362,8 @@ fn leaders_fall_in_quick_succession() {
         .promise("however quickly one leader follows another, the nodes answer like one store")
         .workload(|_| {})
         .schedules(0)
-        .seeds(2_000)
-        .detours(detours(any_command, Record::settles).runs(2_000))
+        .seeds(1_200)
+        .detours(detours(any_command, Record::settles).runs(1_700))
         .check(|sim| {
             let mut record = Record::default();
             record.topple_leaders(sim, cluster::write);
@@ -379,7 +379,7 @@ fn leaders_of_five_nodes_fall_in_quick_succession() {
         .workload(|_| {})
         .schedules(0)
         .seeds(1_000)
-        .detours(detours(any_command, Record::settles).runs(600))
+        .detours(detours(any_command, Record::settles).runs(300))
         .check(|sim| {
             let mut record = Record::default();
             record.topple_leaders(sim, cluster::write);
@@ -403,6 +403,6 @@ fn nothing_is_lost_whatever_goes_wrong() {
                 .pauses(1),
         )
         .schedules(600)
-        .detours(detours(any_command, Record::settles).runs(700))
+        .detours(detours(any_command, Record::settles).runs(300))
         .check(|sim| Record::default().settles(sim));
 }

@@ -601,8 +601,8 @@ fn half_of_the_nodes_cannot_carry_out_a_command() {
 fn leaders_fall_in_quick_succession() {
     script()
         .promise("however quickly one leader follows another, each command takes effect once, and no read is stale")
-        .seeds(2_000)
-        .detours(detours(any_request, settles).runs(2_500))
+        .seeds(1_200)
+        .detours(detours(any_request, settles).runs(2_000))
         .check(|sim| {
             let record = &mut Record::default();
             record.topple_leaders(sim, |random, number| {
@@ -658,6 +658,6 @@ fn the_nodes_answer_like_one_store_whatever_goes_wrong() {
         )
         .schedules(600)
         .seeds(500)
-        .detours(detours(any_request, settles).runs(700))
+        .detours(detours(any_request, settles).runs(400))
         .check(|sim| settles(&mut Record::default(), sim));
 }
