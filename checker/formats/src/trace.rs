@@ -27,6 +27,23 @@ pub const TRACE_FORMAT: u32 = 2;
 /// Clients with this number and above belong to scripts. Clients of planned operations have lower numbers.
 pub const SCRIPT: usize = 1_000;
 
+/// Clients with this number and above each make one call of a detour.
+pub const DETOUR: usize = 1_000_000_000;
+
+/// Returns whether this client is the scenario's check. Stories show fewer of its calls than of the others.
+pub fn is_check(client: usize) -> bool {
+    (SCRIPT..DETOUR).contains(&client)
+}
+
+/// Names a client in a sentence.
+pub fn caller(client: usize) -> String {
+    match client {
+        ..SCRIPT => format!("client {client}"),
+        SCRIPT..DETOUR => "the check".to_owned(),
+        DETOUR.. => "a client".to_owned(),
+    }
+}
+
 /// One run: its nodes, and the events and messages in time order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]

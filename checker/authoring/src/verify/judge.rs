@@ -134,7 +134,7 @@ fn solution(observed: &Observed) -> (Vec<String>, String) {
             .map(|run| of(&run.result.effort))
             .sum::<u64>()
     };
-    let runs = effort(|effort| effort.schedules + effort.seeds);
+    let runs = effort(|effort| effort.schedules + effort.seeds + effort.detours);
     let events = effort(|effort| effort.events);
     let what = format!(
         "passes every scenario, twice with the same bytes, and also with fresh seeds; {}, {}",

@@ -1,6 +1,6 @@
 //! Arranges clients side by side in lanes, each with its calls from top to bottom.
 
-use formats::trace::{Trace, TraceCall};
+use formats::trace::{DETOUR, Trace, TraceCall, caller};
 
 /// Clients with this number or a higher one are the check itself, which sends requests after the planned operations.
 pub const CHECK: usize = 1_000;
@@ -59,16 +59,13 @@ pub fn lanes(trace: &Trace) -> Lanes {
             own + lane
         })
         .collect();
-    let name = if shared { "" } else { "check" };
+    let has_detour = trace.calls.iter().any(|call| call.client >= DETOUR);
+    let name = if shared || has_detour { "" } else { "check" };
     names.resize(own + last.len(), name.to_owned());
     Lanes { of_call, names }
 }
 
 /// The name of a client in a sentence.
 pub fn name(client: usize) -> String {
-    if client >= CHECK {
-        "the check".to_owned()
-    } else {
-        format!("client {client}")
-    }
+    caller(client)
 }

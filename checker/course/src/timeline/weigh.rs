@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use formats::trace::{Fate, SCRIPT, Trace};
+use formats::trace::{Fate, Trace, is_check};
 
 use super::blame::Blame;
 use super::changes::Change;
@@ -307,7 +307,7 @@ fn is_setback(change: &Change, setbacks: &BTreeMap<&str, usize>) -> bool {
 
 /// The interest of a step, apart from how often it happens.
 fn kind(trace: &Trace, step: &Step<'_>, blame: &Blame) -> f64 {
-    let is_checks = |call: &usize| trace.calls[*call].client >= SCRIPT;
+    let is_checks = |call: &usize| is_check(trace.calls[*call].client);
     let is_only_asked = !step.has_changed() && step.sent.is_empty() && !step.answered.is_empty();
     let own = match &step.input {
         Input::Call(call) if is_checks(call) && is_only_asked => return 0.0,

@@ -8,7 +8,7 @@ use super::blame::{
     wrong_answer,
 };
 use crate::Time;
-use crate::trace::{Fate, SCRIPT, Trace, TraceEventKind, TraceSpan, TraceSpanKind};
+use crate::trace::{Fate, Trace, TraceEventKind, TraceSpan, TraceSpanKind, is_check};
 
 /// The usual number of rows. A diagram has more only if the story needs them.
 const ENOUGH: usize = 10;
@@ -201,7 +201,7 @@ fn most_telling(trace: &Trace, moments: &[Moment<'_>]) -> BTreeSet<usize> {
     let of_clients = trace
         .calls
         .iter()
-        .filter(|call| call.client < SCRIPT)
+        .filter(|call| !is_check(call.client))
         .count();
     let wrong = wrong_answer(trace);
     let of_check = match wrong {
@@ -233,7 +233,8 @@ fn most_telling(trace: &Trace, moments: &[Moment<'_>]) -> BTreeSet<usize> {
         What::Event(TraceEventKind::Request { call } | TraceEventKind::Reply { call }, _) => {
             of_check.contains(call)
                 || named.contains(call)
-                || (is_new[*index] || of_clients <= FEW_CALLS) && trace.calls[*call].client < SCRIPT
+                || (is_new[*index] || of_clients <= FEW_CALLS)
+                    && !is_check(trace.calls[*call].client)
         }
         What::Disk { .. } => on_disk.contains(index),
         What::Event(TraceEventKind::Deliver { message }, _) => {

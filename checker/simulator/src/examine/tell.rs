@@ -47,9 +47,14 @@ pub(crate) fn tell(finding: Finding<'_>) -> Story {
         in_order.extend(scripted);
     }
     in_order.sort_by_key(|fault| names.begins(fault));
-    let faults = in_order
+    // A long script sets the stage with its first faults.
+    let staging = (planned.is_empty() && in_order.len() > MOST_LISTED).then(|| {
+        let first = in_order.drain(..=in_order.len() - MOST_LISTED).count();
+        format!("the scenario prepares this with {first} earlier faults")
+    });
+    let faults = staging
         .into_iter()
-        .map(|fault| names.fault(fault))
+        .chain(in_order.into_iter().map(|fault| names.fault(fault)))
         .chain(names.changed_clocks(planned))
         .collect();
     let operations = match settings.is_written {

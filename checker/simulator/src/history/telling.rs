@@ -4,19 +4,10 @@ use std::fmt::Debug;
 
 use super::{CallRecord, History};
 use crate::Time;
-use crate::trace::SCRIPT;
+pub use crate::trace::caller;
 
 /// The maximum width of a line.
 pub const COLUMNS: usize = 80;
-
-/// Names the caller: a client by its number, or the check at the end of a run.
-pub fn caller(client: usize) -> String {
-    if client < SCRIPT {
-        format!("client {client}")
-    } else {
-        "the check".to_owned()
-    }
-}
 
 /// Returns one line for each of these calls, which are given by their places in the history: the time, the caller, the
 /// request and the answer. The marked call is always shown, along with as many of the latest calls as fit.

@@ -159,7 +159,8 @@ impl<N: Node> Detours<N> {
             }
             sim.pass_until(at.as_micros());
             if let Some(Operation { node, request, .. }) = call {
-                sim.world.call_now(*node, Rc::clone(request), Caller::Own);
+                sim.world
+                    .call_now(*node, Rc::clone(request), Caller::Detour);
             }
         }
         if mended.is_some() {

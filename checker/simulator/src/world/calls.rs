@@ -6,7 +6,7 @@ use std::rc::Rc;
 use super::queue::Event;
 use super::{Callback, World};
 use crate::node::payload::Payload;
-use crate::trace::{SCRIPT, TraceEventKind};
+use crate::trace::{DETOUR, SCRIPT, TraceEventKind};
 use crate::{Call, NodeId, Time, in_words};
 use formats::label::LONGEST;
 
@@ -80,6 +80,8 @@ pub(crate) enum Caller {
     Own,
     /// No client: the check inspects a node, and no story shows it.
     Unseen,
+    /// Like `Own`, for a call that the search has added to a detour.
+    Detour,
 }
 
 impl World {
@@ -116,6 +118,7 @@ impl World {
             Caller::Script => SCRIPT,
             Caller::Own => SCRIPT + 1 + self.clients.calls.len(),
             Caller::Unseen => UNSEEN,
+            Caller::Detour => DETOUR + self.clients.calls.len(),
         };
         let call = self.add_call(client, node, self.now, u64::MAX, request);
         self.queue.push(self.now, Event::Ask { call });

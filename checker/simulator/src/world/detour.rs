@@ -10,7 +10,7 @@ use crate::{NodeId, Time};
 /// Unwinds the check of a scenario when the run leaves it.
 pub(crate) struct Leaving;
 
-/// A detour that is ahead, or under way.
+/// A detour that is ahead, or in progress.
 #[derive(Clone, Copy)]
 pub(super) struct Away {
     /// The last moment of the scenario, in microseconds.

@@ -624,12 +624,15 @@ fn a_restarted_node_does_not_vote_twice() {
             let mut record = Record::default();
             sim.crash(N2);
             let (leader, _) = record.await_leader(sim, &[N0, N1], 0, LATER);
-let follower = others(sim, leader)[0];
+            let follower = others(sim, leader)[0];
             // The first heartbeats must not reach n2.
             record.watch(sim, ms(2));
             sim.heal();
             // The leader has voted, too: for itself.
-let (voter, other) = match sim.random().chance(0.75) { true => (follower, leader), false => (leader, follower) };
+            let (voter, other) = match sim.random().chance(0.75) {
+                true => (follower, leader),
+                false => (leader, follower),
+            };
             sim.partition(&[other], &[voter, N2]);
             sim.crash_losing_unsynced(voter);
             // The voter is back just in time for the first vote request of n2.

@@ -592,6 +592,7 @@ fn half_of_the_nodes_cannot_carry_out_a_command() {
         .seeds(10)
         .check(|sim| {
             let mut record = Record::default();
+            record.ask(sim, &sim.nodes(), once(1, 1, put("first")));
             record.halve(sim);
             settles(&mut record, sim);
         });

@@ -522,7 +522,7 @@ impl Record {
         let status = sim.node(leader).map(Server::status);
         let mut caught_up = self.watch_until(sim, CAUGHT_UP, &mut agree);
         if !caught_up && sim.node(leader).map(Server::status) != status {
-            // An election was still under way. The next leader need not commit anything before it has a command of its own.
+            // An election was still in progress. The next leader need not commit anything before it has a command of its own.
             leader = self.carry_out(sim, &nodes, put("last"));
             caught_up = self.watch_until(sim, CAUGHT_UP, &mut agree);
         }
