@@ -26,6 +26,8 @@ const DEEPEST: u32 = 6;
 const RIVALS: usize = 3;
 /// The search ends early if its runs have more events than this on average, so that busy nodes take no longer.
 const EVENTS: u64 = 2_000;
+/// How many detours each kind of callback gets that only the long run shows.
+const TRIES: u64 = 24;
 /// How many times as many detours a thorough search takes.
 const THOROUGH: u64 = 10;
 
@@ -34,6 +36,7 @@ const THOROUGH: u64 = 10;
 pub(crate) struct Detouring {
     pub faults: Faults,
     pub runs: u64,
+    pub many_operations: Option<usize>,
     pub promise: Option<String>,
 }
 
@@ -62,36 +65,73 @@ struct Kinds {
     by_signature: BTreeMap<u64, usize>,
 }
 
+/// What the search has seen so far.
+#[derive(Default)]
+struct Seen {
+    singles: Kinds,
+    /// A pair is a callback together with the last one of another kind at the same node.
+    pairs: Kinds,
+}
+
 /// Takes the scenario's detours, if it has any.
 pub(super) fn search(inquiry: &mut Inquiry<'_>) -> Ending {
-    let Some(detouring) = &inquiry.experiment.settings().detours else {
+    let settings = inquiry.experiment.settings();
+    let Some(detouring) = &settings.detours else {
         return Ok(());
     };
     let runs = detouring.runs * if inquiry.is_thorough { THOROUGH } else { 1 };
     let last_event = inquiry.effort.events + runs * EVENTS;
-    // A pair is a callback together with the last one of another kind at the same node.
-    let (mut singles, mut pairs) = (Kinds::default(), Kinds::default());
+    let mut seen = Seen::default();
     for number in 1..=runs {
         if inquiry.effort.events > last_event {
             break;
         }
         let random = &mut Random::from_seed(inquiry.salt.part(number, 20));
-        let is_fresh = number <= FIRST || number.is_multiple_of(FRESH) || singles.all.is_empty();
-        let kinds = if random.chance(0.5) {
-            &mut singles
+        let is_fresh =
+            number <= FIRST || number.is_multiple_of(FRESH) || seen.singles.all.is_empty();
+        let kinds = match random.chance(0.5) {
+            true => &mut seen.singles,
+            false => &mut seen.pairs,
+        };
+        let next = if is_fresh {
+            let (fewest, most) = settings.sizes;
+            let size = random.within(fewest as u64..most as u64 + 1);
+            fresh(inquiry, number, size as usize)
         } else {
-            &mut pairs
+            let kind = kinds.rare(0, random);
+            turn(inquiry, &detouring.faults, kind, number, random)
         };
-        let (mut trail, since) = match is_fresh {
-            true => fresh(inquiry, number, random),
-            false => turn(
-                inquiry,
-                &detouring.faults,
-                kinds.rare(random),
-                number,
-                random,
-            ),
+        seen.take(inquiry, next, number, random)?;
+    }
+    let Some(size) = detouring.many_operations else {
+        return Ok(());
+    };
+    // Only what a long run alone shows gets detours there, such as a checkpoint. Most designs have nothing of the kind.
+    let (known, first) = (seen.singles.all.len(), inquiry.effort.detours + 1);
+    for number in first..=first + runs / 8 {
+        let random = &mut Random::from_seed(inquiry.salt.part(number, 20));
+        let next = if number == first {
+            fresh(inquiry, number, size)
+        } else if number - first <= TRIES * (seen.singles.all.len() - known) as u64 {
+            let kind = seen.singles.rare(known, random);
+            turn(inquiry, &detouring.faults, kind, number, random)
+        } else {
+            break;
         };
+        seen.take(inquiry, next, number, random)?;
+    }
+    Ok(())
+}
+
+impl Seen {
+    /// Makes a run, and learns from its callbacks since that time.
+    fn take(
+        &mut self,
+        inquiry: &mut Inquiry<'_>,
+        (mut trail, since): (Trail, u64),
+        number: u64,
+        random: &mut Random,
+    ) -> Ending {
         let run = Run::Detour { detour: number };
         let watch = Watch {
             sightings: Some(since).filter(|_| trail.depth < DEEPEST),
@@ -117,26 +157,20 @@ pub(super) fn search(inquiry: &mut Inquiry<'_>) -> Ending {
                 trail.sent = sent;
                 let trail = &Rc::new(trail);
                 for seen in &callbacks {
-                    singles.learn(seen.signature, (trail, seen), number, random);
-                    pairs.learn(
-                        combine(seen.signature, seen.before),
-                        (trail, seen),
-                        number,
-                        random,
-                    );
+                    let (example, pair) = ((trail, seen), combine(seen.signature, seen.before));
+                    self.singles.learn(seen.signature, example, number, random);
+                    self.pairs.learn(pair, example, number, random);
                 }
             }
             (None, None) => {}
         }
+        Ok(())
     }
-    Ok(())
 }
 
 /// Returns a run of the scenario without faults, and the time from which its callbacks count.
-fn fresh(inquiry: &Inquiry<'_>, number: u64, random: &mut Random) -> (Trail, u64) {
+fn fresh(inquiry: &Inquiry<'_>, number: u64, size: usize) -> (Trail, u64) {
     let settings = inquiry.experiment.settings();
-    let (fewest, most) = settings.sizes;
-    let size = random.within(fewest as u64..most as u64 + 1) as usize;
     let input = Input {
         random: inquiry.salt.part(number, 21),
         operations: inquiry.experiment.draw(size, inquiry.salt.part(number, 22)),
@@ -246,9 +280,11 @@ impl Kinds {
         }
     }
 
-    /// Picks a kind that was seldom seen and seldom tried. Several syncs in one callback make it more worth trying.
-    fn rare(&mut self, random: &mut Random) -> &Kind {
-        let rivals = [(); RIVALS].map(|()| random.below(self.all.len() as u64) as usize);
+    /// Picks a kind from `first` on that was seldom seen and seldom tried. Several syncs in one callback make it more worth
+    /// trying.
+    fn rare(&mut self, first: usize, random: &mut Random) -> &Kind {
+        let count = (self.all.len() - first) as u64;
+        let rivals = [(); RIVALS].map(|()| first + random.below(count) as usize);
         let worn = |index: &usize| {
             let kind = &self.all[*index];
             (kind.runs + 2 * kind.turns) * if kind.sighting.syncs.len() > 1 { 1 } else { 3 }

@@ -80,6 +80,7 @@ impl<N: Node> Detours<N> {
             settings: Detouring {
                 faults,
                 runs: 500,
+                many_operations: None,
                 promise: None,
             },
             requests: Box::new(|_, _, _| None),
@@ -97,6 +98,13 @@ impl<N: Node> Detours<N> {
     /// Sets the number of runs. Default: 500.
     pub fn runs(mut self, count: u64) -> Self {
         self.settings.runs = count;
+        self
+    }
+
+    /// Ends the search with a run of this many operations, and with detours at the kinds of callbacks that only that run has.
+    /// This reaches checkpoints and compactions. Default: no such run.
+    pub fn many_operations(mut self, count: usize) -> Self {
+        self.settings.many_operations = Some(count);
         self
     }
 

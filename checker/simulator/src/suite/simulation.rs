@@ -331,8 +331,17 @@ impl<N: Node> Simulation<N> {
     /// A call to a node that was down never happened and is left out. If a call was not answered, its outcome is
     /// unknown: it may have taken effect, may still do so, or may never.
     pub fn history(&self) -> History<N::Request, N::Response> {
+        self.history_of(|_| true)
+    }
+
+    /// Returns the calls that nodes still owe an answer: the node has not crashed since, and the client has not given up.
+    pub fn waiting(&self) -> History<N::Request, N::Response> {
+        self.history_of(|status| matches!(status, Status::Pending))
+    }
+
+    fn history_of(&self, is_meant: fn(&Status) -> bool) -> History<N::Request, N::Response> {
         let mut records: Vec<CallRecord<N::Request, N::Response>> = Vec::new();
-        for call in self.world.calls() {
+        for call in self.world.calls().iter().filter(|it| is_meant(&it.status)) {
             let Some(called) = call.called else { continue };
             if call.client == UNSEEN {
                 continue;
@@ -428,6 +437,27 @@ mod tests {
             let _ = [N1, N2].map(|node| sim.ask(node, 7, ms(1)));
             let asked: Vec<NodeId> = sim.history().calls().map(|call| call.node).collect();
             assert_eq!(asked, [N2]);
+        });
+    }
+
+    #[test]
+    fn a_call_waits_until_its_node_crashes() {
+        #[derive(Debug)]
+        struct Silent;
+        impl Node for Silent {
+            type Message = ();
+            type Timer = ();
+            type Request = ();
+            type Response = ();
+            fn on_request(&mut self, _: &mut Context<Self>, _: Call, (): ()) {}
+            fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, (): ()) {}
+        }
+        scenario(|_| Silent).check(|sim| {
+            let _ = [N0, N1].map(|node| sim.request(node, ()));
+            sim.run_for(ms(1));
+            sim.crash(N0);
+            let owing: Vec<NodeId> = sim.waiting().calls().map(|call| call.node).collect();
+            assert_eq!((owing, sim.history().calls().count()), (vec![N1], 2));
         });
     }
 

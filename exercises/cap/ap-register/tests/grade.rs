@@ -503,7 +503,7 @@ fn detours() -> Detours<Replica> {
                 false => Request::Read,
             })
         })
-        .runs(1_200)
+        .runs(1_200).many_operations(140)
 }
 
 fn last_check(sim: &mut Simulation<Replica>) {

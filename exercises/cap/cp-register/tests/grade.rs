@@ -348,13 +348,14 @@ fn a_partition_does_not_split_the_register() {
 #[test]
 fn a_late_answer_does_not_revive_a_refused_write() {
     replicas()
+        .nodes(4)
         .promise("a refused write stays refused, even if the other nodes answer after the deadline")
         .check(|sim| {
             let _ = sim.ask(N0, Request::Write(1), DEADLINE);
             // To n0, this is the same as a network that delays its messages.
             sim.pause(N1);
             sim.pause(N2);
-            let _ = sim.ask(N0, Request::Write(2), DEADLINE);
+            must_be_refused(sim, N0, Request::Write(2));
             sim.heal();
             sim.run_for(DEADLINE);
             healed_nodes_can_be_read(sim, &[N1]);
@@ -406,7 +407,11 @@ fn an_overwritten_write_is_not_refused() {
             sim.mend();
             sim.cut(&[N0], &[N1, N2]);
             must_succeed(sim, N1, Request::Write(2));
+            // In some runs, n0 is back before its deadline. Its write must not happen a second time.
+            sim.run_for(ms(sim.random().below(600)));
+            sim.mend();
             sim.run_for(DEADLINE);
+            must_succeed(sim, N1, Request::Read);
             in_time(sim);
             together_they_are_one_register(sim);
         });

@@ -551,7 +551,7 @@ fn payments_happen_once_whatever_goes_wrong() {
         .detours(
             Detours::new(bad_network().crashes_of(1, [SERVICE]).lose_unsynced().pauses(1), last_check)
                 .requests(any_request)
-                .runs(160),
+                .runs(160).many_operations(140),
         )
         .check(the_books_agree);
 }

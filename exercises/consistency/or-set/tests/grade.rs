@@ -956,7 +956,7 @@ fn detours() -> Detours<Member> {
                 _ => Request::List,
             })
         })
-        .runs(150)
+        .runs(150).many_operations(140)
 }
 
 fn last_check(sim: &mut Simulation<Member>) {

@@ -466,9 +466,14 @@ fn leases_and_tokens_survive_a_crash_of_the_lock() {
 
 #[test]
 fn an_outage_of_the_lock_does_not_use_up_a_lease() {
+    let restarts = Faults::none()
+        .crashes_of(1, [LOCK])
+        .down_for(ms(1)..ms(170))
+        .lose_unsynced()
+        .never_longer();
     processes(3)
         .promise("quick work is done even if the lock is down for most of a lease")
-        .workload(lines(3, &[100]))
+        .workload(lines(3, &[100, 100, 250]))
         .faults(
             Faults::none()
                 .crashes_of(1, [LOCK])
@@ -478,13 +483,17 @@ fn an_outage_of_the_lock_does_not_use_up_a_lease() {
         .operations(2, 4)
         .schedules(200)
         .seeds(50)
-        .check(|sim| {
-            settle(sim);
-            all_are_answered(sim, &workers(sim));
-            workers_work_one_at_a_time(sim);
-            quick_work_is_done(sim);
-            no_line_is_lost(sim);
-        });
+        .detours(Detours::new(restarts, leases_were_kept).runs(600))
+        .check(leases_were_kept);
+}
+
+fn leases_were_kept(sim: &mut Simulation<Process>) {
+    settle(sim);
+    wait_for_all_clients(sim);
+    all_are_answered(sim, &workers(sim));
+    workers_work_one_at_a_time(sim);
+    quick_work_is_done(sim);
+    no_line_is_lost(sim);
 }
 
 #[test]
@@ -587,6 +596,7 @@ fn detours() -> Detours<Process> {
         .promise("whatever goes wrong, every answer is true, and comes in time")
         .requests(|_, node, _| (node == STORE).then_some(Request::Show))
         .runs(600)
+        .many_operations(70)
 }
 
 /// Detours in which every worker must answer. Their faults are so short that no client gives up.

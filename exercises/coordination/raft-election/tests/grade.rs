@@ -237,13 +237,33 @@ impl Record {
             let changed =
                 self.watch_until(sim, QUIET, |sim| !statuses(sim).eq(agreed.iter().copied()));
             if !changed {
-                return;
+                return self.answers_who_waits(sim, agreed[0].1.term, deadline);
             }
             assert!(
                 sim.now() < deadline,
                 "Expected roles and terms not to change after {deadline}, 2 s after the last fault; at {}, {}.",
                 sim.now(),
                 in_words(sim)
+            );
+        }
+    }
+
+    /// By the deadline, no client may still wait for the leader of this term.
+    fn answers_who_waits(&mut self, sim: &mut Simulation<Server>, term: u64, deadline: Time) {
+        let forgotten = |sim: &Simulation<Server>| {
+            let waiting = sim.waiting();
+            let mut calls = waiting.calls();
+            let call =
+                calls.find(|it| matches!(it.request, Request::Leader { after } if after < term));
+            call.cloned()
+        };
+        if forgotten(sim).is_some() {
+            self.watch(sim, deadline.max(sim.now()) - sim.now());
+        }
+        if let Some(call) = forgotten(sim) {
+            panic!(
+                "Expected {} to answer {:?}, sent at {}, by {deadline}, because term {term} has a leader; it did not.",
+                call.node, call.request, call.called
             );
         }
     }
@@ -284,7 +304,13 @@ fn detours() -> Detours<Server> {
         record.look(sim);
         Ok(())
     };
-    Detours::new(faults, last_check).always("", look)
+    Detours::new(faults, last_check)
+        .requests(|random, _, _| {
+            Some(Request::Leader {
+                after: random.below(4),
+            })
+        })
+        .always("", look)
 }
 
 /// Whether all nodes are in the same term, one of them leads, and all others follow.
@@ -523,8 +549,11 @@ fn a_leader_that_is_cut_off_is_replaced() {
             let mut record = Record::default();
             let (leader, term) = record.await_leader(sim, &sim.nodes(), 0, LATER);
             let others = others(sim, leader);
+            sim.request(leader, Request::Leader { after: term });
             sim.partition(&[leader], &others);
             record.await_leader(sim, &others, term, LATER);
+            let longer = *sim.random().pick(&[0, 0, 0, 1_000]);
+            record.watch(sim, ms(longer));
             record.settles(sim);
             record.elects_another(sim);
         });
@@ -576,6 +605,10 @@ fn a_partitioned_node_rejoins() {
             record.watch(sim, secs(30));
             rest.iter().for_each(|node| sim.restart(*node));
             record.watch(sim, secs(1));
+            if sim.random().chance(0.5) {
+                // Then it rejoins as a follower, and sends nothing that shows its term.
+                sim.crash(away);
+            }
             record.settles(sim);
             record.elects_another(sim);
         });

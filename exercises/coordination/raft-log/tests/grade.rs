@@ -583,6 +583,10 @@ fn nothing_is_lost_whatever_goes_wrong() {
                 .pauses(1),
         )
         .schedules(600)
-        .detours(detours(any_command, Record::settles).runs(200))
+        .detours(
+            detours(any_command, Record::settles)
+                .runs(200)
+                .many_operations(140),
+        )
         .check(|sim| Record::default().settles(sim));
 }

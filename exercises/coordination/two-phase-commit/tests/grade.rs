@@ -604,7 +604,7 @@ fn all_nodes_agree_on_every_trip_whatever_goes_wrong() {
                 .lose_unsynced(),
         )
         .operations(2, 8)
-        .detours(detours(bad_network().crashes(3), last_check).runs(1_200))
+        .detours(detours(bad_network().crashes(3), last_check).runs(1_200).many_operations(140))
         .check(|sim| {
             look(sim);
             sim.run_for(ms(200));

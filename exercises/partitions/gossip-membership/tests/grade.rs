@@ -246,9 +246,19 @@ fn late_messages_do_not_revive_a_crashed_node() {
             sim.run_for(ms(1_500));
             // From here on, no message is delayed, but those delayed earlier still arrive.
             sim.heal();
-            sim.run_for(HEALED);
-            lists_stay_right(sim, ms(500));
-            a_crash_is_noticed(sim, N1);
+            if sim.random().chance(0.5) {
+                // Then n0 misses the last seconds of n1, so a late message can still be news to it.
+                sim.partition(&[N0], &sim.nodes()[1..]);
+                sim.run_for(HEALED);
+                sim.crash(N1);
+                sim.run_for(DETECTED);
+                sim.mend();
+                sim.run_for(HEALED + DETECTED);
+            } else {
+                sim.run_for(HEALED);
+                lists_stay_right(sim, ms(500));
+                a_crash_is_noticed(sim, N1);
+            }
             lists_stay_right(sim, secs(50));
         });
 }

@@ -264,7 +264,7 @@ fn no_read_still_waits(sim: &mut Simulation<Replica>) {
                  within {}.",
                 call.node,
                 call.called,
-                in_words(READ_PATIENCE)
+                in_words(READ_PATIENCE.min(sim.now() - call.called))
             );
         }
     }
@@ -418,6 +418,32 @@ fn write_unseen(sim: &mut Simulation<Replica>, positions: std::ops::Range<u64>) 
     }
 }
 
+/// In a few runs, a follower misses so many changes that some designs catch up in another way. Reads wait for the last one.
+fn sometimes_a_follower_falls_far_behind(sim: &mut Simulation<Replica>) {
+    let (mut random, [follower, other]) = (sim.random(), FOLLOWERS);
+    if !random.chance(0.04) {
+        return;
+    }
+    sim.partition(&[follower], &[LEADER, other]);
+    for _ in 0..*random.pick(&[40, 150, 150]) {
+        sim.request(LEADER, Request::Write(Change::Add(1)));
+    }
+    sim.run_for(ms(1));
+    let at_least = log(sim).len() as u64;
+    for _ in 0..*random.pick(&[1, 20]) {
+        sim.request(follower, Request::Read { at_least });
+    }
+    sim.run_for(ms(50));
+    sim.mend();
+    if random.chance(0.5) {
+        for _ in 0..15 {
+            sim.run_for(ms(10));
+            position(sim, follower);
+            sim.request(LEADER, Request::Write(Change::Add(1)));
+        }
+    }
+}
+
 /// Nodes send no more messages than the contract allows for each follower.
 fn no_message_is_wasted(sim: &mut Simulation<Replica>) {
     let followers = sim.nodes().len() as f64 - 1.0;
@@ -481,6 +507,7 @@ fn followers_show_only_states_the_leader_had() {
         )
         .operations(2, 8)
         .check(if_reads_are_valid(|sim| {
+            sometimes_a_follower_falls_far_behind(sim);
             for _ in 0..4 {
                 look(sim);
                 sim.run_for(ms(20));
@@ -521,6 +548,7 @@ fn a_read_waits_for_its_position() {
         .client_patience(READ_PATIENCE)
         .check(if_reads_are_valid(|sim| {
             no_read_was_answered_too_late(sim);
+            sometimes_a_follower_falls_far_behind(sim);
             followers_catch_up(sim);
             no_read_was_answered_too_early(sim);
             no_read_still_waits(sim);
@@ -547,6 +575,7 @@ fn the_lag_is_never_too_small() {
         .operations(1, 8)
         .detours(detours())
         .check(if_reads_are_valid(|sim| {
+            sometimes_a_follower_falls_far_behind(sim);
             for _ in 0..5 {
                 no_lag_is_too_small(sim);
                 sim.run_for(ms(13));
@@ -613,5 +642,5 @@ fn detours() -> Detours<Replica> {
             // A design may sync only what it shows, so many followers are not asked.
             _ => random.chance(0.5).then_some(Request::Read { at_least: 0 }),
         })
-        .runs(600)
+        .runs(600).many_operations(140)
 }

@@ -496,6 +496,7 @@ fn detours() -> Detours<Replica> {
             })
         })
         .runs(600)
+        .many_operations(MANY)
 }
 
 fn last_check(sim: &mut Simulation<Replica>) {
@@ -554,6 +555,13 @@ fn writes_outlast_an_outage(sim: &mut Simulation<Replica>, random: &mut Random) 
         sim.run_for(Duration::from_micros(100));
     }
     sim.run_for(ms(random.below(6_000 / count)));
+    if count == 1 && random.chance(0.15) {
+        // Longer than a primary may want to keep things for a backup.
+        sim.run_for(secs(90));
+        let (key, value) = ("x".to_owned(), 15_000);
+        sim.request(PRIMARY, Request::Put { key, value });
+        sim.run_for(ms(100));
+    }
     sim.heal();
     all_catch_up(sim);
 }

@@ -381,7 +381,11 @@ fn acknowledged_writes_survive_crashes() {
         )
         .operations(1, 8)
         .explore(Scope::new().faults(1).states(60_000))
-        .detours(detours(bad_network().crashes(3).lose_unsynced(), any_majority_agrees).runs(500))
+        .detours(
+            detours(bad_network().crashes(3).lose_unsynced(), any_majority_agrees)
+                .runs(500)
+                .many_operations(140),
+        )
         .check(|sim| {
             healed_nodes_can_be_read(sim, &[N0, N1]);
             together_they_are_one_register(sim);

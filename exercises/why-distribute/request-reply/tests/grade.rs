@@ -191,6 +191,14 @@ fn late_duplicates_change_nothing() {
         .operations(2, 24)
         .many_operations(200)
         .check(|sim| {
+            if sim.random().chance(0.05) {
+                // Random workloads seldom use every stub.
+                for stub in 1..MANY_STUBS.len() {
+                    sim.request(NodeId::new(stub), Request::Add(1 << (10 + stub)));
+                    sim.run_for(ms(1));
+                }
+                every_call_is_answered(sim);
+            }
             sim.run_for(secs(1));
             ask_for_the_total(sim);
             every_call_is_counted_once(sim);
@@ -267,6 +275,16 @@ fn last_check(sim: &mut Simulation<Peer>) {
             }
         }
         sim.run_for(ms(random.below(5_000)));
+        // The worst moment for the network to work again is just after an attempt.
+        let sent = sim.messages();
+        let _ = sim.run_until(|sim| sim.messages() > sent, secs(2));
+        sim.run_for(ms(3));
+        sim.mend();
+        waiting_calls_are_answered(sim);
+        // A long outage must not make the stub more patient in the next one.
+        sim.cut(&[STUB_A], &[SERVER]);
+        sim.request(STUB_A, Request::Add(5));
+        sim.run_for(ms(3));
         sim.mend();
         waiting_calls_are_answered(sim);
     }

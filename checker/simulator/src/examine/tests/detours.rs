@@ -23,6 +23,8 @@ enum Bug {
     ForgetsTheVersion,
     /// It doubles the time between its questions for as long as they get no answer.
     BacksOff,
+    /// It syncs every fortieth version before its value.
+    CheckpointsInHalves,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -85,7 +87,9 @@ impl Node for Copier {
 impl Copier {
     fn save(&mut self, ctx: &mut Context<Self>, version: u64) {
         ctx.disk().write("version", &version);
-        if self.bug == Bug::RepairsInHalves && version > self.version + 1 {
+        if self.bug == Bug::RepairsInHalves && version > self.version + 1
+            || self.bug == Bug::CheckpointsInHalves && version.is_multiple_of(40)
+        {
             ctx.disk().sync();
         }
         ctx.disk().write("value", &version);
@@ -204,6 +208,27 @@ fn detours_find_what_the_script_misses_and_their_plans_replay() {
         let without = replay(&copiers(bug).ready(script), plan);
         assert!(matches!(without, Verdict::SuiteFault(_)));
     }
+}
+
+#[test]
+fn a_long_run_gets_detours_only_where_it_shows_something_new() {
+    let search = |bug, long: Option<usize>| {
+        let detours = Detours::new(rough(), catches_up).runs(200);
+        let detours = long.into_iter().fold(detours, Detours::many_operations);
+        let counted = copiers(bug).workload(|w| (0..w.size()).for_each(|_| w.ask(0, OWNER, ())));
+        verdict(
+            &counted
+                .schedules(0)
+                .seeds(1)
+                .detours(detours)
+                .ready(catches_up),
+        )
+    };
+    assert_eq!(search(Bug::CheckpointsInHalves, None).0, Verdict::Passed);
+    let (found, _) = search(Bug::CheckpointsInHalves, Some(60));
+    assert!(matches!(found, Verdict::Broken(story) if story.operations.len() == 40));
+    let (verdict, effort) = search(Bug::None, Some(60));
+    assert_eq!((verdict, effort.detours), (Verdict::Passed, 201));
 }
 
 #[test]
