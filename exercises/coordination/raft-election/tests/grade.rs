@@ -549,7 +549,9 @@ fn a_leader_that_is_cut_off_is_replaced() {
             let mut record = Record::default();
             let (leader, term) = record.await_leader(sim, &sim.nodes(), 0, LATER);
             let others = others(sim, leader);
-            sim.request(leader, Request::Leader { after: term });
+            for _ in 0..*sim.random().pick(&[1, 1, 1, 20]) {
+                sim.request(leader, Request::Leader { after: term });
+            }
             sim.partition(&[leader], &others);
             record.await_leader(sim, &others, term, LATER);
             let longer = *sim.random().pick(&[0, 0, 0, 1_000]);
