@@ -281,13 +281,14 @@ impl Kinds {
     }
 
     /// Picks a kind from `first` on that was seldom seen and seldom tried. Several syncs in one callback make it more worth
-    /// trying.
+    /// trying, and so do writes without a sync.
     fn rare(&mut self, first: usize, random: &mut Random) -> &Kind {
         let count = (self.all.len() - first) as u64;
         let rivals = [(); RIVALS].map(|()| first + random.below(count) as usize);
         let worn = |index: &usize| {
             let kind = &self.all[*index];
-            (kind.runs + 2 * kind.turns) * if kind.sighting.syncs.len() > 1 { 1 } else { 3 }
+            let is_risky = kind.sighting.syncs.len() > 1 || kind.sighting.is_dirty;
+            (kind.runs + 2 * kind.turns) * if is_risky { 1 } else { 3 }
         };
         let index = rivals.into_iter().min_by_key(worn).unwrap_or(0);
         self.all[index].turns += 1;

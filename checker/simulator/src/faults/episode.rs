@@ -130,9 +130,20 @@ impl Drawing<'_> {
         }
     }
 
-    /// Crashes the node at a sync of the callback, or loses or delays what the callback has sent. Returns whether it did.
+    /// Crashes the node at a sync of the callback or before its next sync, or loses or delays what the callback has sent.
+    /// Returns whether it did.
     fn hit_the_callback(&mut self) -> bool {
         let Sighting { at, node, .. } = *self.turn.sighting;
+        if self.turn.sighting.is_dirty && self.declared.lose_unsynced && self.random.chance(0.5) {
+            if self.random.chance(0.7) {
+                // It may tell others of what it is about to lose.
+                self.calls.extend([(self.now, node)].repeat(3));
+                self.echo(node);
+                self.now += 1;
+            }
+            let down = *self.random.pick(&[LATENCY, OPEN]);
+            return self.crash_at(node, self.now, down, None);
+        }
         let syncs = self.turn.sighting.syncs.clone();
         let odds = [0.0, 0.25, 0.6][syncs.len().min(2)];
         if self.random.chance(odds) {

@@ -51,6 +51,8 @@ pub(crate) struct Sighting {
     pub before: u64,
     /// The numbers of its syncs among those of the node at this time.
     pub syncs: Range<u32>,
+    /// Whether it leaves writes that are not synced.
+    pub is_dirty: bool,
     /// The number of events before it.
     pub events: u64,
     pub is_checking: bool,
@@ -123,7 +125,10 @@ impl World {
             (at, count) if at == self.now => count + 1,
             _ => 1,
         };
-        let disk = written.min(3) << 8 | u64::from(syncs.min(3));
+        let speaks = |action: &Action| matches!(action, Action::Send { .. } | Action::Reply { .. });
+        let is_dirty = slot.own.disk.has_unsynced();
+        let is_exposed = is_dirty && slot.own.actions.iter().any(speaks);
+        let disk = u64::from(is_exposed) << 16 | written.min(3) << 8 | u64::from(syncs.min(3));
         let signature = combine(combine(input, outputs), disk);
         if signature != past.signature {
             (past.before, past.signature) = (past.signature, signature);
@@ -135,6 +140,7 @@ impl World {
             signature,
             before: past.before,
             syncs: first..first + syncs,
+            is_dirty,
             events: self.events,
             is_checking: sightings.is_checking,
         });

@@ -470,7 +470,28 @@ fn a_later_write_is_newer() {
             ask(sim, N0, Request::Read(Level::All));
             ask(sim, N0, Request::Write(4, Level::One));
             ask(sim, N1, Request::Read(Level::All));
+            a_repeated_value_is_a_new_write(sim);
         });
+}
+
+/// n0 has the value 5 already, and learns by reading that it was written once more. The other checks cannot judge this,
+/// because they tell writes apart by their values.
+fn a_repeated_value_is_a_new_write(sim: &mut Simulation<Replica>) {
+    must_succeed(sim, N1, Request::Write(5, Level::All), 1);
+    sim.partition(&[N0], &[N1, N2]);
+    for value in [6, 7, 5] {
+        must_succeed(sim, N1, Request::Write(value, Level::Quorum), 1);
+    }
+    sim.run_for(ms(5));
+    sim.mend();
+    must_succeed(sim, N0, Request::Read(Level::All), 1);
+    must_succeed(sim, N0, Request::Write(8, Level::All), 1);
+    let answer = sim.ask(N1, Request::Read(Level::All), DEADLINE);
+    assert!(
+        answer == Ok(Response::Value(8)),
+        "Expected n1 to show 8, because n0 had shown the latest write before it wrote 8; {}.",
+        told(&answer)
+    );
 }
 
 #[test]

@@ -551,7 +551,8 @@ fn payments_happen_once_whatever_goes_wrong() {
         .detours(
             Detours::new(bad_network().crashes_of(1, [SERVICE]).lose_unsynced().pauses(1), last_check)
                 .requests(any_request)
-                .runs(160).many_operations(140),
+                .runs(300)
+                .many_operations(140),
         )
         .check(the_books_agree);
 }
@@ -628,8 +629,11 @@ fn waiting_calls_are_answered(sim: &mut Sim) {
 
 fn last_check(sim: &mut Sim) {
     let random = &mut sim.random();
-    // A crash may have ended earlier calls, so ask again about all keys, and at the same time.
     sim.run_for(Duration::ZERO);
+    if random.chance(0.6) {
+        return told_outcomes_need_no_bank(sim);
+    }
+    // A crash may have ended earlier calls, so ask again about all keys, and at the same time.
     let history = sim.history();
     let keys: BTreeSet<&String> = history
         .calls()
@@ -658,6 +662,28 @@ fn last_check(sim: &mut Sim) {
     if random.chance(0.1) {
         let count = if random.chance(0.12) { 260 } else { 20 };
         many_payments_outlast_an_outage(sim, count);
+    }
+}
+
+/// Cuts the bank off before a restarted service can ask it again.
+fn told_outcomes_need_no_bank(sim: &mut Sim) {
+    sim.partition(&[SERVICE], &[BANK]);
+    let history = sim.history();
+    let told = history.answered().filter_map(|(call, response, _)| {
+        let is_outcome = matches!(response, Response::Paid(_) | Response::Declined(_));
+        Some((key_of(&call.request).filter(|_| is_outcome)?, response))
+    });
+    for (key, response) in told.collect::<BTreeMap<_, _>>() {
+        let request = Request::Find { key: key.clone() };
+        let answer = sim.ask(SERVICE, request.clone(), ms(50));
+        assert!(
+            answer.as_ref() == Ok(response),
+            "Expected the service to answer {request:?} with {response:?} within 50 ms and without the bank, because a client \
+             was told so before; {}.",
+            answer.map_or("it did not answer".to_owned(), |it| format!(
+                "it answered {it:?}"
+            ))
+        );
     }
 }
 

@@ -269,34 +269,21 @@ fn a_repaired_log_survives_a_crash() {
 
 #[test]
 fn a_term_has_one_leader() {
-    let [n0, n1, n2] = [0, 1, 2].map(NodeId::new);
     servers()
         .promise("a term has one leader, even if a node that has voted crashes")
         .workload(|_| {})
         .faults(
             Faults::none()
-                .crashes_of(1, [n0, n1])
+                .crashes_of(1, [0, 1].map(NodeId::new))
                 .down_for(ms(1)..ms(20))
                 .lose_unsynced()
                 .never_longer(),
         )
         .schedules(300)
         .seeds(100)
-        .check(move |sim| {
+        .check(|sim| {
             let mut record = Record::default();
-            sim.crash(n2);
-            let leader = record.await_election(sim, &[n0, n1]);
-            let voter = if leader == n0 { n1 } else { n0 };
-            // No entry gets out, so only its first vote keeps the voter from electing n2.
-            sim.heal();
-            sim.partition(&[leader], &[voter, n2]);
-            sim.crash_losing_unsynced(voter);
-            // The voter is back just in time for the first vote request of n2.
-            record.watch_until(sim, ms(400), |sim| {
-                statuses(sim).any(|(node, status)| node == n2 && status.role == Role::Candidate)
-            });
-            sim.restart(voter);
-            record.watch(sim, ms(400));
+            record.restart_a_voter(sim);
             record.settles(sim);
         });
 }

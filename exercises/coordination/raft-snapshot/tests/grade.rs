@@ -366,7 +366,10 @@ fn leaders_fall_in_quick_succession() {
         .detours(detours(any_command, Record::settles).runs(1_700))
         .check(|sim| {
             let mut record = Record::default();
-            record.topple_leaders(sim, cluster::write);
+            match sim.random().chance(0.05) {
+                true => record.restart_a_voter(sim),
+                false => record.topple_leaders(sim, cluster::write),
+            }
             record.settles(sim);
         });
 }

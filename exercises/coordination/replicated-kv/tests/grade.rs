@@ -581,6 +581,11 @@ fn every_read_is_answered() {
                 await_value(sim, leader, call, "each of several reads that wait together");
             }
             judge(sim);
+            let crowd = (100..140).flat_map(|session| [read(), once(session, 1, cluster::put("z"))]);
+            let calls: Vec<Pending> = crowd.map(|it| sim.request(leader, it)).collect();
+            for call in calls {
+                await_value(sim, leader, call, "each of 80 requests that arrive together");
+            }
         });
 }
 
@@ -606,6 +611,10 @@ fn leaders_fall_in_quick_succession() {
         .detours(detours(any_request, settles).runs(2_000))
         .check(|sim| {
             let record = &mut Record::default();
+            if sim.random().chance(0.05) {
+                record.restart_a_voter(sim);
+                return settles(record, sim);
+            }
             record.topple_leaders(sim, |random, number| {
                 // Every command has its own session, and many are sent again.
                 let session = random.within(number as u64 / 2..number as u64 + 1);

@@ -241,7 +241,7 @@ fn late_messages_do_not_revive_a_crashed_node() {
         )
         .faults(Faults::none().delay(secs(10)..secs(60)))
         .schedules(20)
-        .seeds(30)
+        .seeds(36)
         .check(|sim| {
             sim.run_for(ms(1_500));
             // From here on, no message is delayed, but those delayed earlier still arrive.

@@ -191,14 +191,6 @@ fn late_duplicates_change_nothing() {
         .operations(2, 24)
         .many_operations(200)
         .check(|sim| {
-            if sim.random().chance(0.05) {
-                // Random workloads seldom use every stub.
-                for stub in 1..MANY_STUBS.len() {
-                    sim.request(NodeId::new(stub), Request::Add(1 << (10 + stub)));
-                    sim.run_for(ms(1));
-                }
-                every_call_is_answered(sim);
-            }
             sim.run_for(secs(1));
             ask_for_the_total(sim);
             every_call_is_counted_once(sim);
@@ -213,6 +205,14 @@ fn many_stubs_get_correct_totals() {
         .faults(Faults::none().duplication(0.2).delay(ms(20)..ms(400)))
         .operations(10, 30)
         .check(|sim| {
+            if sim.random().chance(0.05) {
+                // Random workloads seldom use every stub.
+                for stub in 1..MANY_STUBS.len() {
+                    sim.request(NodeId::new(stub), Request::Add(1 << (10 + stub)));
+                    sim.run_for(ms(1));
+                }
+                every_call_is_answered(sim);
+            }
             sim.run_for(secs(1));
             ask_for_the_total(sim);
             every_call_is_counted_once(sim);

@@ -22,7 +22,7 @@ pub fn detours(
         .crashes(5)
         .lose_unsynced()
         .pauses(1);
-    Detours::new(faults, move |sim| last_check(sim, settles))
+    Detours::new(faults, move |sim| last_check(sim, request, settles))
         // The numbers differ from those of workloads and scripts.
         .requests(move |random, _, number| Some(request(random, 100 + number)))
         .always("no term has two leaders", one_leader_a_term)
@@ -52,7 +52,11 @@ fn one_leader_a_term(
     Ok(())
 }
 
-fn last_check(sim: &mut Simulation<Server>, settles: fn(&mut Record, &mut Simulation<Server>)) {
+fn last_check(
+    sim: &mut Simulation<Server>,
+    request: fn(&mut Random, usize) -> Request,
+    settles: fn(&mut Record, &mut Simulation<Server>),
+) {
     let (record, random) = (&mut Record::default(), &mut sim.random());
     let mut nodes = sim.nodes();
     random.shuffle(&mut nodes);
@@ -66,6 +70,10 @@ fn last_check(sim: &mut Simulation<Server>, settles: fn(&mut Record, &mut Simula
         majority.sort();
         rest.sort();
         divide(sim, &[majority, rest]);
+        if random.chance(0.3) {
+            // A read must not need a later command to get its answer.
+            record.ask(sim, majority, request(random, 9_000));
+        }
         record.carry_out(sim, majority, put("next"));
     }
     settles(record, sim);

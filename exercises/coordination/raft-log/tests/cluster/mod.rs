@@ -462,6 +462,29 @@ impl Record {
         self.settles(sim);
     }
 
+    /// Two of three new nodes elect a leader. One of them restarts just as the third runs for the same term.
+    pub fn restart_a_voter(&mut self, sim: &mut Simulation<Server>) {
+        let [n0, n1, n2] = [0, 1, 2].map(NodeId::new);
+        sim.crash(n2);
+        let leader = self.await_election(sim, &[n0, n1]);
+        let follower = if leader == n0 { n1 } else { n0 };
+        // The leader has voted, too: for itself.
+        let (voter, other) = match sim.random().chance(0.75) {
+            true => (follower, leader),
+            false => (leader, follower),
+        };
+        // No entry gets out, so only its first vote keeps the voter from electing n2.
+        sim.heal();
+        sim.partition(&[other], &[voter, n2]);
+        sim.crash_losing_unsynced(voter);
+        // The voter is back just in time for the first vote request of n2.
+        self.watch_until(sim, ms(400), |sim| {
+            statuses(sim).any(|(node, status)| node == n2 && status.role == Role::Candidate)
+        });
+        sim.restart(voter);
+        self.watch(sim, ms(400));
+    }
+
     /// Divides four nodes into two halves. Neither may carry out a command, or elect a leader.
     pub fn halve(&mut self, sim: &mut Simulation<Server>) {
         let nodes = sim.nodes();
