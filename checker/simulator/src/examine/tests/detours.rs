@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 use std::rc::Rc;
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
@@ -272,4 +273,51 @@ fn the_last_check_waits_for_timers_that_a_slow_clock_has_set() {
         .detours(detours(Faults::none()))
         .ready(slow);
     assert_eq!(verdict(&ready).0, Verdict::Passed);
+}
+
+/// Counts messages from the owner, and syncs the count a moment later. It shows the count to clients before that.
+#[derive(Debug, Default)]
+struct Hasty(u64);
+
+impl Node for Hasty {
+    type Message = ();
+    type Timer = ();
+    type Request = ();
+    type Response = u64;
+
+    fn on_start(&mut self, ctx: &mut Context<Self>) {
+        self.0 = ctx.disk().read("count").unwrap_or(0);
+        if ctx.id() == OWNER {
+            ctx.send(MIRROR, ());
+        }
+    }
+
+    fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, (): ()) {
+        ctx.reply(call, self.0);
+    }
+
+    fn on_message(&mut self, ctx: &mut Context<Self>, _: NodeId, (): ()) {
+        self.0 += 1;
+        ctx.disk().write("count", &self.0);
+        ctx.set_timer(Duration::from_micros(3), ());
+    }
+
+    fn on_timer(&mut self, ctx: &mut Context<Self>, (): ()) {
+        ctx.disk().sync();
+    }
+}
+
+#[test]
+fn a_node_with_unsynced_writes_is_asked_and_then_crashes() {
+    let nothing_shown_is_lost = |sim: &mut Simulation<Hasty>| {
+        let shown = sim.history().answered().map(|(_, count, _)| *count).max();
+        assert!(sim.peek(MIRROR, ()) >= shown, "the count went back");
+    };
+    let faults = Faults::none().crashes_of(1, [MIRROR]).lose_unsynced();
+    let detours = Detours::new(faults, nothing_shown_is_lost)
+        .requests(|_, node, _| (node == MIRROR).then_some(()))
+        .runs(40);
+    let hasty = scenario(|_| Hasty::default()).nodes(2).detours(detours);
+    let story = broken(&hasty.ready(|sim| sim.run_for(ms(5))));
+    assert!(story.broken.contains("the count went back"), "{story}");
 }
