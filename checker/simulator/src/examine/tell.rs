@@ -47,16 +47,14 @@ pub(crate) fn tell(finding: Finding<'_>) -> Story {
         in_order.extend(scripted);
     }
     in_order.sort_by_key(|fault| names.begins(fault));
-    // A long script sets the stage with its first faults.
-    let staging = (planned.is_empty() && in_order.len() > MOST_LISTED).then(|| {
-        let first = in_order.drain(..=in_order.len() - MOST_LISTED).count();
-        format!("the scenario prepares this with {first} earlier faults")
-    });
-    let faults = staging
-        .into_iter()
-        .chain(in_order.into_iter().map(|fault| names.fault(fault)))
-        .chain(names.changed_clocks(planned))
-        .collect();
+    let listed = in_order.into_iter().map(|fault| names.fault(fault));
+    let mut faults: Vec<String> = listed.chain(names.changed_clocks(planned)).collect();
+    if planned.is_empty() && faults.len() > MOST_LISTED {
+        // A long script sets the stage with its first faults.
+        let first = faults.len() - MOST_LISTED + 1;
+        let line = format!("the scenario prepares this with {first} earlier faults");
+        faults.splice(..first, [line]);
+    }
     let operations = match settings.is_written {
         true => Vec::new(),
         false => operations(settings, input, traced.trace.as_ref()),

@@ -439,7 +439,7 @@ fn sometimes_a_follower_falls_far_behind(sim: &mut Simulation<Replica>) {
         for _ in 0..15 {
             sim.run_for(ms(10));
             position(sim, follower);
-            sim.request(LEADER, Request::Write(Change::Add(1)));
+            let _ = sim.ask(LEADER, Request::Write(Change::Add(1)), Duration::ZERO);
         }
     }
 }
