@@ -136,6 +136,14 @@ impl Terminal {
         self.keys.flush().unwrap();
     }
 
+    fn signal(&self, signal: &str) {
+        let id = self.child.process_id().unwrap().to_string();
+        let sent = std::process::Command::new("kill")
+            .args([signal, &id])
+            .status();
+        assert!(sent.unwrap().success());
+    }
+
     /// Waits for the end and returns the exit code.
     #[track_caller]
     fn end(&mut self) -> u32 {
@@ -367,14 +375,7 @@ fn a_request_to_end_gives_the_terminal_back() {
     scratch.answer("answer", "loop {}");
     let mut terminal = Terminal::start(&scratch);
     terminal.wait_for(&["Checking answer…", KEYS]);
-    let id = terminal.child.process_id().unwrap().to_string();
-    assert!(
-        std::process::Command::new("kill")
-            .args(["-TERM", &id])
-            .status()
-            .unwrap()
-            .success()
-    );
+    terminal.signal("-TERM");
     assert_eq!(terminal.end(), 0);
     terminal.assert_given_back();
 }
@@ -460,6 +461,22 @@ fn the_rest_is_a_key_away() {
     terminal.wait_for(&["f failure 2 of 2", KEYS]);
     terminal.press(&"j".repeat(60));
     terminal.wait_for(&["✗ the answer is right", "f failure 2 of 2"]);
+}
+
+#[test]
+fn a_key_and_a_resize_at_the_same_time_both_count() {
+    let scratch = Scratch::new(60);
+    scratch.answer("answer", "41");
+    let mut terminal = Terminal::start(&scratch);
+    terminal.wait_for(&["f failure 1 of 2"]);
+    for (cols, keys) in [(60, "h hint  q quit"), (80, KEYS)].repeat(5) {
+        // As on a busy machine, both are waiting when the checker looks next. This key draws nothing.
+        terminal.signal("-STOP");
+        terminal.press("x");
+        terminal.resize(cols, 24);
+        terminal.signal("-CONT");
+        terminal.wait_for(&[keys]);
+    }
 }
 
 #[test]
