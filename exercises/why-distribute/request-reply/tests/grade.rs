@@ -1,11 +1,12 @@
 //! How request-reply is graded. The suite sees only requests and responses, never the messages between nodes, so any
 //! design that keeps the promises passes.
 
+use request_reply::Peer;
 use request_reply::api::{Request, Response};
-use request_reply::{Peer, SERVER};
 use simulator::history::{Counter, Meaning, counter};
 use simulator::{Detours, Faults, NodeId, Scenario, Simulation, Workload, ms, scenario, secs};
 
+const SERVER: NodeId = NodeId::new(0);
 const STUB_A: NodeId = NodeId::new(1);
 const STUB_B: NodeId = NodeId::new(2);
 const TWO_STUBS: &[&str] = &["server", "stub-a", "stub-b"];
@@ -16,7 +17,7 @@ const MANY_STUBS: &[&str] = &[
 ];
 
 fn peers(names: &'static [&'static str]) -> Scenario<Peer> {
-    assert_eq!(SERVER, NodeId::new(0));
+    assert_eq!(request_reply::SERVER, SERVER);
     scenario(Peer::new)
         .names(names)
         .operation_is_a("call")
