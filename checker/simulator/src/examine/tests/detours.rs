@@ -316,7 +316,8 @@ fn a_node_with_unsynced_writes_is_asked_and_then_crashes() {
     let faults = Faults::none().crashes_of(1, [MIRROR]).lose_unsynced();
     let detours = Detours::new(faults, nothing_shown_is_lost)
         .requests(|_, node, _| (node == MIRROR).then_some(()))
-        .runs(40);
+        // Other moves need more detours to hit this moment.
+        .runs(16);
     let hasty = scenario(|_| Hasty::default()).nodes(2).detours(detours);
     let story = broken(&hasty.ready(|sim| sim.run_for(ms(5))));
     assert!(story.broken.contains("the count went back"), "{story}");
