@@ -5,6 +5,7 @@
 //! The package `course` defines what a course is. Commands for authors and instructors are separate packages, which
 //! [`rooms`] compiles on first use.
 
+pub mod book;
 pub mod cargo;
 pub mod cli;
 pub mod color;
@@ -24,4 +25,5 @@ pub mod rooms;
 pub mod sabotage;
 pub mod scratch;
 pub mod stub;
+pub mod update;
 pub mod watch;

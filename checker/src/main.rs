@@ -27,6 +27,8 @@ fn carry_out(command: Option<Command>, color: Color) -> Result<Exit> {
         Some(Command::Replay(args)) => commands::replay(&course()?, &args, color, &mut out()),
         Some(Command::Live(args)) => commands::live(&course()?, &args, color),
         Some(Command::List) => commands::list(&course()?, &mut out()),
+        Some(Command::Book(args)) => commands::book(&course()?, &args, &mut out()),
+        Some(Command::Update(args)) => commands::update(&args, color, &mut out()),
         Some(Command::Quiz(args)) => commands::quiz(&course()?, &args, &mut out()),
         Some(Command::Hint(args)) => commands::hint(&course()?, &args, &mut out()),
         Some(Command::Debrief(args)) => commands::debrief(&course()?, &args, &mut out()),

@@ -1,10 +1,13 @@
 //! The command line. The doc comments of these types are the text of `--help`.
 
 mod authoring;
+mod book;
 mod class;
 mod level;
 mod play;
+mod quiz;
 mod roster;
+mod update;
 
 use std::path::PathBuf;
 
@@ -16,10 +19,13 @@ pub use authoring::{
     StubArgs, VerifyArgs, WrongAddArgs, WrongCommand, WrongEditArgs, WrongRecordArgs,
     WrongRefreshArgs,
 };
+pub use book::BookArgs;
 pub use class::{AuditArgs, ClassCommand, GradeArgs, GradeCommand, MergeArgs, Shard, SubmitArgs};
 pub use level::Level;
 pub use play::{PlayArgs, PlayCommand};
+pub use quiz::QuizArgs;
 pub use roster::RosterArgs;
+pub use update::UpdateArgs;
 
 use crate::color::When;
 
@@ -59,6 +65,8 @@ pub enum Command {
     Run(RunArgs),
     /// List the exercises with their points and your progress
     List,
+    /// Open the book in a browser, at the page of an exercise
+    Book(BookArgs),
     /// Show the next hint for an exercise
     Hint(HintArgs),
     /// Show the debrief of an exercise you have passed
@@ -82,6 +90,8 @@ pub enum Command {
     Live(LiveArgs),
     /// Answer questions about the ideas in each chapter
     Quiz(QuizArgs),
+    /// Take a newer course, and keep your work
+    Update(UpdateArgs),
     /// Print completions for your shell
     Completions {
         /// Your shell
@@ -242,29 +252,6 @@ pub struct LiveArgs {
     /// Run this file instead of the exercise's `src/lib.rs`
     #[arg(long, value_name = "FILE")]
     pub code: Option<PathBuf>,
-}
-
-/// `quiz`.
-#[derive(Clone, Debug, PartialEq, Eq, Args)]
-pub struct QuizArgs {
-    /// The chapter's id, or any unique prefix of it [default: every chapter with a quiz]
-    #[arg(value_name = "CHAPTER")]
-    pub chapter: Option<String>,
-    /// Ask only questions that are due for review, and no new ones
-    #[arg(long, conflicts_with = "again")]
-    pub review: bool,
-    /// Ask all questions, even those you have answered that are not due
-    #[arg(long)]
-    pub again: bool,
-    /// Shuffle the choices with this seed, instead of in a new order every day
-    #[arg(long, value_name = "N")]
-    pub seed: Option<u64>,
-    /// Export the questions as flashcards; FORMAT is `anki`, FILE can be `-` for standard output
-    #[arg(long, num_args = 2, value_names = ["FORMAT", "FILE"], allow_hyphen_values = true, conflicts_with_all = ["review", "again", "seed"])]
-    pub export: Vec<String>,
-    /// For authors: ask no questions, but report every problem in the quiz files
-    #[arg(long, conflicts_with_all = ["review", "again", "seed", "export"])]
-    pub lint: bool,
 }
 
 const EXIT_CODES: &str = "\

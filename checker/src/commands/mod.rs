@@ -1,5 +1,6 @@
 //! The commands, one per file. Each one uses the other modules to do its work.
 
+mod book;
 mod completions;
 mod continue_exercise;
 mod debrief;
@@ -15,7 +16,9 @@ mod reset;
 mod run;
 mod sabotage;
 mod solution;
+mod update;
 
+pub use book::book;
 pub use completions::completions;
 pub use continue_exercise::{continue_exercise, offer};
 pub use debrief::debrief;
@@ -30,6 +33,7 @@ pub use reset::reset;
 pub use run::run;
 pub use sabotage::sabotage;
 pub use solution::solution;
+pub use update::update;
 
 use std::io::{self, Write};
 

@@ -1,0 +1,1 @@
+// Marks exercises in the sidebar.

@@ -1,0 +1,26 @@
+//! The arguments of `quiz`.
+
+use clap::Args;
+
+/// `quiz`.
+#[derive(Clone, Debug, PartialEq, Eq, Args)]
+pub struct QuizArgs {
+    /// The chapter's id, or any unique prefix of it [default: every chapter with a quiz]
+    #[arg(value_name = "CHAPTER")]
+    pub chapter: Option<String>,
+    /// Ask only questions that are due for review, and no new ones
+    #[arg(long, conflicts_with = "again")]
+    pub review: bool,
+    /// Ask all questions, even those you have answered that are not due
+    #[arg(long)]
+    pub again: bool,
+    /// Shuffle the choices with this seed, instead of in a new order every day
+    #[arg(long, value_name = "N")]
+    pub seed: Option<u64>,
+    /// Export the questions as flashcards; FORMAT is `anki`, FILE can be `-` for standard output
+    #[arg(long, num_args = 2, value_names = ["FORMAT", "FILE"], allow_hyphen_values = true, conflicts_with_all = ["review", "again", "seed"])]
+    pub export: Vec<String>,
+    /// For authors: ask no questions, but report every problem in the quiz files
+    #[arg(long, conflicts_with_all = ["review", "again", "seed", "export"])]
+    pub lint: bool,
+}

@@ -1,0 +1,11 @@
+//! The arguments of `update`.
+
+use clap::Args;
+
+/// `update`.
+#[derive(Clone, Debug, PartialEq, Eq, Args)]
+pub struct UpdateArgs {
+    /// Where the newer course is [default: git's remote]
+    #[arg(long, value_name = "URL|FOLDER")]
+    pub from: Option<String>,
+}

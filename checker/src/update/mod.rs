@@ -1,0 +1,1 @@
+//! Takes a newer course without touching the reader's work.
