@@ -22,6 +22,7 @@ pub mod quiz;
 mod read;
 pub mod releases;
 mod root;
+pub mod route;
 mod select;
 pub mod source;
 pub mod suite;

@@ -1,4 +1,4 @@
-//! `course.toml`: the chapters in order, and the grading settings.
+//! `course.toml`: the chapters in order, the routes, and the grading settings.
 
 use std::ops::RangeInclusive;
 use std::time::Duration;
@@ -6,6 +6,7 @@ use std::time::Duration;
 use super::form::{Form, ID, Value, optional, required};
 use super::id::check_id;
 use super::model::{Edition, Grading};
+use super::route::{self, ROUTE, RouteManifest};
 use super::table::{At, Keys, Reader, Table};
 use super::unique::check_unique;
 use crate::problem::{Code, Problem, did_you_mean};
@@ -57,6 +58,11 @@ pub static COURSE: Form = Form {
             Value::Tables(1, &CHAPTER),
             "The chapters, in order.",
         ),
+        optional(
+            "route",
+            Value::Tables(0, &ROUTE),
+            "The routes: choices of exercises that a reader can follow.",
+        ),
     ],
 };
 
@@ -107,6 +113,8 @@ pub struct CourseManifest {
     pub edition: Edition,
     /// The chapters, in order.
     pub chapters: Vec<ChapterManifest>,
+    /// The routes.
+    pub routes: Vec<RouteManifest>,
 }
 
 /// A `[[chapter]]`. Each id has the place where it is written.
@@ -149,11 +157,13 @@ pub fn parse(source: &Source) -> Result<CourseManifest, Vec<Problem>> {
             );
         }
         check_duplicates(top, &chapters);
+        let routes = route::parse(top, &chapters);
         Some(CourseManifest {
             title: title?.0,
             grading: grading?,
             edition: edition?,
             chapters,
+            routes,
         })
     })
 }

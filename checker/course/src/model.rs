@@ -13,6 +13,8 @@ pub struct Course {
     pub title: String,
     /// The chapters, in order.
     pub chapters: Vec<Chapter>,
+    /// The routes that a reader can follow. There can be none.
+    pub routes: Vec<Route>,
     /// The default settings for grading.
     pub grading: Grading,
     /// Who this folder is for.
@@ -52,6 +54,19 @@ pub struct Chapter {
     pub title: String,
     /// The exercises, in order.
     pub exercises: Vec<Exercise>,
+}
+
+/// A route: a choice of exercises that a reader can follow.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Route {
+    /// Its name, in kebab-case.
+    pub id: String,
+    /// Its title.
+    pub title: String,
+    /// Who it is for, in one sentence.
+    pub summary: String,
+    /// The ids of its exercises, in the order of the course. They include every exercise that one of them continues.
+    pub exercises: Vec<String>,
 }
 
 /// One exercise.

@@ -339,8 +339,11 @@ fn assemble(root: &Path, manifest: CourseManifest, exercises: &mut Manifests) ->
             id: id.clone(),
         }
     });
+    let chapters: Vec<Chapter> = chapters.collect();
+    let routes = manifest.routes.into_iter();
     Course {
-        chapters: chapters.collect(),
+        routes: routes.map(|route| route.resolve(&chapters)).collect(),
+        chapters,
         root: root.to_owned(),
         title: manifest.title,
         grading: manifest.grading,
