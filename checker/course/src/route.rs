@@ -1,5 +1,7 @@
 //! Routes: the `[[route]]` tables of `course.toml`, each a choice of exercises that a reader can follow.
 
+use std::ops::Range;
+
 use super::form::{Form, ID, Value, optional, required};
 use super::id::check_id;
 use super::manifest::ChapterManifest;
@@ -40,14 +42,18 @@ pub struct RouteManifest {
     pub summary: String,
     /// The exercises that it lists; `None` stands for all.
     pub exercises: Option<Vec<At<String>>>,
+    /// The position of its header, or of all of it if it is written in braces.
+    pub span: Range<usize>,
 }
 
 /// Reads all routes, and reports those that do not fit `chapters`.
 pub(crate) fn parse(top: &Table, chapters: &[ChapterManifest]) -> Vec<RouteManifest> {
     let known = chapters.iter().flat_map(|chapter| &chapter.exercises);
     let known: Vec<&str> = known.map(|(id, _)| id.as_str()).collect();
+    // The exercises of a malformed chapter are missing from `chapters`, but the routes are not to blame for that.
+    let known = (!top.has_problems()).then_some(&known[..]);
     let routes = top.tables("route", "[[route]]", Keys::Of(&ROUTE), |table| {
-        route(table, &known)
+        route(table, known)
     });
     check_unique(
         top,
@@ -58,7 +64,7 @@ pub(crate) fn parse(top: &Table, chapters: &[ChapterManifest]) -> Vec<RouteManif
     routes
 }
 
-fn route(table: &Table, known: &[&str]) -> Option<RouteManifest> {
+fn route(table: &Table, known: Option<&[&str]>) -> Option<RouteManifest> {
     let id = table.text("id");
     let id = id.and_then(|id| check_id(table, "a route", id));
     if let Some((_, span)) = id.as_ref().filter(|(id, _)| id == ALL) {
@@ -70,13 +76,14 @@ fn route(table: &Table, known: &[&str]) -> Option<RouteManifest> {
     let summary = table.text("summary");
     let exercises = table.has("exercises").then(|| table.texts("exercises"));
     let exercises = exercises.flatten();
-    if let Some(listed) = &exercises {
+    if let Some((listed, known)) = exercises.as_ref().zip(known) {
         check_listed(table, listed, known);
     }
     Some(RouteManifest {
         id: id?,
         title: title?.0,
         summary: summary?.0,
+        span: table.span(),
         exercises,
     })
 }

@@ -149,6 +149,11 @@ impl<'r, 's> Table<'r, 's> {
         }
     }
 
+    /// Whether a problem with this file has been reported.
+    pub fn has_problems(&self) -> bool {
+        !self.reader.problems.borrow().is_empty()
+    }
+
     /// Checks that the code reads only keys that match the form of the table. A mismatch is a bug in the code, not in the
     /// file: editors would not know the key, or would complete an invalid value.
     fn expect(&self, key: &str, what: &str, fits: impl Fn(&Value) -> bool) {

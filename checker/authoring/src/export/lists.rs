@@ -13,11 +13,12 @@ use course::{COURSE_FILE, releases};
 /// # Errors
 /// If one of them is not valid TOML.
 pub fn cut(course: &Course, withheld: &Withheld, files: &mut Files) -> Result<(), Problem> {
-    rewrite_file(files, COURSE_FILE, &|course, _| {
-        retain(course.get_mut("chapter"), |id| !withheld.chapter(id));
-        for chapter in tables(course.get_mut("chapter")) {
+    rewrite_file(files, COURSE_FILE, &|manifest, _| {
+        retain(manifest.get_mut("chapter"), |id| !withheld.chapter(id));
+        for chapter in tables(manifest.get_mut("chapter")) {
             retain(chapter.get_mut("exercises"), |id| !withheld.exercise(id));
         }
+        cut_routes(course, withheld, manifest);
     })?;
     rewrite_file(files, releases::FILE, &|releases, _| {
         for release in tables(releases.get_mut("release")) {
@@ -35,6 +36,23 @@ pub fn cut(course: &Course, withheld: &Withheld, files: &mut Files) -> Result<()
     rewrite_file(files, "Cargo.toml", &|manifest, files| {
         exclude(manifest, withheld, files)
     })
+}
+
+/// Shortens every route to the exercises that students get, and leaves it out if it has none of them.
+fn cut_routes(course: &Course, withheld: &Withheld, manifest: &mut DocumentMut) {
+    let left = |id: &str| -> Vec<&str> {
+        let its = course.routes.iter().filter(|route| route.id == id);
+        let ids = its.flat_map(|route| &route.exercises).map(String::as_str);
+        ids.filter(|id| !withheld.exercise(id)).collect()
+    };
+    retain(manifest.get_mut("route"), |id| !left(id).is_empty());
+    for route in tables(manifest.get_mut("route")) {
+        let left = left(route.get("id").and_then(Item::as_str).unwrap_or_default());
+        // The list is written anew, because it need not name an exercise that a withheld one continues.
+        if let Some(exercises) = route.get_mut("exercises") {
+            *exercises = value(Array::from_iter(left));
+        }
+    }
 }
 
 /// A suite can need modules from the folder of a withheld exercise. Cargo must not look for a package there.

@@ -11,14 +11,23 @@ use course::table::At;
 use super::change::{Place, Subject};
 use super::edits::{Edit, apply};
 use super::order::earlier_place;
+use super::routes;
 
 /// The new text of `course.toml`. `committed` is its text in the last commit, if there is one.
 ///
 /// # Errors
 /// All problems of the file.
 pub fn edited(text: &str, subject: &Subject, committed: Option<&str>) -> Result<String> {
+    // The parser's positions do not count a byte order mark.
+    if let Some(text) = text.strip_prefix('\u{feff}') {
+        return Ok(format!("\u{feff}{}", edited(text, subject, committed)?));
+    }
+    let text = &routes::without_removed(text, subject)?;
     let manifest = manifest::parse(&Source::new(COURSE_FILE, text))?;
-    let mut edits = Vec::new();
+    let mut edits = match subject {
+        Subject::Exercise(old, Some(new)) => routes::renamed(&manifest.routes, &old.id, &new.id),
+        _ => Vec::new(),
+    };
     for chapter in &manifest.chapters {
         let (id, span) = &chapter.id;
         match subject {
@@ -81,7 +90,7 @@ fn ids(text: &str, chapter: &str) -> Option<Vec<String>> {
 }
 
 /// The piece of a list that has to go with one of its items. A comment between two items stays.
-fn without(text: &str, list: &[At<String>], index: usize) -> Range<usize> {
+pub fn without(text: &str, list: &[At<String>], index: usize) -> Range<usize> {
     let span = list[index].1.clone();
     let is_free = |piece: &Range<usize>| !text[piece.clone()].contains('#');
     let to_next = list.get(index + 1).map(|(_, next)| span.start..next.start);
@@ -121,13 +130,14 @@ pub fn insert(text: &str, chapter: &ChapterManifest, place: usize, id: &str) -> 
     })
 }
 
-/// The `[[chapter]]` around a place, up to the next table.
-fn table_around(text: &str, at: usize) -> Range<usize> {
+/// The `[[chapter]]` or `[[route]]` around a place, up to the next table.
+pub fn table_around(text: &str, at: usize) -> Range<usize> {
     let start = text[..at].rfind("[[").unwrap_or(at);
     let end = text[at..].find("\n[").map(|end| at + end + 1);
     start..end.unwrap_or(text.len())
 }
 
-fn quoted(id: &str) -> String {
+/// An id as TOML.
+pub fn quoted(id: &str) -> String {
     format!("\"{id}\"")
 }

@@ -15,8 +15,10 @@ mod order;
 mod plan;
 mod progress;
 mod references;
+mod routes;
 mod summary;
 
 pub use carry_out::{carry_out, recover};
 pub use plan::{PROGRESS, Plan, plan};
 pub use references::Kind;
+pub use summary::end_of_chapter;

@@ -18,11 +18,16 @@ pub fn relocated(summary: &str, page: &str, committed: Option<&str>) -> String {
         .into_iter()
         .flat_map(|text| text.split_inclusive('\n'))
         .collect();
-    let of_chapter = |line: &&str| line.contains(&format!("]({folder}/"));
-    let last = || Some(lines.iter().rposition(of_chapter)? + 1);
-    let new = earlier_place(&lines, &then, line).or_else(last);
+    let new = earlier_place(&lines, &then, line).or_else(|| end_of_chapter(&lines, folder));
     lines.insert(new.unwrap_or(old), line);
     lines.concat()
+}
+
+/// Where a page is added among the lines of the table of contents: before its chapter's summary, or else after the
+/// chapter's last page. `None` if the chapter has no pages.
+pub fn end_of_chapter(lines: &[&str], chapter: &str) -> Option<usize> {
+    let last = |link: String| lines.iter().rposition(|line| line.contains(&link));
+    last(format!("]({chapter}/summary.md)")).or_else(|| Some(last(format!("]({chapter}/"))? + 1))
 }
 
 #[cfg(test)]

@@ -139,11 +139,14 @@ fn names<'w>(course: &Course, wanted: &'w Wanted) -> Result<(&'w str, &'w str)> 
     }
     ids::check_free(course, id)?;
     ids::check_package(course, id)?;
-    for parent in ["exercises", "solutions"] {
-        let folder = format!("{parent}/{chapter}/{id}");
-        if course.root.join(&folder).exists() {
+    for path in [
+        format!("exercises/{chapter}/{id}"),
+        format!("solutions/{chapter}/{id}"),
+        format!("book/src/{chapter}/{id}.md"),
+    ] {
+        if course.root.join(&path).exists() {
             return usage(format!(
-                "`{folder}` already exists\nRemove or rename it, or choose another id."
+                "`{path}` already exists\nRemove or rename it, or choose another id."
             ));
         }
     }

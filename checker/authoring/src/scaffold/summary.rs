@@ -3,13 +3,14 @@
 use std::path::Path;
 
 use super::template::{File, Names};
+use crate::rename::end_of_chapter;
 use course::error::Result;
 use course::source::{Source, TEXT_LIMIT};
 
 const SUMMARY: &str = "book/src/SUMMARY.md";
 
-/// The table of contents with the exercise's page after the last page of its chapter. A new chapter comes after the
-/// last one. `None` if the book has no table of contents.
+/// The table of contents with the exercise's page at the end of its chapter, before the chapter's summary. A new chapter
+/// comes after the last one. `None` if the book has no table of contents.
 ///
 /// # Errors
 /// If it cannot be read.
@@ -33,9 +34,8 @@ fn with_page(summary: &str, names: &Names, chapter_title: &str) -> String {
     } = names;
     let page = format!("  - [{title}]({chapter}/{exercise}.md)");
     let mut lines: Vec<&str> = summary.lines().collect();
-    let of_chapter = |line: &&str| line.contains(&format!("]({chapter}/"));
-    if let Some(last) = lines.iter().rposition(of_chapter) {
-        lines.insert(last + 1, &page);
+    if let Some(end) = end_of_chapter(&lines, chapter) {
+        lines.insert(end, &page);
         return lines.join("\n") + "\n";
     }
     let head = format!("- [{chapter_title}]({chapter}/index.md)");
@@ -63,6 +63,19 @@ mod tests {
         let expected = "# Summary\n\n- [Queues](queues/index.md)\n  - [A queue](queues/queue.md)\n  \
                         - [An outbox](queues/outbox.md)\n\n---\n\n[End](end.md)\n";
         assert_eq!(with_page(summary, &NAMES, "Queues"), expected);
+    }
+
+    #[test]
+    fn the_page_comes_before_the_summary_of_its_chapter() {
+        let (start, end) = (
+            "- [Queues](queues/index.md)\n",
+            "  - [Summary](queues/summary.md)\n",
+        );
+        let expected = format!("{start}  - [An outbox](queues/outbox.md)\n{end}");
+        assert_eq!(
+            with_page(&format!("{start}{end}"), &NAMES, "Queues"),
+            expected
+        );
     }
 
     #[test]
