@@ -39,6 +39,17 @@ pub fn read(root: &Path) -> Result<Course> {
     }
 }
 
+/// Reads what `course.toml` lists, and compares nothing. An exercise that cannot be read is left out.
+///
+/// # Errors
+/// All problems of `course.toml` itself.
+pub(crate) fn listed(root: &Path) -> Result<Course, Vec<Problem>> {
+    let mut problems = Vec::new();
+    let (_, manifest) = read_manifest(root, &mut problems).ok_or(problems)?;
+    let mut exercises = read_exercises(root, &folders(root), &mut Vec::new());
+    Ok(assemble(root, manifest, &mut exercises))
+}
+
 /// Reads one exercise from its `exercise.toml` alone. Problems elsewhere in the course do not matter.
 ///
 /// # Errors

@@ -146,6 +146,59 @@ test("every link leads to a page and to a place on it", async () => {
   assert.deepEqual(dead, []);
 });
 
+test("an old link to a question or a section leads to its new page", async () => {
+  const { page, complaints, close } = await tab({});
+  const chapters = ["replication", "partitions", "cap", "consistency", "coordination", "challenges"];
+  const moves = [["why-distribute/request-reply.html", "why-distribute/summary.html"], ...chapters.map((id) => [`${id}/index.html`, `${id}/summary.html`])];
+  const questions = await parsed(moves.map(([, to]) => to), (tree) => tree.querySelector(".quiz-question:last-child").id);
+  for (const [from, to, anchor] of [
+    ...moves.map(([from, to]) => [from, to, questions.get(to)]),
+    ["replication/index.html", "replication/summary.html", "further-reading"],
+    ["why-distribute/index.html", "why-distribute/one-machine.html", "it-fails"],
+  ]) {
+    await page.goto(`${site}/${from}#${anchor}`, { waitUntil: "commit" });
+    await page.waitForURL(`${site}/${to}#${anchor}`);
+    assert.equal(await page.locator(":target").getAttribute("id"), anchor);
+  }
+  assert.deepEqual(complaints, []);
+  await close();
+});
+
+test("a link to a hunt's question stays on a page whose quiz has moved", async () => {
+  const path = "why-distribute/request-reply.html";
+  const id = (await parsed([path], (tree) => tree.querySelector(".hunt .quiz-question").id)).get(path);
+  const { page, close } = await opened(`${path}#${id}`);
+  assert.equal(page.url(), `${site}/${path}#${id}`);
+  await close();
+});
+
+test("a phone's first screen says what this is, where to start, and how long it takes", async () => {
+  const { page, close } = await opened("welcome.html", { viewport: { width: 400, height: 600 } });
+  for (const selector of [":text('distributed systems')", "a[href$='ask-again.html']", ":text-matches('^[0-9]+ hours$')", "a[href='map.html']"]) {
+    const { y, height } = await page.locator(`main ${selector}`).first().boundingBox();
+    assert.ok(y + height <= 600, selector);
+  }
+  await close();
+});
+
+test("the map is legible on a phone in the dark, and leads to the exercises", async () => {
+  const { page, close } = await opened("map.html", { width: 400, theme: "navy" });
+  const rows = await page.locator(".map [data-exercise]").evaluateAll((all) =>
+    all.map((row) => {
+      const [title, minutes] = [...row.querySelectorAll("text")].map((text) => text.getBoundingClientRect());
+      const isBright = getComputedStyle(row.querySelector("text")).fill === getComputedStyle(document.querySelector("main p")).color;
+      const fits = title.height >= 13 && title.right < minutes.left && row.getBoundingClientRect().right <= 400;
+      return [row.dataset.exercise, isBright && fits];
+    }),
+  );
+  assert.ok(rows.length > 20);
+  assert.deepEqual(rows.filter(([, isLegible]) => !isLegible), []);
+  assert.deepEqual(await page.locator(".table-wrapper").evaluateAll((all) => all.filter((table) => table.scrollWidth > table.clientWidth).length), 0);
+  await page.locator(".map [data-exercise=raft-log] a").click();
+  await page.waitForURL(`${site}/coordination/raft-log.html`);
+  await close();
+});
+
 test("a quiz is answered with the mouse", async () => {
   const { page, complaints, close } = await withA("main > .quiz .quiz-question input[type=radio]");
   const question = page.locator(".quiz-question", { has: page.locator("input[type=radio]") }).first();

@@ -110,7 +110,7 @@ fn withheld_directives(withheld: &Withheld, page: &Source) -> Vec<Edit> {
     placed.retain(|placed| match &placed.directive {
         Directive::Exercise { id } => withheld.exercise(id),
         Directive::Quiz { chapter } => withheld.chapter(chapter),
-        Directive::Api { .. } | Directive::Trace { .. } => false,
+        Directive::Api { .. } | Directive::Map(_) | Directive::Trace { .. } => false,
     });
     let cuts = placed.into_iter().map(|it| (it.span, String::new()));
     cuts.collect()

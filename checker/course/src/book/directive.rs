@@ -1,8 +1,9 @@
-//! Directives: `{{#exercise id}}`, `{{#quiz chapter}}`, `{{#trace exercise/scenario wrong=slug caption="…"}}`,
-//! and `{{#play …}}` with the same words and a few more.
+//! Directives: `{{#exercise id}}`, `{{#quiz chapter}}`, `{{#map part}}`,
+//! `{{#trace exercise/scenario wrong=slug caption="…"}}`, and `{{#play …}}` with the same words and a few more.
 
 use std::ops::Range;
 
+use super::map::{PARTS, Part};
 use super::play::Board;
 use super::reference::{FORM, Misfit, Reference, Run, Word, words};
 use crate::id::is_kebab_case;
@@ -21,6 +22,8 @@ pub enum Directive {
         /// Its name, in kebab-case.
         module: String,
     },
+    /// A part of the map of the course.
+    Map(Part),
     /// The quiz of a chapter.
     Quiz {
         /// The chapter's id.
@@ -40,7 +43,7 @@ pub enum Directive {
 /// The start of every directive.
 pub const OPEN: &str = "{{#";
 const CLOSE: &str = "}}";
-const OURS: [&str; 5] = ["api", "exercise", "play", "quiz", "trace"];
+const OURS: [&str; 6] = ["api", "exercise", "map", "play", "quiz", "trace"];
 /// The directives of mdBook, which mdBook expands itself.
 const MDBOOKS: [&str; 5] = [
     "include",
@@ -91,6 +94,22 @@ fn inside(text: &str) -> Result<Option<Directive>, Misfit> {
         "api" => {
             let module = only(arguments, end, "api", "node-id")?;
             Ok(Some(Directive::Api { module }))
+        }
+        "map" => {
+            let part = PARTS
+                .iter()
+                .find(|(name, _)| matches!(arguments, [(word, _)] if word == name));
+            let Some((_, part)) = part else {
+                let start = arguments.first().map_or(end, |(_, span)| span.start);
+                let names = PARTS.map(|(name, _)| format!("`{name}`")).join(", ");
+                let help = format!("write one of {names}");
+                return Err(misfit(
+                    start..end,
+                    "this directive does not name a part of the map",
+                    &help,
+                ));
+            };
+            Ok(Some(Directive::Map(*part)))
         }
         "quiz" => {
             let chapter = only(arguments, end, "quiz", "replication")?;

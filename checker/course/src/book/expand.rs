@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use super::directive::Directive;
+use super::map::{self, Outline};
 use super::pages::{Placed, directives};
 use super::play;
 use super::reference::Reference;
@@ -23,6 +24,8 @@ pub struct Expansion<'c> {
     taken: BTreeMap<String, String>,
     /// The hunts of the exercises on the current page, which go at its end.
     hunts: String,
+    /// What the map shows, once a page has asked for it.
+    outline: Option<Outline>,
     /// Whether recorded runs are drawn.
     draws: bool,
 }
@@ -35,6 +38,7 @@ impl<'c> Expansion<'c> {
             shelf: Shelf::new(root),
             taken: BTreeMap::new(),
             hunts: String::new(),
+            outline: None,
             draws: true,
         }
     }
@@ -100,6 +104,19 @@ impl<'c> Expansion<'c> {
             }
             Directive::Api { module } => api::read(self.root, module)
                 .map_err(|problem| named_in(page, placed, vec![problem])),
+            Directive::Map(part) => {
+                let outline = match self.outline.take() {
+                    Some(outline) => outline,
+                    None => {
+                        Outline::read(self.root).map_err(|found| named_in(page, placed, found))?
+                    }
+                };
+                Ok(map::markdown(
+                    self.outline.insert(outline),
+                    *part,
+                    &page.name,
+                ))
+            }
             Directive::Quiz { chapter } => {
                 self.once(page, placed, format!("the quiz `{chapter}`"))?;
                 let quiz = self.shelf.quiz(chapter).map_err(place)?;

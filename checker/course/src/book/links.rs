@@ -16,7 +16,8 @@ use crate::source::{Source, TEXT_LIMIT};
 
 /// The folder of the book's pages, relative to the course's folder.
 pub const PAGES: &str = "book/src";
-const SUMMARY: &str = "SUMMARY.md";
+/// The table of contents, relative to that folder.
+pub const SUMMARY: &str = "SUMMARY.md";
 
 /// Checks all pages of the book of the course in `root`.
 ///

@@ -1,0 +1,200 @@
+//! `{{#map …}}`: the course as a drawing and in figures. All of it is computed, so it stays true when exercises are added
+//! or withheld.
+
+mod drawing;
+mod outline;
+
+pub use outline::{Outline, Page, Time};
+
+use super::links::PAGES;
+use crate::model::{Exercise, Route};
+use crate::text::count;
+
+/// A part of the map.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Part {
+    /// The drawing of all exercises: what builds on what, and which routes include them.
+    Drawing,
+    /// The exercises of the chapter in whose folder the page is.
+    Exercises,
+    /// The hours of every chapter.
+    Hours,
+    /// The routes: their hours, and what to read and solve on each.
+    Routes,
+    /// The hours of the whole course and of its shortest route, in two sentences.
+    Total,
+}
+
+/// The parts, by their names in the directive.
+pub const PARTS: [(&str, Part); 5] = [
+    ("drawing", Part::Drawing),
+    ("exercises", Part::Exercises),
+    ("hours", Part::Hours),
+    ("routes", Part::Routes),
+    ("total", Part::Total),
+];
+
+/// A part of the map, as Markdown. `page` is the path in the course of the page that shows it.
+pub fn markdown(outline: &Outline, part: Part, page: &str) -> String {
+    let page = page.trim_start_matches(PAGES).trim_start_matches('/');
+    let map = Map {
+        outline,
+        top: "../".repeat(page.matches('/').count()),
+    };
+    let text = match part {
+        Part::Drawing => drawing::svg(outline, &map.top),
+        Part::Exercises => map.exercises(outline::chapter_of(page)),
+        Part::Hours => map.hours(),
+        Part::Routes => map.routes(),
+        Part::Total => map.total(),
+    };
+    // mdBook would expand a directive in a title.
+    text.replace("{{", "&#123;&#123;")
+}
+
+struct Map<'o> {
+    outline: &'o Outline,
+    /// The path from the page to the top of the book.
+    top: String,
+}
+
+impl Map<'_> {
+    fn total(&self) -> String {
+        let Outline { course, .. } = self.outline;
+        let exercises = count(course.exercises().count() as u64, "exercise");
+        let all = self.outline.time().total();
+        let routes = course.routes.iter();
+        let shortest = routes
+            .map(|it| self.outline.time_of_route(it).total())
+            .min();
+        let map = format!("[The map]({}map.md)", self.top);
+        let more = match shortest.filter(|shortest| *shortest < all) {
+            Some(shortest) => format!("{map} has a route of {}.", about(shortest)),
+            None => format!("{map} shows where the time goes."),
+        };
+        format!(
+            "The whole course, {exercises} with their reading, takes about **{}**. {more}",
+            about(all)
+        )
+    }
+
+    fn hours(&self) -> String {
+        let chapters = self.outline.course.chapters.iter().map(|chapter| {
+            let mut pages = self.outline.pages.iter();
+            let first = pages.find(|page| outline::chapter_of(&page.path) == chapter.id);
+            let title = self.link(&chapter.title, first);
+            (title, self.outline.time_of_chapter(&chapter.id))
+        });
+        times(
+            "chapter",
+            chapters.chain([("**All chapters**".to_owned(), self.outline.time())]),
+        )
+    }
+
+    fn exercises(&self, chapter: &str) -> String {
+        let all = self.outline.course.exercises();
+        let rows = all.filter(|it| it.chapter == chapter).map(|exercise| {
+            let minutes = exercise.minutes;
+            let needs = self.links(&self.outline.needs(exercise));
+            format!("{} | {minutes} | {needs}", self.exercise(exercise))
+        });
+        let time = self.outline.time_of_chapter(chapter);
+        format!(
+            "{}\nThe whole chapter takes about {}, with its reading.",
+            table("exercise | minutes | prerequisites", "---|--:|---", rows),
+            about(time.total())
+        )
+    }
+
+    fn routes(&self) -> String {
+        let routes = &self.outline.course.routes;
+        if routes.is_empty() {
+            return "This course has one route: every chapter, in order.".to_owned();
+        }
+        let rows = routes.iter().map(|route| {
+            let link = format!("[{}](#route_{})", cell(&route.title), route.id);
+            (link, self.outline.time_of_route(route))
+        });
+        let sections: String = routes.iter().map(|route| self.route(route)).collect();
+        times("route", rows) + &sections
+    }
+
+    fn route(&self, route: &Route) -> String {
+        let Route {
+            id, title, summary, ..
+        } = route;
+        let steps = self
+            .outline
+            .steps(route)
+            .into_iter()
+            .map(|(pages, exercise)| {
+                let minutes = self.outline.time_of_step(&pages, exercise).total();
+                format!(
+                    "{} | **{}** | {minutes}",
+                    self.links(&pages),
+                    self.exercise(exercise)
+                )
+            });
+        let steps = match self.outline.is_whole(route) {
+            true => "Read every page, solve every exercise, and end each chapter with its quiz.\n"
+                .to_owned(),
+            false => table("read | then solve | minutes", "---|---|--:", steps),
+        };
+        format!(
+            "\n### {title} {{#route_{id}}}\n\n{summary} **{}, about {}.**\n\n\
+             ```console\n$ cargo checker list --route {id}\n```\n\n{steps}",
+            count(route.exercises.len() as u64, "exercise"),
+            about(self.outline.time_of_route(route).total()),
+        )
+    }
+
+    fn exercise(&self, exercise: &Exercise) -> String {
+        self.link(&exercise.title, self.outline.page(exercise))
+    }
+
+    fn links(&self, pages: &[&Page]) -> String {
+        let links = pages.iter().map(|page| self.link(&page.title, Some(page)));
+        match pages {
+            [] => "–".to_owned(),
+            _ => links.collect::<Vec<_>>().join(" · "),
+        }
+    }
+
+    fn link(&self, title: &str, page: Option<&Page>) -> String {
+        match page {
+            Some(page) => format!("[{}](<{}{}>)", cell(title), self.top, page.path),
+            None => cell(title),
+        }
+    }
+}
+
+fn cell(text: &str) -> String {
+    text.replace('|', "\\|").replace('\n', " ")
+}
+
+/// A table with narrow margins, so that it fits a phone.
+fn table(head: &str, alignment: &str, rows: impl Iterator<Item = String>) -> String {
+    let rows: String = rows.map(|row| format!("| {row} |\n")).collect();
+    format!("<div class=\"dense\">\n\n| {head} |\n|{alignment}|\n{rows}\n</div>\n")
+}
+
+fn times(what: &str, rows: impl Iterator<Item = (String, Time)>) -> String {
+    let clock = |minutes: u32| format!("{}:{:02}", minutes / 60, minutes % 60);
+    let rows = rows.map(|(title, time)| {
+        let [reading, solving, total] = [time.reading, time.solving, time.total()].map(clock);
+        format!("{title} | {reading} | {solving} | **{total}**")
+    });
+    table(
+        &format!("{what} | reading | exercises | hours"),
+        "---|--:|--:|--:",
+        rows,
+    )
+}
+
+/// A time in words, as precise as an estimate deserves.
+fn about(minutes: u32) -> String {
+    match minutes {
+        ..120 => count(minutes, "minute"),
+        _ => count((minutes + 30) / 60, "hour"),
+    }
+}

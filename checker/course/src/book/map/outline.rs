@@ -1,0 +1,231 @@
+//! What the map knows: the course, how long its pages take to read, and what its exercises build on.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use pulldown_cmark::{Event, Tag};
+
+use crate::book::links::{self, SUMMARY, read_pages};
+use crate::book::markdown::events;
+use crate::model::{Course, Exercise, Route};
+use crate::problem::Problem;
+use crate::source::Source;
+
+/// The start of the paragraph in which an exercise's page links to what it builds on.
+const PREREQUISITES: &str = "**Prerequisites.**";
+/// About the pace of the pages that state their time, with their drawings and questions.
+const WORDS_PER_MINUTE: usize = 90;
+
+/// A course with its pages.
+pub struct Outline {
+    /// The course.
+    pub course: Course,
+    /// The pages in the folders of its chapters, in the order of the table of contents.
+    pub pages: Vec<Page>,
+}
+
+/// A page of a chapter.
+pub struct Page {
+    /// Its path in the book.
+    pub path: String,
+    /// Its title in the table of contents, as Markdown.
+    pub title: String,
+    /// How long it takes to read. The minutes of an exercise include its page, unless the page states a time of its own.
+    pub minutes: u32,
+    /// The id of its exercise, if it has one.
+    pub exercise: Option<String>,
+    /// The paths of the pages that its exercise builds on.
+    needs: Vec<String>,
+}
+
+/// The minutes that a part of the course takes.
+#[derive(Clone, Copy, Debug)]
+pub struct Time {
+    /// For pages and quizzes.
+    pub reading: u32,
+    /// For exercises.
+    pub solving: u32,
+}
+
+impl Time {
+    /// Both together.
+    pub fn total(self) -> u32 {
+        self.reading + self.solving
+    }
+}
+
+impl Outline {
+    /// Reads the course in `root`. Pages and exercises that cannot be read are left out.
+    ///
+    /// # Errors
+    /// The problems of `course.toml`.
+    pub fn read(root: &Path) -> Result<Outline, Vec<Problem>> {
+        let course = crate::read::listed(root)?;
+        let sources = read_pages(root, &mut Vec::new());
+        let pages = pages(&course, &sources);
+        Ok(Outline { course, pages })
+    }
+
+    /// The page of an exercise.
+    pub fn page(&self, exercise: &Exercise) -> Option<&Page> {
+        let mut pages = self.pages.iter();
+        pages.find(|page| page.exercise.as_ref() == Some(&exercise.id))
+    }
+
+    /// The pages that an exercise builds on, with and without exercises of their own.
+    pub fn needs(&self, exercise: &Exercise) -> Vec<&Page> {
+        let named = self.page(exercise).map_or(&[][..], |page| &page.needs);
+        let is_continued =
+            |page: &Page| page.exercise.is_some() && page.exercise == exercise.continues;
+        let pages = self.pages.iter();
+        pages
+            .filter(|page| named.contains(&page.path) || is_continued(page))
+            .collect()
+    }
+
+    /// The exercises of a route.
+    pub fn exercises(&self, route: &Route) -> Vec<&Exercise> {
+        let all = self.course.exercises();
+        all.filter(|it| route.exercises.contains(&it.id)).collect()
+    }
+
+    /// Whether this is a route through the whole course, which includes every page.
+    pub fn is_whole(&self, route: &Route) -> bool {
+        route.exercises.len() == self.course.exercises().count()
+    }
+
+    /// The exercises of a route, each with the pages to read before it. No page comes twice.
+    pub fn steps(&self, route: &Route) -> Vec<(Vec<&Page>, &Exercise)> {
+        let mut read = Vec::new();
+        let step = |exercise| {
+            let mut pages = self.needs(exercise);
+            pages.retain(|page| page.exercise.is_none() && !read.contains(&&page.path));
+            read.extend(pages.iter().map(|page| &page.path));
+            (pages, exercise)
+        };
+        self.exercises(route).into_iter().map(step).collect()
+    }
+
+    /// The time for one exercise, with its own page and these others.
+    pub fn time_of_step(&self, pages: &[&Page], exercise: &Exercise) -> Time {
+        let pages = pages.iter().copied().chain(self.page(exercise));
+        time(pages, [exercise])
+    }
+
+    /// The time for a route.
+    pub fn time_of_route(&self, route: &Route) -> Time {
+        if self.is_whole(route) {
+            return self.time();
+        }
+        let steps = self.steps(route).into_iter();
+        let pages = steps.flat_map(|(pages, it)| pages.into_iter().chain(self.page(it)));
+        time(pages, self.exercises(route))
+    }
+
+    /// The time for the chapter with this id.
+    pub fn time_of_chapter(&self, id: &str) -> Time {
+        let pages = self.pages.iter();
+        time(
+            pages.filter(|page| chapter_of(&page.path) == id),
+            self.course.exercises().filter(|it| it.chapter == id),
+        )
+    }
+
+    /// The time for the whole course.
+    pub fn time(&self) -> Time {
+        time(&self.pages, self.course.exercises())
+    }
+}
+
+fn time<'o>(
+    pages: impl IntoIterator<Item = &'o Page>,
+    exercises: impl IntoIterator<Item = &'o Exercise>,
+) -> Time {
+    Time {
+        reading: pages.into_iter().map(|page| page.minutes).sum(),
+        solving: exercises.into_iter().map(|it| it.minutes).sum(),
+    }
+}
+
+/// The id of the chapter in whose folder a page is. Empty for a page at the top of the book.
+pub fn chapter_of(path: &str) -> &str {
+    path.split_once('/').map_or("", |(chapter, _)| chapter)
+}
+
+fn pages(course: &Course, sources: &BTreeMap<String, Source>) -> Vec<Page> {
+    let mut pages: Vec<Page> = Vec::new();
+    let Some(summary) = sources.get(SUMMARY) else {
+        return pages;
+    };
+    for entry in links::of_page(SUMMARY, summary) {
+        let is_its = |it: &&Exercise| it.page.as_deref() == Some(Path::new(&entry.path));
+        let exercise = course.exercises().find(is_its);
+        let chapter = chapter_of(&entry.path);
+        let counts = exercise.is_some() || course.chapters.iter().any(|it| it.id == chapter);
+        let Some(source) = sources.get(&entry.path).filter(|_| counts) else {
+            continue;
+        };
+        let link = &summary.text[entry.span];
+        let title = link.rfind("](").and_then(|end| link.get(1..end));
+        let (minutes, needs) = match exercise {
+            Some(_) => (0, needs(&entry.path, source, &pages)),
+            None => (estimated(&source.text), Vec::new()),
+        };
+        pages.push(Page {
+            title: title.unwrap_or(&entry.path).to_owned(),
+            minutes: stated(&source.text).unwrap_or(minutes),
+            exercise: exercise.map(|it| it.id.clone()),
+            needs,
+            path: entry.path,
+        });
+    }
+    pages
+}
+
+/// The earlier pages that the paragraph of prerequisites links to; without that paragraph, those that the page links to.
+fn needs(path: &str, page: &Source, earlier: &[Page]) -> Vec<String> {
+    let paragraph = events(&page.text).find(|(event, span)| {
+        matches!(event, Event::Start(Tag::Paragraph))
+            && page.text[span.clone()].starts_with(PREREQUISITES)
+    });
+    let within = paragraph.map_or(0..page.text.len(), |(_, span)| span);
+    let links = links::of_page(path, page).into_iter();
+    links
+        .filter(|link| within.contains(&link.span.start))
+        .map(|link| link.path)
+        .filter(|path| earlier.iter().any(|page| page.path == *path))
+        .collect()
+}
+
+/// The time that a page states before its first section, as `**20 minutes.**` or `20 minutes to read`.
+fn stated(text: &str) -> Option<u32> {
+    let opening = text.split("\n## ").next().unwrap_or(text);
+    let words: Vec<&str> = opening.split_whitespace().collect();
+    (0..words.len()).find_map(|at| match &words[at..] {
+        [number, "minutes.**", ..]
+        | [
+            number,
+            "minutes",
+            "to",
+            "read" | "read," | "read." | "read.*",
+            ..,
+        ] => {
+            // A small type, so that no sum can overflow.
+            number
+                .trim_start_matches('*')
+                .parse::<u16>()
+                .ok()
+                .map(u32::from)
+        }
+        _ => None,
+    })
+}
+
+/// The time for a page that states none, in steps of five minutes.
+fn estimated(text: &str) -> u32 {
+    let steps = text
+        .split_whitespace()
+        .count()
+        .div_ceil(5 * WORDS_PER_MINUTE);
+    5 * steps as u32
+}

@@ -1,0 +1,261 @@
+//! Routes, and the map that the book draws of a course.
+
+#[path = "../../tests/support/mod.rs"]
+mod support;
+
+use course::book::expand::Expansion;
+use course::book::links::{self, read_pages};
+use course::book::map::Outline;
+use course::error::render_all;
+use course::source::Source;
+use support::{Course, root};
+
+fn route(id: &str, exercises: &str) -> String {
+    format!(
+        "\n[[route]]\nid = \"{id}\"\ntitle = \"The {id} way\"\nsummary = \"For you.\"\n{exercises}\n"
+    )
+}
+
+fn add(course: &Course, routes: &[String]) {
+    course.write("course.toml", course.read("course.toml") + &routes.concat());
+}
+
+#[test]
+fn a_route_has_what_it_lists_and_what_that_continues_in_the_order_of_the_course() {
+    let course = Course::in_parts();
+    add(
+        &course,
+        &[
+            route("last", "exercises = [\"tripling\"]"),
+            route("backward", "exercises = [\"doubts\", \"doubling\"]"),
+            route("whole", ""),
+        ],
+    );
+    let routes = course::read(&course.path("")).unwrap().routes;
+    let routes: Vec<String> = routes.iter().map(|it| it.exercises.join(" ")).collect();
+    assert_eq!(
+        routes,
+        [
+            "doubling tripling",
+            "doubling doubts",
+            "doubling doubts tripling"
+        ]
+    );
+}
+
+#[test]
+fn every_mistake_in_a_route_is_told_with_its_remedy() {
+    let course = Course::new();
+    add(
+        &course,
+        &[
+            route("all", ""),
+            route("Short", "exercises = []"),
+            route(
+                "twice",
+                "exercises = [\"doublign\", \"basics\", \"doubts\", \"doubts\"]",
+            ),
+            route("twice", "exercises = \"doubts\""),
+            "\n[[route]]\nid = \"bare\"\nexercise = []\n".to_owned(),
+        ],
+    );
+    let told = course::read(&course.path("")).unwrap_err();
+    insta::assert_snapshot!("route-errors", told.to_string());
+}
+
+#[test]
+fn a_route_is_not_blamed_for_a_malformed_chapter() {
+    let course = Course::new();
+    add(&course, &[route("short", "exercises = [\"doubts\"]")]);
+    course.replace("course.toml", "title = \"Basics\"\n", "");
+    let told = course::read(&course.path("")).unwrap_err().to_string();
+    assert!(
+        told.contains("`title`") && !told.contains("no chapter has"),
+        "{told}"
+    );
+}
+
+const SUMMARY: &str = "\
+[Map](map.md)
+- [Basics](basics/index.md)
+  - [Why](basics/why.md)
+  - [How | when](basics/how.md)
+  - [Doubling](basics/doubling.md)
+  - [Doubts](basics/doubts.md)
+- [Tripling](beyond/tripling.md)
+";
+
+/// The small course with a book. Its exercises take 10, 20 and 100 minutes, and its pages 10, 20, 40 and 5.
+fn course() -> Course {
+    let course = Course::new();
+    add(
+        &course,
+        &[
+            route("short", "exercises = [\"doubling\", \"doubts\"]"),
+            route("whole", ""),
+        ],
+    );
+    for (exercise, minutes) in [
+        ("basics/doubling", 10),
+        ("basics/doubts", 20),
+        ("beyond/tripling", 100),
+    ] {
+        let file = format!("exercises/{exercise}/exercise.toml");
+        let text = course.read(&file);
+        let rest = text.split_inclusive('\n');
+        let rest: String = rest
+            .filter(|line| !line.starts_with("minutes") && !line.starts_with("page"))
+            .collect();
+        course.write(
+            &file,
+            format!("minutes = {minutes}\npage = \"{exercise}.md\"\n{rest}"),
+        );
+    }
+    for (page, text) in [
+        ("SUMMARY", SUMMARY),
+        ("map", "Not in a chapter. **99 minutes.**"),
+        ("basics/index", &"word ".repeat(500)),
+        ("basics/why", "Reasons. **20\r\nminutes.**"),
+        ("basics/how", "**40 minutes.**"),
+        (
+            "basics/doubling",
+            "**Prerequisites.** [Why](why.md).\n\nNot [how](how.md).\n\n## A\n\n**7 minutes.**",
+        ),
+        (
+            "basics/doubts",
+            "*5 minutes to read.* [A](why.md), [b](doubling.md#a), [later](../beyond/tripling.md).",
+        ),
+        (
+            "beyond/tripling",
+            "**Prerequisites.** [How](../basics/how.md), [that](../basics/doubling.md).",
+        ),
+    ] {
+        course.write(&format!("book/src/{page}.md"), text);
+    }
+    course
+}
+
+fn expand(course: &Course, text: &str) -> String {
+    let page = Source::new("book/src/basics/index.md", text);
+    let expanded = Expansion::new(&course.path("")).page(&page);
+    expanded.unwrap_or_else(|problems| render_all(&problems, false))
+}
+
+#[test]
+fn the_figures_add_up_pages_and_exercises() {
+    let text = "{{#map total}}\n\n{{#map hours}}\n\n{{#map routes}}\n\n{{#map exercises}}\n";
+    insta::assert_snapshot!("figures", expand(&course(), text));
+}
+
+#[test]
+fn the_drawing_has_a_line_for_each_prerequisite_and_a_dot_for_each_route() {
+    let drawing = expand(&course(), "{{#map drawing}}");
+    let lines = drawing
+        .lines()
+        .filter_map(|line| line.strip_prefix("<path ")?.split(" d=").next());
+    assert_eq!(
+        Vec::from_iter(lines),
+        [
+            "data-from=\"doubling\" data-to=\"doubts\"",
+            "data-from=\"doubling\" data-to=\"tripling\""
+        ]
+    );
+    let rows = drawing.lines().filter(|line| line.starts_with("<g "));
+    assert_eq!(
+        Vec::from_iter(rows.map(|row| row.matches("<title>").count())),
+        [2, 2, 1]
+    );
+    assert!(!drawing.contains("\n\n"), "{drawing}");
+}
+
+#[test]
+fn only_a_broken_course_file_breaks_the_map() {
+    let course = course();
+    course
+        .write("exercises/basics/doubts/exercise.toml", "= nothing")
+        .write("exercises/basics/doubling copy/Cargo.toml", "")
+        .remove("exercises/beyond/tripling/src/api.rs");
+    assert!(expand(&course, "{{#map total}}").starts_with("The whole course, 2 exercises"));
+    course.write("course.toml", "= nothing");
+    let text = "{{#map total}}\n\n{{#map}}\n\n{{#map route weekend}}\n";
+    insta::assert_snapshot!("map-errors", expand(&course, text));
+}
+
+#[test]
+fn the_routes_of_this_course_skip_no_prerequisite_and_the_weekend_fits_one() {
+    let outline = Outline::read(&root()).unwrap();
+    for route in &outline.course.routes {
+        for exercise in outline.exercises(route) {
+            for id in outline
+                .needs(exercise)
+                .iter()
+                .filter_map(|page| page.exercise.as_ref())
+            {
+                assert!(
+                    route.exercises.contains(id),
+                    "`{}` has `{}` without `{id}`",
+                    route.id,
+                    exercise.id
+                );
+            }
+        }
+    }
+    let weekend = outline.course.routes.iter().find(|it| it.id == "weekend");
+    let time = outline.time_of_route(weekend.unwrap());
+    assert!(time.total() <= 10 * 60, "{time:?}");
+}
+
+#[test]
+fn the_tables_of_this_course_give_each_page_its_own_minutes() {
+    let (outline, sources) = (
+        Outline::read(&root()).unwrap(),
+        read_pages(&root(), &mut Vec::new()),
+    );
+    let mut rows = 0;
+    for (path, index) in sources
+        .iter()
+        .filter(|(path, _)| path.ends_with("/index.md"))
+    {
+        let in_table = |link: &links::Link| index.text[..link.span.start].ends_with("\n| ");
+        for link in links::of_page(path, index).into_iter().filter(in_table) {
+            let page = outline
+                .pages
+                .iter()
+                .find(|page| page.path == link.path)
+                .unwrap();
+            let minutes = index.text[link.span.end..].split('|').nth(1).unwrap();
+            assert_eq!(
+                minutes.trim(),
+                page.minutes.to_string(),
+                "{path}: {}",
+                page.path
+            );
+            rows += 1;
+        }
+    }
+    assert!(rows > 30, "{rows}");
+}
+
+#[test]
+fn every_chapter_of_this_course_ends_with_its_quiz() {
+    let (outline, sources) = (
+        Outline::read(&root()).unwrap(),
+        read_pages(&root(), &mut Vec::new()),
+    );
+    // A chapter that an instructor has just added has no quiz yet.
+    let has_quiz = |id: &&String| root().join(course::quiz::model::file(id)).exists();
+    for id in outline
+        .course
+        .chapters
+        .iter()
+        .map(|it| &it.id)
+        .filter(has_quiz)
+    {
+        let last = outline
+            .pages
+            .iter()
+            .rfind(|page| page.path.starts_with(&format!("{id}/")));
+        let text = &sources[&last.unwrap().path].text;
+        assert!(text.contains(&format!("{{{{#quiz {id}}}}}")), "{id}");
+    }
+}
