@@ -105,7 +105,10 @@ fn a_route_in_braces_is_removed_alone() {
 #[test]
 fn a_new_chapter_comes_before_the_routes_and_no_page_is_overwritten() {
     let course = with_routes(Course::new(), ROUTES);
-    course.write("book/src/basics/summary.md", "# Mine\n");
+    let workspace = "[workspace.dependencies]\nserde = \"1\"\nsimulator = { path = \"none\" }\n";
+    course
+        .write("Cargo.toml", workspace)
+        .write("book/src/basics/summary.md", "# Mine\n");
     let told = course.run(&["new", "basics/summary", "--kind", "function"]);
     assert!(
         told.contains("`book/src/basics/summary.md` already exists"),
