@@ -1,4 +1,4 @@
-//! Every node learns the largest number that any of them was told.
+//! A kiosk asks a server for the price of a ticket, over a network that loses messages.
 
 use std::time::Duration;
 
@@ -9,91 +9,115 @@ pub mod api;
 
 use api::{Request, Response};
 
-/// How long a node waits before it sends a number again.
-pub const PATIENCE: Duration = Duration::from_millis(20);
+// This program works until a message is lost. Repair it at the three TODOs.
+// These are all the calls that you need:
+//
+//     ctx.send(SERVER, Message::Ask);             asks the server
+//     ctx.set_timer(PATIENCE, Timer::AskAgain);   runs on_silence later, once
+//     ctx.cancel_timer(Timer::AskAgain);          stops that timer
 
-/// The messages between nodes. Change them as you like.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub enum Message {
-    /// This is the largest number that I know.
-    Tell(u64),
-    /// The answer to `Tell`: this is the largest number that I know now.
-    Have(u64),
-}
+impl Kiosk {
+    /// The client calls: it wants to know the price.
+    fn on_call(&mut self, ctx: &mut Context<Peer>, call: Call) {
+        self.waiting = Some(call);
+        ctx.send(SERVER, Message::Ask);
+        // TODO 1: Make sure that the kiosk notices if no answer comes.
+    }
 
-/// The timers of a node. Change them as you like.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Timer {
-    /// Some nodes may not have the number yet.
-    TellAgain,
-}
+    /// The timer has run out.
+    fn on_silence(&mut self, ctx: &mut Context<Peer>) {
+        // TODO 2: No answer has come. Replace the next line, which does nothing.
+        let _ = ctx;
+    }
 
-/// A node. Add what it has to remember.
-#[derive(Debug, Default)]
-pub struct Replica {
-    largest: u64,
-}
-
-impl Replica {
-    /// Creates a node that knows no number.
-    pub fn new(_: NodeId) -> Replica {
-        Replica::default()
+    /// The server's answer arrives.
+    fn on_answer(&mut self, ctx: &mut Context<Peer>, price: u64) {
+        if let Some(call) = self.waiting.take() {
+            ctx.reply(call, Response::Price(price));
+            // TODO 3: The client has its answer, so stop asking.
+        }
     }
 }
 
-/// Passes each event to the function that handles it. There is nothing to do here.
-impl Node for Replica {
+/// How long the kiosk waits for an answer. If nothing goes wrong, one takes 2 ms.
+pub const PATIENCE: Duration = Duration::from_millis(20);
+
+// You do not need to read or change anything below this line.
+
+/// The node that knows the price.
+pub const SERVER: NodeId = NodeId::new(0);
+
+/// The messages between the kiosk and the server.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub enum Message {
+    /// From the kiosk: what is the price?
+    Ask,
+    /// From the server: this is the price.
+    Answer(u64),
+}
+
+/// The kiosk's timer.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Timer {
+    /// No answer has arrived in time.
+    AskAgain,
+}
+
+/// What the kiosk remembers.
+#[derive(Debug, Default)]
+pub struct Kiosk {
+    /// The call that is waiting for an answer, if there is one.
+    waiting: Option<Call>,
+}
+
+/// A node: the server, or the kiosk.
+#[derive(Debug)]
+pub enum Peer {
+    /// Node 0.
+    Server {
+        /// The price of a ticket.
+        price: u64,
+    },
+    /// Node 1.
+    Kiosk(Kiosk),
+}
+
+impl Peer {
+    /// Creates the server.
+    pub fn server(price: u64) -> Peer {
+        Peer::Server { price }
+    }
+
+    /// Creates the kiosk.
+    pub fn kiosk() -> Peer {
+        Peer::Kiosk(Kiosk::default())
+    }
+}
+
+/// The simulator calls these functions. They pass each event on.
+impl Node for Peer {
     type Message = Message;
     type Timer = Timer;
     type Request = Request;
     type Response = Response;
 
-    fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, request: Request) {
-        match request {
-            Request::Tell(number) => {
-                self.on_told(ctx, number);
-                ctx.reply(call, Response::Noted);
-            }
-            Request::Ask => ctx.reply(call, Response::Largest(self.largest)),
+    fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, _: Request) {
+        if let Peer::Kiosk(kiosk) = self {
+            kiosk.on_call(ctx, call);
         }
     }
 
     fn on_message(&mut self, ctx: &mut Context<Self>, from: NodeId, message: Message) {
-        match message {
-            Message::Tell(number) => self.on_tell(ctx, from, number),
-            Message::Have(number) => self.on_have(from, number),
+        match (self, message) {
+            (Peer::Server { price }, Message::Ask) => ctx.send(from, Message::Answer(*price)),
+            (Peer::Kiosk(kiosk), Message::Answer(price)) => kiosk.on_answer(ctx, price),
+            _ => {}
         }
     }
 
-    fn on_timer(&mut self, ctx: &mut Context<Self>, timer: Timer) {
-        match timer {
-            Timer::TellAgain => self.tell_again(ctx),
+    fn on_timer(&mut self, ctx: &mut Context<Self>, _: Timer) {
+        if let Peer::Kiosk(kiosk) = self {
+            kiosk.on_silence(ctx);
         }
-    }
-}
-
-impl Replica {
-    /// A client tells this node a number.
-    fn on_told(&mut self, ctx: &mut Context<Self>, number: u64) {
-        let _ = (ctx, number);
-        todo!("if the number is the largest so far, make sure that all nodes learn it")
-    }
-
-    /// Another node sends the largest number that it knows.
-    fn on_tell(&mut self, ctx: &mut Context<Self>, from: NodeId, number: u64) {
-        let _ = (ctx, from, number);
-        todo!("learn what another node has been told")
-    }
-
-    /// Another node answers with the largest number that it knows.
-    fn on_have(&mut self, from: NodeId, number: u64) {
-        let _ = (from, number);
-        todo!("stop sending the number to a node that has it")
-    }
-
-    /// Some nodes may not have the largest number: the message to them may have been lost, or their answer.
-    fn tell_again(&mut self, ctx: &mut Context<Self>) {
-        let _ = ctx;
-        todo!("make sure that these nodes learn the number")
     }
 }

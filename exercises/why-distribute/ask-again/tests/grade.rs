@@ -1,121 +1,144 @@
-//! How ask-again is graded. The suite sees only requests and responses, never the messages between nodes, so
-//! any design that keeps the promises passes.
+//! How ask-again is graded. The suite sees only requests, responses and the number of messages, so any design that keeps
+//! the promises passes.
+//!
+//! Every scenario loses messages, because the stub already works on a perfect network.
 
-use std::collections::BTreeMap;
-
-use ask_again::Replica;
+use ask_again::Peer;
 use ask_again::api::{Request, Response};
-use simulator::{Faults, NodeId, Scenario, Simulation, Workload, ms, scenario, secs};
+use simulator::{Detours, Faults, NodeId, Scenario, Simulation, Workload, ms, scenario, secs};
 
-const THREE: [NodeId; 3] = [NodeId::new(0), NodeId::new(1), NodeId::new(2)];
+const SERVER: NodeId = NodeId::new(0);
+const KIOSK: NodeId = NodeId::new(1);
 
-/// The witness makes sure that some numbers are noted: a node that does nothing breaks no promise, but must not pass.
-///
-/// The requests are close together, so that messages about one number often meet those about the next.
-fn replicas() -> Scenario<Replica> {
-    scenario(Replica::new)
-        .workload(numbers)
+/// Each scenario has its own price, so that a kiosk cannot know it without asking.
+fn peers(price: u64) -> Scenario<Peer> {
+    let peer = move |id| match id {
+        SERVER => Peer::server(price),
+        _ => Peer::kiosk(),
+    };
+    scenario(peer)
+        .names(&["server", "kiosk"])
+        .operation_is_a("call")
+        .client_patience(secs(3_600))
         .spacing(ms(1))
-        .witness("a number was noted", |sim| {
-            let history = sim.history();
-            history
-                .answered()
-                .any(|(_, response, _)| *response == Response::Noted)
+        .witness("a call was answered", |sim| {
+            sim.history().answered().count() > 0
         })
 }
 
-/// Two clients tell numbers to any of the nodes, and sometimes ask for the largest. In some runs, one of the numbers is the
-/// largest there can be.
-fn numbers(w: &mut Workload<Request>) {
-    let mut numbers: Vec<u64> = (1..=w.size() as u64).collect();
-    w.random().shuffle(&mut numbers);
-    if w.random().chance(0.1) {
-        numbers[0] = u64::MAX;
-    }
-    for number in numbers {
-        let client = w.random().below(2) as usize;
-        let node = *w.random().pick(&THREE);
-        w.ask(client, node, Request::Tell(number));
-        if w.random().chance(0.3) {
-            w.ask(client, node, Request::Ask);
-        }
+fn calls(w: &mut Workload<Request>) {
+    // Some clients call again as soon as they have an answer.
+    let longest_rest = *w.random().pick(&[1, 40]);
+    for _ in 0..w.size() {
+        w.ask(0, KIOSK, Request::HowMuch);
+        let rest = w.random().below(longest_rest);
+        w.wait(ms(rest));
     }
 }
 
-/// When all faults are over and the time in the contract has passed, every node must know the largest number.
-fn all_know_the_largest(sim: &mut Simulation<Replica>) {
+/// Ends all faults. Every call so far must be answered within a second, and with this price.
+fn calls_are_answered(sim: &mut Simulation<Peer>, price: u64) {
     sim.heal();
-    sim.run_for(secs(2));
-    let history = sim.history();
-    let told = history.calls().filter_map(|call| match call.request {
-        Request::Tell(number) => Some(number),
-        Request::Ask => None,
-    });
-    let largest = told.max().unwrap_or(0);
-    for node in THREE {
-        let Ok(answer) = sim.ask(node, Request::Ask, secs(1)) else {
-            panic!("Expected {node} to answer `Ask` at once; it did not answer within 1 s.");
-        };
-        assert!(
-            answer == Response::Largest(largest),
-            "Expected {node} to know {largest}, the largest number; it answered {answer:?}."
-        );
-    }
-}
-
-/// No node answers `Ask` with a smaller number than one that it has known before.
-fn no_number_goes_down(sim: &mut Simulation<Replica>) {
-    let mut known = BTreeMap::new();
-    for (call, response, at) in sim.history().answered() {
-        let known = known.entry(call.node).or_insert(0);
-        match (call.request, *response) {
-            (Request::Tell(number), _) => *known = number.max(*known),
-            (Request::Ask, Response::Largest(number)) if number >= *known => *known = number,
-            (Request::Ask, answer) => panic!(
-                "Expected {} to know {known} or a larger number at {at}; it answered {answer:?}.",
-                call.node
+    let since = sim.now();
+    let _ = sim.run_until(|sim| sim.waiting().calls().count() == 0, secs(1));
+    for call in sim.history().calls() {
+        match call.outcome.response() {
+            Some(Response::Price(answer)) => assert!(
+                *answer == price,
+                "Expected the kiosk to answer with the server's price, {price}; it answered with {answer}."
+            ),
+            None => assert!(
+                call.called > since,
+                "Expected an answer within 1 s after the network works again; the client is still waiting."
             ),
         }
     }
 }
 
-#[test]
-fn every_node_learns_the_largest_number() {
-    replicas()
-        .promise("while the network works, every node learns the largest number")
-        .operations(1, 12)
-        .seeds(100)
-        .check(all_know_the_largest);
+/// The client calls while the network is down, for this many seconds.
+fn an_outage(sim: &mut Simulation<Peer>, seconds: u64, price: u64) {
+    const MOST: u64 = 200;
+    sim.partition(&[KIOSK], &[SERVER]);
+    sim.request(KIOSK, Request::HowMuch);
+    // The first attempt is not counted: a kiosk that asks every 5 ms sends at both ends of a second.
+    sim.run_for(ms(2));
+    for _ in 0..seconds {
+        let before = sim.messages();
+        sim.run_for(secs(1));
+        let sent = sim.messages() - before;
+        assert!(
+            sent <= MOST,
+            "Expected at most {MOST} messages per second while the network is down; there were {sent}."
+        );
+    }
+    // The worst moment for the network to work again is just after an attempt.
+    let before = sim.messages();
+    let _ = sim.run_until(|sim| sim.messages() > before, secs(2));
+    sim.run_for(ms(2));
+    sim.mend();
+    calls_are_answered(sim, price);
+}
+
+/// The network works, and no call is waiting. After a second, the nodes must be quiet.
+fn the_nodes_fall_silent(sim: &mut Simulation<Peer>) {
+    sim.run_for(secs(1));
+    let before = sim.messages();
+    let _ = sim.run_until(|sim| sim.messages() > before, secs(60));
+    assert!(
+        sim.messages() == before,
+        "Expected no more messages 1 s after the last answer; the nodes are still sending."
+    );
 }
 
 #[test]
-fn lost_late_and_duplicated_messages_change_nothing() {
-    replicas()
-        .promise(
-            "every node learns the largest number, even if messages are lost, late or duplicated",
-        )
-        .faults(
-            Faults::none()
-                .partitions(1)
-                .loss(0.2)
-                .duplication(0.1)
-                .delay(ms(1)..ms(60)),
-        )
-        .operations(1, 6)
-        .schedules(2_000)
-        .check(all_know_the_largest);
+fn a_call_survives_lost_messages() {
+    const PRICE: u64 = 250;
+    peers(PRICE)
+        .promise("every call is answered, even if messages are lost")
+        .workload(calls)
+        .operations(1, 4)
+        .faults(Faults::none().loss(0.25))
+        .check(|sim| calls_are_answered(sim, PRICE));
 }
 
 #[test]
-fn the_largest_number_never_goes_down() {
-    replicas()
-        .promise("the largest number that a node knows never goes down")
-        .faults(
-            Faults::none()
-                .loss(0.2)
-                .duplication(0.1)
-                .delay(ms(1)..ms(60)),
-        )
-        .operations(2, 6)
-        .check(no_number_goes_down);
+fn a_call_survives_an_outage_without_a_flood() {
+    const PRICE: u64 = 380;
+    peers(PRICE)
+        .promise("the kiosk keeps asking during an outage, but not too often")
+        .check(|sim| {
+            // The short outage comes first, because it makes the shorter story.
+            for seconds in [1, 600, 1] {
+                an_outage(sim, seconds, PRICE);
+            }
+        });
+}
+
+#[test]
+fn the_kiosk_stops_asking_once_it_has_an_answer() {
+    const PRICE: u64 = 420;
+    fn check(sim: &mut Simulation<Peer>) {
+        calls_are_answered(sim, PRICE);
+        // A client that got a late answer has gone on with its next calls.
+        while sim.waiting().calls().count() > 0 {
+            calls_are_answered(sim, PRICE);
+        }
+        the_nodes_fall_silent(sim);
+    }
+    let faults = || {
+        Faults::none()
+            .loss(0.2)
+            .duplication(0.1)
+            .delay(ms(1)..ms(60))
+    };
+    // Detours add no calls, because the kiosk has only one client.
+    let detours = Detours::new(faults().partitions(1).one_way_partitions(1), check);
+    peers(PRICE)
+        .promise("every call is answered, and then the nodes fall silent")
+        .workload(calls)
+        .operations(1, 4)
+        .many_operations(300)
+        .faults(faults())
+        .detours(detours.runs(300))
+        .check(check);
 }

@@ -1,10 +1,7 @@
-//! Every node learns the largest number that any of them was told.
+//! A kiosk asks a server for the price of a ticket, over a network that loses messages.
 //!
-//! SOLUTION: A node sends the number again until every other node has acknowledged it.
+//! SOLUTION: The kiosk cannot tell why no answer comes, so it asks until one does.
 
-// BEGIN SOLUTION
-use std::collections::BTreeSet;
-// END SOLUTION
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
@@ -15,118 +12,129 @@ pub mod api;
 
 use api::{Request, Response};
 
-/// How long a node waits before it sends a number again.
-pub const PATIENCE: Duration = Duration::from_millis(20);
+// BEGIN SOLUTION
+// STUB: // This program works until a message is lost. Repair it at the three TODOs.
+// STUB: // These are all the calls that you need:
+// STUB: //
+// STUB: //     ctx.send(SERVER, Message::Ask);             asks the server
+// STUB: //     ctx.set_timer(PATIENCE, Timer::AskAgain);   runs on_silence later, once
+// STUB: //     ctx.cancel_timer(Timer::AskAgain);          stops that timer
+// END SOLUTION
 
-/// The messages between nodes. Change them as you like.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub enum Message {
-    /// This is the largest number that I know.
-    Tell(u64),
-    /// The answer to `Tell`: this is the largest number that I know now.
-    Have(u64),
-}
+impl Kiosk {
+    /// The client calls: it wants to know the price.
+    fn on_call(&mut self, ctx: &mut Context<Peer>, call: Call) {
+        self.waiting = Some(call);
+        ctx.send(SERVER, Message::Ask);
+        // BEGIN SOLUTION
+        // STUB: // TODO 1: Make sure that the kiosk notices if no answer comes.
+        // Nobody reports a lost message. Only a timer can wake the kiosk up.
+        ctx.set_timer(PATIENCE, Timer::AskAgain);
+        // END SOLUTION
+    }
 
-/// The timers of a node. Change them as you like.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Timer {
-    /// Some nodes may not have the number yet.
-    TellAgain,
-}
+    /// The timer has run out.
+    fn on_silence(&mut self, ctx: &mut Context<Peer>) {
+        // BEGIN SOLUTION
+        // STUB: // TODO 2: No answer has come. Replace the next line, which does nothing.
+        // STUB: let _ = ctx;
+        ctx.send(SERVER, Message::Ask);
+        // This attempt can be lost, too, and a timer fires only once.
+        ctx.set_timer(PATIENCE, Timer::AskAgain);
+        // END SOLUTION
+    }
 
-/// A node. Add what it has to remember.
-#[derive(Debug, Default)]
-pub struct Replica {
-    largest: u64,
-    // BEGIN SOLUTION
-    /// The other nodes that may not have this number yet.
-    lacking: BTreeSet<NodeId>,
-    // END SOLUTION
-}
-
-impl Replica {
-    /// Creates a node that knows no number.
-    pub fn new(_: NodeId) -> Replica {
-        Replica::default()
+    /// The server's answer arrives.
+    fn on_answer(&mut self, ctx: &mut Context<Peer>, price: u64) {
+        if let Some(call) = self.waiting.take() {
+            ctx.reply(call, Response::Price(price));
+            // BEGIN SOLUTION
+            // STUB: // TODO 3: The client has its answer, so stop asking.
+            ctx.cancel_timer(Timer::AskAgain);
+            // END SOLUTION
+        }
     }
 }
 
-/// Passes each event to the function that handles it. There is nothing to do here.
-impl Node for Replica {
+/// How long the kiosk waits for an answer. If nothing goes wrong, one takes 2 ms.
+pub const PATIENCE: Duration = Duration::from_millis(20);
+
+// You do not need to read or change anything below this line.
+
+/// The node that knows the price.
+pub const SERVER: NodeId = NodeId::new(0);
+
+/// The messages between the kiosk and the server.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub enum Message {
+    /// From the kiosk: what is the price?
+    Ask,
+    /// From the server: this is the price.
+    Answer(u64),
+}
+
+/// The kiosk's timer.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Timer {
+    /// No answer has arrived in time.
+    AskAgain,
+}
+
+/// What the kiosk remembers.
+#[derive(Debug, Default)]
+pub struct Kiosk {
+    /// The call that is waiting for an answer, if there is one.
+    waiting: Option<Call>,
+}
+
+/// A node: the server, or the kiosk.
+#[derive(Debug)]
+pub enum Peer {
+    /// Node 0.
+    Server {
+        /// The price of a ticket.
+        price: u64,
+    },
+    /// Node 1.
+    Kiosk(Kiosk),
+}
+
+impl Peer {
+    /// Creates the server.
+    pub fn server(price: u64) -> Peer {
+        Peer::Server { price }
+    }
+
+    /// Creates the kiosk.
+    pub fn kiosk() -> Peer {
+        Peer::Kiosk(Kiosk::default())
+    }
+}
+
+/// The simulator calls these functions. They pass each event on.
+impl Node for Peer {
     type Message = Message;
     type Timer = Timer;
     type Request = Request;
     type Response = Response;
 
-    fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, request: Request) {
-        match request {
-            Request::Tell(number) => {
-                self.on_told(ctx, number);
-                ctx.reply(call, Response::Noted);
-            }
-            Request::Ask => ctx.reply(call, Response::Largest(self.largest)),
+    fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, _: Request) {
+        if let Peer::Kiosk(kiosk) = self {
+            kiosk.on_call(ctx, call);
         }
     }
 
     fn on_message(&mut self, ctx: &mut Context<Self>, from: NodeId, message: Message) {
-        match message {
-            Message::Tell(number) => self.on_tell(ctx, from, number),
-            Message::Have(number) => self.on_have(from, number),
+        match (self, message) {
+            (Peer::Server { price }, Message::Ask) => ctx.send(from, Message::Answer(*price)),
+            (Peer::Kiosk(kiosk), Message::Answer(price)) => kiosk.on_answer(ctx, price),
+            _ => {}
         }
     }
 
-    fn on_timer(&mut self, ctx: &mut Context<Self>, timer: Timer) {
-        match timer {
-            Timer::TellAgain => self.tell_again(ctx),
+    fn on_timer(&mut self, ctx: &mut Context<Self>, _: Timer) {
+        if let Peer::Kiosk(kiosk) = self {
+            kiosk.on_silence(ctx);
         }
-    }
-}
-
-impl Replica {
-    /// A client tells this node a number.
-    fn on_told(&mut self, ctx: &mut Context<Self>, number: u64) {
-        // BEGIN SOLUTION if the number is the largest so far, make sure that all nodes learn it
-        // STUB: let _ = (ctx, number);
-        if number > self.largest {
-            self.largest = number;
-            self.lacking = ctx.peers().iter().copied().collect();
-            self.tell_again(ctx);
-        }
-        // END SOLUTION
-    }
-
-    /// Another node sends the largest number that it knows.
-    fn on_tell(&mut self, ctx: &mut Context<Self>, from: NodeId, number: u64) {
-        // BEGIN SOLUTION learn what another node has been told
-        // STUB: let _ = (ctx, from, number);
-        // A late message brings a smaller number, which must not replace a larger one.
-        self.largest = self.largest.max(number);
-        // Answer even if the number is not new, because an earlier answer may have been lost.
-        ctx.send(from, Message::Have(self.largest));
-        // END SOLUTION
-    }
-
-    /// Another node answers with the largest number that it knows.
-    fn on_have(&mut self, from: NodeId, number: u64) {
-        // BEGIN SOLUTION stop sending the number to a node that has it
-        // STUB: let _ = (from, number);
-        // A late answer can be about an earlier, smaller number.
-        if number >= self.largest {
-            self.lacking.remove(&from);
-        }
-        // END SOLUTION
-    }
-
-    /// Some nodes may not have the largest number: the message to them may have been lost, or their answer.
-    fn tell_again(&mut self, ctx: &mut Context<Self>) {
-        // BEGIN SOLUTION make sure that these nodes learn the number
-        // STUB: let _ = ctx;
-        for &peer in &self.lacking {
-            ctx.send(peer, Message::Tell(self.largest));
-        }
-        if !self.lacking.is_empty() {
-            ctx.set_timer(PATIENCE, Timer::TellAgain);
-        }
-        // END SOLUTION
     }
 }

@@ -12,18 +12,23 @@ use api::{Request, Response};
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Message;
 
-/// A node that does no work.
+/// A node that does nothing.
 #[derive(Debug)]
-pub struct Replica;
+pub struct Peer;
 
-impl Replica {
-    /// Creates a node.
-    pub fn new(_: NodeId) -> Replica {
-        Replica
+impl Peer {
+    /// Creates the server.
+    pub fn server(_: u64) -> Peer {
+        Peer
+    }
+
+    /// Creates the kiosk.
+    pub fn kiosk() -> Peer {
+        Peer
     }
 }
 
-impl Node for Replica {
+impl Node for Peer {
     type Message = Message;
     type Timer = ();
     type Request = Request;

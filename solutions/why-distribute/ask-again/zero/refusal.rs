@@ -1,6 +1,6 @@
 //! A node that answers every request at once with the cheapest response, and does nothing else.
 //!
-//! It sends messages, so that there is something for faults to affect.
+//! It sends messages only so that faults have something to act on.
 
 use serde::{Deserialize, Serialize};
 use simulator::{Call, Context, Node, NodeId};
@@ -14,30 +14,31 @@ use api::{Request, Response};
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Message;
 
-/// A node that does no work.
+/// A node that only looks busy.
 #[derive(Debug)]
-pub struct Replica;
+pub struct Peer;
 
-impl Replica {
-    /// Creates a node.
-    pub fn new(_: NodeId) -> Replica {
-        Replica
+impl Peer {
+    /// Creates the server.
+    pub fn server(_: u64) -> Peer {
+        Peer
+    }
+
+    /// Creates the kiosk.
+    pub fn kiosk() -> Peer {
+        Peer
     }
 }
 
-impl Node for Replica {
+impl Node for Peer {
     type Message = Message;
     type Timer = ();
     type Request = Request;
     type Response = Response;
 
-    fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, request: Request) {
+    fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, _: Request) {
         ctx.broadcast(Message);
-        let response = match request {
-            Request::Tell(_) => Response::Noted,
-            Request::Ask => Response::Largest(0),
-        };
-        ctx.reply(call, response);
+        ctx.reply(call, Response::Price(0));
     }
 
     fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, _: Message) {}
