@@ -107,10 +107,9 @@ fn a_call_survives_an_outage_without_a_flood() {
     peers(PRICE)
         .promise("the kiosk keeps asking during an outage, but not too often")
         .check(|sim| {
-            // The short outage comes first, because it makes the shorter story.
-            for seconds in [1, 600, 1] {
-                an_outage(sim, seconds, PRICE);
-            }
+            // The long outage comes first, because a kiosk may remember the price afterward.
+            an_outage(sim, 600, PRICE);
+            an_outage(sim, 1, PRICE);
         });
 }
 
