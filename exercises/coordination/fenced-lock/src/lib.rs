@@ -5,10 +5,13 @@
 //! too slow. If a worker is too slow, the lock goes to the next one, and only the store can stop the slow worker from doing
 //! harm. So each grant of the lock comes with a *fencing token*, a number larger than all earlier ones, and the store
 //! refuses every token that is smaller than one it has seen.
+//!
+//! The workers are given. You write two functions of `Lock` and two of `Store`.
 
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
+use simulator::Time;
 use simulator::{Call, Context, Node, NodeId};
 
 pub mod api;
@@ -96,7 +99,22 @@ pub enum Process {
 
 /// The node that grants the lock. Add what it must remember.
 #[derive(Debug, Default)]
-pub struct Lock {}
+pub struct Lock {
+    /// The last token that was granted. It is also on disk, because a token must never be granted twice.
+    token: u64,
+    /// The latest lease, which may have expired. It is also on disk, because a crash of the lock must not end a lease.
+    lease: Option<Lease>,
+}
+
+/// A grant of the lock to a worker.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+struct Lease {
+    worker: NodeId,
+    attempt: u64,
+    token: u64,
+    /// The end, by the lock's clock. No other node ever uses it.
+    until: Time,
+}
 
 /// The node that keeps the document. Add what it must remember.
 #[derive(Debug, Default)]
@@ -107,6 +125,8 @@ pub struct Store {
 /// A node that appends lines.
 #[derive(Debug, Default)]
 pub struct Worker {
+    /// How many times this worker has needed the lock. This is also on disk.
+    attempts: u64,
     /// What the worker is doing, if anything.
     work: Option<Work>,
 }
@@ -243,12 +263,13 @@ impl Node for Process {
 impl Lock {
     /// The lock starts, for the first time or after a crash. Its memory is empty. Its disk holds what was synced.
     fn read_disk(&mut self, ctx: &mut Context<Process>) {
-        let _ = ctx;
+        self.token = ctx.disk().read("token").unwrap_or_default();
+        self.lease = ctx.disk().read("lease").unwrap_or_default();
     }
 
     /// A worker requests the lock. You need not answer a worker that has to wait, because it will ask again.
     fn on_acquire(&mut self, ctx: &mut Context<Process>, from: NodeId, attempt: u64) {
-        let _ = (ctx, from, attempt, LEASE);
+        let _ = (ctx, from, attempt, LEASE, Lock::save);
         todo!("grant the lock to one worker at a time")
     }
 
@@ -257,12 +278,19 @@ impl Lock {
         let _ = (ctx, from, token);
         todo!("let the next worker have the lock")
     }
+
+    /// Saves what other nodes rely on. The lock must do this before it answers, because it may crash right afterward.
+    fn save(&self, ctx: &mut Context<Process>) {
+        ctx.disk().write("token", &self.token);
+        ctx.disk().write("lease", &self.lease);
+        ctx.disk().sync();
+    }
 }
 
 impl Store {
     /// The store starts, for the first time or after a crash. Its memory is empty. Its disk holds what was synced.
     fn read_disk(&mut self, ctx: &mut Context<Process>) {
-        let _ = ctx;
+        self.document = ctx.disk().read("document").unwrap_or_default();
     }
 
     /// A worker reads the document. It will change the document and write it back.
@@ -279,26 +307,35 @@ impl Store {
         token: u64,
         document: Vec<u64>,
     ) {
-        let _ = (ctx, from, token, document, &self.document);
+        let _ = (ctx, from, token, document, Store::save);
         todo!("write the document or refuse it, and say truthfully which")
+    }
+
+    /// Saves everything. The store must do this before it answers.
+    fn save(&self, ctx: &mut Context<Process>) {
+        ctx.disk().write("document", &self.document);
+        ctx.disk().sync();
     }
 }
 
+/// The worker is complete. Read it to see what the lock and the store can expect.
 impl Worker {
     /// The worker starts, for the first time or after a crash. Its memory is empty. Its disk holds what was synced.
     fn read_disk(&mut self, ctx: &mut Context<Process>) {
-        let _ = ctx;
+        self.attempts = ctx.disk().read("attempts").unwrap_or_default();
     }
 
     /// The client requests a line. The worker is not working on another one.
     fn on_append(&mut self, ctx: &mut Context<Process>, call: Call, line: u64, takes: Duration) {
-        let work = Work::new(call, line, takes, 1);
-        let _ = (ctx, work.call, work.takes);
-        todo!("start the work; the lines above are only a sketch")
+        // No earlier attempt may have had this number, not even one from before a crash: the lock might still remember it.
+        self.attempts += 1;
+        ctx.disk().write("attempts", &self.attempts);
+        ctx.disk().sync();
+        self.work = Some(Work::new(call, line, takes, self.attempts));
+        self.ask(ctx);
     }
 
-    /// Sends the message that has no answer yet, for the first time or again, and sets a timer to repeat it. You need not
-    /// change anything here.
+    /// Sends the message that has no answer yet, for the first time or again, and sets a timer to repeat it.
     fn ask(&self, ctx: &mut Context<Process>) {
         let Some(work) = &self.work else {
             return;
@@ -321,36 +358,63 @@ impl Worker {
 
     /// The lock sends a grant.
     fn on_granted(&mut self, ctx: &mut Context<Process>, attempt: u64, token: u64) {
-        let _ = (ctx, attempt, token);
-        let step = Step::Reading { token };
-        let _ = self.work.as_mut().map(|work| work.step = step);
-        todo!("move on to reading")
+        if let Some(work) = &mut self.work
+            && work.attempt == attempt
+            && matches!(work.step, Step::Acquiring)
+        {
+            work.step = Step::Reading { token };
+            self.ask(ctx);
+        }
     }
 
     /// The store sends the document.
     fn on_contents(&mut self, ctx: &mut Context<Process>, token: u64, document: Vec<u64>) {
-        let _ = Step::Working { token, document };
-        ctx.set_timer(LEASE, Timer::WorkDone);
-        todo!("work for as long as the line takes")
+        if let Some(work) = &mut self.work
+            && matches!(work.step, Step::Reading { token: mine } if mine == token)
+        {
+            work.step = Step::Working { token, document };
+            ctx.set_timer(work.takes, Timer::WorkDone);
+            ctx.cancel_timer(Timer::AskAgain);
+        }
     }
 
     /// The worker has worked long enough.
     fn on_worked(&mut self, ctx: &mut Context<Process>) {
-        let revised = self.work.as_ref().and_then(Work::revised);
-        let step = revised.map(|(token, document)| Step::Writing { token, document });
-        let _ = (ctx, step);
-        todo!("move on to writing")
+        // Looking at the clock first would not help. The worker could be paused right afterward, or the message could be
+        // delayed. Only the store can check the token when it matters.
+        if let Some(work) = &mut self.work
+            && let Some((token, document)) = work.revised()
+        {
+            work.step = Step::Writing { token, document };
+            self.ask(ctx);
+        }
     }
 
     /// The store has written the document that the worker sent with this token.
     fn on_written(&mut self, ctx: &mut Context<Process>, token: u64) {
-        let _ = (ctx, token);
-        todo!("finish the work")
+        self.finish(ctx, token, Response::Done);
     }
 
     /// The store has written nothing with this token and never will.
     fn on_refused(&mut self, ctx: &mut Context<Process>, token: u64) {
-        let _ = (ctx, token);
-        todo!("give up the work")
+        self.finish(ctx, token, Response::Lost);
+    }
+
+    /// Answers the client and releases the lock, if `token` belongs to the current work.
+    fn finish(&mut self, ctx: &mut Context<Process>, token: u64, response: Response) {
+        let Some(work) = &self.work else {
+            return;
+        };
+        match work.step {
+            Step::Reading { token: mine } | Step::Writing { token: mine, .. } if mine == token => {
+                ctx.reply(work.call, response);
+                ctx.cancel_timer(Timer::AskAgain);
+                // This is sent only once, and it may not arrive. Then the lock waits until the lease expires: that is
+                // what a lease is for.
+                ctx.send(LOCK, Message::Release { token });
+                self.work = None;
+            }
+            _ => {}
+        }
     }
 }

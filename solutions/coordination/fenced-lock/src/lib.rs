@@ -5,6 +5,8 @@
 //! too slow. If a worker is too slow, the lock goes to the next one, and only the store can stop the slow worker from doing
 //! harm. So each grant of the lock comes with a *fencing token*, a number larger than all earlier ones, and the store
 //! refuses every token that is smaller than one it has seen.
+//!
+//! The workers are given. You write two functions of `Lock` and two of `Store`.
 
 // BEGIN SOLUTION
 use std::collections::BTreeMap;
@@ -12,9 +14,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
-// BEGIN SOLUTION
 use simulator::Time;
-// END SOLUTION
 use simulator::{Call, Context, Node, NodeId};
 
 #[path = "../../../../exercises/coordination/fenced-lock/src/api.rs"]
@@ -104,17 +104,16 @@ pub enum Process {
 /// The node that grants the lock. Add what it must remember.
 #[derive(Debug, Default)]
 pub struct Lock {
-    // BEGIN SOLUTION
     /// The last token that was granted. It is also on disk, because a token must never be granted twice.
     token: u64,
     /// The latest lease, which may have expired. It is also on disk, because a crash of the lock must not end a lease.
     lease: Option<Lease>,
+    // BEGIN SOLUTION
     /// For each worker, the last attempt that it released. A request for that one or an older one is a late duplicate.
     released: BTreeMap<NodeId, u64>,
     // END SOLUTION
 }
 
-// BEGIN SOLUTION
 /// A grant of the lock to a worker.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 struct Lease {
@@ -125,7 +124,6 @@ struct Lease {
     until: Time,
 }
 
-// END SOLUTION
 /// The node that keeps the document. Add what it must remember.
 #[derive(Debug, Default)]
 pub struct Store {
@@ -142,10 +140,8 @@ pub struct Store {
 /// A node that appends lines.
 #[derive(Debug, Default)]
 pub struct Worker {
-    // BEGIN SOLUTION
     /// How many times this worker has needed the lock. This is also on disk.
     attempts: u64,
-    // END SOLUTION
     /// What the worker is doing, if anything.
     work: Option<Work>,
 }
@@ -282,10 +278,9 @@ impl Node for Process {
 impl Lock {
     /// The lock starts, for the first time or after a crash. Its memory is empty. Its disk holds what was synced.
     fn read_disk(&mut self, ctx: &mut Context<Process>) {
-        // BEGIN SOLUTION
-        // STUB: let _ = ctx;
         self.token = ctx.disk().read("token").unwrap_or_default();
         self.lease = ctx.disk().read("lease").unwrap_or_default();
+        // BEGIN SOLUTION
         if let Some(lease) = &mut self.lease {
             // The lock may have crashed after the sync but before the answer. Then the worker will ask again, and it needs a
             // whole lease from now on.
@@ -297,7 +292,7 @@ impl Lock {
     /// A worker requests the lock. You need not answer a worker that has to wait, because it will ask again.
     fn on_acquire(&mut self, ctx: &mut Context<Process>, from: NodeId, attempt: u64) {
         // BEGIN SOLUTION grant the lock to one worker at a time
-        // STUB: let _ = (ctx, from, attempt, LEASE);
+        // STUB: let _ = (ctx, from, attempt, LEASE, Lock::save);
         if self
             .released
             .get(&from)
@@ -346,7 +341,6 @@ impl Lock {
         }
         // END SOLUTION
     }
-    // BEGIN SOLUTION
 
     /// Saves what other nodes rely on. The lock must do this before it answers, because it may crash right afterward.
     fn save(&self, ctx: &mut Context<Process>) {
@@ -354,15 +348,13 @@ impl Lock {
         ctx.disk().write("lease", &self.lease);
         ctx.disk().sync();
     }
-    // END SOLUTION
 }
 
 impl Store {
     /// The store starts, for the first time or after a crash. Its memory is empty. Its disk holds what was synced.
     fn read_disk(&mut self, ctx: &mut Context<Process>) {
-        // BEGIN SOLUTION
-        // STUB: let _ = ctx;
         self.document = ctx.disk().read("document").unwrap_or_default();
+        // BEGIN SOLUTION
         self.largest = ctx.disk().read("largest").unwrap_or_default();
         self.written = ctx.disk().read("written").unwrap_or_default();
         // END SOLUTION
@@ -400,7 +392,7 @@ impl Store {
         document: Vec<u64>,
     ) {
         // BEGIN SOLUTION write the document or refuse it, and say truthfully which
-        // STUB: let _ = (ctx, from, token, document, &self.document);
+        // STUB: let _ = (ctx, from, token, document, Store::save);
         let answer = if self.written.get(&from) == Some(&token) {
             // Already written, though others may have written since. `Refused` would be false.
             Message::Written { token }
@@ -416,43 +408,36 @@ impl Store {
         ctx.send(from, answer);
         // END SOLUTION
     }
-    // BEGIN SOLUTION
 
     /// Saves everything. The store must do this before it answers.
     fn save(&self, ctx: &mut Context<Process>) {
         ctx.disk().write("document", &self.document);
+        // BEGIN SOLUTION
         ctx.disk().write("largest", &self.largest);
         ctx.disk().write("written", &self.written);
+        // END SOLUTION
         ctx.disk().sync();
     }
-    // END SOLUTION
 }
 
+/// The worker is complete. Read it to see what the lock and the store can expect.
 impl Worker {
     /// The worker starts, for the first time or after a crash. Its memory is empty. Its disk holds what was synced.
     fn read_disk(&mut self, ctx: &mut Context<Process>) {
-        // BEGIN SOLUTION
-        // STUB: let _ = ctx;
         self.attempts = ctx.disk().read("attempts").unwrap_or_default();
-        // END SOLUTION
     }
 
     /// The client requests a line. The worker is not working on another one.
     fn on_append(&mut self, ctx: &mut Context<Process>, call: Call, line: u64, takes: Duration) {
-        // BEGIN SOLUTION start the work; the lines above are only a sketch
-        // STUB: let work = Work::new(call, line, takes, 1);
-        // STUB: let _ = (ctx, work.call, work.takes);
         // No earlier attempt may have had this number, not even one from before a crash: the lock might still remember it.
         self.attempts += 1;
         ctx.disk().write("attempts", &self.attempts);
         ctx.disk().sync();
         self.work = Some(Work::new(call, line, takes, self.attempts));
         self.ask(ctx);
-        // END SOLUTION
     }
 
-    /// Sends the message that has no answer yet, for the first time or again, and sets a timer to repeat it. You need not
-    /// change anything here.
+    /// Sends the message that has no answer yet, for the first time or again, and sets a timer to repeat it.
     fn ask(&self, ctx: &mut Context<Process>) {
         let Some(work) = &self.work else {
             return;
@@ -475,10 +460,6 @@ impl Worker {
 
     /// The lock sends a grant.
     fn on_granted(&mut self, ctx: &mut Context<Process>, attempt: u64, token: u64) {
-        // BEGIN SOLUTION move on to reading
-        // STUB: let _ = (ctx, attempt, token);
-        // STUB: let step = Step::Reading { token };
-        // STUB: let _ = self.work.as_mut().map(|work| work.step = step);
         if let Some(work) = &mut self.work
             && work.attempt == attempt
             && matches!(work.step, Step::Acquiring)
@@ -486,14 +467,10 @@ impl Worker {
             work.step = Step::Reading { token };
             self.ask(ctx);
         }
-        // END SOLUTION
     }
 
     /// The store sends the document.
     fn on_contents(&mut self, ctx: &mut Context<Process>, token: u64, document: Vec<u64>) {
-        // BEGIN SOLUTION work for as long as the line takes
-        // STUB: let _ = Step::Working { token, document };
-        // STUB: ctx.set_timer(LEASE, Timer::WorkDone);
         if let Some(work) = &mut self.work
             && matches!(work.step, Step::Reading { token: mine } if mine == token)
         {
@@ -501,15 +478,10 @@ impl Worker {
             ctx.set_timer(work.takes, Timer::WorkDone);
             ctx.cancel_timer(Timer::AskAgain);
         }
-        // END SOLUTION
     }
 
     /// The worker has worked long enough.
     fn on_worked(&mut self, ctx: &mut Context<Process>) {
-        // BEGIN SOLUTION move on to writing
-        // STUB: let revised = self.work.as_ref().and_then(Work::revised);
-        // STUB: let step = revised.map(|(token, document)| Step::Writing { token, document });
-        // STUB: let _ = (ctx, step);
         // Looking at the clock first would not help. The worker could be paused right afterward, or the message could be
         // delayed. Only the store can check the token when it matters.
         if let Some(work) = &mut self.work
@@ -518,25 +490,17 @@ impl Worker {
             work.step = Step::Writing { token, document };
             self.ask(ctx);
         }
-        // END SOLUTION
     }
 
     /// The store has written the document that the worker sent with this token.
     fn on_written(&mut self, ctx: &mut Context<Process>, token: u64) {
-        // BEGIN SOLUTION finish the work
-        // STUB: let _ = (ctx, token);
         self.finish(ctx, token, Response::Done);
-        // END SOLUTION
     }
 
     /// The store has written nothing with this token and never will.
     fn on_refused(&mut self, ctx: &mut Context<Process>, token: u64) {
-        // BEGIN SOLUTION give up the work
-        // STUB: let _ = (ctx, token);
         self.finish(ctx, token, Response::Lost);
-        // END SOLUTION
     }
-    // BEGIN SOLUTION
 
     /// Answers the client and releases the lock, if `token` belongs to the current work.
     fn finish(&mut self, ctx: &mut Context<Process>, token: u64, response: Response) {
@@ -555,5 +519,4 @@ impl Worker {
             _ => {}
         }
     }
-    // END SOLUTION
 }
