@@ -2,6 +2,13 @@
 //!
 //! Each node holds a copy of one value. The node that gets a client's request does the work, with the help of a majority.
 //! Meanwhile, a minority can be down, slow or cut off.
+//!
+//! Build it in four stages. The number before each scenario is its stage.
+//!
+//! 1. Two phases, with no timer and no disk: `begin`, `on_have`, `on_store` and `on_stored`.
+//! 2. Lost messages: set a timer, and write `on_ask_again`.
+//! 3. Crashes: save what must survive, and write `read_disk`.
+//! 4. Unfinished writes: no new function. The stories show what is still missing.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -120,7 +127,7 @@ impl Node for Replica {
 
 impl Replica {
     /// The node starts, for the first time or after a crash. Its memory is empty. Its disk holds what was synced, which is
-    /// nothing until you write to it.
+    /// nothing until you write to it. Leave this for stage 3.
     fn read_disk(&mut self, ctx: &mut Context<Self>) {
         let _ = (ctx, self.version.value);
     }
@@ -130,7 +137,7 @@ impl Replica {
         let number = 1;
         let _ = ctx;
         self.operations.insert(number, Operation { call, request });
-        todo!("start the operation; the lines above are only a sketch")
+        todo!("stage 1: start the operation; the lines above are only a sketch")
     }
 
     /// A node has answered `Ask`.
@@ -138,24 +145,24 @@ impl Replica {
         let _ = (ctx, from, version);
         let waits = self.operations.get(&number);
         let _ = waits.map(|operation| (operation.call, operation.request));
-        todo!("move the operation on once you know enough")
+        todo!("stage 1: move the operation on once you know enough")
     }
 
     /// A node asks this one to store a version.
     fn on_store(&mut self, ctx: &mut Context<Self>, from: NodeId, number: u64, version: Version) {
         let _ = (ctx, from, number, version);
-        todo!("answer with a `Stored` that is true")
+        todo!("stage 1: answer with a `Stored` that is true")
     }
 
     /// A node has answered `Store`.
     fn on_stored(&mut self, ctx: &mut Context<Self>, from: NodeId, number: u64) {
         let _ = (ctx, from, number);
-        todo!("answer the client once that is safe")
+        todo!("stage 1: answer the client once that is safe")
     }
 
     /// Not enough nodes have answered in time. Are they down or slow, or were messages lost? This node cannot tell.
     fn on_ask_again(&mut self, ctx: &mut Context<Self>, number: u64) {
         let _ = (ctx, number);
-        todo!("keep the operation going")
+        todo!("stage 2: keep the operation going")
     }
 }

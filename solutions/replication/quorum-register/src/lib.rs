@@ -2,6 +2,13 @@
 //!
 //! Each node holds a copy of one value. The node that gets a client's request does the work, with the help of a majority.
 //! Meanwhile, a minority can be down, slow or cut off.
+//!
+//! Build it in four stages. The number before each scenario is its stage.
+//!
+//! 1. Two phases, with no timer and no disk: `begin`, `on_have`, `on_store` and `on_stored`.
+//! 2. Lost messages: set a timer, and write `on_ask_again`.
+//! 3. Crashes: save what must survive, and write `read_disk`.
+//! 4. Unfinished writes: no new function. The stories show what is still missing.
 
 use std::collections::BTreeMap;
 // BEGIN SOLUTION
@@ -170,7 +177,7 @@ impl Node for Replica {
 
 impl Replica {
     /// The node starts, for the first time or after a crash. Its memory is empty. Its disk holds what was synced, which is
-    /// nothing until you write to it.
+    /// nothing until you write to it. Leave this for stage 3.
     fn read_disk(&mut self, ctx: &mut Context<Self>) {
         // BEGIN SOLUTION
         // STUB: let _ = (ctx, self.version.value);
@@ -181,7 +188,7 @@ impl Replica {
 
     /// A client has sent a request. Answer it, now or later, with `ctx.reply(call, response)`.
     fn begin(&mut self, ctx: &mut Context<Self>, call: Call, request: Request) {
-        // BEGIN SOLUTION start the operation; the lines above are only a sketch
+        // BEGIN SOLUTION stage 1: start the operation; the lines above are only a sketch
         // STUB: let number = 1;
         // STUB: let _ = ctx;
         // STUB: self.operations.insert(number, Operation { call, request });
@@ -204,7 +211,7 @@ impl Replica {
 
     /// A node has answered `Ask`.
     fn on_have(&mut self, ctx: &mut Context<Self>, from: NodeId, number: u64, version: Version) {
-        // BEGIN SOLUTION move the operation on once you know enough
+        // BEGIN SOLUTION stage 1: move the operation on once you know enough
         // STUB: let _ = (ctx, from, version);
         // STUB: let waits = self.operations.get(&number);
         // STUB: let _ = waits.map(|operation| (operation.call, operation.request));
@@ -246,7 +253,7 @@ impl Replica {
 
     /// A node asks this one to store a version.
     fn on_store(&mut self, ctx: &mut Context<Self>, from: NodeId, number: u64, version: Version) {
-        // BEGIN SOLUTION answer with a `Stored` that is true
+        // BEGIN SOLUTION stage 1: answer with a `Stored` that is true
         // STUB: let _ = (ctx, from, number, version);
         self.keep(ctx, version);
         // Confirm even if the version here is newer: an operation that asks this node will find that one, which is just
@@ -257,7 +264,7 @@ impl Replica {
 
     /// A node has answered `Store`.
     fn on_stored(&mut self, ctx: &mut Context<Self>, from: NodeId, number: u64) {
-        // BEGIN SOLUTION answer the client once that is safe
+        // BEGIN SOLUTION stage 1: answer the client once that is safe
         // STUB: let _ = (ctx, from, number);
         let majority = majority(ctx);
         let Some(operation) = self.operations.get_mut(&number) else {
@@ -279,7 +286,7 @@ impl Replica {
 
     /// Not enough nodes have answered in time. Are they down or slow, or were messages lost? This node cannot tell.
     fn on_ask_again(&mut self, ctx: &mut Context<Self>, number: u64) {
-        // BEGIN SOLUTION keep the operation going
+        // BEGIN SOLUTION stage 2: keep the operation going
         // STUB: let _ = (ctx, number);
         self.ask(ctx, number);
         // END SOLUTION
