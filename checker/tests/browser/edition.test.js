@@ -156,19 +156,31 @@ test("the page about the grader says what it does", () => {
     assert.ok(prose.includes(words), words);
 });
 
-const FIRST = "why-distribute/request-reply";
+test("the first exercise opens with a whole story, and the calls on its page repair it", async () => {
+  const exercise = "why-distribute/ask-again";
+  watch(exercise, stub(exercise));
+  assert.match(await screenWith("Cause"), /exercise 1 of[^]*`Ask` is lost[^]*TODO 2 in the file/);
 
-test("the README and the first page show the screen of the first failure", async () => {
-  watch(FIRST, wrong(FIRST, "carries-out-every-copy"));
+  const [send, set, cancel] = read(`${COURSE}/book/src/${exercise}.md`).match(/ctx\.\w+\(.*\);/g);
+  const repaired = stub(exercise).replace(/\/\/ TODO 1.*/, set).replace("let _ = ctx;", send + set);
+  assert.match(graded(exercise, repaired), /ask-again: 2\/3 points/);
+  assert.match(graded(exercise, repaired.replace(/\/\/ TODO 3.*/, cancel)), /ask-again: 3\/3 points/);
+});
+
+// Its story shows more of what the checker does than the single row of the first exercise.
+const SHOWN = "why-distribute/request-reply";
+
+test("the README and the first page show the screen of a failure", async () => {
+  watch(SHOWN, wrong(SHOWN, "carries-out-every-copy"));
   const screen = await screenWith("Cause");
   for (const file of ["README.md", "book/src/welcome.md"]) storyIn(file, screen);
 });
 
 test("a pass, the list and a hunt each fit a small screen", async () => {
-  watch(FIRST, solution(FIRST));
+  watch(SHOWN, solution(SHOWN));
   holds("screens/pass.txt", (await screenWith("Debrief")) + "\n");
   for (const [key, wanted] of [
-    ["l", /^Faultline +1 of 28 passed[^]*^→ ✓ passed +request-reply/m],
+    ["l", /^Faultline +1 of \d+ passed[^]*^→ ✓ passed +request-reply/m],
     ["b", /Promise[^]*Broken[^]*✗[^]*Which bug causes this[^]* 1\. [^]* 4\. [^]*One answer/],
   ]) {
     tmux("send-keys", key);
@@ -179,7 +191,7 @@ test("a pass, the list and a hunt each fit a small screen", async () => {
 
 test("what the told run prints is in its story and its picture, and nothing else is", () => {
   const printing = `println!("run at {}", ctx.now()); dbg!(from);\n        match (self, message)`;
-  const report = graded(FIRST, wrong(FIRST, "carries-out-every-copy").replace("match (self, message)", printing));
+  const report = graded(SHOWN, wrong(SHOWN, "carries-out-every-copy").replace("match (self, message)", printing));
   const lines = report.match(/● .*/g).map((line) => line.replace(/:\d+:\d+/, ""));
   const said = ([time, from]) => [`● printed: run at ${time} ms`, `● printed: [lib.rs] from = NodeId(${from})`];
   assert.deepEqual(lines, [[1, 1], [21, 1], [22, 0], [223, 1], [224, 0]].flatMap(said));
