@@ -55,7 +55,7 @@ async function tab({ theme = "light", width = 1280, ...options }) {
     complaints.length = 0;
     // The printed page is the whole book. The limit only keeps a failure from hanging.
     await page.goto(`${site}/${path}`, { timeout: 300_000 });
-    await page.getByText("Starting the nodes…").first().waitFor({ state: "detached" });
+    await page.getByText("Starting the nodes…").first().waitFor({ state: "detached", timeout: 300_000 });
   };
   return { page, complaints, visit, close: () => context.close() };
 }
