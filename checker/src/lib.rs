@@ -12,6 +12,7 @@ pub mod color;
 pub mod commands;
 pub mod files;
 pub mod grading;
+pub mod http;
 pub mod linked;
 pub mod opener;
 pub mod outdated;

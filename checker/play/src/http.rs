@@ -2,30 +2,22 @@
 //!
 //! Other machines cannot reach it, because it listens only on the loopback interface. Other users and other web pages can,
 //! so every path begins with a secret. A request must also name this very host, which defeats DNS rebinding.
-//!
-//! It uses threads: with tokio's sockets, cargo would compile tokio and the checker a second time.
 
-use std::io::{self, BufRead, BufReader, Read, Write};
+use std::io;
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
-use std::thread;
-use std::time::Duration;
 
+use checker::http;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::sync::oneshot;
 
-/// The maximum sizes of the parts of a request, in bytes.
-const HEAD_LIMIT: u64 = 64 * 1024;
+/// The maximum size of a request's body, in bytes.
 const BODY_LIMIT: u64 = 16 * 1024 * 1024;
-/// How long a client may be silent in the middle of a request.
-const PATIENCE: Duration = Duration::from_secs(30);
 /// The path that a page keeps a connection to for as long as it is open.
 const PRESENCE: &str = "presence";
 
 const HEADERS: &str = "\
-Connection: close\r\n\
 Cache-Control: no-store\r\n\
 Referrer-Policy: same-origin\r\n\
-X-Content-Type-Options: nosniff\r\n\
 Content-Security-Policy: default-src 'self'; img-src data:; frame-ancestors 'none'\r\n";
 
 /// A server that is listening.
@@ -73,12 +65,9 @@ impl Response {
         }
     }
 
-    fn send(&self, mut stream: &TcpStream) -> io::Result<()> {
-        let Response { status, kind, body } = self;
-        let text = format!(
-            "HTTP/1.1 {status}\r\nContent-Type: {kind}; charset=utf-8\r\n{HEADERS}\r\n{body}"
-        );
-        stream.write_all(text.as_bytes())
+    fn send(&self, stream: &TcpStream) -> io::Result<()> {
+        let kind = format!("{}; charset=utf-8", self.kind);
+        http::respond(stream, self.status, &kind, HEADERS, self.body.as_bytes())
     }
 }
 
@@ -93,19 +82,12 @@ impl Server {
             events: sender,
         };
         let url = format!("http://{}{}", gate.host, gate.prefix);
-        thread::Builder::new().spawn(move || {
-            for stream in listener.incoming().flatten() {
-                let gate = gate.clone();
-                // A failure ends only this connection.
-                let _ = thread::Builder::new().spawn(move || gate.attend(&stream));
-            }
-        })?;
+        http::serve(listener, move |stream| gate.attend(stream))?;
         Ok(Server { url, events })
     }
 }
 
 /// What a request must name, and where it goes if it does.
-#[derive(Clone)]
 struct Gate {
     host: String,
     prefix: String,
@@ -114,7 +96,6 @@ struct Gate {
 
 impl Gate {
     fn attend(&self, mut stream: &TcpStream) -> io::Result<()> {
-        stream.set_read_timeout(Some(PATIENCE))?;
         let Some(request) = self.read(stream) else {
             return Response::not_found().send(stream);
         };
@@ -137,30 +118,14 @@ impl Gate {
 
     /// Reads a request. `None` if it is malformed or comes from a stranger.
     fn read(&self, stream: &TcpStream) -> Option<Request> {
-        let mut reader = BufReader::new(stream).take(HEAD_LIMIT);
-        let mut head = Vec::new();
-        while !head.ends_with(b"\r\n\r\n") {
-            reader
-                .read_until(b'\n', &mut head)
-                .ok()
-                .filter(|read| *read > 0)?;
-        }
-        let mut headers = [httparse::EMPTY_HEADER; 64];
-        let mut parsed = httparse::Request::new(&mut headers);
-        parsed.parse(&head).ok()?;
-        let header = |name: &str| {
-            let mut headers = parsed.headers.iter();
-            let found = headers.find(|header| header.name.eq_ignore_ascii_case(name))?;
-            str::from_utf8(found.value).ok()
-        };
+        let request = http::Request::read(stream)?;
         let is_foreign = |origin: &str| origin.strip_prefix("http://") != Some(&self.host);
-        if header("host")? != self.host || header("origin").is_some_and(is_foreign) {
+        if request.header("host")? != self.host || request.header("origin").is_some_and(is_foreign)
+        {
             return None;
         }
-        let path = parsed.path?.strip_prefix(&self.prefix)?.to_owned();
-        let length = header("content-length").unwrap_or("0").parse().ok();
-        reader.set_limit(length.filter(|length| *length <= BODY_LIMIT)?);
-        let body = io::read_to_string(reader).ok()?;
+        let path = request.target.strip_prefix(&self.prefix)?.to_owned();
+        let body = request.body(BODY_LIMIT)?;
         Some(Request { path, body })
     }
 }

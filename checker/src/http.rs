@@ -1,0 +1,106 @@
+//! As much HTTP as one reader's browser needs: one request per connection.
+//!
+//! It uses threads: tokio's sockets, or a library, would add to every reader's first build.
+
+use std::io::{self, BufRead, BufReader, Read, Write};
+use std::net::{TcpListener, TcpStream};
+use std::sync::Arc;
+use std::thread;
+use std::time::Duration;
+
+/// The maximum size of a request without its body, in bytes.
+const HEAD_LIMIT: u64 = 64 * 1024;
+/// How long a client may stall in the middle of a request or a response.
+const PATIENCE: Duration = Duration::from_secs(30);
+
+/// Calls `attend` for every connection until the program ends. Each has its own thread, so one that stalls blocks no other.
+///
+/// # Errors
+/// If no thread can be started.
+pub fn serve(
+    listener: TcpListener,
+    attend: impl Fn(&TcpStream) -> io::Result<()> + Send + Sync + 'static,
+) -> io::Result<()> {
+    let attend = Arc::new(attend);
+    thread::Builder::new().spawn(move || {
+        for stream in listener.incoming().flatten() {
+            let attend = Arc::clone(&attend);
+            // A failure ends only this connection.
+            let _ = thread::Builder::new().spawn(move || {
+                stream.set_read_timeout(Some(PATIENCE))?;
+                stream.set_write_timeout(Some(PATIENCE))?;
+                attend(&stream)
+            });
+        }
+    })?;
+    Ok(())
+}
+
+/// A request whose body has not been read yet.
+pub struct Request<'s> {
+    /// Such as `GET`.
+    pub method: String,
+    /// The path and the query, as they were sent.
+    pub target: String,
+    headers: Vec<(String, String)>,
+    rest: BufReader<&'s TcpStream>,
+}
+
+impl<'s> Request<'s> {
+    /// Reads a request up to its body. `None` if it is malformed, too long or cut off.
+    pub fn read(stream: &'s TcpStream) -> Option<Request<'s>> {
+        let mut rest = BufReader::new(stream);
+        // Cookies are shared by all ports of a host, and another program's may not be UTF-8.
+        let lines = rest.by_ref().take(HEAD_LIMIT).split(b'\n');
+        let mut lines = lines.map(|line| Some(String::from_utf8_lossy(&line.ok()?).into_owned()));
+        let first = lines.next()??;
+        let [method, target, _version] = first.split(' ').collect::<Vec<_>>()[..] else {
+            return None;
+        };
+        let mut headers = Vec::new();
+        loop {
+            let line = lines.next()??;
+            if line.trim().is_empty() {
+                break;
+            }
+            let (name, value) = line.split_once(':')?;
+            headers.push((name.to_ascii_lowercase(), value.trim().to_owned()));
+        }
+        Some(Request {
+            method: method.to_owned(),
+            target: target.to_owned(),
+            headers,
+            rest,
+        })
+    }
+
+    /// The value of a header, whose `name` is in lowercase.
+    pub fn header(&self, name: &str) -> Option<&str> {
+        let (_, value) = self.headers.iter().find(|(known, _)| known == name)?;
+        Some(value)
+    }
+
+    /// Reads the body. `None` if it is not text, or longer than `limit` bytes.
+    pub fn body(self, limit: u64) -> Option<String> {
+        let length: u64 = self.header("content-length").unwrap_or("0").parse().ok()?;
+        (length <= limit).then(|| io::read_to_string(self.rest.take(length)).ok())?
+    }
+}
+
+/// Sends a response. `kind` is its media type, and each of the `headers` ends with `\r\n`.
+///
+/// # Errors
+/// If the client is gone.
+pub fn respond(
+    mut stream: &TcpStream,
+    status: &str,
+    kind: &str,
+    headers: &str,
+    body: &[u8],
+) -> io::Result<()> {
+    let head = format!(
+        "HTTP/1.1 {status}\r\nContent-Type: {kind}\r\nConnection: close\r\n\
+         X-Content-Type-Options: nosniff\r\n{headers}\r\n"
+    );
+    stream.write_all(&[head.as_bytes(), body].concat())
+}
