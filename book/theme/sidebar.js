@@ -1,1 +1,40 @@
-// Marks exercises in the sidebar.
+// Marks exercises in the sidebar. If `cargo checker book` serves the page, also marks those that the reader has passed.
+(() => {
+  "use strict";
+  const list = document.querySelector("script.sidebar-exercises");
+  if (!list) return;
+
+  const top = new URL(path_to_root || ".", document.baseURI);
+  const address = (file) => new URL(file.replace(/[%#?]/g, encodeURIComponent), top).href;
+  const exercises = new Map(Object.entries(JSON.parse(list.textContent)).map(([file, ids]) => [address(file), ids]));
+  const marks = [];
+  for (const link of document.querySelectorAll(".sidebar .chapter a[href]")) {
+    const ids = exercises.get(link.href);
+    if (!ids) continue;
+    const mark = Object.assign(document.createElement("span"), { className: "sidebar-mark" });
+    link.append(" ", mark);
+    marks.push({ mark, ids });
+  }
+
+  function show(passed) {
+    for (const { mark, ids } of marks) {
+      const isPassed = ids.every((id) => passed.includes(id));
+      mark.classList.toggle("sidebar-passed", isPassed);
+      mark.textContent = isPassed ? "passed" : "exercise";
+    }
+  }
+  show([]);
+
+  // Only the checker adds this element, so no other server is asked for what it does not have.
+  const source = document.querySelector('meta[name="faultline-passed"]')?.content;
+  if (!source) return;
+  // If the checker has stopped, the marks stay as they are.
+  const refresh = () =>
+    fetch(source)
+      .then((response) => response.json())
+      .then(show, () => {});
+  refresh();
+  addEventListener("focus", refresh);
+  addEventListener("pageshow", (event) => event.persisted && refresh());
+  document.addEventListener("visibilitychange", () => document.hidden || refresh());
+})();

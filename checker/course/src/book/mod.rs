@@ -16,6 +16,7 @@ pub mod play;
 mod preprocess;
 pub mod reference;
 pub mod shelf;
+pub mod sidebar;
 pub mod uses;
 
 pub use preprocess::preprocess;

@@ -10,12 +10,13 @@ use serde_json::Value;
 
 use super::ASSETS;
 use super::expand::Expansion;
+use super::sidebar::Marks;
 use crate::COURSE_FILE;
 use crate::error::{Error, Result};
-use crate::problem::Problem;
 use crate::source::Source;
 
-/// Expands every page of a book. The input and the output are in mdBook's format. Also puts the [`ASSETS`] in place.
+/// Expands every page of a book. The input and the output are in mdBook's format. Also adds the sidebar's marks, and puts the
+/// [`ASSETS`] in place.
 ///
 /// # Errors
 /// If the input is not from mdBook, all problems of all pages, or if an asset cannot be written.
@@ -36,14 +37,19 @@ pub fn preprocess(input: &str) -> Result<String> {
     let pages = pages.to_string_lossy().replace('\\', "/");
     let mut expansion = Expansion::new(&root);
     let mut problems = Vec::new();
-    for list in ["items", "sections"] {
-        if let Some(items) = book.get_mut(list) {
-            expand_all(items, &pages, &mut expansion, &mut problems);
+    let mut marks = Marks::new(&root);
+    each_page(&mut book, &mut |path, content| {
+        marks.found(path);
+        match expansion.page(&Source::new(&format!("{pages}/{path}"), content)) {
+            Ok(expanded) => *content = expanded,
+            Err(found) => problems.extend(found),
         }
-    }
+    });
     if !problems.is_empty() {
         return Err(problems.into());
     }
+    let marks = marks.html();
+    each_page(&mut book, &mut |_, content| content.push_str(&marks));
     copy_assets(&root)?;
     Ok(book.to_string())
 }
@@ -70,25 +76,22 @@ fn course_of(book: &Path) -> Option<PathBuf> {
         .map(Path::to_owned)
 }
 
-fn expand_all(
-    items: &mut Value,
-    pages: &str,
-    expansion: &mut Expansion,
-    problems: &mut Vec<Problem>,
-) {
-    // The items also include separators and part titles.
-    let items = items.as_array_mut().into_iter().flatten();
-    for chapter in items.filter_map(|item| item.get_mut("Chapter")) {
-        let path = chapter.get("path").and_then(Value::as_str);
-        let name = path.map(|path| format!("{pages}/{}", path.replace('\\', "/")));
-        if let (Some(name), Some(Value::String(content))) = (name, chapter.get_mut("content")) {
-            match expansion.page(&Source::new(&name, content)) {
-                Ok(expanded) => *content = expanded,
-                Err(found) => problems.extend(found),
+/// Calls `visit` with the path and the text of every page below `parent`, which is the book or a page.
+fn each_page(parent: &mut Value, visit: &mut dyn FnMut(&str, &mut String)) {
+    for list in ["items", "sections", "sub_items"] {
+        // The items also include separators and part titles.
+        let items = parent.get_mut(list).and_then(Value::as_array_mut);
+        for page in items
+            .into_iter()
+            .flatten()
+            .filter_map(|item| item.get_mut("Chapter"))
+        {
+            let path = page.get("path").and_then(Value::as_str);
+            let path = path.map(|path| path.replace('\\', "/"));
+            if let (Some(path), Some(Value::String(content))) = (path, page.get_mut("content")) {
+                visit(&path, content);
             }
-        }
-        if let Some(inner) = chapter.get_mut("sub_items") {
-            expand_all(inner, pages, expansion, problems);
+            each_page(page, visit);
         }
     }
 }

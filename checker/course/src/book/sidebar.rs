@@ -1,0 +1,66 @@
+//! Tells `book/theme/sidebar.js` which pages are exercises. Every page carries the list, because a page that was opened as a
+//! file cannot fetch one.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::Path;
+
+use serde_json::json;
+
+/// The file that mdBook makes of a page. Both paths are relative to the top of the book.
+pub fn html_file(page: &str) -> String {
+    let (folder, name) = page.split_at(page.rfind('/').map_or(0, |slash| slash + 1));
+    match name.strip_suffix(".md").unwrap_or(name) {
+        stem if stem.eq_ignore_ascii_case("readme") => format!("{folder}index.html"),
+        stem => format!("{folder}{stem}.html"),
+    }
+}
+
+/// The ids of exercises, by the HTML files of their pages.
+pub(super) struct Marks {
+    of_course: BTreeMap<String, BTreeSet<String>>,
+    in_book: BTreeMap<String, BTreeSet<String>>,
+}
+
+impl Marks {
+    /// Reads each exercise on its own, so a malformed one loses only its own mark.
+    pub fn new(root: &Path) -> Marks {
+        let mut of_course = BTreeMap::<_, BTreeSet<_>>::new();
+        let exercises = root.join("exercises");
+        for chapter in names(&exercises) {
+            for id in names(&exercises.join(&chapter)) {
+                let exercise = crate::read_exercise(root, &chapter, &id).ok();
+                if let Some(page) = exercise.and_then(|exercise| exercise.page) {
+                    let file = html_file(&page.to_string_lossy());
+                    of_course.entry(file).or_default().insert(id);
+                }
+            }
+        }
+        Marks {
+            of_course,
+            in_book: BTreeMap::new(),
+        }
+    }
+
+    /// Notes that the book has this page.
+    pub fn found(&mut self, page: &str) {
+        self.in_book
+            .extend(self.of_course.remove_entry(&html_file(page)));
+    }
+
+    /// What to add to the end of every page.
+    pub fn html(&self) -> String {
+        if self.in_book.is_empty() {
+            return String::new();
+        }
+        let list = json!(self.in_book).to_string().replace('<', "\\u003c");
+        format!(
+            "\n\n<script type=\"application/json\" class=\"sidebar-exercises\">{list}</script>\n"
+        )
+    }
+}
+
+fn names(folder: &Path) -> impl Iterator<Item = String> + use<> {
+    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+    entries.filter_map(|entry| entry.file_name().into_string().ok())
+}
