@@ -1,16 +1,62 @@
 //! `book`: serves the book and opens a page.
 
-use std::io::Write;
+use std::future;
+use std::io::{self, Write};
 
+use crate::book::{Book, Page};
 use crate::cli::BookArgs;
-use course::error::Result;
+use crate::processes::block_on;
+use crate::progress::{self, Progress};
+use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::Course;
 
-/// Serves the book until the reader stops it.
+/// Serves the book until the reader stops it. If another checker serves it already, only opens the page.
 ///
 /// # Errors
-/// If the book cannot be built or served.
-pub fn book(_course: &Course, _args: &BookArgs, _out: &mut dyn Write) -> Result<Exit> {
-    todo!()
+/// If there is no such exercise or chapter, or if the book cannot be built or served.
+pub fn book(course: &Course, args: &BookArgs, out: &mut dyn Write) -> Result<Exit> {
+    let progress = progress::read(&course.root).unwrap_or_else(|_| {
+        let _ = writeln!(io::stderr(), "{DAMAGED}");
+        Progress::default()
+    });
+    let page = match &args.exercise {
+        Some(name) => named(course, name)?,
+        None => progress.current(course).map_or(Page::Front, Page::Exercise),
+    };
+    let book = Book::serve(course, args.port)?;
+    if !book.is_ours {
+        let visit = book.visit(page, !args.no_open);
+        writeln!(
+            out,
+            "Another `cargo checker` already serves the book, for as long as it runs.\n{visit}"
+        )?;
+        return Ok(Exit::AllPassed);
+    }
+    // Inside `block_on`, so that Ctrl-C works as soon as it is offered.
+    let ended = block_on(async {
+        let visit = book.visit(page, !args.no_open);
+        writeln!(out, "Serving the book. Press Ctrl-C to stop.\n{visit}")?;
+        future::pending().await
+    });
+    match ended {
+        Err(Error::Interrupted) => Ok(Exit::AllPassed),
+        other => other?,
+    }
 }
+
+fn named<'c>(course: &'c Course, name: &str) -> Result<Page<'c>> {
+    let exercise = course::select(course, name);
+    match (exercise, course::select_chapter(course, name)) {
+        (Ok(exercise), Ok(chapter)) if chapter.id == name && exercise.id != name => {
+            Ok(Page::Chapter(chapter))
+        }
+        (Ok(exercise), _) => Ok(Page::Exercise(exercise)),
+        (Err(_), Ok(chapter)) => Ok(Page::Chapter(chapter)),
+        (Err(error), Err(_)) => Err(error),
+    }
+}
+
+const DAMAGED: &str = "\
+warning: your progress cannot be read, so the book shows no exercise as passed
+Run `cargo checker list` to see what is wrong.";

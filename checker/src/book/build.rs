@@ -1,0 +1,110 @@
+//! Builds the book whenever a file that it is made of has changed.
+
+use std::fs::{self, File, TryLockError};
+use std::io::{self, ErrorKind, Write};
+use std::path::{Path, PathBuf};
+use std::time::{Duration, UNIX_EPOCH};
+
+use course::book::ASSETS;
+use course::error::Result;
+use walkdir::{DirEntry, WalkDir};
+
+use super::{cannot_write, lock_file, mdbook};
+use crate::processes::block_on;
+
+/// What the book is made of. The preprocessor's code counts, and pages quote the simulator's doc comments.
+const SOURCES: [&str; 6] = [
+    "book",
+    "course.toml",
+    "exercises",
+    "checker/course/src",
+    "checker/formats/src",
+    "checker/simulator/src",
+];
+
+/// What a reader changes in the folder of an exercise. None of it is in the book.
+const WORK: [&str; 4] = ["src", "tests", "plans", "Cargo.toml"];
+
+/// Waits until no other checker is building the book or starting its server. The turn ends when the file is dropped.
+pub fn wait_for_turn(folder: &Path) -> Result<File> {
+    let file = lock_file(&folder.join("build.lock"))?;
+    // On a file system without locks, nobody waits.
+    let is_taken = || matches!(file.try_lock(), Err(TryLockError::WouldBlock));
+    if is_taken() {
+        say("Waiting for another `cargo checker`, which is building the book.");
+        // Polls, because Ctrl-C would not end a blocking wait.
+        block_on(async {
+            while is_taken() {
+                tokio::time::sleep(Duration::from_millis(100)).await;
+            }
+        })?;
+    }
+    Ok(file)
+}
+
+/// Brings the book in `folder` up to date, and returns the folder of its HTML.
+pub fn refresh(root: &Path, folder: &Path) -> Result<PathBuf> {
+    let (html, record) = (folder.join("html"), folder.join("sources.txt"));
+    // Listed before the build, so that a file saved during it makes the book stale.
+    let sources = sources(root);
+    let was_built = html.join("index.html").is_file();
+    if was_built && fs::read_to_string(&record).is_ok_and(|old| old == sources) {
+        return Ok(html);
+    }
+    let mdbook = mdbook::find_or_install()?;
+    say(match was_built {
+        true => "The course has changed. Building the book again.",
+        false => "Building the book. The first time, this takes about a minute.",
+    });
+    // A running server keeps the old book until the new one is complete.
+    let draft = folder.join("draft");
+    mdbook::build(&mdbook, root, &draft)?;
+    unless_missing(fs::remove_file(&record))
+        .and_then(|()| unless_missing(fs::remove_dir_all(&html)))
+        .and_then(|()| fs::rename(&draft, &html))
+        .and_then(|()| fs::write(&record, sources))
+        .map_err(cannot_write)?;
+    Ok(html)
+}
+
+/// A line for each source file, with its size and time. It is only ever compared, so a list of another format is just stale.
+fn sources(root: &Path) -> String {
+    let mut list = "format 1\n".to_owned();
+    for source in SOURCES {
+        let counts = |entry: &DirEntry| {
+            let name = entry.file_name().to_string_lossy();
+            let is_work = source == "exercises" && entry.depth() == 3 && WORK.contains(&&*name);
+            // The build itself writes these.
+            let is_copy = ASSETS.iter().any(|(copy, _)| entry.path().ends_with(copy));
+            !(is_work || is_copy || name == "target" || name.starts_with('.'))
+        };
+        let walk = WalkDir::new(root.join(source)).follow_links(true);
+        for entry in walk
+            .sort_by_file_name()
+            .into_iter()
+            .filter_entry(counts)
+            .flatten()
+        {
+            let Some(file) = entry.metadata().ok().filter(|file| file.is_file()) else {
+                continue;
+            };
+            let time = file.modified().ok();
+            let time = time.and_then(|time| time.duration_since(UNIX_EPOCH).ok());
+            let name = entry.path().strip_prefix(root).unwrap_or(entry.path());
+            list += &format!("{name:?} {} {:?}\n", file.len(), time.unwrap_or_default());
+        }
+    }
+    list
+}
+
+fn unless_missing(removal: io::Result<()>) -> io::Result<()> {
+    match removal {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
+        other => other,
+    }
+}
+
+/// Also prints without a terminal, where a long silence would look like a hang.
+fn say(doing: &str) {
+    let _ = writeln!(io::stderr(), "{doing}");
+}
