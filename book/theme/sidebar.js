@@ -7,6 +7,8 @@
   const top = new URL(path_to_root || ".", document.baseURI);
   const address = (file) => new URL(file.replace(/[%#?]/g, encodeURIComponent), top).href;
   const exercises = new Map(Object.entries(JSON.parse(list.textContent)).map(([file, ids]) => [address(file), ids]));
+  const active = document.querySelector(".sidebar .chapter a.active");
+  const before = active?.getBoundingClientRect().top;
   const marks = [];
   for (const link of document.querySelectorAll(".sidebar .chapter a[href]")) {
     const ids = exercises.get(link.href);
@@ -24,6 +26,8 @@
     }
   }
   show([]);
+  // Long titles wrap now, but the link that the reader clicked must stay under the pointer.
+  active?.closest(".sidebar-scrollbox").scrollBy(0, active.getBoundingClientRect().top - before);
 
   // Only the checker adds this element, so no other server is asked for what it does not have.
   const source = document.querySelector('meta[name="faultline-passed"]')?.content;

@@ -10,6 +10,7 @@ use std::net::{TcpListener, TcpStream};
 use std::os::unix::fs::symlink;
 use std::process::{Child, Command, Stdio};
 
+use checker::book::{Book, Page};
 use portable_pty::{CommandBuilder, PtySize, native_pty_system};
 use rustix::process::{Pid, Signal, kill_process};
 use support::Course;
@@ -170,6 +171,21 @@ fn a_second_checker_finds_its_page_on_the_server_of_the_first() {
     // The usual port is taken now.
     let other = self::course();
     assert_ne!(Server::start(book(&other, &[])).port, after_a_crash.port);
+}
+
+#[test]
+fn one_process_keeps_one_server() {
+    let course = course();
+    // This process cannot find the stand-ins, so the book must be built already.
+    drop(Server::of(&course));
+    let course = course::read(&course.path("")).unwrap();
+    let first = Book::serve(&course, Some(0)).unwrap();
+    let second = Book::serve(&course, None).unwrap();
+    assert!(first.is_ours && second.is_ours);
+    assert_eq!(
+        first.visit(Page::Front, false),
+        second.visit(Page::Front, false)
+    );
 }
 
 #[cfg(target_os = "linux")]

@@ -2,6 +2,7 @@
 
 use std::env;
 use std::io;
+use std::mem;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
@@ -114,17 +115,21 @@ fn run(mut command: Command, name: &str) -> Result<Result<(), String>> {
         .env("NO_COLOR", "1");
     let bar = Bar::new();
     let mut said = Capture::default();
+    let mut take_in = |line: &str| match progress(line) {
+        Some(doing) => bar.say(doing.to_owned()),
+        None => said.push(line.as_bytes()),
+    };
     let status = block_on(async {
         let mut group = Group::spawn(command, None).await?;
         let (mut stdout, mut stderr) = group.outputs();
+        // Cargo writes a line in several pieces.
+        let mut line = Vec::new();
         let listen = drain(&mut stderr, |bytes| {
-            said.push(bytes);
-            if let Some(doing) = String::from_utf8_lossy(bytes)
-                .lines()
-                .rev()
-                .find_map(progress)
-            {
-                bar.say(doing.to_owned());
+            for byte in bytes {
+                line.push(*byte);
+                if *byte == b'\n' {
+                    take_in(&String::from_utf8_lossy(&mem::take(&mut line)));
+                }
             }
         });
         tokio::join!(listen, drain(&mut stdout, |_| {}), group.wait()).2
@@ -133,12 +138,7 @@ fn run(mut command: Command, name: &str) -> Result<Result<(), String>> {
     if status.success() {
         return Ok(Ok(()));
     }
-    let said = said.text();
-    let lines: Vec<&str> = said
-        .lines()
-        .filter(|line| progress(line).is_none())
-        .collect();
-    Ok(Err(match lines.join("\n").trim() {
+    Ok(Err(match said.text().trim() {
         "" => format!("nothing ({status})"),
         said => said.to_owned(),
     }))

@@ -24,7 +24,14 @@ pub fn book(course: &Course, args: &BookArgs, out: &mut dyn Write) -> Result<Exi
         Some(name) => named(course, name)?,
         None => progress.current(course).map_or(Page::Front, Page::Exercise),
     };
-    let book = Book::serve(course, args.port)?;
+    let book = match Book::serve(course, args.port) {
+        // That error's own words are about grading.
+        Err(Error::Interrupted) => {
+            writeln!(out, "\nStopped before the book was ready.")?;
+            return Ok(Exit::NoVerdict);
+        }
+        book => book?,
+    };
     if !book.is_ours {
         let visit = book.visit(page, !args.no_open);
         writeln!(

@@ -78,6 +78,22 @@ test("opened as a file, the sidebar marks the page of every exercise and no othe
   }
 });
 
+test("a link in the sidebar stays where it was clicked", async () => {
+  const { page } = await opened(pathToFileURL(join(BOOK, "glossary.html")).href);
+  // Not every browser keeps the position by itself.
+  await page.addInitScript(() => {
+    document.adoptedStyleSheets = [new CSSStyleSheet()];
+    document.adoptedStyleSheets[0].replaceSync("* { overflow-anchor: none }");
+  });
+  const link = page.locator(".chapter a[href$='coordination/raft-rules.html']");
+  await link.evaluate((link) => link.scrollIntoView({ block: "center" }));
+  const { y } = await link.boundingBox();
+  await link.click();
+  await page.waitForURL(/raft-rules/);
+  assert.ok(Math.abs((await link.boundingBox()).y - y) < 2);
+  await page.close();
+});
+
 test("an instructor's book is built and served, and its sidebar follows the reader's progress", async () => {
   const { root, write, edit } = course("own");
   cpSync(join(ROOT, "book/theme"), join(root, "book/theme"), { recursive: true });
