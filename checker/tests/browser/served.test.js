@@ -99,8 +99,6 @@ test("an instructor's book is built and served, and its sidebar follows the read
   cpSync(join(ROOT, "book/theme"), join(root, "book/theme"), { recursive: true });
   cpSync(join(ROOT, "book/book.toml"), join(root, "book/book.toml"));
   edit("book/book.toml", /^command = .*/m, `command = '"${join(ROOT, "target/book/debug/book-preprocessor")}"'`);
-  // The addresses of the real book lead nowhere in this one.
-  edit("book/book.toml", /^\[output\.html\.redirect\][^[]*/m, "");
   edit("exercises/basics/doubling/exercise.toml", "basics/doubling.md", "größer/zwei mal.md");
   edit("exercises/basics/doubts/exercise.toml", "basics/doubts.md", "basics/README.md");
   const pages = { Reading: "reading.md", Twice: "größer/zwei mal.md", Doubts: "basics/README.md", Thrice: "beyond/tripling.md" };
