@@ -133,6 +133,9 @@ pub struct RunArgs {
     /// The exercise's id, or any unique prefix of it [default: the current exercise]
     #[arg(value_name = "EXERCISE")]
     pub exercise: Option<String>,
+    /// Grade every exercise that you have begun, and restore its progress
+    #[arg(long, conflicts_with_all = ["exercise", "deep"])]
+    pub all: bool,
     /// How to print the result
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub format: Format,

@@ -4,7 +4,7 @@ use std::io::Write;
 
 use colored::Colorize;
 
-use crate::progress::{self, Day, Progress};
+use crate::progress::{self, Day, Progress, Standing};
 use crate::quiz;
 use course::error::Result;
 use course::exit::Exit;
@@ -16,8 +16,8 @@ use course::text::{count, fit, wrap};
 use course::words::capitalized;
 
 const WIDTH: usize = 80;
-/// The columns around an exercise's id and title: `→ ✓ passed   `, `  10/10 points`, `  45 min`.
-const BESIDE: usize = 13 + 2 + 14 + 8;
+/// The columns around an exercise's id and title: `→ ✓ passed once `, ` 10/10 points`, ` 145 min`.
+const BESIDE: usize = 16 + 2 + 13 + 8;
 
 /// Prints every exercise with its state, points and minutes.
 ///
@@ -42,9 +42,13 @@ pub fn list(course: &Course, out: &mut dyn Write) -> Result<Exit> {
             } else {
                 " "
             };
-            writeln!(out, "{marker} {}", row(exercise, &progress, ids).trim_end())?;
+            let standing = Standing::of(course, exercise, &progress.record(&exercise.id));
+            writeln!(out, "{marker} {}", row(exercise, standing, &progress, ids))?;
+            if let Standing::PassedOnce(why) = standing {
+                writeln!(out, "{:18}{why}", "")?;
+            }
             if let Some(games) = games(course, exercise, &progress) {
-                writeln!(out, "{:15}{games}", "")?;
+                writeln!(out, "{:18}{games}", "")?;
             }
         }
     }
@@ -120,14 +124,12 @@ fn best(exercise: &Exercise, progress: &Progress) -> u32 {
     progress.record(&exercise.id).best.min(exercise.points())
 }
 
-fn row(exercise: &Exercise, progress: &Progress, ids: usize) -> String {
-    let record = progress.record(&exercise.id);
-    let state = if record.passed() {
-        fit("✓ passed", 11).green()
-    } else if record.attempts > 0 || record.hints > 0 {
-        fit("• started", 11).yellow()
-    } else {
-        fit("• new", 11).normal()
+fn row(exercise: &Exercise, standing: Standing, progress: &Progress, ids: usize) -> String {
+    let state = match standing {
+        Standing::Passes => fit("✓ passed", 14).green(),
+        Standing::PassedOnce(_) => fit("• passed once", 14).yellow(),
+        Standing::Started => fit("• started", 14).yellow(),
+        Standing::New => fit("• new", 14).normal(),
     };
     let points = format!(
         "{}/{}",
@@ -137,7 +139,7 @@ fn row(exercise: &Exercise, progress: &Progress, ids: usize) -> String {
     let minutes = format!("{} min", exercise.minutes);
     let title = fit(&exercise.title, WIDTH - BESIDE - ids);
     format!(
-        "{state}{}  {title}{points:>14}{minutes:>8}",
+        "{state}{}  {title}{points:>13}{minutes:>8}",
         fit(&exercise.id, ids)
     )
 }

@@ -3,6 +3,7 @@
 use std::io::Write;
 
 use super::deep::search_on;
+use super::run_all::run_all;
 use super::{chosen, offer, warn};
 use crate::cli::{Format, RunArgs};
 use crate::color::Color;
@@ -18,26 +19,28 @@ use course::model::{Course, Exercise};
 /// # Errors
 /// If the exercise does not exist, the course does not build, or progress cannot be read or written.
 pub fn run(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Write) -> Result<Exit> {
+    if args.all {
+        return run_all(course, args, color, out);
+    }
     // Read progress first, so that a malformed file is reported before the reader waits for a build.
     let exercise = chosen(
         course,
         args.exercise.as_deref(),
         &progress::read(&course.root)?,
     )?;
-    let settings = Settings {
-        seeds: args.seeds.or(course.grading.seeds),
-        secret: args.fresh.then(grading::fresh_secret).transpose()?,
-        color: color.stdout && args.format == Format::Text,
-        ..Settings::new(&course.grading)
-    };
+    let settings = settings(course, args, color)?;
     warn(course, exercise);
-    let bar = Bar::new();
+    let (stamp, bar) = (progress::stamp(course, exercise), Bar::new());
     let graded = grading::grade(&course.root, exercise, &settings, &|event| {
         bar.take_in(&event)
     })?;
     drop(bar);
+    // Runs with `--seeds` or `--deep` prove less or more than the course asks for.
     if args.seeds.is_none() && args.deep.is_none() {
-        remember(course, exercise, &graded)?;
+        remember(course, exercise, &graded, stamp)?;
+        progress::update(&course.root, |progress| {
+            progress.current = Some(exercise.id.clone());
+        })?;
     }
     let report = Report {
         root: &course.root,
@@ -60,14 +63,38 @@ pub fn run(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Write) -
     Ok(grading::exit(&graded))
 }
 
-/// Saves the result, unless the code does not compile. Results of runs with `--seeds` or `--deep` are not saved, because they
-/// prove less or more than the course asks for.
-fn remember(course: &Course, exercise: &Exercise, graded: &Graded) -> Result<()> {
-    if let Graded::Ran(results) = graded {
-        let (earned, _) = grading::points(results);
-        progress::update(&course.root, |progress| {
-            progress.attempted(exercise, earned)
-        })?;
-    }
+pub(super) fn settings(course: &Course, args: &RunArgs, color: Color) -> Result<Settings> {
+    Ok(Settings {
+        seeds: args.seeds.or(course.grading.seeds),
+        secret: args.fresh.then(grading::fresh_secret).transpose()?,
+        color: color.stdout && args.format == Format::Text,
+        ..Settings::new(&course.grading)
+    })
+}
+
+/// Saves a result. Take the [`progress::stamp`] before grading, so that an edit in the meantime does not count as graded.
+///
+/// # Errors
+/// If progress cannot be read or written.
+pub fn remember(
+    course: &Course,
+    exercise: &Exercise,
+    graded: &Graded,
+    stamp: String,
+) -> Result<()> {
+    progress::update(&course.root, |progress| {
+        // Code that does not compile is not an attempt.
+        if let Graded::Ran(results) = graded {
+            progress.attempted(exercise, grading::points(results).0);
+        }
+        let record = progress.exercises.get_mut(&exercise.id);
+        match (record.filter(|it| it.passed()), grading::exit(graded)) {
+            (Some(record), Exit::AllPassed) => {
+                (record.passed_with, record.failed_with) = (Some(stamp), None);
+            }
+            (Some(record), Exit::Broken | Exit::DoesNotCompile) => record.failed_with = Some(stamp),
+            _ => {}
+        }
+    })?;
     Ok(())
 }

@@ -47,6 +47,8 @@ fn write_record(table: &mut dyn TableLike, record: &Record) {
     {
         set(table, "passed-at", value(date));
     }
+    set_or_remove(table, "passed-with", record.passed_with.as_deref());
+    set_or_remove(table, "failed-with", record.failed_with.as_deref());
     for (key, names) in [("hunted", &record.hunted), ("sabotaged", &record.sabotaged)] {
         if !names.is_empty() {
             set(table, key, value(Array::from_iter(names)));
@@ -65,6 +67,13 @@ fn write_card(table: &mut dyn TableLike, card: &Card) {
     set(table, "right", value(card.right as i64));
     if !card.question.is_empty() {
         set(table, "question", value(&card.question));
+    }
+}
+
+fn set_or_remove(table: &mut dyn TableLike, key: &str, text: Option<&str>) {
+    match text {
+        Some(text) => set(table, key, value(text)),
+        None => drop(table.remove(key)),
     }
 }
 
@@ -119,6 +128,8 @@ mod tests {
             attempts: 3,
             best: 4,
             passed_at: Some("2026-01-31T12:00:00Z".to_owned()),
+            passed_with: Some("1f-2e".to_owned()),
+            failed_with: Some("3d-2e".to_owned()),
             hints: 1,
             hunted: ["floods".to_owned()].into(),
             sabotaged: ["a".to_owned(), "b".to_owned()].into(),
@@ -150,6 +161,8 @@ mod tests {
         best = 4
         hints = 1
         passed-at = 2026-01-31T12:00:00Z
+        passed-with = "1f-2e"
+        failed-with = "3d-2e"
         hunted = ["floods"]
         sabotaged = ["a", "b"]
 

@@ -9,6 +9,7 @@ mod document;
 mod lock;
 mod model;
 mod parse;
+mod standing;
 mod store;
 
 pub use date::{Day, TODAY};
@@ -16,4 +17,5 @@ pub use document::edit;
 pub use lock::lock;
 pub use model::{Card, Progress, Record};
 pub use parse::{PROGRESS_FORMAT, parse};
+pub use standing::{Standing, is_untouched, stamp};
 pub use store::{folder, read, update};

@@ -43,6 +43,10 @@ pub struct Record {
     pub best: u32,
     /// When it first passed: a date and time in RFC 3339 format, in UTC.
     pub passed_at: Option<String>,
+    /// The [`stamp`](super::stamp) of the files that passed last.
+    pub passed_with: Option<String>,
+    /// The stamp of the files that failed last, if they failed after the last pass.
+    pub failed_with: Option<String>,
     /// How many hints of the ladder are open.
     pub hints: u64,
     /// The bugs found in its hunt, by the names of their patches.
@@ -81,20 +85,23 @@ impl Progress {
         self.exercises.get(id).cloned().unwrap_or_default()
     }
 
-    /// The exercise to continue with: the one chosen last, or if it has passed, the next one that has not passed, continuing
-    /// from the start of the course after the end. `None` if all have passed.
+    /// The exercise to continue with: the one chosen last, or if it has passed, the next one that has not passed. After the
+    /// end come those that were skipped, and last those before the reader's first: the course may have gained them later.
+    /// `None` if all have passed.
     pub fn next<'c>(&self, course: &'c Course) -> Option<&'c Exercise> {
         let exercises: Vec<&Exercise> = course.exercises().collect();
-        let current = exercises
-            .iter()
-            .position(|exercise| Some(&exercise.id) == self.current.as_ref())
-            .unwrap_or(0);
-        let order = exercises[current.min(exercises.len())..]
-            .iter()
-            .chain(&exercises[..current]);
-        order
-            .copied()
-            .find(|exercise| !self.record(&exercise.id).passed())
+        let is_current = |it: &&Exercise| Some(&it.id) == self.current.as_ref();
+        let is_begun = |it: &&Exercise| {
+            let record = self.record(&it.id);
+            record.attempts > 0 || record.passed()
+        };
+        let starts = [
+            exercises.iter().position(is_current),
+            exercises.iter().position(is_begun),
+            Some(0),
+        ];
+        let order = starts.into_iter().flatten().flat_map(|at| &exercises[at..]);
+        order.copied().find(|it| !self.record(&it.id).passed())
     }
 
     /// The default exercise of commands: the one chosen last, whether it has passed or not. If none was chosen, the first
@@ -110,7 +117,6 @@ impl Progress {
 
     /// Records that the exercise was graded and earned `points`.
     pub fn attempted(&mut self, exercise: &Exercise, points: u32) {
-        self.current = Some(exercise.id.clone());
         let record = self.exercises.entry(exercise.id.clone()).or_default();
         record.attempts += 1;
         record.best = record.best.max(points);

@@ -109,6 +109,8 @@ fn record(table: &Table) -> Record {
         attempts: number(table, "attempts", i64::MAX as u64),
         best: u32::try_from(number(table, "best", u64::from(u32::MAX))).unwrap_or(u32::MAX),
         passed_at: table.optional_date("passed-at").map(|(date, _)| date),
+        passed_with: table.optional_text("passed-with").map(|(stamp, _)| stamp),
+        failed_with: table.optional_text("failed-with").map(|(stamp, _)| stamp),
         hints: number(table, "hints", 1_000),
         hunted: names(table, "hunted"),
         sabotaged: names(table, "sabotaged"),

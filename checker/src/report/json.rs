@@ -6,6 +6,7 @@ use serde::Serialize;
 use super::Report;
 use crate::grading::outcome::{Crash, Graded, Outcome, ScenarioResult, Stuck};
 use crate::grading::{Scan, exit, points, story, told};
+use course::exit::Exit;
 use course::timeline::{ROWS, Row, Timeline};
 use course::words::uncolored;
 
@@ -15,6 +16,19 @@ pub const FORMAT: u32 = 1;
 
 /// The whole result of an exercise as one JSON value.
 pub fn json(report: &Report<'_>) -> String {
+    pretty(&document(report))
+}
+
+/// The results of several exercises as one JSON value.
+pub fn json_of_all(reports: &[Report<'_>], exit: Exit) -> String {
+    pretty(&All {
+        format: FORMAT,
+        exit_code: exit.code(),
+        exercises: reports.iter().map(document).collect(),
+    })
+}
+
+fn document<'a>(report: &Report<'a>) -> Document<'a> {
     let (scenarios, (earned, possible), messages) = match report.graded {
         Graded::DoesNotCompile { messages } => (
             Vec::new(),
@@ -34,7 +48,7 @@ pub fn json(report: &Report<'_>) -> String {
         Graded::DoesNotCompile { .. } => None,
         Graded::Ran(results) => told(results).map(|result| result.test.as_str()),
     };
-    let document = Document {
+    Document {
         format: FORMAT,
         exercise: &report.exercise.id,
         chapter: &report.exercise.chapter,
@@ -50,12 +64,23 @@ pub fn json(report: &Report<'_>) -> String {
         told,
         warnings: Scan::of(report.root, report.exercise).warnings,
         scenarios,
-    };
+    }
+}
+
+fn pretty(document: &impl Serialize) -> String {
     // This cannot fail: all keys are strings and all numbers are finite.
-    serde_json::to_string_pretty(&document).map_or_else(
+    serde_json::to_string_pretty(document).map_or_else(
         |error| format!("{{\"error\":\"{error}\"}}\n"),
         |text| text + "\n",
     )
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "kebab-case")]
+struct All<'a> {
+    format: u32,
+    exit_code: u8,
+    exercises: Vec<Document<'a>>,
 }
 
 #[derive(Serialize)]

@@ -13,6 +13,15 @@ use course::words::uncolored;
 
 /// The whole result of an exercise as a JUnit document.
 pub fn junit(report: &Report<'_>) -> String {
+    junit_of_all(&[*report])
+}
+
+/// The results of several exercises, with one suite for each.
+pub fn junit_of_all(reports: &[Report<'_>]) -> String {
+    document("faultline", &Vec::from_iter(reports.iter().map(suite)))
+}
+
+fn suite(report: &Report<'_>) -> Suite {
     let exercise = report.exercise;
     let mut suite;
     match report.graded {
@@ -40,7 +49,7 @@ pub fn junit(report: &Report<'_>) -> String {
             }
         }
     }
-    document("faultline", &[suite])
+    suite
 }
 
 /// Wrong behavior is a failure; a scenario without a verdict is an error.

@@ -37,6 +37,9 @@ pub async fn run<'c>(
     let Some(exercise) = progress::read(&course.root)?.current(course) else {
         return Err(Error::Usage(NO_EXERCISE.to_owned()));
     };
+    progress::update(&course.root, |progress| {
+        progress.current = Some(exercise.id.clone())
+    })?;
     let unusable = |error| {
         Error::system(
             "use the terminal",
@@ -89,8 +92,8 @@ type Job<'c> = Pin<Box<dyn Future<Output = Done> + 'c>>;
 
 /// The result of a job.
 enum Done {
-    /// The exercise was graded.
-    Graded(Result<Graded>),
+    /// The files with this stamp were graded.
+    Graded(Result<Graded>, String),
     /// One scenario was run again.
     Replayed(Result<Graded>),
 }
@@ -173,8 +176,10 @@ impl<'c> Session<'c> {
                 }
             };
             let (root, all) = (&course.root, &exercise.scenarios);
+            let stamp = progress::stamp(course, exercise);
             Done::Graded(
                 cancellable::grade_scenarios(root, exercise, all, last, &settings, &on_event).await,
+                stamp,
             )
         }));
         self.show(View::Verdict)
@@ -195,9 +200,9 @@ impl<'c> Session<'c> {
             return self.check();
         }
         match done {
-            Done::Graded(result) => {
+            Done::Graded(result, stamp) => {
                 if let Ok(graded) = &result {
-                    self.remember(graded)?;
+                    commands::remember(self.course, self.exercise, graded, stamp)?;
                 }
                 if let Ok(failure) = self.failures.try_recv() {
                     self.verdict.fail(failure);
@@ -360,16 +365,6 @@ impl<'c> Session<'c> {
         Ok(progress::read(&self.course.root)?
             .record(&self.exercise.id)
             .passed())
-    }
-
-    fn remember(&self, graded: &Graded) -> Result<()> {
-        if let Graded::Ran(results) = graded {
-            let (earned, _) = grading::points(results);
-            progress::update(&self.course.root, |progress| {
-                progress.attempted(self.exercise, earned)
-            })?;
-        }
-        Ok(())
     }
 
     fn settings(&self) -> Settings {

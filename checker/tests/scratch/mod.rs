@@ -46,6 +46,17 @@ impl Scratch {
         scratch
     }
 
+    /// The same course, with solutions from which [`STUB`] is generated.
+    pub fn with_stubs() -> Scratch {
+        let scratch = Scratch::new(60);
+        let marked = "// BEGIN SOLUTION find the answer\n    42\n    // END SOLUTION";
+        let solution = STUB.replace("todo!(\"find the answer\")", marked);
+        for id in ["answer", "second"] {
+            scratch.write(&format!("solutions/basics/{id}/src/lib.rs"), &solution);
+        }
+        scratch
+    }
+
     fn exercise(&self, id: &str, library: &str) {
         let folder = format!("exercises/basics/{id}");
         let write = |file: &str, text: &str| self.write(&format!("{folder}/{file}"), text);

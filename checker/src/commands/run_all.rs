@@ -1,0 +1,129 @@
+//! `run --all`: grades every exercise that the reader has begun.
+
+use std::io::Write;
+
+use super::run::{remember, settings};
+use crate::cli::{Format, RunArgs};
+use crate::color::Color;
+use crate::grading::outcome::Kind;
+use crate::grading::{self, Graded};
+use crate::progress::{self, Standing};
+use crate::report::layout::{WIDTH, row};
+use crate::report::{self, Bar, Next, Report};
+use course::error::{Error, Result};
+use course::exit::Exit;
+use course::model::{Course, Exercise};
+use course::text::{count, wrap};
+
+/// Grades every exercise that has progress or whose code is not the stub, and saves the results. The current exercise stays.
+///
+/// # Errors
+/// If progress cannot be read or written. If an exercise's suite does not build, after the others have been graded.
+pub fn run_all(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Write) -> Result<Exit> {
+    let before = progress::read(&course.root)?;
+    let settings = settings(course, args, color)?;
+    let is_begun = |exercise: &&Exercise| {
+        Standing::of(course, exercise, &before.record(&exercise.id)) != Standing::New
+            || !progress::is_untouched(course, exercise)
+    };
+    let (mut all, mut broken) = (Vec::new(), None);
+    for exercise in course.exercises().filter(is_begun) {
+        let (stamp, bar) = (progress::stamp(course, exercise), Bar::new());
+        let graded = grading::grade(&course.root, exercise, &settings, &|event| {
+            bar.take_in(&event)
+        });
+        drop(bar);
+        let (kind, result) = match graded {
+            Ok(graded) => {
+                if args.seeds.is_none() {
+                    remember(course, exercise, &graded, stamp)?;
+                }
+                let result = result(&graded, before.record(&exercise.id).passed());
+                all.push((exercise, graded));
+                result
+            }
+            Err(error @ Error::DoesNotBuild { .. }) => {
+                broken.get_or_insert(error);
+                (Kind::CourseFault, "the course does not build".to_owned())
+            }
+            Err(error) => return Err(error),
+        };
+        if args.format == Format::Text {
+            let line = row(&format!("{} {}", kind.mark(), exercise.id), &result);
+            writeln!(out, "{}", report::styled(line, kind).join("\n"))?;
+        }
+    }
+    if let Some(error) = broken {
+        return Err(error);
+    }
+    let reports = all.iter().map(|(exercise, graded)| Report {
+        root: &course.root,
+        exercise,
+        graded,
+        edition: course.edition,
+        next: Next::Done,
+    });
+    let reports: Vec<Report> = reports.collect();
+    // As within one exercise, a failure that the reader can fix comes before a missing verdict.
+    let exits = all.iter().map(|(_, graded)| grading::exit(graded));
+    let exit = exits.max_by_key(|exit| (is_failure(*exit) || *exit == Exit::CourseBroken, *exit));
+    let exit = exit.unwrap_or(Exit::AllPassed);
+    let text = match args.format {
+        Format::Text => summary(&reports, |id| before.record(id).passed()),
+        Format::Json => report::json_of_all(&reports, exit),
+        Format::Junit => report::junit_of_all(&reports),
+    };
+    out.write_all(text.as_bytes())?;
+    Ok(exit)
+}
+
+fn is_failure(exit: Exit) -> bool {
+    matches!(exit, Exit::Broken | Exit::DoesNotCompile)
+}
+
+/// The mark and the words in an exercise's line.
+fn result(graded: &Graded, has_passed: bool) -> (Kind, String) {
+    let (kind, words) = match graded {
+        Graded::DoesNotCompile { .. } => (Kind::Broken, "does not compile".to_owned()),
+        Graded::Ran(results) => {
+            let (earned, possible) = grading::points(results);
+            let points = format!("{earned}/{}", count(possible, "point"));
+            match grading::told(results).map(|told| told.outcome.kind()) {
+                None => (Kind::Passed, points),
+                Some(kind) => (kind, format!("{} · {points}", kind.words())),
+            }
+        }
+    };
+    match has_passed && is_failure(grading::exit(graded)) {
+        true => (kind, format!("passed once · {words}")),
+        false => (kind, words),
+    }
+}
+
+fn summary(reports: &[Report], has_passed: impl Fn(&str) -> bool) -> String {
+    if reports.is_empty() {
+        return "You have not begun any exercise yet. Start with `cargo checker`.\n".to_owned();
+    }
+    let ids = |is_wanted: fn(Exit) -> bool| -> Vec<&str> {
+        let wanted = reports
+            .iter()
+            .filter(|it| is_wanted(grading::exit(it.graded)));
+        wanted.map(|it| it.exercise.id.as_str()).collect()
+    };
+    let open = ids(|exit| exit != Exit::AllPassed);
+    let mut lost = ids(is_failure);
+    lost.retain(|id| has_passed(id));
+    let mut text = format!(
+        "\nGraded {}: {} passed.\n",
+        count(reports.len() as u64, "exercise"),
+        reports.len() - open.len()
+    );
+    if !lost.is_empty() {
+        let lost = format!("Passed once, but not now: {}.", lost.join(", "));
+        text += &(wrap(&lost, WIDTH).join("\n") + "\n");
+    }
+    text + &match lost.first().or(open.first()) {
+        Some(id) => format!("For the details, run `cargo checker run {id}`.\n"),
+        None => "Continue with `cargo checker`.\n".to_owned(),
+    }
+}

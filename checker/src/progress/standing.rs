@@ -1,0 +1,89 @@
+//! Tells whether a pass still holds, without building anything.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
+
+use walkdir::WalkDir;
+
+use super::model::Record;
+use crate::stub;
+use course::model::{Course, Exercise};
+use course::modules;
+
+/// Where the reader stands in an exercise.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Standing {
+    /// It was never graded, and no hint is open.
+    New,
+    /// It has never passed.
+    Started,
+    /// It has passed, and nothing has changed since.
+    Passes,
+    /// It has passed, but that says nothing about today's files. The text says why.
+    PassedOnce(&'static str),
+}
+
+impl Standing {
+    /// Compares the record with the files of the exercise.
+    pub fn of(course: &Course, exercise: &Exercise, record: &Record) -> Standing {
+        if !record.passed() {
+            return match record.attempts > 0 || record.hints > 0 {
+                true => Standing::Started,
+                false => Standing::New,
+            };
+        }
+        let now = stamp(course, exercise);
+        let has_failed = record.failed_with.as_ref() == Some(&now);
+        let code = |stamp: &str| stamp.split('-').next().map(str::to_owned);
+        Standing::PassedOnce(match &record.passed_with {
+            Some(then) if *then == now && !has_failed => return Standing::Passes,
+            _ if is_untouched(course, exercise) => "the code is the stub again",
+            _ if has_failed => "it fails now",
+            Some(then) if code(then) == code(&now) => "its suite or contract has changed since",
+            // Earlier versions stored no stamp. Their pass holds until something speaks against it.
+            None if record.failed_with.is_none() => return Standing::Passes,
+            _ => "the code has changed since",
+        })
+    }
+}
+
+/// Whether the reader's file is the stub. If either cannot be read, it is not.
+pub fn is_untouched(course: &Course, exercise: &Exercise) -> bool {
+    let stub = stub::stub_of(course, exercise);
+    stub.and_then(|stub| stub::has_code(exercise, &stub))
+        .unwrap_or(false)
+}
+
+/// Identifies what is graded: a hash of the reader's code, a hyphen, and a hash of the contract and the suite. It is the same
+/// on every machine, whatever the line breaks.
+pub fn stamp(course: &Course, exercise: &Exercise) -> String {
+    let name = |path: &Path| exercise.relative(&course.root, path);
+    let in_folder = |folder: &str| -> BTreeSet<String> {
+        let entries = WalkDir::new(exercise.folder.join(folder)).into_iter();
+        let is_code = |file: &str| file.ends_with(".rs") && !file.starts_with('.');
+        entries
+            .flatten()
+            .filter(|entry| is_code(&entry.file_name().to_string_lossy()))
+            .map(|entry| name(entry.path()))
+            .collect()
+    };
+    let (mut code, mut suite) = (in_folder("src"), in_folder("tests"));
+    suite.extend(code.take(&name(&exercise.folder.join("src/api.rs"))));
+    // A suite can share modules with that of another exercise.
+    let grade = name(&exercise.folder.join("tests/grade.rs"));
+    suite.extend(modules::below(&course.root, &grade));
+    let [code, suite] = [code, suite].map(|files| hash(&course.root, &files));
+    format!("{code:016x}-{suite:016x}")
+}
+
+/// FNV-1a, because the standard library's hasher can change with its version.
+fn hash(root: &Path, files: &BTreeSet<String>) -> u64 {
+    let contents = files.iter().flat_map(|file| {
+        let bytes = fs::read(root.join(file)).unwrap_or_default();
+        bytes.into_iter().filter(|byte| *byte != b'\r').chain([0])
+    });
+    contents.fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
+        (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
+    })
+}
