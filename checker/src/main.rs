@@ -3,18 +3,47 @@
 use std::io;
 use std::process::ExitCode;
 
-use checker::cli::{ClassCommand, Cli, Command, RunArgs};
+use checker::cli::{self, ClassCommand, Cli, Command, Name, RunArgs};
 use checker::color::Color;
 use checker::quiz::ask::at_desk;
 use checker::rooms::{self, Room};
 use checker::{commands, program, watch};
-use clap::Parser;
-use course::error::Result;
+use course::error::{Error, Result};
 use course::exit::Exit;
 
 fn main() -> ExitCode {
-    let Cli { color, command } = Cli::parse();
-    program::run(color, |color| carry_out(command, color))
+    let (Cli { color, command }, name) = cli::parse();
+    program::run(color, |color| match name {
+        Some(name) => go_to(name, color),
+        None => carry_out(command, color),
+    })
+}
+
+/// Makes the named exercise the current one, and does what `cargo checker` does.
+fn go_to(Name { word, typo }: Name, color: Color) -> Result<Exit> {
+    let found = course::find_root().and_then(|root| {
+        let course = course::read(&root)?;
+        let id = commands::destination(&course, &word)?.id.clone();
+        Ok((course, id))
+    });
+    let (course, id) = match (found, typo) {
+        (Ok(found), _) => found,
+        (Err(_), Some(typo)) => typo.exit(),
+        (Err(Error::Usage(text)), None) => {
+            let text = format!("{text}\n`cargo checker --help` lists the commands.");
+            return Err(Error::Usage(text));
+        }
+        (Err(error), None) => return Err(error),
+    };
+    if watch::has_terminal() {
+        commands::switch_to(&course, &id)?;
+        return watch::watch(&course, color);
+    }
+    let args = RunArgs {
+        exercise: Some(id),
+        ..RunArgs::default()
+    };
+    commands::run(&course, &args, color, &mut io::stdout().lock())
 }
 
 fn carry_out(command: Option<Command>, color: Color) -> Result<Exit> {
@@ -26,7 +55,7 @@ fn carry_out(command: Option<Command>, color: Color) -> Result<Exit> {
         Some(Command::Run(args)) => commands::run(&course()?, &args, color, &mut out()),
         Some(Command::Replay(args)) => commands::replay(&course()?, &args, color, &mut out()),
         Some(Command::Live(args)) => commands::live(&course()?, &args, color),
-        Some(Command::List) => commands::list(&course()?, &mut out()),
+        Some(Command::List(args)) => commands::list(&course()?, &args, &mut out()),
         Some(Command::Book(args)) => commands::book(&course()?, &args, &mut out()),
         Some(Command::Update(args)) => commands::update(&args, color, &mut out()),
         Some(Command::Quiz(args)) => commands::quiz(&course()?, &args, &mut out()),

@@ -164,7 +164,7 @@ fn watch_mode_starts_both_games() {
     assert!(
         tmux.press(
             &[],
-            "sabotage\nn next   h hint   l list   r replay   o picture   enter check again   q quit"
+            "sabotage\nn next   h hint   p page   l list   r replay   o picture   enter check   q quit"
         )
         .contains("   b bug hunt   s sabotage\n")
     );

@@ -18,7 +18,8 @@ use scratch::{STUB, Scratch};
 const DEADLINE: Duration = Duration::from_secs(120);
 
 /// The keys, by which one knows that a picture is complete.
-const KEYS: &str = "n next   h hint   l list   r replay   o picture   enter check again   q quit";
+const KEYS: &str =
+    "n next   h hint   p page   l list   r replay   o picture   enter check   q quit";
 
 struct Terminal {
     master: Box<dyn MasterPty + Send>,
@@ -304,7 +305,7 @@ fn the_task_is_shown_and_saves_wait_while_the_simulator_compiles() {
         &format!("{own}\n[dependencies]\nsimulator.path = \"../../../simulator\"\n"),
     );
     let mut terminal = Terminal::start(&scratch);
-    terminal.wait_for(&["Task      Answer.", "Compiling the simulator.", KEYS]);
+    terminal.wait_for(&["Goal      Answer.", "Compiling the simulator.", KEYS]);
     until(|| std::fs::read(&starts).is_ok_and(|starts| !starts.is_empty()));
 
     // Enter does what a save does, and the hint shows that it was handled.

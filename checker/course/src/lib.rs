@@ -34,4 +34,4 @@ pub mod words;
 
 pub use read::{edition, read, read_exercise};
 pub use root::{COURSE_FILE, find_root};
-pub use select::{find, select, select_chapter, select_scenario};
+pub use select::{Either, find, select, select_chapter, select_either, select_scenario};

@@ -7,12 +7,96 @@ use crate::error::{Error, Result};
 use crate::problem::closest;
 use crate::releases::{self, Release};
 
-/// The exercise with the id `name`. The name can also be `chapter/id`, or any unique prefix of the id.
+/// An exercise or a chapter.
+#[derive(Clone, Copy, Debug)]
+pub enum Either<'c> {
+    /// An exercise.
+    Exercise(&'c Exercise),
+    /// A chapter.
+    Chapter(&'c Chapter),
+}
+
+/// The exercise that `name` stands for, as in [`select`], or else the chapter.
+///
+/// # Errors
+/// If nothing matches, or more than one.
+pub fn select_either<'c>(course: &'c Course, name: &str) -> Result<Either<'c>> {
+    if let Some(found) = by_path(course, name) {
+        return Ok(found);
+    }
+    let name = name.trim_end_matches(['/', '\\']);
+    let error = match by_id(course, name) {
+        Ok(exercise) => return Ok(Either::Exercise(exercise)),
+        Err(error) => error,
+    };
+    let exercises = || course.exercises().map(|it| it.id.as_str());
+    let chapters = || course.chapters.iter().map(|it| it.id.as_str());
+    let fits = |id: &str| id.starts_with(name);
+    if chapters().any(|id| id == name) || chapters().any(fits) && !exercises().any(fits) {
+        return select_chapter(course, name).map(Either::Chapter);
+    }
+    match closest(name, chapters()) {
+        Some(close) if !exercises().any(fits) && closest(name, exercises()).is_none() => {
+            let name = name.escape_debug();
+            Err(Error::Usage(format!(
+                "there is no exercise `{name}`; did you mean the chapter `{close}`?\n{LIST}"
+            )))
+        }
+        _ => Err(error),
+    }
+}
+
+/// The exercise with the id `name`. The name can also be `chapter/id`, any unique prefix of the id, or the path of one of its
+/// files or folders.
 ///
 /// # Errors
 /// If no exercise matches, or more than one.
 pub fn select<'c>(course: &'c Course, name: &str) -> Result<&'c Exercise> {
-    let id = match name.trim_end_matches('/').rsplit_once('/') {
+    match select_either(course, name)? {
+        Either::Exercise(exercise) => Ok(exercise),
+        Either::Chapter(chapter) => {
+            let ids = chapter.exercises.iter().map(|it| format!("\n  {}", it.id));
+            Err(Error::Usage(format!(
+                "`{}` is a chapter; name one of its exercises:{}",
+                chapter.id,
+                String::from_iter(ids)
+            )))
+        }
+    }
+}
+
+const LIST: &str = "`cargo checker list` shows them all.";
+
+/// What a path belongs to. It is relative to the current folder or to the course. A single word is not a path.
+fn by_path<'c>(course: &'c Course, name: &str) -> Option<Either<'c>> {
+    if !name.contains(['/', '\\', '.']) {
+        return None;
+    }
+    let name = name.replace('\\', "/");
+    let real = |path: &Path| path.canonicalize().ok();
+    let path = real(Path::new(&name)).or_else(|| real(&course.root.join(&name)))?;
+    let owns = |it: &&Exercise| {
+        let page = it.page.as_ref();
+        let page = page.map(|page| course.root.join("book/src").join(page));
+        let places = [&it.folder, &it.solution].into_iter().chain(&page);
+        places
+            .filter_map(|it| real(it))
+            .any(|it| path.starts_with(it))
+    };
+    let is_its_folder =
+        |it: &&Chapter| real(&course.root.join("exercises").join(&it.id)).as_ref() == Some(&path);
+    let exercise = course.exercises().find(owns).map(Either::Exercise);
+    exercise.or_else(|| {
+        course
+            .chapters
+            .iter()
+            .find(is_its_folder)
+            .map(Either::Chapter)
+    })
+}
+
+fn by_id<'c>(course: &'c Course, name: &str) -> Result<&'c Exercise> {
+    let id = match name.rsplit_once('/') {
         Some((chapter, id))
             if course
                 .chapters
@@ -31,8 +115,7 @@ pub fn select<'c>(course: &'c Course, name: &str) -> Result<&'c Exercise> {
     let id = meant(&course.root, id, &ids, |release| {
         release.exercises.into_keys().collect()
     })?;
-    let advice = "`cargo checker list` shows them all.";
-    let index = find("exercise", &id, &ids, advice)?;
+    let index = find("exercise", &id, &ids, LIST)?;
     Ok(exercises[index])
 }
 

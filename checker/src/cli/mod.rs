@@ -4,6 +4,7 @@ mod authoring;
 mod book;
 mod class;
 mod level;
+mod name;
 mod play;
 mod quiz;
 mod roster;
@@ -22,6 +23,7 @@ pub use authoring::{
 pub use book::BookArgs;
 pub use class::{AuditArgs, ClassCommand, GradeArgs, GradeCommand, MergeArgs, Shard, SubmitArgs};
 pub use level::Level;
+pub use name::{Name, parse};
 pub use play::{PlayArgs, PlayCommand};
 pub use quiz::QuizArgs;
 pub use roster::RosterArgs;
@@ -31,9 +33,11 @@ use crate::color::When;
 
 /// Learn distributed systems by breaking them
 ///
-/// Without a command, grades the current exercise every time you save it. Without a terminal, grades it once.
+/// Without a command, grades the current exercise every time you save it. Without a terminal, grades it once. With the
+/// name of an exercise or a chapter, goes there first.
 #[derive(Clone, Debug, PartialEq, Eq, Parser)]
 #[command(name = "checker", bin_name = "cargo checker", version, after_help = EXIT_CODES, max_term_width = 80)]
+#[command(override_usage = USAGE)]
 pub struct Cli {
     /// When to use color
     #[arg(long, global = true, value_enum, value_name = "WHEN", default_value_t = When::Auto)]
@@ -64,7 +68,7 @@ pub enum Command {
     /// Grade an exercise once
     Run(RunArgs),
     /// List the exercises with their points and your progress
-    List,
+    List(ListArgs),
     /// Open the book in a browser, at the page of an exercise
     Book(BookArgs),
     /// Show the next hint for an exercise
@@ -108,6 +112,14 @@ pub enum Command {
     Class(ClassCommand),
 }
 
+/// `list`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
+pub struct ListArgs {
+    /// Show this route and follow it from now on; `all` returns to the whole course
+    #[arg(long, value_name = "ROUTE")]
+    pub route: Option<String>,
+}
+
 /// `hint`.
 #[derive(Clone, Debug, PartialEq, Eq, Args)]
 pub struct HintArgs {
@@ -130,7 +142,7 @@ pub struct DebriefArgs {
 /// `run`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
 pub struct RunArgs {
-    /// The exercise's id, or any unique prefix of it [default: the current exercise]
+    /// The id of an exercise or a chapter, or any unique prefix of it [default: the current exercise]
     #[arg(value_name = "EXERCISE")]
     pub exercise: Option<String>,
     /// Grade every exercise that you have begun, and restore its progress
@@ -256,6 +268,10 @@ pub struct LiveArgs {
     #[arg(long, value_name = "FILE")]
     pub code: Option<PathBuf>,
 }
+
+const USAGE: &str = "\
+cargo checker [OPTIONS] [COMMAND]
+       cargo checker [OPTIONS] <EXERCISE|CHAPTER>";
 
 const EXIT_CODES: &str = "\
 Exit codes:

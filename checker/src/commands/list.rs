@@ -2,69 +2,76 @@
 
 use std::io::Write;
 
-use colored::Colorize;
-
-use crate::progress::{self, Day, Progress, Standing};
+use crate::cli::ListArgs;
+use crate::progress::{self, Day, Progress};
 use crate::quiz;
-use course::error::Result;
+use crate::report::layout::WIDTH;
+use crate::report::{Listing, closing_page};
+use course::error::{Error, Result};
 use course::exit::Exit;
-use course::hunt;
 use course::leftovers::{Leftover, leftovers};
-use course::model::{Course, Edition, Exercise};
+use course::model::{Course, Edition, Exercise, Route};
 use course::quiz::{Quiz, load};
-use course::text::{count, fit, wrap};
+use course::text::{count, wrap};
 use course::words::capitalized;
 
-const WIDTH: usize = 80;
-/// The columns around an exercise's id and title: `→ ✓ passed once `, ` 10/10 points`, ` 145 min`.
-const BESIDE: usize = 16 + 2 + 13 + 8;
+/// What `--route` takes to follow no route.
+const ALL: &str = "all";
 
-/// Prints every exercise with its state, points and minutes.
+/// Prints the exercises of the reader's route, or all, with their state, points and minutes. With `--route`, follows that
+/// route from now on.
 ///
 /// # Errors
-/// If the progress file is malformed.
-pub fn list(course: &Course, out: &mut dyn Write) -> Result<Exit> {
-    let progress = progress::read(&course.root)?;
-    let current = progress.current(course);
-    let ids = course
-        .exercises()
-        .map(|exercise| exercise.id.chars().count())
-        .max()
-        .unwrap_or(0)
-        .min(26);
-
-    writeln!(out, "{}", header(course, &progress))?;
-    for chapter in &course.chapters {
-        writeln!(out, "\n{}", fit(&chapter.title, WIDTH).trim_end().bold())?;
-        for exercise in &chapter.exercises {
-            let marker = if current == Some(exercise) {
-                "→"
-            } else {
-                " "
-            };
-            let standing = Standing::of(course, exercise, &progress.record(&exercise.id));
-            writeln!(out, "{marker} {}", row(exercise, standing, &progress, ids))?;
-            if let Standing::PassedOnce(why) = standing {
-                writeln!(out, "{:18}{why}", "")?;
-            }
-            if let Some(games) = games(course, exercise, &progress) {
-                writeln!(out, "{:18}{games}", "")?;
-            }
+/// If there is no such route, or if progress cannot be read or written.
+pub fn list(course: &Course, args: &ListArgs, out: &mut dyn Write) -> Result<Exit> {
+    let progress = match &args.route {
+        Some(name) => {
+            let route = route_named(course, name)?;
+            progress::update(&course.root, |progress| progress.follow(course, route))?.0
         }
+        None => progress::read(&course.root)?,
+    };
+    let current = progress.current(course);
+    let listing = Listing::new(course, &progress, current.as_slice());
+    writeln!(out, "{}", Listing::total(course, &progress))?;
+    if let Some(route) = progress.route(course) {
+        writeln!(out, "{}", wrap(&route.summary, WIDTH).join("\n"))?;
+    }
+    for line in listing.lines(current.map_or("", |it| &it.id)) {
+        writeln!(out, "{line}")?;
     }
     writeln!(out)?;
-    match (current, progress.next(course)) {
+    if current.is_some() {
+        writeln!(
+            out,
+            "{}\n",
+            wrap(&plan(course, &progress), WIDTH).join("\n")
+        )?;
+    }
+    if listing.passed_once > 0 {
+        writeln!(
+            out,
+            "To see what passes now, run `cargo checker run --all`."
+        )?;
+    }
+    match (current, current.and_then(|it| progress.after(course, it))) {
         (None, _) => writeln!(out, "There are no exercises yet. Add one to `course.toml`.")?,
-        (Some(_), None) => match course.edition {
-            Edition::Authors => writeln!(
-                out,
-                "All passed. To see a solution, run `cargo checker solution`."
-            )?,
-            Edition::Students => writeln!(out, "All passed. Congratulations!")?,
-        },
+        (Some(_), None) if listing.passed_once > 0 => {}
+        (Some(_), None) => {
+            match course.edition {
+                Edition::Authors => writeln!(
+                    out,
+                    "All passed. To see a solution, run `cargo checker solution`."
+                )?,
+                Edition::Students => writeln!(out, "All passed. Congratulations!")?,
+            }
+            if let Some(page) = closing_page(course) {
+                writeln!(out, "The book ends with book/src/{page}.")?;
+            }
+        }
         (Some(current), Some(_)) => {
-            writeln!(out, "→ {}", exercise_file(course, current))?;
-            writeln!(out, "Continue with `cargo checker`.")?;
+            let file = current.relative(&course.root, &current.learner_file());
+            writeln!(out, "→ {file}\nContinue with `cargo checker`.")?;
         }
     }
     if let due @ 1.. = due(course, &progress)? {
@@ -99,69 +106,58 @@ fn due(course: &Course, progress: &Progress) -> Result<usize> {
     Ok(quiz::select::due(&quizzes, progress, today))
 }
 
-fn header(course: &Course, progress: &Progress) -> String {
-    let exercises: Vec<&Exercise> = course.exercises().collect();
-    let passed = exercises
-        .iter()
-        .filter(|exercise| progress.record(&exercise.id).passed())
-        .count();
-    let earned: u32 = exercises
-        .iter()
-        .map(|exercise| best(exercise, progress))
-        .sum();
-    let points: u32 = exercises.iter().map(|exercise| exercise.points()).sum();
-    let score = format!(
-        "{passed} of {} passed · {earned}/{}",
-        exercises.len(),
-        count(points, "point")
-    );
-    let title = fit(&course.title, WIDTH - 2 - score.chars().count());
-    format!("{}  {score}", title.bold())
-}
-
-/// The most points earned so far, capped in case the exercise is now worth fewer.
-fn best(exercise: &Exercise, progress: &Progress) -> u32 {
-    progress.record(&exercise.id).best.min(exercise.points())
-}
-
-fn row(exercise: &Exercise, standing: Standing, progress: &Progress, ids: usize) -> String {
-    let state = match standing {
-        Standing::Passes => fit("✓ passed", 14).green(),
-        Standing::PassedOnce(_) => fit("• passed once", 14).yellow(),
-        Standing::Started => fit("• started", 14).yellow(),
-        Standing::New => fit("• new", 14).normal(),
-    };
-    let points = format!(
-        "{}/{}",
-        best(exercise, progress),
-        count(exercise.points(), "point")
-    );
-    let minutes = format!("{} min", exercise.minutes);
-    let title = fit(&exercise.title, WIDTH - BESIDE - ids);
-    format!(
-        "{state}{}  {title}{points:>13}{minutes:>8}",
-        fit(&exercise.id, ids)
-    )
-}
-
-/// The scores of hunt and sabotage, once there are any. A malformed hunt counts as empty.
-fn games(course: &Course, exercise: &Exercise, progress: &Progress) -> Option<String> {
-    let record = progress.record(&exercise.id);
-    if record.hunted.is_empty() && record.sabotaged.is_empty() {
-        return None;
+/// The route with this id or prefix; `None` for the whole course.
+fn route_named<'c>(course: &'c Course, name: &str) -> Result<Option<&'c Route>> {
+    if course.routes.is_empty() && name != ALL {
+        return Err(Error::Usage(NO_ROUTES.to_owned()));
     }
-    let cases = hunt::read(&course.root, exercise).unwrap_or_default();
-    let hunt = match cases.len() {
-        0 => String::new(),
-        all => format!("hunt {}/{all} · ", record.bugs_found(&cases)),
-    };
-    let done = record.scenarios_sabotaged(exercise);
-    Some(format!(
-        "{hunt}sabotage {done}/{}",
-        exercise.scenarios.len()
-    ))
+    let ids = course.routes.iter().map(|route| route.id.as_str());
+    let ids: Vec<&str> = ids.chain([ALL]).collect();
+    let advice = format!("Choose one of: {}.", ids.join(", "));
+    let index = course::find("route", name, &ids, &advice)?;
+    Ok(course.routes.get(index))
 }
 
-fn exercise_file(course: &Course, exercise: &Exercise) -> String {
-    exercise.relative(&course.root, &exercise.learner_file())
+const NO_ROUTES: &str = "\
+this course has no routes
+`cargo checker list` shows all its exercises.";
+
+/// How long the reader's path takes, and which routes there are.
+fn plan(course: &Course, progress: &Progress) -> String {
+    let path = progress.path(course);
+    let all = duration(path.iter().copied());
+    let open = path.iter().filter(|it| !progress.record(&it.id).passed());
+    let mut text = match duration(open.clone().copied()) {
+        _ if open.count() == 0 => format!("The exercises take about {all}."),
+        left => format!("The exercises take about {all}, with {left} to go."),
+    };
+    let described = |route: &Route| {
+        let own = course
+            .exercises()
+            .filter(|it| route.exercises.contains(&it.id));
+        format!("{} ({})", route.id, duration(own))
+    };
+    if !course.routes.is_empty() {
+        let routes: Vec<String> = course.routes.iter().map(described).collect();
+        text += &format!("\nRoutes: {}.\n", routes.join(", "));
+        text += &match progress.route(course) {
+            Some(route) => format!(
+                "You follow `{}`. To stop, run `cargo checker list --route {ALL}`.",
+                route.id
+            ),
+            None => format!(
+                "To follow one, run `cargo checker list --route {}`.",
+                course.routes[0].id
+            ),
+        };
+    }
+    text
+}
+
+/// The time that these exercises take: in minutes if it is short, else to the nearest half hour.
+fn duration<'c>(exercises: impl Iterator<Item = &'c Exercise>) -> String {
+    match exercises.map(|it| it.minutes).sum() {
+        minutes @ ..90u32 => count(minutes, "minute"),
+        minutes => format!("{} hours", f64::from((minutes + 15) / 30) / 2.0),
+    }
 }

@@ -41,6 +41,7 @@ use std::io::{self, Write};
 use crate::grading::Scan;
 use crate::progress::{self, Progress, Record};
 use crate::report;
+use course::Either;
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 
@@ -59,6 +60,34 @@ pub fn chosen<'c>(
             .current(course)
             .ok_or_else(|| Error::Usage(NO_EXERCISE.to_owned())),
     }
+}
+
+/// The named exercise, or the one to continue with in the named chapter.
+///
+/// # Errors
+/// If there is no such exercise or chapter, or if progress cannot be read.
+pub fn destination<'c>(course: &'c Course, name: &str) -> Result<&'c Exercise> {
+    match course::select_either(course, name)? {
+        Either::Exercise(exercise) => Ok(exercise),
+        Either::Chapter(chapter) => {
+            let exercise = progress::read(&course.root)?.within(course, chapter);
+            exercise.ok_or_else(|| {
+                Error::Usage(format!(
+                    "the chapter `{}` has no exercises\n`cargo checker list` shows them all.",
+                    chapter.id
+                ))
+            })
+        }
+    }
+}
+
+/// Makes the exercise with this id the current one, and returns the progress.
+///
+/// # Errors
+/// If progress cannot be read or written.
+pub fn switch_to(course: &Course, id: &str) -> Result<Progress> {
+    let switch = |progress: &mut Progress| progress.current = Some(id.to_owned());
+    Ok(progress::update(&course.root, switch)?.0)
 }
 
 /// Scans the reader's code, and prints the warnings at once: with `thread::sleep`, the report can take minutes.

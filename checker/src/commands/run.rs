@@ -4,15 +4,18 @@ use std::io::Write;
 
 use super::deep::search_on;
 use super::run_all::run_all;
-use super::{chosen, offer, warn};
+use super::{chosen, destination, offer, switch_to, warn};
 use crate::cli::{Format, RunArgs};
 use crate::color::Color;
+use crate::grading::outcome::Kind;
 use crate::grading::{self, Graded, Settings};
-use crate::progress;
+use crate::progress::{self, Progress};
+use crate::report::layout::{WIDTH, verbatim};
 use crate::report::{self, Bar, Next, Report};
 use course::error::Result;
 use course::exit::Exit;
 use course::model::{Course, Exercise};
+use course::text::wrap;
 
 /// Grades an exercise and prints the result in the chosen format.
 ///
@@ -23,11 +26,11 @@ pub fn run(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Write) -
         return run_all(course, args, color, out);
     }
     // Read progress first, so that a malformed file is reported before the reader waits for a build.
-    let exercise = chosen(
-        course,
-        args.exercise.as_deref(),
-        &progress::read(&course.root)?,
-    )?;
+    let before = progress::read(&course.root)?;
+    let exercise = match &args.exercise {
+        Some(name) => destination(course, name)?,
+        None => chosen(course, None, &before)?,
+    };
     let settings = settings(course, args, color)?;
     warn(course, exercise);
     let (stamp, bar) = (progress::stamp(course, exercise), Bar::new());
@@ -38,9 +41,7 @@ pub fn run(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Write) -
     // Runs with `--seeds` or `--deep` prove less or more than the course asks for.
     if args.seeds.is_none() && args.deep.is_none() {
         remember(course, exercise, &graded, stamp)?;
-        progress::update(&course.root, |progress| {
-            progress.current = Some(exercise.id.clone());
-        })?;
+        switch_to(course, &exercise.id)?;
     }
     let report = Report {
         root: &course.root,
@@ -55,12 +56,42 @@ pub fn run(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Write) -
         return search_on(&report, results, settings, seconds, out);
     }
     let text = match args.format {
-        Format::Text => report::text(&report) + &offer(course, exercise, &graded),
+        Format::Text => report::text(&report) + &bearings(course, &report, &before)?,
         Format::Json => report::json(&report),
         Format::Junit => report::junit(&report),
     };
     out.write_all(text.as_bytes())?;
     Ok(grading::exit(&graded))
+}
+
+/// What follows the report: what to read for a stub, whether the current exercise has changed, and the last screen.
+fn bearings(course: &Course, report: &Report<'_>, before: &Progress) -> Result<String> {
+    let (exercise, now) = (report.exercise, progress::read(&course.root)?);
+    let id = &exercise.id;
+    let mut parts = Vec::new();
+    let is_unwritten = matches!(report.graded, Graded::Ran(results)
+        if grading::told(results).is_some_and(|told| told.outcome.kind() == Kind::NotImplemented));
+    if is_unwritten || progress::is_untouched(course, exercise) {
+        let mut lines = report::reading(course, exercise, &now);
+        if exercise.page.is_some() {
+            lines.extend(verbatim("Open", &format!("cargo checker book {id}")));
+        }
+        parts.push(lines);
+    }
+    if now.current.as_ref() == Some(id)
+        && let Some(earlier) = before.current(course).filter(|it| it.id != *id)
+    {
+        let switched = format!(
+            "The current exercise is now `{id}`, instead of `{}`.",
+            earlier.id
+        );
+        parts.push(wrap(&switched, WIDTH));
+    }
+    if before.after(course, exercise).is_some() && now.after(course, exercise).is_none() {
+        parts.push(report::finish(course, &now));
+    }
+    let parts = parts.iter().map(|part| format!("\n{}\n", part.join("\n")));
+    Ok(offer(course, exercise, report.graded) + &String::from_iter(parts))
 }
 
 pub(super) fn settings(course: &Course, args: &RunArgs, color: Color) -> Result<Settings> {

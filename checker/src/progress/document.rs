@@ -18,6 +18,7 @@ pub fn edit(text: &str, progress: &Progress) -> Result<String, TomlError> {
     if let Some(current) = &progress.current {
         set(top, "current", value(current));
     }
+    set_or_remove(top, "route", progress.route.as_deref());
     let exercises = table_in(top, "exercise", Implicit::Yes);
     for (id, record) in &progress.exercises {
         write_record(table_in(exercises, id, Implicit::No), record);
@@ -143,6 +144,7 @@ mod tests {
         };
         Progress {
             current: Some("request-reply".to_owned()),
+            route: Some("weekend".to_owned()),
             exercises: [("request-reply".to_owned(), record)].into(),
             quiz: [("retried-add".to_owned(), card)].into(),
         }
@@ -155,6 +157,7 @@ mod tests {
         # Deleting it resets your progress. Your code is not stored in it.
         format = 1
         current = "request-reply"
+        route = "weekend"
 
         [exercise.request-reply]
         attempts = 3

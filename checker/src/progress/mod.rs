@@ -9,6 +9,7 @@ mod document;
 mod lock;
 mod model;
 mod parse;
+mod route;
 mod standing;
 mod store;
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use course::hunt::Case;
-use course::model::{Course, Exercise, Scenario};
+use course::model::{Exercise, Scenario};
 
 use super::date::{self, Day};
 
@@ -12,6 +12,8 @@ use super::date::{self, Day};
 pub struct Progress {
     /// The id of the exercise that was chosen last.
     pub current: Option<String>,
+    /// The id of the route that the reader follows.
+    pub route: Option<String>,
     /// Records by exercise id. Ids that are not in the course are kept.
     pub exercises: BTreeMap<String, Record>,
     /// Answers by question id. Ids that are not in any quiz are kept.
@@ -83,36 +85,6 @@ impl Progress {
     /// The record of the exercise with this id.
     pub fn record(&self, id: &str) -> Record {
         self.exercises.get(id).cloned().unwrap_or_default()
-    }
-
-    /// The exercise to continue with: the one chosen last, or if it has passed, the next one that has not passed. After the
-    /// end come those that were skipped, and last those before the reader's first: the course may have gained them later.
-    /// `None` if all have passed.
-    pub fn next<'c>(&self, course: &'c Course) -> Option<&'c Exercise> {
-        let exercises: Vec<&Exercise> = course.exercises().collect();
-        let is_current = |it: &&Exercise| Some(&it.id) == self.current.as_ref();
-        let is_begun = |it: &&Exercise| {
-            let record = self.record(&it.id);
-            record.attempts > 0 || record.passed()
-        };
-        let starts = [
-            exercises.iter().position(is_current),
-            exercises.iter().position(is_begun),
-            Some(0),
-        ];
-        let order = starts.into_iter().flatten().flat_map(|at| &exercises[at..]);
-        order.copied().find(|it| !self.record(&it.id).passed())
-    }
-
-    /// The default exercise of commands: the one chosen last, whether it has passed or not. If none was chosen, the first
-    /// that has not passed; if all have passed, the last. `None` only if the course has no exercises.
-    pub fn current<'c>(&self, course: &'c Course) -> Option<&'c Exercise> {
-        let chosen = course
-            .exercises()
-            .find(|exercise| Some(&exercise.id) == self.current.as_ref());
-        chosen
-            .or_else(|| self.next(course))
-            .or_else(|| course.exercises().last())
     }
 
     /// Records that the exercise was graded and earned `points`.

@@ -24,6 +24,7 @@ pub fn parse(source: &Source) -> Result<Progress, Vec<Problem>> {
         let current = top.optional_text("current").map(|(current, _)| current);
         let mut progress = Progress {
             current,
+            route: top.optional_text("route").map(|(route, _)| route),
             ..Progress::default()
         };
         top.table("exercise", "[exercise]", Keys::Any, |exercises| {

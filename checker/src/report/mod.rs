@@ -3,11 +3,14 @@
 mod bar;
 mod brief;
 mod debrief;
+mod finish;
 mod hunt;
 mod json;
 pub mod junit;
 pub mod layout;
+mod listing;
 mod outcome;
+mod reading;
 mod sabotage;
 pub mod story;
 #[cfg(test)]
@@ -22,10 +25,13 @@ use course::model::{Edition, Exercise};
 pub use bar::Bar;
 pub use brief::Brief;
 pub use debrief::debrief;
+pub use finish::{closing_page, finish};
 pub use hunt::hunted;
 pub use json::{FORMAT, json, json_of_all};
 pub use junit::{junit, junit_of_all};
+pub use listing::Listing;
 pub use outcome::{headline, hint, in_full};
+pub use reading::reading;
 pub use sabotage::sabotage;
 pub use story::Detail;
 pub use text::{failure, others, pass, replay, score, styled, text, warnings};

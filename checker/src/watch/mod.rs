@@ -1,10 +1,13 @@
 //! Grades the current exercise on every save, and responds to keys in the meantime.
 //!
 //! `session` is the event loop, and `changes` detects saves. `verdict` holds what is known so far, `screen` puts it on a
-//! `page` that fits the terminal, and `terminal` restores the reader's terminal at the end. A `game` takes over the terminal between two sessions.
+//! `page` that fits the terminal, and `terminal` restores the reader's terminal at the end. A `game` takes
+//! over the terminal between two sessions. The `chooser` and a save `elsewhere` lead to another exercise.
 
 mod changes;
+mod chooser;
 mod doorbell;
+mod elsewhere;
 mod game;
 mod page;
 mod screen;
@@ -16,10 +19,12 @@ pub use changes::Changes;
 
 use std::io::{self, IsTerminal};
 
+use crate::book;
 use crate::color::Color;
 use course::error::{Error, Result};
 use course::exit::Exit;
-use course::model::Course;
+use course::model::{Course, Exercise};
+use session::Pause;
 
 /// Whether watch mode has a terminal: it reads keys from standard input and draws on standard output. Without a terminal,
 /// the current exercise is graded once, as by `run`.
@@ -43,10 +48,24 @@ pub fn watch(course: &Course, color: Color) -> Result<Exit> {
             )
         })?;
     let mut doorbell = doorbell::Doorbell::install(&course.root);
-    while let Some((game, exercise)) =
-        runtime.block_on(session::run(course, color, &mut doorbell))?
+    let mut message = None;
+    while let Some((pause, exercise)) =
+        runtime.block_on(session::run(course, color, &mut doorbell, message.take()))?
     {
-        game.play(course, exercise, color)?;
+        match pause {
+            Pause::Game(game) => game.play(course, exercise, color)?,
+            Pause::Book(page) => {
+                let exercise = Exercise {
+                    page,
+                    ..exercise.clone()
+                };
+                message = Some(match book::show(course, &exercise) {
+                    Ok(message) => message,
+                    Err(Error::Interrupted) => return Err(Error::Interrupted),
+                    Err(error) => error.to_string(),
+                });
+            }
+        }
         // A second click on a picture must not start a second game.
         let _ = doorbell.rings.try_recv();
     }

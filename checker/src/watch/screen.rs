@@ -2,21 +2,26 @@
 
 use colored::Colorize;
 
+use super::chooser::Chooser;
 use super::page::{Page, fold};
 use super::verdict::Verdict;
-use crate::progress::Record;
-use crate::report::layout::{field, verbatim};
+use crate::progress::{self, Progress};
+use crate::report::{self, layout::field};
 use course::model::{Course, Exercise};
 use course::text::{count, fit};
 
 /// The keys and their actions.
-const KEYS: &str = "n next   h hint   l list   r replay   o picture   enter check again   q quit";
+const KEYS: &str =
+    "n next   h hint   p page   l list   r replay   o picture   enter check   q quit";
 /// The same for a narrow terminal.
-const FEW_KEYS: &str = "h hint  q quit  n next  l list  r replay  o picture";
+const FEW_KEYS: &str = "h hint  q quit  n next  p page  l list  r replay  o picture";
 
 /// The keys that a pass adds.
 const GAMES: &str = "b bug hunt   s sabotage";
 const PASSED: &str = "Passed. Press n for the next exercise.";
+const LAST: &str = "All passed. Press n to see what you built.";
+
+const CHOOSE: &str = "↑ ↓ choose   enter go there   any other key returns";
 
 const SKIP: &str = "\
 You have not passed this exercise yet.
@@ -29,8 +34,12 @@ pub enum View {
     Verdict,
     /// Something the reader asked for, until a key returns to the verdict.
     Aside(String),
-    /// The list of exercises, likewise. Its first line has the total.
-    List(String),
+    /// The list of exercises, likewise.
+    List(Chooser),
+    /// The goal of the exercise and what to read, likewise.
+    Introduction,
+    /// The last screen of a route or of the course, likewise.
+    Finish,
     /// The question whether to skip an exercise that has not passed.
     Skip,
 }
@@ -39,7 +48,9 @@ pub enum View {
 pub struct Screen<'p> {
     pub course: &'p Course,
     pub exercise: &'p Exercise,
-    pub record: Record,
+    pub progress: Progress,
+    /// Another exercise that the reader has saved.
+    pub offered: Option<&'p Exercise>,
     pub verdict: &'p Verdict<'p>,
     pub view: &'p View,
     /// Whether a job is running. Its progress bar takes the last line.
@@ -58,25 +69,22 @@ impl Screen<'_> {
     pub fn page(&self) -> Page {
         let (width, height) = (self.width, self.height());
         match self.view {
-            View::Verdict => self
-                .verdict
-                .page(&self.header(), &self.task(), width, height),
+            View::Verdict => {
+                let introduction = match self.is_beginning() {
+                    true => self.introduction(),
+                    false => Vec::new(),
+                };
+                self.verdict
+                    .page(&self.header(), &introduction, width, height)
+            }
             View::Aside(text) => Page::new(&[text.trim_end()], width),
             View::Skip => Page::new(&[self.header().join("\n"), format!("\n{SKIP}")], width),
-            View::List(text) => {
-                let (total, rest) = text.trim_end().split_once('\n').unwrap_or((text, ""));
-                let mut page = Page::new(&[rest], width);
-                page.pinned = fold(total, width);
-                let current = page.lines.iter().position(|line| line.starts_with('→'));
-                page.scroll(
-                    current
-                        .unwrap_or(0)
-                        .saturating_sub(height / 2)
-                        .cast_signed(),
-                    height,
-                );
-                page
+            View::List(chooser) => chooser.page(width, height),
+            View::Introduction => {
+                let gap = vec![String::new()];
+                Page::new(&[self.header(), gap, self.introduction()].concat(), width)
             }
+            View::Finish => Page::new(&report::finish(self.course, &self.progress), width),
         }
     }
 
@@ -99,8 +107,12 @@ impl Screen<'_> {
     fn footer(&self, has_more: bool) -> Vec<String> {
         let mut status = match self.view {
             View::Verdict => self.verdict.status(),
-            View::Aside(_) | View::List(_) => vec!["Press any other key to return.".to_owned()],
+            View::List(_) => vec![CHOOSE.to_owned()],
             View::Skip => Vec::new(),
+            View::Finish if report::closing_page(self.course).is_some() => {
+                vec!["Press p to open the closing page, or any other key to return.".to_owned()]
+            }
+            _ => vec!["Press any other key to return.".to_owned()],
         };
         if has_more {
             status.insert(status.len().min(1), "↓ more".to_owned());
@@ -110,7 +122,15 @@ impl Screen<'_> {
         }
         let mut lines = vec![status.join("   ")];
         if *self.view == View::Verdict && self.verdict.is_pass() {
-            lines.push(format!("{PASSED}   {}", GAMES.dimmed()));
+            let passed = match self.progress.after(self.course, self.exercise) {
+                Some(_) => PASSED,
+                None => LAST,
+            };
+            lines.push(format!("{passed}   {}", GAMES.dimmed()));
+        }
+        if let Some(Exercise { id, .. }) = self.offered {
+            let offer = format!("You saved {id}. Press y to switch to it.");
+            lines.push(offer.yellow().to_string());
         }
         let keys = if self.width < KEYS.len() {
             FEW_KEYS
@@ -126,14 +146,17 @@ impl Screen<'_> {
         let Screen {
             course, exercise, ..
         } = self;
-        let number = course
-            .exercises()
-            .position(|known| known.id == exercise.id)
-            .map_or(0, |index| index + 1);
+        let path = self.progress.path(course);
+        let (all, route) = match self.progress.route(course) {
+            Some(route) if path.contains(exercise) => (path, format!("{} route,", route.id)),
+            _ => (course.exercises().collect(), "exercise".to_owned()),
+        };
+        let number = all.iter().position(|known| known.id == exercise.id);
         let title = format!(
-            "{} · exercise {number} of {} · about {}",
+            "{} · {route} {} of {} · about {}",
             exercise.title,
-            course.exercises().count(),
+            number.map_or(0, |index| index + 1),
+            all.len(),
             count(exercise.minutes, "minute")
         );
         vec![
@@ -142,20 +165,26 @@ impl Screen<'_> {
         ]
     }
 
-    /// What to do, as far as it is known without running the code. The very first verdict waits for the simulator to compile,
-    /// and the reader can begin meanwhile.
-    fn task(&self) -> Vec<String> {
-        let Screen {
-            course, exercise, ..
-        } = self;
-        if self.record.attempts > 0 {
-            return Vec::new();
-        }
-        let mut lines = field("Task", &exercise.summary);
-        if let Some(page) = &exercise.page {
-            let page = course.root.join("book/src").join(page);
-            lines.extend(verbatim("Read", &exercise.relative(&course.root, &page)));
+    /// What to do and what to read, as far as it is known without running the code. The very first verdict waits for the
+    /// simulator to compile, and the reader can begin meanwhile.
+    fn introduction(&self) -> Vec<String> {
+        let keys = match self.exercise.page {
+            Some(_) => "Press p to open the page, and i to see these lines again.",
+            None => "Press i to see these lines again.",
+        };
+        let mut lines = field("Goal", &self.exercise.summary);
+        lines.extend(report::reading(self.course, self.exercise, &self.progress));
+        if *self.view == View::Verdict {
+            lines.extend(field("", keys).iter().map(|line| line.dimmed().to_string()));
         }
         lines
+    }
+
+    /// Whether the reader is at the beginning of the exercise.
+    fn is_beginning(&self) -> bool {
+        let is_first = self.progress.record(&self.exercise.id).attempts == 0;
+        is_first && self.verdict.is_blank()
+            || self.verdict.is_unwritten()
+            || progress::is_untouched(self.course, self.exercise)
     }
 }

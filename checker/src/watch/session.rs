@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 use std::future::Future;
+use std::path::PathBuf;
 use std::pin::Pin;
 use std::rc::Rc;
 
@@ -9,7 +10,9 @@ use crossterm::event::{Event as Input, KeyCode, KeyEventKind, KeyModifiers};
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 
 use super::changes::Changes;
+use super::chooser::Chooser;
 use super::doorbell::Doorbell;
+use super::elsewhere::Elsewhere;
 use super::game::Game;
 use super::page::Page;
 use super::screen::{Screen, View};
@@ -23,9 +26,9 @@ use crate::processes::Interruption;
 use crate::progress;
 use crate::report::{self, Bar, Detail};
 use course::error::{Error, Result};
-use course::model::{Course, Edition, Exercise, Scenario};
+use course::model::{Course, Exercise, Scenario};
 
-/// Watches until the reader quits, or asks for a game with the exercise.
+/// Watches until the reader quits, or asks for a pause with the exercise. Begins by showing `message`.
 ///
 /// # Errors
 /// If the terminal or the progress file cannot be used.
@@ -33,13 +36,11 @@ pub async fn run<'c>(
     course: &'c Course,
     color: Color,
     doorbell: &mut Doorbell,
-) -> Result<Option<(Game, &'c Exercise)>> {
+    message: Option<String>,
+) -> Result<Option<(Pause, &'c Exercise)>> {
     let Some(exercise) = progress::read(&course.root)?.current(course) else {
         return Err(Error::Usage(NO_EXERCISE.to_owned()));
     };
-    progress::update(&course.root, |progress| {
-        progress.current = Some(exercise.id.clone())
-    })?;
     let unusable = |error| {
         Error::system(
             "use the terminal",
@@ -53,6 +54,9 @@ pub async fn run<'c>(
     terminal.show("")?;
     let mut inputs = Inputs::start();
     let mut session = Session::begin(course, exercise, color, terminal)?;
+    if let Some(message) = message {
+        session.show(View::Aside(message))?;
+    }
     loop {
         let step = tokio::select! {
             biased;
@@ -62,21 +66,30 @@ pub async fn run<'c>(
                 None => Step::Leave,
             },
             () = interruption.next() => Step::Leave,
-            Some(game) = doorbell.rings.recv() => Step::Start(game),
+            Some(game) = doorbell.rings.recv() => Step::Start(Pause::Game(game)),
             () = session.changes.next() => session.check()?,
+            saved = session.elsewhere.next(session.exercise) => session.offer(saved)?,
             result = finished(&mut session.job) => session.end(result)?,
             Some(failure) = session.failures.recv() => session.fail(failure)?,
         };
         match step {
             Step::Stay => {}
             Step::Leave => return Ok(None),
-            Step::Start(game) => {
+            Step::Start(pause) => {
                 inputs.stop();
                 session.terminal.show("")?;
-                return Ok(Some((game, session.exercise)));
+                return Ok(Some((pause, session.exercise)));
             }
         }
     }
+}
+
+/// Something that needs the terminal for itself.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Pause {
+    Game(Game),
+    /// Opens this page of the book.
+    Book(Option<PathBuf>),
 }
 
 /// Whether to continue.
@@ -84,7 +97,7 @@ pub async fn run<'c>(
 enum Step {
     Stay,
     Leave,
-    Start(Game),
+    Start(Pause),
 }
 
 /// A task that runs in the background. Dropping it kills the processes it has started.
@@ -104,6 +117,9 @@ struct Session<'c> {
     color: Color,
     terminal: Terminal,
     changes: Changes,
+    elsewhere: Elsewhere<'c>,
+    /// Another exercise that the reader has saved since this one.
+    offered: Option<&'c Exercise>,
     job: Option<Job<'c>>,
     /// Whether the job is compiling the simulator.
     builds_simulator: Rc<Cell<bool>>,
@@ -133,6 +149,8 @@ impl<'c> Session<'c> {
             color,
             terminal,
             changes: Changes::in_folder(&exercise.folder),
+            elsewhere: Elsewhere::new(course),
+            offered: None,
             job: None,
             builds_simulator: Rc::default(),
             is_outdated: false,
@@ -154,6 +172,7 @@ impl<'c> Session<'c> {
             self.last = self.failed();
         }
         self.verdict = Verdict::new(course, exercise);
+        self.offered = None;
         let (found, failures) = unbounded_channel();
         self.failures = failures;
         // Each save would start the simulator's build over, and with automatic saves it would never end.
@@ -203,6 +222,7 @@ impl<'c> Session<'c> {
             Done::Graded(result, stamp) => {
                 if let Ok(graded) = &result {
                     commands::remember(self.course, self.exercise, graded, stamp)?;
+                    commands::switch_to(self.course, &self.exercise.id)?;
                 }
                 if let Ok(failure) = self.failures.try_recv() {
                     self.verdict.fail(failure);
@@ -237,8 +257,10 @@ impl<'c> Session<'c> {
         let height = self.screen()?.height().cast_signed();
         match key.code {
             KeyCode::Char('q') => Ok(Step::Leave),
-            KeyCode::Char('b') if self.has_passed()? => Ok(Step::Start(Game::Hunt)),
-            KeyCode::Char('s') if self.has_passed()? => Ok(Step::Start(Game::Sabotage)),
+            KeyCode::Char('b') if self.has_passed()? => Ok(Step::Start(Pause::Game(Game::Hunt))),
+            KeyCode::Char('s') if self.has_passed()? => {
+                Ok(Step::Start(Pause::Game(Game::Sabotage)))
+            }
             KeyCode::Char('n') if self.view == View::Skip || self.has_passed()? => self.next(),
             KeyCode::Char('n') => self.show(View::Skip),
             KeyCode::Char('h') => {
@@ -246,9 +268,24 @@ impl<'c> Session<'c> {
                 self.show(View::Aside(hint))
             }
             KeyCode::Char('l') => {
-                let mut list = Vec::new();
-                commands::list(self.course, &mut list)?;
-                self.show(View::List(String::from_utf8_lossy(&list).into_owned()))
+                let progress = progress::read(&self.course.root)?;
+                self.show(View::List(Chooser::new(
+                    self.course,
+                    &progress,
+                    self.exercise,
+                )))
+            }
+            KeyCode::Char('i') => self.show(View::Introduction),
+            KeyCode::Char('p') => {
+                let closing =
+                    report::closing_page(self.course).filter(|_| self.view == View::Finish);
+                let page = closing
+                    .map(PathBuf::from)
+                    .or_else(|| self.exercise.page.clone());
+                Ok(Step::Start(Pause::Book(page)))
+            }
+            KeyCode::Char('y') if self.offered.is_some() => {
+                self.switch(self.offered.unwrap_or(self.exercise))
             }
             KeyCode::Char('f') if self.view == View::Verdict => {
                 self.verdict.turn();
@@ -262,7 +299,10 @@ impl<'c> Session<'c> {
             }
             KeyCode::Char('r') => self.replay(),
             KeyCode::Char('o') => self.open(),
-            KeyCode::Enter => self.check(),
+            KeyCode::Enter => match &self.view {
+                View::List(chooser) => self.switch(course::select(self.course, chooser.chosen())?),
+                _ => self.check(),
+            },
             KeyCode::Down | KeyCode::Char('j') => self.scroll(1),
             KeyCode::Up | KeyCode::Char('k') => self.scroll(-1),
             KeyCode::PageDown => self.scroll(height),
@@ -275,6 +315,10 @@ impl<'c> Session<'c> {
     }
 
     fn scroll(&mut self, by: isize) -> Result<Step> {
+        if let View::List(chooser) = &mut self.view {
+            chooser.step(by);
+            return self.show(self.view.clone());
+        }
         let screen = self.screen()?;
         let (width, height) = (screen.width, screen.height());
         if self.view == View::Verdict && !std::mem::replace(&mut self.is_complete, true) {
@@ -329,36 +373,28 @@ impl<'c> Session<'c> {
         self.show(View::Aside(told))
     }
 
-    /// Moves to the next exercise, or from the last one to the first that has not passed.
+    /// Moves to the next exercise on the reader's path, or at its end to the last screen.
     fn next(&mut self) -> Result<Step> {
-        let following = self
-            .course
-            .exercises()
-            .skip_while(|exercise| exercise.id != self.exercise.id)
-            .nth(1);
-        let next = match following {
-            Some(next) => Some(next),
-            None => {
-                let progress = progress::read(&self.course.root)?;
-                self.course
-                    .exercises()
-                    .find(|exercise| !progress.record(&exercise.id).passed())
-            }
-        };
-        let Some(next) = next else {
-            let told = match self.course.edition {
-                Edition::Authors => format!("{ALL_PASSED}\n{SOLUTIONS}"),
-                Edition::Students => ALL_PASSED.to_owned(),
-            };
-            return self.show(View::Aside(told));
-        };
-        progress::update(&self.course.root, |progress| {
-            progress.current = Some(next.id.clone())
-        })?;
-        (self.exercise, self.last) = (next, None);
-        self.verdict = Verdict::new(self.course, next);
-        self.changes = Changes::in_folder(&next.folder);
+        match progress::read(&self.course.root)?.after(self.course, self.exercise) {
+            Some(next) => self.switch(next),
+            None => self.show(View::Finish),
+        }
+    }
+
+    /// Watches this exercise from now on.
+    fn switch(&mut self, exercise: &'c Exercise) -> Result<Step> {
+        commands::switch_to(self.course, &exercise.id)?;
+        (self.exercise, self.last) = (exercise, None);
+        self.verdict = Verdict::new(self.course, exercise);
+        self.changes = Changes::in_folder(&exercise.folder);
+        self.elsewhere = Elsewhere::new(self.course);
         self.check()
+    }
+
+    /// Offers to switch to an exercise that was saved.
+    fn offer(&mut self, exercise: &'c Exercise) -> Result<Step> {
+        self.offered = Some(exercise);
+        self.show(self.view.clone())
     }
 
     fn has_passed(&self) -> Result<bool> {
@@ -379,7 +415,8 @@ impl<'c> Session<'c> {
         Ok(Screen {
             course: self.course,
             exercise: self.exercise,
-            record: progress::read(&self.course.root)?.record(&self.exercise.id),
+            progress: progress::read(&self.course.root)?,
+            offered: self.offered,
             verdict: &self.verdict,
             view: &self.view,
             is_busy: self.job.is_some(),
@@ -422,7 +459,3 @@ Press enter to check again.";
 const NOTHING_TO_OPEN: &str = "\
 No picture to open: no run with nodes has failed, or grading is still running.
 Press enter to check again.";
-
-const ALL_PASSED: &str = "You have passed every exercise. Congratulations!";
-
-const SOLUTIONS: &str = "To compare your code with a solution, run `cargo checker solution`.";

@@ -32,6 +32,9 @@ const ONLY_THE_PLAN: &str = "Only the plan of your last failure still fails. It 
 /// A pass lists its scenarios if that leaves this many lines for the debrief.
 const DEBRIEF: usize = 8;
 
+/// A failure needs this many lines below an introduction.
+const FAILURE: usize = 7;
+
 impl<'c> Verdict<'c> {
     /// Nothing has run yet.
     pub fn new(course: &'c Course, exercise: &'c Exercise) -> Verdict<'c> {
@@ -101,6 +104,17 @@ impl<'c> Verdict<'c> {
         self.graded.is_some()
     }
 
+    /// Whether there is nothing to show yet.
+    pub fn is_blank(&self) -> bool {
+        !self.has_ended() && self.early.is_none()
+    }
+
+    /// Whether the failure that is shown is a `todo!()`.
+    pub fn is_unwritten(&self) -> bool {
+        self.failure()
+            .is_some_and(|failure| failure.outcome.kind() == Kind::NotImplemented)
+    }
+
     /// A report on `graded`.
     pub fn report<'r>(&'r self, graded: &'r Graded) -> Report<'r> {
         Report {
@@ -122,11 +136,29 @@ impl<'c> Verdict<'c> {
         ))
     }
 
-    /// The first screen: as much as fits of a story, or else the beginning of a text. `waiting` stands in until there is
-    /// anything to show.
-    pub fn page(&self, header: &[String], waiting: &[String], width: usize, height: usize) -> Page {
-        if let Some(lines) = self.brief(header, width.min(WIDEST), height) {
-            return Page::new(&lines, width);
+    /// The first screen: as much as fits of a story, or else the beginning of a text. The `introduction` stands above a
+    /// failure if there is room, and alone until there is anything to show.
+    pub fn page(
+        &self,
+        header: &[String],
+        introduction: &[String],
+        width: usize,
+        height: usize,
+    ) -> Page {
+        let gap = [String::new()];
+        let mut above = Page::new(&[header, &gap, introduction, &gap].concat(), width).lines;
+        if introduction.is_empty() || above.len() + FAILURE > height {
+            above.clear();
+        }
+        let beside = if above.is_empty() { header } else { &[] };
+        if let Some(lines) = self.brief(beside, width.min(WIDEST), height - above.len()) {
+            return Page::new(&[above, lines].concat(), width);
+        }
+        if !above.is_empty() && self.failure().is_some() {
+            return Page::new(
+                &[above, report::warnings(&self.scan), self.whole()].concat(),
+                width,
+            );
         }
         let above = [header, &[String::new()], &report::warnings(&self.scan)].concat();
         let skipped = Page::new(&above, width).lines.len();
@@ -144,7 +176,7 @@ impl<'c> Verdict<'c> {
                 (self.pass(graded, height.saturating_sub(skipped)), 0)
             }
             _ if self.failure().is_some() => (self.whole(), height / 2),
-            _ => (waiting.to_vec(), 0),
+            _ => (introduction.to_vec(), 0),
         };
         let needed = Page::new(&text[..first.min(text.len())], width).lines.len();
         let mut page = Page::new(&[above, text].concat(), width);

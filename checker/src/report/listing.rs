@@ -1,0 +1,144 @@
+//! The exercises with the reader's progress, for `list` and for watch mode.
+
+use colored::Colorize;
+
+use super::layout::WIDTH;
+use crate::progress::{Progress, Standing};
+use course::hunt;
+use course::model::{Course, Exercise};
+use course::text::{count, fit};
+
+/// The columns around an exercise's id and title: `→ ✓ passed once `, ` 10/10 points`, ` 145 min`.
+const BESIDE: usize = 16 + 2 + 13 + 8;
+
+/// Some exercises, under the titles of their chapters.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Listing {
+    /// Its lines. That of an exercise begins with two spaces, which leave room for an arrow.
+    lines: Vec<String>,
+    /// The id of each exercise, and the index of its line.
+    pub rows: Vec<(String, usize)>,
+    /// How many of them passed once, but are not known to pass now.
+    pub passed_once: usize,
+}
+
+impl Listing {
+    /// Lists the exercises on the reader's path, and below them `others` that are not on it.
+    pub fn new(course: &Course, progress: &Progress, others: &[&Exercise]) -> Listing {
+        let (mut listing, path) = (Listing::default(), progress.path(course));
+        for chapter in &course.chapters {
+            let own = chapter.exercises.iter().filter(|it| path.contains(it));
+            let own: Vec<&Exercise> = own.collect();
+            if !own.is_empty() || progress.route(course).is_none() {
+                listing.add(course, progress, &chapter.title, &own);
+            }
+        }
+        let others = others.iter().copied().filter(|it| !path.contains(it));
+        let others: Vec<&Exercise> = others.collect();
+        if !others.is_empty() {
+            listing.add(course, progress, "Not on your route", &others);
+        }
+        listing
+    }
+
+    /// The lines, with an arrow at the exercise with this id.
+    pub fn lines(&self, id: &str) -> Vec<String> {
+        let mut lines = self.lines.clone();
+        if let Some((_, line)) = self.rows.iter().find(|(known, _)| known == id) {
+            lines[*line].replace_range(..1, "→");
+        }
+        lines
+    }
+
+    /// The first line of a list: how many exercises on the path pass, and their points.
+    pub fn total(course: &Course, progress: &Progress) -> String {
+        let path = progress.path(course);
+        let standing = |it: &&Exercise| Standing::of(course, it, &progress.record(&it.id));
+        let standings: Vec<Standing> = path.iter().map(standing).collect();
+        let passed = standings.iter().filter(|it| **it == Standing::Passes);
+        let once = standings.iter();
+        let once = match once
+            .filter(|it| matches!(it, Standing::PassedOnce(_)))
+            .count()
+        {
+            0 => String::new(),
+            once => format!(", {once} passed once"),
+        };
+        let earned: u32 = path.iter().map(|it| best(it, progress)).sum();
+        let points: u32 = path.iter().map(|it| it.points()).sum();
+        let score = format!(
+            "{} of {} passed{once} · {earned}/{}",
+            passed.count(),
+            path.len(),
+            count(points, "point")
+        );
+        let title = match progress.route(course) {
+            Some(route) => &format!("{} · {}", course.title, route.title),
+            None => &course.title,
+        };
+        let title = fit(title, WIDTH - 2 - score.chars().count());
+        format!("{}  {score}", title.bold())
+    }
+
+    fn add(&mut self, course: &Course, progress: &Progress, title: &str, exercises: &[&Exercise]) {
+        let ids = course.exercises().map(|it| it.id.chars().count());
+        let ids = ids.max().unwrap_or(0).min(26);
+        let title = fit(title, WIDTH).trim_end().bold().to_string();
+        self.lines.extend([String::new(), title]);
+        for exercise in exercises {
+            let standing = Standing::of(course, exercise, &progress.record(&exercise.id));
+            self.rows.push((exercise.id.clone(), self.lines.len()));
+            self.lines.push(row(exercise, standing, progress, ids));
+            if let Standing::PassedOnce(why) = standing {
+                self.passed_once += 1;
+                self.lines.push(format!("{:18}{why}", ""));
+            }
+            if let Some(games) = games(course, exercise, progress) {
+                self.lines.push(format!("{:18}{games}", ""));
+            }
+        }
+    }
+}
+
+/// The most points earned so far, capped in case the exercise is now worth fewer.
+fn best(exercise: &Exercise, progress: &Progress) -> u32 {
+    progress.record(&exercise.id).best.min(exercise.points())
+}
+
+fn row(exercise: &Exercise, standing: Standing, progress: &Progress, ids: usize) -> String {
+    let state = match standing {
+        Standing::Passes => fit("✓ passed", 14).green(),
+        Standing::PassedOnce(_) => fit("• passed once", 14).yellow(),
+        Standing::Started => fit("• started", 14).yellow(),
+        Standing::New => fit("• new", 14).normal(),
+    };
+    let points = format!(
+        "{}/{}",
+        best(exercise, progress),
+        count(exercise.points(), "point")
+    );
+    let minutes = format!("{} min", exercise.minutes);
+    let title = fit(&exercise.title, WIDTH - BESIDE - ids);
+    format!(
+        "  {state}{}  {title}{points:>13}{minutes:>8}",
+        fit(&exercise.id, ids)
+    )
+}
+
+/// The scores of hunt and sabotage, once there are any. A malformed hunt counts as empty.
+fn games(course: &Course, exercise: &Exercise, progress: &Progress) -> Option<String> {
+    let record = progress.record(&exercise.id);
+    if record.hunted.is_empty() && record.sabotaged.is_empty() {
+        return None;
+    }
+    let cases = hunt::read(&course.root, exercise).unwrap_or_default();
+    let hunt = match cases.len() {
+        0 => String::new(),
+        all => format!("hunt {}/{all} · ", record.bugs_found(&cases)),
+    };
+    let done = record.scenarios_sabotaged(exercise);
+    Some(format!(
+        "{hunt}sabotage {done}/{}",
+        exercise.scenarios.len()
+    ))
+}

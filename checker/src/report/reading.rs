@@ -1,0 +1,53 @@
+//! Names what to read for an exercise: the lessons before it, its page and its contract.
+
+use std::fs;
+use std::path::Path;
+
+use super::layout::{field, verbatim};
+use crate::progress::Progress;
+use course::model::{Course, Exercise};
+
+/// The lessons to read first, the page, and the contract.
+pub fn reading(course: &Course, exercise: &Exercise, progress: &Progress) -> Vec<String> {
+    let name = |path: &Path| exercise.relative(&course.root, path);
+    let mut lines = Vec::new();
+    let lessons = lessons(course, exercise, progress);
+    if !lessons.is_empty() {
+        lines.extend(field("Lessons", &lessons.join(" · ")));
+    }
+    if let Some(page) = &exercise.page {
+        lines.extend(verbatim("Page", &name(&Path::new("book/src").join(page))));
+    }
+    let contract = exercise.folder.join("src/api.rs");
+    lines.extend(verbatim("Contract", &name(&contract)));
+    lines
+}
+
+/// The titles of the chapter's lessons before the exercise's page, back to the last exercise that the reader has passed.
+fn lessons(course: &Course, exercise: &Exercise, progress: &Progress) -> Vec<String> {
+    let summary = fs::read_to_string(course.root.join("book/src/SUMMARY.md")).unwrap_or_default();
+    let folder = exercise.page.as_deref().and_then(Path::parent);
+    let mut titles = Vec::new();
+    for (title, page) in summary.lines().filter_map(entry) {
+        let is_its_page = |it: &&Exercise| it.page.as_deref() == Some(page);
+        if is_its_page(&exercise) {
+            return titles;
+        }
+        match course.exercises().find(is_its_page) {
+            Some(earlier) if progress.record(&earlier.id).passed() => titles.clear(),
+            None if page.parent() == folder && !page.ends_with("index.md") => {
+                titles.push(title.to_owned());
+            }
+            _ => {}
+        }
+    }
+    Vec::new()
+}
+
+/// The title and the page in a line like `- [Quorums](replication/quorums.md)`.
+fn entry(line: &str) -> Option<(&str, &Path)> {
+    let link = line.trim().strip_prefix(['-', '*'])?.trim_start();
+    let (title, page) = link.strip_prefix('[')?.rsplit_once("](")?;
+    let page = page.strip_suffix(')')?.trim_start_matches("./");
+    Some((title, Path::new(page)))
+}

@@ -1,0 +1,53 @@
+//! The list of exercises, to choose one from.
+
+use super::page::{Page, fold};
+use crate::progress::Progress;
+use crate::report::Listing;
+use course::model::{Course, Exercise};
+
+/// All exercises, and the one that the arrow points at.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Chooser {
+    total: String,
+    listing: Listing,
+    /// An index of the listing's rows, of which there is at least one.
+    row: usize,
+}
+
+impl Chooser {
+    /// Points at `exercise`.
+    pub fn new(course: &Course, progress: &Progress, exercise: &Exercise) -> Chooser {
+        let listing = Listing::new(course, progress, &Vec::from_iter(course.exercises()));
+        let row = listing.rows.iter().position(|(id, _)| *id == exercise.id);
+        Chooser {
+            total: Listing::total(course, progress),
+            row: row.unwrap_or(0),
+            listing,
+        }
+    }
+
+    /// Moves the arrow by this many exercises, as far as there are any.
+    pub fn step(&mut self, by: isize) {
+        let last = self.listing.rows.len() - 1;
+        self.row = self.row.saturating_add_signed(by).min(last);
+    }
+
+    /// The id that the arrow points at.
+    pub fn chosen(&self) -> &str {
+        &self.listing.rows[self.row].0
+    }
+
+    /// The list, with the arrow in the middle of the screen.
+    pub fn page(&self, width: usize, height: usize) -> Page {
+        let lines = self.listing.lines(self.chosen());
+        let above = Page::new(&lines[..self.listing.rows[self.row].1], width);
+        let mut page = Page::new(&lines, width);
+        page.pinned = fold(&self.total, width);
+        let middle = height.saturating_sub(page.pinned.len()) / 2;
+        page.scroll(
+            above.lines.len().saturating_sub(middle).cast_signed(),
+            height,
+        );
+        page
+    }
+}
