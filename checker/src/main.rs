@@ -30,6 +30,7 @@ fn go_to(Name { word, typo }: Name, color: Color) -> Result<Exit> {
         (Ok(found), _) => found,
         (Err(_), Some(typo)) => typo.exit(),
         (Err(Error::Usage(text)), None) => {
+            let text = text.replacen("no exercise `", "no command, exercise or chapter `", 1);
             let text = format!("{text}\n`cargo checker --help` lists the commands.");
             return Err(Error::Usage(text));
         }

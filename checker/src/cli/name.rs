@@ -3,7 +3,7 @@
 use std::env;
 use std::ffi::OsString;
 
-use clap::error::{ContextKind, ErrorKind};
+use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{CommandFactory, Parser};
 
 use super::Cli;
@@ -20,7 +20,7 @@ pub struct Name {
 
 /// Parses the command line, or exits with its error. Commands come first: only what is refused as one can be a name.
 pub fn parse() -> (Cli, Option<Name>) {
-    let error = match Cli::try_parse() {
+    let mut error = match Cli::try_parse() {
         Ok(cli) => return (cli, None),
         Err(error) => error,
     };
@@ -29,27 +29,47 @@ pub fn parse() -> (Cli, Option<Name>) {
         error.exit()
     };
     let word = word.to_string();
-    let mut rest: Vec<OsString> = env::args_os().collect();
-    if let Some(at) = rest.iter().skip(1).position(|it| *it == *word) {
-        rest.remove(at + 1);
-    }
     let all = Cli::command();
     let commands = || {
         all.get_subcommands()
             .map(|it| it.get_name())
             .chain(["help"])
     };
-    let is_typo =
-        closest(&word, commands()).is_some() || commands().any(|it| it.starts_with(&word));
+    let mut rest: Vec<OsString> = env::args_os().collect();
+    let is_command = |it: &OsString| commands().any(|command| it == command);
+    match rest
+        .iter()
+        .skip(1)
+        .position(|it| *it == *word || is_command(it))
+    {
+        Some(at) if rest[at + 1] == *word => rest.remove(at + 1),
+        // The word follows a command that has commands of its own.
+        _ => error.exit(),
+    };
+    let close = closest(&word, commands());
+    if let Some(close) = close {
+        error.insert(
+            ContextKind::SuggestedSubcommand,
+            ContextValue::String(close.to_owned()),
+        );
+    }
+    let is_typo = close.is_some() || commands().any(|it| it.starts_with(&word));
     match Cli::try_parse_from(rest) {
         Ok(cli) if cli.command.is_none() => {
             let typo = is_typo.then_some(error);
             (cli, Some(Name { word, typo }))
         }
-        Ok(_) if !is_typo => {
-            let advice = "the command comes first, as in `cargo checker run EXERCISE`\n";
-            clap::Error::raw(ErrorKind::InvalidSubcommand, advice).exit()
+        _ if is_typo => error.exit(),
+        _ => {
+            let text = format!(
+                "`{}` is not a command\n{COMMAND_FIRST}\n",
+                word.escape_debug()
+            );
+            clap::Error::raw(ErrorKind::InvalidSubcommand, text).exit()
         }
-        _ => error.exit(),
     }
 }
+
+const COMMAND_FIRST: &str = "\
+Name an exercise alone, or after a command, as in `cargo checker run EXERCISE`.
+`cargo checker --help` lists the commands.";

@@ -6,11 +6,12 @@ use crate::cli::ListArgs;
 use crate::progress::{self, Day, Progress};
 use crate::quiz;
 use crate::report::layout::WIDTH;
-use crate::report::{Listing, closing_page};
+use crate::report::{Listing, closing_page, hours};
+use course::book::map::Outline;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::leftovers::{Leftover, leftovers};
-use course::model::{Course, Edition, Exercise, Route};
+use course::model::{Course, Edition, Route};
 use course::quiz::{Quiz, load};
 use course::text::{count, wrap};
 use course::words::capitalized;
@@ -42,11 +43,8 @@ pub fn list(course: &Course, args: &ListArgs, out: &mut dyn Write) -> Result<Exi
     }
     writeln!(out)?;
     if current.is_some() {
-        writeln!(
-            out,
-            "{}\n",
-            wrap(&plan(course, &progress), WIDTH).join("\n")
-        )?;
+        let hours = hours(&Outline::read(&course.root)?, &progress);
+        writeln!(out, "{}\n", wrap(&hours, WIDTH).join("\n"))?;
     }
     if listing.passed_once > 0 {
         writeln!(
@@ -121,43 +119,3 @@ fn route_named<'c>(course: &'c Course, name: &str) -> Result<Option<&'c Route>> 
 const NO_ROUTES: &str = "\
 this course has no routes
 `cargo checker list` shows all its exercises.";
-
-/// How long the reader's path takes, and which routes there are.
-fn plan(course: &Course, progress: &Progress) -> String {
-    let path = progress.path(course);
-    let all = duration(path.iter().copied());
-    let open = path.iter().filter(|it| !progress.record(&it.id).passed());
-    let mut text = match duration(open.clone().copied()) {
-        _ if open.count() == 0 => format!("The exercises take about {all}."),
-        left => format!("The exercises take about {all}, with {left} to go."),
-    };
-    let described = |route: &Route| {
-        let own = course
-            .exercises()
-            .filter(|it| route.exercises.contains(&it.id));
-        format!("{} ({})", route.id, duration(own))
-    };
-    if !course.routes.is_empty() {
-        let routes: Vec<String> = course.routes.iter().map(described).collect();
-        text += &format!("\nRoutes: {}.\n", routes.join(", "));
-        text += &match progress.route(course) {
-            Some(route) => format!(
-                "You follow `{}`. To stop, run `cargo checker list --route {ALL}`.",
-                route.id
-            ),
-            None => format!(
-                "To follow one, run `cargo checker list --route {}`.",
-                course.routes[0].id
-            ),
-        };
-    }
-    text
-}
-
-/// The time that these exercises take: in minutes if it is short, else to the nearest half hour.
-fn duration<'c>(exercises: impl Iterator<Item = &'c Exercise>) -> String {
-    match exercises.map(|it| it.minutes).sum() {
-        minutes @ ..90u32 => count(minutes, "minute"),
-        minutes => format!("{} hours", f64::from((minutes + 15) / 30) / 2.0),
-    }
-}

@@ -5,13 +5,15 @@ use std::path::Path;
 
 use super::layout::{field, verbatim};
 use crate::progress::Progress;
-use course::model::{Course, Exercise};
+use course::book::map::Outline;
+use course::model::{Course, Exercise, Route};
 
 /// The lessons to read first, the page, and the contract.
 pub fn reading(course: &Course, exercise: &Exercise, progress: &Progress) -> Vec<String> {
     let name = |path: &Path| exercise.relative(&course.root, path);
     let mut lines = Vec::new();
-    let lessons = lessons(course, exercise, progress);
+    let lessons = on_route(course, exercise, progress)
+        .unwrap_or_else(|| in_chapter(course, exercise, progress));
     if !lessons.is_empty() {
         lines.extend(field("Lessons", &lessons.join(" · ")));
     }
@@ -23,8 +25,18 @@ pub fn reading(course: &Course, exercise: &Exercise, progress: &Progress) -> Vec
     lines
 }
 
+/// The titles of the lessons that the book's map lists for the exercise, if it is on a route that leaves some out.
+fn on_route(course: &Course, exercise: &Exercise, progress: &Progress) -> Option<Vec<String>> {
+    let is_short = |route: &&Route| route.exercises.len() < course.exercises().count();
+    let route = progress.route(course).filter(is_short)?;
+    let outline = Outline::read(&course.root).ok()?;
+    let mut steps = outline.steps(route).into_iter();
+    let (pages, _) = steps.find(|(_, it)| it.id == exercise.id)?;
+    Some(pages.iter().map(|page| page.title.clone()).collect())
+}
+
 /// The titles of the chapter's lessons before the exercise's page, back to the last exercise that the reader has passed.
-fn lessons(course: &Course, exercise: &Exercise, progress: &Progress) -> Vec<String> {
+fn in_chapter(course: &Course, exercise: &Exercise, progress: &Progress) -> Vec<String> {
     let summary = fs::read_to_string(course.root.join("book/src/SUMMARY.md")).unwrap_or_default();
     let folder = exercise.page.as_deref().and_then(Path::parent);
     let mut titles = Vec::new();

@@ -1,6 +1,9 @@
 //! The checker in a tmux server of its own. Tests wait for something to be on the screen; the deadline only keeps a
 //! failure from hanging.
 
+// Every test file that includes this uses a part of it.
+#![allow(dead_code)]
+
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::thread;
@@ -15,11 +18,20 @@ pub struct Tmux {
 impl Tmux {
     /// Starts watch mode in `root`, with these variables. When it ends, the screen shows its exit code.
     pub fn watch(root: &Path, variables: &[&str]) -> Tmux {
+        Tmux::start(root, "70", variables, &[])
+    }
+
+    /// Starts the checker with these arguments, in 80 columns and 24 rows.
+    pub fn small(root: &Path, arguments: &[&str]) -> Tmux {
+        Tmux::start(root, "24", &[], arguments)
+    }
+
+    fn start(root: &Path, rows: &str, variables: &[&str], arguments: &[&str]) -> Tmux {
         let tmux = Tmux {
             socket: root.join("tmux"),
         };
         let (root, checker) = (root.to_str().unwrap(), env!("CARGO_BIN_EXE_checker"));
-        let session = ["new-session", "-d", "-x", "80", "-y", "70", "-c", root];
+        let session = ["new-session", "-d", "-x", "80", "-y", rows, "-c", root];
         let script = "trap : INT; env -u CARGO_TARGET_DIR \"$@\"; echo \"exit code $?\"; read line";
         tmux.run(
             &[
@@ -27,6 +39,7 @@ impl Tmux {
                 &["sh", "-c", script, "sh"],
                 variables,
                 &[checker],
+                arguments,
             ]
             .concat(),
         );
@@ -36,11 +49,23 @@ impl Tmux {
     /// Presses keys, as tmux names them. Then waits until the screen ends with `text`, and returns the screen.
     #[track_caller]
     pub fn press(&self, keys: &[&str], text: &str) -> String {
+        self.until(keys, text, |screen| screen.ends_with(text))
+    }
+
+    /// Presses keys. Then waits until all of `texts` are on the screen, and returns it.
+    #[track_caller]
+    pub fn shows(&self, keys: &[&str], texts: &[&str]) -> String {
+        let has_all = |screen: &str| texts.iter().all(|text| screen.contains(text));
+        self.until(keys, &texts.join(" and "), has_all)
+    }
+
+    #[track_caller]
+    fn until(&self, keys: &[&str], text: &str, is_there: impl Fn(&str) -> bool) -> String {
         self.run(&[&["send-keys"], keys].concat());
         let deadline = Instant::now() + DEADLINE;
         loop {
             let screen = self.run(&["capture-pane", "-p"]);
-            if screen.ends_with(text) {
+            if is_there(&screen) {
                 return screen;
             }
             assert!(Instant::now() < deadline, "waited for {text:?}:\n{screen}");

@@ -1,0 +1,237 @@
+//! Finding one's way: names in the place of a command, routes, what to read, and the last screen.
+
+mod scratch;
+#[cfg(unix)]
+mod tmux;
+
+use std::fs;
+
+use scratch::Scratch;
+
+const PROGRESS: &str = ".faultline/progress.toml";
+const PASSED: &str = "attempts = 1\nbest = 5\npassed-at = 2026-01-31T12:00:00Z\n";
+
+/// `answer` and `second` in the chapter `basics`, and `third` in `more`. The route `short` leaves out `second`.
+fn course() -> Scratch {
+    let scratch = Scratch::with_stubs();
+    let read = |file: &str| fs::read_to_string(scratch.root().join(file)).unwrap();
+    for file in [
+        "exercises/basics/second/Cargo.toml",
+        "exercises/basics/second/exercise.toml",
+        "exercises/basics/second/src/api.rs",
+        "exercises/basics/second/src/lib.rs",
+        "exercises/basics/second/tests/grade.rs",
+        "solutions/basics/second/Cargo.toml",
+        "solutions/basics/second/src/lib.rs",
+    ] {
+        let copy = file.replace("basics/second", "more/third");
+        scratch.write(&copy, &read(file).replace("second", "third"));
+    }
+    let more = "\n[[chapter]]\nid = \"more\"\ntitle = \"More\"\nexercises = [\"third\"]\n\n\
+                [[route]]\nid = \"short\"\ntitle = \"A short way\"\nsummary = \"Quick.\"\n\
+                exercises = [\"answer\", \"third\"]\n";
+    scratch.write("course.toml", &(read("course.toml") + more));
+    let mut summary = String::new();
+    for page in [
+        "basics/index",
+        "basics/one",
+        "basics/answer",
+        "basics/two",
+        "basics/second",
+        "more/three",
+        "more/four",
+        "more/third",
+        "closing",
+    ] {
+        summary += &format!("- [On {page}]({page}.md)\r\n");
+        let manifest = format!("exercises/{page}/exercise.toml");
+        let mut text = "# A lesson\n\n**10 minutes.**\n";
+        if scratch.root().join(&manifest).exists() {
+            scratch.write(
+                &manifest,
+                &format!("page = \"{page}.md\"\n{}", read(&manifest)),
+            );
+            text = "# An exercise\n\n**Prerequisites.** [Four](../more/four.md).\n";
+        }
+        scratch.write(&format!("book/src/{page}.md"), text);
+    }
+    scratch.write("book/src/SUMMARY.md", &summary);
+    scratch
+}
+
+/// The id that the arrow of `list` points at.
+fn current(scratch: &Scratch) -> String {
+    let list = scratch.run(&["list"]).stdout;
+    let row = list.lines().find(|line| line.starts_with('→')).unwrap();
+    let (_, title) = row.split_once(" The ").unwrap();
+    title.split(' ').next().unwrap().to_owned()
+}
+
+#[test]
+fn a_name_in_the_place_of_a_command_goes_there() {
+    let scratch = course();
+    let second = scratch.run(&["sec", "--color", "never"]);
+    assert_eq!(second.code, Some(1));
+    let (_, end) = second.stdout.split_once("run second`.\n\n").unwrap();
+    insta::assert_snapshot!(end, @"
+      Lessons   On basics/one · On basics/two
+      Page      book/src/basics/second.md
+      Contract  exercises/basics/second/src/api.rs
+      Open      cargo checker book second
+
+    The current exercise is now `second`, instead of `answer`.
+    ");
+    assert!(!scratch.run(&["run", "second"]).stdout.contains("is now"));
+    for (name, id) in [
+        (&["more"][..], "third"),
+        (&["basics/second"], "second"),
+        (&["run", "mo"], "third"),
+        (&["./exercises/basics/second/src/lib.rs"], "second"),
+        (&["exercises\\more\\"], "third"),
+    ] {
+        assert_eq!(scratch.run(name).code, Some(1), "{name:?}");
+        assert_eq!(current(&scratch), id, "{name:?}");
+    }
+}
+
+#[test]
+fn a_wrong_name_gets_advice() {
+    let scratch = course();
+    for (words, advice) in [
+        (&["rnu"][..], "a similar subcommand exists: 'run'"),
+        (&["hnit", "second"], "a similar subcommand exists: 'hint'"),
+        (&["secnod"], "did you mean `second`?"),
+        (&["basisc"], "did you mean the chapter `basics`?"),
+        (
+            &["xyzzy"],
+            "there is no command, exercise or chapter `xyzzy`",
+        ),
+        (&["second", "hint"], "or after a command"),
+        (&["help", "second"], "unrecognized subcommand 'second'"),
+        (
+            &["reset", "basics"],
+            "is a chapter; name one of its exercises:\n  answer",
+        ),
+        (&["list", "--route", "long"], "Choose one of: short, all."),
+    ] {
+        let output = scratch.run(words);
+        assert_eq!(output.code, Some(2), "{output:?}");
+        assert!(output.stderr.contains(advice), "{output:?}");
+    }
+    assert!(!scratch.root().join(PROGRESS).exists());
+}
+
+#[test]
+fn a_new_first_exercise_throws_nobody_back() {
+    let scratch = course();
+    scratch.write(
+        PROGRESS,
+        &format!("format = 1\n[exercise.second]\n{PASSED}"),
+    );
+    assert_eq!(current(&scratch), "third");
+}
+
+#[test]
+fn a_route_is_followed_until_it_is_left() {
+    let scratch = course();
+    scratch.answer("answer", "42");
+    let progress = format!("format = 1\ncurrent = \"second\"\n[exercise.answer]\n{PASSED}");
+    scratch.write(PROGRESS, &progress);
+    let route = scratch.run(&["list", "--route", "short"]).stdout;
+    insta::assert_snapshot!("route", route);
+    assert_eq!(scratch.run(&["list"]).stdout, route);
+
+    // A route that the course no longer has is not followed.
+    let followed = fs::read_to_string(scratch.root().join(PROGRESS)).unwrap();
+    let all = scratch.run(&["list", "--route", "all"]).stdout;
+    assert!(
+        all.contains("65 minutes with its reading: 40 minutes to go"),
+        "{all}"
+    );
+    assert_eq!(scratch.run(&["list"]).stdout, all);
+    scratch.write(PROGRESS, &followed.replace("short", "gone"));
+    assert_eq!(scratch.run(&["list"]).stdout, all);
+}
+
+#[test]
+fn the_last_pass_of_a_run_shows_what_was_built() {
+    let scratch = course();
+    let others = format!("format = 1\n[exercise.second]\n{PASSED}[exercise.third]\n{PASSED}");
+    scratch.write(PROGRESS, &others);
+    scratch.answer("answer", "42");
+    let last = scratch.run(&["run", "answer"]).stdout;
+    let (_, end) = last.split_once("You have finished").unwrap();
+    assert!(
+        end.starts_with(" A scratch course.\n3 exercises · 15 points"),
+        "{end}"
+    );
+    assert!(
+        end.contains("book/src/closing.md") && !end.contains("--route"),
+        "{end}"
+    );
+    assert!(!scratch.run(&["run"]).stdout.contains("You have finished"));
+}
+
+#[cfg(unix)]
+#[test]
+#[ignore = "needs tmux"]
+fn watch_mode_goes_where_the_reader_likes() {
+    let scratch = course();
+    let tmux = tmux::Tmux::small(scratch.root(), &["more"]);
+    insta::assert_snapshot!("stub", tmux.shows(&[], &["third: 0/5 points", "q quit"]));
+    tmux.shows(
+        &["l", "Up", "Up", "Up", "Down"],
+        &["→ • new         second"],
+    );
+    tmux.shows(&["Enter"], &["exercise 2 of 3", "second: 0/5 points"]);
+
+    scratch.answer("answer", "41");
+    tmux.shows(&[], &["You saved answer. Press y", "second: 0/5 points"]);
+    let story = tmux.shows(&["y"], &["it is 41", "answer: 0/5 points"]);
+    assert!(
+        !story.contains("Contract") && !story.contains("You saved"),
+        "{story}"
+    );
+    tmux.shows(&["i"], &["Contract  exercises/basics/answer/src/api.rs"]);
+
+    // This book cannot be built. Watch mode shows the message, and gets the keys back.
+    tmux.shows(&["Space"], &["it is 41"]);
+    let message = tmux.shows(&["p"], &["Press any other key to return."]);
+    assert!(!message.contains("it is 41"), "{message}");
+    tmux.shows(&["Space"], &["it is 41", "answer: 0/5 points"]);
+    tmux.press(&["q"], "exit code 0");
+    assert_eq!(current(&scratch), "answer");
+}
+
+#[cfg(unix)]
+#[test]
+#[ignore = "needs tmux"]
+fn a_route_is_walked_to_its_last_screen() {
+    let scratch = course();
+    scratch.run(&["list", "--route", "short"]);
+    scratch.answer("answer", "42");
+    let tmux = tmux::Tmux::small(scratch.root(), &[]);
+    tmux.shows(
+        &[],
+        &["short route, 1 of 2", "Press n for the next exercise."],
+    );
+    tmux.shows(&["n"], &["short route, 2 of 2", "Lessons   On more/four\n"]);
+    let code = fs::read_to_string(scratch.learner_file("answer")).unwrap();
+    scratch.write("exercises/more/third/src/lib.rs", &code);
+    tmux.shows(&[], &["third: 5/5", "Press n to see what you built."]);
+    insta::assert_snapshot!(
+        "finish",
+        tmux.shows(&["n"], &["What you built", "closing page", "q quit"])
+    );
+
+    // The rest of the course is still there.
+    tmux.shows(
+        &["l", "End"],
+        &["Not on your route", "→ • new         second"],
+    );
+    tmux.shows(
+        &["Enter"],
+        &["exercise 2 of 3", "Lessons   On basics/two\n"],
+    );
+    tmux.press(&["q"], "exit code 0");
+}
