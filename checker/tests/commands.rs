@@ -13,6 +13,7 @@ fn list_shows_where_the_reader_is() {
         "format = 1\ncurrent = \"doubts\"\n[exercise.doubling]\nattempts = 3\nbest = 5\npassed-at = 2026-01-31T12:00:00Z\n\
          [exercise.doubts]\nattempts = 1\nbest = 1\n",
     );
+    course.write("exercises/basics/doubling/src/lib.rs", "mine");
     let begun = course.run(&["list"]);
     course.replace(
         ".faultline/progress.toml",
@@ -22,6 +23,8 @@ fn list_shows_where_the_reader_is() {
     let more = "[exercise.tripling]\nattempts = 1\nbest = 900\npassed-at = 2026-01-31T12:00:00Z\n";
     let text = course.read(".faultline/progress.toml");
     course.write(".faultline/progress.toml", text + more);
+    course.write("exercises/basics/doubts/src/lib.rs", "mine");
+    course.write("exercises/beyond/tripling/src/lib.rs", "mine");
     let done = course.run(&["list"]);
     let told = format!("{new}\n{begun}\n{done}");
     assert!(

@@ -6,7 +6,7 @@ mod tmux;
 
 use std::fs;
 
-use scratch::Scratch;
+use scratch::{STUB, Scratch};
 
 const PROGRESS: &str = ".faultline/progress.toml";
 const PASSED: &str = "attempts = 1\nbest = 5\npassed-at = 2026-01-31T12:00:00Z\n";
@@ -145,7 +145,7 @@ fn a_route_is_followed_until_it_is_left() {
     let followed = fs::read_to_string(scratch.root().join(PROGRESS)).unwrap();
     let all = scratch.run(&["list", "--route", "all"]).stdout;
     assert!(
-        all.contains("65 minutes with its reading: 40 minutes to go"),
+        all.contains("65 minutes with its reading; you have 40 minutes to go"),
         "{all}"
     );
     assert_eq!(scratch.run(&["list"]).stdout, all);
@@ -158,7 +158,10 @@ fn the_last_pass_of_a_run_shows_what_was_built() {
     let scratch = course();
     let others = format!("format = 1\n[exercise.second]\n{PASSED}[exercise.third]\n{PASSED}");
     scratch.write(PROGRESS, &others);
-    scratch.answer("answer", "42");
+    let code = STUB.replace("todo!(\"find the answer\")", "42");
+    for folder in ["basics/answer", "basics/second", "more/third"] {
+        scratch.write(&format!("exercises/{folder}/src/lib.rs"), &code);
+    }
     let last = scratch.run(&["run", "answer"]).stdout;
     let (_, end) = last.split_once("You have finished").unwrap();
     assert!(
@@ -170,6 +173,11 @@ fn the_last_pass_of_a_run_shows_what_was_built() {
         "{end}"
     );
     assert!(!scratch.run(&["run"]).stdout.contains("You have finished"));
+
+    // A reader who starts over is not at the end.
+    assert!(scratch.run(&["list"]).stdout.contains("All passed."));
+    scratch.run(&["reset", "third", "--yes"]);
+    assert!(scratch.run(&["list"]).stdout.contains("Continue with"));
 }
 
 #[cfg(unix)]

@@ -59,7 +59,7 @@ pub fn parse() -> (Cli, Option<Name>) {
             let typo = is_typo.then_some(error);
             (cli, Some(Name { word, typo }))
         }
-        _ if is_typo => error.exit(),
+        Err(_) if is_typo => error.exit(),
         _ => {
             let text = format!(
                 "`{}` is not a command\n{COMMAND_FIRST}\n",

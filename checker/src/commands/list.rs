@@ -34,7 +34,7 @@ pub fn list(course: &Course, args: &ListArgs, out: &mut dyn Write) -> Result<Exi
     };
     let current = progress.current(course);
     let listing = Listing::new(course, &progress, current.as_slice());
-    writeln!(out, "{}", Listing::total(course, &progress))?;
+    writeln!(out, "{}", listing.total)?;
     if let Some(route) = progress.route(course) {
         writeln!(out, "{}", wrap(&route.summary, WIDTH).join("\n"))?;
     }
@@ -54,7 +54,6 @@ pub fn list(course: &Course, args: &ListArgs, out: &mut dyn Write) -> Result<Exi
     }
     match (current, current.and_then(|it| progress.after(course, it))) {
         (None, _) => writeln!(out, "There are no exercises yet. Add one to `course.toml`.")?,
-        (Some(_), None) if listing.passed_once > 0 => {}
         (Some(_), None) => {
             match course.edition {
                 Edition::Authors => writeln!(

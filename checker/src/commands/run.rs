@@ -87,7 +87,7 @@ fn bearings(course: &Course, report: &Report<'_>, before: &Progress) -> Result<S
         );
         parts.push(wrap(&switched, WIDTH));
     }
-    if before.after(course, exercise).is_some() && now.after(course, exercise).is_none() {
+    if !before.record(id).passed() && now.after(course, exercise).is_none() {
         parts.push(report::finish(course, &now));
     }
     let parts = parts.iter().map(|part| format!("\n{}\n", part.join("\n")));

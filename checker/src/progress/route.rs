@@ -1,6 +1,7 @@
 //! The reader's way through the course: the current exercise, and the next.
 
 use super::model::Progress;
+use super::standing::Standing;
 use course::model::{Chapter, Course, Exercise, Route};
 
 impl Progress {
@@ -51,14 +52,18 @@ impl Progress {
         open.or(all.first().copied())
     }
 
-    /// Where the reader goes after `exercise`. `None` at the end: all on the path have passed.
+    /// Where the reader goes after `exercise`. `None` at the end: all on the path pass now.
     pub fn after<'c>(&self, course: &'c Course, exercise: &Exercise) -> Option<&'c Exercise> {
         let mut path = self.path(course);
         // A reader who has finished a route and left it goes on through the course.
         if self.first_open(&path).is_none() && !path.contains(&exercise) {
             path = course.exercises().collect();
         }
-        let open = self.first_open(&path)?;
+        let is_unsure =
+            |it: &&Exercise| Standing::of(course, it, &self.record(&it.id)) != Standing::Passes;
+        let open = self
+            .first_open(&path)
+            .or_else(|| path.iter().copied().find(is_unsure))?;
         let following = path.iter().skip_while(|it| it.id != exercise.id).nth(1);
         let following = following.copied();
         path.retain(|it| it.id != exercise.id);

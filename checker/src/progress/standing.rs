@@ -79,11 +79,18 @@ pub fn stamp(course: &Course, exercise: &Exercise) -> String {
 
 /// FNV-1a, because the standard library's hasher can change with its version.
 fn hash(root: &Path, files: &BTreeSet<String>) -> u64 {
-    let contents = files.iter().flat_map(|file| {
-        let bytes = fs::read(root.join(file)).unwrap_or_default();
-        bytes.into_iter().filter(|byte| *byte != b'\r').chain([0])
-    });
-    contents.fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
-        (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
-    })
+    let mut hash: u64 = 0xcbf2_9ce4_8422_2325;
+    for file in files {
+        let mut bytes = fs::read(root.join(file)).unwrap_or_default();
+        bytes.push(0);
+        // This package is not optimized, and a chain of iterators would make `list` slow.
+        let mut rest = bytes.as_slice();
+        while let [byte, after @ ..] = rest {
+            if *byte != b'\r' {
+                hash = (hash ^ *byte as u64).wrapping_mul(0x0100_0000_01b3);
+            }
+            rest = after;
+        }
+    }
+    hash
 }

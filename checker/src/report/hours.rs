@@ -21,7 +21,7 @@ pub fn hours(outline: &Outline, progress: &Progress) -> String {
     };
     text += &match left(outline, route, progress) {
         0 => ".".to_owned(),
-        left => format!(": {} to go.", about(left)),
+        left => format!("; you have {} to go.", about(left)),
     };
     let Some(first) = routes.first() else {
         return text;

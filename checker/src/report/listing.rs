@@ -14,6 +14,8 @@ const BESIDE: usize = 16 + 2 + 13 + 8;
 /// Some exercises, under the titles of their chapters.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Listing {
+    /// The line above it, with the score.
+    pub total: String,
     /// Its lines. That of an exercise begins with two spaces, which leave room for an arrow.
     lines: Vec<String>,
     /// The id of each exercise, and the index of its line.
@@ -33,6 +35,7 @@ impl Listing {
                 listing.add(course, progress, &chapter.title, &own);
             }
         }
+        listing.total = listing.total(course, progress, &path);
         let others = others.iter().copied().filter(|it| !path.contains(it));
         let others: Vec<&Exercise> = others.collect();
         if !others.is_empty() {
@@ -50,25 +53,18 @@ impl Listing {
         lines
     }
 
-    /// The first line of a list: how many exercises on the path pass, and their points.
-    pub fn total(course: &Course, progress: &Progress) -> String {
-        let path = progress.path(course);
-        let standing = |it: &&Exercise| Standing::of(course, it, &progress.record(&it.id));
-        let standings: Vec<Standing> = path.iter().map(standing).collect();
-        let passed = standings.iter().filter(|it| **it == Standing::Passes);
-        let once = standings.iter();
-        let once = match once
-            .filter(|it| matches!(it, Standing::PassedOnce(_)))
-            .count()
-        {
+    /// How many exercises on the path pass, and their points.
+    fn total(&self, course: &Course, progress: &Progress, path: &[&Exercise]) -> String {
+        let once = match self.passed_once {
             0 => String::new(),
             once => format!(", {once} passed once"),
         };
+        let passed = path.iter().filter(|it| progress.record(&it.id).passed());
         let earned: u32 = path.iter().map(|it| best(it, progress)).sum();
         let points: u32 = path.iter().map(|it| it.points()).sum();
         let score = format!(
             "{} of {} passed{once} · {earned}/{}",
-            passed.count(),
+            passed.count() - self.passed_once,
             path.len(),
             count(points, "point")
         );

@@ -8,7 +8,6 @@ use course::model::{Course, Exercise};
 /// All exercises, and the one that the arrow points at.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Chooser {
-    total: String,
     listing: Listing,
     /// An index of the listing's rows, of which there is at least one.
     row: usize,
@@ -20,7 +19,6 @@ impl Chooser {
         let listing = Listing::new(course, progress, &Vec::from_iter(course.exercises()));
         let row = listing.rows.iter().position(|(id, _)| *id == exercise.id);
         Chooser {
-            total: Listing::total(course, progress),
             row: row.unwrap_or(0),
             listing,
         }
@@ -42,7 +40,7 @@ impl Chooser {
         let lines = self.listing.lines(self.chosen());
         let above = Page::new(&lines[..self.listing.rows[self.row].1], width);
         let mut page = Page::new(&lines, width);
-        page.pinned = fold(&self.total, width);
+        page.pinned = fold(&self.listing.total, width);
         let middle = height.saturating_sub(page.pinned.len()) / 2;
         page.scroll(
             above.lines.len().saturating_sub(middle).cast_signed(),

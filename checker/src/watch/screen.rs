@@ -49,6 +49,10 @@ pub struct Screen<'p> {
     pub course: &'p Course,
     pub exercise: &'p Exercise,
     pub progress: Progress,
+    /// What to read for the exercise.
+    pub reading: &'p [String],
+    /// Whether all exercises on the reader's path pass.
+    pub is_last: bool,
     /// Another exercise that the reader has saved.
     pub offered: Option<&'p Exercise>,
     pub verdict: &'p Verdict<'p>,
@@ -122,10 +126,7 @@ impl Screen<'_> {
         }
         let mut lines = vec![status.join("   ")];
         if *self.view == View::Verdict && self.verdict.is_pass() {
-            let passed = match self.progress.after(self.course, self.exercise) {
-                Some(_) => PASSED,
-                None => LAST,
-            };
+            let passed = if self.is_last { LAST } else { PASSED };
             lines.push(format!("{passed}   {}", GAMES.dimmed()));
         }
         if let Some(Exercise { id, .. }) = self.offered {
@@ -173,7 +174,7 @@ impl Screen<'_> {
             None => "Press i to see these lines again.",
         };
         let mut lines = field("Goal", &self.exercise.summary);
-        lines.extend(report::reading(self.course, self.exercise, &self.progress));
+        lines.extend_from_slice(self.reading);
         if *self.view == View::Verdict {
             lines.extend(field("", keys).iter().map(|line| line.dimmed().to_string()));
         }

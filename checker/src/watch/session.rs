@@ -120,6 +120,9 @@ struct Session<'c> {
     elsewhere: Elsewhere<'c>,
     /// Another exercise that the reader has saved since this one.
     offered: Option<&'c Exercise>,
+    /// What to read for the exercise, and whether its pass ends the reader's path. Both take too long to find out at every key.
+    reading: Vec<String>,
+    is_last: bool,
     job: Option<Job<'c>>,
     /// Whether the job is compiling the simulator.
     builds_simulator: Rc<Cell<bool>>,
@@ -151,6 +154,8 @@ impl<'c> Session<'c> {
             changes: Changes::in_folder(&exercise.folder),
             elsewhere: Elsewhere::new(course),
             offered: None,
+            reading: report::reading(course, exercise, &progress::read(&course.root)?),
+            is_last: false,
             job: None,
             builds_simulator: Rc::default(),
             is_outdated: false,
@@ -222,7 +227,8 @@ impl<'c> Session<'c> {
             Done::Graded(result, stamp) => {
                 if let Ok(graded) = &result {
                     commands::remember(self.course, self.exercise, graded, stamp)?;
-                    commands::switch_to(self.course, &self.exercise.id)?;
+                    let progress = commands::switch_to(self.course, &self.exercise.id)?;
+                    self.is_last = progress.after(self.course, self.exercise).is_none();
                 }
                 if let Ok(failure) = self.failures.try_recv() {
                     self.verdict.fail(failure);
@@ -383,7 +389,8 @@ impl<'c> Session<'c> {
 
     /// Watches this exercise from now on.
     fn switch(&mut self, exercise: &'c Exercise) -> Result<Step> {
-        commands::switch_to(self.course, &exercise.id)?;
+        let progress = commands::switch_to(self.course, &exercise.id)?;
+        self.reading = report::reading(self.course, exercise, &progress);
         (self.exercise, self.last) = (exercise, None);
         self.verdict = Verdict::new(self.course, exercise);
         self.changes = Changes::in_folder(&exercise.folder);
@@ -416,6 +423,8 @@ impl<'c> Session<'c> {
             course: self.course,
             exercise: self.exercise,
             progress: progress::read(&self.course.root)?,
+            reading: &self.reading,
+            is_last: self.is_last,
             offered: self.offered,
             verdict: &self.verdict,
             view: &self.view,
