@@ -28,6 +28,9 @@ fn the_readers_commands_work_in_it() {
         "format = 1\n[exercise.doubling]\npassed-at = 2026-01-31T12:00:00Z\n\
          [exercise.doubts]\npassed-at = 2026-01-31T12:00:00Z\n[exercise.tripling]\npassed-at = 2026-01-31T12:00:00Z\n",
     );
+    for folder in ["basics/doubling", "basics/doubts", "beyond/tripling"] {
+        course.write(&format!("exercises/{folder}/src/lib.rs"), "mine");
+    }
     told += &session(&course, &[&["list"]]);
     insta::assert_snapshot!("reader", told);
 }
