@@ -18,6 +18,7 @@ pub fn edit(text: &str, progress: &Progress) -> Result<String, TomlError> {
     if let Some(current) = &progress.current {
         set(top, "current", value(current));
     }
+    set_or_remove(top, "route", progress.route.as_deref());
     let exercises = table_in(top, "exercise", Implicit::Yes);
     for (id, record) in &progress.exercises {
         write_record(table_in(exercises, id, Implicit::No), record);
@@ -47,6 +48,8 @@ fn write_record(table: &mut dyn TableLike, record: &Record) {
     {
         set(table, "passed-at", value(date));
     }
+    set_or_remove(table, "passed-with", record.passed_with.as_deref());
+    set_or_remove(table, "failed-with", record.failed_with.as_deref());
     for (key, names) in [("hunted", &record.hunted), ("sabotaged", &record.sabotaged)] {
         if !names.is_empty() {
             set(table, key, value(Array::from_iter(names)));
@@ -65,6 +68,13 @@ fn write_card(table: &mut dyn TableLike, card: &Card) {
     set(table, "right", value(card.right as i64));
     if !card.question.is_empty() {
         set(table, "question", value(&card.question));
+    }
+}
+
+fn set_or_remove(table: &mut dyn TableLike, key: &str, text: Option<&str>) {
+    match text {
+        Some(text) => set(table, key, value(text)),
+        None => drop(table.remove(key)),
     }
 }
 
@@ -119,6 +129,8 @@ mod tests {
             attempts: 3,
             best: 4,
             passed_at: Some("2026-01-31T12:00:00Z".to_owned()),
+            passed_with: Some("1f-2e".to_owned()),
+            failed_with: Some("3d-2e".to_owned()),
             hints: 1,
             hunted: ["floods".to_owned()].into(),
             sabotaged: ["a".to_owned(), "b".to_owned()].into(),
@@ -132,6 +144,7 @@ mod tests {
         };
         Progress {
             current: Some("request-reply".to_owned()),
+            route: Some("weekend".to_owned()),
             exercises: [("request-reply".to_owned(), record)].into(),
             quiz: [("retried-add".to_owned(), card)].into(),
         }
@@ -144,12 +157,15 @@ mod tests {
         # Deleting it resets your progress. Your code is not stored in it.
         format = 1
         current = "request-reply"
+        route = "weekend"
 
         [exercise.request-reply]
         attempts = 3
         best = 4
         hints = 1
         passed-at = 2026-01-31T12:00:00Z
+        passed-with = "1f-2e"
+        failed-with = "3d-2e"
         hunted = ["floods"]
         sabotaged = ["a", "b"]
 

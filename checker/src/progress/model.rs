@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use course::hunt::Case;
-use course::model::{Course, Exercise, Scenario};
+use course::model::{Exercise, Scenario};
 
 use super::date::{self, Day};
 
@@ -12,6 +12,8 @@ use super::date::{self, Day};
 pub struct Progress {
     /// The id of the exercise that was chosen last.
     pub current: Option<String>,
+    /// The id of the route that the reader follows.
+    pub route: Option<String>,
     /// Records by exercise id. Ids that are not in the course are kept.
     pub exercises: BTreeMap<String, Record>,
     /// Answers by question id. Ids that are not in any quiz are kept.
@@ -43,6 +45,10 @@ pub struct Record {
     pub best: u32,
     /// When it first passed: a date and time in RFC 3339 format, in UTC.
     pub passed_at: Option<String>,
+    /// The [`stamp`](super::stamp) of the files that passed last.
+    pub passed_with: Option<String>,
+    /// The stamp of the files that failed last, if they failed after the last pass.
+    pub failed_with: Option<String>,
     /// How many hints of the ladder are open.
     pub hints: u64,
     /// The bugs found in its hunt, by the names of their patches.
@@ -81,36 +87,8 @@ impl Progress {
         self.exercises.get(id).cloned().unwrap_or_default()
     }
 
-    /// The exercise to continue with: the one chosen last, or if it has passed, the next one that has not passed, continuing
-    /// from the start of the course after the end. `None` if all have passed.
-    pub fn next<'c>(&self, course: &'c Course) -> Option<&'c Exercise> {
-        let exercises: Vec<&Exercise> = course.exercises().collect();
-        let current = exercises
-            .iter()
-            .position(|exercise| Some(&exercise.id) == self.current.as_ref())
-            .unwrap_or(0);
-        let order = exercises[current.min(exercises.len())..]
-            .iter()
-            .chain(&exercises[..current]);
-        order
-            .copied()
-            .find(|exercise| !self.record(&exercise.id).passed())
-    }
-
-    /// The default exercise of commands: the one chosen last, whether it has passed or not. If none was chosen, the first
-    /// that has not passed; if all have passed, the last. `None` only if the course has no exercises.
-    pub fn current<'c>(&self, course: &'c Course) -> Option<&'c Exercise> {
-        let chosen = course
-            .exercises()
-            .find(|exercise| Some(&exercise.id) == self.current.as_ref());
-        chosen
-            .or_else(|| self.next(course))
-            .or_else(|| course.exercises().last())
-    }
-
     /// Records that the exercise was graded and earned `points`.
     pub fn attempted(&mut self, exercise: &Exercise, points: u32) {
-        self.current = Some(exercise.id.clone());
         let record = self.exercises.entry(exercise.id.clone()).or_default();
         record.attempts += 1;
         record.best = record.best.max(points);
