@@ -1,1 +1,122 @@
 //! Takes a newer course without touching the reader's work.
+//!
+//! [`prepare`] fetches the course into `.faultline/update`, decides about every file, and writes a [`Journal`]. Only then
+//! does anything else change, in steps that can be repeated. `docs/updating.md` has the rules.
+
+mod carry;
+pub mod conflicts;
+mod finish;
+mod git;
+mod history;
+mod journal;
+mod known;
+mod plan;
+mod source;
+mod summary;
+mod suspect;
+mod tree;
+
+pub use journal::Journal;
+
+use std::fs::{self, File};
+use std::io;
+use std::path::Path;
+
+use course::COURSE_FILE;
+use course::error::{Error, Result};
+
+use crate::cli::UpdateArgs;
+use crate::program::meanwhile;
+use git::Git;
+use known::{Known, RECORD, Record};
+use plan::Plan;
+use tree::Tree;
+
+/// Keeps other updates out until the file is dropped.
+///
+/// # Errors
+/// If another update is running, or the folder cannot be written to.
+pub fn lock(root: &Path) -> Result<File> {
+    finish::lock(root).map_err(|error| {
+        let advice = "Wait for any other update, and check that you can write to the folder.";
+        Error::system("start the update", error, advice)
+    })
+}
+
+/// Fetches the newer course and plans the update. `passed` are the exercises that pass now.
+///
+/// # Errors
+/// If there is no suitable course, if git is in the middle of something, or if the system fails. Nothing is changed then.
+pub fn prepare(root: &Path, args: &UpdateArgs, passed: Vec<String>) -> Result<Journal> {
+    Journal::clear(root).map_err(unchanged(PREPARE))?;
+    let journal = try_to_prepare(root, args, passed);
+    if journal.is_err() {
+        // The next update removes what this cannot.
+        let _ = Journal::clear(root);
+    }
+    journal
+}
+
+fn try_to_prepare(root: &Path, args: &UpdateArgs, passed: Vec<String>) -> Result<Journal> {
+    if let Some(advice) = conflicts::unfinished(root) {
+        return Err(Error::Usage(advice));
+    }
+    let (git, record) = (Git::of(root), Record::read(root)?);
+    let git = git.as_ref();
+    let from = args.from.clone().or_else(|| source::remote(git?));
+    let from = from.or_else(|| record.from.clone());
+    let from = from.ok_or_else(|| Error::Usage(NO_REMOTE.to_owned()))?;
+    meanwhile(&format!("Fetching the course from {from}."));
+    let failed = unchanged(PREPARE);
+    let folder = root.join(finish::FOLDER);
+    fs::create_dir_all(&folder).map_err(&failed)?;
+    let fetched = source::fetch(root, git, &from)?;
+    let own = Tree::read(root).map_err(&failed)?;
+    let new = Tree::read(&folder.join(finish::NEW)).map_err(&failed)?;
+    let objection = suspect::objection((&own, &new), &record, git, &fetched);
+    if let Some(objection) = objection.filter(|_| !args.force) {
+        return Err(Error::Usage(format!(
+            "the course in `{from}`\n{objection}\n\
+             Nothing was changed. To take it anyway, add `--force`. Your work is kept."
+        )));
+    }
+    let decide = || {
+        // A repository that holds only the reader's own files has nothing to learn from an update.
+        let tracked = format!("HEAD:{COURSE_FILE}");
+        let tracking = git.filter(|git| git.ask(&["cat-file", "-e", &tracked]).is_some());
+        // This comes before the plan, which puts the reader's files among the new ones.
+        let course = match (tracking, &fetched.commit) {
+            (Some(git), Some((_, commit))) => Some((git, commit.clone())),
+            (Some(git), None) => Some((git, history::store(git, &new.root)?)),
+            (None, _) => None,
+        };
+        let known = Known::gather((&own, &new), &record, git, &fetched)?;
+        let is_pristine = new.is_pristine();
+        let mut plan = Plan::make(&own, &new, &known)?;
+        plan.summary.passed = passed;
+        let moved = course.map(|(git, id)| {
+            history::prepare(root, git, (&id, fetched.commit.is_some()), &known, &plan)
+        });
+        // Otherwise the next update would take someone's work for files of the course.
+        if is_pristine {
+            let text = record.next(&known, &new, &fetched)?;
+            plan::stage(&new, RECORD, text.as_bytes())?;
+            let before = fs::read(root.join(RECORD)).unwrap_or_default();
+            plan.put.insert(RECORD.to_owned(), finish::stamp(&before));
+        }
+        Journal::write(root, &new, plan, moved.transpose()?.flatten())
+    };
+    decide().map_err(&failed)
+}
+
+const PREPARE: &str = "prepare the update";
+
+const NO_REMOTE: &str = "\
+this course has no git remote to take a newer course from
+Say where it is: `cargo checker update --from URL`, or `--from FOLDER`.";
+
+/// The error for a failure before the journal is written.
+fn unchanged(doing: &str) -> impl Fn(io::Error) -> Error {
+    let advice = "Nothing was changed. Check the permissions, and that the disk is not full.";
+    move |error| Error::system(doing, error, advice)
+}

@@ -1,0 +1,119 @@
+//! Tells the reader's git about the update, so that `git status` shows only the reader's own changes. Never commits those.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::{fs, io};
+
+use serde::{Deserialize, Serialize};
+
+use super::finish::{FOLDER, stamp};
+use super::git::{Difference, Git};
+use super::known::Known;
+use super::plan::Plan;
+
+/// A move of the reader's branch.
+#[derive(Serialize, Deserialize)]
+pub struct Move {
+    from: String,
+    to: String,
+    /// The changes to the index, for `update-index`.
+    index: String,
+}
+
+/// Stores the files in `new` in the reader's repository, and returns the id of their tree.
+pub fn store(git: &Git, new: &Path) -> io::Result<String> {
+    let git = git.working_in(new)?;
+    git.run(&["add", "--all"])?;
+    git.run(&["write-tree"])
+}
+
+/// Prepares the move to `course`, which is the id of a commit or, if the course has no history, of a tree.
+pub fn prepare(
+    root: &Path,
+    git: &Git,
+    (course, is_commit): (&str, bool),
+    known: &Known,
+    plan: &Plan,
+) -> io::Result<Option<Move>> {
+    let from = git.run(&["rev-parse", "HEAD"])?;
+    let is_merged = !is_commit || git.leads_to(course, &from);
+    let to = if is_commit && git.leads_to(&from, course) {
+        course.to_owned()
+    } else if is_merged && plan.summary.files == 0 {
+        return Ok(None);
+    } else {
+        let tree = tree(root, git, course, known, plan)?;
+        if is_merged && tree == git.run(&["rev-parse", "HEAD^{tree}"])? {
+            return Ok(None);
+        }
+        let mut commit = Vec::new();
+        if git.ask(&["var", "GIT_COMMITTER_IDENT"]).is_none() {
+            commit.extend(["-c", "user.name=cargo checker", "-c", "user.email=none"]);
+        }
+        commit.extend(["commit-tree", &tree, "-m", MESSAGE, "-p", &from]);
+        commit.extend(["-p", course].into_iter().filter(|_| !is_merged));
+        git.run(&commit)?
+    };
+    if to == from {
+        return Ok(None);
+    }
+    let changed = |options: &[&str]| -> io::Result<BTreeSet<String>> {
+        let names = git.run(&[options, &["--name-only", "-z", "--no-renames"]].concat())?;
+        Ok(names.split('\0').map(str::to_owned).collect())
+    };
+    let staged = changed(&["diff-index", "--cached", "HEAD"])?;
+    // What the reader has staged stays so, unless the update has replaced and backed up the same contents.
+    let follows = |file: &&Difference| {
+        let id = |arguments: &[&str]| git.ask(arguments);
+        let is_saved = || {
+            id(&["rev-parse", &format!(":0:{}", file.name)])
+                == id(&["hash-object", "--", file.name])
+        };
+        !staged.contains(file.name) || plan.touches(file.name) && is_saved()
+    };
+    let raw = difference(git, &to)?;
+    let files = Difference::all(&raw);
+    let index = files.iter().filter(follows).map(Difference::entry).collect();
+    Ok(Some(Move { from, to, index }))
+}
+
+const MESSAGE: &str = "Update the course\n\nWritten by `cargo checker update`.";
+
+/// The last commit's files, with the same changes as the reader's folder gets.
+fn tree(root: &Path, git: &Git, course: &str, known: &Known, plan: &Plan) -> io::Result<String> {
+    let folder = root.join(FOLDER).join("head");
+    git.unpack("HEAD", &folder)?;
+    let is_taken = |file: &&Difference| {
+        let Ok(committed) = fs::read(folder.join(file.name)) else {
+            return file.before.bytes().all(|digit| digit == b'0');
+        };
+        // A solution stays committed even if the reader has since reset the exercise.
+        let is_code = file.name.starts_with("exercises/") && file.name.ends_with("/src/lib.rs");
+        known.is_untouched(file.name, &stamp(&committed))
+            || plan.touches(file.name) && !(is_code && plan.put.contains_key(file.name))
+    };
+    let raw = difference(git, course)?;
+    let files = Difference::all(&raw);
+    let entries: String = files.iter().filter(is_taken).map(Difference::entry).collect();
+    let git = git.working_in(&folder)?;
+    git.feed(UPDATE_INDEX, &entries)?;
+    git.run(&["write-tree"])
+}
+
+const UPDATE_INDEX: &[&str] = &["update-index", "--add", "--replace", "-z", "--index-info"];
+
+fn difference(git: &Git, to: &str) -> io::Result<String> {
+    git.run(&["diff-tree", "-r", "-z", "--no-renames", "HEAD", to, "--"])
+}
+
+impl Move {
+    /// Moves the branch, unless that is done, or the reader has moved it since. Can be repeated.
+    pub fn carry_out(&self, git: &Git) -> io::Result<()> {
+        if git.run(&["rev-parse", "HEAD"])? == self.from {
+            git.feed(UPDATE_INDEX, &self.index)?;
+            let reason = "cargo checker update";
+            git.run(&["update-ref", "-m", reason, "HEAD", &self.to, &self.from])?;
+        }
+        Ok(())
+    }
+}

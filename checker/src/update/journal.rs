@@ -1,0 +1,157 @@
+//! An update that has been decided. From the moment that it is on disk, running `update` again finishes it.
+
+use std::fs::{self, File};
+use std::io::{self, ErrorKind};
+use std::path::Path;
+
+use course::error::{Error, Result};
+use serde::{Deserialize, Serialize};
+use toml_edit::{Array, DocumentMut, value};
+
+use super::finish::{self, FOLDER, LISTS, NEW};
+use super::git::Git;
+use super::history::Move;
+use super::plan::{Plan, stage};
+use super::summary::Summary;
+use super::tree::Tree;
+use crate::{files, progress};
+
+const FILE: &str = "journal.json";
+/// An older checker writes the journal that a newer one may have to read, so new fields need defaults.
+const FORMAT: u32 = 1;
+/// The file that defines `cargo checker`.
+const CONFIG: &str = ".cargo/config.toml";
+/// The manifest of the program in `finish.rs`.
+const PACKAGE: &str = "\
+[package]
+name = \"finish-update\"
+edition = \"2024\"
+
+[[bin]]
+name = \"finish-update\"
+path = \"finish.rs\"
+
+[workspace]
+";
+
+/// What is left to do once the files are in place.
+#[derive(Serialize, Deserialize)]
+pub struct Journal {
+    format: u32,
+    /// What to tell the reader.
+    pub summary: Summary,
+    git: Option<Move>,
+}
+
+impl Journal {
+    /// Whether an update was interrupted, or is running.
+    pub fn exists(root: &Path) -> bool {
+        root.join(FOLDER).join(FILE).exists()
+    }
+
+    /// The journal of the interrupted update.
+    pub fn read(root: &Path) -> Result<Journal> {
+        let text = fs::read(root.join(FOLDER).join(FILE)).unwrap_or_default();
+        let journal = serde_json::from_slice(&text).ok();
+        let journal = journal.filter(|journal: &Journal| journal.format == FORMAT);
+        journal.ok_or_else(|| {
+            Error::Usage(format!(
+                "this checker cannot read `{FOLDER}/{FILE}`\n\
+                 Move the folder `{FOLDER}` away, then run the command again."
+            ))
+        })
+    }
+
+    /// Writes the plan to disk.
+    pub fn write(root: &Path, new: &Tree, mut plan: Plan, git: Option<Move>) -> io::Result<Journal> {
+        let folder = root.join(FOLDER);
+        let free = (1..).map(|number| format!(".faultline/backups/update-{number}"));
+        let mut free = free.filter(|backups| !root.join(backups).exists());
+        plan.summary.backups = free.next().unwrap_or_default();
+        let config = fs::read(root.join(CONFIG)).ok();
+        if let Some(config) = config.filter(|_| plan.summary.files > 0) {
+            // The last step takes the detour away again.
+            if !plan.put.contains_key(CONFIG) {
+                stage(new, CONFIG, &config)?;
+            }
+            let detour = detour(&folder, &config);
+            plan.put.insert(CONFIG.into(), finish::stamp(detour.as_bytes()));
+            files::replace(&folder.join("detour"), &detour)?;
+            files::replace(&folder.join("Cargo.toml"), PACKAGE)?;
+            files::replace(&folder.join("finish.rs"), include_str!("finish.rs"))?;
+        }
+        for name in plan.put.keys() {
+            let file = File::options().write(true).open(new.root.join(name))?;
+            file.sync_all()?;
+        }
+        let mut puts: Vec<_> = plan.put.iter().collect();
+        puts.sort_by_key(|(name, _)| *name == CONFIG);
+        // A folder comes after its files.
+        let removals = plan.remove.iter().rev().collect();
+        for (list, steps) in LISTS.into_iter().zip([removals, puts]) {
+            let lines = steps.iter().map(|(name, stamp)| format!("{stamp} {name}\n"));
+            let text = format!("{}\n{}", plan.summary.backups, lines.collect::<String>());
+            files::replace(&folder.join(list), &text)?;
+        }
+        let journal = Journal {
+            format: FORMAT,
+            summary: plan.summary,
+            git,
+        };
+        files::replace(&folder.join(FILE), &serde_json::to_string(&journal)?)?;
+        Ok(journal)
+    }
+
+    /// Changes the files, git and the progress. Can be repeated.
+    pub fn carry_out(&self, root: &Path) -> Result<()> {
+        let failed = |doing| move |error| Error::system(doing, error, UNFINISHED);
+        let (folder, config) = (root.join(FOLDER), root.join(CONFIG));
+        if folder.join("detour").exists() && folder.join(NEW).join(CONFIG).exists() {
+            fs::rename(folder.join("detour"), config).map_err(failed("replace a file"))?;
+        }
+        finish::move_files(root).map_err(failed("replace a file"))?;
+        if let Some((moved, git)) = self.git.as_ref().zip(Git::of(root)) {
+            moved.carry_out(&git).map_err(failed("update git"))?;
+        }
+        // Grading reports a damaged progress file.
+        if self.summary.renamed.is_empty() || progress::read(root).is_err() {
+            return Ok(());
+        }
+        let renamed = progress::update(root, |progress| {
+            for (old, new) in &self.summary.renamed {
+                if let Some(record) = progress.exercises.get(old).cloned() {
+                    progress.exercises.entry(new.clone()).or_insert(record);
+                }
+                if progress.current.as_ref() == Some(old) {
+                    progress.current = Some(new.clone());
+                }
+            }
+        });
+        renamed.map(drop)
+    }
+
+    /// Removes all that an update keeps while it runs.
+    pub fn clear(root: &Path) -> io::Result<()> {
+        let folder = root.join(FOLDER);
+        // The journal goes first: what is left without it means nothing.
+        let _ = fs::remove_file(folder.join(FILE));
+        match fs::remove_dir_all(folder) {
+            Err(error) if error.kind() != ErrorKind::NotFound => Err(error),
+            _ => Ok(()),
+        }
+    }
+}
+
+const UNFINISHED: &str = "\
+The update is not finished, but your work is safe. Fix this problem, then run
+`cargo checker update` again.";
+
+/// Cargo's configuration with `cargo checker` leading to the program in `finish.rs`, which always compiles.
+fn detour(folder: &Path, config: &[u8]) -> String {
+    let mut config: DocumentMut = String::from_utf8_lossy(config).parse().unwrap_or_default();
+    let manifest = folder.join("Cargo.toml");
+    let manifest = manifest.to_string_lossy();
+    let alias = ["run", "--quiet", "--manifest-path", &manifest, "--"];
+    config["alias"]["checker"] = value(Array::from_iter(alias));
+    format!("# An update is not finished. Run `cargo checker update`.\n{config}")
+}

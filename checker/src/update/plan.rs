@@ -1,0 +1,239 @@
+//! Decides what happens to each file. Changes nothing outside the update's own folder.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::{fs, io};
+
+use course::source::Source;
+
+use super::carry;
+use super::known::Known;
+use super::summary::Summary;
+use super::tree::{Stamps, Tree, code, id, split};
+
+/// The stamp that no file has: whatever is there is backed up.
+const BACK_UP: &str = "-";
+/// Where the new versions of files go if the reader's own stay in place.
+pub const BESIDE: &str = ".faultline/new";
+
+/// The steps of an update.
+#[derive(Default)]
+pub struct Plan {
+    /// What to remove, with the stamp that needs no backup.
+    pub remove: Stamps,
+    /// What to write, with the stamp that needs no backup.
+    pub put: Stamps,
+    /// What to tell the reader.
+    pub summary: Summary,
+}
+
+impl Plan {
+    /// Compares the reader's course with the new one.
+    pub fn make(own: &Tree, new: &Tree, known: &Known) -> io::Result<Plan> {
+        let mut plan = Plan::default();
+        let (before, after) = (own.packages(), new.packages());
+        let came_with_course =
+            |folder: &&str| known.is_blind() || own.files_in(folder).any(|it| known.had(it));
+        let gone = before.difference(&after).copied();
+        let gone: BTreeSet<&str> = gone.filter(came_with_course).collect();
+        let is_gone = |name: &str| split(name).is_some_and(|(folder, _)| gone.contains(folder));
+        for (name, stamp) in &new.stamps {
+            match own.stamps.get(name).filter(|_| !is_gone(name)) {
+                Some(same) if same == stamp => {}
+                Some(_) => plan.replace(name, own, new, known)?,
+                None => {
+                    if !is_gone(name) && own.root.join(name).is_dir() {
+                        plan.summary.backed_up.push(name.clone());
+                    }
+                    plan.put.insert(name.clone(), BACK_UP.to_owned());
+                }
+            }
+        }
+        for (name, stamp) in &own.stamps {
+            if !new.stamps.contains_key(name) && !is_gone(name) {
+                plan.clear_away(name, stamp, known);
+            }
+        }
+        let mut added = &new.exercises() - &own.exercises();
+        for folder in gone.iter().copied() {
+            let successor = successor(folder, own, &gone, new, &added);
+            added.retain(|added| Some(*added) != successor);
+            plan.retire(folder, successor, own, new, known)?;
+        }
+        plan.summary.added = added.into_iter().map(id).collect();
+        for folder in own.exercises().intersection(&new.exercises()) {
+            let changed = |name: &String| is_contract(name) && plan.put.contains_key(name);
+            if new.files_in(folder).any(changed) {
+                match known.is_started(folder) {
+                    true => plan.summary.contracts.push(id(folder)),
+                    false => plan.summary.other_contracts.push(id(folder)),
+                }
+            }
+        }
+        carry::crates(own, new, &plan)?;
+        let in_course = plan.put.keys().filter(|name| !name.starts_with(BESIDE));
+        plan.summary.files = in_course.count() + plan.remove.len();
+        plan.summary.is_blind = known.is_blind();
+        Ok(plan)
+    }
+
+    /// Whether the update replaces or removes this file.
+    pub fn touches(&self, name: &str) -> bool {
+        let folder = split(name).map_or(name, |(folder, _)| folder);
+        self.put.contains_key(name) || [name, folder].iter().any(|it| self.remove.contains_key(*it))
+    }
+
+    /// A file that differs from the new course's.
+    fn replace(&mut self, name: &str, own: &Tree, new: &Tree, known: &Known) -> io::Result<()> {
+        if known.is_own_untouched(name) {
+            self.put.insert(name.to_owned(), own.stamps[name].clone());
+            return Ok(());
+        }
+        let is_damaged = Source::new(name, &own.text(name).unwrap_or_default())
+            .conflict()
+            .is_some();
+        // Without a list of the old files, one that differs in an exercise that was never begun is just old.
+        let is_work = split(name).is_some_and(|(folder, _)| {
+            is_work(name) && (!known.is_blind() || known.is_started(folder))
+        });
+        if is_work || is_setting(name) {
+            if known.has_changed(name) {
+                self.put_beside(name, name, own, new)?;
+            }
+        } else if known.has_changed(name) || is_damaged {
+            self.put.insert(name.to_owned(), BACK_UP.to_owned());
+            self.summary.backed_up.push(name.to_owned());
+        }
+        Ok(())
+    }
+
+    /// Leaves the reader's file `kept` in place, and puts the new course's file `name` where the reader can compare it.
+    fn put_beside(&mut self, kept: &str, name: &str, own: &Tree, new: &Tree) -> io::Result<()> {
+        let beside = match split(name) {
+            Some((folder, file)) => format!("{BESIDE}/{}/{file}", id(folder)),
+            None => format!("{BESIDE}/{name}"),
+        };
+        let contents = fs::read(new.root.join(name))?;
+        let there = fs::read(own.root.join(&beside)).ok();
+        // Otherwise an earlier update has said so already.
+        if there.as_ref() != Some(&contents) {
+            stage(new, &beside, &contents)?;
+            let stamp = there.map_or(BACK_UP.to_owned(), |it| super::finish::stamp(&it));
+            self.put.insert(beside.clone(), stamp);
+            self.summary.kept.push((kept.to_owned(), beside));
+        }
+        Ok(())
+    }
+
+    /// A file that the new course does not have.
+    fn clear_away(&mut self, name: &str, stamp: &str, known: &Known) {
+        // The reader's code may still use it.
+        if is_work(name) && split(name).is_some_and(|(folder, _)| known.is_started(folder)) {
+            return;
+        }
+        // A leftover there can break the build: `a.rs` beside `a/mod.rs`.
+        let is_program = name.starts_with("checker/") && name.ends_with(".rs");
+        if known.is_own_untouched(name) {
+            self.remove.insert(name.to_owned(), stamp.to_owned());
+        } else if is_program && (known.is_blind() || known.had(name)) {
+            self.remove.insert(name.to_owned(), BACK_UP.to_owned());
+            self.summary.backed_up.push(name.to_owned());
+        }
+    }
+
+    /// An exercise or a solution that the new course does not have in this folder. The folder cannot stay: cargo would take
+    /// it for a package.
+    fn retire(
+        &mut self,
+        folder: &str,
+        successor: Option<&str>,
+        own: &Tree,
+        new: &Tree,
+        known: &Known,
+    ) -> io::Result<()> {
+        let edited = own.files_in(folder).filter(|it| !known.is_own_untouched(it));
+        let edited: Vec<&String> = edited.collect();
+        if edited.is_empty() {
+            for name in own.files_in(folder) {
+                self.remove.insert(name.clone(), own.stamps[name].clone());
+            }
+        } else {
+            self.summary.backed_up.push(format!("{folder}/"));
+        }
+        self.remove.insert(folder.to_owned(), BACK_UP.to_owned());
+        let Some(successor) = successor else {
+            let is_exercise = folder.starts_with("exercises/");
+            self.summary.removed.extend(is_exercise.then(|| id(folder)));
+            return Ok(());
+        };
+        self.summary.renamed.push((id(folder), id(successor)));
+        for name in edited {
+            let moved = name.replacen(folder, successor, 1);
+            if name.ends_with("/Cargo.toml") {
+                carry::dependencies(own, name, new, &moved)?;
+            } else if is_work(name) || !new.stamps.contains_key(&moved) {
+                if *name == code(folder) && own.stub(folder).as_ref() != new.stamps.get(&moved) {
+                    self.put_beside(&moved, &moved, own, new)?;
+                }
+                stage(new, &moved, &fs::read(own.root.join(name))?)?;
+                self.put.insert(moved, BACK_UP.to_owned());
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Writes a file among the new ones.
+pub fn stage(new: &Tree, name: &str, contents: &[u8]) -> io::Result<()> {
+    let path = new.root.join(name);
+    fs::create_dir_all(path.parent().unwrap_or(&new.root))?;
+    fs::write(path, contents)
+}
+
+/// The exercise that `folder` has become: the only new one with its id, its title or its scenarios.
+fn successor<'n>(
+    folder: &str,
+    own: &Tree,
+    gone: &BTreeSet<&str>,
+    new: &Tree,
+    added: &BTreeSet<&'n str>,
+) -> Option<&'n str> {
+    let marks = |tree: &Tree, folder: &str| {
+        let manifest = tree.toml(&format!("{folder}/exercise.toml"));
+        let title = manifest.get("title")?.as_str()?.to_owned();
+        let scenarios = manifest.get("scenario")?.as_array_of_tables()?.iter();
+        let tests = scenarios.filter_map(|scenario| scenario.get("test")?.as_str());
+        Some([id(folder), title, tests.collect()])
+    };
+    let own_marks = marks(own, folder)?;
+    let all = |tree, folders: &BTreeSet<&str>| -> BTreeMap<String, [String; 3]> {
+        let marked = |folder: &&str| Some((folder.to_string(), marks(tree, folder)?));
+        folders.iter().filter_map(marked).collect()
+    };
+    let (gone, candidates) = (all(own, gone), all(new, added));
+    (0..own_marks.len()).find_map(|mark| {
+        let fits = |(_, marks): &(&String, &[String; 3])| marks[mark] == own_marks[mark];
+        let found: Vec<_> = candidates.iter().filter(fits).collect();
+        match (&found[..], gone.iter().filter(fits).count()) {
+            ([(folder, _)], 1) => added.get(folder.as_str()).copied(),
+            _ => None,
+        }
+    })
+}
+
+/// Whether the file says what the reader's code must do.
+fn is_contract(name: &str) -> bool {
+    split(name).is_some_and(|(_, file)| file == "src/api.rs" || file.starts_with("src/given/"))
+}
+
+/// Whether the file is part of a reader's answer, which may not compile without it.
+fn is_work(name: &str) -> bool {
+    let is_source = |(_, file): (_, &str)| file == "Cargo.toml" || file.starts_with("src/");
+    name.starts_with("exercises/") && split(name).is_some_and(is_source) && !is_contract(name)
+}
+
+/// Whether the file holds a reader's preferences.
+fn is_setting(name: &str) -> bool {
+    matches!(name, ".gitignore" | "rust-analyzer.toml")
+        || name.starts_with(".cargo/")
+        || name.starts_with(".vscode/")
+}

@@ -1,0 +1,103 @@
+//! Tells the reader what an update has changed.
+
+use course::text::{count, wrap};
+use serde::{Deserialize, Serialize};
+
+use super::tree::{id, split};
+
+const WIDTH: usize = 80;
+/// The number of backups that are named.
+const NAMED: usize = 5;
+
+/// What an update changes. Exercises are named by their ids.
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Summary {
+    /// The number of files that are written or removed.
+    pub files: usize,
+    /// New exercises.
+    pub added: Vec<String>,
+    /// Exercises that are gone.
+    pub removed: Vec<String>,
+    /// Old and new ids; the same if an exercise has moved to another chapter.
+    pub renamed: Vec<(String, String)>,
+    /// Exercises that the reader has started, and whose contract has changed.
+    pub contracts: Vec<String>,
+    /// The other exercises whose contract has changed.
+    pub other_contracts: Vec<String>,
+    /// Edited files that stay, and where their new versions are.
+    pub kept: Vec<(String, String)>,
+    /// Edited files and folders that are moved to the backups.
+    pub backed_up: Vec<String>,
+    /// The folder for these.
+    pub backups: String,
+    /// Whether the update could not tell edited files from old ones.
+    pub is_blind: bool,
+    /// The exercises that passed before the update.
+    pub passed: Vec<String>,
+}
+
+impl Summary {
+    /// Whether there is nothing to tell.
+    pub fn is_empty(&self) -> bool {
+        self.files == 0 && self.kept.is_empty()
+    }
+
+    /// The text. `broken` are the exercises that no longer pass.
+    pub fn text(&self, broken: &[String]) -> String {
+        let files = count(self.files as u64, "file");
+        let mut text = format!("The course is updated: {files} changed. Your work is kept.\n");
+        let mut list = |heading: &str, lines: &[String]| {
+            if !lines.is_empty() {
+                text += &format!("\n{heading}\n");
+                text.extend(lines.iter().map(|line| format!("  {line}\n")));
+            }
+        };
+        let ids = |ids: &[String]| wrap(&ids.join(", "), WIDTH - 2);
+        list("New exercises:", &ids(&self.added));
+        list("Removed exercises:", &ids(&self.removed));
+        let renamed = self.renamed.iter().map(|(old, new)| match old == new {
+            true => format!("{old} is in another chapter"),
+            false => format!("{old} is now {new}"),
+        });
+        let renamed: Vec<String> = renamed.collect();
+        list("Moved, with your code and progress:", &renamed);
+        let mut contracts = ids(&self.contracts);
+        match self.other_contracts.len() {
+            0 => {}
+            1..=3 => contracts.extend(ids(&self.other_contracts)),
+            many if contracts.is_empty() => {
+                contracts.push(format!("{many} exercises that you have not started"));
+            }
+            many => contracts.push(format!("and {many} that you have not started")),
+        }
+        list("Changed contracts (read src/api.rs again):", &contracts);
+        let beside: Vec<String> = self.kept.iter().map(|(_, new)| new.clone()).collect();
+        let is_stub = |(kept, _): &(String, _)| split(kept).is_some_and(|it| it.1 == "src/lib.rs");
+        let heading = match self.kept.iter().all(is_stub) {
+            true => "Stubs that you edited have changed. Your files stay; the new stubs are in:",
+            false => "Files that you edited have changed. Yours stay; the new versions are in:",
+        };
+        list(heading, &beside);
+        let mut backed_up = self.backed_up.clone();
+        // The reader's code matters most.
+        backed_up.sort_by_key(|name| !name.ends_with('/') || self.is_renamed(name));
+        if backed_up.len() > NAMED + 1 {
+            let more = backed_up.split_off(NAMED).len();
+            backed_up.push(format!("and {more} more"));
+        }
+        let why = match self.is_blind {
+            true => "Files that you may have edited had to make way.",
+            false => "Files that you edited had to make way.",
+        };
+        list(&format!("{why}\nThey are in {}:", self.backups), &backed_up);
+        let heading = "No longer passing (`cargo checker run EXERCISE` shows why):";
+        list(heading, &ids(broken));
+        text
+    }
+
+    fn is_renamed(&self, folder: &str) -> bool {
+        let id = id(folder.trim_end_matches('/'));
+        self.renamed.iter().any(|(old, _)| *old == id)
+    }
+}

@@ -1,0 +1,145 @@
+//! The files of one version of the course. Reads no manifest strictly: the reader's may be damaged, and a newer one may have
+//! keys that this checker does not know.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use course::source::Source;
+use toml_edit::DocumentMut;
+use walkdir::WalkDir;
+
+use super::finish::stamp;
+use crate::stub::markers::{self, Earlier};
+
+/// Stamps, by the paths of their files.
+pub type Stamps = BTreeMap<String, String>;
+
+/// Names that are never part of a course, wherever they are.
+const NOWHERE: [&str; 5] = [".git", ".DS_Store", "__MACOSX", "node_modules", "target"];
+/// The same in its top folder.
+const NOT_ON_TOP: [&str; 5] = [".faultline", "class", "grades", "secret", "submission.zip"];
+
+/// A folder with a course.
+pub struct Tree {
+    /// The folder.
+    pub root: PathBuf,
+    /// Its files.
+    pub stamps: Stamps,
+}
+
+impl Tree {
+    /// Reads every file that can belong to a course. One that cannot be read gets a stamp that matches nothing.
+    pub fn read(root: &Path) -> io::Result<Tree> {
+        let stamped = |name: String| {
+            let stamp = fs::read(root.join(&name)).map_or("?".to_owned(), |bytes| stamp(&bytes));
+            (name, stamp)
+        };
+        Ok(Tree {
+            stamps: names(root)?.into_iter().map(stamped).collect(),
+            root: root.to_owned(),
+        })
+    }
+
+    /// The text of a file.
+    pub fn text(&self, name: &str) -> Option<String> {
+        fs::read_to_string(self.root.join(name)).ok()
+    }
+
+    /// A TOML file; empty if it is missing or malformed.
+    pub fn toml(&self, name: &str) -> DocumentMut {
+        let text = self.text(name).unwrap_or_default();
+        text.parse().unwrap_or_default()
+    }
+
+    /// The folders of the exercises and the solutions.
+    pub fn packages(&self) -> BTreeSet<&str> {
+        let folders = self.stamps.keys().filter_map(|name| split(name));
+        let packages = folders.filter(|(_, file)| matches!(*file, "Cargo.toml" | "exercise.toml"));
+        packages.map(|(folder, _)| folder).collect()
+    }
+
+    /// The folders of the exercises.
+    pub fn exercises(&self) -> BTreeSet<&str> {
+        let mut folders = self.packages();
+        folders.retain(|folder| folder.starts_with("exercises/"));
+        folders
+    }
+
+    /// The files in a folder.
+    pub fn files_in(&self, folder: &str) -> impl Iterator<Item = &String> {
+        // `0` is the character after `/`.
+        let range = self.stamps.range(format!("{folder}/")..format!("{folder}0"));
+        range.map(|(name, _)| name)
+    }
+
+    /// The stamp of what `reset` writes in this exercise.
+    pub fn stub(&self, folder: &str) -> Option<String> {
+        if let Some(stub) = self.stamps.get(&format!("{folder}/stub.rs")) {
+            return Some(stub.clone());
+        }
+        let name = code(&folder.replacen("exercises", "solutions", 1));
+        let solution = Source::new(&name, &self.text(&name)?);
+        let manifest = self.toml(&format!("{folder}/exercise.toml"));
+        let earlier = manifest.get("continues").map(|_| Earlier::Kept);
+        Some(stamp(markers::stub(&solution, earlier).ok()?.as_bytes()))
+    }
+
+    /// Whether these files hold this course's stub for the exercise, as far as that is known.
+    pub fn has_stub_in(&self, files: &Stamps, folder: &str) -> bool {
+        let both = self.stub(folder).zip(files.get(&code(folder)));
+        both.is_none_or(|(stub, code)| stub == *code)
+    }
+
+    /// Whether nobody has worked on an exercise here.
+    pub fn is_pristine(&self) -> bool {
+        let is_stub = |folder| self.has_stub_in(&self.stamps, folder);
+        self.exercises().into_iter().all(is_stub)
+    }
+}
+
+/// The paths of the files in `root` that can belong to a course.
+pub fn names(root: &Path) -> io::Result<Vec<String>> {
+    let belongs = |entry: &walkdir::DirEntry| {
+        let name = entry.file_name().to_str().unwrap_or(".git");
+        let is_foreign = NOWHERE.contains(&name)
+            || entry.depth() == 1 && NOT_ON_TOP.contains(&name)
+            || name.starts_with("._")
+            || name.contains(['\n', '\r']);
+        !is_foreign
+    };
+    // The reader may keep an exercise elsewhere, and link to it.
+    let walk = WalkDir::new(root).min_depth(1).follow_links(true);
+    let mut names = Vec::new();
+    for entry in walk.into_iter().filter_entry(belongs) {
+        match entry {
+            Ok(entry) if entry.file_type().is_file() => {
+                let name = entry.path().strip_prefix(root).unwrap_or(entry.path());
+                let parts: Vec<_> = name.iter().map(|part| part.to_string_lossy()).collect();
+                names.push(parts.join("/"));
+            }
+            // A link that leads nowhere, such as an editor's lock, is not a file.
+            Err(error) if !error.path().is_some_and(Path::is_symlink) => return Err(error.into()),
+            _ => {}
+        }
+    }
+    Ok(names)
+}
+
+/// The folder of the exercise or solution that a file is in, and the file's path from there.
+pub fn split(name: &str) -> Option<(&str, &str)> {
+    let (end, _) = name.match_indices('/').nth(2)?;
+    let is_package = name.starts_with("exercises/") || name.starts_with("solutions/");
+    is_package.then(|| (&name[..end], &name[end + 1..]))
+}
+
+/// The file that the reader edits in this folder.
+pub fn code(folder: &str) -> String {
+    format!("{folder}/src/lib.rs")
+}
+
+/// The id of the exercise in this folder.
+pub fn id(folder: &str) -> String {
+    folder.rsplit('/').next().unwrap_or(folder).to_owned()
+}
