@@ -2,6 +2,8 @@
 //!
 //! This is the last resort. Old code should compile as it is, with a deprecated item if necessary.
 
+use crate::update::conflicts;
+
 /// A change that no deprecated item can hide.
 struct Change {
     /// The compiler's message contains all of these. `|` separates alternatives.
@@ -103,7 +105,7 @@ const CHANGES: &[Change] = &[
 /// How each piece of advice begins.
 pub const HEADING: &str = "This looks like code for an earlier version of the course.";
 
-/// The compiler's messages, followed by the advice for each change that they show.
+/// The compiler's messages, followed by the advice for each change that they show, and for conflict markers.
 pub fn with_advice(mut messages: String) -> String {
     let is_there = |sign: &&str| sign.split('|').any(|words| messages.contains(words));
     let is_shown = |change: &&Change| change.signs.iter().all(is_there);
@@ -115,5 +117,5 @@ pub fn with_advice(mut messages: String) -> String {
         }
         messages.push('\n');
     }
-    messages
+    conflicts::with_advice(messages)
 }

@@ -92,6 +92,17 @@ impl Source {
         position(&self.text, offset)
     }
 
+    /// The first of git's conflict markers, if the file has a whole conflict.
+    pub fn conflict(&self) -> Option<Range<usize>> {
+        let marker = |sign: &str, from: usize| {
+            let found = self.text[from..].match_indices(sign);
+            let mut found = found.map(|(offset, _)| from + offset);
+            found.find(|at| *at == 0 || self.text[..*at].ends_with('\n'))
+        };
+        let start = marker("<<<<<<<", 0)?;
+        marker(">>>>>>>", start).map(|_| start..start + 7)
+    }
+
     /// The span of the line with this number, counted from one, without its line break.
     pub fn line_span(&self, number: usize) -> Range<usize> {
         let mut start = 0;

@@ -73,6 +73,12 @@ impl<'s> Reader<'s> {
 }
 
 fn syntax_problems(source: &Source, errors: &[toml::de::Error]) -> Vec<Problem> {
+    if let Some(marker) = source.conflict() {
+        let problem = Problem::new(Code::Syntax, "this file has git's conflict markers");
+        let undo = "run `git merge --abort` (or `git rebase --abort`), then `cargo checker update`";
+        let edit = "or keep one side, and delete the lines with <<<<<<<, ======= and >>>>>>>";
+        return vec![problem.at(source, marker, "").help(undo).help(edit)];
+    }
     let mut found: Vec<(usize, Range<usize>, &str)> = errors
         .iter()
         .map(|error| {

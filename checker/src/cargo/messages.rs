@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use serde::Deserialize;
 
 use crate::outdated::with_advice;
+use crate::update::conflicts;
 
 /// The result of a call.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -144,7 +145,7 @@ fn complaint(said: &str) -> String {
     if lines.is_empty() {
         "error: cargo ended without building anything\n".to_owned()
     } else {
-        lines.join("\n") + "\n"
+        conflicts::with_advice(lines.join("\n") + "\n")
     }
 }
 

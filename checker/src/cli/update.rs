@@ -8,4 +8,7 @@ pub struct UpdateArgs {
     /// Where the newer course is [default: git's remote]
     #[arg(long, value_name = "URL|FOLDER")]
     pub from: Option<String>,
+    /// Take the course even if it looks older than yours, or like another one
+    #[arg(long)]
+    pub force: bool,
 }

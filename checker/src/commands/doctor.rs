@@ -9,6 +9,7 @@ use notify::Watcher;
 
 use crate::cargo::tool;
 use crate::progress;
+use crate::update::{Journal, conflicts};
 use course::error::{Error, Result, render_all};
 use course::exit::Exit;
 use course::text::count;
@@ -138,6 +139,7 @@ fn course_at(root: &Path, report: &mut Report) -> Result<()> {
         Ok(_) => report.good("progress", ".faultline/progress.toml")?,
         Err(error) => report.bad("progress", &words(&error), Exit::CourseBroken)?,
     }
+    leftovers(root, report)?;
     let target = env::var_os("CARGO_TARGET_DIR")
         .map_or_else(|| root.join("target"), |target| root.join(target));
     match writable(&target) {
@@ -151,6 +153,27 @@ fn course_at(root: &Path, report: &mut Report) -> Result<()> {
             )
         }
     }
+}
+
+/// What an update or a `git pull` has left unfinished.
+fn leftovers(root: &Path, report: &mut Report) -> Result<()> {
+    if Journal::exists(root) {
+        let advice = "was interrupted; run `cargo checker update` to finish it";
+        report.bad("update", advice, Exit::CourseBroken)?;
+    }
+    let unfinished = conflicts::unfinished(root);
+    if let Some(advice) = &unfinished {
+        report.bad("git", advice, Exit::CourseBroken)?;
+    }
+    let mut lines = conflicts::marked(root);
+    if lines.is_empty() {
+        return Ok(());
+    }
+    lines.insert(0, "git's conflict markers are in:".to_owned());
+    let advice =
+        "Keep one side of each conflict, and delete the lines with\n<<<<<<<, ======= and >>>>>>>.";
+    lines.extend(unfinished.is_none().then(|| advice.to_owned()));
+    report.bad("conflicts", &lines.join("\n"), Exit::CourseBroken)
 }
 
 fn words(error: &Error) -> String {

@@ -22,7 +22,9 @@ pub fn crates(own: &Tree, new: &Tree, plan: &Plan) -> io::Result<()> {
     }
     if plan.put.contains_key("Cargo.toml") {
         let manifest = own.toml("Cargo.toml");
-        let shared = manifest.get("workspace").and_then(|it| it.get("dependencies"));
+        let shared = manifest
+            .get("workspace")
+            .and_then(|it| it.get("dependencies"));
         let shared = entries(shared).filter(|(name, _)| wanted.iter().any(|it| it == name));
         edit(new, "Cargo.toml", |manifest| {
             for (name, item) in shared {
@@ -31,7 +33,9 @@ pub fn crates(own: &Tree, new: &Tree, plan: &Plan) -> io::Result<()> {
         })?;
     }
     if plan.put.contains_key("Cargo.lock") {
-        edit(new, "Cargo.lock", |lock| locked(&own.toml("Cargo.lock"), wanted, lock))?;
+        edit(new, "Cargo.lock", |lock| {
+            locked(&own.toml("Cargo.lock"), wanted, lock)
+        })?;
     }
     Ok(())
 }
@@ -62,7 +66,11 @@ fn locked(before: &DocumentMut, mut wanted: Vec<String>, lock: &mut DocumentMut)
         for package in before.iter().filter(is_it) {
             let needs = package.get("dependencies").and_then(Item::as_array);
             let needs = needs.into_iter().flatten().filter_map(|it| it.as_str());
-            wanted.extend(needs.filter_map(|it| it.split(' ').next()).map(str::to_owned));
+            wanted.extend(
+                needs
+                    .filter_map(|it| it.split(' ').next())
+                    .map(str::to_owned),
+            );
             after.push(package.iter().map(|(key, it)| (key, it.clone())).collect());
         }
     }

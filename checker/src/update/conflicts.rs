@@ -9,11 +9,22 @@ use super::git::Git;
 use super::tree::names;
 
 /// What follows an error that conflict markers have caused.
-pub const ADVICE: &str = "\
+const ADVICE: &str = "\
 These are git's conflict markers. If `git pull` wrote them, undo it with
 `git merge --abort` (or `git rebase --abort`), and run `cargo checker update`,
 which never merges your files. Otherwise, keep one side of each conflict, and
 delete the lines with <<<<<<<, ======= and >>>>>>>.";
+
+/// The messages of the compiler or of cargo, followed by advice if they show a conflict marker.
+pub fn with_advice(messages: String) -> String {
+    match ["<<<<<<< ", ">>>>>>> "]
+        .iter()
+        .any(|it| messages.contains(it))
+    {
+        true => format!("{}\n\n{ADVICE}\n\n", messages.trim_end()),
+        false => messages,
+    }
+}
 
 /// What git is in the middle of, and what to do about it.
 pub fn unfinished(root: &Path) -> Option<String> {
@@ -46,7 +57,11 @@ pub fn unfinished(root: &Path) -> Option<String> {
 /// The files of code and manifests with conflict markers, each as `path:line`.
 pub fn marked(root: &Path) -> Vec<String> {
     let mut names = names(root).unwrap_or_default();
-    names.retain(|name| [".rs", ".toml", ".lock"].iter().any(|it| name.ends_with(it)));
+    names.retain(|name| {
+        [".rs", ".toml", ".lock"]
+            .iter()
+            .any(|it| name.ends_with(it))
+    });
     names.sort();
     let place = |name: &String| {
         let source = Source::new(name, &fs::read_to_string(root.join(name)).ok()?);

@@ -73,7 +73,11 @@ pub fn prepare(
     };
     let raw = difference(git, &to)?;
     let files = Difference::all(&raw);
-    let index = files.iter().filter(follows).map(Difference::entry).collect();
+    let index = files
+        .iter()
+        .filter(follows)
+        .map(Difference::entry)
+        .collect();
     Ok(Some(Move { from, to, index }))
 }
 
@@ -94,7 +98,11 @@ fn tree(root: &Path, git: &Git, course: &str, known: &Known, plan: &Plan) -> io:
     };
     let raw = difference(git, course)?;
     let files = Difference::all(&raw);
-    let entries: String = files.iter().filter(is_taken).map(Difference::entry).collect();
+    let entries: String = files
+        .iter()
+        .filter(is_taken)
+        .map(Difference::entry)
+        .collect();
     let git = git.working_in(&folder)?;
     git.feed(UPDATE_INDEX, &entries)?;
     git.run(&["write-tree"])

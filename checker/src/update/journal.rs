@@ -63,7 +63,12 @@ impl Journal {
     }
 
     /// Writes the plan to disk.
-    pub fn write(root: &Path, new: &Tree, mut plan: Plan, git: Option<Move>) -> io::Result<Journal> {
+    pub fn write(
+        root: &Path,
+        new: &Tree,
+        mut plan: Plan,
+        git: Option<Move>,
+    ) -> io::Result<Journal> {
         let folder = root.join(FOLDER);
         let free = (1..).map(|number| format!(".faultline/backups/update-{number}"));
         let mut free = free.filter(|backups| !root.join(backups).exists());
@@ -75,7 +80,8 @@ impl Journal {
                 stage(new, CONFIG, &config)?;
             }
             let detour = detour(&folder, &config);
-            plan.put.insert(CONFIG.into(), finish::stamp(detour.as_bytes()));
+            plan.put
+                .insert(CONFIG.into(), finish::stamp(detour.as_bytes()));
             files::replace(&folder.join("detour"), &detour)?;
             files::replace(&folder.join("Cargo.toml"), PACKAGE)?;
             files::replace(&folder.join("finish.rs"), include_str!("finish.rs"))?;
@@ -89,7 +95,9 @@ impl Journal {
         // A folder comes after its files.
         let removals = plan.remove.iter().rev().collect();
         for (list, steps) in LISTS.into_iter().zip([removals, puts]) {
-            let lines = steps.iter().map(|(name, stamp)| format!("{stamp} {name}\n"));
+            let lines = steps
+                .iter()
+                .map(|(name, stamp)| format!("{stamp} {name}\n"));
             let text = format!("{}\n{}", plan.summary.backups, lines.collect::<String>());
             files::replace(&folder.join(list), &text)?;
         }

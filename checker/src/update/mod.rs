@@ -43,13 +43,13 @@ pub fn lock(root: &Path) -> Result<File> {
     })
 }
 
-/// Fetches the newer course and plans the update. `passed` are the exercises that pass now.
+/// Fetches the newer course and plans the update.
 ///
 /// # Errors
 /// If there is no suitable course, if git is in the middle of something, or if the system fails. Nothing is changed then.
-pub fn prepare(root: &Path, args: &UpdateArgs, passed: Vec<String>) -> Result<Journal> {
+pub fn prepare(root: &Path, args: &UpdateArgs) -> Result<Journal> {
     Journal::clear(root).map_err(unchanged(PREPARE))?;
-    let journal = try_to_prepare(root, args, passed);
+    let journal = try_to_prepare(root, args);
     if journal.is_err() {
         // The next update removes what this cannot.
         let _ = Journal::clear(root);
@@ -57,7 +57,7 @@ pub fn prepare(root: &Path, args: &UpdateArgs, passed: Vec<String>) -> Result<Jo
     journal
 }
 
-fn try_to_prepare(root: &Path, args: &UpdateArgs, passed: Vec<String>) -> Result<Journal> {
+fn try_to_prepare(root: &Path, args: &UpdateArgs) -> Result<Journal> {
     if let Some(advice) = conflicts::unfinished(root) {
         return Err(Error::Usage(advice));
     }
@@ -93,7 +93,6 @@ fn try_to_prepare(root: &Path, args: &UpdateArgs, passed: Vec<String>) -> Result
         let known = Known::gather((&own, &new), &record, git, &fetched)?;
         let is_pristine = new.is_pristine();
         let mut plan = Plan::make(&own, &new, &known)?;
-        plan.summary.passed = passed;
         let moved = course.map(|(git, id)| {
             history::prepare(root, git, (&id, fetched.commit.is_some()), &known, &plan)
         });

@@ -79,7 +79,10 @@ impl Plan {
     /// Whether the update replaces or removes this file.
     pub fn touches(&self, name: &str) -> bool {
         let folder = split(name).map_or(name, |(folder, _)| folder);
-        self.put.contains_key(name) || [name, folder].iter().any(|it| self.remove.contains_key(*it))
+        self.put.contains_key(name)
+            || [name, folder]
+                .iter()
+                .any(|it| self.remove.contains_key(*it))
     }
 
     /// A file that differs from the new course's.
@@ -150,7 +153,9 @@ impl Plan {
         new: &Tree,
         known: &Known,
     ) -> io::Result<()> {
-        let edited = own.files_in(folder).filter(|it| !known.is_own_untouched(it));
+        let edited = own
+            .files_in(folder)
+            .filter(|it| !known.is_own_untouched(it));
         let edited: Vec<&String> = edited.collect();
         if edited.is_empty() {
             for name in own.files_in(folder) {

@@ -112,7 +112,8 @@ fn is_committed(folder: &Path) -> bool {
 
 fn copy(folder: &Path, new: &Path) -> io::Result<()> {
     let ignored = ["ls-files", "-z", "--others", "-i", "--exclude-standard"];
-    let ignored = Git::of(folder).and_then(|git| git.ask(&[&ignored[..], &["--directory"]].concat()));
+    let ignored =
+        Git::of(folder).and_then(|git| git.ask(&[&ignored[..], &["--directory"]].concat()));
     let ignored: Vec<&str> = ignored.iter().flat_map(|it| it.split('\0')).collect();
     for name in names(folder)? {
         let covers = |it: &&str| name == *it || it.ends_with('/') && name.starts_with(it);
@@ -171,9 +172,15 @@ fn branch(git: &Git, from: &str) -> io::Result<String> {
     let default = default.and_then(|rest| rest.split('\t').next());
     let names = listed.lines().filter_map(|line| line.split('\t').nth(1));
     let names: Vec<&str> = names.collect();
-    let followed = tracked(git, "merge").filter(|_| tracked(git, "remote").is_some_and(|it| it == from));
+    let followed =
+        tracked(git, "merge").filter(|_| tracked(git, "remote").is_some_and(|it| it == from));
     // By its name, so that git also updates the remote-tracking branch. A server's `HEAD` may name no branch at all.
-    let wanted = [followed.as_deref(), default, Some("HEAD"), Some("refs/heads/main")];
+    let wanted = [
+        followed.as_deref(),
+        default,
+        Some("HEAD"),
+        Some("refs/heads/main"),
+    ];
     let found = wanted.into_iter().flatten().find(|it| names.contains(it));
     let found = found.or(names.first().copied()).map(str::to_owned);
     found.ok_or_else(|| io::Error::other("the repository is empty"))

@@ -33,8 +33,6 @@ pub struct Summary {
     pub backups: String,
     /// Whether the update could not tell edited files from old ones.
     pub is_blind: bool,
-    /// The exercises that passed before the update.
-    pub passed: Vec<String>,
 }
 
 impl Summary {
@@ -43,8 +41,8 @@ impl Summary {
         self.files == 0 && self.kept.is_empty()
     }
 
-    /// The text. `broken` are the exercises that no longer pass.
-    pub fn text(&self, broken: &[String]) -> String {
+    /// The text for the reader.
+    pub fn text(&self) -> String {
         let files = count(self.files as u64, "file");
         let mut text = format!("The course is updated: {files} changed. Your work is kept.\n");
         let mut list = |heading: &str, lines: &[String]| {
@@ -91,8 +89,6 @@ impl Summary {
             false => "Files that you edited had to make way.",
         };
         list(&format!("{why}\nThey are in {}:", self.backups), &backed_up);
-        let heading = "No longer passing (`cargo checker run EXERCISE` shows why):";
-        list(heading, &ids(broken));
         text
     }
 

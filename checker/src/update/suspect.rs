@@ -54,10 +54,15 @@ pub fn objection(
         text.matches("[[release]]").count()
     };
     let can_update = |tree: &Tree| tree.stamps.contains_key("checker/src/update/mod.rs");
-    if record.has_replaced(new) || releases(new) < releases(own) || can_update(own) && !can_update(new) {
+    if record.has_replaced(new)
+        || releases(new) < releases(own)
+        || can_update(own) && !can_update(new)
+    {
         return older;
     }
     let missing = before.difference(&after).next();
     let missing = missing.filter(|_| after.is_subset(&before))?;
-    Some(format!("looks older than yours: it lacks `{missing}`, and adds no exercise"))
+    Some(format!(
+        "looks older than yours: it lacks `{missing}`, and adds no exercise"
+    ))
 }

@@ -70,7 +70,9 @@ impl Tree {
     /// The files in a folder.
     pub fn files_in(&self, folder: &str) -> impl Iterator<Item = &String> {
         // `0` is the character after `/`.
-        let range = self.stamps.range(format!("{folder}/")..format!("{folder}0"));
+        let range = self
+            .stamps
+            .range(format!("{folder}/")..format!("{folder}0"));
         range.map(|(name, _)| name)
     }
 

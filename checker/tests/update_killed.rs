@@ -1,0 +1,114 @@
+//! An update that is killed at any point can be finished.
+
+#![cfg(unix)]
+
+mod updating;
+
+use std::env;
+use std::io::{BufRead, BufReader};
+use std::process::Stdio;
+
+use updating::{CHECKER, Folder, World, answer, assert_has, code, told};
+
+/// Kills an update before this step. `false` if it has fewer steps.
+fn kill_before(step: usize, reader: &Folder) -> bool {
+    let mut update = reader.updater(&[]);
+    update.env("FAULTLINE_UPDATE_PAUSE", step.to_string());
+    let mut child = update
+        .stdout(Stdio::null())
+        .stderr(Stdio::piped())
+        .spawn()
+        .unwrap();
+    let said = BufReader::new(child.stderr.take().unwrap()).lines().next();
+    child.kill().unwrap();
+    child.wait().unwrap();
+    said.is_some_and(|line| line.unwrap() == "paused")
+}
+
+/// Lets `kill` end an update at its points 0, 1, …, until it says that there are no more. Returns their number.
+fn survives(kill: impl Fn(&World, usize, &Folder) -> bool) -> usize {
+    let world = World::new();
+    let before = world.clone("before");
+    let work = before.work();
+    let edited = before.append("README.md", "Mine.\n");
+    world.release();
+    let mut statuses = Vec::new();
+    for point in 0.. {
+        told(&mut world.at("").command("cp", &["-Rp", "before", "reader"]));
+        let reader = world.at("reader");
+        let was_killed = kill(&world, point, &reader);
+        assert!(work.iter().all(|(name, text)| reader.read(name) == *text));
+        reader.update(&[]);
+        reader.assert_is(&world.course, &work);
+        assert_eq!(reader.read(".faultline/backups/update-1/README.md"), edited);
+        statuses.push(reader.git(&["status", "--short", "--branch"]));
+        world.at("").remove("reader");
+        if !was_killed {
+            break;
+        }
+    }
+    assert!(
+        statuses.iter().all(|it| Some(it) == statuses.last()),
+        "{statuses:#?}"
+    );
+    statuses.len()
+}
+
+#[test]
+fn killed_before_each_file() {
+    assert!(survives(|_, step, reader| kill_before(step, reader)) > 20);
+}
+
+#[test]
+fn killed_after_each_program_that_it_starts() {
+    let path = env::var("PATH").unwrap();
+    let points = survives(|world, point, reader| {
+        // Questions change nothing, so only the other commands count.
+        let count = format!(
+            "case \"$*\" in *fetch*|*-index*|*-tree*|*update-ref*|*--all*) echo >> \"$0/../../calls\" ;; *) exit $code ;; esac\n\
+             [ $(wc -l < \"$0/../../calls\") -gt {point} ] && kill -9 $PPID\nexit $code"
+        );
+        let count = count.replace("$0/../../calls", world.at("calls").0.to_str().unwrap());
+        world.at("").write("calls", "");
+        world.script("true", &format!("code=0\n{count}"));
+        let bin = world.script(
+            "git",
+            &format!("PATH='{path}' git \"$@\"; code=$?\n{count}"),
+        );
+        let path = format!("{}:{path}", bin.display());
+        told(reader.updater(&[]).env("PATH", path)).0 == -1
+    });
+    assert!(points > 12, "{points}");
+}
+
+#[test]
+fn cargo_checker_finishes_an_update_even_if_the_checker_does_not_compile() {
+    let world = World::new();
+    let reader = world.clone("reader");
+    world.release();
+    assert!(kill_before(2, &reader));
+    let cargo = |arguments: &[&str]| told(&mut reader.command(env!("CARGO"), arguments));
+    assert_has(&cargo(&["build", "-p", "checker"]).1, "could not compile");
+    assert_has(
+        &cargo(&["checker", "list"]).1,
+        "Run `cargo checker update` to finish",
+    );
+    assert_has(
+        &told(&mut reader.command(CHECKER, &["doctor"])).1,
+        "was interrupted",
+    );
+    // The plan took these for untouched.
+    reader.write(&code("idle"), &answer("42"));
+    reader.write("README.md", "Mine.\n");
+
+    let (exit, text) = cargo(&["checker", "update"]);
+    assert_has(&text, "Graded 1 exercise: 1 passed.");
+    assert_eq!(exit, 0, "{text}");
+    assert_eq!(
+        reader.read(".faultline/backups/update-1/README.md"),
+        "Mine.\n"
+    );
+    let work = [code("idle"), "Cargo.lock".into()].map(|it| (it.clone(), reader.read(&it)));
+    assert_eq!(work[0].1, answer("42"));
+    reader.assert_is(&world.course, &work.into());
+}
