@@ -25,7 +25,7 @@ fn committed_staged_and_uncommitted_work_stays_as_it_is() {
     assert_eq!(reader.update(&[]), UP_TO_DATE);
     let work = reader.work();
     world.release();
-    insta::assert_snapshot!(reader.update(&[]), @"");
+    insta::assert_snapshot!(reader.update(&[]));
     reader.assert_is(&world.course, &work);
     let stub = reader.read(".faultline/new/half/src/lib.rs");
     assert_eq!(stub, world.course.read(&code("half")));
@@ -269,6 +269,19 @@ fn a_source_that_is_no_newer_course_changes_nothing() {
     }
     zip.update(&["--from", "../old", "--force"]);
     assert_eq!(zip.read("README.md"), old_zip.read("README.md"));
+}
+
+#[test]
+fn a_commit_that_the_reader_is_past_brings_nothing_back() {
+    let world = World::new();
+    let old = world.clone("old");
+    world.release();
+    let reader = world.clone("reader");
+    let from = ["--from", &old.url()];
+    assert_has(&told(&mut reader.updater(&from)).1, "is older than yours");
+    reader.git(&["remote", "remove", "origin"]);
+    assert_eq!(reader.update(&from), UP_TO_DATE);
+    reader.assert_is(&world.course, &[].into());
 }
 
 #[test]

@@ -26,9 +26,14 @@ fn kill_before(step: usize, reader: &Folder) -> bool {
 }
 
 /// Lets `kill` end an update at its points 0, 1, …, until it says that there are no more. Returns their number.
-fn survives(kill: impl Fn(&World, usize, &Folder) -> bool) -> usize {
+fn survives(has_git: bool, kill: impl Fn(&World, usize, &Folder) -> bool) -> usize {
     let world = World::new();
-    let before = world.clone("before");
+    let before = if has_git {
+        world.clone("before")
+    } else {
+        world.unzip("before")
+    };
+    before.update(&["--from", "../course"]);
     let work = before.work();
     let edited = before.append("README.md", "Mine.\n");
     world.release();
@@ -41,7 +46,7 @@ fn survives(kill: impl Fn(&World, usize, &Folder) -> bool) -> usize {
         reader.update(&[]);
         reader.assert_is(&world.course, &work);
         assert_eq!(reader.read(".faultline/backups/update-1/README.md"), edited);
-        statuses.push(reader.git(&["status", "--short", "--branch"]));
+        statuses.push(has_git.then(|| reader.git(&["status", "--short", "--branch"])));
         world.at("").remove("reader");
         if !was_killed {
             break;
@@ -56,19 +61,20 @@ fn survives(kill: impl Fn(&World, usize, &Folder) -> bool) -> usize {
 
 #[test]
 fn killed_before_each_file() {
-    assert!(survives(|_, step, reader| kill_before(step, reader)) > 20);
+    assert!(survives(false, |_, step, reader| kill_before(step, reader)) > 20);
 }
 
 #[test]
 fn killed_after_each_program_that_it_starts() {
     let path = env::var("PATH").unwrap();
-    let points = survives(|world, point, reader| {
-        // Questions change nothing, so only the other commands count.
+    let points = survives(true, |world, point, reader| {
+        // Only the commands that change the repository count, and grading.
+        let calls = world.at("calls").0;
         let count = format!(
-            "case \"$*\" in *fetch*|*-index*|*-tree*|*update-ref*|*--all*) echo >> \"$0/../../calls\" ;; *) exit $code ;; esac\n\
-             [ $(wc -l < \"$0/../../calls\") -gt {point} ] && kill -9 $PPID\nexit $code"
+            "case \"$*\" in *fetch*|*update-index*|*commit-tree*|*update-ref*|*'run --all'*) echo >> {calls:?} ;; *) exit $code ;; esac\n\
+             [ $(wc -l < {calls:?}) -gt {point} ] && kill -9 $PPID\nexit $code"
         );
-        let count = count.replace("$0/../../calls", world.at("calls").0.to_str().unwrap());
+
         world.at("").write("calls", "");
         world.script("true", &format!("code=0\n{count}"));
         let bin = world.script(
@@ -78,7 +84,7 @@ fn killed_after_each_program_that_it_starts() {
         let path = format!("{}:{path}", bin.display());
         told(reader.updater(&[]).env("PATH", path)).0 == -1
     });
-    assert!(points > 12, "{points}");
+    assert!(points > 6, "{points}");
 }
 
 #[test]

@@ -21,7 +21,7 @@ fn the_reader_sees_what_has_changed_and_what_no_longer_passes() {
     world.course.commit();
     let tmux = Tmux::watch(&reader.0, &["sh", "-c", "cargo -q checker update"]);
     let screen = tmux.press(&[], "exit code 1");
-    insta::assert_snapshot!(screen, @"");
+    insta::assert_snapshot!(screen);
     work.remove(PROGRESS);
     work.insert("Cargo.lock".into(), reader.read("Cargo.lock"));
     reader.assert_is(&world.course, &work);

@@ -44,7 +44,7 @@ fn finish(
     journal.carry_out(root)?;
     let mut exit = None;
     if !journal.summary.is_empty() {
-        writeln!(out, "{}\n{GRADING}", journal.summary.text())?;
+        writeln!(out, "{}\n{GRADING}", journal.summary.text(root))?;
         out.flush()?;
         exit = Some(grade(root, color)?);
     }

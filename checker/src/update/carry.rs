@@ -28,7 +28,8 @@ pub fn crates(own: &Tree, new: &Tree, plan: &Plan) -> io::Result<()> {
         let shared = entries(shared).filter(|(name, _)| wanted.iter().any(|it| it == name));
         edit(new, "Cargo.toml", |manifest| {
             for (name, item) in shared {
-                manifest["workspace"]["dependencies"][name].or_insert(item.clone());
+                let table = manifest["workspace"]["dependencies"].or_insert(toml_edit::table());
+                table[name].or_insert(item.clone());
             }
         })?;
     }

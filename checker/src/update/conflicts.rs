@@ -6,7 +6,7 @@ use std::path::Path;
 use course::source::Source;
 
 use super::git::Git;
-use super::tree::names;
+use super::tree::{Links, names};
 
 /// What follows an error that conflict markers have caused.
 const ADVICE: &str = "\
@@ -56,7 +56,7 @@ pub fn unfinished(root: &Path) -> Option<String> {
 
 /// The files of code and manifests with conflict markers, each as `path:line`.
 pub fn marked(root: &Path) -> Vec<String> {
-    let mut names = names(root).unwrap_or_default();
+    let mut names = names(root, Links::Follow).unwrap_or_default();
     names.retain(|name| {
         [".rs", ".toml", ".lock"]
             .iter()

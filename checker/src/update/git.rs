@@ -1,10 +1,9 @@
 //! Runs git.
 
 use std::fs;
-use std::io::{self, Write};
+use std::io::{self, Seek, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::thread;
 
 /// A repository.
 #[derive(Clone)]
@@ -74,9 +73,14 @@ impl Git {
             .args(arguments)
             // A question must not leave a lock behind if it is killed.
             .env("GIT_OPTIONAL_LOCKS", "0")
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::piped());
+            .stdin(Stdio::null());
+        if !input.is_empty() {
+            // Through a pipe, git would get half of it if this process were killed.
+            let mut file = tempfile::tempfile()?;
+            file.write_all(input.as_bytes())?;
+            file.rewind()?;
+            git.stdin(file);
+        }
         for variable in ["GIT_DIR", "GIT_INDEX_FILE", "GIT_WORK_TREE"] {
             git.env_remove(variable);
         }
@@ -84,14 +88,8 @@ impl Git {
             git.env("GIT_INDEX_FILE", index)
                 .env("GIT_WORK_TREE", folder);
         }
-        let mut child = git.spawn().map_err(|error| {
+        let output = git.output().map_err(|error| {
             io::Error::new(error.kind(), format!("git does not start: {error}"))
-        })?;
-        let stdin = child.stdin.take();
-        let output = thread::scope(|scope| {
-            // If git stops reading, its exit code says why.
-            scope.spawn(|| stdin.map(|mut stdin| stdin.write_all(input.as_bytes())));
-            child.wait_with_output()
         })?;
         if !output.status.success() {
             let said = String::from_utf8_lossy(&output.stderr);

@@ -1,6 +1,6 @@
 //! An update that has been decided. From the moment that it is on disk, running `update` again finishes it.
 
-use std::fs::{self, File};
+use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::Path;
 
@@ -21,6 +21,8 @@ const FILE: &str = "journal.json";
 const FORMAT: u32 = 1;
 /// The file that defines `cargo checker`.
 const CONFIG: &str = ".cargo/config.toml";
+/// What that file holds while others are replaced.
+const DETOUR: &str = "detour.toml";
 /// The manifest of the program in `finish.rs`.
 const PACKAGE: &str = "\
 [package]
@@ -82,13 +84,9 @@ impl Journal {
             let detour = detour(&folder, &config);
             plan.put
                 .insert(CONFIG.into(), finish::stamp(detour.as_bytes()));
-            files::replace(&folder.join("detour"), &detour)?;
-            files::replace(&folder.join("Cargo.toml"), PACKAGE)?;
-            files::replace(&folder.join("finish.rs"), include_str!("finish.rs"))?;
-        }
-        for name in plan.put.keys() {
-            let file = File::options().write(true).open(new.root.join(name))?;
-            file.sync_all()?;
+            files::swap(&folder.join(DETOUR), &detour)?;
+            files::swap(&folder.join("Cargo.toml"), PACKAGE)?;
+            files::swap(&folder.join("finish.rs"), include_str!("finish.rs"))?;
         }
         let mut puts: Vec<_> = plan.put.iter().collect();
         puts.sort_by_key(|(name, _)| *name == CONFIG);
@@ -114,12 +112,16 @@ impl Journal {
     pub fn carry_out(&self, root: &Path) -> Result<()> {
         let failed = |doing| move |error| Error::system(doing, error, UNFINISHED);
         let (folder, config) = (root.join(FOLDER), root.join(CONFIG));
-        if folder.join("detour").exists() && folder.join(NEW).join(CONFIG).exists() {
-            fs::rename(folder.join("detour"), config).map_err(failed("replace a file"))?;
+        // Not if the reader has edited the file since.
+        let now = fs::read(&config).map(|config| detour(&folder, &config));
+        let planned = fs::read_to_string(folder.join(DETOUR));
+        if now.is_ok() && now.ok() == planned.ok() && folder.join(NEW).join(CONFIG).exists() {
+            fs::rename(folder.join(DETOUR), config).map_err(failed("replace a file"))?;
         }
         finish::move_files(root).map_err(failed("replace a file"))?;
         if let Some((moved, git)) = self.git.as_ref().zip(Git::of(root)) {
-            moved.carry_out(&git).map_err(failed("update git"))?;
+            let moved = moved.carry_out(&git);
+            moved.map_err(|error| Error::system("update git", error, LOCKED))?;
         }
         // Grading reports a damaged progress file.
         if self.summary.renamed.is_empty() || progress::read(root).is_err() {
@@ -153,6 +155,10 @@ impl Journal {
 const UNFINISHED: &str = "\
 The update is not finished, but your work is safe. Fix this problem, then run
 `cargo checker update` again.";
+
+const LOCKED: &str = "\
+Only git is left to update. If it names a lock file and no other git is running,
+delete that file. Then run `cargo checker update` again.";
 
 /// Cargo's configuration with `cargo checker` leading to the program in `finish.rs`, which always compiles.
 fn detour(folder: &Path, config: &[u8]) -> String {

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::finish::{FOLDER, hash};
 use super::git::{Difference, Git};
 use super::source::Fetched;
-use super::tree::{Stamps, Tree, code, split};
+use super::tree::{Links, Stamps, Tree, code, split};
 
 /// The file with the [`Record`].
 pub const RECORD: &str = ".faultline/course.json";
@@ -87,13 +87,14 @@ impl<'t> Known<'t> {
         record: &Record,
         git: Option<&Git>,
         fetched: &Fetched,
+        may_go_back: bool,
     ) -> io::Result<Known<'t>> {
         let mut versions = vec![record.files.clone(), exported(own)];
         versions.retain(|files| !files.is_empty());
         let unpack = |git: &Git, commit: &str| {
-            let folder = own.root.join(FOLDER).join("base");
+            let folder = own.root.join(FOLDER).join(commit);
             git.unpack(commit, &folder)?;
-            Tree::read(&folder)
+            Tree::read(&folder, Links::Skip)
         };
         let shared = |other: &str| git?.ask(&["merge-base", "HEAD", other]);
         if let Some((git, commit)) = &fetched.commit {
@@ -102,7 +103,7 @@ impl<'t> Known<'t> {
                 versions.push(unpack(git, &base)?.stamps);
             }
         }
-        if let Some(git) = git.filter(|_| versions.is_empty())
+        if let Some(git) = git.filter(|_| versions.is_empty() || may_go_back)
             && let Some(base) = shared("@{upstream}").or_else(|| shared("origin/HEAD"))
         {
             // The remote may be the reader's own, with the reader's work in it.
@@ -134,7 +135,7 @@ impl<'t> Known<'t> {
         match self.stub_at(name) {
             // A version from the reader's own repository has work in it. Only more work may replace that, never a stub.
             Some((folder, stub)) => {
-                stub == *stamp || is_known && !self.new.has_stub_in(&self.new.stamps, folder)
+                stub == *stamp || is_known && self.new.is_stub(folder) == Some(false)
             }
             None => is_known,
         }
@@ -152,18 +153,27 @@ impl<'t> Known<'t> {
         self.own.stamps.contains_key(&name) && !self.is_own_untouched(&name)
     }
 
+    /// The stamp that the file had in the reader's version of the course.
+    pub fn before(&self, name: &str) -> Option<&String> {
+        self.versions.first()?.get(name)
+    }
+
     /// Whether the new course has changed this file, or may have.
     pub fn has_changed(&self, name: &str) -> bool {
-        let before = self.versions.first().and_then(|files| files.get(name));
         let stub = self.stub_at(name).map(|(_, stub)| stub);
-        stub.as_ref().or(before) != self.new.stamps.get(name)
+        stub.as_ref().or(self.before(name)) != self.new.stamps.get(name)
     }
 
     /// The exercise and the stamp of its old stub, if this is the file that the reader edits.
     fn stub_at<'n>(&self, name: &'n str) -> Option<(&'n str, String)> {
         let (folder, file) = split(name)?;
         let is_code = file == "src/lib.rs" && folder.starts_with("exercises/");
-        Some((folder, is_code.then(|| self.own.stub(folder))??))
+        // A student may have worked in `stub.rs` by mistake.
+        let copy = format!("{folder}/stub.rs");
+        if !is_code || self.had(&copy) && !self.is_own_untouched(&copy) {
+            return None;
+        }
+        Some((folder, self.own.stub(folder)?))
     }
 }
 

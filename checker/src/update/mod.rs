@@ -30,7 +30,7 @@ use crate::program::meanwhile;
 use git::Git;
 use known::{Known, RECORD, Record};
 use plan::Plan;
-use tree::Tree;
+use tree::{Links, Tree};
 
 /// Keeps other updates out until the file is dropped.
 ///
@@ -71,14 +71,34 @@ fn try_to_prepare(root: &Path, args: &UpdateArgs) -> Result<Journal> {
     let folder = root.join(finish::FOLDER);
     fs::create_dir_all(&folder).map_err(&failed)?;
     let fetched = source::fetch(root, git, &from)?;
-    let own = Tree::read(root).map_err(&failed)?;
-    let new = Tree::read(&folder.join(finish::NEW)).map_err(&failed)?;
+    let own = Tree::read(root, Links::Follow).map_err(&failed)?;
+    let mut new = Tree::read(&folder.join(finish::NEW), Links::Skip).map_err(&failed)?;
     let objection = suspect::objection((&own, &new), &record, git, &fetched);
     if let Some(objection) = objection.filter(|_| !args.force) {
         return Err(Error::Usage(format!(
             "the course in `{from}`\n{objection}\n\
              Nothing was changed. To take it anyway, add `--force`. Your work is kept."
         )));
+    }
+    if let Some((git, (_, commit))) = git.zip(fetched.commit.as_ref())
+        && !args.force
+        && git.leads_to(commit, "HEAD")
+    {
+        // What a later commit has deleted is not missing.
+        let deleted = [
+            "diff-tree",
+            "-r",
+            "-z",
+            "--name-only",
+            "--diff-filter=D",
+            commit,
+            "HEAD",
+        ];
+        for name in git.run(&deleted).map_err(&failed)?.split('\0') {
+            if !own.stamps.contains_key(name) {
+                new.stamps.remove(name);
+            }
+        }
     }
     let decide = || {
         // A repository that holds only the reader's own files has nothing to learn from an update.
@@ -90,7 +110,7 @@ fn try_to_prepare(root: &Path, args: &UpdateArgs) -> Result<Journal> {
             (Some(git), None) => Some((git, history::store(git, &new.root)?)),
             (None, _) => None,
         };
-        let known = Known::gather((&own, &new), &record, git, &fetched)?;
+        let known = Known::gather((&own, &new), &record, git, &fetched, args.force)?;
         let is_pristine = new.is_pristine();
         let mut plan = Plan::make(&own, &new, &known)?;
         let moved = course.map(|(git, id)| {

@@ -6,6 +6,7 @@ use std::{fs, io};
 use course::source::Source;
 
 use super::carry;
+use super::finish::stamp;
 use super::known::Known;
 use super::summary::Summary;
 use super::tree::{Stamps, Tree, code, id, split};
@@ -41,8 +42,8 @@ impl Plan {
                 Some(same) if same == stamp => {}
                 Some(_) => plan.replace(name, own, new, known)?,
                 None => {
-                    if !is_gone(name) && own.root.join(name).is_dir() {
-                        plan.summary.backed_up.push(name.clone());
+                    if !is_gone(name) {
+                        plan.summary.backed_up.extend(obstacle(name, own, known));
                     }
                     plan.put.insert(name.clone(), BACK_UP.to_owned());
                 }
@@ -59,6 +60,7 @@ impl Plan {
             added.retain(|added| Some(*added) != successor);
             plan.retire(folder, successor, own, new, known)?;
         }
+        plan.summary.backed_up.dedup();
         plan.summary.added = added.into_iter().map(id).collect();
         for folder in own.exercises().intersection(&new.exercises()) {
             let changed = |name: &String| is_contract(name) && plan.put.contains_key(name);
@@ -88,7 +90,10 @@ impl Plan {
     /// A file that differs from the new course's.
     fn replace(&mut self, name: &str, own: &Tree, new: &Tree, known: &Known) -> io::Result<()> {
         if known.is_own_untouched(name) {
-            self.put.insert(name.to_owned(), own.stamps[name].clone());
+            // Otherwise it is the stub of a solution that the reader has changed, or has a later version of.
+            if known.before(name) != new.stamps.get(name) {
+                self.put.insert(name.to_owned(), own.stamps[name].clone());
+            }
             return Ok(());
         }
         let is_damaged = Source::new(name, &own.text(name).unwrap_or_default())
@@ -100,7 +105,7 @@ impl Plan {
         });
         if is_work || is_setting(name) {
             if known.has_changed(name) {
-                self.put_beside(name, name, own, new)?;
+                self.put_beside(name, own, new, known)?;
             }
         } else if known.has_changed(name) || is_damaged {
             self.put.insert(name.to_owned(), BACK_UP.to_owned());
@@ -109,8 +114,8 @@ impl Plan {
         Ok(())
     }
 
-    /// Leaves the reader's file `kept` in place, and puts the new course's file `name` where the reader can compare it.
-    fn put_beside(&mut self, kept: &str, name: &str, own: &Tree, new: &Tree) -> io::Result<()> {
+    /// Leaves the reader's file in place, and puts the new course's version where the reader can compare it.
+    fn put_beside(&mut self, name: &str, own: &Tree, new: &Tree, known: &Known) -> io::Result<()> {
         let beside = match split(name) {
             Some((folder, file)) => format!("{BESIDE}/{}/{file}", id(folder)),
             None => format!("{BESIDE}/{name}"),
@@ -120,9 +125,11 @@ impl Plan {
         // Otherwise an earlier update has said so already.
         if there.as_ref() != Some(&contents) {
             stage(new, &beside, &contents)?;
-            let stamp = there.map_or(BACK_UP.to_owned(), |it| super::finish::stamp(&it));
-            self.put.insert(beside.clone(), stamp);
-            self.summary.kept.push((kept.to_owned(), beside));
+            let stamp = there.map(|it| stamp(&it));
+            let stamp = stamp.filter(|stamp| known.is_untouched(name, stamp));
+            self.put
+                .insert(beside.clone(), stamp.unwrap_or(BACK_UP.into()));
+            self.summary.beside.push(beside);
         }
         Ok(())
     }
@@ -135,7 +142,7 @@ impl Plan {
         }
         // A leftover there can break the build: `a.rs` beside `a/mod.rs`.
         let is_program = name.starts_with("checker/") && name.ends_with(".rs");
-        if known.is_own_untouched(name) {
+        if known.had(name) && known.is_own_untouched(name) {
             self.remove.insert(name.to_owned(), stamp.to_owned());
         } else if is_program && (known.is_blind() || known.had(name)) {
             self.remove.insert(name.to_owned(), BACK_UP.to_owned());
@@ -177,7 +184,7 @@ impl Plan {
                 carry::dependencies(own, name, new, &moved)?;
             } else if is_work(name) || !new.stamps.contains_key(&moved) {
                 if *name == code(folder) && own.stub(folder).as_ref() != new.stamps.get(&moved) {
-                    self.put_beside(&moved, &moved, own, new)?;
+                    self.put_beside(&moved, own, new, known)?;
                 }
                 stage(new, &moved, &fs::read(own.root.join(name))?)?;
                 self.put.insert(moved, BACK_UP.to_owned());
@@ -185,6 +192,14 @@ impl Plan {
         }
         Ok(())
     }
+}
+
+/// What the reader has where the new file `name` or one of its folders belongs.
+fn obstacle(name: &str, own: &Tree, known: &Known) -> Option<String> {
+    let is_own = |file: &str| own.stamps.contains_key(file) && !known.is_own_untouched(file);
+    let mut above = name.match_indices('/').map(|(end, _)| &name[..end]);
+    let folder = own.files_in(name).any(|it| is_own(it)).then_some(name);
+    above.find(|it| is_own(it)).or(folder).map(str::to_owned)
 }
 
 /// Writes a file among the new ones.

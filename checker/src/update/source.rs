@@ -9,7 +9,7 @@ use course::error::{Error, Result};
 
 use super::finish::{FOLDER, NEW};
 use super::git::Git;
-use super::tree::names;
+use super::tree::{Links, names};
 use super::unchanged;
 
 /// The course that was fetched.
@@ -115,7 +115,7 @@ fn copy(folder: &Path, new: &Path) -> io::Result<()> {
     let ignored =
         Git::of(folder).and_then(|git| git.ask(&[&ignored[..], &["--directory"]].concat()));
     let ignored: Vec<&str> = ignored.iter().flat_map(|it| it.split('\0')).collect();
-    for name in names(folder)? {
+    for name in names(folder, Links::Follow)? {
         let covers = |it: &&str| name == *it || it.ends_with('/') && name.starts_with(it);
         if ignored.iter().any(covers) {
             continue;

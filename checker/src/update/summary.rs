@@ -1,9 +1,11 @@
 //! Tells the reader what an update has changed.
 
+use std::path::Path;
+
 use course::text::{count, wrap};
 use serde::{Deserialize, Serialize};
 
-use super::tree::{id, split};
+use super::tree::{Links, id, names};
 
 const WIDTH: usize = 80;
 /// The number of backups that are named.
@@ -25,8 +27,8 @@ pub struct Summary {
     pub contracts: Vec<String>,
     /// The other exercises whose contract has changed.
     pub other_contracts: Vec<String>,
-    /// Edited files that stay, and where their new versions are.
-    pub kept: Vec<(String, String)>,
+    /// The new versions of edited files that stay.
+    pub beside: Vec<String>,
     /// Edited files and folders that are moved to the backups.
     pub backed_up: Vec<String>,
     /// The folder for these.
@@ -38,11 +40,11 @@ pub struct Summary {
 impl Summary {
     /// Whether there is nothing to tell.
     pub fn is_empty(&self) -> bool {
-        self.files == 0 && self.kept.is_empty()
+        self.files == 0 && self.beside.is_empty()
     }
 
     /// The text for the reader.
-    pub fn text(&self) -> String {
+    pub fn text(&self, root: &Path) -> String {
         let files = count(self.files as u64, "file");
         let mut text = format!("The course is updated: {files} changed. Your work is kept.\n");
         let mut list = |heading: &str, lines: &[String]| {
@@ -70,14 +72,16 @@ impl Summary {
             many => contracts.push(format!("and {many} that you have not started")),
         }
         list("Changed contracts (read src/api.rs again):", &contracts);
-        let beside: Vec<String> = self.kept.iter().map(|(_, new)| new.clone()).collect();
-        let is_stub = |(kept, _): &(String, _)| split(kept).is_some_and(|it| it.1 == "src/lib.rs");
-        let heading = match self.kept.iter().all(is_stub) {
+        let heading = match self.beside.iter().all(|it| it.ends_with("/src/lib.rs")) {
             true => "Stubs that you edited have changed. Your files stay; the new stubs are in:",
             false => "Files that you edited have changed. Yours stay; the new versions are in:",
         };
-        list(heading, &beside);
+        list(heading, &self.beside);
         let mut backed_up = self.backed_up.clone();
+        if backed_up.is_empty() {
+            // The reader may have edited something while the update was interrupted.
+            backed_up = names(&root.join(&self.backups), Links::Skip).unwrap_or_default();
+        }
         // The reader's code matters most.
         backed_up.sort_by_key(|name| !name.ends_with('/') || self.is_renamed(name));
         if backed_up.len() > NAMED + 1 {

@@ -16,7 +16,10 @@ pub fn objection(
     git: Option<&Git>,
     fetched: &Fetched,
 ) -> Option<String> {
-    let is_for_students = |tree: &Tree| tree.stamps.keys().any(|it| it.ends_with("/stub.rs"));
+    let is_for_students = |tree: &Tree| {
+        let manifest = tree.toml(COURSE_FILE);
+        manifest.get("edition").and_then(|it| it.as_str()) == Some(course::manifest::STUDENTS)
+    };
     let ids = |tree: &Tree| -> BTreeSet<String> { tree.exercises().into_iter().map(id).collect() };
     let title = |tree: &Tree| Some(tree.toml(COURSE_FILE).get("title")?.as_str()?.to_owned());
     let (before, after) = (ids(own), ids(new));
@@ -26,26 +29,28 @@ pub fn objection(
     if before.is_disjoint(&after) && !before.is_empty() {
         return Some("has none of your exercises".to_owned());
     }
-    if is_for_students(own) != is_for_students(new) {
+    if title(own).is_some() && is_for_students(own) != is_for_students(new) {
         return Some("is another edition: only one of the two has solutions".to_owned());
     }
     let older = Some("is older than yours".to_owned());
     if let Some((holder, commit)) = &fetched.commit {
-        let shared = git.and_then(|git| git.ask(&["merge-base", "HEAD", commit]));
-        let theirs = git.and_then(|git| git.ask(&["rev-parse", "--verify", "@{upstream}"]));
-        let taken = theirs.filter(|theirs| git.is_some_and(|git| git.leads_to(theirs, "HEAD")));
+        let shared = |other: &str| git?.ask(&["merge-base", "HEAD", other]);
         let is_behind = |last: &String| last != commit && holder.leads_to(commit, last);
-        // The reader's own remote is ahead of the course by the reader's work, so it counts only if files would go back.
-        let goes_back = own.stamps.get(COURSE_FILE) != new.stamps.get(COURSE_FILE);
-        if record.commit.iter().any(is_behind) || goes_back && taken.iter().any(is_behind) {
+        // The reader's own remote is ahead by the reader's work, which does not make the course older.
+        let is_newer_course = |pulled: &String| {
+            let compare = ["diff-tree", "-r", "--quiet", commit, pulled, "--"];
+            let parts = [COURSE_FILE, "book", "checker", "solutions"];
+            is_behind(pulled) && holder.ask(&[&compare[..], &parts].concat()).is_none()
+        };
+        if record.commit.iter().any(is_behind) || shared("@{upstream}").iter().any(is_newer_course)
+        {
             return older;
         }
+        // History says that it is newer or already taken, so even an exercise that is gone is meant to be.
         let follows = |last: &String| holder.leads_to(last, commit);
-        // History says that it is newer, so even an exercise that is gone is meant to be.
-        if record.commit.iter().any(follows) || shared.is_some_and(|shared| shared != *commit) {
-            return None;
-        }
-        if git.is_some_and(|git| git.leads_to(commit, "HEAD")) && !record.has_replaced(new) {
+        if record.commit.iter().any(follows)
+            || shared(commit).is_some() && !record.has_replaced(new)
+        {
             return None;
         }
     }

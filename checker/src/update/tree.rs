@@ -21,6 +21,15 @@ const NOWHERE: [&str; 5] = [".git", ".DS_Store", "__MACOSX", "node_modules", "ta
 /// The same in its top folder.
 const NOT_ON_TOP: [&str; 5] = [".faultline", "class", "grades", "secret", "submission.zip"];
 
+/// What to do at a symbolic link.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Links {
+    /// The reader may keep an exercise elsewhere, and link to it.
+    Follow,
+    /// An update moves the new files, so it must not reach any through a link.
+    Skip,
+}
+
 /// A folder with a course.
 pub struct Tree {
     /// The folder.
@@ -31,13 +40,13 @@ pub struct Tree {
 
 impl Tree {
     /// Reads every file that can belong to a course. One that cannot be read gets a stamp that matches nothing.
-    pub fn read(root: &Path) -> io::Result<Tree> {
+    pub fn read(root: &Path, links: Links) -> io::Result<Tree> {
         let stamped = |name: String| {
             let stamp = fs::read(root.join(&name)).map_or("?".to_owned(), |bytes| stamp(&bytes));
             (name, stamp)
         };
         Ok(Tree {
-            stamps: names(root)?.into_iter().map(stamped).collect(),
+            stamps: names(root, links)?.into_iter().map(stamped).collect(),
             root: root.to_owned(),
         })
     }
@@ -78,41 +87,42 @@ impl Tree {
 
     /// The stamp of what `reset` writes in this exercise.
     pub fn stub(&self, folder: &str) -> Option<String> {
-        if let Some(stub) = self.stamps.get(&format!("{folder}/stub.rs")) {
-            return Some(stub.clone());
-        }
         let name = code(&folder.replacen("exercises", "solutions", 1));
-        let solution = Source::new(&name, &self.text(&name)?);
+        let Some(solution) = self.text(&name) else {
+            return self.stamps.get(&format!("{folder}/stub.rs")).cloned();
+        };
+        let solution = Source::new(&name, &solution);
         let manifest = self.toml(&format!("{folder}/exercise.toml"));
         let earlier = manifest.get("continues").map(|_| Earlier::Kept);
         Some(stamp(markers::stub(&solution, earlier).ok()?.as_bytes()))
     }
 
-    /// Whether these files hold this course's stub for the exercise, as far as that is known.
-    pub fn has_stub_in(&self, files: &Stamps, folder: &str) -> bool {
-        let both = self.stub(folder).zip(files.get(&code(folder)));
-        both.is_none_or(|(stub, code)| stub == *code)
+    /// Whether the exercise's code is its stub. `None` if that cannot be told.
+    pub fn is_stub(&self, folder: &str) -> Option<bool> {
+        Some(self.stub(folder)? == *self.stamps.get(&code(folder))?)
     }
 
-    /// Whether nobody has worked on an exercise here.
+    /// Whether it is certain that nobody has worked on an exercise here.
     pub fn is_pristine(&self) -> bool {
-        let is_stub = |folder| self.has_stub_in(&self.stamps, folder);
+        let is_stub = |folder| self.is_stub(folder) == Some(true);
         self.exercises().into_iter().all(is_stub)
     }
 }
 
 /// The paths of the files in `root` that can belong to a course.
-pub fn names(root: &Path) -> io::Result<Vec<String>> {
+pub fn names(root: &Path, links: Links) -> io::Result<Vec<String>> {
     let belongs = |entry: &walkdir::DirEntry| {
         let name = entry.file_name().to_str().unwrap_or(".git");
         let is_foreign = NOWHERE.contains(&name)
             || entry.depth() == 1 && NOT_ON_TOP.contains(&name)
+            || entry.file_type().is_dir() && entry.path().join("CACHEDIR.TAG").exists()
             || name.starts_with("._")
             || name.contains(['\n', '\r']);
         !is_foreign
     };
-    // The reader may keep an exercise elsewhere, and link to it.
-    let walk = WalkDir::new(root).min_depth(1).follow_links(true);
+    let walk = WalkDir::new(root)
+        .min_depth(1)
+        .follow_links(links == Links::Follow);
     let mut names = Vec::new();
     for entry in walk.into_iter().filter_entry(belongs) {
         match entry {

@@ -138,7 +138,7 @@ impl Folder {
             format!("[[chapter]]\nid = \"basics\"\ntitle = \"Basics\"\nexercises = {ids:?}\n");
         self.write(
             "course.toml",
-            &format!("format = 1\ntitle = \"Small\"\n\n{chapter}"),
+            &format!("format = 1\ntitle = \"Small\"\nedition = \"students\"\n\n{chapter}"),
         );
     }
 
