@@ -182,7 +182,7 @@ const EXPORT: &str = ".faultline-export";
 
 fn exported(own: &Tree) -> Stamps {
     let text = own.text(EXPORT).unwrap_or_default();
-    let mut lines = text.lines();
+    let mut lines = text.trim_start_matches('\u{feff}').lines();
     if lines.next() != Some("faultline-export 1") {
         return Stamps::new();
     }
