@@ -5,9 +5,12 @@ use clap::Args;
 /// `quiz`.
 #[derive(Clone, Debug, PartialEq, Eq, Args)]
 pub struct QuizArgs {
-    /// The chapter's id, or any unique prefix of it [default: every chapter with a quiz]
+    /// The chapter's id, or any unique prefix of it [default: your current chapter; every chapter with --review, --again, --export and --lint]
     #[arg(value_name = "CHAPTER")]
     pub chapter: Option<String>,
+    /// Ask the new and due questions of every chapter, not only of your current one
+    #[arg(long, conflicts_with_all = ["chapter", "export", "lint"])]
+    pub all: bool,
     /// Ask only questions that are due for review, and no new ones
     #[arg(long, conflicts_with = "again")]
     pub review: bool,

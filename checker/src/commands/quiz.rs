@@ -9,12 +9,13 @@ use crate::cli::QuizArgs;
 use crate::files;
 use crate::progress::{self, Day, Progress};
 use crate::quiz::ask::{Desk, Reader, ask, width};
+use crate::quiz::chapter::Quizzes;
 use crate::quiz::select::{Wanted, comes_back, select};
 use crate::quiz::summary::{Closing, words};
 use crate::quiz::{anki, schedule, terminal};
 use course::error::{Error, Result};
 use course::exit::Exit;
-use course::model::{Chapter, Course};
+use course::model::Course;
 use course::problem::did_you_mean;
 use course::quiz::model::file;
 use course::quiz::{Loaded, Quiz, load};
@@ -50,8 +51,7 @@ pub fn quiz(course: &Course, args: &QuizArgs, out: &mut dyn Write) -> Result<Exi
     if let [format, file] = args.export.as_slice() {
         return export(&loaded, format, file, out);
     }
-    let again = command(chapter, args);
-    sit(course, &loaded, args, &again, out)
+    sit(course, &loaded, args, out)
 }
 
 const NO_QUIZ: &str = "\
@@ -130,22 +130,27 @@ fn export(loaded: &Loaded, format: &str, to: &str, out: &mut dyn Write) -> Resul
     Ok(Exit::AllPassed)
 }
 
-fn sit(
-    course: &Course,
-    loaded: &Loaded,
-    args: &QuizArgs,
-    again: &str,
-    out: &mut dyn Write,
-) -> Result<Exit> {
+fn sit(course: &Course, loaded: &Loaded, args: &QuizArgs, out: &mut dyn Write) -> Result<Exit> {
     let today = Day::today()?;
     let progress = progress::read(&course.root)?;
-    let quizzes: Vec<&Quiz> = loaded.quizzes.iter().collect();
+    let all: Vec<&Quiz> = loaded.quizzes.iter().collect();
     let wanted = match (args.review, args.again) {
         (true, _) => Wanted::Due,
         (false, true) => Wanted::All,
         (false, false) => Wanted::Open,
     };
     left_out(loaded, out)?;
+    let found = Quizzes {
+        course,
+        all: &all,
+        progress: &progress,
+        today,
+    };
+    let is_ours_to_choose = wanted == Wanted::Open && !args.all && all.len() > 1;
+    let chosen = found.first().filter(|_| is_ours_to_choose);
+    let quizzes = chosen.map_or(all.clone(), |(quiz, _)| vec![quiz]);
+    let is_one_chapter = args.chapter.is_some() || chosen.is_some();
+    let again = &command(quizzes.first().copied().filter(|_| is_one_chapter), args);
     let questions = select(&quizzes, &progress, wanted, today);
     if questions.is_empty() {
         return nothing(&quizzes, &progress, wanted, today, again, out);
@@ -154,6 +159,14 @@ fn sit(
     let width = width();
     let title = title(&quizzes, questions.len(), wanted);
     writeln!(out, "{}", wrap(&title, width).join("\n").bold())?;
+    if let Some((_, why)) = chosen {
+        say(
+            &format!(
+                "{why} For another, run `cargo checker quiz CHAPTER`; for every chapter, `cargo checker quiz --all`."
+            ),
+            out,
+        )?;
+    }
     writeln!(out, "{}\n", wrap(KEYS, width).join("\n"))?;
     let mut desk = Desk {
         input: &mut io::stdin().lock(),
@@ -183,6 +196,9 @@ fn sit(
     writeln!(out, "\n{}", "─".repeat(width))?;
     for line in closing.lines() {
         writeln!(out, "{line}")?;
+    }
+    if let Some((quiz, _)) = chosen {
+        say(&found.beyond(quiz).join("\n"), out)?;
     }
     Ok(Exit::AllPassed)
 }
@@ -218,10 +234,13 @@ fn title(quizzes: &[&Quiz], asked: usize, wanted: Wanted) -> String {
 }
 
 /// The command that continues with the remaining questions.
-fn command(chapter: Option<&Chapter>, args: &QuizArgs) -> String {
+fn command(quiz: Option<&Quiz>, args: &QuizArgs) -> String {
     let mut command = "cargo checker quiz".to_owned();
-    if let Some(chapter) = chapter {
-        command.push_str(&format!(" {}", chapter.id));
+    if let Some(quiz) = quiz {
+        command.push_str(&format!(" {}", quiz.chapter));
+    }
+    if args.all {
+        command.push_str(" --all");
     }
     if args.review {
         command.push_str(" --review");

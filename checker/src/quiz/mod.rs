@@ -1,10 +1,11 @@
 //! Quizzes: asks them in the terminal and exports them to Anki.
 //!
-//! [`select`] decides what to ask today, [`ask`] asks it, and [`schedule`] decides when to ask again. [`course::quiz`]
-//! defines questions and judges answers.
+//! [`chapter`] and [`select`] decide what to ask today, [`ask`] asks it, and [`schedule`] decides when to ask again.
+//! [`course::quiz`] defines questions and judges answers.
 
 pub mod anki;
 pub mod ask;
+pub mod chapter;
 pub mod schedule;
 pub mod select;
 pub mod summary;
