@@ -1,7 +1,10 @@
-// Acts out the question beside every closed board of the book, on the committed modules, without a browser.
+// Acts out the question beside every closed board of the book, on the committed modules, without a browser. Then
+// answers a quiz in Chromium.
 import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
+import { createServer } from "node:http";
 import { test } from "node:test";
+import { chromium } from "playwright-core";
 import "../../../book/theme/play/game.js";
 
 const { Game, compile, suiteIn } = Faultline;
@@ -112,3 +115,73 @@ for (const page of readdirSync(new URL("src", BOOK), { recursive: true }).filter
       assert.match(shown(game), expected);
     });
 }
+
+test("answers to a quiz are kept", async (cases) => {
+  const source = (file) => String(read(`../checker/course/src/quiz/${file}`));
+  const QUIZ = source("snapshots/course__quiz__html__tests__html.snap").replace(/^[^<]*/, "");
+  let quiz;
+  const server = createServer((_, response) => response.writeHead(200, { "content-type": "text/html; charset=utf-8" }).end(`${quiz}<script>${source("quiz.js")}</script>`));
+  await new Promise((listening) => server.listen(0, "127.0.0.1", listening));
+  const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args: ["--no-sandbox", "--disable-gpu", "--no-first-run", "--disable-background-networking"] });
+  cases.after(() => browser.close().then(() => server.close()));
+  const page = await browser.newPage(), errors = [];
+  page.on("pageerror", (error) => errors.push(String(error)));
+  page.on("dialog", (dialog) => dialog.accept());
+
+  let visits = 0;
+  // Each visit is to another page, as if the quiz had moved.
+  const visit = (html = QUIZ) => ((quiz = html), page.goto(`http://127.0.0.1:${server.address().port}/${visits++}.html`));
+  const question = (index) => page.locator(".quiz-question").nth(index);
+  // For each question: the choices or the text, and the sign of the verdict.
+  const state = () =>
+    page.locator(".quiz-question").evaluateAll((all) =>
+      all.map((question) => {
+        const given = [...question.querySelectorAll(":checked, [type=text]")].map((input) => (input.checked ? input.dataset.right : input.value));
+        return given.join() + question.querySelector(".quiz-status").textContent.slice(0, 1);
+      }),
+    );
+  const ANSWERED = ["no✗", "yes,yes✓", "Two✓", "7"];
+  async function answer() {
+    await visit();
+    await question(0).locator("[data-right=no]").first().check();
+    for (const choice of await question(1).locator("[data-right=yes]").all()) await choice.check();
+    await question(2).locator("input").fill("Two");
+    await question(3).locator("input").fill("7");
+    for (const index of [0, 1, 2]) await question(index).getByText("Check", { exact: true }).click();
+    assert.deepEqual(await state(), ANSWERED);
+  }
+
+  await cases.test("on any page, checked or not, until the question changes", async () => {
+    await answer();
+    await visit();
+    assert.deepEqual(await state(), ANSWERED);
+    await visit(QUIZ.replaceAll('data-stamps="', 'data-stamps="new '));
+    assert.deepEqual(await state(), ANSWERED, "a former stamp counts");
+    await visit(QUIZ.replace(/data-stamps="\w+/, 'data-stamps="new'));
+    assert.deepEqual(await state(), ["", ...ANSWERED.slice(1)]);
+  });
+
+  await cases.test("until the reader answers again", async () => {
+    await answer();
+    await question(1).getByText("Answer again").click();
+    assert.equal(await question(1).locator("[open]").count(), 0);
+    assert.equal(await question(1).locator("input:focus").count(), 1);
+    await visit();
+    assert.deepEqual(await state(), ANSWERED.with(1, ""));
+    await page.getByText("Clear all answers").click();
+    await visit();
+    assert.deepEqual(await state(), ["", "", "", ""]);
+  });
+
+  await cases.test("but damaged or blocked storage breaks nothing", async () => {
+    for (const damage of [[/.$/, ""], [/.*/, "null"], [/"format":1/, '"format":2'], [/\[.*\]/, "7"], [/\[.*\]/, "[{}]"]]) {
+      await answer();
+      await page.evaluate((damage) => Object.keys(localStorage).forEach((key) => (localStorage[key] = localStorage[key].replace(...damage))), damage);
+      await visit();
+      assert.deepEqual(await state(), ["", "", "", ""], String(damage));
+    }
+    await page.addInitScript(() => Object.defineProperty(window, "localStorage", { get() { throw new DOMException("blocked", "SecurityError"); } }));
+    await answer();
+    assert.deepEqual(errors, []);
+  });
+});

@@ -59,6 +59,74 @@
     });
   }
 
+  const TIGHTEST = 0.36; // the share of its width below which a diagram scrolls instead
+  const BESIDE = 13; // pixels from a life line to its label, as drawn
+
+  // Breaks a text into two lines of similar length.
+  function halve(text) {
+    const whole = text.textContent, spaces = [...whole.matchAll(/ /g)].map(({ index }) => index);
+    const off = (at) => Math.abs(at - whole.length / 2);
+    const at = spaces.reduce((best, at) => (off(at) < off(best) ? at : best), 0) || whole.length >> 1;
+    const lines = [whole.slice(0, at), whole.slice(at).trim()];
+    const halved = text.cloneNode();
+    halved.classList.add("fl-halved");
+    halved.removeAttribute("textLength");
+    lines.forEach((words, index) => {
+      const line = document.createElementNS(text.namespaceURI, "tspan");
+      const length = (text.getAttribute("textLength") * words.length) / whole.length;
+      for (const [name, value] of Object.entries({ x: text.getAttribute("x"), dy: index ? 13 : -6, textLength: length })) line.setAttribute(name, value);
+      line.append(words);
+      halved.append(line);
+    });
+    text.after(halved);
+    return [halved, Math.max(...lines.map((line) => line.length)) / whole.length];
+  }
+
+  // Moves the columns of a diagram together until it fits into `room` pixels. Labels keep their shape, and reach across the
+  // next life line: a row has only one besides its time, so they cannot collide.
+  function squeeze(svg, room) {
+    const full = svg.viewBox.baseVal.width, share = Math.max(TIGHTEST, Math.min(1, room / full)), width = full * share;
+    const size = Math.min(1, Math.max(0.85, share + 0.1));
+    svg.setAttribute("preserveAspectRatio", "none");
+    svg.setAttribute("width", width);
+    svg.style.setProperty("--fl-widen", 1 / share);
+    svg.classList.toggle("fl-tight", share < 1);
+    for (const halved of svg.querySelectorAll(".fl-halved")) halved.remove();
+    for (const moved of svg.querySelectorAll(".fl-t, .fl-back, .fl-pill")) ["transform", "display"].forEach((name) => moved.removeAttribute(name));
+    if (share === 1) return;
+    const placed = [];
+    // Times come first, so that the other labels can keep clear of them.
+    for (let text of [...svg.querySelectorAll(":scope > .fl-t"), ...svg.querySelectorAll("g > .fl-t")]) {
+      const [x, y, length] = ["x", "y", "textLength"].map((name) => Number(text.getAttribute(name)));
+      const anchor = { start: 0, middle: 0.5, end: 1 }[text.getAttribute("text-anchor")];
+      const back = text.previousElementSibling?.matches(".fl-back, .fl-pill") ? text.previousElementSibling : null;
+      const isAcross = text.matches(".fl-t-violation, .fl-t-across"), isOnRow = text.parentNode !== svg;
+      const ends = placed.filter((other) => Math.abs(other.y - y) < 11).map(({ right }) => right + 4);
+      const side = 1 - 2 * anchor, line = (x - side * BESIDE) * share;
+      let first = Math.max(2, ...ends), wide = length * size, down = 0;
+      let left = isOnRow ? line + side * (BESIDE - 2) - anchor * wide : x * share - anchor * wide;
+      if (isAcross && anchor === 0) first = Math.max(first, left);
+      if (isAcross && first + wide > width - 2) {
+        text.setAttribute("display", "none");
+        back?.setAttribute("display", "none");
+        const [halved, part] = halve(text);
+        (text = halved).removeAttribute("display");
+        wide *= part;
+        left = first;
+      } else if (isOnRow && (left < first || left + wide > width - 2)) {
+        const across = 2 * line - left - wide;
+        if (across >= first && across + wide <= width - 2) left = across;
+      } else if (!isOnRow && left < first && ends.length > 0) [first, down] = [2, -11]; // a name that its neighbor crowds
+      const scale = size * Math.min(1, (width - 2 - first) / wide);
+      wide *= scale / size;
+      left = Math.max(first, Math.min(left, width - 2 - wide));
+      placed.push({ y: y + down, right: left + wide });
+      const lowered = svg.matches(".fl-head") ? 4 : 0;
+      const move = `translate(${(left + anchor * wide) / share} ${y - 4 + down + lowered}) scale(${scale / share} ${size}) translate(${-x} ${4 - y})`;
+      for (const part of [text, back]) part?.setAttribute("transform", move);
+    }
+  }
+
   class Player {
     constructor(figure) {
       this.figure = figure;
@@ -79,12 +147,28 @@
       this.panel();
       this.listen();
       figure.classList.add("fl-live");
+      // A click anywhere in the figure leaves the keys to it, instead of to mdBook.
+      figure.tabIndex = -1;
+      this.fit();
       // Scrolling lays out the whole page, which takes minutes if every figure of the printed book does it.
       this.mark(-1);
     }
 
     get last() {
       return this.data.rows.length - 1;
+    }
+
+    fit() {
+      let fitted = 0;
+      const observer = new ResizeObserver(([{ contentRect: { width } }]) => {
+        if (width === 0 || width === fitted) return;
+        fitted = width;
+        // The stage has a border, and on some systems a scroll bar.
+        const room = width - (this.stage.offsetWidth - this.stage.clientWidth);
+        for (const svg of this.stage.querySelectorAll("svg")) squeeze(svg, room);
+      });
+      // The bar is as wide as the stage can be, and its size does not depend on the diagram's.
+      observer.observe(this.figure.querySelector(".fl-bar"));
     }
 
     controls() {
@@ -306,7 +390,7 @@
   }
 
   function start() {
-    for (const figure of document.querySelectorAll("figure.fl:not(.fl-live)")) new Player(figure);
+    for (const figure of document.querySelectorAll("figure.fl:not(.fl-live)")) if (figure.querySelector(".fl-data")) new Player(figure);
   }
   if (document.readyState === "loading") document.addEventListener("DOMContentLoaded", start);
   else start();

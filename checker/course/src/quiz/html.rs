@@ -33,8 +33,11 @@ pub fn html(quiz: &Quiz) -> String {
 
 fn question(question: &Question, number: usize, of: usize) -> String {
     let id = format!("quiz-{}", escape(&question.id));
+    // The script stores an answer with the first stamp, and accepts one that was stored with any.
+    let stamps = [vec![question.stamp()], question.formerly.clone()].concat();
+    let stamps = escape(&stamps.join(" "));
     let mut lines = vec![
-        format!("<div class=\"quiz-question\" id=\"{id}\">"),
+        format!("<div class=\"quiz-question\" id=\"{id}\" data-stamps=\"{stamps}\">"),
         "<fieldset>".to_owned(),
         format!("<legend>Question {number} of {of}</legend>"),
     ];

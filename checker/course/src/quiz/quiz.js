@@ -1,5 +1,5 @@
 // Checks the answers of a quiz on its page. Without this script, readers can still open the answers below the questions.
-// Everything is already on the page: nothing is fetched, stored or sent.
+// Answers stay in the browser's storage, under the id of their question. Nothing is fetched or sent.
 (() => {
   "use strict";
 
@@ -46,17 +46,52 @@
     return { verdict: "✗ Not right. Try again, or open the answer.", whys };
   };
 
+  const FORMAT = 1;
+  const key = (question) => `faultline-${question.id}`;
+  const stamps = (question) => question.dataset.stamps.split(" ");
+
+  /// The stored answer to this version of the question, if there is one that can be read.
+  const recall = (question) => {
+    try {
+      const { format, stamp, given, checked } = JSON.parse(localStorage.getItem(key(question)));
+      const fits = format === FORMAT && stamps(question).includes(stamp) && given.every((text) => typeof text === "string");
+      return fits ? { given, checked } : null;
+    } catch {
+      return null;
+    }
+  };
+
+  const store = (question, given, checked) => {
+    try {
+      if (given.length === 0) localStorage.removeItem(key(question));
+      else localStorage.setItem(key(question), JSON.stringify({ format: FORMAT, stamp: stamps(question)[0], given, checked }));
+    } catch {
+      // Storage is blocked or full, so the answer lasts only as long as the page.
+    }
+  };
+
+  const button = (className, textContent, onclick) => Object.assign(document.createElement("button"), { type: "button", className, textContent, onclick });
+
+  /// Makes a question answerable, and returns a function that forgets its answer.
   const prepare = (question) => {
     const inputs = [...question.querySelectorAll("input[data-place]")];
     const text = question.querySelector("input[type=text]");
+    const answer = question.querySelector(".quiz-answer");
     const status = document.createElement("div");
     status.className = "quiz-status";
     status.setAttribute("role", "status");
-    const button = document.createElement("button");
-    button.type = "button";
-    button.className = "quiz-check";
-    button.textContent = "Check";
-    const check = () => {
+    // Choices are stored by their words, because their order is not part of the stamp.
+    const words = (input) => input.closest("label").textContent.trim().replace(/\s+/gu, " ");
+    const given = () => (text ? [text.value].filter(Boolean) : inputs.filter((input) => input.checked).map(words));
+    const enter = (texts) => {
+      if (text) text.value = texts[0] ?? "";
+      for (const input of inputs) input.checked = texts.includes(words(input));
+    };
+    const keep = (checked) => {
+      store(question, given(), checked);
+      again.hidden = given().length === 0;
+    };
+    const judge = () => {
       const { right, verdict, whys } = text ? judgeText(question, text) : judgeChoices(question, inputs);
       const told = document.createElement("p");
       told.textContent = verdict;
@@ -64,20 +99,51 @@
       const list = document.createElement("ul");
       list.append(...whys.filter((item) => item !== null));
       status.replaceChildren(told, ...(list.children.length > 0 ? [list] : []));
-      if (right) question.querySelector(".quiz-answer").open = true;
+      if (right) answer.open = true;
     };
-    button.addEventListener("click", check);
+    const check = () => (judge(), keep(true));
+    const forget = () => {
+      enter([]);
+      keep(false);
+      status.replaceChildren();
+      for (const input of inputs) input.closest("li").classList.remove("quiz-right", "quiz-wrong");
+      for (const fold of question.querySelectorAll(".quiz-hint, .quiz-answer")) fold.open = false;
+    };
+    const again = button("quiz-again", "Answer again", () => (forget(), (text ?? inputs[0]).focus()));
     for (const input of text ? [text] : inputs) {
+      input.addEventListener("input", () => keep(false));
       input.addEventListener("keydown", (event) => {
+        // mdBook has shortcuts of its own.
+        event.stopPropagation();
         if (event.key !== "Enter") return;
         event.preventDefault();
         check();
       });
-      // mdBook turns pages with the arrow keys, which select a choice here.
-      input.addEventListener("keydown", (event) => event.stopPropagation());
     }
-    question.querySelector("fieldset").append(button, status);
+    question.querySelector("fieldset").append(button("quiz-check", "Check", check), again, status);
+
+    const stored = recall(question);
+    enter(stored?.given ?? []);
+    // A choice can have been reworded under a stamp that still counts.
+    if (given().length !== stored?.given.length) enter([]);
+    again.hidden = given().length === 0;
+    if (!again.hidden && stored.checked) judge();
+    return forget;
   };
 
-  document.querySelectorAll(".quiz-question").forEach(prepare);
+  // The printed book has blank quizzes, and their answers at its end.
+  if (document.querySelector(".paper-contents")) return;
+  for (const quiz of document.querySelectorAll("section.quiz")) {
+    const forgets = [...quiz.querySelectorAll(".quiz-question")].map(prepare);
+    const restart = () => {
+      if (!confirm(`Clear your answers to these ${forgets.length} questions?`)) return;
+      forgets.forEach((forget) => forget());
+      quiz.querySelector("fieldset :is(input[data-place], input[type=text])").focus();
+    };
+    if (forgets.length > 1) quiz.append(button("quiz-restart", "Clear all answers", restart));
+    // mdBook turns pages with the arrow keys. A click on a text must keep the focus here, too, as must a click on a button
+    // in Safari, which focuses no buttons.
+    for (const part of [quiz, ...quiz.querySelectorAll(".quiz-question")]) part.tabIndex = -1;
+    (quiz.closest(".hunt") ?? quiz).addEventListener("keydown", (event) => event.key.startsWith("Arrow") && event.stopPropagation());
+  }
 })();

@@ -1,0 +1,109 @@
+// Turns print.html into a book for paper: a table of contents, numbered sections, and the answers of the quizzes at the end.
+// It reads the sidebar and the pages, so it also covers pages that an instructor has added.
+(() => {
+  "use strict";
+  // Some servers leave out the extension.
+  if (!/\/print(\.html)?$/.test(location.pathname)) return;
+  const main = document.querySelector("main");
+
+  function make(tag, properties, ...children) {
+    const element = Object.assign(document.createElement(tag), properties);
+    element.append(...children);
+    return element;
+  }
+
+  // mdBook puts an empty element between two pages.
+  function splitIntoPages() {
+    const pages = [make("section", {})];
+    for (const node of [...main.childNodes]) {
+      if (node.matches?.("div[style*='break-before']:empty")) pages.push(make("section", {}));
+      else pages.at(-1).append(node);
+    }
+    return pages;
+  }
+
+  function removeControls(page) {
+    // Without its data, a recorded run gets no player.
+    for (const part of page.querySelectorAll(".fl-data, .fl-now, .fl-callbacks, .fl-last, .fl-list, .quiz-hint, .play-place[data-open=false]")) part.remove();
+    for (const hunt of page.querySelectorAll("details.hunt"))
+      hunt.replaceWith(make("p", {}, `${hunt.querySelector("summary").textContent} with `, hunt.querySelector("code"), "."));
+    for (const fold of page.querySelectorAll("details")) fold.open = true;
+  }
+
+  const SHEET = 1100; // the height of a diagram that fits on a sheet of A4 or Letter, in its own pixels
+  const SHEETS = 3; // of a longer run, only the first and the last sheet are printed
+
+  // Cuts a long diagram between its rows, and repeats the names of the nodes above each piece.
+  function cutIntoSheets(body) {
+    const { width, height } = body.viewBox.baseVal, head = body.parentNode.querySelector(".fl-head");
+    if (height <= SHEET + 50) return;
+    const rows = [...body.querySelectorAll(".fl-hit")].map((row) => Number(row.getAttribute("y")));
+    // From the end, so that the last piece is full: it shows the broken promise.
+    const cuts = [height];
+    while (cuts[0] > SHEET) cuts.unshift(rows.find((y) => y >= cuts[0] - SHEET && y < cuts[0]) ?? cuts[0] - SHEET);
+    const piece = (top, bottom) => {
+      const svg = body.cloneNode(true);
+      // Patterns have ids, and the first piece defines them for all.
+      if (top > 0) svg.querySelector("defs").remove();
+      svg.setAttribute("viewBox", `0 ${top} ${width} ${bottom - top}`);
+      svg.setAttribute("height", bottom - top);
+      return make("div", { className: "paper-sheet" }, head.cloneNode(true), svg);
+    };
+    if (cuts.length <= SHEETS) body.replaceWith(...cuts.map((bottom, index) => piece(cuts[index - 1] ?? 0, bottom)));
+    else {
+      const end = rows.findLast((y) => y <= SHEET), start = cuts.at(-2);
+      const note = `⋮ ${rows.filter((y) => y >= end && y < start).length} events are not printed; the page in the browser has them all`;
+      body.replaceWith(piece(0, end), make("p", { className: "fl-omitted" }, note), piece(start, height));
+    }
+    // The note on earlier events stays, above the first piece.
+    head.remove();
+  }
+
+  // Takes the answers out of the page's quizzes, and returns them under a heading for each quiz.
+  const takeAnswers = (page) =>
+    [...page.querySelectorAll("section.quiz")].flatMap((quiz, index) => {
+      const id = `${page.id}-answers-${index + 1}`;
+      quiz.before(make("p", {}, make("a", { href: `#${id}` }, "The answers are at the end of the book.")));
+      const answers = [...quiz.querySelectorAll(".quiz-question")].map((question, index) => {
+        const fold = question.querySelector(".quiz-answer");
+        fold.remove();
+        fold.querySelector("summary").remove();
+        return make("div", { className: "paper-answer" }, make("a", { href: `#${question.id}` }, `Question ${index + 1}`), ...fold.childNodes);
+      });
+      return [make("h2", { id }, page.dataset.title), make("div", { className: "paper-columns" }, ...answers)];
+    });
+
+  const pages = splitIntoPages();
+  const contents = make("ol", { className: "paper-columns" });
+  function list(page, number, title, depth) {
+    page.dataset.title = `${number} ${title}`.trim();
+    if (number) page.querySelector("h1")?.prepend(`${number} `);
+    const entry = make("li", {}, make("a", { href: `#${page.id}` }, page.dataset.title));
+    entry.dataset.depth = depth;
+    contents.append(entry);
+  }
+
+  pages.forEach((page, index) => (page.id = `paper-${index + 1}`));
+  const unlisted = [...pages];
+  for (const entry of document.querySelectorAll(".chapter :is(.part-title, .chapter-link-wrapper > a[href]:not([href^='#']))")) {
+    const number = entry.querySelector("strong[aria-hidden]")?.textContent ?? "";
+    const title = entry.textContent.replace(number, "").trim();
+    if (entry.matches(".part-title")) contents.append(make("li", { className: "paper-part" }, title));
+    else if (unlisted.length > 0) list(unlisted.shift(), number, title, Math.max(1, number.split(".").length - 1));
+  }
+  for (const page of unlisted) list(page, "", page.querySelector("h1")?.textContent ?? "Untitled", 1);
+
+  pages.forEach(removeControls);
+  for (const page of pages) page.querySelectorAll(".fl-body").forEach(cutIntoSheets);
+  const answers = pages.flatMap(takeAnswers);
+  if (answers.length > 0) {
+    pages.push(make("section", { id: "paper-answers" }, make("h1", {}, "Answers to the quizzes"), ...answers));
+    list(pages.at(-1), "", "Answers to the quizzes", 1);
+  }
+
+  // Browsers cannot put page numbers into the contents, so the head of every sheet names its section instead.
+  const heads = pages.map(({ id, dataset }) => `#${id} { page: ${id}; } @page ${id} { @top-right { content: "${CSS.escape(dataset.title)}"; } }`);
+  document.head.append(make("style", {}, heads.join("\n")));
+  const title = document.querySelector(".menu-title").textContent;
+  main.replaceChildren(make("nav", { className: "paper-contents" }, make("h1", {}, title), make("h2", {}, "Contents"), contents), ...pages);
+})();
