@@ -49,7 +49,8 @@
       svg.setAttribute("height", bottom - top);
       return make("div", { className: "paper-sheet" }, head.cloneNode(true), svg);
     };
-    if (cuts.length <= SHEETS) body.replaceWith(...cuts.map((bottom, index) => piece(cuts[index - 1] ?? 0, bottom)));
+    // A question can depend on any of its events.
+    if (cuts.length <= SHEETS || body.closest(".quiz")) body.replaceWith(...cuts.map((bottom, index) => piece(cuts[index - 1] ?? 0, bottom)));
     else {
       const end = rows.findLast((y) => y <= SHEET), start = cuts.at(-2);
       const note = `⋮ ${rows.filter((y) => y >= end && y < start).length} events are not printed; the page in the browser has them all`;

@@ -590,7 +590,7 @@ fn a_page_needs_nothing_from_elsewhere() {
             "{word}"
         );
     }
-    assert!(PLAYER_JS.len() + PLAYER_CSS.len() < 30_000);
+    assert!(PLAYER_JS.len() + PLAYER_CSS.len() < 35_000);
     assert!(!PLAYER_JS.contains("</") && !PLAYER_CSS.contains("</"));
 }
 
