@@ -123,9 +123,9 @@ test("arrow keys leave neither a quiz nor a recorded run, and turn the page else
 });
 
 test("the printed book has contents and answers, and no controls", async () => {
-  // Most figures, listings and tables only take time here.
-  let parts = 0;
-  const source = read("print.html").replace(/<(figure|pre|table)\b[^]*?<\/\1>/g, (part) => (parts++ < 10 ? part : ""));
+  // The text and the figures of the pages only take time here.
+  const kept = /<h1[^]*?<\/h1>|<div style="break-before[^>]*><\/div>|<details class="hunt">[^]*?<\/section>\s*<\/details>|<section class="quiz"[^]*?<\/section>/g;
+  const source = read("print.html").replace(/(?<=<main>)[^]*(?=<\/main>)/, (main) => main.replace(FIGURE, "").match(kept).join(""));
   // An instructor's page, without a title, with a long run and a quiz.
   const question = `<div class="quiz-question" id="quiz-ours"><details class="quiz-answer"><summary>Answer</summary><p>Our answer</p></details></div>`;
   const longest = read("print.html").replace(/<div class="play-place"[^]*?<\/figure>/g, "").match(FIGURE).sort((a, b) => b.length - a.length)[0];
