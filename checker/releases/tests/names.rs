@@ -182,7 +182,14 @@ fn pages_keep_their_addresses_and_exercises_and_questions_their_anchors() {
             let lines = then.text.lines();
             let anchored = ["{{#exercise ", "{{#quiz "];
             for line in lines.filter(|line| anchored.iter().any(|start| line.starts_with(start))) {
-                let is_kept = pages[&path].text.lines().any(|now| now == line);
+                // A page that includes `moved.js` sends links to questions on to its chapter's summary.
+                let has = |path: &str| pages[path].text.lines().any(|now| now == line);
+                let (chapter, _) = path.split_once('/').unwrap_or_default();
+                let is_sent_on = line.starts_with("{{#quiz ")
+                    && pages[&path]
+                        .text
+                        .contains("<script data-to=\"summary.html\"");
+                let is_kept = has(&path) || (is_sent_on && has(&format!("{chapter}/summary.md")));
                 assert!(is_kept, "`{path}` had `{line}` in {release}");
             }
         }

@@ -7,6 +7,7 @@ use crate::book::{Book, Page};
 use crate::cli::BookArgs;
 use crate::processes::block_on;
 use crate::progress::{self, Progress};
+use course::Either;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::Course;
@@ -21,7 +22,10 @@ pub fn book(course: &Course, args: &BookArgs, out: &mut dyn Write) -> Result<Exi
         Progress::default()
     });
     let page = match &args.exercise {
-        Some(name) => named(course, name)?,
+        Some(name) => match course::select_either(course, name)? {
+            Either::Exercise(exercise) => Page::Exercise(exercise),
+            Either::Chapter(chapter) => Page::Chapter(chapter),
+        },
         None => progress.current(course).map_or(Page::Front, Page::Exercise),
     };
     let book = match Book::serve(course, args.port) {
@@ -49,18 +53,6 @@ pub fn book(course: &Course, args: &BookArgs, out: &mut dyn Write) -> Result<Exi
     match ended {
         Err(Error::Interrupted) => Ok(Exit::AllPassed),
         other => other?,
-    }
-}
-
-fn named<'c>(course: &'c Course, name: &str) -> Result<Page<'c>> {
-    let exercise = course::select(course, name);
-    match (exercise, course::select_chapter(course, name)) {
-        (Ok(exercise), Ok(chapter)) if chapter.id == name && exercise.id != name => {
-            Ok(Page::Chapter(chapter))
-        }
-        (Ok(exercise), _) => Ok(Page::Exercise(exercise)),
-        (Err(_), Ok(chapter)) => Ok(Page::Chapter(chapter)),
-        (Err(error), Err(_)) => Err(error),
     }
 }
 

@@ -61,6 +61,10 @@ fn without_place(error: &str) -> String {
 /// Judges a variant by its runs.
 pub fn judge(variant: &Variant, warnings: &[String], observed: &Observed) -> Line {
     let (reasons, what) = match &variant.kind {
+        Kind::Stub if is_to_be_repaired(&variant.code) => (
+            stub_to_repair(warnings, observed),
+            "compiles without warnings, and every scenario shows how it breaks".to_owned(),
+        ),
         Kind::Stub => (
             stub(warnings, observed),
             "compiles without warnings, and every scenario reports that it is not implemented"
@@ -99,11 +103,32 @@ fn shortened(messages: &str) -> String {
     )
 }
 
-fn stub(warnings: &[String], observed: &Observed) -> Vec<String> {
-    let warnings = warnings
+fn warned(warnings: &[String]) -> impl Iterator<Item = String> {
+    warnings
         .iter()
         .filter(|warning| !is_deprecation(warning))
-        .map(|warning| format!("it compiles with a warning:\n{}", shortened(warning)));
+        .map(|warning| format!("it compiles with a warning:\n{}", shortened(warning)))
+}
+
+/// Whether a stub is a whole program with a bug: it marks the reader's work with comments, which let it run.
+fn is_to_be_repaired(stub: &str) -> bool {
+    stub.contains("// TODO") && !stub.contains("todo!(")
+}
+
+fn stub_to_repair(warnings: &[String], observed: &Observed) -> Vec<String> {
+    let results = observed.first.iter().map(|run| &run.result);
+    let unbroken = results.filter(|result| !matches!(result.outcome, Outcome::Broken(_)));
+    let unbroken = unbroken.map(|result| {
+        format!(
+            "`{}` should break a stub that has no `todo!`, but {}; give the scenario a fault that the stub does not survive",
+            result.test,
+            words(result)
+        )
+    });
+    warned(warnings).chain(unbroken).collect()
+}
+
+fn stub(warnings: &[String], observed: &Observed) -> Vec<String> {
     let implemented = observed
         .first
         .iter()
@@ -115,7 +140,7 @@ fn stub(warnings: &[String], observed: &Observed) -> Vec<String> {
             words(&run.result)
         )
     });
-    warnings.chain(implemented).collect()
+    warned(warnings).chain(implemented).collect()
 }
 
 fn solution(observed: &Observed) -> (Vec<String>, String) {

@@ -63,6 +63,11 @@ fn are_whole<'c>(
             None => assert_eq!(read.chapters.len(), 1),
         }
         assert_eq!(course::quiz::load(&read).problems(), [], "{case}");
+        let routes = course.routes.iter().cloned().filter_map(|mut route| {
+            route.exercises.retain(|id| !withheld.exercise(id));
+            (!route.exercises.is_empty()).then_some(route)
+        });
+        assert_eq!(read.routes, Vec::from_iter(routes), "{case}");
         for exercise in &withheld.exercises {
             let page = format!("book/src/{}/{}.md", exercise.chapter, exercise.id);
             assert!(!students.path(&page).exists(), "{case}: {page}");
