@@ -141,7 +141,6 @@ fn a_route_is_followed_until_it_is_left() {
     insta::assert_snapshot!("route", route);
     assert_eq!(scratch.run(&["list"]).stdout, route);
 
-    // A route that the course no longer has is not followed.
     let followed = fs::read_to_string(scratch.root().join(PROGRESS)).unwrap();
     let all = scratch.run(&["list", "--route", "all"]).stdout;
     assert!(
@@ -150,7 +149,11 @@ fn a_route_is_followed_until_it_is_left() {
     );
     assert_eq!(scratch.run(&["list"]).stdout, all);
     scratch.write(PROGRESS, &followed.replace("short", "gone"));
-    assert_eq!(scratch.run(&["list"]).stdout, all);
+    let gone = scratch.run(&["list"]).stdout;
+    assert!(
+        gone.contains("1 of 3 passed") && gone.contains("route `gone`"),
+        "{gone}"
+    );
 }
 
 #[test]

@@ -46,6 +46,14 @@ pub fn list(course: &Course, args: &ListArgs, out: &mut dyn Write) -> Result<Exi
         let hours = hours(&Outline::read(&course.root)?, &progress);
         writeln!(out, "{}\n", wrap(&hours, WIDTH).join("\n"))?;
     }
+    if let (Some(id), None) = (&progress.route, progress.route(course)) {
+        let id = id.escape_debug();
+        writeln!(
+            out,
+            "You followed the route `{id}`, which this course does not have."
+        )?;
+        writeln!(out, "To forget it, run `cargo checker list --route {ALL}`.")?;
+    }
     if listing.passed_once > 0 {
         writeln!(
             out,
