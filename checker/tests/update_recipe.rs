@@ -1,4 +1,4 @@
-//! The recipe in `docs/updating.md`, on a real checkout of the release that has no `update`.
+//! The recipe in the changelog, on a real checkout of the release that has no `update`.
 
 #![cfg(unix)]
 
@@ -17,10 +17,12 @@ fn the_recipe_keeps_every_byte_and_the_progress() {
     if project.try_git(&["cat-file", "-e", RELEASE]).0 != 0 {
         return eprintln!("NOT CHECKED: this needs the git history");
     }
-    let docs = project.read("docs/updating.md");
+    let docs = project.read("CHANGELOG.md");
     let (_, section) = docs.split_once("has no `update`").unwrap();
     let block = section.split("```").nth(1).unwrap().lines();
-    let recipe: Vec<&str> = block.filter_map(|line| line.strip_prefix("$ ")).collect();
+    let recipe: Vec<&str> = block
+        .filter_map(|line| line.trim().strip_prefix("$ "))
+        .collect();
 
     let world = World::empty();
     let (top, course) = (world.at(""), &world.course);

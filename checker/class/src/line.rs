@@ -37,6 +37,9 @@ pub struct Line {
     /// The path in the submission of the file that was graded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub path: Option<String>,
+    /// Whether the file is an untouched stub that runs. One with a `todo!()` is known by its finding.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub running_stub: bool,
     /// Other files in the submission, which were ignored: their paths in it, sorted, at most [`IGNORED_LIMIT`].
     pub ignored: Vec<String>,
     /// The fingerprint of the file's tokens, sorted. Files that share many of these numbers resemble each other. Empty
@@ -182,8 +185,13 @@ impl Basis {
 }
 
 impl Line {
-    /// Whether the student has done nothing: there is no file, or no scenario gets past a `todo!()`.
+    /// Whether the student has done nothing.
     pub fn is_empty_handed(&self) -> bool {
+        self.running_stub || self.is_unwritten()
+    }
+
+    /// Whether there is no file, or no scenario gets past a `todo!()`.
+    pub fn is_unwritten(&self) -> bool {
         let is_untouched = |scenario: &Scenario| scenario.outcome == Kind::NotImplemented.id();
         match &self.finding {
             Finding::Ran { scenarios } => self.points == 0 && scenarios.iter().all(is_untouched),
@@ -247,6 +255,7 @@ pub(super) mod tests {
             },
             points,
             possible: 10,
+            running_stub: false,
             ignored: Vec::new(),
             fingerprint: Vec::new(),
             seal: String::new(),

@@ -170,6 +170,7 @@ impl<'c> Run<'_, 'c> {
         Found {
             sender: line.sender.clone(),
             path: line.path.clone(),
+            is_stub: line.running_stub,
             ignored: line.ignored.clone(),
             ..taken.into()
         }
@@ -192,6 +193,8 @@ impl<'c> Run<'_, 'c> {
         } else {
             line.path = found.path;
         }
+        line.running_stub =
+            found.is_stub && matches!(line.finding, Finding::Ran { .. }) && !line.is_unwritten();
         (line.sender, line.ignored) = (found.sender, found.ignored);
         line.seal = self.desk.secret.seal(&line);
         (self.on_line)();

@@ -172,6 +172,7 @@ fn line(student: &str, points: u32) -> Line {
         points,
         possible: 11,
         path: None,
+        running_stub: false,
         ignored: Vec::new(),
         fingerprint: Vec::new(),
         seal: String::new(),

@@ -191,3 +191,15 @@ fn the_results_of_a_release_stay_as_they_are() {
     assert!(said.contains("was not sealed with this secret"), "{said}");
     assert!(office.read("grades/grades.jsonl").starts_with(&released));
 }
+
+#[test]
+fn a_stub_that_runs_replaces_no_work() {
+    let office = Office::new();
+    let stub = root().join("exercises/why-distribute/ask-again/src/lib.rs");
+    office.write("1/ada/lib.rs", solved("ask-again"));
+    office.write("2/ada/lib.rs", fs::read(stub).unwrap());
+    office.grade("@1 --exercise ask-again --out @grades", 0);
+    let said = office.grade("@2 --exercise ask-again --out @grades", 0);
+    assert!(said.contains("Kept: ada, ask-again: "), "{said}");
+    assert_eq!(cells(&office), ["ada,+"]);
+}

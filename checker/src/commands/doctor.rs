@@ -93,7 +93,7 @@ fn mdbook(report: &mut Report) -> Result<()> {
     let Some(version) = version("mdbook") else {
         return report.odd(
             "mdbook",
-            "not found; you only need it to read the book on your machine",
+            "not found; `cargo checker book` offers to install it",
         );
     };
     let number = version.trim_start_matches(|char: char| !char.is_ascii_digit());
@@ -106,7 +106,7 @@ fn mdbook(report: &mut Report) -> Result<()> {
     }
     report.odd(
         "mdbook",
-        &format!("{version} is too old for the book; run `cargo install mdbook`"),
+        &format!("{version} is too old; `cargo checker book` offers a newer one"),
     )
 }
 

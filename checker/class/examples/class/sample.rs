@@ -256,6 +256,7 @@ fn line(name: &str, student: usize, exercise: usize, skill: u64, random: &mut Ra
             late: Some(dice % 20 == 19),
         }),
         path: has_file.then(|| format!("=<u>{id}/src/lib.rs")),
+        running_stub: false,
         ignored: if student % 25 == 3 {
             vec!["build.rs".to_owned(), "<b>.cargo/config.toml".to_owned()]
         } else {

@@ -153,6 +153,7 @@ impl<'c> Desk<'c> {
             finding,
             points,
             possible: task.exercise.points(),
+            running_stub: false,
             ignored: Vec::new(),
             fingerprint,
             seal: String::new(),

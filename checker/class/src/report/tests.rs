@@ -70,6 +70,7 @@ fn line(student: &str, exercise: &str, finding: Finding) -> Line {
         possible: 6,
         sender: None,
         path: None,
+        running_stub: false,
         ignored: Vec::new(),
         fingerprint: Vec::new(),
         seal: "0".repeat(64),

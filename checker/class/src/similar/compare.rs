@@ -159,6 +159,7 @@ mod tests {
             possible: 0,
             sender: None,
             path: None,
+            running_stub: false,
             ignored: Vec::new(),
             fingerprint: fingerprint.into_iter().collect(),
             seal: String::new(),
