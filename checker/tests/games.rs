@@ -169,7 +169,7 @@ fn watch_mode_starts_both_games() {
         .contains("   b bug hunt   s sabotage\n")
     );
     tmux.press(&["b"], "One answer, 1-3:");
-    tmux.press(&["1", "Enter"], "q to quit:");
+    tmux.press(&["1", "Enter"], "q and Enter to quit:");
     insta::assert_snapshot!("tmux-hunt", tmux.press(&["q", "Enter"], "to return:"));
     tmux.press(&["Enter"], "q quit");
     tmux.press(&["s"], "q quits:");

@@ -120,7 +120,7 @@ fn course() -> Course {
     course
 }
 
-const PAUSE: &str = "Enter for the next question, q to quit:";
+const PAUSE: &str = "Enter for the next question, q and Enter to quit:";
 
 #[test]
 fn a_person_is_given_time_to_read() {

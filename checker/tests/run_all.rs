@@ -34,6 +34,12 @@ fn progress_is_restored_from_the_code() {
     assert_eq!(nothing.code, Some(0));
 
     scratch.answer("answer", "42");
+    assert!(
+        scratch
+            .run(&["list"])
+            .stdout
+            .contains("To restore your progress")
+    );
     let restored = scratch.run(&["run", "--all"]);
     assert_eq!(restored.code, Some(0), "{restored:?}");
     assert!(restored.stdout.starts_with("✓ answer "), "{restored:?}");

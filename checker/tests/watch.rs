@@ -455,7 +455,14 @@ fn the_rest_is_a_key_away() {
     );
     terminal.press("f");
     terminal.wait_for(&["✗ it stays right", "Do not forget it.", "f failure 2 of 2"]);
-    terminal.press("a");
+    terminal.press("h");
+    terminal.wait_for(&[
+        "--scenario it_stays_right",
+        "Do not forget it.",
+        "A nudge.",
+        "Press h for",
+    ]);
+    terminal.press(" a");
     terminal.wait_for(&["call Ask", "Press any other key to return."]);
     terminal.press(" ");
     terminal.resize(80, 14);

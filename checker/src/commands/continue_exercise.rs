@@ -74,6 +74,11 @@ pub fn offer(course: &Course, exercise: &Exercise, graded: &Graded) -> String {
     };
     let is_possible = || {
         let progress = progress::read(&course.root).ok()?;
+        // A pass does not lead off the reader's route.
+        let path = progress.path(course);
+        if path.contains(&exercise) && !path.contains(&offered) {
+            return None;
+        }
         own_code(course, offered, course.continued_by(offered)?, &progress).ok()?;
         has_code(offered, &stub_of(course, offered).ok()?).ok()
     };

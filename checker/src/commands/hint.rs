@@ -6,7 +6,8 @@ use colored::Colorize;
 
 use super::chosen;
 use crate::cli::HintArgs;
-use crate::progress;
+use crate::grading::ScenarioResult;
+use crate::{progress, report};
 use course::error::Result;
 use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
@@ -24,17 +25,21 @@ pub fn hint(course: &Course, args: &HintArgs, out: &mut dyn Write) -> Result<Exi
     let exercise = chosen(course, args.exercise.as_deref(), &progress)?;
     let text = match &args.scenario {
         Some(name) => of_scenario(exercise, course::select_scenario(exercise, name)?),
-        None => open_hint(course, exercise)?,
+        None => {
+            let next = format!("Next hint: `cargo checker hint {}`", exercise.id);
+            open_hint(course, exercise, &next)?
+        }
     };
     write!(out, "{text}")?;
     Ok(Exit::AllPassed)
 }
 
 /// Opens the next hint of the ladder and returns it as text. If the last hint was already open, returns all of them.
+/// `next` says how to get the one after it.
 ///
 /// # Errors
 /// If progress cannot be read or written.
-pub fn open_hint(course: &Course, exercise: &Exercise) -> Result<String> {
+pub fn open_hint(course: &Course, exercise: &Exercise, next: &str) -> Result<String> {
     let before = progress::read(&course.root)?.record(&exercise.id).hints as usize;
     let (_, open) = progress::update(&course.root, |progress| progress.open_hint(exercise))?;
     let all = exercise.hints.len();
@@ -50,11 +55,22 @@ pub fn open_hint(course: &Course, exercise: &Exercise) -> Result<String> {
     }
     let id = &exercise.id;
     text.push_str(&if open < all {
-        format!("Next hint: `cargo checker hint {id}`\n")
+        format!("{next}\n")
     } else {
         format!("That was the last hint. Each scenario also has its own:\n`cargo checker hint {id} --scenario NAME`\n")
     });
     Ok(text)
+}
+
+/// The whole hint of a failure, which the screen of its story may have cut off. Empty if it has none.
+pub fn of_failure(failure: &ScenarioResult) -> String {
+    match report::hint(failure) {
+        "" => String::new(),
+        hint => {
+            let title = format!("This failure (--scenario {})", failure.test);
+            format!("{}\n\n{}\n", title.bold(), body(hint))
+        }
+    }
 }
 
 fn of_scenario(exercise: &Exercise, scenario: &Scenario) -> String {

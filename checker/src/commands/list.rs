@@ -35,6 +35,13 @@ pub fn list(course: &Course, args: &ListArgs, out: &mut dyn Write) -> Result<Exi
     let current = progress.current(course);
     let listing = Listing::new(course, &progress, current.as_slice());
     writeln!(out, "{}", listing.total)?;
+    let is_begun = |it| !progress::is_untouched(course, it);
+    if progress.exercises.is_empty() && course.exercises().any(is_begun) {
+        writeln!(
+            out,
+            "To restore your progress from your code, run `cargo checker run --all`."
+        )?;
+    }
     if let Some(route) = progress.route(course) {
         writeln!(out, "{}", wrap(&route.summary, WIDTH).join("\n"))?;
     }

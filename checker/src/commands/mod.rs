@@ -24,7 +24,7 @@ pub use completions::completions;
 pub use continue_exercise::{continue_exercise, offer};
 pub use debrief::debrief;
 pub use doctor::doctor;
-pub use hint::{hint, open_hint};
+pub use hint::{hint, of_failure, open_hint};
 pub use hunt::hunt;
 pub use list::list;
 pub use live::{LIVE_FILE, live};

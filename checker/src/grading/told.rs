@@ -30,8 +30,8 @@ pub fn failures(results: &[ScenarioResult]) -> Vec<&ScenarioResult> {
 }
 
 fn rank(outcome: &Outcome) -> (u8, [usize; 4]) {
-    // Readers write answers one by one, so a wrong one must not hide behind those that they have not written yet.
-    if story(outcome).is_some_and(|story| story.run == Run::Answer) {
+    // Readers write answers and plans one by one, so a wrong one must not hide behind those that they have not written yet.
+    if story(outcome).is_some_and(|story| matches!(story.run, Run::Answer | Run::Written)) {
         return (0, [0; 4]);
     }
     let size = story(outcome).map_or([0; 4], |story| {

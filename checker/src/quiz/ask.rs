@@ -354,7 +354,7 @@ impl Desk<'_> {
             return Ok(None);
         }
         writeln!(self.out)?;
-        match self.line("Enter for the next question, q to quit: ")? {
+        match self.line("Enter for the next question, q and Enter to quit: ")? {
             None => Ok(Some(End::EndOfInput)),
             Some(line) if line.trim().eq_ignore_ascii_case("q") => Ok(Some(End::Quit)),
             Some(_) => Ok(None),

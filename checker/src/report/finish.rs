@@ -1,12 +1,10 @@
 //! The last screen of a route or of the course: what the reader has built.
 
-use std::fs;
-
 use colored::Colorize;
 
 use super::layout::{WIDTH, field, verbatim};
 use crate::progress::Progress;
-use course::model::{Course, Edition, Exercise};
+use course::model::{Course, Edition, Exercise, Route};
 use course::text::{count, wrap};
 
 /// The book's closing page, relative to `book/src`, if the course has one.
@@ -27,11 +25,10 @@ pub fn finish(course: &Course, progress: &Progress) -> Vec<String> {
     };
     let sum = |of: &dyn Fn(&Exercise) -> usize| built.iter().map(|it| of(it) as u64).sum::<u64>();
     let totals = format!(
-        "{} · {} · {} passed · {} of code",
+        "{} · {} · {} passed",
         count(built.len() as u64, "exercise"),
         count(sum(&|it| it.points() as usize), "point"),
         count(sum(&|it| it.scenarios.len()), "scenario"),
-        count(sum(&lines_of_code), "line"),
     );
     let mut lines = vec![title.green().bold().to_string(), totals, String::new()];
     // What comes next stands first, because the rest may have to scroll.
@@ -42,13 +39,26 @@ pub fn finish(course: &Course, progress: &Progress) -> Vec<String> {
         lines.extend(verbatim("Compare", "cargo checker solution EXERCISE"));
     }
     if route.is_some() {
+        let open = |it: &Route| {
+            it.exercises
+                .iter()
+                .filter(|id| !progress.record(id).passed())
+                .count() as u64
+        };
+        let routes = course.routes.iter().map(|it| (open(it), &*it.id));
+        let shortest = routes.filter(|(open, _)| (1..left).contains(open)).min();
+        let (left, id) = shortest.unwrap_or((left, "all"));
         let more = count(left, "more exercise");
         lines.extend(field(
             "Go on",
-            &format!("{more}: cargo checker list --route all"),
+            &format!("{more}: cargo checker list --route {id}"),
         ));
     }
-    lines.extend([String::new(), "What you built".bold().to_string()]);
+    let heading = match built.len() <= FEW {
+        true => "What you built, and what it had to do",
+        false => "What you built",
+    };
+    lines.extend([String::new(), heading.bold().to_string()]);
     for chapter in built.chunk_by(|one, other| one.chapter == other.chapter) {
         lines.extend(match built.len() <= FEW {
             true => chapter.iter().flat_map(in_detail).collect(),
@@ -69,11 +79,4 @@ fn ticked(text: &str) -> Vec<String> {
     let marks = std::iter::once("✓".green()).chain(std::iter::repeat(" ".normal()));
     let lines = marks.zip(wrap(text, WIDTH - 2));
     lines.map(|(mark, line)| format!("{mark} {line}")).collect()
-}
-
-/// The lines of the reader's file that are neither empty nor comments.
-fn lines_of_code(exercise: &Exercise) -> usize {
-    let code = fs::read_to_string(exercise.learner_file()).unwrap_or_default();
-    let is_code = |line: &&str| !line.is_empty() && !line.starts_with("//");
-    code.lines().map(str::trim).filter(is_code).count()
 }

@@ -100,8 +100,11 @@ pub fn others(
     let mut lines = Vec::new();
     for result in passed.into_iter().chain(failed) {
         let kind = result.outcome.kind();
+        let is_plan = report.exercise.kind == course::model::Kind::BreakIt;
         let right = match kind {
             Kind::Passed => effort_and_points(result),
+            // To break something is the task of a plan, so "broken" would read as a success.
+            Kind::Broken if is_plan => "not yet".to_owned(),
             _ => kind.words().to_owned(),
         };
         lines.extend(styled(

@@ -11,6 +11,8 @@ pub struct Chooser {
     listing: Listing,
     /// An index of the listing's rows, of which there is at least one.
     row: usize,
+    /// How to follow a route, if the course has one and the reader follows none.
+    advice: Option<String>,
 }
 
 impl Chooser {
@@ -18,7 +20,17 @@ impl Chooser {
     pub fn new(course: &Course, progress: &Progress, exercise: &Exercise) -> Chooser {
         let listing = Listing::new(course, progress, &Vec::from_iter(course.exercises()));
         let row = listing.rows.iter().position(|(id, _)| *id == exercise.id);
+        let route = course
+            .routes
+            .first()
+            .filter(|_| progress.route(course).is_none());
         Chooser {
+            advice: route.map(|it| {
+                format!(
+                    "For a shorter way, run `cargo checker list --route {}`.",
+                    it.id
+                )
+            }),
             row: row.unwrap_or(0),
             listing,
         }
@@ -41,6 +53,8 @@ impl Chooser {
         let above = Page::new(&lines[..self.listing.rows[self.row].1], width);
         let mut page = Page::new(&lines, width);
         page.pinned = fold(&self.listing.total, width);
+        page.pinned
+            .extend(self.advice.iter().flat_map(|it| fold(it, width)));
         let middle = height.saturating_sub(page.pinned.len()) / 2;
         page.scroll(
             above.lines.len().saturating_sub(middle).cast_signed(),

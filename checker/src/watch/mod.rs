@@ -62,7 +62,10 @@ pub fn watch(course: &Course, color: Color) -> Result<Exit> {
                 message = Some(match book::show(course, &exercise) {
                     Ok(message) => message,
                     Err(Error::Interrupted) => return Err(Error::Interrupted),
-                    Err(error) => error.to_string(),
+                    Err(error) => match &exercise.page {
+                        Some(page) => format!("{error}\n\nThis page: book/src/{}", page.display()),
+                        None => error.to_string(),
+                    },
                 });
             }
         }

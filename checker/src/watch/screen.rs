@@ -17,11 +17,11 @@ const KEYS: &str =
 const FEW_KEYS: &str = "h hint  q quit  n next  p page  l list  r replay  o picture";
 
 /// The keys that a pass adds.
-const GAMES: &str = "b bug hunt   s sabotage";
+const GAMES: &str = "games:   b bug hunt   s sabotage";
 const PASSED: &str = "Passed. Press n for the next exercise.";
 const LAST: &str = "All passed. Press n to see what you built.";
 
-const CHOOSE: &str = "↑ ↓ choose   enter go there   any other key returns";
+const CHOOSE: &str = "↑ ↓ choose   enter go there   esc return";
 
 const SKIP: &str = "\
 You have not passed this exercise yet.

@@ -270,8 +270,9 @@ impl<'c> Session<'c> {
             KeyCode::Char('n') if self.view == View::Skip || self.has_passed()? => self.next(),
             KeyCode::Char('n') => self.show(View::Skip),
             KeyCode::Char('h') => {
-                let hint = commands::open_hint(self.course, self.exercise)?;
-                self.show(View::Aside(hint))
+                let own = self.verdict.failure().map(commands::of_failure);
+                let next = commands::open_hint(self.course, self.exercise, NEXT_HINT)?;
+                self.show(View::Aside(own.unwrap_or_default() + &next))
             }
             KeyCode::Char('l') => {
                 let progress = progress::read(&self.course.root)?;
@@ -460,6 +461,8 @@ async fn finished(job: &mut Option<Job<'_>>) -> Done {
 const NO_EXERCISE: &str = "\
 this course has no exercises yet
 Add one to a chapter's `exercises` in `course.toml`.";
+
+const NEXT_HINT: &str = "Press h for the next hint.";
 
 const NOTHING_TO_REPLAY: &str = "\
 There is no failure to replay: nothing has failed, or grading is still running.

@@ -96,6 +96,12 @@ test("between-models explains a kept model and a broken one", () => {
   reportOn(exercise, solution(exercise), "models-separated");
 });
 
+test("a plan that breaks nothing is shown before those that are not written", () => {
+  const exercise = "partitions/break-the-failover";
+  const report = graded(exercise, stub(exercise).replace(/todo!\([^]*?\)\n/, "vec![cut(&[W], &[A, B], 320..1200)]\n"));
+  assert.match(report, /\n {2}Instead /);
+});
+
 test("referee shows who slipped through, and who was wrongly accused", async (context) => {
   const exercise = "consistency/referee";
   const weak = `pub mod api;\n${code(exercise, "rust")}`;

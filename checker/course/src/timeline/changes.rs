@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use formats::Time;
 use formats::label::{Value, shorten};
 
 /// A value of at most this many characters is shown whole. Of a longer one, only the parts that differ are.
@@ -105,8 +106,25 @@ pub fn length(value: &Value<'_>) -> String {
     }
 }
 
-/// Replaces every `Some(value)` with its value.
+/// Writes the simulator's `Time(1500)`, which is in microseconds, like all other times.
+fn with_units(text: &str) -> String {
+    let mut parts = text.split("Time(");
+    let mut words = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        let time = part.split_once(')');
+        let time =
+            time.and_then(|(micros, rest)| Some((Time::from_micros(micros.parse().ok()?), rest)));
+        words += &match time.filter(|_| !words.ends_with(char::is_alphanumeric)) {
+            Some((time, rest)) => format!("{time}{rest}"),
+            None => format!("Time({part}"),
+        };
+    }
+    words
+}
+
+/// Replaces every `Some(value)` with its value, and gives times their unit.
 pub fn plain(text: &str) -> String {
+    let text = &with_units(text);
     if !text.contains("Some(") {
         return text.to_owned();
     }

@@ -120,6 +120,12 @@ fn only_what_differs_is_shown() {
             true,
         ),
         (
+            "N { until: None }",
+            "N { until: Some(Time(1801000)) }",
+            "until None → 1.801 s",
+            false,
+        ),
+        (
             "N { heard: [] }",
             "N { heard: [n0:c] }",
             "heard gains n0=c",

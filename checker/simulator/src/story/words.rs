@@ -254,11 +254,14 @@ impl Names<'_> {
         let is_it = |what: &TraceSpanKind| matches!(what, TraceSpanKind::Down { node: down } if *down == node.index());
         let (from, until) = self.span(is_it, at)?;
         // The node may have restarted at the very end of the run.
-        let back = self.trace?.events.iter().rev().find(|event| {
+        let last = self.trace?.events.iter().rev().find(|event| {
             event.node == Some(node.index())
-                && event.what == TraceEventKind::Restart
-                && event.at > from
+                && matches!(
+                    event.what,
+                    TraceEventKind::Restart | TraceEventKind::Crash { .. }
+                )
         });
+        let back = last.filter(|event| event.what == TraceEventKind::Restart);
         Some((from, until.or(back.map(|event| event.at))))
     }
 

@@ -64,8 +64,8 @@ fn answer_in_words(response: &Response) -> String {
 /// What was seen in a run so far. Nothing may contradict it later.
 #[derive(Default)]
 struct Record {
-    /// The leader of each term, and when it was first seen.
-    leaders: BTreeMap<u64, (NodeId, Time)>,
+    /// The leader of each term, when it was first seen, and the node that said so.
+    leaders: BTreeMap<u64, (NodeId, Time, NodeId)>,
     /// The latest status that each node has reported.
     latest: [Option<Status>; MOST_NODES],
 }
@@ -92,7 +92,12 @@ impl Record {
                 term > 0,
                 "Expected a leader's term to be greater than 0; {node} leads in term 0."
             );
-            let (leader, since) = *self.leaders.entry(term).or_insert((node, sim.now()));
+            let (leader, since, source) =
+                *self.leaders.entry(term).or_insert((node, sim.now(), node));
+            assert!(
+                leader == node || source == leader,
+                "Expected {source} to name the true leader of term {term}; at {since} it named {leader}, but {node} leads in it."
+            );
             assert!(
                 leader == node,
                 "Expected term {term} to have one leader, {leader}, seen at {since}; now {node} leads in it, too."
@@ -108,7 +113,10 @@ impl Record {
             "Expected {node} to name the leader of a term after {after}; it answered {}.",
             answer_in_words(told)
         );
-        let (known, since) = *self.leaders.entry(term).or_insert((leader, sim.now()));
+        let (known, since, _) = *self
+            .leaders
+            .entry(term)
+            .or_insert((leader, sim.now(), node));
         assert!(
             leader == known,
             "Expected {node} to answer term {term} with leader {known}, seen at {since}; it answered {}.",

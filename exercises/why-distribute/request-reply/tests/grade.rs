@@ -35,7 +35,9 @@ fn additions(w: &mut Workload<Request>, stubs: u64) {
     let callers = *w.random().pick(&[1, stubs]);
     // Some clients send their next request as soon as they have an answer.
     let longest_rest = *w.random().pick(&[1, 40]);
-    let smallest = *w.random().pick(&[1, 1 << 40]);
+    // Short runs become stories, which have no room for long numbers.
+    let large = if w.size() > 5 { 1 << 40 } else { 1 };
+    let smallest = *w.random().pick(&[1, large]);
     let mut doublings = 0;
     for _ in 0..w.size() {
         let caller = w.random().below(callers) as usize;

@@ -212,6 +212,20 @@ fn a_story_lists_the_faults_of_the_script_with_those_of_the_search() {
 }
 
 #[test]
+fn a_node_that_restarts_at_once_at_the_end_does_not_stay_down() {
+    let experiment = scenario(|_| Witness::default()).ready(|sim| {
+        sim.run_for(ms(5));
+        sim.crash(A);
+        sim.restart(A);
+        panic!("broken");
+    });
+    assert_eq!(
+        broken(&experiment).faults,
+        ["n0 crashes at 5 ms and restarts at 5 ms"]
+    );
+}
+
+#[test]
 fn a_long_script_is_told_with_the_call_that_its_last_one_repeats() {
     let experiment = scenario(|_| Witness::default()).ready(|sim| {
         for message in [1, 7, 2, 3, 4, 5, 7] {
