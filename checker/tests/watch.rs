@@ -477,6 +477,12 @@ fn a_key_and_a_resize_at_the_same_time_both_count() {
         terminal.signal("-CONT");
         terminal.wait_for(&[keys]);
     }
+    // Here the resize sometimes comes first.
+    for round in 0..400 {
+        terminal.resize(80, 20 + round % 2);
+        terminal.press("f");
+        terminal.wait_for(&[&format!("f failure {} of 2", 2 - round % 2)]);
+    }
 }
 
 #[test]

@@ -219,7 +219,10 @@ impl<'c> Session<'c> {
     fn input(&mut self, input: &Input) -> Result<Step> {
         let key = match input {
             Input::Key(key) if key.kind == KeyEventKind::Press => key,
-            Input::Resize(..) => return self.show(self.view.clone()),
+            Input::Resize(..) => {
+                self.terminal.announce_keys();
+                return self.show(self.view.clone());
+            }
             _ => return Ok(Step::Stay),
         };
         // In raw mode, the terminal does not turn Ctrl-C into a signal.

@@ -25,6 +25,17 @@ impl Terminal {
         Ok(Terminal(()))
     }
 
+    /// Makes the terminal announce its unread keys again, as it does whenever its mode is set.
+    pub fn announce_keys(&self) {
+        #[cfg(unix)]
+        {
+            use rustix::termios::{OptionalActions, tcgetattr, tcsetattr};
+            // If this fails, a key waits for the next one.
+            let _ = tcgetattr(io::stdin())
+                .and_then(|mode| tcsetattr(io::stdin(), OptionalActions::Now, &mode));
+        }
+    }
+
     /// Replaces the contents of the screen with `lines`, which must fit, and leaves the cursor in the last. The scrollback is kept.
     pub fn draw(&mut self, lines: &[String]) -> io::Result<()> {
         // In one write, and line by line: clearing the whole screen flickers, and fills the scrollback of some terminals.
@@ -85,10 +96,22 @@ impl Inputs {
     pub fn start() -> Inputs {
         let (sender, events) = unbounded_channel();
         let reader = thread::spawn(move || {
+            // Of a key and a resize that are ready at the same time, crossterm overlooks one. So this loop compares sizes
+            // itself, and `Terminal::announce_keys` follows a resize.
+            let mut known = size();
             while !sender.is_closed()
                 && let Ok(is_ready) = event::poll(TURN)
             {
-                if is_ready && !event::read().is_ok_and(|input| sender.send(input).is_ok()) {
+                let input = match is_ready.then(event::read) {
+                    Some(Ok(input)) => input,
+                    Some(Err(_)) => break,
+                    None if size() != known => Event::Resize(0, 0),
+                    None => continue,
+                };
+                if matches!(input, Event::Resize(..)) {
+                    known = size();
+                }
+                if sender.send(input).is_err() {
                     break;
                 }
             }
