@@ -287,7 +287,7 @@ fn an_interrupted_run_leaves_nothing_behind() {
         .read_to_string(&mut complaint)
         .unwrap();
     assert!(
-        complaint.contains("interrupted before there was a verdict"),
+        complaint.contains("interrupted; all processes were stopped"),
         "{complaint}"
     );
     let deadline = std::time::Instant::now() + std::time::Duration::from_secs(30);

@@ -154,5 +154,5 @@ build. If something has to be downloaded, check the network. Otherwise, undo
 your changes outside `exercises/*/*/src/lib.rs`.";
 
 const INTERRUPTED: &str = "\
-interrupted before there was a verdict; all processes were stopped
-Run the same command again.";
+interrupted; all processes were stopped
+To go on, run the same command again.";

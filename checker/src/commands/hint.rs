@@ -67,8 +67,8 @@ pub fn of_failure(failure: &ScenarioResult) -> String {
     match report::hint(failure) {
         "" => String::new(),
         hint => {
-            let title = format!("This failure (--scenario {})", failure.test);
-            format!("{}\n\n{}\n", title.bold(), body(hint))
+            let title = "This failure".bold();
+            format!("{title}\n--scenario {}\n\n{}\n", failure.test, body(hint))
         }
     }
 }

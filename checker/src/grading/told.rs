@@ -42,10 +42,10 @@ fn rank(outcome: &Outcome) -> (u8, [usize; 4]) {
         [count, operations, oddest.unwrap_or(0), rows]
     });
     let group = match outcome.kind() {
-        Kind::NotImplemented => 0,
-        Kind::NoVerdict | Kind::CourseFault | Kind::Passed => 3,
-        _ if story(outcome).is_none() => 1,
-        _ => 2,
+        Kind::NotImplemented => 1,
+        Kind::NoVerdict | Kind::CourseFault | Kind::Passed => 4,
+        _ if story(outcome).is_none() => 2,
+        _ => 3,
     };
     (group, size)
 }

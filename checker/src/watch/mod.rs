@@ -62,10 +62,12 @@ pub fn watch(course: &Course, color: Color) -> Result<Exit> {
                 message = Some(match book::show(course, &exercise) {
                     Ok(message) => message,
                     Err(Error::Interrupted) => return Err(Error::Interrupted),
-                    Err(error) => match &exercise.page {
-                        Some(page) => format!("{error}\n\nThis page: book/src/{}", page.display()),
-                        None => error.to_string(),
+                    // Such as a no to installing mdBook, which is no error.
+                    Err(Error::Usage(why)) => match &exercise.page {
+                        Some(page) => format!("{why}\n\nThis page: book/src/{}", page.display()),
+                        None => why,
                     },
+                    Err(error) => error.to_string(),
                 });
             }
         }

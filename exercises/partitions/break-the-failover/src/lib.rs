@@ -5,8 +5,8 @@
 
 pub mod api;
 
-// Add what your plans need: the machines `A`, `B` and `W`, and `cut`, `cut_one_way`, `pause`, `crash`, `clock`.
-use api::Plan;
+#[allow(unused_imports)]
+use api::{A, B, Plan, W, clock, crash, cut, cut_one_way, pause};
 
 /// Breaks `given/by_timeout.rs` with one `cut`.
 pub fn a_cut() -> Plan {

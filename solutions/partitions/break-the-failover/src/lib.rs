@@ -12,8 +12,8 @@
 pub mod api;
 
 // BEGIN SOLUTION
-// STUB: // Add what your plans need: the machines `A`, `B` and `W`, and `cut`, `cut_one_way`, `pause`, `crash`, `clock`.
-// STUB: use api::Plan;
+// STUB: #[allow(unused_imports)]
+// STUB: use api::{A, B, Plan, W, clock, crash, cut, cut_one_way, pause};
 use api::{A, B, Plan, W, clock, crash, cut, cut_one_way, pause};
 // END SOLUTION
 
