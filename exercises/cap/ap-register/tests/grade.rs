@@ -334,7 +334,7 @@ fn a_partitioned_node_answers_at_once() {
     let nodes = simulator::or_five(3);
     replicas()
         .nodes(nodes)
-        .promise("every node answers at once, even when cut off, and in the end all agree")
+        .promise("every node answers at once, and in the end all agree")
         .workload(writes_and_reads(2, &FIVE[..nodes]))
         .faults(
             Faults::none()
