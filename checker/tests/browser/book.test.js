@@ -421,7 +421,7 @@ test("the page that is printed has every chapter", async () => {
   const titles = [...(await parsed(PAGES, (tree) => tree.querySelector("main h1").textContent)).values()];
   const { page, complaints, close } = await opened("print.html");
   await page.emulateMedia({ media: "print" });
-  const printed = await page.locator("main h1").allInnerTexts();
+  const printed = (await page.locator("main h1").allInnerTexts()).map((title) => title.replace(/^[\d.]+ /, ""));
   assert.deepEqual(titles.filter((title) => !printed.includes(title)), []);
   const all = await ids(page);
   assert.deepEqual(all.filter((id, at) => all.indexOf(id) !== at), [], "ids are used once");
