@@ -425,7 +425,7 @@ test("the page that is printed has every chapter", async () => {
   assert.deepEqual(titles.filter((title) => !printed.includes(title)), []);
   const all = await ids(page);
   assert.deepEqual(all.filter((id, at) => all.indexOf(id) !== at), [], "ids are used once");
-  assert.ok(await page.locator("main > figure.fl svg").first().isVisible());
+  assert.ok(await page.locator("main > section > figure.fl svg").first().isVisible());
   assert.equal(await page.locator(".fl-bar >> visible=true").count(), 0, "nobody can press a printed button");
   assert.deepEqual(complaints.filter((text) => !text.includes("print")), []);
   await close();

@@ -104,7 +104,7 @@ test("an instructor's book is built and served, and its sidebar follows the read
   const pages = { Reading: "reading.md", Twice: "größer/zwei mal.md", Doubts: "basics/README.md", Thrice: "beyond/tripling.md" };
   for (const [title, file] of Object.entries(pages)) write(`book/src/${file}`, `# ${title}`);
   write("book/src/SUMMARY.md", Object.entries(pages).map(([title, file]) => `- [${title}](<${file}>)\n`).join(""));
-  write(PROGRESS, passes("doubts"));
+  write(PROGRESS, passes("doubts").replace("\n", '\ncurrent = "doubling"\n'));
 
   const { page, complaints } = await opened(await serve(root));
   assert.equal(await page.locator("main h1").innerText(), "Twice");
