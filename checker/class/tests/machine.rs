@@ -50,8 +50,10 @@ fn a_full_disk() {
     };
     let work = root().join("target/faultline/class/work");
     let mut problems = Vec::new();
-    // From no room for the course's own solution to room for everything.
-    for size in (0..).map(|step| 500 << step) {
+    // From no room for the course's own solution to room for everything. That takes about twice the room of one program, so
+    // doubling could miss all sizes at which only the student's does not fit.
+    let growing = std::iter::successors(Some(3_000), |size| Some(size * 3 / 2));
+    for size in [500].into_iter().chain(growing) {
         let (code, said) = with(
             &office,
             &well,
