@@ -198,8 +198,8 @@ fn a_stub_that_runs_replaces_no_work() {
     let stub = root().join("exercises/why-distribute/ask-again/src/lib.rs");
     office.write("1/ada/lib.rs", solved("ask-again"));
     office.write("2/ada/lib.rs", fs::read(stub).unwrap());
-    office.grade("@1 --exercise ask-again --out @grades", 0);
-    let said = office.grade("@2 --exercise ask-again --out @grades", 0);
+    office.grade("@1/ada --exercise ask-again --out @grades", 0);
+    let said = office.grade("@2/ada --exercise ask-again --out @grades", 0);
     assert!(said.contains("Kept: ada, ask-again: "), "{said}");
     assert_eq!(cells(&office), ["ada,+"]);
 }
