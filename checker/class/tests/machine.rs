@@ -48,12 +48,13 @@ fn a_full_disk() {
     let Some((office, well)) = office() else {
         return;
     };
+    // The student's program needs over twice the room of the course's own, so one of the sizes fits only that.
+    let ballast = "pub static BALLAST: [u8; 6 << 20] = [1; 6 << 20];\n";
+    office.write("ada.rs", solved("vector-clocks") + ballast);
     let work = root().join("target/faultline/class/work");
     let mut problems = Vec::new();
-    // From no room for the course's own solution to room for everything. That takes about twice the room of one program, so
-    // doubling could miss all sizes at which only the student's does not fit.
-    let growing = std::iter::successors(Some(3_000), |size| Some(size * 3 / 2));
-    for size in [500].into_iter().chain(growing) {
+    // From no room for the course's own solution to room for everything.
+    for size in (0..).map(|step| 750 << step) {
         let (code, said) = with(
             &office,
             &well,
