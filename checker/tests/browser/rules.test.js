@@ -11,7 +11,7 @@ import "../../../book/theme/play/game.js";
 const { Game, compile, decode, encode, suiteIn } = Faultline;
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const STEPS = Number(process.env.STEPS ?? 12);
-const FIXED = ["causal-broadcast", "idempotent-payments", "or-set", "primary-backup", "two-phase-commit"];
+const FIXED = ["ask-again", "causal-broadcast", "idempotent-payments", "or-set", "primary-backup", "two-phase-commit"];
 const read = (...path) => readFileSync(join(...path), "utf8");
 const scratch = mkdtempSync(join(tmpdir(), "faultline-"));
 const file = join(scratch, "exchange.json");
