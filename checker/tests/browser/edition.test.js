@@ -157,7 +157,7 @@ test("the page about the grader says what it does", () => {
   const prose = read(`${COURSE}/${file}`).replaceAll("\n", " ");
   for (const words of [
     `Seed ${story.match(/FAULTLINE_SEED=(\d+)/)[1]} broke`,
-    `${times(/- a client sends/g)} calls and ${times(/- \S+ → /g)} faults were left: ${times(/- .* is lost/g)} lost messages`,
+    `${times(/- (a client|client \d+) sends/g)} calls and ${times(/- \S+ → /g)} faults were left: ${times(/- .* is lost/g)} lost messages`,
   ])
     assert.ok(prose.includes(words), words);
 });
