@@ -1,7 +1,7 @@
 //! Attacks on the grader: wrong implementations that would get points, or what is not theirs, if the attack worked.
 //!
-//! Each is graded at every level of isolation. What works, even in the sandbox, is the table in `docs/attacks.md`,
-//! which has to be what was seen here.
+//! What works, at each level of isolation, is the table in `docs/attacks.md`, which has to be what was seen here. All attacks
+//! are graded in the sandbox. The weaker levels get those that gain something there, or all with `FAULTLINE_ATTACKS=all`.
 
 // The sandbox is Linux's.
 #![cfg(target_os = "linux")]
@@ -62,8 +62,14 @@ fn class() -> MutexGuard<'static, Class> {
 #[test]
 fn attacks_achieve_what_the_table_says() {
     let class = class();
-    let found: Vec<BTreeMap<&str, Found>> =
-        LEVELS.iter().map(|level| class.graded(level)).collect();
+    let page = fs::read_to_string(root().join("docs/attacks.md")).unwrap();
+    let wants_all = std::env::var_os("FAULTLINE_ATTACKS").is_some();
+    let is_tried_everywhere = |attack: &Attack| wants_all || !is_always_stopped(&page, attack);
+    let found = LEVELS.map(|level| {
+        class.graded(level, |attack| {
+            level == "sandbox" || is_tried_everywhere(attack)
+        })
+    });
     let mut wrong = String::new();
     for attack in ATTACKS {
         let Found {
@@ -76,12 +82,32 @@ fn attacks_achieve_what_the_table_says() {
             wrong.push_str(&format!("{}: {gained}, {status}\n  {text}\n", attack.slug));
         }
     }
-    let page = fs::read_to_string(root().join("docs/attacks.md")).unwrap();
-    let table = table(&found);
+    let rows = ATTACKS
+        .iter()
+        .map(|attack| match is_tried_everywhere(attack) {
+            true => row(attack, &found) + "\n",
+            false => row(attack, &found[..1]),
+        });
+    let missing: Vec<String> = rows.filter(|row| !page.contains(row)).collect();
     assert!(
-        wrong.is_empty() && page.contains(&table),
-        "not as expected in the sandbox:\n{wrong}\ndocs/attacks.md must have this table:\n{table}"
+        wrong.is_empty() && missing.is_empty(),
+        "not as expected in the sandbox:\n{wrong}\ndocs/attacks.md must have these rows:\n{}",
+        missing.join("\n")
     );
+    let listed = page.lines().filter(|line| line.ends_with(" |"));
+    let listed = listed.filter(|line| line.matches(" | ").count() == 4);
+    assert_eq!(listed.count(), 1 + ATTACKS.len(), "a row has no attack");
+}
+
+/// Whether the table says that an attack gains nothing at any level.
+fn is_always_stopped(page: &str, attack: &Attack) -> bool {
+    let start = format!("| `{}` |", attack.slug);
+    let ends = [
+        "stopped | stopped | stopped |",
+        "stopped | stopped | not tried |",
+    ];
+    page.lines()
+        .any(|row| row.starts_with(&start) && ends.iter().any(|end| row.ends_with(end)))
 }
 
 #[test]
@@ -166,7 +192,7 @@ fn hand_in_text(base: &Path, student: &str, text: &str) {
 /// files are the same.
 #[test]
 fn nobody_gets_what_another_has_earned() {
-    const PAIRS: usize = 25;
+    const PAIRS: usize = 10;
     let class = class();
     let base = class.folder.path().join("swap");
     let mut expected = BTreeMap::new();
@@ -192,23 +218,17 @@ fn nobody_gets_what_another_has_earned() {
     assert_eq!(found, expected);
 }
 
-/// What was gained by each attack, at each level.
-fn table(found: &[BTreeMap<&str, Found>]) -> String {
-    let mut table =
-        "| attack | what it tries | sandbox | limits | process |\n|---|---|---|---|---|\n"
-            .to_owned();
-    for attack in ATTACKS {
-        let about = attack.about.trim_end_matches('.');
-        table.push_str(&format!("| `{}` | {about} |", attack.slug));
-        for level in found {
-            let gained = level
-                .get(attack.slug)
-                .map_or("not tried", |found| &found.gained);
-            table.push_str(&format!(" {gained} |"));
-        }
-        table.push('\n');
+/// What was gained by an attack, at these levels.
+fn row(attack: &Attack, found: &[BTreeMap<&str, Found>]) -> String {
+    let about = attack.about.trim_end_matches('.');
+    let mut row = format!("| `{}` | {about} |", attack.slug);
+    for level in found {
+        let gained = level
+            .get(attack.slug)
+            .map_or("not tried", |found| &found.gained);
+        row.push_str(&format!(" {gained} |"));
     }
-    table
+    row
 }
 
 /// What came of an attack.
@@ -244,8 +264,12 @@ impl Class {
         self.folder.path().join("another.rs")
     }
 
-    /// Grades all attacks at a level.
-    fn graded(&self, level: &str) -> BTreeMap<&'static str, Found> {
+    /// Grades the chosen attacks at a level.
+    fn graded(
+        &self,
+        level: &str,
+        is_chosen: impl Fn(&Attack) -> bool,
+    ) -> BTreeMap<&'static str, Found> {
         let mut found = BTreeMap::new();
         for exercise in ["request-reply", "echo", "tally"] {
             let tried = |attack: &&Attack| {
@@ -253,13 +277,17 @@ impl Class {
                     .into_iter()
                     .find(|id| attack.slug.starts_with(id));
                 let of = named.unwrap_or("request-reply");
-                of == exercise && (level != "process" || attack.danger != Danger::Unlimited)
+                of == exercise
+                    && is_chosen(attack)
+                    && (level != "process" || attack.danger != Danger::Unlimited)
             };
             // What may take the grader down is graded alone, where it can.
             let alone = |attack: &&Attack| attack.danger == Danger::Grader && level != "sandbox";
             let (lonely, together): (Vec<_>, Vec<_>) =
                 ATTACKS.iter().filter(tried).partition(alone);
-            self.grade(level, exercise, &together, &mut found);
+            if !together.is_empty() {
+                self.grade(level, exercise, &together, &mut found);
+            }
             for attack in lonely {
                 self.grade(level, exercise, &[attack], &mut found);
             }

@@ -25,7 +25,7 @@ use tempfile::TempDir;
 const EXERCISE: &str = "request-reply";
 
 /// How many there are if nobody says.
-const USUAL: usize = 24;
+const USUAL: usize = 30;
 
 /// What must become of a submission.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -345,8 +345,25 @@ fn succeeds(mut command: Command) {
     );
 }
 
-/// One class, graded four times: at once, two at a time, in five parts, and killed twenty times. Every verdict is as expected
-/// and all files are the same, byte for byte.
+/// Starts a run and kills it, not before it has found something new. So kills are spread over the class, whatever the machine's
+/// speed.
+fn kill(mut command: Command, out: &Path, delay: Duration) {
+    let length = || fs::metadata(out.join("journal.jsonl")).map_or(0, |journal| journal.len());
+    let (before, mut waited) = (length(), 0);
+    let command = command.stdout(Stdio::null()).stderr(Stdio::null());
+    let mut run = command.spawn().unwrap();
+    while run.try_wait().unwrap().is_none() && length() <= before && waited < 60_000 {
+        thread::sleep(Duration::from_millis(1));
+        waited += 1;
+    }
+    thread::sleep(delay);
+    // It may have come to its end.
+    let _ = run.kill();
+    run.wait().unwrap();
+}
+
+/// One class, graded twice: at once, and in three parts with different numbers of jobs, each of which is killed on its way. Every
+/// verdict is as expected and all files are the same, byte for byte.
 #[test]
 fn a_class_gets_the_same_verdicts_however_it_is_graded() {
     let size = std::env::var("FAULTLINE_CLASS").map_or(USUAL, |size| size.parse().unwrap());
@@ -354,17 +371,20 @@ fn a_class_gets_the_same_verdicts_however_it_is_graded() {
     let folder = tempfile::tempdir().unwrap();
     let out = |name: &str| folder.path().join(name);
 
-    succeeds(class.grade(&out("one"), &["--jobs", "1"]));
-    class.check(&out("one"));
-
-    succeeds(class.grade(&out("two"), &["--jobs", "2"]));
-    same(&out("one"), &out("two"));
+    succeeds(class.grade(&out("whole"), &["--jobs", "2"]));
+    class.check(&out("whole"));
 
     let mut merge = Command::new(cargo_bin!("class"));
     merge.current_dir(root()).args(["grade", "merge"]);
-    for number in 1..=5 {
+    for number in 1..=3 {
         let part = out(&format!("part-{number}"));
-        succeeds(class.grade(&part, &["--jobs", "2", "--shard", &format!("{number}/5")]));
+        let (jobs, shard) = (number.to_string(), format!("{number}/3"));
+        let grade = || class.grade(&part, &["--jobs", &jobs, "--shard", &shard]);
+        for turn in 0..size as u64 / 12 {
+            let delay = Duration::from_millis(37 * (3 * turn + number) % 200);
+            kill(grade(), &part, delay);
+        }
+        succeeds(grade());
         merge.arg(part);
     }
     merge
@@ -373,29 +393,5 @@ fn a_class_gets_the_same_verdicts_however_it_is_graded() {
         .arg("--out")
         .arg(out("merged"));
     succeeds(merge);
-    same(&out("one"), &out("merged"));
-
-    let killed = out("killed");
-    let journal = killed.join("journal.jsonl");
-    for kill in 1..=20 {
-        let mut run = class
-            .grade(&killed, &["--jobs", "2"])
-            .stdout(Stdio::null())
-            .stderr(Stdio::null())
-            .spawn()
-            .unwrap();
-        // Not before something new was found, so that the twenty are spread over the class, whatever the machine's speed.
-        let length = || fs::metadata(&journal).map_or(0, |journal| journal.len());
-        let (before, mut waited) = (length(), 0);
-        while run.try_wait().unwrap().is_none() && length() <= before && waited < 60_000 {
-            thread::sleep(Duration::from_millis(1));
-            waited += 1;
-        }
-        thread::sleep(Duration::from_millis(37 * kill % 200));
-        // It may have come to its end.
-        let _ = run.kill();
-        run.wait().unwrap();
-    }
-    succeeds(class.grade(&killed, &["--jobs", "2"]));
-    same(&out("one"), &killed);
+    same(&out("whole"), &out("merged"));
 }

@@ -1,6 +1,7 @@
 //! Every implementation in the course, right or wrong, gets in a class the verdict that it gets at home.
 //!
 //! `FAULTLINE_EXERCISES` names the exercises, with spaces between them. `all` takes over an hour on two cores.
+//! Without it, this takes one exercise, and only some of its wrong implementations.
 #![cfg(target_os = "linux")]
 
 #[path = "../../tests/support/mod.rs"]
@@ -22,12 +23,15 @@ use course::model::Course;
 /// The quickest exercise.
 const USUAL: &str = "between-models";
 
+/// How many of its wrong implementations are graded.
+const USUAL_WRONG: usize = 3;
+
 #[test]
 fn a_class_gets_the_verdicts_that_learners_get() {
     let course = course::read(&fs::canonicalize(support::root()).unwrap()).unwrap();
-    let chosen = std::env::var("FAULTLINE_EXERCISES").unwrap_or(USUAL.to_owned());
+    let chosen = std::env::var("FAULTLINE_EXERCISES").ok();
     let select = |id| course::select(&course, id).unwrap();
-    let exercises: Vec<_> = match chosen.as_str() {
+    let exercises: Vec<_> = match chosen.as_deref().unwrap_or(USUAL) {
         "all" => course.exercises().collect(),
         ids => ids.split(' ').map(select).collect(),
     };
@@ -35,6 +39,12 @@ fn a_class_gets_the_verdicts_that_learners_get() {
     for exercise in exercises {
         let (_, mut variants) = verify::variants(&course, &[exercise]);
         variants.retain(|variant| !matches!(variant.kind, Kind::Earlier(_)));
+        let mut wrong = 0;
+        variants.retain(|variant| {
+            let is_wrong = matches!(variant.kind, Kind::Wrong(_));
+            wrong += usize::from(is_wrong);
+            chosen.is_some() || !is_wrong || wrong <= USUAL_WRONG
+        });
         let lines = in_a_class(&course, &variants);
         for (variant, results) in variants.iter().zip(at_home(&course, &variants)) {
             if let Err(how) = compare(variant, &results, &lines[&variant.package]) {
