@@ -8,7 +8,7 @@ use course::error::Result;
 pub struct Observed {
     /// Its scenarios, with the default seeds.
     pub first: Vec<ScenarioRun>,
-    /// The same scenarios once more, if the bytes must be the same.
+    /// The first of these scenarios, or all of them, once more, if the bytes must be the same.
     pub again: Vec<ScenarioRun>,
     /// The same scenarios with seeds that nobody has seen before, if the seeds must not matter.
     pub fresh: Option<Fresh>,
@@ -33,10 +33,12 @@ pub fn observe(program: &Program) -> Result<Observed> {
         again: Vec::new(),
         fresh: None,
     };
-    if let Kind::Solution | Kind::Wrong(_) = kind {
-        observed.again = program.run(&scenarios, |_| {})?;
+    if let Kind::Wrong(_) = kind {
+        // One failure shows that shrinking and telling repeat. The solution shows it for the runs of every scenario.
+        observed.again = program.run(&scenarios[..scenarios.len().min(1)], |_| {})?;
     }
     if let Kind::Solution = kind {
+        observed.again = program.run(&scenarios, |_| {})?;
         let secret = grading::fresh_secret()?;
         let runs = program.run(&scenarios, |settings| {
             settings.secret = Some(secret.clone())
