@@ -7,7 +7,7 @@ import { after, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { chromium } from "playwright-core";
 
-const { CHROMIUM, EDITION, INSTA_UPDATE } = process.env;
+const { CHROMIUM, EDITION, FAULTLINE_EXERCISES, INSTA_UPDATE } = process.env;
 const COURSE = "../../..";
 const KEYS = "q quit";
 // It only keeps a failure from hanging.
@@ -212,10 +212,14 @@ function keepOnly(exercise, name) {
   edit("tests/grade.rs", (text) => text.replace(/#\[test\]\n(?=fn (\w+))/g, (attribute, other) => (other === name ? attribute : "")));
 }
 
+// Each takes a build, so the usual ones are the first exercise, one of every kind, and those with the longest stories.
+const USUAL = "ask-again break-the-failover vector-clocks between-models referee quorum-register fenced-lock replicated-kv";
+const isChosen = ({ name }) => FAULTLINE_EXERCISES === "all" || (FAULTLINE_EXERCISES ?? USUAL).split(" ").includes(name);
+
 // These come last, because they cut down the suites.
 const folders = (folder) => readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isDirectory());
 for (const { name: chapter } of folders(`${EDITION}/exercises`))
-  for (const { name: id } of folders(`${EDITION}/exercises/${chapter}`))
+  for (const { name: id } of folders(`${EDITION}/exercises/${chapter}`).filter(isChosen))
     test(`a failure of ${id} fits the screen`, async () => {
       const [exercise, patches] = [`${chapter}/${id}`, `${COURSE}/solutions/${chapter}/${id}/wrong`];
       const all = readdirSync(patches).sort();
