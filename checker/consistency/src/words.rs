@@ -3,7 +3,7 @@
 use std::fmt::Debug;
 
 use super::{Calls, Label};
-use simulator::history::telling::{caller, moment, shortened};
+use simulator::history::telling::{caller, common_start, moment, shortened, window};
 
 /// The maximum length of a key or value.
 const LONGEST: usize = 20;
@@ -19,14 +19,19 @@ impl Label {
         };
         Label {
             key: text(format!("{key:?}")),
-            value: value.map(|value| shortened(&format!("{value:?}"), LONGEST)),
+            value: value.map(|value| format!("{value:?}")),
         }
     }
 
     /// Returns `x=1`.
     pub(crate) fn version(&self) -> String {
+        self.version_from(0)
+    }
+
+    /// The same, without this many characters at the start of the value.
+    fn version_from(&self, start: usize) -> String {
         match &self.value {
-            Some(value) => format!("{}={value}", self.key),
+            Some(value) => format!("{}={}", self.key, window(value, start, LONGEST)),
             None => format!("the initial value of {}", self.key),
         }
     }
@@ -52,9 +57,20 @@ impl<'a> Words<'a> {
         Words { calls, labels }
     }
 
-    /// Returns what a call wrote or read: `x=1`.
+    /// Returns what a call wrote or read: `x=1`. A long value is shown where it differs from the one most like it.
     pub(crate) fn version(&self, call: usize) -> String {
-        self.labels[call].version()
+        let label = self.labels[call];
+        let value = label.value.as_deref().unwrap_or_default();
+        let others = self.labels.iter().filter(|other| other.key == label.key);
+        let shared = others
+            .filter_map(|other| other.value.as_deref())
+            .filter(|&other| other != value)
+            .map(|other| common_start(value, other))
+            .max();
+        match shared {
+            Some(shared) if shared + 1 >= LONGEST => label.version_from(shared - LONGEST / 2),
+            _ => label.version(),
+        }
     }
 
     /// Returns the caller: `client 1`.

@@ -1,7 +1,7 @@
 //! A thin generic layer between a [`Model`] and the search, which only knows numbers.
 
 use std::collections::HashMap;
-use std::hash::Hash;
+use std::hash::{BuildHasher, Hash};
 
 use super::Model;
 use super::fixed_hash::FixedState;
@@ -9,25 +9,48 @@ use super::search::{Object, Step};
 
 /// Assigns small numbers to values, in order of first appearance. Equal values get equal numbers.
 pub(super) struct Interner<T> {
-    numbers: HashMap<T, u32, FixedState>,
+    /// The number of each value, under its hash, or under the next free one. So a value, which may be long, is stored
+    /// once and hashed once.
+    numbers: HashMap<u64, u32, FixedState>,
     values: Vec<T>,
 }
 
 impl<T: Clone + Eq + Hash> Interner<T> {
     pub(super) fn new() -> Interner<T> {
         Interner {
-            numbers: HashMap::default(),
-            values: Vec::new(),
+            // Most histories are short, and growing to this size would be much of their cost.
+            numbers: HashMap::with_capacity_and_hasher(14, FixedState::default()),
+            values: Vec::with_capacity(14),
         }
     }
 
     pub(super) fn number(&mut self, value: &T) -> u32 {
-        if let Some(&number) = self.numbers.get(value) {
-            return number;
+        self.find(value)
+            .unwrap_or_else(|free| self.add(free, value.clone()))
+    }
+
+    /// The same as [`number`](Interner::number), without a copy.
+    fn keep(&mut self, value: T) -> u32 {
+        self.find(&value)
+            .unwrap_or_else(|free| self.add(free, value))
+    }
+
+    /// Returns the value's number, or else the hash under which to store it.
+    fn find(&self, value: &T) -> Result<u32, u64> {
+        let mut hash = self.numbers.hasher().hash_one(value);
+        while let Some(&number) = self.numbers.get(&hash) {
+            if self.value(number) == value {
+                return Ok(number);
+            }
+            hash = hash.wrapping_add(1);
         }
+        Err(hash)
+    }
+
+    fn add(&mut self, hash: u64, value: T) -> u32 {
         let number = self.values.len() as u32;
-        self.numbers.insert(value.clone(), number);
-        self.values.push(value.clone());
+        self.numbers.insert(hash, number);
+        self.values.push(value);
         number
     }
 
@@ -67,8 +90,12 @@ impl<M: Model> Object for Erased<'_, M> {
         let overwrites = self.model.overwrites(what);
         let (answer, next) = self.model.step(self.states.value(state), what);
         let step = Step {
-            state: self.states.number(&next),
-            answer: self.answers.number(&answer),
+            state: if next == *self.states.value(state) {
+                state
+            } else {
+                self.states.keep(next)
+            },
+            answer: self.answers.keep(answer),
         };
         if overwrites {
             assert!(

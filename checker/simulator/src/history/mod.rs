@@ -66,7 +66,8 @@
 //! gets at 5 ms comes before the call that it makes at 5 ms. A call with an unknown outcome may take effect at any time
 //! after it was made, even long after the client gave up, or never.
 //!
-//! A partitioned model ([`Model::key`]) is checked key by key. Linearizability is local (Herlihy and Wing, theorem 1),
+//! A partitioned model ([`Model::key`]) is checked key by key, in turns.
+//! Linearizability is local (Herlihy and Wing, theorem 1),
 //! so this loses only one thing: the order of one client's calls to *different* keys at the same point in time. In that
 //! one case, a history can pass as linearizable although it is not sequentially consistent.
 
@@ -83,7 +84,9 @@ mod search;
 mod sequential;
 pub mod telling;
 mod translate;
+mod turns;
 mod violation;
+mod words;
 
 pub use counter_model::Counter;
 pub use fewest::fewest;

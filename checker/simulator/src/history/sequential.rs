@@ -92,7 +92,7 @@ impl<Q: Debug, R: Debug, O, A> Translated<'_, Q, R, O, A> {
     ///
     /// A partitioned model ([`Model::key`]) is checked as a whole, because sequential consistency is not local: each
     /// key can be consistent by itself although all of them together are not (Herlihy and Wing, TOPLAS 1990, section
-    /// 3.3).
+    /// 3.3). If that takes long, the keys also take turns by themselves, because one that is not consistent settles it.
     ///
     /// # Errors
     /// [`SequentialError::Violated`] if there is no such order, with a reason to show to a reader;
@@ -104,8 +104,8 @@ impl<Q: Debug, R: Debug, O, A> Translated<'_, Q, R, O, A> {
         self.sequential_within(DEFAULT_STEPS, model).map(|_| ())
     }
 
-    /// The same as [`sequential`](Translated::sequential), with at most this many steps. Returns the number of steps
-    /// taken, a measure of the work that is the same on every machine.
+    /// The same as [`sequential`](Translated::sequential), with at most this many steps, and at most as many again to
+    /// explain a violation. Returns the number of steps taken, a measure of the work that is the same on every machine.
     ///
     /// # Errors
     /// See [`sequential`](Translated::sequential).
@@ -149,6 +149,9 @@ impl<Q: Debug, R: Debug, O, A> Translated<'_, Q, R, O, A> {
                     key: None,
                     calls: calls.len(),
                     unexplained: places[reason.unexplained],
+                    answer: calls[reason.unexplained]
+                        .answer
+                        .map(|answer| object.answer(answer)),
                     possible: reason
                         .possible
                         .iter()
@@ -157,6 +160,7 @@ impl<Q: Debug, R: Debug, O, A> Translated<'_, Q, R, O, A> {
                     enough: reason.enough.iter().map(|&call| places[call]).collect(),
                     happened_after_all: reason.happened_after_all.map(|call| refused_places[call]),
                     steps: taken,
+                    explanation_steps: reason.steps,
                 };
                 Err(SequentialError::Violated(Violation::new(
                     part,

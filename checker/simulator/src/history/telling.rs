@@ -25,6 +25,32 @@ pub fn table<Q: Debug, R: Debug>(
         surplus -= usize::from(is_surplus);
         !is_surplus
     });
+    let mut lines = Vec::new();
+    if left_out > 0 {
+        lines.push(format!("    … {left_out} earlier …"));
+    }
+    lines.extend(rows(history, &shown, marked, 0).0);
+    lines
+}
+
+/// Returns one line for each call, and whether the marked call's answer is there in full. If that answer is too long,
+/// it is shown around the character `focus`. So are other long answers that agree with it up to there; those that leave
+/// it earlier are shown where they do.
+pub(super) fn rows<Q: Debug, R: Debug>(
+    history: &History<Q, R>,
+    shown: &[usize],
+    marked: usize,
+    focus: usize,
+) -> (Vec<String>, bool) {
+    let answer = |place: usize| match history.call(place).outcome.response() {
+        Some(response) => format!("{response:?}"),
+        None => "no answer".to_owned(),
+    };
+    let wrong = if shown.contains(&marked) {
+        answer(marked)
+    } else {
+        String::new()
+    };
     let times: Vec<(String, String)> = shown
         .iter()
         .map(|&call| times(history.call(call)))
@@ -41,16 +67,11 @@ pub fn table<Q: Debug, R: Debug>(
         .unwrap_or(0);
 
     let mut lines = Vec::new();
-    if left_out > 0 {
-        lines.push(format!("    … {left_out} earlier …"));
-    }
+    let mut is_whole = true;
     for (&place, (called, at)) in shown.iter().zip(&times) {
         let call = history.call(place);
         let mark = if place == marked { '✗' } else { ' ' };
-        let answer = match call.outcome.response() {
-            Some(response) => format!("{response:?}"),
-            None => "no answer".to_owned(),
-        };
+        let answer = answer(place);
         let start = format!(
             "  {mark} {called:>called_width$} – {at:>at_width$}  {} → {}  ",
             caller(call.client),
@@ -58,11 +79,23 @@ pub fn table<Q: Debug, R: Debug>(
         );
         let room = COLUMNS.saturating_sub(start.chars().count());
         let request = format!("{:?}", call.request);
-        let answer = shortened(&answer, room / 2);
+        let most = (room / 2).max(room.saturating_sub(request.chars().count() + 3));
+        let answer = if answer.chars().count() <= most {
+            shortened(&answer, most)
+        } else {
+            is_whole &= place != marked;
+            let focus = focus.min(common_start(&answer, &wrong));
+            let start = if focus < most * 2 / 3 {
+                0
+            } else {
+                focus - most / 2
+            };
+            window(&answer, start, most)
+        };
         let request = shortened(&request, room.saturating_sub(answer.chars().count() + 3));
         lines.push(format!("{start}{request} → {answer}"));
     }
-    lines
+    (lines, is_whole)
 }
 
 fn times<Q, R>(call: &CallRecord<Q, R>) -> (String, String) {
@@ -85,6 +118,21 @@ pub fn shortened(text: &str, most: usize) -> String {
     let mut cut: String = text.chars().take(most.saturating_sub(1)).collect();
     cut.push('…');
     cut
+}
+
+/// The same as [`shortened`], but without this many characters at the start.
+pub fn window(text: &str, start: usize, most: usize) -> String {
+    if start <= 1 {
+        return shortened(text, most);
+    }
+    let rest: String = text.chars().skip(start).take(most).collect();
+    shortened(&format!("…{rest}"), most)
+}
+
+/// Returns the number of characters with which both texts begin.
+pub fn common_start(one: &str, other: &str) -> usize {
+    let pairs = one.chars().zip(other.chars());
+    pairs.take_while(|(one, other)| one == other).count()
 }
 
 /// A space at which no line is broken. It looks like any other space.

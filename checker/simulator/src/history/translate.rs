@@ -6,7 +6,8 @@ use std::fmt::Debug;
 
 use super::erased::Erased;
 use super::fixed_hash::FixedState;
-use super::search::{Call, Finding, decide};
+use super::search::{Call, Explanation, Object};
+use super::turns::{self, Verdict};
 use super::violation::{LinearizabilityError, Part, Promise, Undecided, Violation};
 use super::{History, Model};
 use crate::Time;
@@ -155,8 +156,11 @@ impl<Q: Debug, R: Debug, O, A> Translated<'_, Q, R, O, A> {
     }
 
     /// The same as [`linearizable`](Translated::linearizable), with at most this many steps for each part of the
-    /// object. Returns the number of steps taken for all parts, a measure of the work that is the same on every
-    /// machine.
+    /// object, and at most as many again to explain a violation. Returns the number of steps taken for all parts, a
+    /// measure of the work that is the same on every machine.
+    ///
+    /// The parts take turns, so a hard part does not hold up a violation in an easy one. If several parts are wrong,
+    /// the error is about the first whose search ends, which is the same one on every machine.
     ///
     /// # Errors
     /// See [`linearizable`](Translated::linearizable).
@@ -165,24 +169,19 @@ impl<Q: Debug, R: Debug, O, A> Translated<'_, Q, R, O, A> {
         M: Model<Operation = O, Answer = A>,
     {
         let parts = self.by_key(&model);
-        let mut taken = 0;
-        let mut undecided = None;
-        for (key, calls) in &parts {
-            let part = NumberedPart::new(self.history, &model, key, calls);
-            let key = (parts.len() > 1).then(|| format!("{key:?}"));
-            let (finding, took) = part.decide(steps, key, taken);
-            taken += took;
-            match finding {
-                Ok(()) => {}
-                Err(LinearizabilityError::Undecided(reason)) => {
-                    undecided.get_or_insert(reason);
-                }
-                Err(violated) => return Err(violated),
-            }
-        }
-        match undecided {
-            Some(reason) => Err(LinearizabilityError::Undecided(reason)),
-            None => Ok(taken),
+        let key = |part: usize| (parts.len() > 1).then(|| format!("{:?}", parts[part].0));
+        let number = |part: usize| {
+            let (key, calls) = &parts[part];
+            NumberedPart::new(self.history, &model, key, calls)
+        };
+        match turns::decide(parts.len(), number, steps, turns::MOST_HELD) {
+            (Verdict::Explained, taken) => Ok(taken),
+            (Verdict::Impossible(number, part, reason), taken) => Err(
+                LinearizabilityError::Violated(part.violation(&reason, key(number), taken)),
+            ),
+            (Verdict::Undecided { part, calls }, _) => Err(LinearizabilityError::Undecided(
+                Undecided::new(Promise::Linearizability, key(part), calls, steps),
+            )),
         }
     }
 
@@ -264,49 +263,32 @@ impl<'a, Q: Debug, R: Debug, M: Model> NumberedPart<'a, Q, R, M> {
         part
     }
 
-    fn decide(
-        mut self,
-        steps: u64,
-        key: Option<String>,
-        taken_before: u64,
-    ) -> (Result<(), LinearizabilityError>, u64) {
-        let (finding, taken) = decide(&self.calls, &self.refused, &mut self.object, steps);
-        let result = match finding {
-            Finding::Explained => Ok(()),
-            Finding::Impossible(reason) => {
-                let answers = &self.object.answers;
-                let part = Part {
-                    promise: Promise::Linearizability,
-                    key,
-                    calls: self.calls.len(),
-                    unexplained: self.call_places[reason.unexplained],
-                    possible: reason
-                        .possible
-                        .iter()
-                        .map(|&answer| format!("{:?}", answers.value(answer)))
-                        .collect(),
-                    enough: reason
-                        .enough
-                        .iter()
-                        .map(|&call| self.call_places[call])
-                        .collect(),
-                    happened_after_all: reason
-                        .happened_after_all
-                        .map(|call| self.refused_places[call]),
-                    steps: taken_before + taken,
-                };
-                Err(LinearizabilityError::Violated(Violation::new(
-                    part,
-                    self.history,
-                )))
-            }
-            Finding::Undecided => Err(LinearizabilityError::Undecided(Undecided::new(
-                Promise::Linearizability,
-                key,
-                self.calls.len(),
-                steps,
-            ))),
+    fn violation(&self, reason: &Explanation, key: Option<String>, steps: u64) -> Violation {
+        let answer = |&answer: &u32| format!("{:?}", self.object.answers.value(answer));
+        let part = Part {
+            promise: Promise::Linearizability,
+            key,
+            calls: self.calls.len(),
+            unexplained: self.call_places[reason.unexplained],
+            answer: self.calls[reason.unexplained].answer.as_ref().map(answer),
+            possible: reason.possible.iter().map(answer).collect(),
+            enough: reason
+                .enough
+                .iter()
+                .map(|&call| self.call_places[call])
+                .collect(),
+            happened_after_all: reason
+                .happened_after_all
+                .map(|call| self.refused_places[call]),
+            steps,
+            explanation_steps: reason.steps,
         };
-        (result, taken)
+        Violation::new(part, self.history)
+    }
+}
+
+impl<Q, R, M: Model> turns::Part for NumberedPart<'_, Q, R, M> {
+    fn numbered(&mut self) -> (&[Call], &[Call], &mut dyn Object) {
+        (&self.calls, &self.refused, &mut self.object)
     }
 }

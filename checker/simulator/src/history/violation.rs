@@ -1,10 +1,11 @@
-//! The explanation that readers see if a history is not linearizable.
+//! What a failed check of a history returns.
 
 use std::error::Error;
 use std::fmt::{self, Debug};
 
 use super::History;
-use super::telling::{COLUMNS, caller, shortened, table, wrapped};
+use super::telling::shortened;
+use super::words::tell;
 
 /// Why a history could not be shown to be linearizable. Its `Display` is written for the reader of a failed test: at
 /// most nine lines of at most 80 columns.
@@ -69,10 +70,13 @@ pub(super) struct Part {
     /// How many calls concerned this part.
     pub(super) calls: usize,
     pub(super) unexplained: usize,
+    /// The model's answer to the unexplained call, unless it was only acknowledged.
+    pub(super) answer: Option<String>,
     pub(super) possible: Vec<String>,
     pub(super) enough: Vec<usize>,
     pub(super) happened_after_all: Option<usize>,
     pub(super) steps: u64,
+    pub(super) explanation_steps: u64,
 }
 
 impl Violation {
@@ -111,6 +115,11 @@ impl Violation {
     /// Returns how many steps the verdict took, not counting the search for a short reason.
     pub fn steps(&self) -> u64 {
         self.facts.steps
+    }
+
+    /// Returns how many steps the search for a short reason took: at most as many as the verdict was allowed.
+    pub fn explanation_steps(&self) -> u64 {
+        self.facts.explanation_steps
     }
 }
 
@@ -177,95 +186,4 @@ impl fmt::Display for Undecided {
             ),
         }
     }
-}
-
-/// The maximum number of calls to show.
-const MOST_CALLS: usize = 5;
-/// The maximum number of possible answers to show.
-const MOST_ANSWERS: usize = 4;
-
-fn tell<Q: Debug, R: Debug>(facts: &Part, history: &History<Q, R>) -> String {
-    let mut lines = wrapped(&headline(facts));
-    lines.extend(table(history, &facts.enough, facts.unexplained, MOST_CALLS));
-    // This is empty only if the search for possible answers took too many steps.
-    if !facts.possible.is_empty() {
-        lines.push(possible_answers(facts));
-    }
-    let others = facts.calls - facts.enough.len();
-    if others > 0 && facts.enough.len() > 1 {
-        lines.push(if others == 1 {
-            "The other call does not explain it, whether or not it took effect.".to_owned()
-        } else {
-            format!("The other {others} calls do not explain it, whether or not they took effect.")
-        });
-    }
-    if let Some(refused) = facts.happened_after_all {
-        let call = history.call(refused);
-        let answer = call
-            .outcome
-            .response()
-            .map(|response| format!("{response:?}"))
-            .unwrap_or_default();
-        let request = shortened(&format!("{:?}", call.request), COLUMNS / 2);
-        lines.extend(wrapped(&format!(
-            "It fits if {}'s {request}, answered {}, took effect after all.",
-            caller(call.client),
-            shortened(&answer, COLUMNS / 2)
-        )));
-    }
-    lines.join("\n")
-}
-
-fn headline(facts: &Part) -> String {
-    let (enough, all) = (facts.enough.len(), facts.calls);
-    let about = facts
-        .key
-        .as_ref()
-        .map(|key| format!(" about key {}", shortened(key, 20)))
-        .unwrap_or_default();
-    match (enough, all - enough) {
-        (1, 0) => format!("The answer to this call{about} is wrong:"),
-        (1, 1) => format!("The answer to this call{about} is wrong, whatever the other call did:"),
-        (1, others) => {
-            format!(
-                "The answer to this call{about} is wrong, whatever the other {others} calls did:"
-            )
-        }
-        (_, others) if facts.promise == Promise::SequentialConsistency => {
-            let of_all = if others == 0 {
-                String::new()
-            } else {
-                format!(" of the {all}")
-            };
-            format!(
-                "Not sequentially consistent: no order of these {enough}{of_all} calls that keeps each \
-                 client's own order explains their answers, even if timing is ignored:"
-            )
-        }
-        (_, 0) => format!("No order of these {enough} calls{about} explains their answers:"),
-        (_, _) => {
-            format!("No order of these {enough} of the {all} calls{about} explains their answers:")
-        }
-    }
-}
-
-fn possible_answers(facts: &Part) -> String {
-    let which = if facts.enough.len() == 1 {
-        ""
-    } else {
-        " for the call marked ✗"
-    };
-    let start = "Expected ";
-    let more = facts.possible.len().saturating_sub(MOST_ANSWERS);
-    let mut answers = facts.possible[..facts.possible.len() - more].to_vec();
-    if more > 0 {
-        answers.push(format!("{more} others"));
-    }
-    let answers = match answers.split_last() {
-        None => String::new(),
-        Some((last, [])) => last.clone(),
-        Some((last, others)) => format!("{} or {last}", others.join(", ")),
-    };
-    let room = COLUMNS - start.len() - which.chars().count() - 1;
-    format!("{start}{}{which}.", shortened(&answers, room))
 }

@@ -321,7 +321,7 @@ Expected 6 for the call marked ✗."
 }
 
 #[test]
-fn long_requests_and_responses_are_cut_to_80_columns() {
+fn an_answer_that_does_not_fit_into_its_row_gets_a_line_of_its_own() {
     let long = "a value that is too long for one line, and for two".to_owned();
     let history = History::new(vec![CallRecord {
         client: 10,
@@ -344,7 +344,8 @@ fn long_requests_and_responses_are_cut_to_80_columns() {
         "\
 The answer to this call is wrong:
   ✗ 1 ms – 2 ms  client 10 → n2  CompareAndSet { expe… → Value(\"a value that is…
-Expected Swapped(true)."
+Expected Swapped(true),
+but got  Value(\"a value that is too long for one line, and for two\")."
     );
 }
 

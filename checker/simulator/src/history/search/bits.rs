@@ -23,3 +23,23 @@ pub(super) fn is_subset(these: &[u64], those: &[u64]) -> bool {
         .zip(those)
         .all(|(these, those)| these & !those == 0)
 }
+
+/// Numbers that are reused after they are returned.
+#[derive(Default)]
+pub(super) struct Slots {
+    free: Vec<usize>,
+    pub(super) most: usize,
+}
+
+impl Slots {
+    pub(super) fn take(&mut self) -> usize {
+        self.free.pop().unwrap_or_else(|| {
+            self.most += 1;
+            self.most - 1
+        })
+    }
+
+    pub(super) fn give_back(&mut self, slot: usize) {
+        self.free.push(slot);
+    }
+}

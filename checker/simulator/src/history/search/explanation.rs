@@ -7,16 +7,14 @@
 //! module, finds the smallest such set.
 
 use std::cmp::Reverse;
+use std::rc::Rc;
 
 use super::super::fewest::fewest;
-use super::just_in_time::{self, Outcome, Possible};
+use super::Outcome;
+use super::allowance::Allowance;
+use super::just_in_time::{AlongTime, Possible};
 use super::problem::{Call, Event, Problem};
-use super::transitions::{Steps, Transitions};
-
-/// The step limits for one attempt to use fewer calls, and for all attempts. If they do not suffice, the explanation
-/// shows more calls than necessary, but the verdict stays the same.
-pub(super) const STEPS_PER_ATTEMPT: u64 = 300_000;
-pub(super) const STEPS_FOR_ALL: u64 = 2_000_000;
+use super::transitions::Transitions;
 
 /// Why there is no order.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,44 +27,67 @@ pub(in super::super) struct Explanation {
     pub(in super::super) enough: Vec<usize>,
     /// The index of a refused call: if it had happened, everything up to this point would be explained.
     pub(in super::super) happened_after_all: Option<usize>,
+    /// How many steps it took to find all this.
+    pub(in super::super) steps: u64,
 }
 
-/// Explains why the search got stuck at the return of this call.
+/// Explains why the search got stuck at the return of this call, in at most this many steps.
 pub(super) fn explain(
     problem: &Problem,
     refused: &[Call],
     stuck: usize,
     transitions: &mut Transitions<'_>,
+    most_steps: u64,
 ) -> Explanation {
     let mut attempts = Attempts {
         problem,
         prefix: Prefix::until_return_of(stuck, problem),
+        allowance: Allowance::new(most_steps, problem.calls.len(), transitions),
         transitions,
-        steps: Steps::at_most(STEPS_FOR_ALL),
     };
-    attempts.find_unexplained();
+    attempts.allowance.begin_hard_question();
+    let mut possible = attempts.possible(&attempts.prefix.over());
+    // Usually the stuck call is the unexplained one, and its possible answers prove that.
+    let fits = |&answer: &u32| problem.calls[stuck].answer.is_none_or(|got| got == answer);
+    let mut is_located = possible
+        .as_ref()
+        .is_some_and(|possible| !possible.answers.iter().any(fits));
+    if !is_located {
+        attempts.allowance.begin_hard_question();
+        is_located = attempts.find_unexplained();
+        attempts.allowance.begin_hard_question();
+        let has_moved = is_located && attempts.prefix.last != stuck;
+        possible = has_moved
+            .then(|| attempts.possible(&attempts.prefix.over()))
+            .flatten();
+    }
     let unexplained = attempts.prefix.last;
     let all = attempts.prefix.over();
-    let possible = attempts
-        .possible(&all)
-        .map(|possible| possible.answers)
-        .unwrap_or_default();
+
+    attempts.allowance.begin_attempts();
     let mut enough = attempts.fewest();
     enough.push(unexplained);
-    enough.extend(
-        attempts
-            .possible(&enough)
-            .map(|possible| possible.relied_on)
-            .unwrap_or_default(),
-    );
+    if !is_located && enough.len() == all.len() {
+        // All that is proven is the verdict, which relied on answers that arrived later.
+        enough.clone_from(&attempts.prefix.made);
+    } else {
+        attempts.allowance.begin_attempts();
+        let possible = attempts.possible(&enough);
+        enough.extend(possible.unwrap_or_default().relied_on);
+    }
     enough.sort_unstable();
     enough.dedup();
-    let happened_after_all = attempts.happened_after_all(&all, refused);
+
+    attempts.allowance.begin_attempts();
+    let happened_after_all = is_located
+        .then(|| attempts.happened_after_all(&all, refused))
+        .flatten();
     Explanation {
         unexplained,
-        possible,
+        possible: possible.unwrap_or_default().answers,
         enough,
         happened_after_all,
+        steps: attempts.allowance.taken(),
     }
 }
 
@@ -130,12 +151,12 @@ struct Attempts<'a, 'o> {
     problem: &'a Problem,
     prefix: Prefix,
     transitions: &'a mut Transitions<'o>,
-    steps: Steps,
+    allowance: Allowance,
 }
 
 /// A problem in which some calls are unchanged and the rest are excused.
 struct Attempt {
-    problem: Problem,
+    problem: Rc<Problem>,
     /// The original number of each call.
     numbers: Vec<usize>,
 }
@@ -143,24 +164,25 @@ struct Attempt {
 impl Attempts<'_, '_> {
     /// Extends the prefix to the first return at which the answers so far cannot be explained. This can be later than
     /// the return at which the search got stuck, because the search knows answers before they arrive.
-    fn find_unexplained(&mut self) {
-        let is_explained = |attempts: &mut Self| {
-            let over = attempts.prefix.over();
-            attempts.search(&over, &[]) == Outcome::Explained
-        };
+    /// Returns whether the steps sufficed to find it.
+    fn find_unexplained(&mut self) -> bool {
         let mut later = self.problem.events.iter().skip_while({
             let stuck = Event::Returned(self.prefix.last);
             move |event| **event != stuck
         });
         later.next();
-        while is_explained(self) {
+        loop {
+            let outcome = self.search(&self.prefix.over(), &[]);
+            if outcome != Some(Outcome::Explained) {
+                return outcome.is_some();
+            }
             let next = later.find_map(|event| match *event {
                 Event::Returned(call) => Some(call),
                 Event::Called(_) => None,
             });
             match next {
                 Some(call) => self.prefix = Prefix::until_return_of(call, self.problem),
-                None => return,
+                None => return false,
             }
         }
     }
@@ -199,18 +221,19 @@ impl Attempts<'_, '_> {
     /// Returns whether it is proven that these calls and the unexplained one cannot be explained, with all others
     /// excused.
     fn is_impossible(&mut self, these: &[usize]) -> bool {
-        let mut kept = these.to_vec();
-        kept.push(self.prefix.last);
-        matches!(self.search(&kept, &[]), Outcome::Stuck(_))
+        !self.allowance.is_used_up() && {
+            let kept = [these, &[self.prefix.last]].concat();
+            matches!(self.search(&kept, &[]), Some(Outcome::Stuck(_)))
+        }
     }
 
     /// Returns the possible answers to the last call, given that these calls are unchanged.
     fn possible(&mut self, these: &[usize]) -> Option<Possible> {
         let Attempt { problem, numbers } = self.attempt(these, &[]);
         let last = numbers.iter().position(|&call| call == self.prefix.last)?;
-        let mut steps = Steps::at_most(STEPS_PER_ATTEMPT);
-        let mut possible =
-            just_in_time::possible_answers(&problem, last, self.transitions, &mut steps)?;
+        let mut search = AlongTime::new(problem, Some(last));
+        self.run(&mut search)?;
+        let mut possible = search.possible();
         for call in &mut possible.relied_on {
             *call = numbers[*call];
         }
@@ -219,20 +242,28 @@ impl Attempts<'_, '_> {
 
     /// Returns the refused call that would explain the unexplained one if it had happened.
     fn happened_after_all(&mut self, all: &[usize], refused: &[Call]) -> Option<usize> {
-        if refused.is_empty() || self.search(all, refused) != Outcome::Explained {
+        let mut helps = |some: &[Call]| self.search(all, some) == Some(Outcome::Explained);
+        if refused.is_empty() || !helps(refused) {
             return None;
         }
-        (0..refused.len())
-            .find(|&index| self.search(all, &refused[index..=index]) == Outcome::Explained)
+        (0..refused.len()).find(|&index| helps(&refused[index..=index]))
     }
 
-    /// Searches for an order of these calls, with all others and the additional ones excused.
-    fn search(&mut self, these: &[usize], additional: &[Call]) -> Outcome {
+    /// Searches for an order of these calls, with all others and the additional ones excused. Returns `None` if that
+    /// takes too much work.
+    fn search(&mut self, these: &[usize], additional: &[Call]) -> Option<Outcome> {
+        if self.allowance.is_used_up() {
+            return None;
+        }
         let attempt = self.attempt(these, additional);
-        let mut steps = Steps::at_most(STEPS_PER_ATTEMPT.min(self.steps.left()));
-        let outcome = just_in_time::search(&attempt.problem, self.transitions, &mut steps);
-        self.steps.spend(steps.taken());
-        outcome
+        self.run(&mut AlongTime::new(attempt.problem, None))
+    }
+
+    fn run(&mut self, search: &mut AlongTime) -> Option<Outcome> {
+        self.allowance
+            .attempt(self.transitions, |transitions, steps| {
+                search.run(transitions, steps)
+            })
     }
 
     fn attempt(&self, these: &[usize], additional: &[Call]) -> Attempt {
@@ -254,7 +285,7 @@ impl Attempts<'_, '_> {
         }
         calls.extend(additional.iter().map(excuse));
         Attempt {
-            problem: Problem::new(calls),
+            problem: Rc::new(Problem::new(calls)),
             numbers,
         }
     }

@@ -16,33 +16,13 @@
 //! To find every answer that a call could have been given, the same search leaves the answer of that call open and
 //! stores it in the configuration.
 
-use super::bits;
+use std::rc::Rc;
+
+use super::Outcome;
+use super::bits::{self, Slots};
 use super::frontier::Frontier;
 use super::problem::{Event, Problem};
 use super::transitions::{OutOfSteps, Steps, Transitions};
-
-/// The result of the search.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Outcome {
-    Explained,
-    /// There is no order: no configuration was left at the return of this call. Answers that arrived later were taken
-    /// into account.
-    Stuck(usize),
-    OutOfSteps,
-}
-
-/// Searches for an order of all answered calls, together with any calls that may have happened.
-pub(super) fn search(
-    problem: &Problem,
-    transitions: &mut Transitions<'_>,
-    steps: &mut Steps,
-) -> Outcome {
-    match AlongTime::new(problem, None).run(transitions, steps) {
-        Ok(End::Rows(_)) => Outcome::Explained,
-        Ok(End::Stuck(call)) => Outcome::Stuck(call),
-        Err(OutOfSteps) => Outcome::OutOfSteps,
-    }
-}
 
 /// What is known about a call whose answer is left open.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -51,52 +31,6 @@ pub(super) struct Possible {
     pub(super) answers: Vec<u32>,
     /// The calls with unknown outcomes that must have happened in one of these orders: the one that needs the fewest.
     pub(super) relied_on: Vec<usize>,
-}
-
-/// Returns all answers that a call could have been given, ignoring its actual one, or `None` if there are not enough
-/// steps.
-pub(super) fn possible_answers(
-    problem: &Problem,
-    call: usize,
-    transitions: &mut Transitions<'_>,
-    steps: &mut Steps,
-) -> Option<Possible> {
-    let search = AlongTime::new(problem, Some(call));
-    let mut maybes = Vec::new();
-    for event in &problem.events {
-        match *event {
-            Event::Called(call) if search.kinds[call] == Kind::Maybe => {
-                maybes.push((call, search.bits[call]));
-            }
-            _ => {}
-        }
-    }
-    let rows = match search.run(transitions, steps) {
-        Ok(End::Rows(rows)) => rows,
-        Ok(End::Stuck(_)) => return Some(Possible::default()),
-        Err(OutOfSteps) => return None,
-    };
-    let mut answers: Vec<u32> = rows.iter().map(|row| row[WATCHED] as u32).collect();
-    answers.sort_unstable();
-    answers.dedup();
-    let used = |row: &Vec<u64>| -> Vec<usize> {
-        let used = maybes.iter().filter(|&&(_, bit)| bits::contains(row, bit));
-        used.map(|&(call, _)| call).collect()
-    };
-    let relied_on = rows
-        .iter()
-        .map(used)
-        .min_by_key(Vec::len)
-        .unwrap_or_default();
-    Some(Possible { answers, relied_on })
-}
-
-/// How a search ended.
-enum End {
-    /// With these configurations left.
-    Rows(Vec<Vec<u64>>),
-    /// With none left, at the return of this call.
-    Stuck(usize),
 }
 
 /// The word of a row that holds the state.
@@ -133,8 +67,9 @@ struct Open {
 /// it should happen at the shortcut.
 const NO_SHORTCUT: u32 = u32::MAX;
 
-struct AlongTime<'p> {
-    problem: &'p Problem,
+/// A search for an order of all answered calls, together with any calls that may have happened.
+pub(super) struct AlongTime {
+    problem: Rc<Problem>,
     /// The call whose answer is left open.
     watched: Option<usize>,
     kinds: Vec<Kind>,
@@ -149,6 +84,23 @@ struct AlongTime<'p> {
     overwriting_maybes: Vec<Open>,
     open_queries: Vec<usize>,
     returned: Vec<bool>,
+    /// The position of the next event, and the configurations that explain all events before it.
+    position: usize,
+    rows: Vec<Vec<u64>>,
+    /// The work on that event, if a turn ended in the middle of it.
+    interrupted: Option<Return>,
+}
+
+/// The work on the return of a call.
+struct Return {
+    call: usize,
+    overwriting: Vec<Open>,
+    /// Rows in which the call is done, with its bit freed.
+    explained: Frontier,
+    /// Rows in which it is not, and their shortcuts. Those before `next` have been extended.
+    reached: Frontier,
+    shortcuts: Vec<u32>,
+    next: usize,
 }
 
 /// A row under construction.
@@ -157,8 +109,9 @@ struct Candidate {
     shortcut: u32,
 }
 
-impl<'p> AlongTime<'p> {
-    fn new(problem: &'p Problem, watched: Option<usize>) -> AlongTime<'p> {
+impl AlongTime {
+    /// Prepares a search in which the answer of the watched call, if there is one, is left open.
+    pub(super) fn new(problem: Rc<Problem>, watched: Option<usize>) -> AlongTime {
         let kinds: Vec<Kind> = problem
             .calls
             .iter()
@@ -191,46 +144,77 @@ impl<'p> AlongTime<'p> {
                 Kind::Query | Kind::Maybe => 64 * key_words + slot,
             })
             .collect();
+        let burden_words = bits::words_for(burdens.most);
         AlongTime {
             problem,
             watched,
             bits,
             key_words,
-            burden_words: bits::words_for(burdens.most),
+            burden_words,
             open: Vec::new(),
             overwriting_maybes: Vec::new(),
             overwriting_updates: Vec::new(),
             open_queries: Vec::new(),
             returned: vec![false; kinds.len()],
             kinds,
+            position: 0,
+            rows: vec![vec![0; key_words + burden_words]],
+            interrupted: None,
         }
     }
 
-    fn run(
-        mut self,
+    /// Searches on. Returns `None` if the turn ends first.
+    pub(super) fn run(
+        &mut self,
         transitions: &mut Transitions<'_>,
         steps: &mut Steps,
-    ) -> Result<End, OutOfSteps> {
-        let mut rows = vec![vec![0; self.key_words + self.burden_words]];
-        for event in &self.problem.events {
-            match *event {
-                Event::Called(call) => self.call(call, &mut rows),
+    ) -> Result<Option<Outcome>, OutOfSteps> {
+        while let Some(&event) = self.problem.events.get(self.position) {
+            match event {
+                Event::Called(call) => self.call(call),
                 Event::Returned(call) => {
-                    rows = self.explain_return(call, rows, transitions, steps)?;
-                    if rows.is_empty() {
-                        return Ok(End::Stuck(call));
+                    let mut work = match self.interrupted.take() {
+                        Some(work) => work,
+                        None => self.begin_return(call, transitions, steps)?,
+                    };
+                    if !self.explain_return(&mut work, transitions, steps)? {
+                        self.interrupted = Some(work);
+                        return Ok(None);
+                    }
+                    let rows = (0..work.explained.len()).filter_map(|row| work.explained.row(row));
+                    self.rows = rows.map(<[u64]>::to_vec).collect();
+                    if self.rows.is_empty() {
+                        return Ok(Some(Outcome::Stuck(call)));
                     }
                     self.forget(call);
                 }
             }
+            self.position += 1;
         }
-        Ok(End::Rows(rows))
+        Ok(Some(Outcome::Explained))
     }
 
-    fn call(&mut self, call: usize, rows: &mut [Vec<u64>]) {
+    /// Returns what a search that has ended knows about the watched call.
+    pub(super) fn possible(&self) -> Possible {
+        let mut answers: Vec<u32> = self.rows.iter().map(|row| row[WATCHED] as u32).collect();
+        answers.sort_unstable();
+        answers.dedup();
+        let maybes = self.open.iter().chain(&self.overwriting_maybes);
+        let used = |row: &Vec<u64>| -> Vec<usize> {
+            let calls = maybes.clone().map(|maybe| maybe.call);
+            calls.filter(|&call| self.is_done(row, call)).collect()
+        };
+        let relied_on = self.rows.iter().map(used).min_by_key(Vec::len);
+        Possible {
+            answers,
+            relied_on: relied_on.unwrap_or_default(),
+        }
+    }
+
+    fn call(&mut self, call: usize) {
         if self.kinds[call] == Kind::Query {
             self.open_queries.push(call);
-            for row in rows {
+            for row in &mut self.rows {
                 bits::insert(row, self.bits[call]);
             }
         } else {
@@ -261,57 +245,67 @@ impl<'p> AlongTime<'p> {
         self.open_queries.retain(|open| *open != call);
     }
 
-    /// Returns all rows in which the call is done, and frees its bit.
-    fn explain_return(
+    fn begin_return(
         &self,
         call: usize,
-        rows: Vec<Vec<u64>>,
         transitions: &mut Transitions<'_>,
         steps: &mut Steps,
-    ) -> Result<Vec<Vec<u64>>, OutOfSteps> {
-        let mut explained = Frontier::new(self.key_words, self.burden_words);
-        let mut reached = Frontier::new(self.key_words, self.burden_words);
-        let mut shortcuts = Vec::new();
-        let mut arrive =
-            |mut candidate: Candidate, reached: &mut Frontier, shortcuts: &mut Vec<u32>| {
-                if self.is_done(&candidate.row, call) {
-                    bits::remove(&mut candidate.row, self.bits[call]);
-                    explained.insert(&candidate.row);
-                } else if reached.insert(&candidate.row) {
-                    shortcuts.push(candidate.shortcut);
-                }
-            };
+    ) -> Result<Return, OutOfSteps> {
+        Ok(Return {
+            call,
+            overwriting: self.overwriting(transitions, steps)?,
+            explained: Frontier::new(self.key_words, self.burden_words),
+            reached: Frontier::new(self.key_words, self.burden_words),
+            shortcuts: Vec::new(),
+            next: 0,
+        })
+    }
 
-        let overwriting = self.overwriting(transitions, steps)?;
-        for row in rows {
+    /// Extends the rows until the call is done in all of them. Returns `false` if the turn ends first.
+    fn explain_return(
+        &mut self,
+        work: &mut Return,
+        transitions: &mut Transitions<'_>,
+        steps: &mut Steps,
+    ) -> Result<bool, OutOfSteps> {
+        for row in std::mem::take(&mut self.rows) {
             let mut candidate = Candidate {
                 row,
                 shortcut: NO_SHORTCUT,
             };
             self.do_queries(&mut candidate, transitions, steps)?;
-            arrive(candidate, &mut reached, &mut shortcuts);
+            self.arrive(candidate, work);
         }
-        let mut next = 0;
         let mut candidates = Vec::new();
-        while next < reached.len() {
-            if let Some(row) = reached.row(next) {
+        while work.next < work.reached.len() {
+            if steps.is_turn_over() {
+                return Ok(false);
+            }
+            if let Some(row) = work.reached.row(work.next) {
                 self.do_updates(
                     row,
-                    shortcuts[next],
-                    &overwriting,
+                    work.shortcuts[work.next],
+                    &work.overwriting,
                     transitions,
                     steps,
                     &mut candidates,
                 )?;
             }
             for candidate in candidates.drain(..) {
-                arrive(candidate, &mut reached, &mut shortcuts);
+                self.arrive(candidate, work);
             }
-            next += 1;
+            work.next += 1;
         }
+        Ok(true)
+    }
 
-        let rows = (0..explained.len()).filter_map(|row| explained.row(row));
-        Ok(rows.map(<[u64]>::to_vec).collect())
+    fn arrive(&self, mut candidate: Candidate, work: &mut Return) {
+        if self.is_done(&candidate.row, work.call) {
+            bits::remove(&mut candidate.row, self.bits[work.call]);
+            work.explained.insert(&candidate.row);
+        } else if work.reached.insert(&candidate.row) {
+            work.shortcuts.push(candidate.shortcut);
+        }
     }
 
     /// Returns the overwriting calls that are worth doing now. A call that may have happened is worth doing only if
@@ -475,25 +469,5 @@ impl Twins {
         if answer.is_some() {
             self.answered = self.answered.min(open.returned);
         }
-    }
-}
-
-/// Numbers that are reused after they are returned.
-#[derive(Default)]
-struct Slots {
-    free: Vec<usize>,
-    most: usize,
-}
-
-impl Slots {
-    fn take(&mut self) -> usize {
-        self.free.pop().unwrap_or_else(|| {
-            self.most += 1;
-            self.most - 1
-        })
-    }
-
-    fn give_back(&mut self, slot: usize) {
-        self.free.push(slot);
     }
 }

@@ -3,12 +3,21 @@
 //! It works only with numbers, so it is compiled once, here, and not for every model. In all functions below, a call is
 //! its index in the problem. Operations, answers and states are numbers that an [`Object`] understands.
 //!
-//! There are two algorithms, because each is fast where the other is slow. *Wing–Gong–Lowe* ([`wing_gong_lowe`])
-//! searches depth-first and quickly finds an order if there is one. *Just-in-time linearization* ([`just_in_time`])
-//! searches breadth-first along the time line. It quickly sees that there is no order, and knows where it got stuck.
-//! The first gets a share of the steps, the second gets the rest. If only the order of each client's own calls counts,
-//! there is no time line, so [`program_order`] is a separate search.
+//! There are three algorithms, because each is fast where the others are slow:
+//!
+//! - *Wing–Gong–Lowe* ([`wing_gong_lowe`]) searches depth-first. It costs the least to begin, so it goes first, for a
+//!   few steps. Nearly all short histories that have an order end there.
+//! - [`best_first`] finds an order among many overlapping calls, if there is one.
+//! - *Just-in-time linearization* ([`just_in_time`]) searches breadth-first along the time line. It skips the most
+//!   orders, so it is the first to see that there is none.
+//!
+//! The last two take turns until one of them ends, unless the calls give the third nothing more to skip. Turns are
+//! counted in steps, so the result is the same on every machine.
+//!
+//! If only the order of each client's own calls counts, there is no time line, so [`program_order`] is a separate search.
 
+mod allowance;
+mod best_first;
 mod bits;
 mod explanation;
 mod frontier;
@@ -20,17 +29,26 @@ mod tests;
 mod transitions;
 mod wing_gong_lowe;
 
+use std::rc::Rc;
+
+use best_first::BestFirst;
 pub(super) use explanation::Explanation;
+use just_in_time::AlongTime;
 pub(super) use problem::{Call, Problem};
 pub(super) use program_order::decide_by_client;
+use transitions::{Known, OutOfSteps, Steps, Transitions};
 pub(super) use transitions::{Object, Step};
-use transitions::{Steps, Transitions};
 
-/// The depth-first search may take one in this many steps.
-const DEPTH_FIRST_SHARE: u64 = 8;
-/// The step limit of the depth-first search. More does not help: histories that have an order are nearly always decided
-/// long before.
-const DEPTH_FIRST_MOST: u64 = 200_000;
+/// The step limit of the depth-first search.
+const DEPTH_FIRST_MOST: u64 = 1_000;
+/// The steps of one turn.
+const TURN: u64 = 250;
+/// The two searches share this many steps equally. A history that has an order is nearly always decided by then.
+const EQUAL_TURNS: u64 = 300_000;
+/// Afterward, the best-first search gets one in this many steps.
+const LATER_SHARE: u64 = 5;
+/// With a low step limit, the depth-first search and the equal turns each get at most one in this many steps.
+const SHARE: u64 = 8;
 
 /// The result of a search.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -43,43 +61,107 @@ pub(super) enum Finding {
     Undecided,
 }
 
-/// Searches for an order of these calls. `refused` are calls whose answer says that they did not happen. They are not
-/// part of the order, but may explain a violation. Returns the finding and the number of steps taken.
-pub(super) fn decide(
-    calls: &[Call],
-    refused: &[Call],
-    object: &mut dyn Object,
-    most_steps: u64,
-) -> (Finding, u64) {
-    let problem = Problem::new(calls.to_vec());
-    let mut transitions = Transitions::new(object);
+/// How a search along the time line ends.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Outcome {
+    Explained,
+    /// There is no order: none gets past the return of this call. Answers that arrived later were taken into account.
+    Stuck(usize),
+}
 
-    let share = (most_steps / DEPTH_FIRST_SHARE).min(DEPTH_FIRST_MOST);
-    let mut steps = Steps::at_most(share);
-    let depth_first = wing_gong_lowe::search(&problem, &mut transitions, &mut steps);
-    let taken = steps.taken();
-    if depth_first == wing_gong_lowe::Outcome::Explained {
-        return (Finding::Explained, taken);
+/// A search for an order of the calls to one part of the object, which can be interrupted.
+pub(super) struct Search {
+    problem: Rc<Problem>,
+    known: Known,
+    steps: Steps,
+    most_steps: u64,
+    /// How many of the steps the best-first search took.
+    by_best_first: u64,
+    /// `None` until the depth-first search is over.
+    in_turns: Option<(AlongTime, BestFirst)>,
+}
+
+impl Search {
+    pub(super) fn new(calls: &[Call], most_steps: u64) -> Search {
+        Search {
+            problem: Rc::new(Problem::new(calls.to_vec())),
+            by_best_first: 0,
+            in_turns: None,
+            known: Known::default(),
+            steps: Steps::at_most(most_steps),
+            most_steps,
+        }
     }
 
-    let mut steps = Steps::at_most(most_steps - taken);
-    let breadth_first = just_in_time::search(&problem, &mut transitions, &mut steps);
-    let taken = taken + steps.taken();
-    let finding = match breadth_first {
-        just_in_time::Outcome::Explained => {
-            assert!(
-                depth_first != wing_gong_lowe::Outcome::Impossible,
-                "the two searches disagree about a history: please report this as a bug of the simulator",
-            );
-            Finding::Explained
+    pub(super) fn taken(&self) -> u64 {
+        self.steps.taken()
+    }
+
+    /// Returns how much is left to try, as far as is known. It falls when a proof that there is no order nears its end.
+    pub(super) fn waiting(&self) -> usize {
+        self.in_turns
+            .as_ref()
+            .map_or(0, |(_, best_first)| best_first.waiting())
+    }
+
+    /// Searches on until about this many steps are taken in all. Returns `None` if there is no finding by then.
+    /// `refused` are calls whose answer says that they did not happen. They are not part of the order, but may explain
+    /// a violation.
+    pub(super) fn run(
+        &mut self,
+        until: u64,
+        refused: &[Call],
+        object: &mut dyn Object,
+    ) -> Option<Finding> {
+        while self.taken() < until {
+            match self.turn(object) {
+                Ok(None) => {}
+                Ok(Some(Outcome::Explained)) => return Some(Finding::Explained),
+                Ok(Some(Outcome::Stuck(stuck))) => {
+                    let transitions = &mut Transitions::new(object, &mut self.known);
+                    let reason = explanation::explain(
+                        &self.problem,
+                        refused,
+                        stuck,
+                        transitions,
+                        self.most_steps,
+                    );
+                    return Some(Finding::Impossible(reason));
+                }
+                Err(OutOfSteps) => return Some(Finding::Undecided),
+            }
         }
-        just_in_time::Outcome::Stuck(stuck) => Finding::Impossible(explanation::explain(
-            &problem,
-            refused,
-            stuck,
-            &mut transitions,
-        )),
-        just_in_time::Outcome::OutOfSteps => Finding::Undecided,
-    };
-    (finding, taken)
+        None
+    }
+
+    /// Gives one of the searches a turn.
+    fn turn(&mut self, object: &mut dyn Object) -> Result<Option<Outcome>, OutOfSteps> {
+        let transitions = &mut Transitions::new(object, &mut self.known);
+        let steps = &mut self.steps;
+        let (problem, share) = (&self.problem, self.most_steps / SHARE);
+        let Some((breadth_first, best_first)) = &mut self.in_turns else {
+            let mut few = Steps::at_most(share.min(DEPTH_FIRST_MOST));
+            let depth_first = wing_gong_lowe::search(problem, transitions, &mut few);
+            steps.spend(few.taken());
+            if depth_first == wing_gong_lowe::Outcome::Explained {
+                return Ok(Some(Outcome::Explained));
+            }
+            self.in_turns = Some((
+                AlongTime::new(Rc::clone(problem), None),
+                BestFirst::new(Rc::clone(problem)),
+            ));
+            return Ok(None);
+        };
+        // A turn can run over, so each search gets what it is owed.
+        let equal = share.min(EQUAL_TURNS);
+        let owed = steps.taken().min(equal) / 2 + steps.taken().saturating_sub(equal) / LATER_SHARE;
+        steps.begin_turn(TURN);
+        if self.by_best_first > owed && best_first.tries_more() {
+            return breadth_first.run(transitions, steps);
+        }
+        let before = steps.taken();
+        let outcome = best_first.run(transitions, steps);
+        self.by_best_first += steps.taken() - before;
+        outcome
+    }
 }

@@ -1,11 +1,15 @@
-//! Each of the two searches, by itself, against trying every order.
+//! Each of the three searches, by itself, against trying every order.
+
+use std::rc::Rc;
 
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 
+use super::best_first::BestFirst;
+use super::just_in_time::AlongTime;
 use super::problem::{Call, Problem};
-use super::transitions::{Object, Step, Steps, Transitions};
-use super::{just_in_time, wing_gong_lowe};
+use super::transitions::{Known, Object, OutOfSteps, Step, Steps, Transitions};
+use super::{Outcome, wing_gong_lowe};
 use crate::Time;
 
 const VALUES: u32 = 3;
@@ -93,6 +97,8 @@ fn random_calls(
     let mut free = vec![0; clients];
     // Few moments for some histories, so that many things happen at the same one.
     let longest = *[1, 3, 9].get(random.random_range(0..3)).unwrap_or(&1);
+    // A model need not say which calls only read or overwrite.
+    let says = random.random_bool(0.7);
     let mut made: Vec<Call> = (0..calls)
         .map(|_| {
             let client = random.random_range(0..clients);
@@ -119,8 +125,8 @@ fn random_calls(
                 part: 0,
                 operation,
                 answer,
-                only_reads,
-                overwrites: operation < VALUES,
+                only_reads: says && only_reads,
+                overwrites: says && operation < VALUES,
             }
         })
         .collect();
@@ -128,15 +134,38 @@ fn random_calls(
     made
 }
 
-fn both(calls: &[Call]) -> (wing_gong_lowe::Outcome, just_in_time::Outcome) {
-    let problem = Problem::new(calls.to_vec());
-    let mut object = SmallRegister;
-    let mut transitions = Transitions::new(&mut object);
-    let depth_first =
-        wing_gong_lowe::search(&problem, &mut transitions, &mut Steps::at_most(u64::MAX));
-    let breadth_first =
-        just_in_time::search(&problem, &mut transitions, &mut Steps::at_most(u64::MAX));
-    (depth_first, breadth_first)
+/// Runs a search to its end, and interrupts it wherever it can be.
+fn in_turns(
+    mut turn: impl FnMut(&mut Transitions<'_>, &mut Steps) -> Result<Option<Outcome>, OutOfSteps>,
+) -> Outcome {
+    let (mut known, mut steps) = (Known::default(), Steps::at_most(u64::MAX));
+    loop {
+        steps.begin_turn(1);
+        let mut object = SmallRegister;
+        let outcome = turn(&mut Transitions::new(&mut object, &mut known), &mut steps);
+        if let Some(outcome) = outcome.expect("there is no limit") {
+            return outcome;
+        }
+    }
+}
+
+/// Whether there is an order. The searches must agree on that, and on the return that no order gets past.
+fn is_explained(calls: &[Call]) -> bool {
+    let problem = Rc::new(Problem::new(calls.to_vec()));
+    let mut search = AlongTime::new(Rc::clone(&problem), None);
+    let breadth_first = in_turns(|transitions, steps| search.run(transitions, steps));
+    let mut search = BestFirst::new(Rc::clone(&problem));
+    let best_first = in_turns(|transitions, steps| search.run(transitions, steps));
+    assert_eq!(best_first, breadth_first, "{calls:#?}");
+
+    let depth_first = wing_gong_lowe::search(
+        &problem,
+        &mut Transitions::new(&mut SmallRegister, &mut Known::default()),
+        &mut Steps::at_most(u64::MAX),
+    );
+    let is_explained = depth_first == wing_gong_lowe::Outcome::Explained;
+    assert_eq!(is_explained, best_first == Outcome::Explained, "{calls:#?}");
+    is_explained
 }
 
 #[test]
@@ -148,31 +177,9 @@ fn each_search_agrees_with_trying_every_order() {
         let clients = random.random_range(1..=4);
         let calls = random_calls(&mut random, size, clients, 0.2);
         let fails = every_order_fails(&calls, &mut vec![false; size], 0);
-        let (depth_first, breadth_first) = both(&calls);
-        if fails {
-            impossible += 1;
-            assert_eq!(
-                depth_first,
-                wing_gong_lowe::Outcome::Impossible,
-                "{calls:#?}"
-            );
-            assert!(
-                matches!(breadth_first, just_in_time::Outcome::Stuck(_)),
-                "{calls:#?}"
-            );
-        } else {
-            explained += 1;
-            assert_eq!(
-                depth_first,
-                wing_gong_lowe::Outcome::Explained,
-                "{calls:#?}"
-            );
-            assert_eq!(
-                breadth_first,
-                just_in_time::Outcome::Explained,
-                "{calls:#?}"
-            );
-        }
+        assert_eq!(is_explained(&calls), !fails, "{calls:#?}");
+        explained += usize::from(!fails);
+        impossible += usize::from(fails);
     }
     assert!(
         explained > 10_000 && impossible > 10_000,
@@ -188,24 +195,10 @@ fn the_searches_agree_on_longer_histories() {
         let size = random.random_range(8..=16);
         let clients = random.random_range(2..=8);
         let calls = random_calls(&mut random, size, clients, 0.4);
-        let (depth_first, breadth_first) = both(&calls);
-        match depth_first {
-            wing_gong_lowe::Outcome::Explained => {
-                explained += 1;
-                assert_eq!(
-                    breadth_first,
-                    just_in_time::Outcome::Explained,
-                    "{calls:#?}"
-                );
-            }
-            wing_gong_lowe::Outcome::Impossible => {
-                impossible += 1;
-                assert!(
-                    matches!(breadth_first, just_in_time::Outcome::Stuck(_)),
-                    "{calls:#?}"
-                );
-            }
-            wing_gong_lowe::Outcome::OutOfSteps => unreachable!("there was no limit"),
+        if is_explained(&calls) {
+            explained += 1;
+        } else {
+            impossible += 1;
         }
     }
     assert!(
@@ -235,10 +228,6 @@ fn equal_writes_that_end_at_one_moment_are_not_interchangeable() {
             call(1, (5, 6), swap_1_for_2, SWAPPED),
             call(2, (7, 8), READ, 1),
         ];
-        let explained = (
-            wing_gong_lowe::Outcome::Explained,
-            just_in_time::Outcome::Explained,
-        );
-        assert_eq!(both(&calls), explained);
+        assert!(is_explained(&calls));
     }
 }

@@ -17,32 +17,43 @@ pub(in super::super) trait Object {
     fn step(&mut self, state: u32, operation: u32) -> Step;
 }
 
+/// The transitions that an object has made so far. They outlast a turn of the search.
+#[derive(Default)]
+pub(super) struct Known {
+    steps: HashMap<u64, Step, FixedState>,
+    last_state: u32,
+}
+
 /// An object that remembers its transitions.
 pub(super) struct Transitions<'o> {
     object: &'o mut dyn Object,
-    known: HashMap<u64, Step, FixedState>,
+    known: &'o mut Known,
 }
 
 impl<'o> Transitions<'o> {
-    pub(super) fn new(object: &'o mut dyn Object) -> Transitions<'o> {
-        Transitions {
-            object,
-            known: HashMap::default(),
-        }
+    pub(super) fn new(object: &'o mut dyn Object, known: &'o mut Known) -> Transitions<'o> {
+        Transitions { object, known }
     }
 
     pub(super) fn step(&mut self, state: u32, operation: u32) -> Step {
         let key = u64::from(state) << 32 | u64::from(operation);
-        *self
-            .known
-            .entry(key)
-            .or_insert_with(|| self.object.step(state, operation))
+        *self.known.steps.entry(key).or_insert_with(|| {
+            let step = self.object.step(state, operation);
+            self.known.last_state = self.known.last_state.max(step.state);
+            step
+        })
+    }
+
+    /// Returns how many states the object has been in.
+    pub(super) fn states(&self) -> u64 {
+        u64::from(self.known.last_state) + 1
     }
 
     /// Returns every answer that the operation has given in any state so far, in a fixed order.
     pub(super) fn answers(&self, operation: u32) -> Vec<u32> {
         let mut answers: Vec<u32> = self
             .known
+            .steps
             .iter()
             .filter(|&(key, _)| *key as u32 == operation)
             .map(|(_, step)| step.answer)
@@ -81,6 +92,8 @@ impl<'o> Transitions<'o> {
 pub(super) struct Steps {
     taken: u64,
     most: u64,
+    /// From here on, a search returns at the next point at which it can be resumed.
+    end_of_turn: u64,
 }
 
 /// The search has no steps left.
@@ -89,7 +102,20 @@ pub(super) struct OutOfSteps;
 
 impl Steps {
     pub(super) fn at_most(most: u64) -> Steps {
-        Steps { taken: 0, most }
+        Steps {
+            taken: 0,
+            most,
+            end_of_turn: u64::MAX,
+        }
+    }
+
+    /// Begins a turn of about this many steps.
+    pub(super) fn begin_turn(&mut self, steps: u64) {
+        self.end_of_turn = self.taken.saturating_add(steps);
+    }
+
+    pub(super) fn is_turn_over(&self) -> bool {
+        self.taken >= self.end_of_turn
     }
 
     pub(super) fn take(&mut self) -> Result<(), OutOfSteps> {
@@ -107,9 +133,5 @@ impl Steps {
 
     pub(super) fn taken(&self) -> u64 {
         self.taken
-    }
-
-    pub(super) fn left(&self) -> u64 {
-        self.most - self.taken
     }
 }

@@ -13,21 +13,10 @@ pub(super) enum Outcome {
     /// There is an order. It consists of these calls.
     Explained(Vec<usize>),
     Impossible,
-    OutOfSteps,
 }
 
-/// Searches for an order of all answered calls, together with any calls that may have happened.
-pub(super) fn search(
-    clients: &Clients<'_>,
-    transitions: &mut Transitions<'_>,
-    steps: &mut Steps,
-) -> Outcome {
-    DepthFirst::new(clients)
-        .run(transitions, steps)
-        .unwrap_or(Outcome::OutOfSteps)
-}
-
-struct DepthFirst<'c> {
+/// A search for an order of all answered calls, together with any calls that may have happened.
+pub(super) struct DepthFirst<'c> {
     clients: &'c Clients<'c>,
     /// Calls that are not done but could be next: all calls that must come before them are done.
     ready: BTreeSet<usize>,
@@ -41,6 +30,8 @@ struct DepthFirst<'c> {
     left: usize,
     done: Vec<Done>,
     key_words: usize,
+    /// The call from which to look for the next one. `None` before the first turn.
+    from: Option<usize>,
 }
 
 /// A call that has a place in the order.
@@ -58,7 +49,7 @@ enum Choice {
 }
 
 impl<'c> DepthFirst<'c> {
-    fn new(clients: &'c Clients<'c>) -> DepthFirst<'c> {
+    pub(super) fn new(clients: &'c Clients<'c>) -> DepthFirst<'c> {
         let (mut answered, mut unknown, mut left) = (0, 0, 0);
         let mut bit = Vec::with_capacity(clients.calls.len());
         for (call, matters) in clients.calls.iter().zip(&clients.matters) {
@@ -85,21 +76,29 @@ impl<'c> DepthFirst<'c> {
             left,
             done: Vec::new(),
             key_words,
+            from: None,
         }
     }
 
-    fn run(
-        mut self,
+    /// Searches on. Returns `None` if the turn ends first.
+    pub(super) fn run(
+        &mut self,
         transitions: &mut Transitions<'_>,
         steps: &mut Steps,
-    ) -> Result<Outcome, OutOfSteps> {
-        self.take_right_reads(transitions, steps)?;
-        let mut from = 0;
+    ) -> Result<Option<Outcome>, OutOfSteps> {
+        if self.from.is_none() {
+            self.take_right_reads(transitions, steps)?;
+        }
+        let mut from = self.from.unwrap_or(0);
         while self.left > 0 {
+            if steps.is_turn_over() {
+                self.from = Some(from);
+                return Ok(None);
+            }
             let Some(call) = self.ready.range(from..).next().copied() else {
                 match self.turn_back() {
                     Some(next) => from = next,
-                    None => return Ok(Outcome::Impossible),
+                    None => return Ok(Some(Outcome::Impossible)),
                 }
                 continue;
             };
@@ -122,7 +121,7 @@ impl<'c> DepthFirst<'c> {
             }
         }
         let order = self.done.iter().map(|done| done.call).collect();
-        Ok(Outcome::Explained(order))
+        Ok(Some(Outcome::Explained(order)))
     }
 
     /// Takes every call that changes nothing and whose answer is right in this state.

@@ -9,36 +9,38 @@ use std::cmp::Reverse;
 
 use super::super::super::fewest::fewest;
 use super::super::Explanation;
-use super::super::explanation::{STEPS_FOR_ALL, STEPS_PER_ATTEMPT, excuse};
+use super::super::allowance::Allowance;
+use super::super::explanation::excuse;
 use super::super::problem::Call;
-use super::super::transitions::{Steps, Transitions};
+use super::super::transitions::Transitions;
 use super::clients::Clients;
-use super::depth_first::{self, Outcome};
+use super::depth_first::{DepthFirst, Outcome};
 
-/// The step limit for finding the answer that made the order impossible.
-const STEPS_TO_LOCATE: u64 = 1_000_000;
 /// The maximum number of answers to try one by one.
 const MOST_ANSWERS: usize = 64;
 
-/// Explains why these calls have no order.
+/// Explains why these calls have no order, in at most this many steps.
 pub(super) fn explain(
     calls: &[Call],
     refused: &[Call],
     transitions: &mut Transitions<'_>,
+    most_steps: u64,
 ) -> Explanation {
     let mut attempts = Attempts {
         calls,
+        allowance: Allowance::new(most_steps, calls.len(), transitions),
         transitions,
-        steps: Steps::at_most(STEPS_TO_LOCATE),
     };
     let mut answered: Vec<usize> = (0..calls.len())
         .filter(|&call| calls[call].returned.is_some())
         .collect();
     answered.sort_by_key(|&call| (calls[call].returned, call));
+    attempts.allowance.begin_attempts();
     let until = attempts.first_impossible(&answered);
     let answered = &answered[..until];
-    attempts.steps = Steps::at_most(STEPS_FOR_ALL);
+    attempts.allowance.begin_attempts();
     let (unexplained, enough) = attempts.enough(answered);
+    attempts.allowance.begin_attempts();
     let possible = attempts.possible_answers(answered, unexplained);
     let happened_after_all = attempts.happened_after_all(answered, refused);
     Explanation {
@@ -46,6 +48,7 @@ pub(super) fn explain(
         possible,
         enough,
         happened_after_all,
+        steps: attempts.allowance.taken(),
     }
 }
 
@@ -59,7 +62,7 @@ fn last_answered(calls: &[Call], these: &[usize]) -> usize {
 struct Attempts<'a, 'o> {
     calls: &'a [Call],
     transitions: &'a mut Transitions<'o>,
-    steps: Steps,
+    allowance: Allowance,
 }
 
 impl Attempts<'_, '_> {
@@ -154,9 +157,9 @@ impl Attempts<'_, '_> {
         for answer in answers {
             let attempt = self.attempt(these, &[], Some((unexplained, Some(answer))));
             match self.search(&attempt.calls) {
-                Outcome::Explained(_) => possible.push(answer),
-                Outcome::Impossible => {}
-                Outcome::OutOfSteps => return Vec::new(),
+                Some(Outcome::Explained(_)) => possible.push(answer),
+                Some(Outcome::Impossible) => {}
+                None => return Vec::new(),
             }
         }
         possible
@@ -165,7 +168,7 @@ impl Attempts<'_, '_> {
     /// Returns the calls with unknown outcomes, or excused ones, without which even the other answers have no order.
     fn relied_on(&mut self, enough: &[usize], unexplained: usize) -> Vec<usize> {
         let attempt = self.attempt(enough, &[], Some((unexplained, None)));
-        let Outcome::Explained(order) = self.search(&attempt.calls) else {
+        let Some(Outcome::Explained(order)) = self.search(&attempt.calls) else {
             return Vec::new();
         };
         let is_answered = |call: &usize| attempt.calls[*call].returned.is_some();
@@ -174,11 +177,14 @@ impl Attempts<'_, '_> {
             .filter(|call| !is_answered(call))
             .collect();
         let needed = fewest(&helpers, &mut |these| {
+            if self.allowance.is_used_up() {
+                return false;
+            }
             let some: Vec<Call> = (0..attempt.calls.len())
                 .filter(|call| is_answered(call) || these.contains(call))
                 .map(|call| attempt.calls[call])
                 .collect();
-            matches!(self.search(&some), Outcome::Explained(_))
+            matches!(self.search(&some), Some(Outcome::Explained(_)))
         });
         needed.iter().map(|&call| attempt.numbers[call]).collect()
     }
@@ -187,7 +193,7 @@ impl Attempts<'_, '_> {
     fn happened_after_all(&mut self, these: &[usize], refused: &[Call]) -> Option<usize> {
         let mut helps = |some: &[Call]| {
             let attempt = self.attempt(these, some, None);
-            matches!(self.search(&attempt.calls), Outcome::Explained(_))
+            matches!(self.search(&attempt.calls), Some(Outcome::Explained(_)))
         };
         if refused.is_empty() || !helps(refused) {
             return None;
@@ -197,15 +203,23 @@ impl Attempts<'_, '_> {
 
     /// Returns whether it is proven that these calls have no order, with all others excused.
     fn is_impossible(&mut self, these: &[usize]) -> bool {
-        let attempt = self.attempt(these, &[], None);
-        self.search(&attempt.calls) == Outcome::Impossible
+        !self.allowance.is_used_up() && {
+            let attempt = self.attempt(these, &[], None);
+            self.search(&attempt.calls) == Some(Outcome::Impossible)
+        }
     }
 
-    fn search(&mut self, calls: &[Call]) -> Outcome {
-        let mut steps = Steps::at_most(STEPS_PER_ATTEMPT.min(self.steps.left()));
-        let outcome = depth_first::search(&Clients::new(calls), self.transitions, &mut steps);
-        self.steps.spend(steps.taken());
-        outcome
+    /// Returns `None` if the search takes too much work.
+    fn search(&mut self, calls: &[Call]) -> Option<Outcome> {
+        if self.allowance.is_used_up() {
+            return None;
+        }
+        let clients = Clients::new(calls);
+        let mut search = DepthFirst::new(&clients);
+        self.allowance
+            .attempt(self.transitions, |transitions, steps| {
+                search.run(transitions, steps)
+            })
     }
 
     /// Creates a problem in which these calls are unchanged, except that one of them may get another answer. All others
