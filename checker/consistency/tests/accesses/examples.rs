@@ -437,3 +437,29 @@ fn long_names_are_cut_to_80_columns() {
         "{error}"
     );
 }
+
+#[test]
+fn long_values_are_shown_where_they_differ() {
+    let history = in_turn(&[(0, "x", W(1)), (0, "x", W(2)), (0, "x", R(1))]);
+    let long = |value: &u32| format!("a long value that ends in {value}");
+    let accesses = Accesses::of(&history, |request, response| match (request, response) {
+        (Put(key, value), _) => Some(Access::Write {
+            key: *key,
+            value: long(value),
+        }),
+        (Get(key), Some(Found(value))) => Some(Access::Read {
+            key: *key,
+            value: value.as_ref().map(long),
+        }),
+        (Get(_), _) => None,
+    });
+    let text = accesses
+        .session(Guarantee::ReadYourWrites)
+        .unwrap_err()
+        .to_string()
+        .replace('\n', " ");
+    assert!(
+        text.contains("x=…t ends in 1\"") && text.contains("x=…t ends in 2\""),
+        "{text}"
+    );
+}

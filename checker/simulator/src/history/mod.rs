@@ -66,10 +66,16 @@
 //! gets at 5 ms comes before the call that it makes at 5 ms. A call with an unknown outcome may take effect at any time
 //! after it was made, even long after the client gave up, or never.
 //!
-//! A partitioned model ([`Model::key`]) is checked key by key, in turns.
-//! Linearizability is local (Herlihy and Wing, theorem 1),
-//! so this loses only one thing: the order of one client's calls to *different* keys at the same point in time. In that
-//! one case, a history can pass as linearizable although it is not sequentially consistent.
+//! A partitioned model ([`Model::key`]) is checked key by key, in turns. Linearizability is local (Herlihy and Wing,
+//! theorem 1), so this loses only one thing: the order of one client's calls to *different* keys at the same point in
+//! time. In that one case, a history can pass as linearizable although it is not sequentially consistent.
+//!
+//! # Limits
+//!
+//! A check gives up after a number of steps, which is the same on every machine. The explanation of a violation may
+//! take as many again, and stops sooner if the object has many states. It then names more calls than necessary, and
+//! shows those that are most likely to matter. A long wrong answer is shown below the closest possible one, at the
+//! place where they differ.
 
 mod composite;
 mod counter_model;

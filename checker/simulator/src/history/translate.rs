@@ -13,7 +13,7 @@ use super::{History, Model};
 use crate::Time;
 
 /// How many steps [`Translated::linearizable`] may take for each part of the object before it gives up. A step is one
-/// attempt to make a call the next one. A million steps take well under a second.
+/// attempt to make a call the next one. A million steps take less than a second.
 pub const DEFAULT_STEPS: u64 = 4_000_000;
 
 /// What a response says about its operation.

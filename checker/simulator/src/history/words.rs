@@ -71,18 +71,21 @@ fn nearest_first<Q, R>(facts: &Part, history: &History<Q, R>) -> Vec<usize> {
     calls
 }
 
-/// Returns the length of the longest piece of `around` that occurs in the text.
-fn longest_shared(text: &str, around: &[char]) -> usize {
+/// Returns the length of the longest piece of `around` that includes the place `at` and occurs in the text.
+fn longest_shared(text: &str, around: &[char], at: usize) -> usize {
+    // For each end of a piece, how far back it agrees with the text so far.
     let mut lengths = vec![0; around.len() + 1];
     let mut longest = 0;
     for character in text.chars() {
-        for (place, &other) in around.iter().enumerate().rev() {
-            lengths[place + 1] = if other == character {
-                lengths[place] + 1
+        for end in (1..=around.len()).rev() {
+            lengths[end] = if around[end - 1] == character {
+                lengths[end - 1] + 1
             } else {
                 0
             };
-            longest = longest.max(lengths[place + 1]);
+            if (end - lengths[end]..end).contains(&at) {
+                longest = longest.max(lengths[end]);
+            }
         }
     }
     longest
@@ -130,13 +133,15 @@ impl<'a> Difference<'a> {
     /// contain the most of it.
     fn move_writers_up<Q: Debug, R>(&self, calls: &mut [usize], history: &History<Q, R>) {
         for text in self.closest.into_iter().chain([self.answer]) {
-            let around: Vec<char> = text
-                .chars()
-                .skip(self.at.saturating_sub(8))
-                .take(24)
-                .collect();
-            let shared =
-                |call: usize| longest_shared(&format!("{:?}", history.call(call).request), &around);
+            let before = self.at.min(WINDOW / 2);
+            let around: Vec<char> = text.chars().skip(self.at - before).take(WINDOW).collect();
+            let shared = |call: usize| {
+                longest_shared(
+                    &format!("{:?}", history.call(call).request),
+                    &around,
+                    before,
+                )
+            };
             if let Some(place) = (0..calls.len()).min_by_key(|&place| Reverse(shared(calls[place])))
             {
                 calls[..=place].rotate_right(1);

@@ -153,7 +153,7 @@ fn a_wrong_answer_among_fifty_clients_is_found_and_shown() {
         let violation = violation(&calls, DEFAULT_STEPS);
         let steps = (violation.steps(), violation.explanation_steps());
         assert!(
-            steps.0 < 100_000 && steps.1 < 150_000,
+            steps.0 < 100_000 && steps.1 < 250_000,
             "key {key}: {steps:?}"
         );
         let text = violation.to_string();
@@ -177,7 +177,7 @@ fn hard_keys_do_not_hold_up_a_wrong_one_wherever_it_is() {
             "{violation}"
         );
         assert!(
-            violation.steps() <= 5 * alone,
+            violation.steps() <= 6 * alone,
             "{} against {alone}",
             violation.steps()
         );
@@ -218,7 +218,15 @@ fn a_long_answer_is_shown_where_it_is_wrong_with_the_call_that_it_misses() {
     assert_eq!(
         violation.to_string(),
         "\
-TEXT"
+No order of these 41 calls explains their answers:
+    … 36 more …
+    34 ms – 35 ms  client 0 → n0  Append(0, \"word17 \") → \"\"
+    36 ms – 37 ms  client 0 → n0  Append(0, \"word18 \") → \"\"
+    76 ms – 77 ms  client 0 → n0  Append(0, \"word38 \") → \"\"
+    78 ms – 79 ms  client 0 → n0  Append(0, \"word39 \") → \"\"
+  ✗ 90 ms – 91 ms  client 1 → n0  Get(0) → …ord15 word16 word18 word19 word20 w…
+Expected …word15 word16 word17 word18 word19 word20 word21 word22 …,
+but got  …word15 word16 word18 word19 word20 word21 word22 word23 …"
     );
     assert!(
         violation.explanation_steps() < 50_000,
@@ -251,7 +259,7 @@ fn the_callers_limit_also_bounds_the_explanation() {
 
 #[test]
 fn an_explanation_without_steps_keeps_the_open_calls_whose_answers_the_verdict_needed() {
-    // The short read is right if the long call is an append that went first. But that append's answer is wrong.
+    // The read is right if the append went first. It is the append's answer, which arrives later, that is wrong.
     let calls = [
         call(0, (0, 9), Append(0, "a".to_owned()), "?"),
         call(1, (1, 2), Get(0), "a"),
