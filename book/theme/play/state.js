@@ -138,7 +138,7 @@
     const expected = text.match(/^Expected (.*?)(?: for the call marked ✗)?\.$/m);
     // Nor does it help to say twice when something happened.
     if (!rows.length) return text.replace(/( at [\d.]+ m?s)\b(.*)\1/, "$2");
-    if (!expected || text.includes("earlier …")) return text;
+    if (!expected || / (earlier|more) …/.test(text)) return text;
     const lines = rows.map(([, isWrong, caller, node, request, answer]) => {
       const call = caller === "the check" ? `a final ${request}` : request;
       if (answer === "no answer") return `${node} does not answer ${call}.`;
