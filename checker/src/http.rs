@@ -2,16 +2,42 @@
 //!
 //! It uses threads: tokio's sockets, or a library, would add to every reader's first build.
 
-use std::io::{self, BufRead, BufReader, Read, Write};
-use std::net::{TcpListener, TcpStream};
+use std::io::{self, BufRead, BufReader, ErrorKind, Read, Write};
+use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::sync::Arc;
 use std::thread;
 use std::time::Duration;
+
+use course::error::{Error, Result};
 
 /// The maximum size of a request without its body, in bytes.
 const HEAD_LIMIT: u64 = 64 * 1024;
 /// How long a client may stall in the middle of a request or a response.
 const PATIENCE: Duration = Duration::from_secs(30);
+
+/// Opens the port that the reader has chosen with `--port`, for this machine only.
+///
+/// # Errors
+/// If the port is in use, or needs privileges.
+pub fn listen_on(port: u16) -> Result<TcpListener> {
+    TcpListener::bind((Ipv4Addr::LOCALHOST, port)).map_err(|error| {
+        let advice = "Choose another port, or leave out `--port` to take a free one.";
+        match error.kind() {
+            ErrorKind::AddrInUse => Error::Usage(format!("port {port} is in use\n{advice}")),
+            _ => Error::system(format!("open port {port}"), error, advice),
+        }
+    })
+}
+
+/// Whether a `Host` header names this machine. Any other name may be a website's that resolves to it. The port does not matter:
+/// it differs when it is forwarded.
+pub fn is_loopback(host: &str) -> bool {
+    let name = match host.rsplit_once(':') {
+        Some((name, port)) if port.bytes().all(|byte| byte.is_ascii_digit()) => name,
+        _ => host,
+    };
+    name == "127.0.0.1" || name == "[::1]" || name.eq_ignore_ascii_case("localhost")
+}
 
 /// Calls `attend` for every connection until the program ends. Each has its own thread, so one that stalls blocks no other.
 ///

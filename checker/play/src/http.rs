@@ -1,7 +1,7 @@
 //! An HTTP server for one reader on this machine.
 //!
 //! Other machines cannot reach it, because it listens only on the loopback interface. Other users and other web pages can,
-//! so every path begins with a secret. A request must also name this very host, which defeats DNS rebinding.
+//! so every path begins with a secret. A request must also name this machine, which defeats DNS rebinding.
 
 use std::io;
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
@@ -58,7 +58,7 @@ impl Response {
     }
 
     pub fn not_found() -> Response {
-        let advice = "Open the exact address that `cargo checker play` printed.\n";
+        let advice = "Open the whole address that `cargo checker play` printed, at 127.0.0.1 or localhost.\n";
         Response {
             status: "404 Not Found",
             ..Response::ok("text/plain", advice)
@@ -72,16 +72,15 @@ impl Response {
 }
 
 impl Server {
-    /// Listens on a free port until the program ends.
-    pub fn listen(secret: String) -> io::Result<Server> {
-        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
+    /// Listens until the program ends. Default: on a free port.
+    pub fn listen(chosen: Option<TcpListener>, secret: String) -> io::Result<Server> {
+        let listener = chosen.map_or_else(|| TcpListener::bind((Ipv4Addr::LOCALHOST, 0)), Ok)?;
         let (sender, events) = unbounded_channel();
         let gate = Gate {
-            host: listener.local_addr()?.to_string(),
             prefix: format!("/{secret}/"),
             events: sender,
         };
-        let url = format!("http://{}{}", gate.host, gate.prefix);
+        let url = format!("http://{}{}", listener.local_addr()?, gate.prefix);
         http::serve(listener, move |stream| gate.attend(stream))?;
         Ok(Server { url, events })
     }
@@ -89,7 +88,6 @@ impl Server {
 
 /// What a request must name, and where it goes if it does.
 struct Gate {
-    host: String,
     prefix: String,
     events: UnboundedSender<Event>,
 }
@@ -119,9 +117,10 @@ impl Gate {
     /// Reads a request. `None` if it is malformed or comes from a stranger.
     fn read(&self, stream: &TcpStream) -> Option<Request> {
         let request = http::Request::read(stream)?;
-        let is_foreign = |origin: &str| origin.strip_prefix("http://") != Some(&self.host);
-        if request.header("host")? != self.host || request.header("origin").is_some_and(is_foreign)
-        {
+        let host = request.header("host")?;
+        // A page from another port of this machine is a stranger, too.
+        let is_foreign = |origin: &str| origin.strip_prefix("http://") != Some(host);
+        if !http::is_loopback(host) || request.header("origin").is_some_and(is_foreign) {
             return None;
         }
         let path = request.target.strip_prefix(&self.prefix)?.to_owned();

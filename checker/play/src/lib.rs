@@ -43,6 +43,8 @@ pub fn play(course: &Course, args: &PlayArgs, color: Color, out: &mut dyn Write)
         )));
     }
     let start = start(root, exercise, args)?;
+    // Before the build, so that you do not wait for it to learn that the port is taken.
+    let chosen = args.port.map(checker::http::listen_on).transpose()?;
     let bar = Bar::new();
     let show = |event| bar.take_in(&event);
     let built = block_on(suite::build(root, &exercise.id, color.stdout, &show))??;
@@ -56,7 +58,7 @@ pub fn play(course: &Course, args: &PlayArgs, color: Color, out: &mut dyn Write)
         }
     };
     let advice = "Allow programs to listen on 127.0.0.1, then try again.";
-    let server = Server::listen(grading::fresh_secret()?)
+    let server = Server::listen(chosen, grading::fresh_secret()?)
         .map_err(|error| Error::system("open a port", error, advice))?;
     // Without it, pictures show a command instead of leading here.
     let _signpost = grading::signpost(root, &format!("{}-play", exercise.id), &server.url);

@@ -4,7 +4,7 @@
 //! second checker in the same course uses the server of the first.
 
 use std::fs::{self, File, TryLockError};
-use std::io::{self, ErrorKind};
+use std::io;
 use std::net::{Ipv4Addr, TcpListener};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -93,13 +93,7 @@ fn listen(wanted: Option<u16>) -> Result<TcpListener> {
         let usual = PORTS.into_iter().find_map(|port| bind(port).ok());
         return usual.map_or_else(|| bind(0), Ok).map_err(cannot_listen);
     };
-    bind(port).map_err(|error| {
-        let advice = "Choose another port, or leave out `--port` to take a free one.";
-        match error.kind() {
-            ErrorKind::AddrInUse => Error::Usage(format!("port {port} is in use\n{advice}")),
-            _ => Error::system(format!("open port {port}"), error, advice),
-        }
-    })
+    http::listen_on(port)
 }
 
 fn cannot_listen(error: io::Error) -> Error {

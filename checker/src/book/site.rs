@@ -46,7 +46,7 @@ impl Site {
     }
 
     fn answer(&self, request: &Request, headers: &mut String) -> Answer {
-        if !request.header("host").is_some_and(is_loopback) {
+        if !request.header("host").is_some_and(http::is_loopback) {
             return (
                 "403 Forbidden",
                 TEXT,
@@ -103,12 +103,6 @@ impl Site {
         let passed = records.into_iter().filter(|(_, record)| record.passed());
         passed.map(|(id, _)| id).collect()
     }
-}
-
-/// Any other name may be a website's that resolves to this machine. The port does not matter: it differs when it is forwarded.
-fn is_loopback(host: &str) -> bool {
-    let name = host.rsplit_once(':').map_or(host, |(name, _)| name);
-    name == "127.0.0.1" || name.eq_ignore_ascii_case("localhost")
 }
 
 fn contents(status: &'static str, file: &Path) -> Option<Answer> {

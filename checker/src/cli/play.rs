@@ -26,4 +26,7 @@ pub struct PlayArgs {
     /// Begin this many microseconds into the plan, or into the scenario's last failure
     #[arg(long, value_name = "TIME", requires = "run")]
     pub at: Option<u64>,
+    /// Serve the page on this port [default: a free one]
+    #[arg(long, value_parser = clap::value_parser!(u16).range(1..))]
+    pub port: Option<u16>,
 }
