@@ -100,6 +100,14 @@ test("only this machine reaches the page, and only with its address; a closed te
   assert.equal(await status(new URL(`/${"0".repeat(32)}/`, url)), 404);
   assert.equal(await status(url, { host: `example.org:${new URL(url).port}` }), 404);
   assert.equal(await status(url, { origin: "https://example.org" }), 404);
+  // Forwarded from another port, as out of a container.
+  assert.equal(await status(url, { host: "localhost:9", origin: "http://localhost:9" }), 200);
+  assert.equal(await status(url, { host: "localhost:9", origin: "http://localhost:8" }), 404);
+  assert.equal(await status(url, { host: "localhost.example.org", origin: "http://localhost.example.org" }), 404);
+  const { port } = new URL(url);
+  const busy = shell(`cargo --quiet checker play planted --port ${port}`);
+  const advice = "Choose another port, or leave out `--port` to take a free one.";
+  assert.deepEqual([busy.status, busy.stderr], [2, `error: port ${port} is in use\n${advice}\n`]);
   assert.equal(await status(`${url}keep/unknown`), 404);
   // A server that listens on all interfaces would answer here, too.
   assert.equal(await status(url.replace("127.0.0.1", "127.0.0.2")), "ECONNREFUSED");
@@ -108,6 +116,10 @@ test("only this machine reaches the page, and only with its address; a closed te
   server.kill("SIGHUP");
   assert.deepEqual(await ended, [0, null]);
   assert.ok(!existsSync(signpost));
+  const chosen = await serve(`cargo checker play planted --port ${port}`);
+  assert.equal(await status(new URL(new URL(chosen.url).pathname, `http://localhost:${port}`)), 200);
+  chosen.server.kill();
+  await chosen.ended;
 });
 
 test("the picture of a failure leads into the game at its cursor", async () => {
