@@ -6,16 +6,18 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::thread;
 
 use checker::watch::{self, terminal::Terminal};
-use course::error::Result;
+use course::error::{Error, Result};
 use course::exit::Exit;
 use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
 use signal_hook::iterator::Signals;
 use simulator::{NodeId, ms};
 
 use crate::cluster::{Cluster, Event, Site, State};
-use crate::control::Stop;
+use crate::contract::is_repeatable;
+use crate::control::{Order, Stop};
 use crate::dashboard::{self, Dashboard};
-use crate::{Job, Kill, NODES};
+use crate::net::proxy;
+use crate::{Contract, Job, Kill, NODES};
 
 const USUAL_PORT: u16 = 7001;
 const CTRL_C: u8 = 3;
@@ -25,14 +27,27 @@ struct Console<'a> {
     cluster: Cluster<'a>,
     dashboard: Dashboard<'a>,
     kills: [Kill; 3],
+    /// The leader that each node has been told of.
+    told: [Option<NodeId>; 3],
 }
 
-pub fn run(job: Job, examples: &[&str], kills: [Kill; 3]) -> Result<Exit> {
+pub fn run<C: Contract>(job: Job) -> Result<Exit> {
     let site = Site::new(job, USUAL_PORT)?;
+    let proxy =
+        proxy::start(site.ports.first, C::COMMANDS, is_repeatable::<C>).map_err(|error| {
+            let advice = "Allow programs to listen on 127.0.0.1, then try again.";
+            Error::system("start the proxy", error, advice)
+        })?;
+    let dashboard = Dashboard::new(&job.exercise.id, C::EXAMPLES, proxy);
+    attend(&site, dashboard, NODES.map(C::kill))
+}
+
+fn attend(site: &Site, dashboard: Dashboard, kills: [Kill; 3]) -> Result<Exit> {
     let mut console = Console {
-        cluster: Cluster::new(&site, None)?,
-        dashboard: Dashboard::new(&job.exercise.id, examples),
+        cluster: Cluster::new(site, None)?,
+        dashboard,
         kills,
+        told: [None; 3],
     };
     let keys = keys()?;
     let mut terminal = watch::has_terminal().then(Terminal::borrow).transpose()?;
@@ -59,6 +74,7 @@ pub fn run(job: Job, examples: &[&str], kills: [Kill; 3]) -> Result<Exit> {
             .filter_map(|(node, event)| console.on_event(node, event))
             .collect();
         news.extend(key.map(|key| console.on_key(key)).transpose()?.flatten());
+        console.announce_leader();
         match &mut terminal {
             Some(terminal) => console.dashboard.show(terminal, &console.cluster, &news)?,
             None => news
@@ -81,6 +97,17 @@ fn keys() -> io::Result<Receiver<u8>> {
 }
 
 impl Console<'_> {
+    fn announce_leader(&mut self) {
+        for (node, told) in NODES.into_iter().zip(&mut self.told) {
+            // A node that restarts knows of none.
+            let leader = self.cluster.leader();
+            let leader = leader.filter(|_| self.cluster.state(node) != State::Down);
+            if std::mem::replace(told, leader) != leader {
+                self.cluster.order(node, &Order::Leader(leader));
+            }
+        }
+    }
+
     /// Returns what to tell the reader.
     fn on_event(&mut self, node: NodeId, event: Event) -> Option<String> {
         Some(match event {

@@ -20,6 +20,8 @@ pub trait Contract: 'static {
 
     /// One example of each command. The first writes, and the second reads.
     const EXAMPLES: &[&str];
+    /// One example of each command that there is, including rare ones. Cluster clients send no others. Default: the examples.
+    const COMMANDS: &[&str] = Self::EXAMPLES;
     /// What [`Contract::judge`] and [`Contract::converged`] check.
     const PROMISE: &str;
 
@@ -41,6 +43,28 @@ pub trait Contract: 'static {
 
     /// What to do with the node's response to the command with this name.
     fn response(command: &str, response: Response<Self>) -> Then<Request<Self>>;
+
+    /// The same, for commands whose options change their answer. Default: [`Contract::response`].
+    fn response_to(words: &[&str], response: Response<Self>) -> Then<Request<Self>> {
+        Self::response(words.first().unwrap_or(&""), response)
+    }
+
+    /// A form of the request that takes effect once, however often it is sent with this session and number. With it, the proxy
+    /// can go on after a node has failed to answer. Default: there is none.
+    fn once(_session: u64, _number: u64, _request: &Request<Self>) -> Option<Request<Self>> {
+        None
+    }
+
+    /// If the request would add data to this node: the [size](Contract::size) from which it is refused, and a request that the
+    /// node answers at once with all its data. Default: there is no limit.
+    fn capacity(_node: &Self::Node, _request: &Request<Self>) -> Option<(usize, Request<Self>)> {
+        None
+    }
+
+    /// How many bytes the data in that answer counts as.
+    fn size(_contents: &Response<Self>) -> usize {
+        0
+    }
 
     /// A command of the storm that writes. No other gets the same `number`, which counts from 1. Default: `SET x number`.
     fn write(_random: &mut Random, number: u64) -> String {
@@ -136,6 +160,24 @@ pub fn all_equal<R: Debug + PartialEq>(answers: &[R]) -> Result<(), String> {
             "Expected the nodes to agree in the end; they answer {answers:?}."
         )),
     }
+}
+
+pub(crate) fn strs(words: &[String]) -> Vec<&str> {
+    words.iter().map(String::as_str).collect()
+}
+
+/// Whether a command has the same name as the example that reads.
+pub(crate) fn is_read<C: Contract>(words: &[String]) -> bool {
+    C::EXAMPLES[1].split(' ').next() == words.first().map(String::as_str)
+}
+
+/// Whether a command can be relayed again if its answer is lost.
+pub(crate) fn is_repeatable<C: Contract>(words: &[String]) -> bool {
+    let has_id = |node| match C::command(node, &strs(words)) {
+        Some(Then::Ask(request)) => C::once(0, 0, &request).is_some(),
+        _ => true,
+    };
+    is_read::<C>(words) || crate::NODES.into_iter().all(has_id)
 }
 
 /// The request for a command of the storm, and the node that takes it: `node`, unless that redirects it.

@@ -30,6 +30,8 @@ pub struct Setup {
 pub enum Order {
     /// From now on, drop the messages of exactly these nodes.
     Unreachable(Vec<NodeId>),
+    /// From now on, send cluster clients to this node. If there is none, keep them.
+    Leader(Option<NodeId>),
     /// Die in the next sync, before anything of it is on the disk. A signal would hardly ever hit that moment, and the
     /// kernel finishes the write of a killed process, which it does not in a power cut.
     DieInSync,

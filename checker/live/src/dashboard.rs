@@ -25,6 +25,7 @@ pub struct Dashboard<'a> {
     pub selected: NodeId,
     exercise: &'a str,
     examples: &'a [&'a str],
+    proxy: u16,
     /// The number of commands in each full second so far.
     counts: Vec<usize>,
     /// The latencies at each node in the last full second, and in this one.
@@ -35,11 +36,12 @@ pub struct Dashboard<'a> {
 }
 
 impl<'a> Dashboard<'a> {
-    pub fn new(exercise: &'a str, examples: &'a [&'a str]) -> Dashboard<'a> {
+    pub fn new(exercise: &'a str, examples: &'a [&'a str], proxy: u16) -> Dashboard<'a> {
         Dashboard {
             selected: NODES[0],
             exercise,
             examples,
+            proxy,
             counts: Vec::new(),
             latencies: Default::default(),
             news: VecDeque::new(),
@@ -80,6 +82,13 @@ impl<'a> Dashboard<'a> {
                 &format!(
                     "redis-benchmark -p {} -c 5 -n 2000 -q {write}",
                     port(cluster.leader().or(up))
+                ),
+            ),
+            field(
+                "Proxy",
+                &format!(
+                    "port {} takes any Redis client to a node that works",
+                    self.proxy
                 ),
             ),
         ]

@@ -10,6 +10,7 @@ mod console;
 mod contract;
 mod control;
 mod dashboard;
+mod net;
 mod node;
 mod ports;
 mod recording;
@@ -69,7 +70,7 @@ fn supervise<C: Contract>(args: &LiveArgs) -> Result<Exit> {
     match args.storm {
         Some(seconds) => storm::run::<C>(job, secs(seconds)),
         None if args.replay => story::replay::<C>(job),
-        None => console::run(job, C::EXAMPLES, NODES.map(C::kill)),
+        None => console::run::<C>(job),
     }
 }
 

@@ -1,12 +1,8 @@
-//! As much of Redis's protocol, RESP2, as its tools need. Nodes frame their own messages with it, too.
+//! Redis's protocol, RESP2: answers, and a client. Nodes frame their own messages with it, too.
 
-use std::io::{self, BufRead, BufReader, Write};
+use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::time::Duration;
-
-/// The maximum size of a command, in bytes.
-const LARGEST: usize = 64 << 20;
-const NOT_RESP: &str = "ERR expected an array of strings, as redis-cli sends it";
 
 /// An answer to a Redis client.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,10 +33,10 @@ impl Reply {
     pub(crate) fn encode(&self) -> Vec<u8> {
         match self {
             Reply::Ok => "+OK\r\n".into(),
-            Reply::Error(text) => format!("-{text}\r\n").into(),
+            Reply::Error(text) => format!("-{}\r\n", text.replace(['\r', '\n'], " ")).into(),
             Reply::Integer(number) => format!(":{number}\r\n").into(),
             Reply::Text(None) => "$-1\r\n".into(),
-            Reply::Text(Some(text)) => format!("${}\r\n{text}\r\n", text.len()).into(),
+            Reply::Text(Some(text)) => bulk(text),
             Reply::List(words) => encode(words),
         }
     }
@@ -55,50 +51,15 @@ pub(crate) fn encode(words: &[impl AsRef<str>]) -> Vec<u8> {
     bytes
 }
 
-/// The first command in `bytes` and its length, or `None` if it is not complete yet.
-///
-/// Redis also takes plain lines as commands. This does not, so that a web page cannot hide one in an HTTP request.
-pub(crate) fn decode(bytes: &[u8]) -> Result<Option<(Vec<String>, usize)>, &'static str> {
-    let mut rest = bytes;
-    let Some(count) = length(&mut rest, b'*')? else {
-        return Ok(None);
-    };
-    let mut words = Vec::new();
-    for _ in 0..count {
-        let Some(length) = length(&mut rest, b'$')? else {
-            return Ok(None);
-        };
-        if length.saturating_add(bytes.len() - rest.len()) > LARGEST {
-            return Err("ERR the command is too large");
-        }
-        let Some(word) = rest.split_off(..length + 2) else {
-            return Ok(None);
-        };
-        let word = str::from_utf8(word.strip_suffix(b"\r\n").ok_or(NOT_RESP)?);
-        words.push(
-            word.map_err(|_| "ERR keys and values must be UTF-8")?
-                .to_owned(),
-        );
-    }
-    Ok(Some((words, bytes.len() - rest.len())))
+pub(crate) fn bulk(bytes: impl AsRef<[u8]>) -> Vec<u8> {
+    let bytes = bytes.as_ref();
+    [format!("${}\r\n", bytes.len()).as_bytes(), bytes, b"\r\n"].concat()
 }
 
-/// Takes a line such as `*3` from `rest`.
-fn length(rest: &mut &[u8], mark: u8) -> Result<Option<usize>, &'static str> {
-    const LONGEST: usize = 24;
-    if rest.first().is_some_and(|first| *first != mark) {
-        return Err(NOT_RESP);
-    }
-    let Some(end) = rest.iter().take(LONGEST).position(|byte| *byte == b'\n') else {
-        return if rest.len() < LONGEST {
-            Ok(None)
-        } else {
-            Err(NOT_RESP)
-        };
-    };
-    let digits = str::from_utf8(&rest[1..end]).map_err(|_| NOT_RESP)?;
-    *rest = &rest[end + 1..];
-    digits.trim_end().parse().map(Some).map_err(|_| NOT_RESP)
+/// An array of items that are already encoded.
+pub(crate) fn array(items: impl IntoIterator<Item = Vec<u8>>) -> Vec<u8> {
+    let items: Vec<_> = items.into_iter().collect();
+    [format!("*{}\r\n", items.len()).into_bytes(), items.concat()].concat()
 }
 
 /// A client's connection, for answers of one line.
@@ -129,6 +90,49 @@ impl Client {
         }
     }
 
+    /// Whether the server has neither closed the connection nor said anything unasked.
+    pub(crate) fn is_open(&self) -> bool {
+        let stream = self.0.get_ref();
+        let peeked = stream
+            .set_nonblocking(true)
+            .and_then(|()| stream.peek(&mut [0]));
+        peeked.is_err_and(|error| error.kind() == io::ErrorKind::WouldBlock)
+            && stream.set_nonblocking(false).is_ok()
+    }
+
+    /// Sends a command to a node, and waits this long for its answer.
+    pub(crate) fn exchange(&mut self, words: &[String], patience: Duration) -> io::Result<Reply> {
+        let stream = self.0.get_mut();
+        stream.set_write_timeout(Some(patience))?;
+        stream.set_read_timeout(Some(patience))?;
+        stream.write_all(&encode(words))?;
+        self.reply()
+    }
+
+    fn reply(&mut self) -> io::Result<Reply> {
+        let line = self.line()?;
+        let number = |digits: &str| digits.parse::<u64>().map_err(io::Error::other);
+        Ok(match line.split_at_checked(1) {
+            Some(("+", _)) => Reply::Ok,
+            Some(("-", text)) => Reply::error(text),
+            Some((":", digits)) => Reply::Integer(number(digits)?),
+            Some(("$", "-1")) => Reply::Text(None),
+            Some(("$", digits)) => {
+                let text = io::read_to_string(self.0.by_ref().take(number(digits)?))?;
+                self.line()?;
+                Reply::Text(Some(text))
+            }
+            Some(("*", digits)) => {
+                let items = (0..number(digits)?).map(|_| match self.reply()? {
+                    Reply::Text(Some(text)) => Ok(text),
+                    _ => Err(io::ErrorKind::InvalidData.into()),
+                });
+                Reply::List(items.collect::<io::Result<_>>()?)
+            }
+            _ => return Err(io::ErrorKind::InvalidData.into()),
+        })
+    }
+
     fn line(&mut self) -> io::Result<String> {
         let mut line = String::new();
         self.0.read_line(&mut line)?;
@@ -136,38 +140,5 @@ impl Client {
             .strip_suffix("\r\n")
             .ok_or(io::ErrorKind::UnexpectedEof)?
             .to_owned())
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_command_counts_only_when_it_is_complete() {
-        let words = ["SET", "", "a\r\nb"].map(str::to_owned);
-        let bytes = encode(&words);
-        for end in 0..bytes.len() {
-            assert_eq!(decode(&bytes[..end]), Ok(None));
-        }
-        assert_eq!(
-            decode(&bytes.repeat(2)),
-            Ok(Some((words.to_vec(), bytes.len())))
-        );
-    }
-
-    #[test]
-    fn anything_else_is_refused() {
-        let wrong: [&[u8]; 6] = [
-            b"POST /",
-            b"*-1\r\n",
-            b"*1\r\n$1\r\nabc",
-            b"*1\r\n$1\r\n\xff\r\n",
-            b"*1\r\n$18446744073709551615\r\n",
-            &[b'*'; 30],
-        ];
-        for bytes in wrong {
-            assert!(decode(bytes).is_err(), "{bytes:?}");
-        }
     }
 }

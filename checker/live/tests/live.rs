@@ -4,6 +4,8 @@
 //! repeat one because its answer is wrong.
 #![cfg(target_os = "linux")]
 
+mod clients;
+mod protocol;
 mod support;
 
 use std::fs;

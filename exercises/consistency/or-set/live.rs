@@ -6,6 +6,10 @@ use simulator::{NodeId, Random};
 use crate::exercise::Member;
 use crate::exercise::api::{Request, Response};
 
+/// Nodes send each other the whole list 600 times per second. Each element counts as `UPKEEP` bytes more.
+const CAPACITY: usize = 128 << 10;
+const UPKEEP: usize = 64;
+
 pub struct Live;
 
 impl Contract for Live {
@@ -32,6 +36,17 @@ impl Contract for Live {
             Response::Done => Reply::Ok,
             Response::List(elements) => Reply::List(elements.into_iter().collect()),
         })
+    }
+
+    fn capacity(_: &Member, request: &Request) -> Option<(usize, Request)> {
+        matches!(request, Request::Add(_)).then_some((CAPACITY, Request::List))
+    }
+
+    fn size(contents: &Response) -> usize {
+        match contents {
+            Response::List(list) => list.iter().map(|element| element.len() + UPKEEP).sum(),
+            Response::Done => 0,
+        }
     }
 
     // No element is added twice, so each one identifies its Add.

@@ -6,9 +6,20 @@ use simulator::history::{KeyValueMap, Meaning};
 use simulator::{NodeId, Random};
 
 use crate::exercise::Server;
-use crate::exercise::api::{Command, Request, Response, Role};
+use crate::exercise::api::{Command, CommandId, Request, Response, Role};
 
 const KEYS: [&str; 3] = ["x", "y", "z"];
+/// A snapshot of the store must take much less than an election timeout. Each key counts as `UPKEEP` bytes more.
+const CAPACITY: usize = 1 << 20;
+const UPKEEP: usize = 32;
+
+const ONE_KEY: &str =
+    "ERR the nodes cannot do this to several keys atomically; send one command per key";
+const OPTIONS: &str = "ERR SET takes only one of NX, GET and IFEQ; keys cannot expire";
+
+fn is(option: &str, name: &str) -> bool {
+    option.eq_ignore_ascii_case(name)
+}
 
 pub struct Live;
 
@@ -16,6 +27,15 @@ impl Contract for Live {
     type Node = Server;
 
     const EXAMPLES: &[&str] = &["SET x 5", "GET x", "GETSET x 6", "DEL x"];
+    const COMMANDS: &[&str] = &[
+        "SET x 5",
+        "GET x",
+        "GETSET x 6",
+        "DEL x",
+        "SETNX x 5",
+        "GETDEL x",
+        "EXISTS x",
+    ];
     const PROMISE: &str = "the nodes answer like one store";
 
     fn node(id: NodeId) -> Server {
@@ -27,27 +47,79 @@ impl Contract for Live {
         (status.role == Role::Leader).then_some(status.term)
     }
 
-    // Redis commands have no ids, so there is no use for `Request::Once`.
     fn command(_: NodeId, words: &[&str]) -> Option<Then<Request>> {
-        Some(Then::Ask(match *words {
-            ["SET" | "GETSET", key, value] => {
-                Request::Command(Command::Put(key.into(), value.into()))
+        let put = |key: &str, value: &str| Command::Put(key.into(), value.into());
+        let swap = |key: &str, old: Option<&str>, new: &str| Command::Swap {
+            key: key.into(),
+            old: old.map(String::from),
+            new: new.into(),
+        };
+        Some(Then::Ask(Request::Command(match *words {
+            ["GET" | "EXISTS", key] => return Some(Then::Ask(Request::Read(key.into()))),
+            ["SET" | "GETSET", key, value] => put(key, value),
+            ["SET", key, value, option] if is(option, "GET") => put(key, value),
+            ["SET", key, value, option] if is(option, "NX") => swap(key, None, value),
+            ["SET", key, value, option, old] if is(option, "IFEQ") => swap(key, Some(old), value),
+            ["SETNX", key, value] => swap(key, None, value),
+            ["DEL" | "GETDEL", key] => Command::Delete(key.into()),
+            ["SET", _, _, _, ..] => return Some(Then::Reply(Reply::error(OPTIONS))),
+            ["DEL" | "EXISTS" | "MGET", _, _, ..] | ["MSET", _, _, _, _, ..] => {
+                return Some(Then::Reply(Reply::error(ONE_KEY)));
             }
-            ["DEL", key] => Request::Command(Command::Delete(key.into())),
-            ["GET", key] => Request::Read(key.into()),
             _ => return None,
-        }))
+        })))
+    }
+
+    fn response_to(words: &[&str], response: Response) -> Then<Request> {
+        let (["SET", _, _, option, expected @ ..], Response::Value(old)) = (words, &response)
+        else {
+            return Self::response(words[0], response);
+        };
+        Then::Reply(match old.as_deref() == expected.first().copied() {
+            _ if is(option, "GET") => Reply::Text(old.clone()),
+            true => Reply::Ok,
+            false => Reply::Text(None),
+        })
     }
 
     fn response(command: &str, response: Response) -> Then<Request> {
         match (command, response) {
             ("SET", Response::Value(_)) => Then::Reply(Reply::Ok),
-            ("DEL", Response::Value(old)) => Then::Reply(Reply::Integer(old.is_some().into())),
+            ("DEL" | "EXISTS", Response::Value(old)) => {
+                Then::Reply(Reply::Integer(old.is_some().into()))
+            }
+            ("SETNX", Response::Value(old)) => Then::Reply(Reply::Integer(old.is_none().into())),
             (_, Response::Value(value)) => Then::Reply(Reply::Text(value)),
             (_, Response::Refused) => Then::Ask(Request::Leader { after: 0 }),
             (_, Response::Leader { leader, .. }) => Then::Redirect(leader),
             (_, other) => Then::Reply(Reply::Error(format!("ERR the node answered {other:?}"))),
         }
+    }
+
+    fn once(session: u64, number: u64, request: &Request) -> Option<Request> {
+        Some(match request.clone() {
+            Request::Command(command) => Request::Once(CommandId { session, number }, command),
+            read => read,
+        })
+    }
+
+    // A follower's store can be behind, so only the leader decides.
+    fn capacity(server: &Server, request: &Request) -> Option<(usize, Request)> {
+        let (Request::Command(command) | Request::Once(_, command)) = request else {
+            return None;
+        };
+        let adds = matches!(command, Command::Put(..) | Command::Swap { .. });
+        (adds && server.status().role == Role::Leader).then_some((CAPACITY, Request::Store))
+    }
+
+    fn size(contents: &Response) -> usize {
+        let Response::Store(store) = contents else {
+            return 0;
+        };
+        let pairs = store.values.iter();
+        pairs
+            .map(|(key, value)| key.len() + value.len() + UPKEEP)
+            .sum()
     }
 
     fn write(random: &mut Random, number: u64) -> String {

@@ -1,15 +1,16 @@
 //! The commands of clients, from their words to their answers.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-use mio::Token;
 use simulator::driver::Input;
 use simulator::{Time, secs};
 
+use super::gauge::{Gauge, Room};
 use super::host::Output;
 use super::{Runtime, not_json};
-use crate::contract::{Request, Response};
+use crate::contract::{Request, Response, is_read, is_repeatable, strs};
 use crate::control::Stop;
+use crate::net::{self, BUSY, Command, Errand, LIBRARY_DEADLINE, RELAY};
 use crate::ports::address;
 use crate::recording::Cause;
 use crate::{Contract, Reply, Then};
@@ -18,66 +19,129 @@ use crate::{Contract, Reply, Then};
 pub const CALL: &str = "FAULTLINE.CALL";
 
 const DEADLINE: Duration = secs(5);
-const TIMEOUT: &str = "TIMEOUT no answer in 5 seconds; the command may still take effect";
+/// A node works on at most this many commands at a time, with at most this many bytes, or on a single larger one. A simple
+/// leader sends all open commands again with each new one, and more would keep it from its heartbeats.
+const MOST_OPEN: usize = 64;
+const MOST_OPEN_BYTES: usize = 16 << 10;
+/// How long a command waits for its turn.
+const QUEUE_DEADLINE: Duration = secs(2);
+
+const NO_ROOM: &str = "OOM the nodes hold all the data that they can; this command had no effect, so delete something first";
 
 /// A command that has no answer yet.
 pub struct Waiting {
-    client: Token,
-    name: String,
+    command: Command,
+    bytes: usize,
     since: Time,
+    /// Whether the node has had a request for it.
+    has_begun: bool,
+}
+
+impl Waiting {
+    fn deadline(&self) -> Duration {
+        match self.command.has_greeted {
+            true => LIBRARY_DEADLINE,
+            false => DEADLINE,
+        }
+    }
 }
 
 impl<C: Contract> Runtime<'_, C> {
-    pub(super) fn on_command(&mut self, client: Token, mut words: Vec<String>) -> Result<(), Stop> {
-        if let Some(name) = words.first_mut() {
-            name.make_ascii_uppercase();
+    pub(super) fn on_command(&mut self, mut command: Command) -> Result<(), Stop> {
+        let mut id = None;
+        if let [RELAY, session, number, _, ..] = strs(&command.words)[..] {
+            id = session.parse().ok().zip(number.parse().ok());
+            command.words.drain(..3);
         }
         let waiting = Waiting {
-            client,
-            name: words.first().cloned().unwrap_or_default(),
+            bytes: command.words.iter().map(String::len).sum(),
+            command,
             since: self.host.now(),
+            has_begun: false,
         };
-        let words: Vec<&str> = words.iter().map(String::as_str).collect();
-        let then = match (self.host.setup.is_recorded, words.as_slice()) {
+        let then = match (
+            self.host.setup.is_recorded,
+            &strs(&waiting.command.words)[..],
+        ) {
             (true, [CALL, json]) => {
                 let (call, request) = serde_json::from_str(json).map_err(not_json)?;
                 return self.call(call, waiting, request);
             }
             // A write that the storm does not know of would look like a bug.
             (true, _) => Then::Reply(Reply::error("ERR a storm takes no other clients")),
-            (_, ["PING"]) => Then::Reply(Reply::text("PONG")),
-            // redis-benchmark asks for two settings, and warns if it gets none.
-            (_, ["CONFIG", "GET", name]) => {
-                Then::Reply(Reply::List(vec![(*name).to_owned(), String::new()]))
-            }
-            (_, words) => C::command(self.host.setup.id, words).unwrap_or_else(|| {
-                Then::Reply(Reply::Error(format!(
+            (_, words) => match (C::command(self.host.setup.id, words), id) {
+                (Some(Then::Ask(request)), Some((session, number))) => {
+                    Then::Ask(C::once(session, number, &request).unwrap_or(request))
+                }
+                (Some(then), _) => then,
+                (None, _) => Then::Reply(Reply::Error(format!(
                     "ERR unknown command; try {}",
                     C::EXAMPLES.join(", ")
-                )))
-            }),
+                ))),
+            },
         };
         self.proceed(waiting, then);
         Ok(())
     }
 
+    /// What stands in the way of the next request, or `None` if it has to wait.
+    pub(super) fn next_turn(&self) -> Option<Room> {
+        let (waiting, request) = self.requests.front()?;
+        if waiting.has_begun {
+            return Some(Room::Free);
+        }
+        let open: usize = self.calls.values().map(|call| call.bytes).sum();
+        let fits = self.calls.len() < MOST_OPEN && open + waiting.bytes <= MOST_OPEN_BYTES;
+        let room = match C::capacity(self.driver.node(), request) {
+            Some((capacity, _)) => self.gauge.room(self.host.now(), capacity),
+            None => Room::Free,
+        };
+        ((fits || self.calls.is_empty()) && room != Room::Later).then_some(room)
+    }
+
     pub(super) fn make_calls(&mut self) -> Result<(), Stop> {
-        for (waiting, request) in std::mem::take(&mut self.requests) {
+        for _ in 0..self.requests.len().min(MOST_OPEN) {
+            let Some(room) = self.next_turn() else { break };
+            let Some((waiting, request)) = self.requests.pop_front() else {
+                break;
+            };
             self.last_call = self.last_call.wrapping_add(1);
-            self.call(self.last_call, waiting, request)?;
+            match (room, C::capacity(self.driver.node(), &request)) {
+                (Room::Full, _) => self.proceed(waiting, Then::Reply(Reply::error(NO_ROOM))),
+                (Room::Unknown, Some((_, contents))) => {
+                    self.requests.push_front((waiting, request));
+                    // A node that does not answer has no limit.
+                    self.gauge = Gauge::new(self.host.now(), 0);
+                    self.census = Some(self.last_call);
+                    let call = self.last_call;
+                    self.handle(Cause::Call(call), Input::Request(call, contents))?;
+                }
+                (_, capacity) => {
+                    if capacity.is_some() {
+                        self.gauge.add(waiting.bytes);
+                    }
+                    self.call(self.last_call, waiting, request)?;
+                }
+            }
         }
         Ok(())
     }
 
     pub(super) fn on_response(&mut self, call: u32, response: Response<C>) -> Result<(), Stop> {
+        if self.census.take_if(|census| *census == call).is_some() {
+            self.gauge = Gauge::new(self.host.now(), C::size(&response));
+        }
         let Some(waiting) = self.calls.remove(&call) else {
             return Ok(());
         };
-        let then = match waiting.name.as_str() {
-            CALL => Then::Reply(Reply::text(
+        if !is_read::<C>(&waiting.command.words) {
+            self.gauge.change();
+        }
+        let then = match &strs(&waiting.command.words)[..] {
+            [CALL, ..] => Then::Reply(Reply::text(
                 serde_json::to_string(&response).map_err(not_json)?,
             )),
-            name => C::response(name, response),
+            words => C::response_to(words, response),
         };
         self.proceed(waiting, then);
         Ok(())
@@ -85,28 +149,44 @@ impl<C: Contract> Runtime<'_, C> {
 
     pub(super) fn expire_calls(&mut self) {
         let now = self.host.now();
-        self.calls.retain(|_, waiting| {
-            let is_late = now - waiting.since > DEADLINE;
-            if is_late {
-                self.host.outbox.output(Output::Answer(
-                    waiting.client,
-                    Reply::error(TIMEOUT),
-                    None,
-                ));
-            }
-            !is_late
-        });
+        let mut stays = |waiting: &Waiting| {
+            let reply = match (waiting.has_begun, now - waiting.since) {
+                (true, age) if age > waiting.deadline() => net::timeout(waiting.deadline()),
+                (false, age) if age > QUEUE_DEADLINE => Reply::error(BUSY),
+                _ => return true,
+            };
+            let answer = Output::Answer(waiting.command.client, reply, None);
+            self.host.outbox.output(answer);
+            false
+        };
+        self.calls.retain(|_, waiting| stays(waiting));
+        self.requests.retain(|(waiting, _)| stays(waiting));
     }
 
-    fn call(&mut self, call: u32, waiting: Waiting, request: Request<C>) -> Result<(), Stop> {
+    fn call(&mut self, call: u32, mut waiting: Waiting, request: Request<C>) -> Result<(), Stop> {
+        waiting.has_begun = true;
         self.calls.insert(call, waiting);
         self.handle(Cause::Call(call), Input::Request(call, request))
     }
 
     fn proceed(&mut self, waiting: Waiting, then: Then<Request<C>>) {
+        let client = waiting.command.client;
         let reply = match then {
+            Then::Ask(request) if waiting.has_begun => {
+                return self.requests.push_front((waiting, request));
+            }
             Then::Ask(request) => return self.requests.push_back((waiting, request)),
             Then::Reply(reply) => reply,
+            Then::Redirect(node) if waiting.command.has_greeted => {
+                let left = LIBRARY_DEADLINE.saturating_sub(self.host.now() - waiting.since);
+                return self.host.outbox.output(Output::Relay(Errand {
+                    client,
+                    is_repeatable: is_repeatable::<C>(&waiting.command.words),
+                    words: waiting.command.words,
+                    node: Some(node),
+                    deadline: Instant::now() + left,
+                }));
+            }
             // To `redis-cli -c`, this is a cluster that has all keys in one slot.
             Then::Redirect(node) => Reply::Error(format!(
                 "MOVED 0 {}",
@@ -116,6 +196,6 @@ impl<C: Contract> Runtime<'_, C> {
         let asked = (!matches!(reply, Reply::Error(_))).then_some(waiting.since);
         self.host
             .outbox
-            .output(Output::Answer(waiting.client, reply, asked));
+            .output(Output::Answer(client, reply, asked));
     }
 }

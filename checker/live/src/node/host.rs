@@ -14,11 +14,11 @@ use simulator::{NodeId, Time, ms};
 
 use super::log::Log;
 use super::outbox::{Outbox, Step};
-use super::sockets::Sockets;
-use crate::Reply;
 use crate::control::{self, Order, Report, Setup, Stop};
+use crate::net::{Command, Errand, Sockets};
 use crate::ports::address;
 use crate::recording::{self, Callback};
+use crate::{NODES, Reply};
 
 /// How often a node reports to the supervisor.
 const REPORT_EVERY: Duration = ms(100);
@@ -27,6 +27,7 @@ pub enum Output {
     Message(NodeId, Vec<u8>),
     /// With the time at which the command arrived, if it has succeeded.
     Answer(Token, Reply, Option<Time>),
+    Relay(Errand),
 }
 
 pub struct Host<'a> {
@@ -43,7 +44,11 @@ pub struct Host<'a> {
 }
 
 impl<'a> Host<'a> {
-    pub fn new(setup: Setup, supervisor: &'a UnixStream) -> Result<Host<'a>, Stop> {
+    pub fn new(
+        setup: Setup,
+        supervisor: &'a UnixStream,
+        commands: &'static [&'static str],
+    ) -> Result<Host<'a>, Stop> {
         let file = |kind| control::file(&setup.folder, setup.id, kind);
         let (log, was_torn) =
             Log::open(file("disk")).map_err(|error| disk_failed(&setup, error))?;
@@ -53,10 +58,14 @@ impl<'a> Host<'a> {
         let recording = recording
             .transpose()
             .map_err(|error| disk_failed(&setup, error))?;
-        let (sockets, waker) = Sockets::listen(setup.first_port, setup.id).map_err(|error| {
-            let doing = format!("listen on {}", address(setup.first_port, setup.id));
-            Stop::system(doing, error, "Stop the program that has taken this port.")
+        let own = address(setup.first_port, setup.id);
+        let mut sockets = Sockets::listen(own, setup.first_port, commands).map_err(|error| {
+            let advice =
+                out_of_files(&error).unwrap_or("Stop the program that has taken this port.");
+            Stop::system(format!("listen on {own}"), error, advice)
         })?;
+        sockets.about.ports = ports(&setup, None);
+        let waker = sockets.waker.clone();
         let (sender, orders) = channel();
         thread::spawn(move || {
             for order in control::read_lines(io::stdin()) {
@@ -90,7 +99,7 @@ impl<'a> Host<'a> {
     }
 
     /// Waits for commands and messages, but not beyond `until`.
-    pub fn receive(&mut self, until: Time) -> Vec<(Token, Vec<String>)> {
+    pub fn receive(&mut self, until: Time) -> Vec<Command> {
         self.sockets.flush();
         let commands = self
             .sockets
@@ -98,6 +107,7 @@ impl<'a> Host<'a> {
         for order in self.orders.try_iter() {
             match order {
                 Order::Unreachable(nodes) => self.setup.unreachable = nodes,
+                Order::Leader(leader) => self.sockets.about.ports = ports(&self.setup, leader),
                 Order::DieInSync => self.dies_in_sync = true,
             }
         }
@@ -156,6 +166,7 @@ impl<'a> Host<'a> {
         for output in outputs {
             match output {
                 Output::Message(to, bytes) => self.sockets.send(to, &bytes),
+                Output::Relay(errand) => self.sockets.relay(errand),
                 Output::Answer(client, reply, asked) => {
                     self.sockets.answer(client, &reply);
                     self.latencies
@@ -167,6 +178,18 @@ impl<'a> Host<'a> {
     }
 }
 
+/// The ports of all nodes, beginning with the leader's, or else with this node's.
+fn ports(setup: &Setup, leader: Option<NodeId>) -> Vec<u16> {
+    let mut ports = NODES.map(|node| address(setup.first_port, node).port());
+    ports.rotate_left(leader.unwrap_or(setup.id).index());
+    ports.to_vec()
+}
+
+fn out_of_files(error: &io::Error) -> Option<&'static str> {
+    matches!(error.raw_os_error(), Some(libc::EMFILE | libc::ENFILE))
+        .then_some("Allow more open files, as with `ulimit -n 1024`, and start a new run.")
+}
+
 fn disk_failed(setup: &Setup, error: io::Error) -> Stop {
     let (verb, advice) = match error.kind() {
         io::ErrorKind::InvalidData => (
@@ -175,7 +198,8 @@ fn disk_failed(setup: &Setup, error: io::Error) -> Stop {
         ),
         _ => (
             "write",
-            "Free some space for the folder `target`, then try again.",
+            out_of_files(&error)
+                .unwrap_or("Free some space for the folder `target`, then try again."),
         ),
     };
     Stop::system(format!("{verb} the disk of {}", setup.id), error, advice)

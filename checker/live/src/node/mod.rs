@@ -1,10 +1,10 @@
 //! The process of one node: one thread that waits for sockets and timers, runs callbacks, and carries out their effects.
 
 mod commands;
+mod gauge;
 mod host;
 mod log;
 mod outbox;
-mod sockets;
 
 use std::collections::{BTreeMap, VecDeque};
 use std::os::fd::AsFd;
@@ -17,10 +17,11 @@ use simulator::{Node, NodeId, Time};
 
 pub use self::commands::CALL;
 use self::commands::Waiting;
+use self::gauge::Gauge;
 use self::host::{Host, Output};
-use self::sockets::MESSAGE;
 use crate::contract::Request;
 use crate::control::{self, Report, Setup, Stop};
+use crate::net::MESSAGE;
 use crate::recording::{self, Callback, Cause, Did, Origin};
 use crate::{Contract, NODES, resp};
 
@@ -36,8 +37,8 @@ pub fn run<C: Contract>(setup: Setup) -> ExitCode {
         .as_fd()
         .try_clone_to_owned()
         .map(UnixStream::from)
-        && let Err(stop) =
-            Host::new(setup, &supervisor).and_then(|host| Runtime::<C>::new(host).serve())
+        && let Err(stop) = Host::new(setup, &supervisor, C::COMMANDS)
+            .and_then(|host| Runtime::<C>::new(host).serve())
     {
         let _ = control::write_line(&supervisor, &Report::Stopped(stop));
     }
@@ -57,8 +58,11 @@ struct Runtime<'a, C: Contract> {
     to_itself: VecDeque<(Time, Message<C>)>,
     calls: BTreeMap<u32, Waiting>,
     last_call: u32,
-    /// Requests that the node is about to get.
+    /// Requests that wait for their turn.
     requests: VecDeque<(Waiting, Request<C>)>,
+    gauge: Gauge,
+    /// The call that asks the node for its data, on behalf of the gauge.
+    census: Option<u32>,
 }
 
 impl<'a, C: Contract> Runtime<'a, C> {
@@ -75,6 +79,8 @@ impl<'a, C: Contract> Runtime<'a, C> {
             // A peer may still hold calls from before a crash, so do not start at the same number again.
             last_call: host.now().as_micros() as u32,
             requests: VecDeque::new(),
+            gauge: Gauge::new(Time::ZERO, 0),
+            census: None,
             host,
         }
     }
@@ -85,16 +91,15 @@ impl<'a, C: Contract> Runtime<'a, C> {
             self.host
                 .end_round(C::leads(self.host.setup.id, self.driver.node()))?;
             let timer = self.timers.iter().map(|(due, ..)| *due).min();
-            let until = if self.requests.is_empty() {
+            let until = if self.next_turn().is_none() {
                 timer.unwrap_or(Time::MAX)
             } else {
                 Time::ZERO
             };
-            let commands = self.host.receive(until);
-            for (client, words) in commands {
-                match words.as_slice() {
+            for command in self.host.receive(until) {
+                match command.words.as_slice() {
                     [name, json] if name == MESSAGE => self.on_message(json)?,
-                    _ => self.on_command(client, words)?,
+                    _ => self.on_command(command)?,
                 }
             }
             self.make_calls()?;

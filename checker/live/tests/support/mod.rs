@@ -38,6 +38,8 @@ impl Drop for Owned {
 pub struct Run {
     pub supervisor: Owned,
     pub port: u16,
+    #[allow(dead_code, reason = "the benchmark goes to the leader")]
+    pub proxy: u16,
     pub pids: [i32; 3],
     lines: Receiver<String>,
 }
@@ -60,14 +62,14 @@ impl Run {
         let mut run = Run {
             supervisor: Owned(child),
             port: 0,
+            proxy: 0,
             pids: [0; 3],
             lines,
         };
-        run.port = run
-            .expect("redis-cli")
-            .split(' ')
-            .find_map(|word| word.parse().ok())
-            .unwrap();
+        [run.port, run.proxy] = ["redis-cli", "Proxy"].map(|words| {
+            let line = run.expect(words);
+            line.split(' ').find_map(|word| word.parse().ok()).unwrap()
+        });
         while run.pids.contains(&0) {
             run.expect("is up");
         }

@@ -1,0 +1,240 @@
+//! Finds the commands in a connection's bytes.
+//!
+//! A command that is too large is refused as soon as that shows, and its rest is skipped. Closing the connection instead would
+//! make clients send their whole pipeline again, including what has been carried out.
+
+use super::is_internal;
+
+/// The maximum size of a key or value, in bytes. Nodes copy a value many times between two heartbeats.
+const LARGEST_WORD: usize = 64 << 10;
+const LARGEST_COMMAND: usize = 3 * LARGEST_WORD;
+const MOST_WORDS: usize = 1 << 10;
+/// A message can hold a node's whole state.
+const LARGEST_MESSAGE: usize = 64 << 20;
+/// A greater count or length is taken for garbage, and not skipped.
+const LARGEST_NUMBER: usize = 512 << 20;
+
+const TOO_LARGE: &str = "ERR the command is too large; a key or value can have at most 65536 bytes";
+const TOO_MANY: &str = "ERR the command is too large; it can have at most 1024 words";
+const NOT_RESP: &str = "ERR expected an array of strings, as redis-cli sends it";
+const BAD_QUOTES: &str = "ERR in a plain line, quotes must enclose a whole word, with no backslash";
+
+/// The words of a command, or why it is refused.
+pub type Frame = Result<Vec<Vec<u8>>, &'static str>;
+
+#[derive(Default)]
+pub struct Decoder {
+    words: Vec<Vec<u8>>,
+    /// How many words of the current command are still to come.
+    missing: usize,
+    size: usize,
+    is_refused: bool,
+    /// How many bytes of a refused word are still to come.
+    skip: usize,
+}
+
+impl Decoder {
+    /// Takes bytes from `rest` until it has a frame, or needs more. After an error, the connection is useless.
+    pub fn next(&mut self, rest: &mut &[u8]) -> Result<Option<Frame>, &'static str> {
+        loop {
+            let skipped = self.skip.min(rest.len());
+            (*rest, self.skip) = (&rest[skipped..], self.skip - skipped);
+            let before = rest.len();
+            let frame = match rest.first() {
+                None => None,
+                Some(_) if self.missing > 0 => self.word(rest)?,
+                Some(b'*') => self.count(rest)?,
+                Some(_) => line(rest)?,
+            };
+            if frame.is_some() || rest.len() == before {
+                return Ok(frame);
+            }
+        }
+    }
+
+    fn count(&mut self, rest: &mut &[u8]) -> Result<Option<Frame>, &'static str> {
+        let Some(count) = number(rest, b'*', TOO_MANY)? else {
+            return Ok(None);
+        };
+        *self = Decoder {
+            missing: count,
+            is_refused: count > MOST_WORDS,
+            ..Decoder::default()
+        };
+        Ok(match count {
+            0 => Some(Ok(Vec::new())),
+            _ => self.is_refused.then_some(Err(TOO_MANY)),
+        })
+    }
+
+    fn word(&mut self, rest: &mut &[u8]) -> Result<Option<Frame>, &'static str> {
+        let mut after = *rest;
+        let Some(length) = number(&mut after, b'$', TOO_LARGE)? else {
+            return Ok(None);
+        };
+        let fits = match self.words.first() {
+            Some(name) if is_internal(name) => self.size + length <= LARGEST_MESSAGE,
+            _ => length <= LARGEST_WORD && self.size + length <= LARGEST_COMMAND,
+        };
+        if self.is_refused || !fits {
+            (*rest, self.skip) = (after, length + 2);
+            self.missing -= 1;
+            let was_refused = std::mem::replace(&mut self.is_refused, true);
+            return Ok((!was_refused).then_some(Err(TOO_LARGE)));
+        }
+        let Some(word) = after.split_off(..length + 2) else {
+            return Ok(None);
+        };
+        let word = word.strip_suffix(b"\r\n").ok_or(NOT_RESP)?;
+        self.words.push(word.to_vec());
+        (*rest, self.size) = (after, self.size + length);
+        self.missing -= 1;
+        Ok((self.missing == 0).then(|| Ok(std::mem::take(&mut self.words))))
+    }
+}
+
+/// Takes a line such as `*3` from `rest`.
+fn number(
+    rest: &mut &[u8],
+    mark: u8,
+    too_large: &'static str,
+) -> Result<Option<usize>, &'static str> {
+    const LONGEST: usize = 24;
+    if rest.first() != Some(&mark) {
+        return Err(NOT_RESP);
+    }
+    let Some(end) = rest.iter().take(LONGEST).position(|byte| *byte == b'\n') else {
+        return (rest.len() < LONGEST).then_some(None).ok_or(NOT_RESP);
+    };
+    let digits = str::from_utf8(&rest[1..end]).map_err(|_| NOT_RESP)?;
+    let number: u128 = digits.trim_end().parse().map_err(|_| NOT_RESP)?;
+    *rest = &rest[end + 1..];
+    let number = usize::try_from(number).ok();
+    let number = number.filter(|number| *number <= LARGEST_NUMBER);
+    number.map(Some).ok_or(too_large)
+}
+
+/// Takes a command that is a plain line, as people type it or pass it to `redis-cli --pipe`. An empty line is no command.
+///
+/// A web page can send bytes to this port, too, and could hide commands in them. What it sends begins with a line of HTTP, or
+/// with a byte that is not a letter, and either ends the connection.
+fn line(rest: &mut &[u8]) -> Result<Option<Frame>, &'static str> {
+    let head = &rest[..rest.len().min(LARGEST_COMMAND)];
+    let end = head.iter().position(|byte| *byte == b'\n');
+    if let Some(end) = end.filter(|end| head[..*end].trim_ascii().is_empty()) {
+        *rest = &rest[end + 1..];
+        return Ok(None);
+    }
+    let first = head.trim_ascii_start().first();
+    if first.is_some_and(|first| !first.is_ascii_alphabetic()) {
+        return Err(NOT_RESP);
+    }
+    let Some(end) = end else {
+        return (head.len() < LARGEST_COMMAND)
+            .then_some(None)
+            .ok_or(TOO_LARGE);
+    };
+    let text = head[..end].trim_ascii();
+    let last = text.rsplit(u8::is_ascii_whitespace).next();
+    if last.is_some_and(|last| last.starts_with(b"HTTP/")) {
+        return Err(NOT_RESP);
+    }
+    *rest = &rest[end + 1..];
+    Ok(Some(split(text)))
+}
+
+fn split(mut text: &[u8]) -> Frame {
+    let mut words = Vec::new();
+    while let Some(first) = text.first() {
+        let is_quote = |byte: &u8| b"\"'".contains(byte);
+        let (word, after) = if is_quote(first) {
+            let end = text[1..].iter().position(|byte| byte == first);
+            let end = end.ok_or(BAD_QUOTES)? + 1;
+            (&text[1..end], &text[end + 1..])
+        } else {
+            let end = text.iter().position(u8::is_ascii_whitespace);
+            text.split_at(end.unwrap_or(text.len()))
+        };
+        let is_unclear = match is_quote(first) {
+            true => word.contains(&b'\\') || !after.first().is_none_or(u8::is_ascii_whitespace),
+            false => word.iter().any(is_quote),
+        };
+        match () {
+            () if is_unclear => return Err(BAD_QUOTES),
+            () if word.len() > LARGEST_WORD => return Err(TOO_LARGE),
+            () if words.len() == MOST_WORDS => return Err(TOO_MANY),
+            () => words.push(word.to_vec()),
+        }
+        text = after.trim_ascii_start();
+    }
+    Ok(words)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::resp::encode;
+
+    /// Each command, each refusal, and the error that ends it all, if the bytes arrive in pieces of this size.
+    fn decode(bytes: &[u8], piece: usize) -> Vec<String> {
+        let (mut decoder, mut input, mut found) = (Decoder::default(), Vec::new(), Vec::new());
+        for piece in bytes.chunks(piece) {
+            input.extend(piece);
+            let mut rest = &input[..];
+            while let Some(frame) = decoder.next(&mut rest).transpose() {
+                found.push(match frame {
+                    Ok(Ok(words)) => String::from_utf8(words.join(&b'|')).unwrap(),
+                    Ok(Err(refusal)) => refusal.to_owned(),
+                    Err(error) => return [found, vec![format!("end: {error}")]].concat(),
+                });
+            }
+            input = rest.to_vec();
+        }
+        found
+    }
+
+    #[test]
+    fn a_refused_command_leaves_the_next_one_intact_however_the_bytes_arrive() {
+        // A value that looks like commands.
+        let large = "DEL x\r\n".repeat(LARGEST_WORD / 7 + 1);
+        let bytes = [
+            &encode(&["SET", "", "a\r\nb"])[..],
+            &encode(&["SET", &large, "DEL x\r\n"]),
+            &encode(&["DEL x\r\n"; MOST_WORDS + 1]),
+            b"\r\n set  x \"it's 5\" ''\nSET x \"5\\n\"\nSET x 'a'b\r\n",
+            &encode(&["GET", "x"]),
+            b"*2\r\n$3\r\nDEL\r\n$1\r\nx\r",
+        ];
+        let expected = [
+            "SET||a\r\nb",
+            TOO_LARGE,
+            TOO_MANY,
+            "set|x|it's 5|",
+            BAD_QUOTES,
+            BAD_QUOTES,
+            "GET|x",
+        ];
+        for piece in [1, 2, 3, 1_000, usize::MAX] {
+            assert_eq!(decode(&bytes.concat(), piece), expected);
+        }
+    }
+
+    #[test]
+    fn garbage_and_what_a_browser_sends_end_the_connection() {
+        let wrong: [(&[u8], &str); 10] = [
+            (b"POST / HTTP/1.1\r\n\r\nSET x 5\r\n", NOT_RESP),
+            (b"GET /x HTTP/1.1\r\n", NOT_RESP),
+            (b"\x16\x03\x01\nSET x 5\r\n", NOT_RESP),
+            (b"*-1\r\n", NOT_RESP),
+            (b"*1\r\n$1\r\nabc", NOT_RESP),
+            (&[b'*'; 30], NOT_RESP),
+            (b"*1099511627776\r\n", TOO_MANY),
+            (b"*1\r\n$18446744073709551615\r\n", TOO_LARGE),
+            (&vec![b'a'; LARGEST_COMMAND], TOO_LARGE),
+            (&vec![b' '; LARGEST_COMMAND], TOO_LARGE),
+        ];
+        for (bytes, error) in wrong {
+            assert_eq!(decode(bytes, 4_096), [format!("end: {error}")]);
+        }
+    }
+}

@@ -1,0 +1,252 @@
+//! Follows `MOVED` on behalf of a client that cannot.
+//!
+//! A command goes to another node only if it certainly had no effect so far, or if it is safe to repeat.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+use std::sync::mpsc::{Receiver, Sender, channel};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use mio::{Token, Waker};
+use simulator::{NodeId, ms, secs};
+
+use super::connection::FULL;
+use super::{BUSY, LIBRARY_DEADLINE, timeout};
+use crate::cluster::fresh_seed;
+use crate::ports::address;
+use crate::resp::Client;
+use crate::{NODES, Reply};
+
+/// The first word of a relayed command. A session, a number in that session and the client's words follow.
+pub const RELAY: &str = "FAULTLINE.RELAY";
+
+/// How many commands are relayed at a time.
+const COURIERS: usize = 8;
+/// How long a node has to answer a command that another node could be asked instead.
+const PATIENCE: Duration = secs(1);
+/// The pause between attempts, while the nodes elect a leader.
+const PAUSE: Duration = ms(20);
+
+const UNKNOWN: &str =
+    "UNKNOWN the node failed before it answered; the command may or may not take effect";
+const DOWN: &str = "CLUSTERDOWN no node could take the command; it had no effect";
+
+/// A command to relay.
+pub struct Errand {
+    pub client: Token,
+    pub words: Vec<String>,
+    /// The node to ask first. Default: the one that answered last.
+    pub node: Option<NodeId>,
+    /// Whether a second copy with the same session and number has no further effect.
+    pub is_repeatable: bool,
+    pub deadline: Instant,
+}
+
+pub struct Relay {
+    errands: VecDeque<Errand>,
+    /// The last one is used first, so that the nodes have to remember few sessions.
+    idle: Vec<Courier>,
+    back: (Sender<Return>, Receiver<Return>),
+    waker: Arc<Waker>,
+}
+
+type Return = (Courier, Token, Reply);
+
+/// Relays one command at a time, in a session of its own.
+struct Courier {
+    first_port: u16,
+    session: u64,
+    number: u64,
+    node: NodeId,
+    connections: [Option<Client>; 3],
+}
+
+/// What came of sending a command to one node.
+enum Attempt {
+    Answered(Reply),
+    Moved(NodeId),
+    NoEffect,
+    Unknown,
+}
+
+impl Relay {
+    pub fn new(first_port: u16, waker: Arc<Waker>) -> Relay {
+        Relay {
+            errands: VecDeque::new(),
+            idle: (0..COURIERS).map(|_| Courier::new(first_port)).collect(),
+            back: channel(),
+            waker,
+        }
+    }
+
+    pub fn add(&mut self, errand: Errand) {
+        self.errands.push_back(errand);
+        let _ = self.waker.wake();
+    }
+
+    /// Starts the errands that can start, and returns the answers to those that are over.
+    pub fn advance(&mut self) -> Vec<(Token, Reply)> {
+        let mut answers = Vec::new();
+        for (courier, client, reply) in self.back.1.try_iter() {
+            self.idle.iter_mut().for_each(|it| it.node = courier.node);
+            self.idle.push(courier);
+            answers.push((client, reply));
+        }
+        self.errands.retain(|errand| {
+            let has_time = Instant::now() + PATIENCE / 2 < errand.deadline;
+            answers.extend((!has_time).then(|| (errand.client, Reply::error(BUSY))));
+            has_time
+        });
+        while !self.idle.is_empty()
+            && let Some(errand) = self.errands.pop_front()
+            && let Some(mut courier) = self.idle.pop()
+        {
+            let (back, waker) = (self.back.0.clone(), Arc::clone(&self.waker));
+            let (client, first_port) = (errand.client, courier.first_port);
+            let started = thread::Builder::new().spawn(move || {
+                let reply = courier.carry(&errand);
+                let _ = (back.send((courier, client, reply)), waker.wake());
+            });
+            if started.is_err() {
+                self.idle.push(Courier::new(first_port));
+                answers.push((client, Reply::error(BUSY)));
+            }
+        }
+        answers
+    }
+}
+
+impl Courier {
+    fn new(first_port: u16) -> Courier {
+        Courier {
+            first_port,
+            // Small enough for any arithmetic that a learner may do with it.
+            session: fresh_seed() >> 16,
+            number: 0,
+            node: NODES[0],
+            connections: [None, None, None],
+        }
+    }
+
+    fn carry(&mut self, errand: &Errand) -> Reply {
+        self.number += 1;
+        self.node = errand.node.unwrap_or(self.node);
+        let head = [
+            RELAY.to_owned(),
+            self.session.to_string(),
+            self.number.to_string(),
+        ];
+        let words = [&head, &errand.words[..]].concat();
+        let left = || errand.deadline.saturating_duration_since(Instant::now());
+        let (mut is_in_doubt, mut pause) = (false, Duration::ZERO);
+        while left() > PAUSE {
+            let patience = match errand.is_repeatable {
+                true => left().min(PATIENCE),
+                false => left(),
+            };
+            let next = NODES[(self.node.index() + 1) % NODES.len()];
+            match self.attempt(&words, patience) {
+                // The refusal of this copy says nothing about an earlier one.
+                Attempt::Answered(Reply::Error(_)) if is_in_doubt => return Reply::error(UNKNOWN),
+                Attempt::Answered(reply) => return reply,
+                Attempt::Moved(node) => self.node = node,
+                Attempt::NoEffect => self.node = next,
+                Attempt::Unknown => (self.node, is_in_doubt) = (next, true),
+            }
+            if is_in_doubt && !errand.is_repeatable && left() > PAUSE {
+                return Reply::error(UNKNOWN);
+            }
+            thread::sleep(std::mem::replace(&mut pause, PAUSE));
+        }
+        match is_in_doubt {
+            true => timeout(LIBRARY_DEADLINE),
+            false => Reply::error(DOWN),
+        }
+    }
+
+    fn attempt(&mut self, words: &[String], patience: Duration) -> Attempt {
+        let (end, slot) = (
+            Instant::now() + patience,
+            &mut self.connections[self.node.index()],
+        );
+        let node = address(self.first_port, self.node);
+        let open = slot.take().filter(Client::is_open);
+        let Some(mut client) = open.or_else(|| Client::connect(node, patience.min(PATIENCE)).ok())
+        else {
+            return Attempt::NoEffect;
+        };
+        let Ok(reply) = client.exchange(words, end.saturating_duration_since(Instant::now()))
+        else {
+            return Attempt::Unknown;
+        };
+        *slot = Some(client);
+        let Reply::Error(error) = &reply else {
+            return Attempt::Answered(reply);
+        };
+        let is_named =
+            |node: &NodeId| error.ends_with(&address(self.first_port, *node).to_string());
+        match (error.split(' ').next(), NODES.into_iter().find(is_named)) {
+            (Some("MOVED"), Some(node)) => Attempt::Moved(node),
+            (Some("TIMEOUT"), _) => Attempt::Unknown,
+            _ if error == FULL || error == BUSY => Attempt::NoEffect,
+            _ => Attempt::Answered(reply),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::{Read, Write};
+    use std::net::TcpListener;
+
+    use super::*;
+    use crate::Ports;
+
+    /// Relays a command to nodes that give these answers in turn, or hang up if there is none. Other nodes are down. Returns
+    /// the answer, and how many copies of the command arrived.
+    fn relay(is_repeatable: bool, script: &[(usize, &str)]) -> (Reply, usize) {
+        let ports = Ports::take(None, 20_001).unwrap();
+        let first = ports.first;
+        let (seen, copies) = channel();
+        for (node, answer) in script {
+            let listener = TcpListener::bind(address(first, NODES[*node])).unwrap();
+            let answer = answer.replace("n2", &address(first, NODES[2]).to_string());
+            let seen = seen.clone();
+            thread::spawn(move || {
+                let (mut stream, mut bytes) = (listener.accept().unwrap().0, [0; 200]);
+                let count = stream.read(&mut bytes).unwrap();
+                seen.send(bytes[..count].to_vec()).unwrap();
+                stream.write_all(answer.as_bytes()).unwrap();
+            });
+        }
+        let reply = Courier::new(first).carry(&Errand {
+            client: Token(0),
+            words: vec!["ADD".to_owned()],
+            node: None,
+            is_repeatable,
+            deadline: Instant::now()
+                + if script.is_empty() {
+                    ms(100)
+                } else {
+                    secs(600)
+                },
+        });
+        let copies: Vec<_> = copies.try_iter().collect();
+        assert!(copies.iter().all(|copy| *copy == copies[0]), "{copies:?}");
+        (reply, copies.len())
+    }
+
+    #[test]
+    fn a_command_is_sent_again_only_if_that_is_safe_and_fails_only_if_that_is_certain() {
+        let (ok, unknown) = ("+OK\r\n", Reply::error(UNKNOWN));
+        assert_eq!(relay(false, &[]), (Reply::error(DOWN), 0));
+        assert_eq!(
+            relay(false, &[(1, "-MOVED 0 n2\r\n"), (2, ok)]),
+            (Reply::Ok, 2)
+        );
+        assert_eq!(relay(false, &[(0, ""), (1, ok)]), (unknown.clone(), 1));
+        assert_eq!(relay(true, &[(0, ""), (1, ok)]), (Reply::Ok, 2));
+        assert_eq!(relay(true, &[(0, ""), (1, "-OOM\r\n")]), (unknown, 2));
+    }
+}

@@ -1,0 +1,311 @@
+//! The commands that are about a connection, and never reach the learner's node: handshakes and transactions.
+
+use super::decoder::Frame;
+use crate::Reply;
+use crate::resp::{array, bulk};
+
+/// Libraries choose their features by this number. It is the first Redis that knew all of their handshake.
+const VERSION: &str = "7.2.0";
+
+const NOT_ATOMIC: &str = "ERR the nodes cannot carry out several commands atomically, so none of these \
+    had any effect; use a pipeline without MULTI (in redis-py, transaction=False)";
+const ABORTED: &str = "EXECABORT the transaction had no effect; \
+    the nodes can carry out only one valid command atomically, and only without WATCH";
+
+/// What a server says about itself.
+pub struct About {
+    /// A line for each command of the contract, which begins with its name.
+    pub commands: &'static [&'static str],
+    /// Where cluster clients should go, and then where they can ask if nobody is there.
+    pub ports: Vec<u16>,
+}
+
+/// What to do with a command.
+pub enum Step {
+    Answer(Vec<u8>),
+    Quit,
+    /// Have it carried out, and pass the answer through [`Session::encode`].
+    Pass(Vec<String>),
+}
+
+#[derive(Default)]
+enum Transaction {
+    #[default]
+    None,
+    Empty,
+    /// A single command is atomic anyway.
+    Holds(Vec<Vec<u8>>),
+    Refused,
+    /// `EXEC` waits for the answer to the command.
+    Running,
+}
+
+#[derive(Default)]
+pub struct Session {
+    pub has_greeted: bool,
+    id: u64,
+    name: Option<String>,
+    speaks_resp3: bool,
+    transaction: Transaction,
+    /// A client may send its transaction before it has read that `WATCH` was refused.
+    wanted_to_watch: bool,
+}
+
+impl Session {
+    pub fn new(id: u64) -> Session {
+        Session {
+            id,
+            ..Session::default()
+        }
+    }
+
+    pub fn take(&mut self, frame: Frame, about: &About) -> Step {
+        use Transaction::{Empty, Holds, None, Refused, Running};
+        let name = frame.iter().flatten().next();
+        let name = name.map(|name| name.to_ascii_uppercase());
+        let state = std::mem::take(&mut self.transaction);
+        let (state, reply) = match (state, &name.unwrap_or_default()[..], frame) {
+            (_, b"QUIT", _) => return Step::Quit,
+            (None, b"MULTI", _) => (Empty, Reply::Ok),
+            (None, b"EXEC" | b"DISCARD", _) => (None, Reply::error("ERR there was no MULTI")),
+            (None, _, Ok(words)) => return self.run(words, about),
+            (None, _, Err(refusal)) => (None, Reply::error(refusal)),
+            (state, end @ (b"EXEC" | b"DISCARD"), _) => {
+                match (state, std::mem::take(&mut self.wanted_to_watch)) {
+                    _ if end == b"DISCARD" => (None, Reply::Ok),
+                    (Empty, false) => (None, Reply::List(Vec::new())),
+                    (Holds(words), false) => {
+                        self.transaction = Running;
+                        return self.run(words, about);
+                    }
+                    _ => (None, Reply::error(ABORTED)),
+                }
+            }
+            (_, _, Err(refusal)) => (Refused, Reply::error(refusal)),
+            (Empty, _, Ok(words)) => {
+                self.transaction = Holds(words);
+                return Step::Answer(b"+QUEUED\r\n".into());
+            }
+            _ => (Refused, Reply::error(NOT_ATOMIC)),
+        };
+        self.transaction = state;
+        Step::Answer(reply.encode())
+    }
+
+    /// The answer to a command that was passed on.
+    pub fn encode(&mut self, reply: &Reply) -> Vec<u8> {
+        let bytes = self.plain(reply);
+        self.finish(bytes)
+    }
+
+    fn plain(&self, reply: &Reply) -> Vec<u8> {
+        match reply {
+            Reply::Text(None) if self.speaks_resp3 => b"_\r\n".into(),
+            reply => reply.encode(),
+        }
+    }
+
+    /// `EXEC` answers with a list. An error stands alone, so that clients see a `MOVED`.
+    fn finish(&mut self, answer: Vec<u8>) -> Vec<u8> {
+        match std::mem::take(&mut self.transaction) {
+            Transaction::Running if !answer.starts_with(b"-") => array([answer]),
+            _ => answer,
+        }
+    }
+
+    fn run(&mut self, mut words: Vec<Vec<u8>>, about: &About) -> Step {
+        if let Some(name) = words.first_mut() {
+            name.make_ascii_uppercase();
+        }
+        let answer = match &words[..] {
+            [] => Reply::error("ERR the command is empty").encode(),
+            // `redis-cli --pipe` ends with an echo of random bytes.
+            [name, bytes] if name == b"ECHO" || name == b"PING" => bulk(bytes),
+            _ => match words.into_iter().map(String::from_utf8).collect() {
+                Err(_) => Reply::error("ERR keys and values must be UTF-8").encode(),
+                Ok::<Vec<String>, _>(words) => match self.answer(&words, about) {
+                    Some(answer) => answer,
+                    None => return Step::Pass(words),
+                },
+            },
+        };
+        Step::Answer(self.finish(answer))
+    }
+
+    fn answer(&mut self, words: &[String], about: &About) -> Option<Vec<u8>> {
+        let is = |word: &str, wanted: &str| word.eq_ignore_ascii_case(wanted);
+        let reply = match (words[0].as_str(), &words[1..]) {
+            ("HELLO", arguments) => return Some(self.hello(arguments)),
+            ("COMMAND", []) => return Some(commands(about)),
+            ("CLUSTER", [what]) if is(what, "SLOTS") => return Some(slots(about)),
+            ("CLUSTER", [what]) if is(what, "INFO") => Reply::text("cluster_state:ok\r\n"),
+            // redis-benchmark asks for two settings, and warns if it gets none.
+            ("CONFIG", [what, name]) if is(what, "GET") => {
+                return Some(self.map([(name.as_str(), bulk(""))]));
+            }
+            ("INFO", _) => Reply::text(format_args!(
+                "# Server\r\nserver_name:faultline\r\nredis_version:{VERSION}\r\nloading:0\r\n"
+            )),
+            ("PING", []) => Reply::text("PONG"),
+            ("CLIENT", [what, _, _]) if is(what, "SETINFO") => Reply::Ok,
+            ("CLIENT", [what, name]) if is(what, "SETNAME") => {
+                self.name = Some(name.clone());
+                Reply::Ok
+            }
+            ("CLIENT", [what]) if is(what, "GETNAME") => Reply::Text(self.name.clone()),
+            ("CLIENT", [what]) if is(what, "ID") => Reply::Integer(self.id),
+            ("SELECT", [database]) if database == "0" => Reply::Ok,
+            ("SELECT", _) => Reply::error("ERR there is only database 0"),
+            ("READONLY" | "READWRITE", []) => Reply::Ok,
+            ("WATCH", _) => {
+                self.wanted_to_watch = true;
+                Reply::error("ERR the nodes cannot watch keys")
+            }
+            ("UNWATCH", []) => {
+                self.wanted_to_watch = false;
+                Reply::Ok
+            }
+            _ => return None,
+        };
+        Some(self.plain(&reply))
+    }
+
+    fn hello(&mut self, arguments: &[String]) -> Vec<u8> {
+        let speaks_resp3 = match arguments.first().map(String::as_str) {
+            None => self.speaks_resp3,
+            Some("2") => false,
+            Some("3") => true,
+            Some(_) => return Reply::error("NOPROTO the protocol must be 2 or 3").encode(),
+        };
+        match arguments {
+            [] | [_] => {}
+            [_, option, name] if option.eq_ignore_ascii_case("SETNAME") => {
+                self.name = Some(name.clone());
+            }
+            _ => return Reply::error("ERR there are no passwords; connect without one").encode(),
+        }
+        (self.has_greeted, self.speaks_resp3) = (true, speaks_resp3);
+        self.map([
+            ("server", bulk("faultline")),
+            ("version", bulk(VERSION)),
+            ("proto", integer(2 + u16::from(speaks_resp3))),
+            ("id", integer(self.id)),
+            ("mode", bulk("standalone")),
+            ("role", bulk("master")),
+            ("modules", array([])),
+        ])
+    }
+
+    fn map<const N: usize>(&self, pairs: [(&str, Vec<u8>); N]) -> Vec<u8> {
+        let head = match self.speaks_resp3 {
+            true => format!("%{N}\r\n"),
+            false => format!("*{}\r\n", 2 * N),
+        };
+        let items = pairs
+            .into_iter()
+            .flat_map(|(key, value)| [bulk(key), value]);
+        head.bytes().chain(items.flatten()).collect()
+    }
+}
+
+fn integer(number: impl Into<u64>) -> Vec<u8> {
+    Reply::Integer(number.into()).encode()
+}
+
+/// One shard has all keys.
+fn slots(about: &About) -> Vec<u8> {
+    let node = |port: &u16| {
+        array([
+            bulk("127.0.0.1"),
+            integer(*port),
+            bulk(format!("{port:040}")),
+        ])
+    };
+    let range = [0_u16, 16_383].map(integer);
+    array([array(range.into_iter().chain(about.ports.iter().map(node)))])
+}
+
+/// Cluster clients look up where a command has its key. It is always the second word.
+fn commands(about: &About) -> Vec<u8> {
+    array(about.commands.iter().map(|line| {
+        let name = line.split(' ').next().unwrap_or_default().to_lowercase();
+        let (at_least_two_words, none, key) = (b":-2\r\n".into(), array([]), integer(1_u16));
+        let (first, last, step) = (key.clone(), key.clone(), key);
+        array([
+            bulk(name),
+            at_least_two_words,
+            none.clone(),
+            first,
+            last,
+            step,
+            none,
+        ])
+    }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The first word of each answer, and in brackets each command that is carried out. `!` is a command that is too large.
+    fn talk(lines: &str) -> String {
+        let about = About {
+            commands: &[],
+            ports: Vec::new(),
+        };
+        let mut session = Session::new(1);
+        let answers = lines.split(", ").map(|line| {
+            let words = line.split(' ').map(Vec::from).collect();
+            let frame = (line != "!").then_some(words).ok_or("LARGE");
+            let (done, bytes) = match session.take(frame, &about) {
+                Step::Answer(bytes) => (String::new(), bytes),
+                Step::Quit => (String::new(), "quit".into()),
+                Step::Pass(words) => (
+                    format!("[{}]", words.join(" ")),
+                    session.encode(&Reply::Text(None)),
+                ),
+            };
+            let text = String::from_utf8(bytes).unwrap();
+            done + text.split_whitespace().next().unwrap()
+        });
+        answers.collect::<Vec<_>>().join(" ")
+    }
+
+    #[test]
+    fn a_transaction_is_carried_out_only_if_it_is_one_command() {
+        for (lines, expected) in [
+            (
+                "multi, del x, exec, get x",
+                "+OK +QUEUED [DEL x]*1 [GET x]$-1",
+            ),
+            (
+                "MULTI, DEL x, DEL y, DEL z, EXEC, GET x",
+                "+OK +QUEUED -ERR -ERR -EXECABORT [GET x]$-1",
+            ),
+            ("MULTI, !, DEL x, EXEC", "+OK -LARGE -ERR -EXECABORT"),
+            ("MULTI, DEL x, !, EXEC", "+OK +QUEUED -LARGE -EXECABORT"),
+            ("MULTI, MULTI, DEL x, EXEC", "+OK +QUEUED -ERR -EXECABORT"),
+            ("MULTI, DEL x, DISCARD, EXEC", "+OK +QUEUED +OK -ERR"),
+            ("MULTI, DEL x, QUIT", "+OK +QUEUED quit"),
+            (
+                "MULTI, EXEC, MULTI, PING, EXEC, PING",
+                "+OK *0 +OK +QUEUED *1 $4",
+            ),
+            ("WATCH x, MULTI, DEL x, EXEC", "-ERR +OK +QUEUED -EXECABORT"),
+            (
+                "WATCH x, UNWATCH, MULTI, DEL x, EXEC",
+                "-ERR +OK +OK +QUEUED [DEL x]*1",
+            ),
+        ] {
+            assert_eq!(talk(lines), expected, "{lines}");
+        }
+    }
+
+    #[test]
+    fn only_a_successful_hello_changes_the_protocol() {
+        assert_eq!(
+            talk("HELLO 4, HELLO 3 AUTH a b, GET x, hello 3, GET x, HELLO 2, GET x"),
+            "-NOPROTO -ERR [GET x]$-1 %7 [GET x]_ *14 [GET x]$-1"
+        );
+    }
+}
