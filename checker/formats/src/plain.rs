@@ -2,7 +2,16 @@
 
 use std::fmt;
 
-use crate::record::{Place, Run, Story, Verdict};
+use crate::record::{Difference, Place, Run, Story, Verdict};
+
+const NOT_DETERMINISTIC_ADVICE: &str = "  \
+  The usual causes are acting in the order of a `HashMap` or `HashSet`, a real
+  clock, random numbers that are not from `ctx.random()`, and `static` state.
+  A map or set inside a message is fine; a list or bytes made from one are not.
+
+  If the cause is in a crate that you cannot change, remove it in the node that
+  wraps the crate: sort what it returns before you send or answer it, and give
+  it the time from `ctx.now()` and a seed from `ctx.random()`.";
 
 impl fmt::Display for Verdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -13,11 +22,16 @@ impl fmt::Display for Verdict {
             Verdict::NotImplemented(Place { file, line, text }) => {
                 write!(f, "not implemented yet: {text}\n  {file}:{line}")
             }
-            Verdict::NotDeterministic(difference) => write!(
-                f,
-                "not deterministic: two runs of {} differ\n  first   {}\n  then    {}",
-                difference.run, difference.first, difference.second
-            ),
+            Verdict::NotDeterministic(Difference { run, first, second }) => {
+                writeln!(f, "not deterministic: two runs of {run} differ\n")?;
+                writeln!(f, "  First     {first}\n  Second    {second}")?;
+                if first != second {
+                    let pairs = first.chars().zip(second.chars());
+                    let same = pairs.take_while(|(one, other)| one == other).count();
+                    writeln!(f, "            {:same$}^", "")?;
+                }
+                write!(f, "\n{NOT_DETERMINISTIC_ADVICE}")
+            }
             Verdict::SuiteFault(text) => write!(f, "the suite is at fault: {text}"),
         }
     }
@@ -52,16 +66,6 @@ impl fmt::Display for Story {
         for line in &self.diagram {
             writeln!(f, "    {line}")?;
         }
-        match self.run {
-            Run::Seed { seed, .. } => write!(f, "\n  Replay    FAULTLINE_SEED={seed} cargo test …"),
-            Run::Schedule { .. }
-            | Run::Explored { .. }
-            | Run::Detour { .. }
-            | Run::Plan
-            | Run::Example
-            | Run::Script
-            | Run::Answer
-            | Run::Written => Ok(()),
-        }
+        Ok(())
     }
 }

@@ -5,6 +5,7 @@ use std::fmt;
 
 use serde::ser::{self, Serialize};
 
+use crate::basics::map_order;
 use crate::basics::random::mix;
 
 /// Returns a hash of the contents of `value`.
@@ -73,6 +74,18 @@ impl Fingerprint {
         self.depth += 1;
     }
 
+    #[inline(always)]
+    fn elements(&mut self, length: Option<usize>, is_unordered: bool) -> Elements<'_> {
+        self.open(length);
+        Elements {
+            start: self.contents,
+            sum: 0,
+            count: 0,
+            is_unordered,
+            hasher: self,
+        }
+    }
+
     fn bytes(&mut self, bytes: &[u8]) {
         self.word(bytes.len() as u64);
         let mut words = bytes.chunks_exact(8);
@@ -83,6 +96,48 @@ impl Fingerprint {
         rest[..words.remainder().len()].copy_from_slice(words.remainder());
         self.word(u64::from_le_bytes(rest));
     }
+}
+
+/// The elements of a collection that may have no order. Each is then hashed by itself, and the hashes are added.
+struct Elements<'a> {
+    hasher: &'a mut Fingerprint,
+    is_unordered: bool,
+    start: u64,
+    sum: u64,
+    count: usize,
+}
+
+impl Elements<'_> {
+    #[inline(always)]
+    fn begin(&mut self) {
+        if self.is_unordered {
+            self.hasher.contents = self.start;
+        }
+    }
+
+    #[inline(always)]
+    fn finish(&mut self) {
+        if self.is_unordered {
+            self.sum = self.sum.wrapping_add(mix(self.hasher.contents));
+            self.count += 1;
+        }
+    }
+
+    #[inline(always)]
+    fn close(self) -> Done {
+        // A single element has only one order, and keeps the hash by which plans know it.
+        if self.count > 1 {
+            self.hasher.contents = self.sum;
+        }
+        self.hasher.depth -= 1;
+        Ok(())
+    }
+}
+
+/// Returns the length that serde would announce for a collection.
+#[inline(always)]
+fn length((least, most): (usize, Option<usize>)) -> Option<usize> {
+    if most == Some(least) { most } else { None }
 }
 
 /// The value failed to serialize.
@@ -115,14 +170,14 @@ macro_rules! words {
     };
 }
 
-impl ser::Serializer for &mut Fingerprint {
+impl<'a> ser::Serializer for &'a mut Fingerprint {
     type Ok = ();
     type Error = Unserializable;
     type SerializeSeq = Self;
     type SerializeTuple = Self;
     type SerializeTupleStruct = Self;
     type SerializeTupleVariant = Self;
-    type SerializeMap = Self;
+    type SerializeMap = Elements<'a>;
     type SerializeStruct = Self;
     type SerializeStructVariant = Self;
 
@@ -250,9 +305,34 @@ impl ser::Serializer for &mut Fingerprint {
     }
 
     #[inline]
-    fn serialize_map(self, length: Option<usize>) -> Result<Self, Unserializable> {
-        self.open(length);
-        Ok(self)
+    fn serialize_map(self, length: Option<usize>) -> Result<Elements<'a>, Unserializable> {
+        Ok(self.elements(length, map_order::is_ignored()))
+    }
+
+    fn collect_map<K: Serialize, V: Serialize, I>(self, map: I) -> Done
+    where
+        I: IntoIterator<Item = (K, V)>,
+    {
+        let map = map.into_iter();
+        let mut elements = self.elements(length(map.size_hint()), map_order::is_ignored_in::<I>());
+        for (key, value) in map {
+            elements.begin();
+            key.serialize(&mut *elements.hasher)?;
+            value.serialize(&mut *elements.hasher)?;
+            elements.finish();
+        }
+        elements.close()
+    }
+
+    fn collect_seq<I: IntoIterator<Item: Serialize>>(self, items: I) -> Done {
+        let items = items.into_iter();
+        let mut elements = self.elements(length(items.size_hint()), map_order::is_random::<I>());
+        for item in items {
+            elements.begin();
+            item.serialize(&mut *elements.hasher)?;
+            elements.finish();
+        }
+        elements.close()
     }
 
     #[inline]
@@ -304,24 +384,26 @@ elements! {
     SerializeTupleVariant::serialize_field closes 0,
 }
 
-impl ser::SerializeMap for &mut Fingerprint {
+impl ser::SerializeMap for Elements<'_> {
     type Ok = ();
     type Error = Unserializable;
 
     #[inline]
     fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Done {
-        key.serialize(&mut **self)
+        self.begin();
+        key.serialize(&mut *self.hasher)
     }
 
     #[inline]
     fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Done {
-        value.serialize(&mut **self)
+        value.serialize(&mut *self.hasher)?;
+        self.finish();
+        Ok(())
     }
 
     #[inline]
     fn end(self) -> Done {
-        self.depth -= 1;
-        Ok(())
+        self.close()
     }
 }
 
@@ -348,6 +430,9 @@ fields!(SerializeStruct, SerializeStructVariant);
 
 #[cfg(test)]
 mod tests {
+    use std::collections::{BTreeMap, HashMap, HashSet};
+    use std::hash::{BuildHasherDefault, DefaultHasher};
+
     use super::*;
 
     #[test]
@@ -356,6 +441,37 @@ mod tests {
             fingerprint(&("put", 7_u64, Some('x'))),
             12_672_447_984_170_089_247
         );
+    }
+
+    /// Plans name messages by these hashes.
+    #[test]
+    fn collections_with_one_order_are_their_length_and_their_elements() {
+        let pairs = [(1, 2), (3, 4), (5, 6)];
+        let all = fingerprint(&(3, pairs));
+        assert_eq!(fingerprint(&pairs.to_vec()), all);
+        assert_eq!(fingerprint(&BTreeMap::from(pairs)), all);
+        let json = serde_json::json!({"a": 1, "b": 2});
+        assert_eq!(fingerprint(&json), fingerprint(&(2, "a", 1, "b", 2)));
+        assert_eq!(
+            fingerprint(&HashMap::from([(7, 8)])),
+            fingerprint(&(1, 7, 8))
+        );
+        assert_eq!(fingerprint(&HashSet::<u8>::new()), fingerprint(&0));
+        let fixed = HashMap::<_, _, BuildHasherDefault<DefaultHasher>>::from_iter(pairs);
+        assert_eq!(fingerprint(&fixed), fingerprint(&Vec::from_iter(&fixed)));
+    }
+
+    #[test]
+    fn hash_tables_are_their_entries_in_any_order() {
+        let table = |shift: u8| -> HashMap<u8, HashSet<u8>> {
+            let set = |key: u8| HashSet::from_iter(0..(key + shift) % 20);
+            (0..20).map(|key| (key, set(key))).collect()
+        };
+        assert_eq!(fingerprint(&table(0)), fingerprint(&table(0)));
+        assert_ne!(fingerprint(&table(0)), fingerprint(&table(1)));
+        assert_ne!(fingerprint(&(1, table(0))), fingerprint(&(2, table(0))));
+        let list = |order: [u8; 2]| order.map(table).to_vec();
+        assert_ne!(fingerprint(&list([0, 1])), fingerprint(&list([1, 0])));
     }
 
     #[test]

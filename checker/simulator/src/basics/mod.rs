@@ -1,7 +1,10 @@
 //! Small tools that know nothing about nodes or runs.
 
+#[cfg(feature = "allocator")]
+mod allocator;
 pub(crate) mod cut;
 pub(crate) mod fingerprint;
+pub(crate) mod map_order;
 pub(crate) mod marks;
 pub(crate) mod memory;
 pub(crate) mod panics;

@@ -1,107 +1,145 @@
 //! Two runs of the same plan must be the same. If they are not, this module finds the first difference.
 
-use super::experiment::{Input, Watch};
+use super::experiment::{Input, Outcome, Watch};
 use super::inquiry::{Inquiry, in_words};
 use crate::record::{Difference, Run, Verdict};
-use crate::trace::{Trace, TraceEvent, TraceEventKind};
+use crate::story::events::{Line, lines};
 use formats::label::shorten;
 
 /// How many pairs of runs to try until a recorded pair differs.
 const ATTEMPTS: usize = 50;
 
+/// The characters that fit behind a label, in 80 columns.
+const ROOM: usize = 68;
+/// A long line keeps at most this much of its start, and about this much before the difference.
+const HEAD: usize = 28;
+const BEFORE: usize = 18;
+
 /// Repeats the run of `input` until two recorded runs differ, and reports where.
 pub(crate) fn explain(inquiry: &mut Inquiry<'_>, run: Run, input: &Input) -> Verdict {
-    let mut first = None;
-    for _ in 0..ATTEMPTS {
-        let outcome = inquiry.run(
-            input,
-            run,
-            Watch {
-                trace: true,
-                ..Watch::default()
-            },
-        );
-        let lines = outcome.trace.as_ref().map(lines).unwrap_or_default();
-        let Some(earlier) = &first else {
-            first = Some(lines);
-            continue;
+    let mut again = || {
+        let watch = Watch {
+            trace: true,
+            ..Watch::default()
         };
-        if let Some((one, other)) = parting(earlier, &lines) {
-            return Verdict::NotDeterministic(Difference {
-                run: in_words(run),
-                first: one,
-                second: other,
-            });
+        inquiry.run(input, run, watch)
+    };
+    let earlier = again();
+    let parted = (1..ATTEMPTS).find_map(|_| parting(&earlier, &again()));
+    let unseen = || "it did something else that no event shows".to_owned();
+    let [first, second] = parted.unwrap_or_else(|| [unseen(), unseen()]);
+    let run = in_words(run);
+    Verdict::NotDeterministic(Difference { run, first, second })
+}
+
+/// Returns the place at which two runs first differ. The order in which a map prints its entries is a difference only
+/// if the runs did differ, and nothing else shows it.
+fn parting(one: &Outcome, other: &Outcome) -> Option<[String; 2]> {
+    let runs = [lines(one.trace.as_ref()?), lines(other.trace.as_ref()?)];
+    let first = |compared: fn(&Line<'_>) -> String, shown: fn(&Line<'_>) -> String| {
+        let at = |index: usize| runs.each_ref().map(|run| run.get(index));
+        let mut pairs = (0..runs[0].len().max(runs[1].len())).map(at);
+        let pair = pairs.find(|[one, other]| one.map(compared) != other.map(compared))?;
+        let head = pair[0].map_or(0, |line| line.head.chars().count());
+        let texts = pair.map(|line| line.map_or("nothing more".to_owned(), shown));
+        Some(excerpts(&texts, head))
+    };
+    let plain = |line: &Line<'_>| format!("{}{}", line.head, line.value);
+    let sorted = |line: &Line<'_>| format!("{}{}", line.head, in_order(line.value, line.is_stored));
+    let shown = |line: &Line<'_>| match line.is_stored {
+        true => format!("{}{}", line.head, line.value),
+        false => format!("{}{}", line.head, in_order(line.value, false)),
+    };
+    first(sorted, shown)
+        .or_else(|| first(plain, plain).filter(|_| one.fingerprint != other.fingerprint))
+}
+
+/// Sorts the entries of maps and sets in a `Debug` text. In JSON, a set looks like a list, so lists are sorted too.
+fn in_order(text: &str, is_json: bool) -> String {
+    // For each open bracket: the text up to it, whether its parts are to be sorted, and the parts so far.
+    let mut open: Vec<(String, bool, Vec<String>)> = Vec::new();
+    let mut part = String::new();
+    let (mut is_quoted, mut is_escaped) = (false, false);
+    for letter in text.chars() {
+        match (letter, open.last_mut()) {
+            _ if is_quoted => {
+                is_quoted = is_escaped || letter != '"';
+                is_escaped = !is_escaped && letter == '\\';
+                part.push(letter);
+            }
+            ('(' | '[' | '{', _) => {
+                let is_struct = part.trim_end().ends_with(char::is_alphanumeric);
+                let is_sorted = is_json || letter == '{' && !is_struct;
+                part.push(letter);
+                open.push((std::mem::take(&mut part), is_sorted, Vec::new()));
+            }
+            (',', Some((_, true, parts))) => parts.push(std::mem::take(&mut part)),
+            (')' | ']' | '}', Some((before, is_sorted, parts))) => {
+                parts.push(part);
+                let mut parts = Vec::from_iter(parts.iter().map(String::as_str));
+                if *is_sorted {
+                    parts.iter_mut().for_each(|part| *part = part.trim());
+                    parts.sort_unstable();
+                }
+                part = format!("{before}{}{letter}", parts.join(", "));
+                open.pop();
+            }
+            _ => {
+                is_quoted = letter == '"';
+                part.push(letter);
+            }
         }
     }
-    let unseen = "it did something else that no event shows".to_owned();
-    Verdict::NotDeterministic(Difference {
-        run: in_words(run),
-        first: unseen.clone(),
-        second: unseen,
+    match open.is_empty() {
+        true => part,
+        false => text.to_owned(),
+    }
+}
+
+/// Cuts two lines to the room, in the same way: they keep their first `head` characters and the place where they differ.
+fn excerpts(texts: &[String; 2], head: usize) -> [String; 2] {
+    let letters = texts.each_ref().map(|text| {
+        let visible = |letter: char| if letter.is_control() { ' ' } else { letter };
+        Vec::from_iter(text.chars().map(visible))
+    });
+    let pairs = letters[0].iter().zip(&letters[1]);
+    let same = pairs.take_while(|(one, other)| one == other).count();
+    let longest = letters[0].len().max(letters[1].len());
+    let head = head.min(HEAD);
+    // Near the end of the lines, the room that is left goes to what comes before the difference.
+    let from = same.saturating_sub(BEFORE);
+    let from = from.min(longest.saturating_sub(ROOM - head - 1));
+    letters.map(|mut letters| {
+        if from > head + 1 {
+            letters.splice(head..from, ['…']);
+        }
+        shorten(&String::from_iter(letters), ROOM)
     })
 }
 
-/// Returns the first lines in which two runs differ.
-fn parting(one: &[String], other: &[String]) -> Option<(String, String)> {
-    const NOTHING: &str = "nothing more";
-    let longest = one.len().max(other.len());
-    (0..longest)
-        .map(|index| (one.get(index), other.get(index)))
-        .find(|(one, other)| one != other)
-        .map(|(one, other)| {
-            let text =
-                |line: Option<&String>| line.map_or(NOTHING.to_owned(), |line| shorten(line, 200));
-            (text(one), text(other))
-        })
-}
+#[cfg(test)]
+mod tests {
+    use super::*;
 
-/// Returns a run as text, with one line per event.
-fn lines(trace: &Trace) -> Vec<String> {
-    let mut lines: Vec<_> = trace
-        .events
-        .iter()
-        .map(|event| (event.at, line(trace, event)))
-        .collect();
-    lines.extend(trace.messages.iter().map(|message| {
-        let (from, to) = (&trace.nodes[message.from], &trace.nodes[message.to]);
-        (
-            message.sent,
-            format!("at {} {from} sent {to} {}", message.sent, message.contents),
-        )
-    }));
-    lines.sort_by_key(|(at, _)| *at);
-    lines.into_iter().map(|(_, line)| line).collect()
-}
+    #[test]
+    fn only_maps_and_sets_are_sorted() {
+        let text = r#"Gossip { to: [2, 1], seen: {"b}\"": {9, 8}, "a,": (7, 6)}, by: 0 }"#;
+        let sorted = r#"Gossip { to: [2, 1], seen: {"a,": (7, 6), "b}\"": {8, 9}}, by: 0 }"#;
+        assert_eq!(in_order(text, false), sorted);
+        assert_eq!(in_order("[[2,1],[0]]", true), "[[0], [1, 2]]");
+        for odd in ["{2, 1", "2, 1}", "'{'", ""] {
+            assert_eq!(in_order(odd, false), odd);
+        }
+    }
 
-fn line(trace: &Trace, event: &TraceEvent) -> String {
-    let who = event
-        .node
-        .map_or("the network", |node| trace.nodes[node].as_str());
-    let what = match &event.what {
-        TraceEventKind::Start => "started".to_owned(),
-        TraceEventKind::Request { call } => {
-            format!("received the request {}", trace.calls[*call].request)
+    #[test]
+    fn a_difference_is_shown_wherever_it_is() {
+        for (before, after) in (0..120).flat_map(|before| [0, 9, 300].map(|it| (before, it))) {
+            let line = |it| format!("n0 sent {}{it}{}", "é".repeat(before), "x".repeat(after));
+            let [one, other] = excerpts(&[line("A"), line("B")], 8);
+            assert!(one.starts_with("n0 sent ") && one.contains('A'), "{one}");
+            assert_eq!(one.replace('A', "B"), other);
+            assert_eq!(one.chars().count(), ROOM.min(9 + before + after), "{one}");
         }
-        TraceEventKind::Reply { call } => {
-            format!(
-                "answered {}",
-                trace.calls[*call].response.as_deref().unwrap_or("nothing")
-            )
-        }
-        TraceEventKind::Deliver { message } => {
-            format!("received {}", trace.messages[*message].contents)
-        }
-        TraceEventKind::Timer { timer } => format!("handled timer {timer}"),
-        TraceEventKind::Write { key, value } => {
-            format!("wrote {key} = {}", value.as_deref().unwrap_or("nothing"))
-        }
-        TraceEventKind::Sync => "synced its disk".to_owned(),
-        TraceEventKind::Note { text } => format!("noted {text}"),
-        TraceEventKind::Crash { .. } => "crashed".to_owned(),
-        TraceEventKind::Restart => "restarted".to_owned(),
-        TraceEventKind::Heal => "healed".to_owned(),
-        TraceEventKind::Violation { text } => format!("broke the promise: {text}"),
-    };
-    format!("at {} {who} {what}", event.at)
+    }
 }

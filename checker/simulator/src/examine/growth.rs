@@ -14,6 +14,11 @@ use formats::label::shorten;
 
 /// The promise of a bounded state.
 const PROMISE: &str = "what a node holds does not grow with the number of operations";
+/// What is measured of a node.
+const MEASURED: &str = match memory::IS_COUNTED {
+    true => "the memory it has allocated",
+    false => "its `Debug` text",
+};
 /// The number of operations in a long run, unless the scenario sets it.
 const MANY: usize = 1_000;
 /// A long run has this many times the operations of a short one.
@@ -88,7 +93,7 @@ impl Inquiry<'_> {
                 let (noun, name) = (&settings.noun, &settings.names[node]);
                 let text = format!(
                     "{name} holds {} bytes after {few} {noun}s and {} after {many}{when}\n\
-                     (the memory it has allocated, and its disk){}",
+                     ({MEASURED}, and its disk){}",
                     less[node],
                     more[node],
                     self.state_after(few, &setting, node)

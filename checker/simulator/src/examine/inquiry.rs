@@ -9,8 +9,8 @@ use super::search::search;
 use super::shrink::{Goal, shrink};
 use super::tell::{Finding, tell};
 use super::{determinism, detours};
-use crate::basics::marks;
 use crate::basics::salt::Salt;
+use crate::basics::{map_order, marks};
 use crate::plan::Plan;
 use crate::record::{
     Effort, Explored, Extent, Line, Place, READABLE_FAULTS, Run, Verdict, signature,
@@ -71,7 +71,7 @@ pub(crate) struct Inquiry<'a> {
     runs: u64,
     expected: u64,
     progress: &'a mut dyn FnMut(Line),
-    journal: Option<(u64, MakeJournal<'a>)>,
+    journal: Option<(u64, &'a MakeJournal<'a>)>,
     /// How many runs were judged, or should have been.
     looked_at: usize,
     /// Why the check could not judge some of them.
@@ -107,6 +107,27 @@ pub(crate) fn examine<'a>(
     order: &Order,
     progress: &'a mut dyn FnMut(Line),
     journal: Option<(u64, MakeJournal<'a>)>,
+) -> (Verdict, Effort) {
+    let journal = journal.as_ref().map(|(after, make)| (*after, make));
+    map_order::ignore(false);
+    let usual = examine_once(experiment, order, progress, journal);
+    // Maps of unknown types may be why runs differ, or why a plan misses its messages.
+    let differs = matches!(usual.0, Verdict::NotDeterministic(_));
+    if (differs || usual.1.unmatched > 0) && map_order::ignore(true) {
+        let again = examine_once(experiment, order, progress, journal);
+        if differs || again.1.unmatched < usual.1.unmatched {
+            return again;
+        }
+    }
+    map_order::ignore(false);
+    usual
+}
+
+fn examine_once<'a>(
+    experiment: &'a dyn Experiment,
+    order: &Order,
+    progress: &'a mut dyn FnMut(Line),
+    journal: Option<(u64, &'a MakeJournal<'a>)>,
 ) -> (Verdict, Effort) {
     let settings = experiment.settings();
     let seeds = match &order.which {

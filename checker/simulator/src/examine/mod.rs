@@ -27,5 +27,5 @@ pub(crate) use experiment::{
     Watch, classify,
 };
 pub(crate) use explore::Explorable;
-pub(crate) use inquiry::{MakeJournal, Order, Which, examine, without_story};
+pub(crate) use inquiry::{MakeJournal, Order, Which, examine, in_words, without_story};
 pub(crate) use repeat::{planned, trace};

@@ -31,6 +31,12 @@ const TEST_STACK: usize = 4 << 20;
 #[track_caller]
 pub fn graded(tests: &[(&str, fn())]) -> ExitCode {
     let suite = Location::caller().file();
+    if !crate::basics::memory::IS_COUNTED {
+        eprintln!(
+            "grading needs the simulator's feature `allocator`; turn its default features on"
+        );
+        return ExitCode::from(2);
+    }
     let Some(test) = prepare(tests, suite) else {
         eprintln!("only `cargo checker grade` runs this program");
         return ExitCode::from(2);

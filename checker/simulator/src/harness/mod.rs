@@ -2,29 +2,40 @@
 //! results from a record file. No other part of the simulator touches files, arguments or environment variables.
 
 pub mod driver;
+mod failure;
 #[cfg(unix)]
 pub(crate) mod graded;
 pub(crate) mod orders;
+mod picture;
 #[cfg(feature = "play")]
 mod probe;
 mod reporter;
+mod rerun;
 
 pub use orders::or_five;
 pub(crate) use orders::scenario_name;
 pub(crate) use reporter::Reporter;
 
+use std::io::Write;
+
 use self::orders::{Orders, order};
 use self::reporter::Record;
+use self::rerun::{NTH_VARIABLE, Test};
 use crate::basics::{cut, marks, memory, pulse};
-use crate::examine::{Experiment, Order, examine, trace};
+use crate::examine::{Experiment, Order, Which, examine, trace};
+use crate::plan::Plan;
 use crate::record::{
     Effort, JOURNAL_VARIABLE, Line, MARK, MARKS_VARIABLE, MEMORY_VARIABLE, RECORD_FORMAT,
-    TOKEN_VARIABLE, TRACE_VARIABLE, Verdict,
+    RECORD_VARIABLE, TOKEN_VARIABLE, TRACE_VARIABLE, Verdict,
 };
 use crate::trace::Trace;
 
 /// The default memory limit of a suite, in bytes.
 pub(crate) const USUAL_MEMORY: usize = 1 << 30;
+
+const NOT_WEIGHED: &str = "\
+without the simulator's feature `allocator`,
+      state is measured by its `Debug` text, and what that omits is not checked";
 
 /// Examines the scenario and reports the result: in the record file if there is one, and with a panic if the promise
 /// was broken, like any test.
@@ -35,6 +46,10 @@ pub(crate) fn conclude(experiment: &dyn Experiment) {
         return;
     }
     let scenario = &experiment.settings().scenario;
+    if !memory::IS_COUNTED && !experiment.settings().bounded.is_empty() {
+        // Not `eprintln!`: libtest hides that if the test passes, which is when it matters.
+        let _ = writeln!(std::io::stderr(), "note: {scenario}: {NOT_WEIGHED}");
+    }
     let judge = |order: &Order, reporter: Reporter| {
         examine(
             experiment,
@@ -43,7 +58,13 @@ pub(crate) fn conclude(experiment: &dyn Experiment) {
             reporter.journal(),
         )
     };
-    report(scenario, judge, |order| trace(experiment, order));
+    let replay = |order: &Order| examine(experiment, order, &mut |_| {}, None).0;
+    report_with(
+        scenario,
+        judge,
+        |order| trace(experiment, order),
+        Some(&replay),
+    );
 }
 
 /// Reports the verdict of `judge`. If the scenario passes and a trace is wanted, it comes from `passing`.
@@ -52,7 +73,24 @@ pub(crate) fn report(
     judge: impl FnOnce(&Order, Reporter) -> (Verdict, Effort),
     passing: impl FnOnce(&Order) -> Option<Trace>,
 ) {
+    report_with(scenario, judge, passing, None);
+}
+
+/// Like [`report`]. If the scenario can replay plans, `replay` does that.
+fn report_with(
+    scenario: &str,
+    judge: impl FnOnce(&Order, Reporter) -> (Verdict, Effort),
+    passing: impl FnOnce(&Order) -> Option<Trace>,
+    replay: Option<&dyn Fn(&Order) -> Verdict>,
+) {
     let (orders, record) = Orders::take(scenario);
+    let is_alone = !orders::is_untrusted() && orders.path(RECORD_VARIABLE).is_none();
+    let test = is_alone.then(Test::begin);
+    if let Some((test, nth)) = test.as_ref().zip(orders.number::<u64>(NTH_VARIABLE))
+        && test.nth != nth
+    {
+        return;
+    }
     memory::limit(orders.number(MEMORY_VARIABLE).unwrap_or(USUAL_MEMORY));
     let record = Record::new(record);
     let token = orders.get(TOKEN_VARIABLE).unwrap_or_default();
@@ -86,16 +124,25 @@ pub(crate) fn report(
         true => cut::verdict(verdict),
         false => verdict,
     };
-    let told = (!record.is_open()).then(|| verdict.to_string());
     let passed = verdict == Verdict::Passed;
+    if !passed && !record.is_open() {
+        println!("{verdict}");
+    }
+    if let Some(test) = test.filter(|_| !passed) {
+        let fails = |plan: Plan| {
+            let Some((replay, order)) = replay.zip(order(&orders).ok()) else {
+                return false;
+            };
+            let which = Which::Plan(plan);
+            failure::story(&replay(&Order { which, ..order })).is_some()
+        };
+        failure::follow_up(&test, &verdict, &fails);
+    }
     record.write(&Line::Finished {
         token,
         verdict: Box::new(verdict),
         effort,
     });
-    if let Some(told) = told.filter(|_| !passed) {
-        println!("{told}");
-    }
     if !passed {
         // Everything has been reported, so unwind without printing a panic message.
         std::panic::resume_unwind(Box::new("the promise was broken"));

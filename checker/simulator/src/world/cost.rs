@@ -51,8 +51,11 @@ impl World {
     }
 
     /// Returns the size of each node's state in bytes: the memory that it has allocated, and its disk. The memory is
-    /// measured by dropping the node, so this ends the run.
+    /// measured by dropping the node, so this ends the run. If memory is not counted, the `Debug` text stands in.
     pub fn weigh(&mut self) -> Vec<usize> {
+        if !memory::IS_COUNTED {
+            return self.printed_sizes();
+        }
         let weigh = |slot: &mut Slot| {
             let before = memory::left();
             drop(slot.actor.take());

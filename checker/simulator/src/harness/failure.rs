@@ -1,0 +1,89 @@
+//! What follows the story of a failure if no checker takes it: the plan, the picture, and the command that replays it.
+
+use std::path::{Path, PathBuf};
+use std::{env, fs, io};
+
+use super::picture;
+use super::rerun::{Build, Test};
+use crate::basics::panics::catch;
+use crate::examine::in_words;
+use crate::plan::Plan;
+use crate::record::{
+    MEMORY_VARIABLE, PLAN_VARIABLE, Run, SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE, Story,
+    THOROUGH_VARIABLE, UNSHRUNK_VARIABLE, Verdict,
+};
+
+/// The variables that decide which runs are made, unless there is a plan.
+const SEARCH: [&str; 4] = [
+    SEED_VARIABLE,
+    SEEDS_VARIABLE,
+    THOROUGH_VARIABLE,
+    UNSHRUNK_VARIABLE,
+];
+
+/// Saves what it can of a failure, and prints how to go on. `fails` tells whether a plan fails by itself.
+pub(super) fn follow_up(test: &Test, verdict: &Verdict, fails: &dyn Fn(Plan) -> bool) {
+    let build = Build::find();
+    let story = story(verdict);
+    // A plan that was given stays as it is: the user may have edited it.
+    let mut plan = env::var_os(PLAN_VARIABLE).and_then(|path| std::path::absolute(path).ok());
+    if story.is_none() {
+        println!();
+    }
+    if let Some(story) = story.filter(|story| story.run != Run::Answer) {
+        if !matches!(story.run, Run::Example | Run::Written | Run::Plan) {
+            println!("  Found     by {}", in_words(story.run));
+        }
+        if plan.is_none() {
+            plan = save_plan(test.file(&build, "plan.json"), &story.plan, fails);
+        }
+    }
+    let search = SEARCH.into_iter().filter(|_| plan.is_none());
+    let kept = [SECRET_VARIABLE, MEMORY_VARIABLE].into_iter().chain(search);
+    let kept = kept.filter_map(|name| Some((name, env::var(name).ok()?)));
+    let plan = plan.iter();
+    let plan = plan.map(|path| (PLAN_VARIABLE, path.display().to_string()));
+    let command = test.command(&build, plan.chain(kept).collect());
+    if story.is_some_and(|story| story.trace.is_some()) {
+        let file = test.file(&build, "html");
+        match catch(|| picture::page(&build.package, verdict, &command)) {
+            Ok(page) => drop(save("Picture", &file, &page.unwrap_or_default())),
+            Err(caught) => println!("  Picture   cannot be drawn: {}", caught.place.text),
+        }
+    }
+    println!("  Replay    {command}");
+}
+
+/// Returns the story in a verdict, if it has one.
+pub(super) fn story(verdict: &Verdict) -> Option<&Story> {
+    match verdict {
+        Verdict::Broken(story) | Verdict::Crashed(story) | Verdict::Storm(story) => Some(story),
+        _ => None,
+    }
+}
+
+/// Saves a plan. Returns its file if that replays the failure. It does not if only many runs together fail, or if a
+/// request cannot be read back from JSON.
+fn save_plan(file: PathBuf, plan: &Plan, fails: &dyn Fn(Plan) -> bool) -> Option<PathBuf> {
+    let text = serde_json::to_string_pretty(&plan.for_file()).ok()?;
+    save("Plan", &file, &text).ok()?;
+    if serde_json::from_str(&text).is_ok_and(fails) {
+        return Some(file);
+    }
+    println!("            does not fail by itself, so the command repeats the search");
+    None
+}
+
+/// Writes a file, and prints its path or why it could not be written.
+fn save(label: &str, file: &Path, text: &str) -> io::Result<()> {
+    let folder = file.parent().map_or(Ok(()), fs::create_dir_all);
+    let saved = folder.and_then(|()| fs::write(file, text));
+    match &saved {
+        Ok(()) => println!("  {label:<10}{}", file.display()),
+        Err(problem) => println!(
+            "  {label:<10}not saved: {problem}\n            {}",
+            file.display()
+        ),
+    }
+    saved
+}

@@ -1,0 +1,69 @@
+//! A run as text, with one line per event.
+
+use crate::Time;
+use crate::trace::{Trace, TraceEvent, TraceEventKind};
+
+/// One event in words.
+pub(crate) struct Line<'a> {
+    at: Time,
+    /// When it happened, who did it, and what: `at 1 ms n0 sent n1 `.
+    pub head: String,
+    /// What follows: a message, a request, a response or the like. It can be long.
+    pub value: &'a str,
+    /// Whether the value is JSON from a disk. All others are `Debug` texts or notes.
+    pub is_stored: bool,
+    /// The node's state after the event, if it was recorded.
+    #[cfg_attr(feature = "picture", allow(dead_code))]
+    pub state: Option<&'a str>,
+}
+
+/// Returns all events and messages of a run, ordered by time.
+pub(crate) fn lines(trace: &Trace) -> Vec<Line<'_>> {
+    let mut lines = Vec::from_iter(trace.events.iter().map(|event| line(trace, event)));
+    lines.extend(trace.messages.iter().map(|message| {
+        let (from, to) = (&trace.nodes[message.from], &trace.nodes[message.to]);
+        Line {
+            at: message.sent,
+            head: format!("at {} {from} sent {to} ", message.sent),
+            value: &message.contents,
+            is_stored: false,
+            state: None,
+        }
+    }));
+    lines.sort_by_key(|line| line.at);
+    lines
+}
+
+fn line<'a>(trace: &'a Trace, event: &'a TraceEvent) -> Line<'a> {
+    let who = event
+        .node
+        .map_or("the network", |node| trace.nodes[node].as_str());
+    let wrote;
+    let (what, value): (&str, &str) = match &event.what {
+        TraceEventKind::Start => ("started", ""),
+        TraceEventKind::Request { call } => ("received the request ", &trace.calls[*call].request),
+        TraceEventKind::Reply { call } => {
+            let response = trace.calls[*call].response.as_deref();
+            ("answered ", response.unwrap_or("nothing"))
+        }
+        TraceEventKind::Deliver { message } => ("received ", &trace.messages[*message].contents),
+        TraceEventKind::Timer { timer } => ("handled timer ", timer),
+        TraceEventKind::Write { key, value } => {
+            wrote = format!("wrote {key} = ");
+            (&wrote, value.as_deref().unwrap_or("nothing"))
+        }
+        TraceEventKind::Sync => ("synced its disk", ""),
+        TraceEventKind::Note { text } => ("noted ", text),
+        TraceEventKind::Crash { .. } => ("crashed", ""),
+        TraceEventKind::Restart => ("restarted", ""),
+        TraceEventKind::Heal => ("healed", ""),
+        TraceEventKind::Violation { text } => ("broke the promise: ", text),
+    };
+    Line {
+        at: event.at,
+        head: format!("at {} {who} {what}", event.at),
+        value,
+        is_stored: matches!(event.what, TraceEventKind::Write { .. }),
+        state: event.state.as_deref(),
+    }
+}
