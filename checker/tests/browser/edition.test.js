@@ -125,7 +125,7 @@ test("a reader's own scenario prints the story that its page shows", () => {
   save(exercise, solution(exercise));
   writeFileSync(`${EDITION}/exercises/${exercise}/tests/mine.rs`, code(page, "rust,ignore"));
   const { stdout, stderr } = run(...code(page, "console").split(" ").slice(1));
-  const story = stdout.match(/ {2}Promise[^]*?(?=\n+failures:)/);
+  const story = stdout.match(/ {2}Promise[^]*?(?=\n+ {2}Found )/);
   assert.ok(story, stdout + stderr);
   pageShows(page, story[0]);
   assert.equal(run("cargo", "checker", "run", "request-reply").status, 0, "the checker ignores the file");
@@ -149,14 +149,14 @@ test("the page about the grader says what it does", () => {
   const example = code(page, "rust").replace("version > self.version", "version > 0");
   writeFileSync(`${EDITION}/exercises/${exercise}/tests/mine.rs`, `#[test]\nfn explored() {\n${example}\n}`);
   const { stdout } = run("cargo", "test", "-p", "request-reply", "--test", "mine");
-  storyIn(file, stdout.match(/ {2}Enough to break it[^]*?(?=\n+failures:)/)[0]);
+  storyIn(file, stdout.match(/ {2}Enough to break it[^]*?(?=\n+ {2}Found )/)[0]);
 
   save(exercise, wrong(exercise, "forgets-after-a-while"));
   const story = run("cargo", "test", "-p", "request-reply", "--test", "grade", "a_call_is_carried_out_once").stdout;
   const times = (pattern) => ["no", "one", "two", "three", "four", "five", "six"][story.match(pattern)?.length ?? 0];
   const prose = read(`${COURSE}/${file}`).replaceAll("\n", " ");
   for (const words of [
-    `Seed ${story.match(/FAULTLINE_SEED=(\d+)/)[1]} broke`,
+    `Seed ${story.match(/Found +by seed (\d+)/)[1]} broke`,
     `${times(/- (a client|client \d+) sends/g)} calls and ${times(/- \S+ → /g)} faults were left: ${times(/- .* is lost/g)} lost messages`,
   ])
     assert.ok(prose.includes(words), words);
