@@ -20,6 +20,7 @@ pub(crate) fn explain(inquiry: &mut Inquiry<'_>, run: Run, input: &Input) -> Ver
     let mut again = || {
         let watch = Watch {
             trace: true,
+            verbatim: true,
             ..Watch::default()
         };
         inquiry.run(input, run, watch)

@@ -149,6 +149,8 @@ pub(crate) enum FaultChoice {
 #[derive(Clone, Default)]
 pub(crate) struct Watch {
     pub trace: bool,
+    /// Whether the trace has whole requests and responses. A label may leave out where two of them differ.
+    pub verbatim: bool,
     /// After how many events the trace of a long run goes on.
     pub traced_from: Option<u64>,
     /// Whether to list every fault of a message. A trace always does.

@@ -175,6 +175,9 @@ impl<N: Node> Experiment for Ready<N> {
             ),
             always,
         );
+        if watch.verbatim {
+            sim.world.record_verbatim();
+        }
         if let Some(since) = watch.sightings {
             sim.world.sight_from(since);
         }

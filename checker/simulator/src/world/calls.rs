@@ -8,7 +8,6 @@ use super::{Callback, World};
 use crate::node::payload::Payload;
 use crate::trace::{DETOUR, SCRIPT, TraceEventKind};
 use crate::{Call, NodeId, Time, in_words};
-use formats::label::LONGEST;
 
 /// A call, from its plan to its end.
 #[derive(Clone)]
@@ -228,19 +227,26 @@ impl World {
         self.finish(call.index(), Status::Answered { response, at: now });
     }
 
+    /// Lets the trace have the whole `Debug` texts of requests and responses, instead of their labels.
+    pub fn record_verbatim(&mut self) {
+        if let Some(recorder) = &mut self.recorder {
+            recorder.words = |payload| payload.debug();
+        }
+    }
+
     /// An answer that no client waits for is not in the history. Without a note, the story would show a node that never answers.
     fn note_late_answer(&mut self, call: usize, response: &dyn Payload) {
-        if self.recorder.is_none() {
+        let Some(words) = self.recorder.as_ref().map(|it| it.words) else {
             return;
-        }
+        };
         let call = &mut self.clients.calls[call];
         let (Some(called), Some(given_up)) = (call.called, call.given_up.take()) else {
             return;
         };
         let text = format!(
             "answers {} with {}, but the client gave up after {}",
-            call.request.label(LONGEST),
-            response.label(LONGEST),
+            words(&*call.request),
+            words(response),
             in_words(given_up.since(called))
         );
         let node = call.node;

@@ -38,6 +38,8 @@ pub(crate) struct Recorder {
     is_ending: bool,
     /// The event that a node is handling, if there was no room for it. It is added if it leads to an answer or a failure.
     skipped: Option<TraceEvent>,
+    /// Writes down a request or a response.
+    pub words: fn(&dyn Payload) -> String,
 }
 
 /// What is known about a node.
@@ -71,6 +73,7 @@ impl Recorder {
             bytes_left: None,
             is_ending: false,
             skipped: None,
+            words: |payload| payload.label(LONGEST),
         }
     }
 
@@ -265,7 +268,7 @@ impl Recorder {
             node: node.index(),
             called,
             answered: None,
-            request: request.label(LONGEST),
+            request: (self.words)(request),
             response: None,
         });
         self.trace.calls.len() - 1
@@ -274,7 +277,7 @@ impl Recorder {
     pub fn answer(&mut self, call: usize, at: Time, response: &dyn Payload) {
         if let Some(call) = self.trace.calls.get_mut(call) {
             call.answered = Some(at);
-            call.response = Some(response.label(LONGEST));
+            call.response = Some((self.words)(response));
         }
     }
 
