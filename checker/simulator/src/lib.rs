@@ -52,6 +52,40 @@
 //!         assert!(totals.is_sorted(), "the totals were {totals:?}");
 //!     });
 //! ```
+//!
+//! # In your own crate
+//!
+//! Add the simulator to your `Cargo.toml`, by the path of a copy of the course or by its git URL:
+//!
+//! ```toml
+//! [dev-dependencies]
+//! serde = { version = "1", features = ["derive"] }
+//! simulator = { path = "../faultline/checker/simulator", features = ["picture"] }
+//!
+//! # Optional: searches are faster.
+//! [profile.dev.package.simulator]
+//! opt-level = 3
+//! ```
+//!
+//! Implement [`Node`] for your protocol, put a scenario like the one above into a `#[test]`, and run `cargo test`. A failure
+//! prints its story, saves its plan and picture in your target folder, and ends with a command that replays it:
+//!
+//! ```text
+//!   Found     by seed 3 of 500
+//!   Plan      …/target/faultline/mine/faults/totals_grow.plan.json
+//!   Picture   …/target/faultline/mine/faults/totals_grow.html
+//!   Replay    FAULTLINE_PLAN=… cargo test -p mine --test faults -- --exact totals_grow
+//! ```
+//!
+//! | feature | default | with it | without it |
+//! |---|---|---|---|
+//! | `picture` | off | You can step through the picture. | The picture is a plain page: the story, and every event and state. |
+//! | `allocator` | on | A scenario may use 1 GiB, and [`Scenario::state_is_bounded_at`] weighs memory. | There is no limit, and state is measured by its `Debug` text. |
+//!
+//! If your crate has its own `#[global_allocator]`, add `default-features = false`.
+//!
+//! A node must do the same whenever a run is repeated. A `HashMap` or `HashSet` inside a message, a response or a stored value
+//! is fine. Acting in its order is not, so sort what you take from it.
 
 // Each folder is a layer. `tests/layers.rs` has their order, and keeps it.
 mod basics;

@@ -37,6 +37,15 @@ const NOT_WEIGHED: &str = "\
 without the simulator's feature `allocator`,
       state is measured by its `Debug` text, and what that omits is not checked";
 
+const UNMATCHED: &str = "\
+passes, but the plan has faults for messages or timers
+      that the code no longer has; run the test without the plan, too";
+
+/// Says why a pass means less than usual. Libtest would hide `eprintln!` in a test that passes.
+fn note(scenario: &str, text: &str) {
+    let _ = writeln!(std::io::stderr(), "note: {scenario}: {text}");
+}
+
 /// Examines the scenario and reports the result: in the record file if there is one, and with a panic if the promise
 /// was broken, like any test.
 pub(crate) fn conclude(experiment: &dyn Experiment) {
@@ -47,8 +56,7 @@ pub(crate) fn conclude(experiment: &dyn Experiment) {
     }
     let scenario = &experiment.settings().scenario;
     if !memory::IS_COUNTED && !experiment.settings().bounded.is_empty() {
-        // Not `eprintln!`: libtest hides that if the test passes, which is when it matters.
-        let _ = writeln!(std::io::stderr(), "note: {scenario}: {NOT_WEIGHED}");
+        note(scenario, NOT_WEIGHED);
     }
     let judge = |order: &Order, reporter: Reporter| {
         examine(
@@ -127,6 +135,9 @@ fn report_with(
     let passed = verdict == Verdict::Passed;
     if !passed && !record.is_open() {
         println!("{verdict}");
+    }
+    if is_alone && passed && effort.unmatched > 0 {
+        note(scenario, UNMATCHED);
     }
     if let Some(test) = test.filter(|_| !passed) {
         let fails = |plan: Plan| {

@@ -36,7 +36,13 @@ impl Test {
     pub fn begin() -> Test {
         static BEGUN: Mutex<BTreeMap<String, u64>> = Mutex::new(BTreeMap::new());
         let thread = thread::current();
-        let name = thread.name().filter(|name| *name != "main");
+        let is_path = |name: &str| {
+            name.chars()
+                .all(|it| it.is_alphanumeric() || "_:#".contains(it))
+        };
+        let name = thread
+            .name()
+            .filter(|name| *name != "main" && is_path(name));
         let mut begun = BEGUN.lock().unwrap_or_else(PoisonError::into_inner);
         let nth = begun.entry(name.unwrap_or("").to_owned()).or_default();
         *nth += 1;
@@ -122,7 +128,10 @@ impl Build {
         let unit = format!(".fingerprint/{}-{hash}", build.package);
         let note = profile.and_then(|profile| build.read_note(&profile.join(unit)));
         build.is_test = note.is_some();
-        if !build.is_test {
+        if name == "rust_out" {
+            build.options.push("--doc".into());
+            build.is_test = true;
+        } else if !build.is_test {
             build.options.push("--no-fail-fast".into());
         }
         build

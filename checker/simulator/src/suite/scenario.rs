@@ -223,7 +223,8 @@ impl<N: Node> Scenario<N> {
     /// When all operations are over, a run with [`Scenario::many_operations`] (1,000 if unset) is compared with one
     /// that has a tenth as many. The comparison is made without faults, with one node down the whole time if the
     /// scenario declares crashes, and with the declared faults. State means the memory that a node has allocated, and
-    /// its disk. Growth of more than two bytes per operation breaks the promise.
+    /// its disk. Growth of more than two bytes per operation breaks the promise. Without the feature `allocator`, the
+    /// length of a node's `Debug` text stands in for its memory.
     pub fn state_is_bounded_at(mut self, nodes: impl IntoIterator<Item = NodeId>) -> Self {
         self.settings.bounded = nodes.into_iter().collect();
         self
@@ -310,6 +311,9 @@ impl<N: Node + Clone + Hash> Scenario<N> {
     /// Nodes are copied with `Clone` and compared with `Hash`: the hash must cover everything that a node's future
     /// depends on. A node that stores times is never in the same state twice, so explore only nodes that do not read
     /// the clock. See [`Scope`] for an example.
+    ///
+    /// Only this method needs the two traits. If your node wraps a type that lacks them, implement them by hand, or
+    /// remove this call: the scenario keeps all its other runs.
     pub fn explore(mut self, scope: Scope) -> Self {
         let copying = Copying {
             copy: copy::<N>,
