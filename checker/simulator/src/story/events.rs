@@ -35,9 +35,11 @@ pub(crate) fn lines(trace: &Trace) -> Vec<Line<'_>> {
 }
 
 fn line<'a>(trace: &'a Trace, event: &'a TraceEvent) -> Line<'a> {
-    let who = event
-        .node
-        .map_or("the network", |node| trace.nodes[node].as_str());
+    let who = match (event.node, &event.what) {
+        (Some(node), _) => trace.nodes[node].as_str(),
+        (None, TraceEventKind::Violation { .. }) => "the run",
+        (None, _) => "the network",
+    };
     let wrote;
     let (what, value): (&str, &str) = match &event.what {
         TraceEventKind::Start => ("started", ""),
