@@ -15,6 +15,8 @@ pub struct Blame {
     pub calls: BTreeSet<usize>,
     /// The step in which the promise broke. `None` if it broke because time ran out.
     pub wrong: Option<usize>,
+    /// The node of that step, or else the one of which the failure says that it was expected to do something.
+    pub accused: Option<usize>,
     /// The text of the failure.
     pub text: String,
 }
@@ -69,10 +71,16 @@ impl Blame {
         );
         let mut seen = BTreeSet::new();
         nodes.retain(|node| seen.insert(*node));
+        let is_subject = |name: &String| text.starts_with(&format!("Expected {name} "));
+        let accused = match wrong {
+            Some(step) => steps[step].node,
+            None => trace.nodes.iter().position(is_subject),
+        };
         Blame {
             nodes,
             calls,
             wrong,
+            accused,
             text,
         }
     }

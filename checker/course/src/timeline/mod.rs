@@ -1,11 +1,13 @@
 //! The timeline of a run: for each callback, what came in, which fields changed, and what went out.
 //!
 //! `steps` groups the events of a trace, with the `changes` of each callback. `blame` finds those that the failure
-//! names, `weigh` ranks them all, `cause` looks for known patterns, `row` puts a step into words, and `text` lays out the rows.
+//! names, `leads` those that its words lead to, `weigh` ranks them all, `cause` looks for known patterns, `row` puts a step
+//! into words, and `text` lays out the rows.
 
 mod blame;
 mod cause;
 mod changes;
+mod leads;
 mod row;
 mod steps;
 #[cfg(test)]
@@ -77,11 +79,14 @@ impl<'t> Timeline<'t> {
             let own = matches!(step.input, Input::Crash(_) | Input::Restart).then_some(step.node);
             (own, &row.input, &row.changes, &row.effects, &row.printed)
         }));
-        let mut weights = weigh::weights(trace, &steps, &blame, &shapes, &texts);
+        let (mut weights, guesses) = weigh::weights(trace, &steps, &blame, &shapes, &texts);
         let mut cause = cause::cause(trace, &steps, &blame);
         if let Some(cause) = &mut cause {
             cause.words = row::named(trace, &cause.words);
-            cause.steps.iter().for_each(|step| weights[*step] += 150.0);
+            cause
+                .steps
+                .iter()
+                .for_each(|step| weights[*step] += weigh::CAUSE);
         }
         if let Some(wrong) = blame.wrong {
             rows[wrong].is_wrong = true;
@@ -96,6 +101,15 @@ impl<'t> Timeline<'t> {
         later
             .filter(|weight| **weight < 1.0)
             .for_each(|weight| *weight = 0.0);
+        let leads = leads::leads(trace, &steps, &blame);
+        // With no step to work back from, a guess is worth less than a lead.
+        let weak = if blame.wrong.is_none() {
+            &guesses[..]
+        } else {
+            &[]
+        };
+        weigh::favor_leads(&steps, &shapes, &leads, weak, &mut weights);
+        weigh::favor_accused(&steps, &blame, &mut weights);
         weigh::favor_prints(&steps, &ranked, &mut weights);
         blame
             .wrong

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use formats::trace::Trace;
+use formats::trace::{Trace, TraceEventKind};
 
 use super::changes::changes;
 use super::*;
@@ -69,6 +69,54 @@ fn rows_fit_any_room_and_keep_the_wrong_one() {
             assert_eq!(lines.iter().any(|line| line.tone == Tone::Wrong), has_wrong);
         }
     }
+}
+
+/// The weightiest rows, each with its node, what came in, and what changed.
+fn first(trace: &Trace, most: usize) -> Vec<String> {
+    let rows = Timeline::of(trace).unwrap().rows(most);
+    let words = |row: &Row| format!("{} {}: {}", row.node, row.input, row.changes.join(", "));
+    rows.iter().map(words).collect()
+}
+
+#[test]
+fn a_plan_that_breaks_nothing_shows_who_takes_over_and_who_steps_down() {
+    assert_eq!(
+        first(&recorded("leads/takeover"), 2),
+        [
+            "b Promise(3, 0) from w: role Claiming(3, {b}) → Primary(3)",
+            "a Outdated(3) from w: promised 0 → 3, role Primary(0) → StandingBy, waiting loses Waiting(3, (4), {a})"
+        ]
+    );
+}
+
+#[test]
+fn nodes_that_disagree_show_what_they_ignore_of_each_other() {
+    assert_eq!(
+        first(&recorded("leads/tie"), 3),
+        [
+            "n1 Have version=((1, 0), 2) from n0: ",
+            "n0 Have version=((1, 1), 1) from n1: ",
+            "n0 call Read: "
+        ]
+    );
+}
+
+#[test]
+fn the_accused_node_has_a_row_whatever_the_failure_says_of_it() {
+    let mut trace = recorded("leads/old-leader");
+    assert_eq!(
+        first(&trace, 1),
+        [
+            "n4 timer Election: role Follower → Candidate, term 2 → 3, voted_for n1 → n4, votes {} → {n4}"
+        ]
+    );
+    for event in &mut trace.events {
+        if let TraceEventKind::Violation { text } = &mut event.what {
+            *text = "Expected n2 to agree with n3; it did not.".to_owned();
+        }
+    }
+    let rows = first(&trace, 3);
+    assert!(rows.iter().any(|row| row.starts_with("n2 ")), "{rows:?}");
 }
 
 #[test]

@@ -16,7 +16,12 @@ use super::{PRINTED, ROWS};
 /// What the failure names always has a row. So does a fault, unless there are many.
 const NAMED: f64 = 100.0;
 const FAULT: f64 = 6.0;
-/// The number of other steps that come before the calls which the failure names.
+/// These come before the calls which the failure names.
+const GUESS: f64 = 1.1 * NAMED;
+const LEAD: f64 = 1.19 * NAMED;
+const PRINT: f64 = 1.2 * NAMED;
+pub const CAUSE: f64 = 1.5 * NAMED;
+/// The number of leads and guesses.
 const GUESSES: usize = 2;
 
 /// How much of a step's relevance goes to the step that sent its message, and to one that last changed a field of its node.
@@ -73,14 +78,15 @@ pub fn shape<'s>(trace: &Trace, step: &'s Step<'_>) -> impl Ord + use<'s> {
     (outline(trace, step), fields.collect::<BTreeSet<_>>(), loses)
 }
 
-/// The weight of every step. Steps with the same number in `shapes` or `texts` have the same shape or text.
+/// The weight of every step, and the best guesses at the cause. Steps with the same number in `shapes` or `texts` have the
+/// same shape or text.
 pub fn weights(
     trace: &Trace,
     steps: &[Step<'_>],
     blame: &Blame,
     shapes: &[usize],
     texts: &[usize],
-) -> Vec<f64> {
+) -> (Vec<f64>, Vec<usize>) {
     let is_named = |step: &Step<'_>| {
         matches!(step.input, Input::Call(call) if blame.calls.contains(&call))
             || step.answered.iter().any(|call| blame.calls.contains(call))
@@ -125,17 +131,47 @@ pub fn weights(
         .filter(is_callback)
         .collect();
     guesses.sort_by(|one, other| weights[*other].total_cmp(&weights[*one]));
-    for index in guesses.into_iter().take(GUESSES) {
-        weights[index] += if weights[index] >= 1.0 {
-            1.1 * NAMED
-        } else {
-            0.0
-        };
-    }
+    guesses.truncate(GUESSES);
+    guesses.retain(|guess| weights[*guess] >= 1.0);
+    guesses.iter().for_each(|guess| weights[*guess] += GUESS);
     for index in (0..steps.len()).filter(|index| named[*index]) {
         weights[index] += NAMED * if blame.wrong == Some(index) { 2.0 } else { 1.0 };
     }
-    weights
+    (weights, guesses)
+}
+
+/// Leads get a row on any screen, in place of `guesses`. What repeats a lead is folded into it, unless it shows the cause.
+pub fn favor_leads(
+    steps: &[Step<'_>],
+    shapes: &[usize],
+    leads: &[usize],
+    guesses: &[usize],
+    weights: &mut [f64],
+) {
+    let leads = &leads[..leads.len().min(GUESSES)];
+    let others = guesses.iter().filter(|guess| !leads.contains(guess));
+    for guess in others.skip(GUESSES - leads.len()) {
+        weights[*guess] -= GUESS;
+    }
+    let kind = |step: usize| (steps[step].node, shapes[step]);
+    for &lead in leads {
+        for later in lead + 1..steps.len() {
+            if kind(later) == kind(lead) && weights[later] < CAUSE {
+                weights[later] = weights[later].min(1.0);
+            }
+        }
+        weights[lead] = weights[lead].max(LEAD);
+    }
+}
+
+/// The node that the failure accuses gets a row on any screen.
+pub fn favor_accused(steps: &[Step<'_>], blame: &Blame, weights: &mut [f64]) {
+    let its = (0..steps.len())
+        .filter(|step| blame.accused.is_some() && steps[*step].node == blame.accused);
+    let weightiest = its.max_by(|one, other| weights[*one].total_cmp(&weights[*other]));
+    if let Some(step) = weightiest.filter(|step| weights[*step] < NAMED) {
+        weights[step] += NAMED;
+    }
 }
 
 /// Readers print what they want to see. So the weightiest step that prints gets a row on any screen, and the next ones in
@@ -155,7 +191,7 @@ pub fn favor_prints(steps: &[Step<'_>], ranked: &[usize], weights: &mut [f64]) {
         .filter(prints);
     let new = printing.filter(|step| seen.insert(&steps[*step].notes));
     for (place, step) in new.take(ROWS / 2).enumerate() {
-        weights[step] += if place == 0 { 1.2 * NAMED } else { FAULT };
+        weights[step] += if place == 0 { PRINT } else { FAULT };
     }
 }
 
