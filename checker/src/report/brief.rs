@@ -57,7 +57,7 @@ const PARTS: usize = Part::Hint as usize + 1;
 const ALL: usize = usize::MAX;
 
 /// The order in which the parts get their lines, and how many each may have by then.
-const TURNS: [(Part, usize); 27] = {
+const TURNS: [(Part, usize); 28] = {
     use Part::*;
     [
         (Broken, 2),
@@ -73,7 +73,7 @@ const TURNS: [(Part, usize); 27] = {
         (Cause, 2),
         (Faults, 3),
         (Hint, 2),
-        (Promise, 1),
+        (Promise, 4),
         (Rows, 9),
         (Header, 2),
         (Broken, 5),
@@ -81,6 +81,7 @@ const TURNS: [(Part, usize); 27] = {
         (Faults, 6),
         (Hint, ALL),
         (Promise, ALL),
+        (Header, ALL),
         (Broken, 12),
         (AboveRows, 1),
         (BelowRows, 1),
@@ -97,6 +98,12 @@ impl Brief<'_> {
         for (part, most) in TURNS {
             let used: usize = parts.iter().map(Vec::len).sum();
             let own = parts[part as usize].len();
+            // So that a long promise costs no row, the header gives up its first line for it.
+            let is_long = parts[Part::Promise as usize].len() > 1;
+            let most = match (part, most) {
+                (Part::Header, 2) if is_long => 1,
+                _ => most,
+            };
             let room = most.min(height - used + own);
             if room > own {
                 parts[part as usize] = self.part(part, width, room);
@@ -210,4 +217,39 @@ fn abridged(text: &str, width: usize, room: usize) -> String {
         lines.remove(call);
     }
     lines.join("\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_promise_is_whole_and_costs_the_header_a_line() {
+        let table: Vec<String> = (1..=30).map(|row| format!("row {row}")).collect();
+        let screen = |promise: &str, height| {
+            let brief = Brief {
+                header: vec!["title".to_owned(), "file".to_owned()],
+                promise: ("Promise", promise),
+                broken: ("Broken", "It is."),
+                table: &table,
+                ..Brief::default()
+            };
+            brief.lines(30, height)
+        };
+        let (short, long) = ("one line", "a promise that takes two lines");
+        assert_eq!(
+            screen(short, 15)[..3],
+            ["title", "file", "  Promise   one line"]
+        );
+        assert_eq!(
+            screen(long, 15)[..3],
+            [
+                "file",
+                "  Promise   a promise that",
+                "            takes two lines"
+            ]
+        );
+        assert_eq!(screen(long, 15)[3..], screen(short, 15)[3..]);
+        assert_eq!(screen(long, 25)[..2], ["title", "file"]);
+    }
 }
