@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use formats::trace::Trace;
+use formats::trace::{Trace, is_check};
 
 use super::blame::Blame;
 use super::changes::Change;
@@ -19,6 +19,8 @@ pub fn leads(trace: &Trace, steps: &[Step<'_>], blame: &Blame) -> Vec<usize> {
     let found = [
         unheeded(trace, steps, blame),
         Vec::from_iter(rested_on(steps, blame)),
+        Vec::from_iter(passed_on(trace, steps, blame)),
+        heard_before_timeout(trace, steps, blame).map_or_else(Vec::new, Vec::from),
         turns(steps, blame),
     ];
     let first = found.into_iter().find(|leads| !leads.is_empty());
@@ -71,6 +73,36 @@ fn rested_on(steps: &[Step<'_>], blame: &Blame) -> Option<usize> {
     steps
         .iter()
         .rposition(|step| step.node == node && step.changes.iter().any(is_mentioned))
+}
+
+/// The wrong answer only passes on a message: the step that sent that from what its node had, without a change.
+fn passed_on(trace: &Trace, steps: &[Step<'_>], blame: &Blame) -> Option<usize> {
+    let wrong = &steps[blame.wrong?];
+    let Input::Message(message) = wrong.input else {
+        return None;
+    };
+    let message = &trace.messages[message];
+    let call = &trace.calls[*wrong.answered.first()?];
+    // The check's calls only look at what has gone wrong before.
+    let answer = call.response.as_ref().filter(|_| !is_check(call.client))?;
+    let sender = at_event(steps, message.cause?)?;
+    (message.label.contains(answer) && !steps[sender].has_changed()).then_some(sender)
+}
+
+/// The run ends at a timeout that has come again and again: the message just before it, if that had no effect, and the
+/// timeout.
+fn heard_before_timeout(trace: &Trace, steps: &[Step<'_>], blame: &Blame) -> Option<[usize; 2]> {
+    let (last, earlier) = steps.split_last()?;
+    let is_timeout = matches!(last.input, Input::Timer(_)) && last.has_changed();
+    let is_named = blame.nodes.contains(&last.node?);
+    if blame.wrong.is_some() || Some(last.at) != trace.violation || !is_timeout || !is_named {
+        return None;
+    }
+    let heard = earlier.iter().rposition(|step| step.node == last.node)?;
+    let step = &steps[heard];
+    let is_idle = !step.has_changed() && !step.has_spoken() && step.timers.is_empty();
+    (matches!(step.input, Input::Message(_)) && step.is_whole && is_idle)
+        .then_some([heard, earlier.len()])
 }
 
 /// If the reader's plan has missed its aim, no step is wrong, and the question is what the faults did: the first steps after

@@ -120,6 +120,25 @@ fn the_accused_node_has_a_row_whatever_the_failure_says_of_it() {
 }
 
 #[test]
+fn an_answer_that_is_passed_on_shows_where_it_came_from() {
+    let rows = Timeline::of(&recorded("leads/passed-on")).unwrap().rows(2);
+    assert_eq!(
+        rows[0].effects,
+        [
+            "no change",
+            "sends Answer number=1 response=Total(4) to stub-a"
+        ]
+    );
+}
+
+#[test]
+fn a_timeout_shows_the_message_that_did_not_prevent_it() {
+    let rows = first(&recorded("leads/timeout"), 2);
+    assert_eq!(rows[0], "n1 Heartbeat term=23 from n0: ");
+    assert!(rows[1].starts_with("n1 timer Election: "), "{rows:?}");
+}
+
+#[test]
 fn a_damaged_or_empty_trace_has_no_timeline() {
     let (mut damaged, mut empty) = (recorded("loss"), recorded("loss"));
     damaged.nodes.clear();
