@@ -359,6 +359,25 @@ fn what_is_lacking_is_named_with_a_remedy() {
     assert_eq!(course.read("calls"), "");
 }
 
+#[test]
+fn doctor_finds_the_mdbook_that_book_would_use() {
+    let course = course();
+    let doctor = || {
+        let mut command = course.command(&["doctor"]);
+        command
+            .env_clear()
+            .env("PATH", course.path("bin"))
+            .env("CARGO_HOME", course.path("home"));
+        course.told(&command.output().unwrap())
+    };
+    course.write("bin/version", "mdbook v0.4.52\n");
+    assert_has(&doctor(), &["• mdbook      mdBook 0.4 is too old"]);
+    course.remove("bin/mdbook");
+    assert_has(&doctor(), &["• mdbook      mdBook is not installed"]);
+    put(&course, "mdbook", "home/bin");
+    assert_has(&doctor(), &["✓ mdbook      mdbook v0.5"]);
+}
+
 /// Gives an answer at a terminal, and returns all that is shown until the program ends or serves the book.
 fn answer(course: &Course, answer: &str) -> String {
     let terminal = native_pty_system().openpty(PtySize::default()).unwrap();

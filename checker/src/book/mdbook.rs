@@ -76,7 +76,7 @@ pub fn build(program: &Path, root: &Path, into: &Path) -> Result<()> {
 }
 
 /// The program, or what is lacking. Cargo's folder may not be on the PATH, or may come after an older mdBook.
-fn find() -> Result<PathBuf, String> {
+pub fn find() -> Result<PathBuf, String> {
     let mut variables = ["CARGO_INSTALL_ROOT", "CARGO_HOME"].into_iter();
     let installed = variables.find_map(env::var_os).map(PathBuf::from);
     let installed = installed.or_else(|| Some(env::home_dir()?.join(".cargo")));

@@ -1,7 +1,7 @@
 //! Builds the book, serves it on loopback, and opens its pages.
 
 mod build;
-mod mdbook;
+pub(crate) mod mdbook;
 mod server;
 mod site;
 

@@ -1,21 +1,20 @@
 //! `doctor`: checks this machine and prints details for a bug report.
 
 use std::env;
+use std::ffi::OsStr;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use notify::Watcher;
 
+use crate::book::mdbook;
 use crate::cargo::tool;
 use crate::progress;
 use crate::update::{Journal, conflicts};
 use course::error::{Error, Result, render_all};
 use course::exit::Exit;
 use course::text::count;
-
-/// The first version of mdBook that can build the book.
-const MDBOOK: (u32, u32) = (0, 5);
 
 /// Prints versions and folders, and any problems with them. Works without a course.
 ///
@@ -32,7 +31,7 @@ pub fn doctor(out: &mut dyn Write) -> Result<Exit> {
         &format!("{} on {}", env::consts::OS, env::consts::ARCH),
     )?;
     for program in ["cargo", "rustc"] {
-        match version(program) {
+        match version(tool(program)) {
             Some(version) => report.good(program, &version)?,
             None => report.bad(
                 program,
@@ -90,24 +89,13 @@ impl Report<'_> {
 }
 
 fn mdbook(report: &mut Report) -> Result<()> {
-    let Some(version) = version("mdbook") else {
-        return report.odd(
+    match mdbook::find() {
+        Ok(program) => report.good("mdbook", &version(program).unwrap_or_default()),
+        Err(lack) => report.odd(
             "mdbook",
-            "not found; `cargo checker book` offers to install it",
-        );
-    };
-    let number = version.trim_start_matches(|char: char| !char.is_ascii_digit());
-    let mut parts = number
-        .split('.')
-        .map(|part| part.parse::<u32>().unwrap_or(0));
-    let found = (parts.next().unwrap_or(0), parts.next().unwrap_or(0));
-    if found >= MDBOOK {
-        return report.good("mdbook", &version);
+            &format!("{lack}\n`cargo checker book` offers to install one that works"),
+        ),
     }
-    report.odd(
-        "mdbook",
-        &format!("{version} is too old; `cargo checker book` offers a newer one"),
-    )
 }
 
 fn terminal(report: &mut Report) -> Result<()> {
@@ -184,8 +172,8 @@ fn words(error: &Error) -> String {
 }
 
 /// The first line that the program prints for `--version`.
-fn version(program: &str) -> Option<String> {
-    let output = Command::new(tool(program))
+fn version(program: impl AsRef<OsStr>) -> Option<String> {
+    let output = Command::new(program)
         .arg("--version")
         .stdin(Stdio::null())
         .output()
