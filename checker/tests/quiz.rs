@@ -131,7 +131,7 @@ fn what_is_due_comes_back_on_its_day() {
     let course = course();
     course.write("exercises/beyond/quiz.toml", SECOND);
     let mut told = quiz(&course, &["--review"], DAY, "");
-    told += &quiz(&course, &["--all"], DAY, "1\n1\n3\ns\n2\nq\n");
+    told += &quiz(&course, &[], DAY, "1\n1\n3\ns\n2\nq\n");
     told += &quiz(&course, &["--review"], DAY, "");
     // The two wrong ones come back tomorrow; one is right then, one is wrong again, and one is skipped and stays due.
     told += &quiz(&course, &["--review"], "2026-02-01", "2 3\n1\n");
@@ -145,51 +145,19 @@ fn what_is_due_comes_back_on_its_day() {
 }
 
 #[test]
-fn without_a_chapter_it_is_the_readers() {
-    let passed = |id| format!("[exercise.{id}]\npassed-at = 2026-01-01T00:00:00Z\n");
-    let finished = passed("doubling") + &passed("doubts");
-    let cases = [
-        ("doubts", String::new(), "4 · Basics"),
-        ("tripling", passed("doubling"), "1 · Beyond"),
-        ("doubts", finished.clone(), "4 · Basics"),
-        ("tripling", finished.clone(), "4 · Basics"),
-        ("tripling", finished + &passed("tripling"), "1 · Beyond"),
-        ("removed-since", String::new(), "4 · Basics"),
-    ];
+fn a_script_gets_every_chapter_wherever_the_reader_is() {
     let course = course();
     course.write("exercises/beyond/quiz.toml", SECOND);
-    for (current, records, first) in cases {
-        let progress = format!("format = 1\ncurrent = \"{current}\"\n{records}");
-        course.write(PROGRESS, &progress);
-        let told = quiz(&course, &[], DAY, "q\n");
-        let heading = format!("Question 1 of {first}");
-        assert!(told.contains(&heading), "{progress}\n{told}");
+    course.write(PROGRESS, "format = 1\ncurrent = \"tripling\"\n");
+    for flags in [&[][..], &["--seed", "7"], &["--all"], &["--again"]] {
+        let told = quiz(&course, flags, DAY, "q\n");
+        assert!(told.contains("Question 1 of 5 · Basics"), "{told}");
     }
-    for flag in ["--all", "--again"] {
-        assert!(quiz(&course, &[flag], DAY, "q\n").contains("Question 1 of 5"));
-    }
-}
-
-#[test]
-fn one_chapter_leads_to_the_next_and_to_what_is_due() {
-    let course = course();
-    course.write("exercises/beyond/quiz.toml", SECOND);
-    let sittings = [
-        (DAY, "1\nq\n"),
-        (DAY, "2 3\n2\n7\n"),
-        (DAY, "1\n"),
-        (DAY, ""),
-        ("2026-03-01", "q\n"),
-    ];
-    let mut told = String::new();
-    for (day, typed) in sittings {
-        let all = quiz(&course, &[], day, typed);
-        told += all.split("Type the number").next().unwrap();
-        if let Some((_, closing)) = all.split_once(&"─".repeat(80)) {
-            told += &format!("…{closing}");
-        }
-    }
-    insta::assert_snapshot!("onward", told);
+    let cards = run(&course, &["quiz", "--export", "anki", "-"], DAY, "");
+    assert!(
+        cards.contains("basics") && cards.contains("beyond"),
+        "{cards}"
+    );
 }
 
 #[test]

@@ -8,6 +8,7 @@
 mod support;
 
 use std::io::{Read, Write};
+use std::process::Stdio;
 use std::sync::mpsc::{Receiver, channel};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -17,6 +18,7 @@ use support::Course;
 
 const DEADLINE: Duration = Duration::from_secs(60);
 const ROWS: u16 = 60;
+const DAY: &str = "2026-01-31";
 
 struct Terminal {
     master: Box<dyn MasterPty + Send>,
@@ -29,6 +31,10 @@ struct Terminal {
 
 impl Terminal {
     fn start(course: &Course, columns: u16) -> Terminal {
+        Terminal::with(course, columns, &["basics"], DAY)
+    }
+
+    fn with(course: &Course, columns: u16, arguments: &[&str], day: &str) -> Terminal {
         let size = PtySize {
             rows: ROWS,
             cols: columns,
@@ -38,10 +44,11 @@ impl Terminal {
         let pair = native_pty_system().openpty(size).unwrap();
         let settings_before = settings(&*pair.master);
         let mut command = CommandBuilder::new(env!("CARGO_BIN_EXE_checker"));
-        command.args(["quiz", "basics"]);
+        command.arg("quiz");
+        command.args(arguments);
         command.cwd(course.path(""));
         command.env("TERM", "xterm-256color");
-        command.env("FAULTLINE_TODAY", "2026-01-31");
+        command.env("FAULTLINE_TODAY", day);
         command.env_remove("NO_COLOR");
         let child = pair.slave.spawn_command(command).unwrap();
         drop(pair.slave);
@@ -69,10 +76,15 @@ impl Terminal {
     /// Waits until the screen ends with `text`, and returns it.
     #[track_caller]
     fn wait_for(&mut self, text: &str) -> String {
+        self.wait_until(text, |picture| picture.trim_end().ends_with(text))
+    }
+
+    #[track_caller]
+    fn wait_until(&mut self, text: &str, is_there: impl Fn(&str) -> bool) -> String {
         let deadline = Instant::now() + DEADLINE;
         loop {
             let picture = self.parser.screen().contents();
-            if picture.trim_end().ends_with(text) {
+            if is_there(&picture) {
                 return picture;
             }
             let left = deadline.saturating_duration_since(Instant::now());
@@ -165,4 +177,73 @@ fn interrupting_loses_no_answer_and_leaves_the_terminal_sane() {
         picture.contains("Basics · 3 of 4 questions to answer"),
         "{picture}"
     );
+}
+
+fn two_chapters() -> Course {
+    let course = course();
+    let quiz = include_str!("fixtures/quiz/second.toml");
+    course.write("exercises/beyond/quiz.toml", quiz);
+    course
+}
+
+/// The screen at the first question.
+fn opening(course: &Course, arguments: &[&str], day: &str) -> (Terminal, String) {
+    let mut terminal = Terminal::with(course, 80, arguments, day);
+    // Each question of these chapters ends with the range of its choices.
+    let screen = terminal.wait_until("a question", |screen| {
+        let last = screen.trim_end().lines().last().unwrap_or_default();
+        last.contains(", 1-") && last.ends_with(':')
+    });
+    (terminal, screen)
+}
+
+#[test]
+fn without_a_chapter_it_is_the_readers() {
+    let passed = |id| format!("[exercise.{id}]\npassed-at = 2026-01-01T00:00:00Z\n");
+    let finished = passed("doubling") + &passed("doubts");
+    let cases = [
+        ("doubts", String::new(), "4 · Basics"),
+        ("tripling", passed("doubling"), "1 · Beyond"),
+        ("doubts", finished.clone(), "4 · Basics"),
+        ("tripling", finished.clone(), "4 · Basics"),
+        ("tripling", finished + &passed("tripling"), "1 · Beyond"),
+        ("removed-since", String::new(), "4 · Basics"),
+    ];
+    let course = two_chapters();
+    for (current, records, first) in cases {
+        let progress = format!("format = 1\ncurrent = \"{current}\"\n{records}");
+        course.write(".faultline/progress.toml", &progress);
+        let (_, screen) = opening(&course, &[], DAY);
+        let heading = format!("Question 1 of {first}");
+        assert!(screen.contains(&heading), "{progress}\n{screen}");
+    }
+    for flag in ["--all", "--again"] {
+        assert!(opening(&course, &[flag], DAY).1.contains("Question 1 of 5"));
+    }
+}
+
+#[test]
+fn one_chapter_leads_to_the_next_and_to_what_is_due() {
+    let course = two_chapters();
+    let sittings = [
+        ("1\n", DAY, "Run `cargo checker quiz beyond`."),
+        ("2 3\n2\n7\n", DAY, "1 question left."),
+        ("1\n", "2026-03-01", "Run `cargo checker quiz --review`."),
+    ];
+    let mut told = String::new();
+    for (answered, day, last) in sittings {
+        let mut script = course.command(&["quiz"]);
+        script.env("FAULTLINE_TODAY", DAY).stdin(Stdio::piped());
+        let mut script = script.stdout(Stdio::null()).spawn().unwrap();
+        let input = script.stdin.as_mut().unwrap();
+        input.write_all(answered.as_bytes()).unwrap();
+        assert!(script.wait().unwrap().success());
+
+        let (mut terminal, screen) = opening(&course, &[], day);
+        told += screen.split("Type the number").next().unwrap();
+        terminal.press("q\n");
+        let screen = terminal.wait_for(last);
+        told += &format!("…{}\n\n", screen.rsplit('─').next().unwrap().trim_end());
+    }
+    insta::assert_snapshot!("onward", told);
 }

@@ -146,7 +146,10 @@ fn sit(course: &Course, loaded: &Loaded, args: &QuizArgs, out: &mut dyn Write) -
         progress: &progress,
         today,
     };
-    let is_ours_to_choose = wanted == Wanted::Open && !args.all && all.len() > 1;
+    // A script's answers are meant for the same questions wherever the reader is in the course.
+    let reader = Reader::detect();
+    let is_ours_to_choose =
+        reader == Reader::Person && wanted == Wanted::Open && !args.all && all.len() > 1;
     let chosen = found.first().filter(|_| is_ours_to_choose);
     let quizzes = chosen.map_or(all.clone(), |(quiz, _)| vec![quiz]);
     let is_one_chapter = args.chapter.is_some() || chosen.is_some();
@@ -171,7 +174,7 @@ fn sit(course: &Course, loaded: &Loaded, args: &QuizArgs, out: &mut dyn Write) -
     let mut desk = Desk {
         input: &mut io::stdin().lock(),
         out: &mut *out,
-        reader: Reader::detect(),
+        reader,
         width,
     };
     let mut save = |question: &course::quiz::Question, verdict| {
