@@ -155,9 +155,9 @@ pub fn favor_leads(
     }
     let kind = |step: usize| (steps[step].node, shapes[step]);
     for &lead in leads {
-        for later in lead + 1..steps.len() {
-            if kind(later) == kind(lead) && weights[later] < CAUSE {
-                weights[later] = weights[later].min(1.0);
+        for (later, weight) in weights.iter_mut().enumerate().skip(lead + 1) {
+            if kind(later) == kind(lead) && *weight < CAUSE {
+                *weight = weight.min(1.0);
             }
         }
         weights[lead] = weights[lead].max(LEAD);
