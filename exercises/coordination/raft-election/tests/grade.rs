@@ -238,7 +238,7 @@ impl Record {
             let agree = self.watch_until(sim, deadline - sim.now(), everybody_follows_one_leader);
             assert!(
                 agree,
-                "Expected all nodes to follow one leader by {deadline}, 2 s after the last fault; now {}.",
+                "Expected all nodes to follow one leader by {deadline}, after 2 s without faults; now {}.",
                 in_words(sim)
             );
             let agreed: Vec<(NodeId, Status)> = statuses(sim).collect();
@@ -249,7 +249,7 @@ impl Record {
             }
             assert!(
                 sim.now() < deadline,
-                "Expected roles and terms not to change after {deadline}, 2 s after the last fault; at {}, {}.",
+                "Expected roles and terms not to change from {deadline} on, after 2 s without faults; at {}, {}.",
                 sim.now(),
                 in_words(sim)
             );
