@@ -3,14 +3,13 @@
 //!
 //! The crate does no I/O. Each callback gives it one input, and then does what it asks for: see [`Server::advance`].
 
-#[path = "../../../exercises/coordination/replicated-kv/src/api.rs"]
+#[path = "../../../../exercises/coordination/replicated-kv/src/api.rs"]
 pub mod api;
 mod explore;
 mod machine;
 mod packet;
 mod storage;
 
-use std::collections::BTreeMap;
 use std::fmt;
 use std::time::Duration;
 
@@ -24,9 +23,9 @@ use packet::Packet;
 use storage::Log;
 
 /// The crate counts time in ticks. A leader sends a heartbeat at each.
-const TICK: Duration = ms(15);
+const TICK: Duration = ms(20);
 /// A follower runs for leader after at least so many ticks without one, and fewer than twice as many.
-const ELECTION_TICKS: usize = 5;
+const ELECTION_TICKS: usize = 4;
 
 /// The only timer.
 #[derive(Clone, Debug, PartialEq)]
@@ -44,8 +43,8 @@ pub struct Server {
 struct Clients {
     /// Each wants to know a leader of a later term than this.
     leaders: Vec<(Call, u64)>,
-    /// By the index of their entry.
-    commands: BTreeMap<u64, Call>,
+    /// Each has the index and the term of its entry.
+    commands: Vec<(Call, u64, u64)>,
     /// Each has a key, and waits until the round with this number confirms that the node still leads.
     reads: Vec<(Call, String, u64)>,
     /// The number of the last round that has begun.
@@ -109,8 +108,7 @@ impl Server {
     /// Does all that the crate asks for, in the order that it prescribes. Every callback ends here.
     fn advance(&mut self, ctx: &mut Context<Self>) {
         if !self.leads() {
-            // The next leader may still commit these commands, so they must not be refused.
-            self.clients.commands.clear();
+            // Commands keep waiting, because the next leader may still commit them.
             for (call, ..) in self.clients.reads.drain(..) {
                 ctx.reply(call, Response::Refused);
             }
@@ -145,11 +143,19 @@ impl Server {
     }
 
     fn apply(&mut self, ctx: &mut Context<Self>, entries: Vec<Entry>) {
-        // A new leader appends an empty entry.
-        for entry in entries.iter().filter(|entry| !entry.data.is_empty()) {
-            let response = self.machine.apply(&entry.data);
-            if let Some(call) = self.clients.commands.remove(&entry.index) {
-                ctx.reply(call, response);
+        for entry in entries {
+            // A new leader appends an empty entry.
+            let response = (!entry.data.is_empty()).then(|| self.machine.apply(&entry.data));
+            let is_decided = |(_, index, term): &mut (Call, u64, u64)| {
+                *index <= entry.index || *term < entry.term
+            };
+            for (call, index, term) in self.clients.commands.extract_if(.., is_decided) {
+                match &response {
+                    // A snapshot came instead of its entry, and does not say what became of it.
+                    _ if index < entry.index => {}
+                    Some(response) if term == entry.term => ctx.reply(call, response.clone()),
+                    _ => ctx.reply(call, Response::Refused),
+                }
             }
         }
     }
@@ -195,8 +201,8 @@ impl Server {
         if self.node.propose(Vec::new(), data).is_err() {
             return ctx.reply(call, Response::Refused);
         }
-        let index = self.node.raft.raft_log.last_index();
-        self.clients.commands.insert(index, call);
+        let (index, term) = (self.node.raft.raft_log.last_index(), self.node.raft.term);
+        self.clients.commands.push((call, index, term));
     }
 }
 
@@ -228,7 +234,6 @@ impl Node for Server {
         ctx.set_timer(ms(first), Tick);
     }
 
-    // ANCHOR: callbacks
     fn on_message(&mut self, ctx: &mut Context<Self>, _: NodeId, packet: Packet) {
         // An error means that the crate has ignored the message.
         let _ = self.node.step(packet.decode());
@@ -246,7 +251,6 @@ impl Node for Server {
         self.advance(ctx);
         ctx.set_timer(TICK, Tick);
     }
-    // ANCHOR_END: callbacks
 
     fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, request: Request) {
         match request {
