@@ -321,3 +321,71 @@ fn conflict_markers_get_advice_that_works() {
         "this file has git's conflict markers",
     );
 }
+
+#[test]
+fn an_installed_course_is_updated_from_the_installed_program() {
+    let world = World::new();
+    let reader = world.unzip("reader");
+    let update = |arguments: &[&str], bin: &std::path::Path| {
+        let path = format!("{}:{}", bin.display(), std::env::var("PATH").unwrap());
+        // The reader's own `faultline` must not be found.
+        let folders = std::env::split_paths(&path);
+        let folders = folders.filter(|it| it == bin || !it.join("faultline").exists());
+        let mut updater = reader.updater(arguments);
+        updater.env("PATH", std::env::join_paths(folders).unwrap());
+        told(updater.env("CARGO_HOME", &world.at("cargo").0))
+    };
+    let program = |name: &str, init: &str| {
+        let script = format!("[ $1 = --version ] && echo '{name} 1.0.0' && exit\n{init}");
+        world.script("faultline", &script)
+    };
+    let copy = format!(
+        "cp -R {:?} \"$3\" && mkdir \"$3/.faultline\"",
+        world.course.0
+    );
+
+    let before = reader.files();
+    for (name, init, code, advice) in [
+        ("faultline", &*copy, 2, "is not on your PATH"),
+        (
+            "faultline-course",
+            "echo full >&2; exit 5",
+            5,
+            "says:\n  full",
+        ),
+    ] {
+        let (exit, text) = update(&["--installed"], &program(name, init));
+        assert_has(&text, advice);
+        assert_eq!((exit, reader.files()), (code, before.clone()));
+    }
+    let bin = program("faultline-course", &copy);
+    assert_has(&update(&["--installed"], &bin).1, "You already have");
+
+    // The reader keeps their work in a repository of their own, and has the program only in cargo's folder.
+    reader.init();
+    world
+        .at("")
+        .git(&["clone", "-q", "--bare", "reader", "own.git"]);
+    reader.git(&["remote", "add", "origin", "../own.git"]);
+    let work = reader.work();
+    world.at("cargo").write("config.toml", "");
+    std::fs::rename(&bin, world.at("cargo/bin").0).unwrap();
+    world.release();
+    assert_has(&update(&[], &bin).1, "The course is updated");
+    reader.assert_is(&world.course, &work);
+    assert_eq!(reader.git(&["status", "--porcelain"]), STATUS);
+    assert!(!reader.has(BACKUPS));
+
+    // The program carries the solutions, which a students' edition does not take.
+    let manifest = world.course.read("course.toml");
+    let manifest = manifest.replace("edition = \"students\"\n", "");
+    world.course.write("course.toml", &manifest);
+    let before = reader.files();
+    assert_has(&update(&[], &bin).1, "is another edition");
+    assert_eq!(reader.files(), before);
+
+    world
+        .course
+        .write("course.toml", &reader.read("course.toml"));
+    assert_eq!(reader.update(FROM), UP_TO_DATE);
+}

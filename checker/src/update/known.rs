@@ -15,13 +15,15 @@ use super::tree::{Links, Stamps, Tree, code, split};
 pub const RECORD: &str = ".faultline/course.json";
 const FORMAT: u32 = 1;
 
-/// What the last update brought. It makes git unnecessary for the next one.
+/// What `faultline init` or the last update brought. It makes git unnecessary for the next update.
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Record {
     format: u32,
     /// Where the course came from.
     pub from: Option<String>,
+    /// Whether it came from the installed program instead.
+    pub installed: bool,
     /// The commit that it came from.
     pub commit: Option<String>,
     /// The digests of the versions that this folder has had before.
@@ -51,7 +53,8 @@ impl Record {
         earlier.remove(&digest(&new.stamps));
         let record = Record {
             format: FORMAT,
-            from: Some(fetched.from.clone()),
+            from: fetched.from.clone(),
+            installed: fetched.from.is_none(),
             commit: fetched.commit.as_ref().map(|(_, commit)| commit.clone()),
             earlier,
             files: new.stamps.clone(),

@@ -8,6 +8,7 @@ pub mod conflicts;
 mod finish;
 mod git;
 mod history;
+mod installed;
 mod journal;
 mod known;
 mod plan;
@@ -63,20 +64,22 @@ fn try_to_prepare(root: &Path, args: &UpdateArgs) -> Result<Journal> {
     }
     let (git, record) = (Git::of(root), Record::read(root)?);
     let git = git.as_ref();
-    let from = args.from.clone().or_else(|| source::remote(git?));
-    let from = from.or_else(|| record.from.clone());
-    let from = from.ok_or_else(|| Error::Usage(NO_REMOTE.to_owned()))?;
-    meanwhile(&format!("Fetching the course from {from}."));
+    let from = origin(args, git, &record)?;
+    let name = from.as_deref().unwrap_or(installed::NAME);
+    meanwhile(&format!("Fetching the course from {name}."));
     let failed = unchanged(PREPARE);
     let folder = root.join(finish::FOLDER);
     fs::create_dir_all(&folder).map_err(&failed)?;
-    let fetched = source::fetch(root, git, &from)?;
+    let (fetched, name) = match &from {
+        Some(from) => (source::fetch(root, git, from)?, format!("`{from}`")),
+        None => (installed::fetch(root)?, name.to_owned()),
+    };
     let own = Tree::read(root, Links::Follow).map_err(&failed)?;
     let mut new = Tree::read(&folder.join(finish::NEW), Links::Skip).map_err(&failed)?;
     let objection = suspect::objection((&own, &new), &record, git, &fetched);
     if let Some(objection) = objection.filter(|_| !args.force) {
         return Err(Error::Usage(format!(
-            "the course in `{from}`\n{objection}\n\
+            "the course in {name}\n{objection}\n\
              Nothing was changed. To take it anyway, add `--force`. Your work is kept."
         )));
     }
@@ -128,11 +131,28 @@ fn try_to_prepare(root: &Path, args: &UpdateArgs) -> Result<Journal> {
     decide().map_err(&failed)
 }
 
+/// The remote, URL or folder to take the course from. `None` stands for the installed program.
+fn origin(args: &UpdateArgs, git: Option<&Git>, record: &Record) -> Result<Option<String>> {
+    // If an installed course has a remote, the reader has added it for their own work.
+    if args.installed || args.from.is_none() && record.installed {
+        return Ok(None);
+    }
+    let from = args.from.clone().or_else(|| source::remote(git?));
+    let from = from.or_else(|| record.from.clone()).map(Some);
+    from.ok_or_else(|| Error::Usage(NO_REMOTE.to_owned()))
+}
+
+/// Whether the course last came from the installed program.
+pub fn is_installed(root: &Path) -> bool {
+    Record::read(root).is_ok_and(|record| record.installed)
+}
+
 const PREPARE: &str = "prepare the update";
 
 const NO_REMOTE: &str = "\
 this course has no git remote to take a newer course from
-Say where it is: `cargo checker update --from URL`, or `--from FOLDER`.";
+Say where it is: `cargo checker update --from URL`, or `--from FOLDER`.
+If `faultline init` wrote this course, run `cargo checker update --installed`.";
 
 /// The error for a failure before the journal is written.
 fn unchanged(doing: &str) -> impl Fn(io::Error) -> Error {

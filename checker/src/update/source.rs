@@ -14,8 +14,8 @@ use super::unchanged;
 
 /// The course that was fetched.
 pub struct Fetched {
-    /// Where it came from, in a form that works from any folder.
-    pub from: String,
+    /// Where it came from, in a form that works from any folder. `None` for the installed program.
+    pub from: Option<String>,
     /// Its commit, if it has one, and the repository that holds it now.
     pub commit: Option<(Git, String)>,
 }
@@ -49,7 +49,10 @@ pub fn fetch(root: &Path, git: Option<&Git>, from: &str) -> Result<Fetched> {
             from_git(root, git, &from, &new)?
         } else {
             copy(&folder, &new).map_err(unchanged(&format!("copy `{from}`")))?;
-            Fetched { from, commit: None }
+            Fetched {
+                from: Some(from),
+                commit: None,
+            }
         }
     };
     match new.join(COURSE_FILE).is_file() {
@@ -154,7 +157,7 @@ fn from_git(root: &Path, git: Option<&Git>, from: &str, new: &Path) -> Result<Fe
         let commit = git.run(&["rev-parse", "--verify", "FETCH_HEAD^{commit}"])?;
         git.unpack(&commit, new)?;
         Ok(Fetched {
-            from: from.to_owned(),
+            from: Some(from.to_owned()),
             commit: Some((git, commit)),
         })
     };
