@@ -447,6 +447,7 @@ fn no_solution_leaks() {
         "writing-suites",
         "/tests/fixtures/",
         "checker/authoring/",
+        "checker/installer/",
         "checker/class/tests/",
         "checker/class/examples/",
         "_tests.rs",
