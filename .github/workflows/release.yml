@@ -1,3 +1,4 @@
+# Attaches the package that docs/installing.md explains to a release.
 name: Release
 
 on:
@@ -8,28 +9,17 @@ permissions:
   contents: write
 
 jobs:
-  checker:
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - { os: ubuntu-latest, name: linux-x86_64 }
-          - { os: ubuntu-24.04-arm, name: linux-arm64 }
-          - { os: macos-latest, name: macos-arm64 }
-          - { os: windows-latest, name: windows-x86_64 }
-    runs-on: ${{ matrix.os }}
+  package:
+    runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v4
-      - run: cargo build --package checker --release
-      - name: Attach the checker to the release
-        shell: bash
+      - name: Install the course, solve an exercise, and update
+        run: checker/installer/try
+      - name: Attach the package to the release
         env:
           GH_TOKEN: ${{ github.token }}
-          ARCHIVE: checker-${{ github.ref_name }}-${{ matrix.name }}.tar.gz
         run: |
-          program=checker
-          [ "$RUNNER_OS" = Windows ] && program=checker.exe
-          tar czf "$ARCHIVE" -C target/release "$program"
-          # Whichever of the jobs comes first creates the release.
-          gh release create "$GITHUB_REF_NAME" --generate-notes || true
-          gh release upload "$GITHUB_REF_NAME" "$ARCHIVE" --clobber
+          package=$(checker/installer/package)
+          # The tag may have been made together with its release.
+          gh release view "$GITHUB_REF_NAME" >/dev/null || gh release create "$GITHUB_REF_NAME" --generate-notes
+          gh release upload "$GITHUB_REF_NAME" "$package" --clobber
