@@ -197,8 +197,8 @@ impl Client {
     }
 
     fn call(&mut self, outcome: Outcome) {
-        let what = format_args!("call that {}", ends(outcome));
-        if let Some((permit, changes)) = self.ask(what) {
+        let begun = self.ask(format_args!("call that {}", ends(outcome)));
+        if let Some((permit, changes)) = begun {
             self.end(permit, changes, outcome);
         }
     }
