@@ -180,6 +180,14 @@ fn only_what_a_student_needs_is_in_it() {
 }
 
 #[test]
+fn a_students_repository_gets_the_rules_for_line_breaks() {
+    let export = Export::new();
+    export.course.write(".gitattributes", "* eol=lf\n");
+    export.run();
+    assert_eq!(export.read(".gitattributes"), "* eol=lf\n");
+}
+
+#[test]
 fn without_its_solution_no_exercise_is_exported() {
     let export = Export::new();
     export.course.remove("solutions/basics/doubts/src/lib.rs");

@@ -253,7 +253,7 @@ fn is_work(name: &str) -> bool {
 
 /// Whether the file holds a reader's preferences.
 fn is_setting(name: &str) -> bool {
-    matches!(name, ".gitignore" | "rust-analyzer.toml")
+    matches!(name, ".gitattributes" | ".gitignore" | "rust-analyzer.toml")
         || name.starts_with(".cargo/")
         || name.starts_with(".vscode/")
 }

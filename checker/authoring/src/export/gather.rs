@@ -19,8 +19,9 @@ pub const PACKAGES: [&str; 8] = [
 ];
 
 /// Files to export, if the course has them.
-pub const FILES: [&str; 13] = [
+pub const FILES: [&str; 14] = [
     ".cargo/config.toml",
+    ".gitattributes",
     ".gitignore",
     ".vscode/settings.json",
     "Cargo.lock",
