@@ -32,7 +32,8 @@ impl Secret {
                 path.display()
             )));
         }
-        let source = Source::read(path, &path.to_string_lossy(), TEXT_LIMIT)?;
+        // Other line breaks would give other seeds.
+        let source = Source::read_verbatim(path, &path.to_string_lossy(), TEXT_LIMIT)?;
         let text = source.text.trim();
         if text.len() < LEAST {
             return Err(Error::Usage(format!(

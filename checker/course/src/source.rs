@@ -31,9 +31,23 @@ impl Source {
 
     /// Reads `path`, which can have at most `limit` bytes. Error messages call it `name`.
     ///
+    /// CRLF becomes LF, as it does for the compiler: git, an archive or an editor may have changed the line breaks of any file.
+    ///
     /// # Errors
     /// If it is missing, not a file, unreadable, too large, or not UTF-8.
     pub fn read(path: &Path, name: &str, limit: u64) -> Result<Source, Problem> {
+        let mut source = Source::read_verbatim(path, name, limit)?;
+        if source.text.contains('\r') {
+            source.text = source.text.replace("\r\n", "\n").into();
+        }
+        Ok(source)
+    }
+
+    /// Like [`Source::read`], but keeps the line breaks.
+    ///
+    /// # Errors
+    /// Like [`Source::read`].
+    pub fn read_verbatim(path: &Path, name: &str, limit: u64) -> Result<Source, Problem> {
         let problem = |code, message: String, help: &str| {
             Problem::new(code, message).in_file(name).help(help)
         };

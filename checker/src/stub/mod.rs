@@ -36,7 +36,7 @@ pub fn stub_of(course: &Course, exercise: &Exercise) -> Result<String> {
         Edition::Authors => generated(course, exercise, Earlier::Kept),
         Edition::Students => {
             let stub = read(course, exercise, &exercise.stub_file())?;
-            Ok(stub.text.replace("\r\n", "\n"))
+            Ok(stub.text.to_string())
         }
     }
 }

@@ -40,7 +40,8 @@ pub fn preprocess(input: &str) -> Result<String> {
     let mut marks = Marks::new(&root);
     each_page(&mut book, &mut |path, content| {
         marks.found(path);
-        match expansion.page(&Source::new(&format!("{pages}/{path}"), content)) {
+        let text = content.replace("\r\n", "\n");
+        match expansion.page(&Source::new(&format!("{pages}/{path}"), &text)) {
             Ok(expanded) => *content = expanded,
             Err(found) => problems.extend(found),
         }
