@@ -7,7 +7,7 @@ mod support;
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
-use std::os::unix::fs::symlink;
+use std::os::unix::fs::{PermissionsExt, symlink};
 use std::process::{Child, Command, Stdio};
 
 use checker::book::{Book, Page};
@@ -44,7 +44,15 @@ fn put(course: &Course, program: &str, folder: &str) {
         .join("checker/tests/fixtures/book")
         .join(program);
     fs::create_dir_all(course.path(folder)).unwrap();
-    symlink(stand_in, course.path(folder).join(program)).unwrap();
+    let place = course.path(folder).join(program);
+    let script = fs::read_to_string(&stand_in).unwrap();
+    // A script with CRLF cannot be started. Others are not copied: one that was just written may be busy for a moment.
+    if script.contains('\r') {
+        fs::write(&place, support::with_lf(&script)).unwrap();
+        fs::set_permissions(place, fs::Permissions::from_mode(0o755)).unwrap();
+    } else {
+        symlink(stand_in, place).unwrap();
+    }
 }
 
 /// The command, which can find no program but the stand-ins.

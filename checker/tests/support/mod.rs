@@ -28,6 +28,11 @@ pub fn root() -> PathBuf {
     package.ancestors().find(is_root).unwrap().to_owned()
 }
 
+/// A file of this project as it is committed, even if the checkout has CRLF.
+pub fn with_lf(text: &str) -> String {
+    text.replace("\r\n", "\n")
+}
+
 /// A course that may be changed at will.
 pub struct Course {
     folder: Folder,
@@ -136,7 +141,7 @@ impl Course {
 
     /// Replaces a text in a file, which must be there. A watcher never sees half of the change, however slow the disk.
     pub fn replace(&self, name: &str, old: &str, new: &str) -> &Course {
-        let text = self.read(name);
+        let text = with_lf(&self.read(name));
         assert!(text.contains(old), "{name} has no {old:?}");
         let draft = self.path(name).with_file_name(".draft");
         fs::write(&draft, text.replacen(old, new, 1)).unwrap();
@@ -239,7 +244,12 @@ fn copy(from: &Path, to: &Path) {
         if entry.path().is_dir() {
             copy(&entry.path(), &target);
         } else {
-            fs::copy(entry.path(), target).unwrap();
+            fs::copy(entry.path(), &target).unwrap();
+            if let Ok(text) = fs::read_to_string(&target)
+                && text.contains('\r')
+            {
+                fs::write(target, with_lf(&text)).unwrap();
+            }
         }
     }
 }
