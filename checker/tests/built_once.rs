@@ -11,12 +11,17 @@ use std::sync::LazyLock;
 
 use support::root;
 
+/// Cargo's options for this platform, whose packages are all downloaded.
+const HERE: &[&str] = &["--offline"];
+const ROOMS: [&str; 4] = ["authoring", "class", "live", "play"];
+
 /// The packages that `selection` depends on, each with its enabled features.
-fn packages(selection: &[&str]) -> BTreeSet<String> {
+fn packages(platform: &[&str], selection: &[&str]) -> BTreeSet<String> {
     let cargo = env::var_os("CARGO").unwrap_or("cargo".into());
     let output = Command::new(cargo)
         .current_dir(root())
-        .args(["tree", "--offline", "--no-dedupe"])
+        .args(["tree", "--no-dedupe"])
+        .args(platform)
         .args(["--prefix", "none", "--format", "{p} {f}"])
         .args(selection)
         .output()
@@ -26,52 +31,80 @@ fn packages(selection: &[&str]) -> BTreeSet<String> {
     tree.lines().map(str::to_owned).collect()
 }
 
-/// Packages that the checker or the simulator depends on, and that `selection` would compile again.
-fn built_again(selection: &[&str]) -> BTreeSet<String> {
-    let name = |package: &str| package.split(' ').take(2).collect::<Vec<_>>().join(" ");
-    static BUILT: LazyLock<[BTreeSet<String>; 2]> = LazyLock::new(|| {
-        ["checker", "simulator"]
-            .map(|name| packages(&["--edges", "normal,build", "--package", name]))
-    });
-    let wanted = packages(selection);
-    // A room may add its own copy of a package that macros use: nothing is built again as long as theirs stays the same.
-    let missed = BUILT.iter().flat_map(|built| built.difference(&wanted));
-    let missed: BTreeSet<String> = missed.map(|package| name(package)).collect();
-    let again = wanted
-        .iter()
-        .filter(|package| missed.contains(&name(package)));
-    again.cloned().collect()
+/// What `cargo checker` compiles on a platform: the packages of the checker, and those of the simulator.
+struct Built<'p> {
+    platform: &'p [&'p str],
+    packages: [BTreeSet<String>; 2],
+}
+
+static BUILT_HERE: LazyLock<Built> = LazyLock::new(|| Built::on(HERE));
+
+impl<'p> Built<'p> {
+    fn on(platform: &'p [&'p str]) -> Built<'p> {
+        let packages = ["checker", "simulator"]
+            .map(|name| packages(platform, &["--edges", "normal,build", "--package", name]));
+        Built { platform, packages }
+    }
+
+    /// Asserts that `selection` compiles none of the packages again.
+    fn assert_serves(&self, selection: &[&str], advice: &str) {
+        let name = |package: &str| package.split(' ').take(2).collect::<Vec<_>>().join(" ");
+        let wanted = packages(self.platform, selection);
+        // A room may add its own copy of a package that macros use: nothing is built again as long as theirs stays the same.
+        let built = self.packages.iter();
+        let missed = built.flat_map(|built| built.difference(&wanted));
+        let missed: BTreeSet<String> = missed.map(|package| name(package)).collect();
+        let is_missed = |package: &&String| missed.contains(&name(package));
+        let again: Vec<&String> = wanted.iter().filter(is_missed).collect();
+        let options = [self.platform, selection].concat().join(" ");
+        assert!(
+            again.is_empty(),
+            "`cargo tree {options}` has other features of these packages than the checker: {advice}\n{again:#?}"
+        );
+    }
+
+    fn assert_serves_exercise(&self, id: &str) {
+        let advice = "enable the checker's in checker/simulator/Cargo.toml, too";
+        self.assert_serves(&["--edges", "normal,build", "--package", id], advice);
+    }
+
+    fn assert_serves_room(&self, room: &str) {
+        for edges in ["normal,build", "normal,build,dev"] {
+            self.assert_serves(&["--edges", edges, "--package", room], ENABLE);
+        }
+    }
+
+    fn assert_serves_tests(&self) {
+        self.assert_serves(&["--edges", "normal,build,dev"], ENABLE);
+    }
+}
+
+const ENABLE: &str = "enable them in checker/Cargo.toml, too";
+
+/// The rooms that must reuse the checker's packages. `live` does not run on Windows. There, `class` needs more of `syn` 2 and
+/// `windows-sys`, and only `submit` would gain if every reader waited for that. No room builds the checker's program.
+fn rooms(is_windows: bool) -> impl Iterator<Item = &'static str> {
+    let shares = move |room: &&str| !(is_windows && matches!(*room, "class" | "live"));
+    ROOMS.into_iter().filter(shares)
 }
 
 #[test]
 fn exercises_take_what_was_built_with_the_checker() {
-    let course = course::read(&root()).unwrap();
-    let exercises = course.exercises();
-    let again: BTreeSet<String> = exercises
-        .flat_map(|exercise| built_again(&["--edges", "normal,build", "--package", &exercise.id]))
-        .collect();
-    let advice = "the checker enables other features of these packages: enable them in checker/simulator/Cargo.toml, too";
-    assert!(again.is_empty(), "{advice}\n{again:#?}");
+    for exercise in course::read(&root()).unwrap().exercises() {
+        BUILT_HERE.assert_serves_exercise(&exercise.id);
+    }
 }
 
 #[test]
 fn rooms_and_their_tests_take_what_was_built_with_the_checker() {
-    for room in ["authoring", "class", "live", "play"] {
-        for edges in ["normal,build", "normal,build,dev"] {
-            let again = built_again(&["--edges", edges, "--package", room]);
-            assert!(
-                again.is_empty(),
-                "`{room}` ({edges}) enables other features of these packages: enable them in checker/Cargo.toml, too\n{again:#?}"
-            );
-        }
-    }
+    rooms(cfg!(windows)).for_each(|room| BUILT_HERE.assert_serves_room(room));
 }
 
 #[test]
 fn the_first_task_and_the_book_do_not_wait_for_the_engine() {
     let preprocessor = ["--manifest-path", "book/preprocessor/Cargo.toml"];
     for program in [["--package", "checker"], preprocessor] {
-        let needed = packages(&[&["--edges", "normal,build"], &program[..]].concat());
+        let needed = packages(HERE, &[&["--edges", "normal,build"], &program[..]].concat());
         let is_engine = |package: &String| package.starts_with("simulator ");
         assert!(
             !needed.iter().any(is_engine),
@@ -82,8 +115,19 @@ fn the_first_task_and_the_book_do_not_wait_for_the_engine() {
 
 #[test]
 fn tests_take_what_was_built_with_the_checker() {
-    let again = built_again(&["--edges", "normal,build,dev"]);
-    let advice =
-        "the tests enable other features of these packages: enable them in checker/Cargo.toml, too";
-    assert!(again.is_empty(), "{advice}\n{again:#?}");
+    BUILT_HERE.assert_serves_tests();
+}
+
+/// Windows locks a running program, so there `cargo test` would fail if it built the checker again beside a `cargo checker`.
+#[test]
+#[ignore = "downloads the packages of other platforms"]
+fn macos_and_windows_build_everything_once() {
+    for target in ["aarch64-apple-darwin", "x86_64-pc-windows-msvc"] {
+        let platform = ["--target", target];
+        let built = Built::on(&platform);
+        built.assert_serves_tests();
+        // The exercises differ in no dependency that depends on the platform.
+        built.assert_serves_exercise("request-reply");
+        rooms(target.contains("windows")).for_each(|room| built.assert_serves_room(room));
+    }
 }
