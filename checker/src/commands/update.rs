@@ -58,10 +58,12 @@ const GRADING: &str =
 
 /// Starts the new checker: this one may not understand the new course.
 fn grade(root: &Path, color: Color) -> Result<Exit> {
-    // Windows lets cargo replace a running program only after it has been renamed.
-    if let Some(program) = env::current_exe()
-        .ok()
-        .filter(|it| cfg!(windows) && it.starts_with(root))
+    // Windows lets cargo replace a running program only after it has been renamed. If the target folder is outside the
+    // course, the package that cargo has started shows that this is the course's program.
+    let package = env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default();
+    if let Ok(program) = env::current_exe()
+        && cfg!(windows)
+        && (program.starts_with(root) || Path::new(&package).starts_with(root))
     {
         let _ = fs::rename(&program, program.with_extension("old"));
     }
