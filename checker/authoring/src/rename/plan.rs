@@ -63,7 +63,14 @@ pub fn plan(root: &Path, change: &Change) -> Result<Plan> {
         };
         let bytes = fs::read(path).map_err(|error| unreadable(path, error))?;
         if let Ok(text) = String::from_utf8(bytes) {
-            plan.add(root, change, &file, &after, &text)?;
+            // The edits look for LF, and a file that has CRLF throughout gets it back.
+            let with_lf = text.replace("\r\n", "\n");
+            let has_crlf = with_lf.replace('\n', "\r\n") == text;
+            let text = if has_crlf { &with_lf } else { &text };
+            plan.add(root, change, &file, &after, text)?;
+            if let Some(new) = plan.edits.get_mut(&file).filter(|_| has_crlf) {
+                *new = new.replace("\r\n", "\n").replace('\n', "\r\n");
+            }
         }
     }
     plan.add_progress(root, change)?;
