@@ -78,7 +78,8 @@ impl Scratch {
         );
         write("src/lib.rs", STUB);
         write("src/api.rs", "//! The contract.\n");
-        write("tests/grade.rs", include_str!("../fixtures/fake_grade.rs"));
+        let suite = include_str!("../fixtures/fake_grade.rs");
+        write("tests/grade.rs", &suite.replace("\r\n", "\n"));
         let solution = format!("solutions/basics/{id}");
         self.write(
             &format!("{solution}/Cargo.toml"),
