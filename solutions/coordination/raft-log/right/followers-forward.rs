@@ -232,9 +232,12 @@ impl Server {
             }
         }
         // No entry of an older term can follow. So what an older leader was to add and is not here will never be.
-        for (call, _) in self.orders.extract_if(.., |_, (term, _)| *term < newest) {
-            ctx.reply(call, Response::Refused);
-        }
+        self.orders.retain(|call, (term, _)| {
+            if *term < newest {
+                ctx.reply(*call, Response::Refused);
+            }
+            *term >= newest
+        });
     }
 
     /// A node has this many entries in common with this leader.
