@@ -13,7 +13,7 @@ use course::model::{Course, Exercise};
 use course::quiz;
 
 /// The beginnings of paths that no verdict of an exercise depends on. Any other path that belongs to no exercise affects all.
-const HARMLESS: [&str; 18] = [
+const HARMLESS: [&str; 20] = [
     ".",
     "LICENSE",
     "book/",
@@ -23,12 +23,14 @@ const HARMLESS: [&str; 18] = [
     "checker/consistency/tests/",
     "checker/course/tests/",
     "checker/engines/",
+    "checker/installer/",
     "checker/live/",
     "checker/play/",
     "checker/releases/",
     "checker/schemas/",
     "checker/simulator/tests/",
     "checker/tests/",
+    "checker/tikv-raft/",
     "docs/",
     "releases.toml",
     "rust-analyzer.toml",

@@ -125,7 +125,10 @@ pub fn save(course: &Course, bug: &Bug, header_for: &dyn Fn(&[&str]) -> String) 
         "Running {}.",
         count(every.len() as u64, "scenario")
     ));
-    let observed = runs::observe(&program)?;
+    let mut observed = runs::observe(&program)?;
+    // A scenario is named in the patch only if it catches the bug both times.
+    let rest = &program.variant.scenarios()[observed.again.len()..];
+    observed.again.extend(program.run(rest, |_| {})?);
     let is_caught = |run: &ScenarioRun| !matches!(judge::caught(&run.result.outcome), Caught::Not);
     let observed = only(observed, |first, again| {
         is_caught(first) && is_caught(again)
