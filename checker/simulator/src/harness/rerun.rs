@@ -179,7 +179,9 @@ fn usual_target() -> PathBuf {
         return here.join(target);
     }
     let mut targets = here.ancestors().map(|folder| folder.join("target"));
-    let found = targets.find(|target| target.join("CACHEDIR.TAG").exists());
+    // Cargo tags only a folder that it has created itself.
+    let signs = ["CACHEDIR.TAG", ".rustc_info.json"];
+    let found = targets.find(|target| signs.iter().any(|sign| target.join(sign).exists()));
     found.unwrap_or_else(|| here.join("target"))
 }
 
