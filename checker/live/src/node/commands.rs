@@ -93,10 +93,14 @@ impl<C: Contract> Runtime<'_, C> {
         let open: usize = self.calls.values().map(|call| call.bytes).sum();
         let fits = self.calls.len() < MOST_OPEN && open + waiting.bytes <= MOST_OPEN_BYTES;
         let room = match C::capacity(self.driver.node(), request) {
-            Some((capacity, _)) => self.gauge.room(self.host.now(), capacity),
+            Some((capacity, _)) => self.gauge.room(self.host.now(), self.term(), capacity),
             None => Room::Free,
         };
         ((fits || self.calls.is_empty()) && room != Room::Later).then_some(room)
+    }
+
+    fn term(&self) -> Option<u64> {
+        C::leads(self.host.setup.id, self.driver.node())
     }
 
     pub(super) fn make_calls(&mut self) -> Result<(), Stop> {
@@ -111,7 +115,7 @@ impl<C: Contract> Runtime<'_, C> {
                 (Room::Unknown, Some((_, contents))) => {
                     self.requests.push_front((waiting, request));
                     // A node that does not answer has no limit.
-                    self.gauge = Gauge::new(self.host.now(), 0);
+                    self.gauge = Gauge::new(self.host.now(), self.term(), 0);
                     self.census = Some(self.last_call);
                     let call = self.last_call;
                     self.handle(Cause::Call(call), Input::Request(call, contents))?;
@@ -129,7 +133,7 @@ impl<C: Contract> Runtime<'_, C> {
 
     pub(super) fn on_response(&mut self, call: u32, response: Response<C>) -> Result<(), Stop> {
         if self.census.take_if(|census| *census == call).is_some() {
-            self.gauge = Gauge::new(self.host.now(), C::size(&response));
+            self.gauge = Gauge::new(self.host.now(), self.term(), C::size(&response));
         }
         let Some(waiting) = self.calls.remove(&call) else {
             return Ok(());

@@ -25,6 +25,8 @@ pub enum Room {
 
 pub struct Gauge {
     at: Time,
+    /// The term in which the node led when it was asked. Between two terms, others have taken writes.
+    term: Option<u64>,
     size: usize,
     /// At most this many bytes were added since.
     added: usize,
@@ -33,9 +35,10 @@ pub struct Gauge {
 }
 
 impl Gauge {
-    pub fn new(at: Time, size: usize) -> Gauge {
+    pub fn new(at: Time, term: Option<u64>, size: usize) -> Gauge {
         Gauge {
             at,
+            term,
             size,
             added: 0,
             is_changed: false,
@@ -50,14 +53,26 @@ impl Gauge {
         self.is_changed = true;
     }
 
-    pub fn room(&self, now: Time, capacity: usize) -> Room {
+    pub fn room(&self, now: Time, term: Option<u64>, capacity: usize) -> Room {
         let (age, is_full) = (now - self.at, self.size >= capacity);
         match is_full {
-            _ if age >= TRUST => Room::Unknown,
+            _ if age >= TRUST || term != self.term => Room::Unknown,
             true if !self.is_changed => Room::Full,
             false if self.size + self.added <= capacity + capacity / SLACK => Room::Free,
             _ if age >= REST => Room::Unknown,
             _ => Room::Later,
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_answer_from_another_term_is_not_trusted() {
+        let gauge = Gauge::new(Time::ZERO, Some(1), 0);
+        let room = |term| gauge.room(Time::ZERO + ms(1), Some(term), 100);
+        assert_eq!([room(1), room(3)], [Room::Free, Room::Unknown]);
     }
 }

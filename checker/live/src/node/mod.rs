@@ -79,7 +79,7 @@ impl<'a, C: Contract> Runtime<'a, C> {
             // A peer may still hold calls from before a crash, so do not start at the same number again.
             last_call: host.now().as_micros() as u32,
             requests: VecDeque::new(),
-            gauge: Gauge::new(Time::ZERO, 0),
+            gauge: Gauge::new(Time::ZERO, None, 0),
             census: None,
             host,
         }

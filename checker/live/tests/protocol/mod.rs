@@ -101,7 +101,8 @@ fn a_full_store_refuses_writes_until_something_is_deleted() {
     // More than the capacity in all, but the store does not grow.
     (0..20).for_each(|_| assert_eq!(set(0), "+OK"));
     let refused = (1..100).find(|key| set(*key).starts_with("-OOM")).unwrap();
-    assert!((16..=19).contains(&refused), "{refused}");
+    // A new leader's store lacks the last writes until it has committed one of its own.
+    assert!((16..=22).contains(&refused), "{refused}");
     assert_eq!(settled(run.proxy, "GET 1"), [value.as_str()]);
     (1..refused).for_each(|key| drop(settled(run.proxy, &format!("DEL {key}"))));
     assert_eq!(set(1), "+OK");
