@@ -6,7 +6,7 @@
 use super::is_internal;
 
 /// The maximum size of a key or value, in bytes. Nodes copy a value many times between two heartbeats.
-const LARGEST_WORD: usize = 64 << 10;
+const LARGEST_WORD: usize = 16 << 10;
 const LARGEST_COMMAND: usize = 3 * LARGEST_WORD;
 const MOST_WORDS: usize = 1 << 10;
 /// A message can hold a node's whole state.
@@ -14,7 +14,7 @@ const LARGEST_MESSAGE: usize = 64 << 20;
 /// A greater count or length is taken for garbage, and not skipped.
 const LARGEST_NUMBER: usize = 512 << 20;
 
-const TOO_LARGE: &str = "ERR the command is too large; a key or value can have at most 65536 bytes";
+const TOO_LARGE: &str = "ERR the command is too large; a key or value can have at most 16384 bytes";
 const TOO_MANY: &str = "ERR the command is too large; it can have at most 1024 words";
 const NOT_RESP: &str = "ERR expected an array of strings, as redis-cli sends it";
 const BAD_QUOTES: &str = "ERR in a plain line, quotes must enclose a whole word, with no backslash";

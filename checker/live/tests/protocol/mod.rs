@@ -96,13 +96,13 @@ fn commands_do_what_they_say_or_nothing() {
 #[test]
 fn a_full_store_refuses_writes_until_something_is_deleted() {
     let run = Run::start(&mut solution(STORE));
-    let value = "v".repeat(64 << 10);
+    let value = "v".repeat(16 << 10);
     let set = |key: usize| settled(run.proxy, &format!("SET {key} {value}")).remove(0);
     // More than the capacity in all, but the store does not grow.
-    (0..20).for_each(|_| assert_eq!(set(0), "+OK"));
+    (0..80).for_each(|_| assert_eq!(set(0), "+OK"));
     let refused = (1..100).find(|key| set(*key).starts_with("-OOM")).unwrap();
     // A new leader's store lacks the last writes until it has committed one of its own.
-    assert!((16..=22).contains(&refused), "{refused}");
+    assert!((64..=78).contains(&refused), "{refused}");
     assert_eq!(settled(run.proxy, "GET 1"), [value.as_str()]);
     (1..refused).for_each(|key| drop(settled(run.proxy, &format!("DEL {key}"))));
     assert_eq!(set(1), "+OK");
@@ -114,13 +114,13 @@ fn too_many_clients_and_clients_that_never_read_harm_nobody_else() {
     limited.current_dir(root());
     limited.args(["-c", "ulimit -n 256 && exec \"$@\"", "sh", env!("CARGO")]);
     let mut run = Run::start(limited.args(solution(STORE).get_args()));
-    let value = "v".repeat(64 << 10);
+    let value = "v".repeat(16 << 10);
     assert_eq!(settled(run.proxy, &format!("SET big {value}")), ["+OK"]);
     let mut deaf = connect(run.proxy);
     deaf.write_all(&b"GET big\n".repeat(100_000)).unwrap();
     // More than the kernel buffers, in either direction.
-    let echoes = format!("ECHO {value}\n").repeat(400);
-    assert_eq!(talk(run.port, &echoes).len(), 400);
+    let echoes = format!("ECHO {value}\n").repeat(1600);
+    assert_eq!(talk(run.port, &echoes).len(), 1600);
 
     let crowd = [0, 1, 2].map(|node| {
         let mut crowd: Vec<_> = (0..300).map(|_| connect(run.port + node)).collect();
@@ -134,7 +134,7 @@ fn too_many_clients_and_clients_that_never_read_harm_nobody_else() {
     // A node that restarts must get through to the others, and they must be able to rewrite their disks.
     run.press("0kr", "n0 is up");
     run.press("1k", "n1 was killed");
-    for _ in 0..20 {
+    for _ in 0..80 {
         assert_eq!(settled(run.proxy, &format!("SET big {value}")), ["+OK"]);
     }
     drop(crowd);
