@@ -11,7 +11,7 @@ use std::os::unix::fs::{PermissionsExt, symlink};
 use std::process::{Child, Command, Stdio};
 
 use checker::book::{Book, Page};
-use portable_pty::{CommandBuilder, PtySize, native_pty_system};
+use pty_process::{Size, blocking as pty};
 use rustix::process::{Pid, Signal, kill_process};
 use support::Course;
 
@@ -388,18 +388,19 @@ fn doctor_finds_the_mdbook_that_book_would_use() {
 
 /// Gives an answer at a terminal, and returns all that is shown until the program ends or serves the book.
 fn answer(course: &Course, answer: &str) -> String {
-    let terminal = native_pty_system().openpty(PtySize::default()).unwrap();
-    let mut command = CommandBuilder::new(env!("CARGO_BIN_EXE_checker"));
-    command.args(["book", "--port", "0", "--no-open"]);
-    command.cwd(course.path(""));
-    command.env_clear();
-    command.env("PATH", course.path("bin"));
-    command.env("CARGO_HOME", course.path("home"));
-    let mut child = terminal.slave.spawn_command(command).unwrap();
-    drop(terminal.slave);
-    let mut keys = terminal.master.take_writer().unwrap();
+    let (master, slave) = pty::open().unwrap();
+    master.resize(Size::new(24, 80)).unwrap();
+    let mut child = pty::Command::new(env!("CARGO_BIN_EXE_checker"))
+        .args(["book", "--port", "0", "--no-open"])
+        .current_dir(course.path(""))
+        .env_clear()
+        .env("PATH", course.path("bin"))
+        .env("CARGO_HOME", course.path("home"))
+        .spawn(slave)
+        .unwrap();
+    let mut keys = &master;
     let mut shown = Vec::new();
-    let screen = BufReader::new(terminal.master.try_clone_reader().unwrap());
+    let screen = BufReader::new(&master);
     for byte in screen.bytes().map_while(Result::ok) {
         shown.push(byte);
         if shown.ends_with(b"[y/N] ") {

@@ -8,12 +8,14 @@
 mod support;
 
 use std::io::{Read, Write};
-use std::process::Stdio;
+use std::process::{Child, ExitStatus, Stdio};
+use std::sync::Arc;
 use std::sync::mpsc::{Receiver, channel};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use portable_pty::{Child, CommandBuilder, ExitStatus, MasterPty, PtySize, native_pty_system};
+use pty_process::Size;
+use pty_process::blocking::{Command, Pty, open};
 use support::Course;
 
 const DEADLINE: Duration = Duration::from_secs(60);
@@ -21,9 +23,8 @@ const ROWS: u16 = 60;
 const DAY: &str = "2026-01-31";
 
 struct Terminal {
-    master: Box<dyn MasterPty + Send>,
-    keys: Box<dyn Write + Send>,
-    child: Box<dyn Child + Send + Sync>,
+    master: Arc<Pty>,
+    child: Child,
     output: Receiver<Vec<u8>>,
     parser: vt100::Parser,
     settings_before: String,
@@ -35,37 +36,31 @@ impl Terminal {
     }
 
     fn with(course: &Course, columns: u16, arguments: &[&str], day: &str) -> Terminal {
-        let size = PtySize {
-            rows: ROWS,
-            cols: columns,
-            pixel_width: 0,
-            pixel_height: 0,
-        };
-        let pair = native_pty_system().openpty(size).unwrap();
-        let settings_before = settings(&*pair.master);
-        let mut command = CommandBuilder::new(env!("CARGO_BIN_EXE_checker"));
-        command.arg("quiz");
-        command.args(arguments);
-        command.cwd(course.path(""));
-        command.env("TERM", "xterm-256color");
-        command.env("FAULTLINE_TODAY", day);
-        command.env_remove("NO_COLOR");
-        let child = pair.slave.spawn_command(command).unwrap();
-        drop(pair.slave);
-        let mut reader = pair.master.try_clone_reader().unwrap();
+        let (master, slave) = open().unwrap();
+        master.resize(Size::new(ROWS, columns)).unwrap();
+        let settings_before = settings(&master);
+        let child = Command::new(env!("CARGO_BIN_EXE_checker"))
+            .arg("quiz")
+            .args(arguments)
+            .current_dir(course.path(""))
+            .env("TERM", "xterm-256color")
+            .env("FAULTLINE_TODAY", day)
+            .env_remove("NO_COLOR")
+            .spawn(slave)
+            .unwrap();
+        let master = Arc::new(master);
+        let reader = Arc::clone(&master);
         let (sender, output) = channel();
         thread::spawn(move || {
             let mut buffer = [0; 4096];
-            while let Ok(count @ 1..) = reader.read(&mut buffer) {
+            while let Ok(count @ 1..) = (&*reader).read(&mut buffer) {
                 if sender.send(buffer[..count].to_vec()).is_err() {
                     return;
                 }
             }
         });
-        let keys = pair.master.take_writer().unwrap();
         Terminal {
-            master: pair.master,
-            keys,
+            master,
             child,
             output,
             parser: vt100::Parser::new(ROWS, columns, 0),
@@ -95,8 +90,7 @@ impl Terminal {
     }
 
     fn press(&mut self, keys: &str) {
-        self.keys.write_all(keys.as_bytes()).unwrap();
-        self.keys.flush().unwrap();
+        (&*self.master).write_all(keys.as_bytes()).unwrap();
     }
 
     #[track_caller]
@@ -121,8 +115,8 @@ impl Drop for Terminal {
 }
 
 /// What `stty -a` would say.
-fn settings(terminal: &(dyn MasterPty + Send)) -> String {
-    format!("{:?}", terminal.get_termios().unwrap())
+fn settings(terminal: &Pty) -> String {
+    format!("{:?}", rustix::termios::tcgetattr(terminal).unwrap())
 }
 
 fn course() -> Course {
@@ -165,7 +159,7 @@ fn interrupting_loses_no_answer_and_leaves_the_terminal_sane() {
     terminal.wait_for("All that apply, 1-3:");
     terminal.press("1 \u{3}");
     assert!(!terminal.end().success());
-    assert_eq!(settings(&*terminal.master), terminal.settings_before);
+    assert_eq!(settings(&terminal.master), terminal.settings_before);
     assert_eq!(terminal.parser.screen().fgcolor(), vt100::Color::Default);
     assert!(!terminal.parser.screen().bold());
     let saved = course.read(".faultline/progress.toml");

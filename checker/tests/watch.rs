@@ -8,11 +8,13 @@
 mod scratch;
 
 use std::io::{Read, Write};
+use std::process::Child;
 use std::sync::{Arc, Condvar, Mutex};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use portable_pty::{Child, CommandBuilder, MasterPty, PtySize, native_pty_system};
+use pty_process::Size;
+use pty_process::blocking::{Command, Pty, open};
 use scratch::{STUB, Scratch};
 
 const DEADLINE: Duration = Duration::from_secs(120);
@@ -22,9 +24,8 @@ const KEYS: &str =
     "n next   h hint   p page   l list   r replay   o picture   enter check   q quit";
 
 struct Terminal {
-    master: Box<dyn MasterPty + Send>,
-    keys: Box<dyn Write + Send>,
-    child: Box<dyn Child + Send + Sync>,
+    master: Arc<Pty>,
+    child: Child,
     screen: Arc<(Mutex<Screen>, Condvar)>,
     settings_before: String,
 }
@@ -39,32 +40,28 @@ struct Screen {
 impl Terminal {
     /// Starts watch mode in a terminal of 80 columns.
     fn start(scratch: &Scratch) -> Terminal {
-        let size = PtySize {
-            rows: 40,
-            cols: 80,
-            pixel_width: 0,
-            pixel_height: 0,
-        };
-        let pair = native_pty_system().openpty(size).unwrap();
-        let settings_before = settings(&*pair.master);
-        let mut command = CommandBuilder::new(env!("CARGO_BIN_EXE_checker"));
-        command.cwd(scratch.root());
-        command.env("TERM", "xterm-256color");
-        command.env_remove("CARGO_TARGET_DIR");
-        let child = pair.slave.spawn_command(command).unwrap();
-        drop(pair.slave);
+        let (master, slave) = open().unwrap();
+        master.resize(Size::new(40, 80)).unwrap();
+        let settings_before = settings(&master);
+        let child = Command::new(env!("CARGO_BIN_EXE_checker"))
+            .current_dir(scratch.root())
+            .env("TERM", "xterm-256color")
+            .env_remove("CARGO_TARGET_DIR")
+            .spawn(slave)
+            .unwrap();
         let screen = Screen {
             parser: vt100::Parser::new(40, 80, 0),
             seen: Vec::new(),
             closed: false,
         };
         let screen = Arc::new((Mutex::new(screen), Condvar::new()));
-        let mut output = pair.master.try_clone_reader().unwrap();
+        let master = Arc::new(master);
+        let output = Arc::clone(&master);
         let shared = Arc::clone(&screen);
         thread::spawn(move || {
             let mut buffer = [0; 4096];
             loop {
-                let count = output.read(&mut buffer).unwrap_or(0);
+                let count = (&*output).read(&mut buffer).unwrap_or(0);
                 let mut screen = shared.0.lock().unwrap();
                 screen.parser.process(&buffer[..count]);
                 let picture = screen.parser.screen().contents();
@@ -76,10 +73,8 @@ impl Terminal {
                 }
             }
         });
-        let keys = pair.master.take_writer().unwrap();
         Terminal {
-            master: pair.master,
-            keys,
+            master,
             child,
             screen,
             settings_before,
@@ -113,12 +108,7 @@ impl Terminal {
             .parser
             .screen_mut()
             .set_size(rows, cols);
-        let size = PtySize {
-            rows,
-            cols,
-            ..PtySize::default()
-        };
-        self.master.resize(size).unwrap();
+        self.master.resize(Size::new(rows, cols)).unwrap();
     }
 
     /// Whether `text` was ever on the screen.
@@ -133,12 +123,11 @@ impl Terminal {
     }
 
     fn press(&mut self, keys: &str) {
-        self.keys.write_all(keys.as_bytes()).unwrap();
-        self.keys.flush().unwrap();
+        (&*self.master).write_all(keys.as_bytes()).unwrap();
     }
 
     fn signal(&self, signal: &str) {
-        let id = self.child.process_id().unwrap().to_string();
+        let id = self.child.id().to_string();
         let sent = std::process::Command::new("kill")
             .args([signal, &id])
             .status();
@@ -147,26 +136,18 @@ impl Terminal {
 
     /// Waits for the end and returns the exit code.
     #[track_caller]
-    fn end(&mut self) -> u32 {
-        let mut code = None;
-        until(|| {
-            code = self
-                .child
-                .try_wait()
-                .unwrap()
-                .map(|status| status.exit_code());
-            code.is_some()
-        });
-        code.unwrap()
+    fn end(&mut self) -> i32 {
+        until(|| self.child.try_wait().unwrap().is_some());
+        self.child.wait().unwrap().code().unwrap()
     }
 
     #[track_caller]
     fn assert_given_back(&self) {
-        assert_eq!(settings(&*self.master), self.settings_before);
+        assert_eq!(settings(&self.master), self.settings_before);
     }
 
     fn is_borrowed(&self) -> bool {
-        settings(&*self.master) != self.settings_before
+        settings(&self.master) != self.settings_before
     }
 }
 
@@ -189,8 +170,8 @@ fn until(mut holds: impl FnMut() -> bool) {
 }
 
 /// What `stty -a` would say.
-fn settings(terminal: &(dyn MasterPty + Send)) -> String {
-    format!("{:?}", terminal.get_termios().unwrap())
+fn settings(terminal: &Pty) -> String {
+    format!("{:?}", rustix::termios::tcgetattr(terminal).unwrap())
 }
 
 #[test]
