@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use formats::order::OrderBy;
+
 use crate::book::directive::Directive;
 use crate::book::links::PAGES;
 use crate::book::play::recorded;
@@ -35,7 +37,7 @@ pub fn leftovers(course: &Course) -> Vec<Leftover> {
     if problems.is_empty() {
         found.extend(recordings(course, &uses));
     }
-    found.sort_by(|one, other| one.path.cmp(&other.path));
+    found.order_by(|one, other| one.path.cmp(&other.path));
     found
 }
 

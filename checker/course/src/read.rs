@@ -4,6 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 
+use formats::order::OrderBy;
+
 use super::exercise::{self, ExerciseManifest};
 use super::manifest::{self, ChapterManifest, CourseManifest};
 use super::model::{Chapter, Course, Edition, Exercise, STUB_FILE, Scenario};
@@ -33,7 +35,7 @@ pub fn read(root: &Path) -> Result<Course> {
     match course {
         Some((_, manifest)) if problems.is_empty() => Ok(assemble(root, manifest, &mut exercises)),
         _ => {
-            problems.sort_by_key(Problem::key);
+            problems.order_by_key(Problem::key);
             Err(problems.into())
         }
     }

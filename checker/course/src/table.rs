@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::ops::{Range, RangeInclusive};
 
+use formats::order::OrderBy;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
@@ -64,7 +65,7 @@ impl<'s> Reader<'s> {
         let top = Table::new(&reader, table.get_ref(), 0..0, "this file", keys);
         let value = read(&top);
         let mut problems = reader.problems.into_inner();
-        problems.sort_by_key(Problem::key);
+        problems.order_by_key(Problem::key);
         match value {
             Some(value) if problems.is_empty() => Ok(value),
             _ => Err(problems),
@@ -86,7 +87,7 @@ fn syntax_problems(source: &Source, errors: &[toml::de::Error]) -> Vec<Problem> 
             (source.position(span.start).0, span, error.message())
         })
         .collect();
-    found.sort_by_key(|(line, span, _)| (*line, span.start));
+    found.order_by_key(|(line, span, _)| (*line, span.start));
     found.dedup_by_key(|(line, ..)| *line);
     found
         .into_iter()
@@ -165,7 +166,7 @@ impl<'r, 's> Table<'r, 's> {
     fn expect(&self, key: &str, what: &str, fits: impl Fn(&Value) -> bool) {
         if let Keys::Of(form) = self.keys {
             let known = form.key(key).is_some_and(|key| fits(&key.value));
-            debug_assert!(known, "{}: the form of `{key}` is not {what}", self.name);
+            assert!(known, "{}: the form of `{key}` is not {what}", self.name);
         }
     }
 

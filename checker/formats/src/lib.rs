@@ -12,6 +12,8 @@ pub mod label;
 #[doc(hidden)]
 pub mod micros;
 mod node_id;
+#[doc(hidden)]
+pub mod order;
 mod plain;
 pub mod plan;
 pub mod record;

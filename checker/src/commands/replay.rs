@@ -147,7 +147,7 @@ impl Wanted {
                 grading::draw(&course.root, exercise, result)
             }
             (Some(file), Outcome::Passed) if file.exists() => {
-                let trace: Trace = serde_json::from_slice(&std::fs::read(file)?)?;
+                let trace: Trace = serde_json::from_str(&std::fs::read_to_string(file)?)?;
                 let about = About::passing(exercise, scenario);
                 let root = &course.root;
                 result.picture = Some(grading::draw_run(

@@ -4,6 +4,7 @@ use std::path::Path;
 use std::slice;
 use std::time::Duration;
 
+use formats::order::OrderBy;
 use tokio::sync::Notify;
 use tokio::time::timeout;
 
@@ -70,7 +71,7 @@ pub async fn grade_scenarios(
         ..settings.clone()
     };
     let mut in_turn = scenarios.to_vec();
-    in_turn.sort_by_key(|scenario| Some(scenario) != last);
+    in_turn.order_by_key(|scenario| Some(scenario) != last);
     let replayed = Notify::new();
     let ((), runs) = tokio::join!(
         async {
@@ -85,7 +86,7 @@ pub async fn grade_scenarios(
         }
     );
     let mut results: Vec<ScenarioResult> = runs.into_iter().map(|run| run.result).collect();
-    results.sort_by_key(|result| scenarios.iter().position(|it| it.test == result.test));
+    results.order_by_key(|result| scenarios.iter().position(|it| it.test == result.test));
     give_hints(exercise, &scan, &mut results);
     for result in &mut results {
         // Ignore errors: the verdict is valid without its files, and `replay` says if they are missing.

@@ -299,8 +299,8 @@ fn way_to_read(outcome: &Outcome) -> Option<&'static str> {
 
 /// The known mistakes of an exercise. None if nobody has recorded them, or not for this version: then each scenario has its hint.
 pub fn read(exercise: &Exercise) -> Vec<Mistake> {
-    let text = fs::read(exercise.folder.join(FILE)).unwrap_or_default();
-    match serde_json::from_slice(&text) {
+    let text = fs::read_to_string(exercise.folder.join(FILE)).unwrap_or_default();
+    match serde_json::from_str(&text) {
         Ok(Document {
             format: FORMAT,
             mut mistakes,

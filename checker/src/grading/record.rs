@@ -190,8 +190,8 @@ impl Record {
 
     /// The callback that was entered last and has not returned, if the suite recorded it.
     pub fn entering(&self) -> Option<Stuck> {
-        match serde_json::from_slice(&self.entering) {
-            Ok(Line::Entering {
+        match parse(&self.entering) {
+            Some(Line::Entering {
                 node,
                 callback,
                 with,
@@ -225,12 +225,12 @@ impl Record {
             self.entering.clear();
             return;
         }
-        let parsed = match serde_json::from_slice::<Line>(line) {
-            Ok(parsed) => parsed,
-            Err(_) if !self.opened => {
+        let parsed = match parse(line) {
+            Some(parsed) => parsed,
+            None if !self.opened => {
                 return self.note(other_format(line).unwrap_or(Flaw::NotOpened));
             }
-            Err(_) => return self.note(Flaw::Unreadable(self.lines)),
+            None => return self.note(Flaw::Unreadable(self.lines)),
         };
         match parsed {
             Line::Started { .. } if self.opened => self.note(Flaw::OpenedTwice),
@@ -273,9 +273,14 @@ impl Record {
     }
 }
 
+/// All other JSON is read from text. `from_slice` would add a second parser to the first build.
+fn parse<T: serde::de::DeserializeOwned>(line: &[u8]) -> Option<T> {
+    serde_json::from_str(str::from_utf8(line).ok()?).ok()
+}
+
 /// The first line of a record can be different in another version, except for the format number.
 fn other_format(line: &[u8]) -> Option<Flaw> {
-    let value: serde_json::Value = serde_json::from_slice(line).ok()?;
+    let value: serde_json::Value = parse(line)?;
     let format = u32::try_from(value.get("format")?.as_u64()?).ok()?;
     (format != RECORD_FORMAT).then_some(Flaw::Format(format))
 }

@@ -1,6 +1,7 @@
 //! Chooses which of several failures to show in full.
 
 use formats::Family;
+use formats::order::OrderBy;
 use formats::record::{Run, Story};
 
 use super::artifact::story;
@@ -28,7 +29,7 @@ pub fn failures(results: &[ScenarioResult]) -> Vec<&ScenarioResult> {
         .iter()
         .filter(|result| result.outcome != Outcome::Passed);
     let mut failed: Vec<&ScenarioResult> = failed.collect();
-    failed.sort_by_cached_key(|result| {
+    failed.order_by_key(|result| {
         let (group, size) = rank(&result.outcome);
         (stage(result), group, !is_regression(result), size)
     });

@@ -3,6 +3,7 @@
 use super::schedule::{Standing, standing};
 use crate::progress::{Day, Progress};
 use course::quiz::model::{Question, Quiz};
+use formats::order::OrderBy;
 
 /// Which questions to ask.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,7 +43,7 @@ pub fn select<'q>(
         })
         .collect();
     if wanted == Wanted::Due {
-        asked.sort_by_key(|asked| progress.quiz.get(&asked.question.id).map(|card| card.due));
+        asked.order_by_key(|asked| progress.quiz.get(&asked.question.id).map(|card| card.due));
     }
     asked
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use colored::Colorize;
+use formats::order::OrderBy;
 
 use super::ask::{End, Outcome, Session};
 use super::schedule::Verdict;
@@ -90,7 +91,7 @@ impl Closing<'_> {
             .map(|(tag, (right, all))| (tag, right, all))
             .collect();
         // Compare the shares of right answers without dividing. On a tie, more questions come first.
-        weak.sort_by(|(a, a_right, a_all), (b, b_right, b_all)| {
+        weak.order_by(|(a, a_right, a_all), (b, b_right, b_all)| {
             let shares = (a_right * b_all).cmp(&(b_right * a_all));
             shares.then(b_all.cmp(a_all)).then(a.cmp(b))
         });

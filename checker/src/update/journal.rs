@@ -5,6 +5,7 @@ use std::io::{self, ErrorKind};
 use std::path::Path;
 
 use course::error::{Error, Result};
+use formats::order::OrderBy;
 use serde::{Deserialize, Serialize};
 use toml_edit::{Array, DocumentMut, value};
 
@@ -53,8 +54,8 @@ impl Journal {
 
     /// The journal of the interrupted update.
     pub fn read(root: &Path) -> Result<Journal> {
-        let text = fs::read(root.join(FOLDER).join(FILE)).unwrap_or_default();
-        let journal = serde_json::from_slice(&text).ok();
+        let text = fs::read_to_string(root.join(FOLDER).join(FILE)).unwrap_or_default();
+        let journal = serde_json::from_str(&text).ok();
         let journal = journal.filter(|journal: &Journal| journal.format == FORMAT);
         journal.ok_or_else(|| {
             Error::Usage(format!(
@@ -89,7 +90,7 @@ impl Journal {
             files::swap(&folder.join("finish.rs"), include_str!("finish.rs"))?;
         }
         let mut puts: Vec<_> = plan.put.iter().collect();
-        puts.sort_by_key(|(name, _)| *name == CONFIG);
+        puts.order_by_key(|(name, _)| *name == CONFIG);
         // A folder comes after its files.
         let removals = plan.remove.iter().rev().collect();
         for (list, steps) in LISTS.into_iter().zip([removals, puts]) {

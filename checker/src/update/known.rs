@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::{fs, io};
 
 use course::error::{Error, Result};
+use formats::order::OrderBy;
 use serde::{Deserialize, Serialize};
 
 use super::finish::{FOLDER, hash};
@@ -117,7 +118,7 @@ impl<'t> Known<'t> {
             let differs = |(name, stamp): &(_, _)| own.stamps.get(*name) != Some(*stamp);
             files.iter().filter(differs).count()
         };
-        versions.sort_by_cached_key(differences);
+        versions.order_by_key(differences);
         Ok(Known { versions, own, new })
     }
 

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use course::text::{count, wrap};
+use formats::order::OrderBy;
 use serde::{Deserialize, Serialize};
 
 use super::tree::{Links, id, names};
@@ -83,7 +84,7 @@ impl Summary {
             backed_up = names(&root.join(&self.backups), Links::Skip).unwrap_or_default();
         }
         // The reader's code matters most.
-        backed_up.sort_by_key(|name| !name.ends_with('/') || self.is_renamed(name));
+        backed_up.order_by_key(|name| !name.ends_with('/') || self.is_renamed(name));
         if backed_up.len() > NAMED + 1 {
             let more = backed_up.split_off(NAMED).len();
             backed_up.push(format!("and {more} more"));

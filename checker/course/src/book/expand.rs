@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use formats::order::OrderBy;
+
 use super::directive::Directive;
 use super::map::{self, Outline};
 use super::pages::{Placed, directives};
@@ -77,7 +79,7 @@ impl<'c> Expansion<'c> {
         if problems.is_empty() {
             return Ok(text);
         }
-        problems.sort_by_key(Problem::key);
+        problems.order_by_key(Problem::key);
         Err(problems)
     }
 

@@ -7,6 +7,7 @@ use std::fs;
 use std::ops::Range;
 use std::path::Path;
 
+use formats::order::OrderBy;
 use pulldown_cmark::{CodeBlockKind, Event, Tag, TagEnd};
 
 use super::expand::Expansion;
@@ -78,7 +79,7 @@ pub fn check(root: &Path) -> Result<(), Vec<Problem>> {
     if problems.is_empty() {
         return Ok(());
     }
-    problems.sort_by_key(Problem::key);
+    problems.order_by_key(Problem::key);
     Err(problems)
 }
 

@@ -1,6 +1,7 @@
 //! Orders the events of a run into rows: one for everything that the cursor can point to.
 
 use formats::Time;
+use formats::order::OrderBy;
 use formats::trace::{Fate, Trace, TraceEventKind, TraceMessage, TraceSpanKind};
 
 use super::faults::{Shown, look};
@@ -171,7 +172,7 @@ fn ordered(trace: &Trace) -> Vec<Moment> {
             }
         }
     }
-    keyed.sort_by_key(|(key, _)| *key);
+    keyed.order_by_key(|(key, _)| *key);
     keyed.into_iter().map(|(_, moment)| moment).collect()
 }
 

@@ -5,6 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use formats::diagram;
+use formats::order::OrderBy;
 
 use super::model::{Quiz, file};
 use super::read::{Draft, Drafted, UNIQUE, parse};
@@ -31,7 +32,7 @@ impl Loaded {
     pub fn problems(&self) -> Vec<Problem> {
         let broken = self.broken.values().flatten();
         let mut problems: Vec<Problem> = broken.chain(&self.unlisted).cloned().collect();
-        problems.sort_by_key(Problem::key);
+        problems.order_by_key(Problem::key);
         problems
     }
 
@@ -137,7 +138,7 @@ fn assemble(
         questions.push(question);
     }
     if !problems.is_empty() {
-        problems.sort_by_key(Problem::key);
+        problems.order_by_key(Problem::key);
         return Err(problems);
     }
     Ok(Quiz {

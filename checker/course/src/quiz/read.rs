@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use formats::order::OrderBy;
+
 use super::form::{
     self, ANSWER_INDEX, CHOICE_ANSWER, CHOICE_PROMPT, LINE_NUMBER, QUESTION, QUIZ, RESPONSES,
     SHORT_ANSWER, SHORT_PROMPT, TRACING_ANSWER, TRACING_PROMPT,
@@ -269,7 +271,7 @@ fn multiple_choice(table: &Table) -> Option<(String, Kind)> {
     let index = index.min(all.len());
     all.splice(index..index, right_ones);
     if sorted {
-        all.sort_by(|a, b| a.text.cmp(&b.text));
+        all.order_by(|a, b| a.text.cmp(&b.text));
     }
     let order = if sorted || place.is_some() {
         Order::Fixed

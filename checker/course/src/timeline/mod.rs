@@ -19,6 +19,7 @@ mod weigh;
 use std::collections::{BTreeMap, BTreeSet};
 
 use formats::label::Value;
+use formats::order::OrderBy;
 use formats::trace::Trace;
 
 pub use cause::Cause;
@@ -273,7 +274,7 @@ fn rank(weights: &[f64]) -> Vec<usize> {
         .rev()
         .filter(|step| weights[*step] >= LIGHT)
         .collect();
-    ranked.sort_by(|one, other| weights[*other].total_cmp(&weights[*one]));
+    ranked.order_by(|one, other| weights[*other].total_cmp(&weights[*one]));
     ranked
 }
 

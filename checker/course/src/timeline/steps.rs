@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use formats::Time;
 use formats::label::{Value, compact, label};
 use formats::micros::micros_in_words;
+use formats::order::OrderBy;
 use formats::trace::{Gap, Trace, TraceEventKind, TraceMessage, TraceSpanKind, TraceTimer};
 
 use super::changes::{Change, changes, elide, length, plain};
@@ -177,7 +178,7 @@ pub fn steps(trace: &Trace) -> Vec<Step<'_>> {
         }
     }
     steps.extend(faults(trace));
-    steps.sort_by_key(|step| (step.event, !matches!(step.input, Input::Fault(_)), step.at));
+    steps.order_by_key(|step| (step.event, !matches!(step.input, Input::Fault(_)), step.at));
     steps
 }
 

@@ -6,6 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use formats::order::OrderBy;
 use formats::trace::{Fate, Trace, is_check};
 
 use super::blame::Blame;
@@ -130,7 +131,7 @@ pub fn weights(
         .filter(|index| !named[*index])
         .filter(is_callback)
         .collect();
-    guesses.sort_by(|one, other| weights[*other].total_cmp(&weights[*one]));
+    guesses.order_by(|one, other| weights[*other].total_cmp(&weights[*one]));
     guesses.truncate(GUESSES);
     guesses.retain(|guess| weights[*guess] >= 1.0);
     guesses.iter().for_each(|guess| weights[*guess] += GUESS);

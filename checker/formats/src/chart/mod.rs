@@ -24,6 +24,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::Time;
 use crate::micros::micros;
+use crate::order::OrderBy;
 #[doc(hidden)]
 pub use text::{HEIGHT, draw, short, table};
 
@@ -115,7 +116,7 @@ impl Chart {
         samples: impl IntoIterator<Item = (Time, u64)>,
     ) -> Chart {
         let mut samples: Vec<(Time, u64)> = samples.into_iter().collect();
-        samples.sort_by_key(|(at, _)| *at);
+        samples.order_by_key(|(at, _)| *at);
         let (mut samples, mut last) = (samples.into_iter().peekable(), 0);
         let highest = |bucket| {
             let mut highest = None;

@@ -8,6 +8,7 @@ use super::blame::{
     wrong_answer,
 };
 use crate::Time;
+use crate::order::OrderBy;
 use crate::trace::{Fate, Trace, TraceEventKind, TraceSpan, TraceSpanKind, is_check};
 
 /// The usual number of rows. A diagram has more only if the story needs them.
@@ -169,7 +170,7 @@ pub(super) fn moments(trace: &Trace) -> Vec<Moment<'_>> {
             what: What::Ends(&span.what, text),
         }));
     }
-    moments.sort_by_key(|moment| {
+    moments.order_by_key(|moment| {
         // The broken promise ends the run, whatever else happens at the same time.
         let ends = matches!(
             moment.what,
@@ -294,7 +295,7 @@ fn most_telling(trace: &Trace, moments: &[Moment<'_>]) -> BTreeSet<usize> {
             ));
         }
     }
-    others.sort_by(|one, other| other.cmp(one));
+    others.order_by(|one, other| other.cmp(one));
     let room = ENOUGH
         .saturating_sub(needed.len())
         .max(EXPLAINING)

@@ -2,6 +2,8 @@
 //!
 //! It is tall and narrow, so that a phone shows all of it at the size of text. Its text has the color of mdBook's theme.
 
+use formats::order::OrderBy;
+
 use super::Outline;
 use crate::model::Exercise;
 use crate::quiz::escape;
@@ -91,7 +93,7 @@ fn lines(outline: &Outline, rows: &[Row]) -> Vec<String> {
     });
     let mut trunks: Vec<_> = trunks.collect();
     // Short lines get the inner lanes, which saves crossings.
-    trunks.sort_by_key(|(span, ..)| span.end() - span.start());
+    trunks.order_by_key(|(span, ..)| span.end() - span.start());
     let mut lanes: Vec<usize> = Vec::new();
     for (span, ..) in &trunks {
         let placed = trunks.iter().zip(&lanes);
