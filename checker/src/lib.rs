@@ -16,7 +16,6 @@ pub mod http;
 pub mod linked;
 pub mod opener;
 pub mod outdated;
-pub mod plan;
 pub mod processes;
 pub mod program;
 pub mod progress;
@@ -28,3 +27,5 @@ pub mod scratch;
 pub mod stub;
 pub mod update;
 pub mod watch;
+
+pub use course::plan;

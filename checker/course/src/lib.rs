@@ -1,5 +1,5 @@
 //! A course: `course.toml` and one `exercise.toml` per exercise, validated and read into [`model`]; its quizzes, the pages
-//! of its book, and pictures of recorded runs.
+//! of its book, and the plans, records and pictures of runs.
 //!
 //! This crate builds nothing and starts no processes, so `list` and `hint` answer immediately, and the book's preprocessor
 //! does not need to compile anything else.
@@ -14,12 +14,15 @@ pub mod id;
 pub mod leftovers;
 pub mod lexer;
 pub mod manifest;
+pub mod markers;
 pub mod model;
 pub mod modules;
 pub mod picture;
+pub mod plan;
 pub mod problem;
 pub mod quiz;
 mod read;
+pub mod record;
 pub mod releases;
 mod root;
 pub mod route;

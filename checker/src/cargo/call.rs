@@ -2,13 +2,14 @@
 
 use std::env;
 use std::ffi::{OsStr, OsString};
+use std::io::BufRead;
 use std::path::Path;
 
-use tokio::io::{AsyncBufReadExt, AsyncRead, BufReader};
+use tokio::io::AsyncRead;
 use tokio::process::Command;
 
 use super::messages::Output;
-use crate::processes::{Group, failed};
+use crate::processes::{Group, drain, failed};
 use course::error::Result;
 
 /// A call of cargo.
@@ -82,16 +83,19 @@ pub fn tool(name: &str) -> OsString {
         .unwrap_or_else(|| name.into())
 }
 
-async fn each_line(from: Option<impl AsyncRead + Unpin>, mut take_in: impl FnMut(&str)) {
-    let Some(from) = from else { return };
-    let mut reader = BufReader::new(from);
+async fn each_line(mut from: Option<impl AsyncRead + Unpin>, mut take_in: impl FnMut(&str)) {
     let mut line = Vec::new();
-    while let Ok(count) = reader.read_until(b'\n', &mut line).await {
-        if count == 0 {
-            break;
+    drain(&mut from, |mut bytes| {
+        while let Ok(1..) = bytes.read_until(b'\n', &mut line)
+            && line.ends_with(b"\n")
+        {
+            take_in(String::from_utf8_lossy(&line).trim_end());
+            line.clear();
         }
+    })
+    .await;
+    if !line.is_empty() {
         take_in(String::from_utf8_lossy(&line).trim_end());
-        line.clear();
     }
 }
 
@@ -114,6 +118,15 @@ fn progress(line: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn lines_arrive_whole_even_if_they_are_long_or_have_no_end() {
+        let text = format!("ab\r\n\n{}\nlast", "ö".repeat(crate::processes::PIECE));
+        let mut lines = Vec::new();
+        let read = each_line(Some(text.as_bytes()), |line| lines.push(line.to_owned()));
+        crate::processes::block_on(read).unwrap();
+        assert!(text.lines().eq(&lines));
+    }
 
     #[test]
     fn only_what_a_reader_waits_for_is_progress() {

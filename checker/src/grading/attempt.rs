@@ -14,7 +14,7 @@ use formats::record::{
 };
 #[cfg(target_os = "linux")]
 use rustix::process::{Pid, Resource, Rlimit, prlimit};
-use tokio::io::{AsyncRead, AsyncReadExt};
+use tokio::io::AsyncRead;
 use tokio::process::Command;
 use tokio::sync::SemaphorePermit;
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
@@ -22,11 +22,11 @@ use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
 use super::busy;
 use super::event::Reached;
 use super::prints::Prints;
-use super::record::{Flaw, Record};
 use super::secret::token;
 use super::sleep::Sleep;
 use super::{Launch, SWITCH_VARIABLE, Settings};
-use crate::processes::{Capture, Group, PIECE, drain};
+use crate::processes::{Capture, Group, PIECE, drain, read_some};
+use course::record::{Flaw, Record};
 
 /// How often to read the record.
 const TICK: Duration = Duration::from_millis(5);
@@ -325,11 +325,8 @@ fn process(_group: &Group) -> Option<u32> {
 
 /// Reads some bytes. At the end of the stream it never returns, so that `select!` continues with the other branches.
 async fn read(from: &mut Option<impl AsyncRead + Unpin>, buffer: &mut [u8]) -> usize {
-    if let Some(stream) = from {
-        match stream.read(buffer).await {
-            Ok(count) if count > 0 => return count,
-            _ => *from = None,
-        }
+    match read_some(from, buffer).await {
+        0 => std::future::pending().await,
+        count => count,
     }
-    std::future::pending().await
 }

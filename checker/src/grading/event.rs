@@ -1,17 +1,7 @@
 //! Events during the grading of an exercise.
 
 use super::outcome::ScenarioResult;
-
-/// The progress of a scenario.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Reached {
-    /// The number of runs done.
-    pub done: u64,
-    /// The total number of runs; zero until the suite has reported it.
-    pub of: u64,
-    /// The number of explored states, and the number of steps from the start to the farthest one.
-    pub explored: (u64, u32),
-}
+pub use course::record::Reached;
 
 /// An event to show until there is a result.
 #[derive(Clone, Debug, PartialEq)]

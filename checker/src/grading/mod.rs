@@ -15,7 +15,6 @@ mod function;
 pub mod mistakes;
 pub mod outcome;
 mod prints;
-mod record;
 mod scan;
 mod scenario;
 mod secret;

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+pub use course::record::Stuck;
 use formats::record::{Difference, Effort, Place, Story};
 
 /// The result for an exercise: whether it compiled and, if so, the result of each scenario.
@@ -67,21 +68,6 @@ pub enum Outcome {
         /// The reason, in words.
         reason: String,
     },
-}
-
-/// The callback that got stuck, or that was running when the process crashed.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Stuck {
-    /// The node's name.
-    pub node: String,
-    /// `on_start`, `on_request`, `on_message` or `on_timer`; or the name of a function under test.
-    pub callback: String,
-    /// Its input.
-    pub with: String,
-    /// The simulated time.
-    pub at: String,
-    /// The run.
-    pub run: String,
 }
 
 /// How the learner's code crashed.

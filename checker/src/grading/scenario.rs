@@ -14,9 +14,9 @@ use super::event::Event;
 use super::function;
 use super::outcome::{Crash, Outcome, ScenarioResult};
 use super::prints::{self, Prints};
-use super::record::Finished;
 use crate::processes::join_all;
 use course::model::Scenario;
+use course::record::Finished;
 
 /// The time limit for a suite that writes a journal.
 const JOURNAL_LIMIT: Duration = Duration::from_secs(60);

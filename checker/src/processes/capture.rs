@@ -1,6 +1,9 @@
 //! Captures the output of a process, within a limit on memory.
 
-use tokio::io::{AsyncRead, AsyncReadExt};
+use std::future::poll_fn;
+use std::pin::Pin;
+
+use tokio::io::{AsyncRead, ReadBuf};
 
 /// The number of bytes to read at a time: the capacity of a pipe on most systems.
 pub const PIECE: usize = 64 * 1024;
@@ -19,12 +22,22 @@ pub struct Capture {
 /// Reads all of `stream`, and sets it to `None` at its end.
 pub async fn drain(stream: &mut Option<impl AsyncRead + Unpin>, mut take_in: impl FnMut(&[u8])) {
     let mut buffer = vec![0; PIECE];
-    while let Some(reader) = stream {
-        match reader.read(&mut buffer).await {
-            Ok(count) if count > 0 => take_in(&buffer[..count]),
-            _ => *stream = None,
-        }
+    while let count @ 1.. = read_some(stream, &mut buffer).await {
+        take_in(&buffer[..count]);
     }
+}
+
+/// Reads some bytes, and returns their number. At the end of `stream`, that is 0, and it is set to `None`.
+pub async fn read_some(stream: &mut Option<impl AsyncRead + Unpin>, buffer: &mut [u8]) -> usize {
+    let Some(reader) = stream else { return 0 };
+    // For `read`, the first build would have to compile all of tokio's `io-util`.
+    let mut buffer = ReadBuf::new(buffer);
+    let read = poll_fn(|task| Pin::new(&mut *reader).poll_read(task, &mut buffer)).await;
+    let count = read.map_or(0, |()| buffer.filled().len());
+    if count == 0 {
+        *stream = None;
+    }
+    count
 }
 
 impl Capture {

@@ -1,9 +1,11 @@
 //! A child process with all its descendants.
 
+use std::future::poll_fn;
 use std::io;
+use std::pin::Pin;
 use std::process::{ExitStatus, Stdio};
 
-use tokio::io::AsyncWriteExt;
+use tokio::io::AsyncWrite;
 use tokio::process::{ChildStderr, ChildStdin, ChildStdout, Command};
 
 use system::Child;
@@ -40,9 +42,14 @@ impl Group {
             pipes,
             ended: false,
         };
-        if let (Some(input), Some(mut pipe)) = (input, group.pipes.stdin.take()) {
+        if let (Some(mut input), Some(mut pipe)) = (input, group.pipes.stdin.take()) {
             // If the child does not read its input, it has failed, and its output says why.
-            let _ = pipe.write_all(input).await;
+            while !input.is_empty()
+                && let Ok(count @ 1..) =
+                    poll_fn(|task| Pin::new(&mut pipe).poll_write(task, input)).await
+            {
+                input = &input[count..];
+            }
         }
         Ok(group)
     }

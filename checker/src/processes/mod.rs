@@ -10,7 +10,7 @@ use std::io;
 
 use course::error::Error;
 
-pub use capture::{Capture, PIECE, drain};
+pub use capture::{Capture, PIECE, drain, read_some};
 pub use group::Group;
 pub use interruption::{Interruption, block_on};
 pub use join::join_all;

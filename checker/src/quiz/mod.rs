@@ -3,10 +3,11 @@
 //! [`chapter`] and [`select`] decide what to ask today, [`ask`] asks it, and [`schedule`] decides when to ask again.
 //! [`course::quiz`] defines questions and judges answers.
 
-pub mod anki;
 pub mod ask;
 pub mod chapter;
 pub mod schedule;
 pub mod select;
 pub mod summary;
 pub mod terminal;
+
+pub use course::quiz::anki;

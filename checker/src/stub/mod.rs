@@ -1,6 +1,6 @@
 //! Writes a stub or other code to the reader's file, without ever losing its contents.
 
-pub mod markers;
+pub use course::markers;
 
 use std::fs;
 use std::io::{self, ErrorKind};

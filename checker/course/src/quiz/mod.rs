@@ -3,6 +3,7 @@
 //! The files have the format of mdbook-quiz 0.5 with a few additional keys. [`load()`] reads all quizzes of a course and
 //! finds every problem, [`parse`] reads one file, [`grade`] judges answers, and [`html()`] renders the questions.
 
+pub mod anki;
 pub mod form;
 pub mod grade;
 mod html;

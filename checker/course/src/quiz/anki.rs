@@ -3,10 +3,10 @@
 //! The Anki manual describes the lines that begin with `#` under "Importing text files", "File headers". Each card has a
 //! stable identifier, so importing again updates cards instead of adding them a second time.
 
-use course::quiz::grade::DOES_NOT_COMPILE;
-use course::quiz::markup::{LineBreak, block, code, escape, inline};
-use course::quiz::model::{Choice, Kind, ProgramResult, Question, Quiz, Right, Truth};
-use course::quiz::stamp;
+use crate::quiz::grade::DOES_NOT_COMPILE;
+use crate::quiz::markup::{LineBreak, block, code, escape, inline};
+use crate::quiz::model::{Choice, Kind, ProgramResult, Question, Quiz, Right, Truth};
+use crate::quiz::stamp;
 
 const BREAK: LineBreak = LineBreak::Element;
 

@@ -17,8 +17,8 @@
 
 use std::ops::Range;
 
-use course::problem::{Code, Problem};
-use course::source::Source;
+use crate::problem::{Code, Problem};
+use crate::source::Source;
 
 const BEGIN: &str = "// BEGIN SOLUTION";
 const END: &str = "// END SOLUTION";

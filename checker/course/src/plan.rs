@@ -6,9 +6,9 @@ use formats::plan::{Fault, PLAN_FORMAT, Plan, UNFIT};
 use serde::Deserialize;
 use serde_json::error::Category;
 
-use course::model::{Exercise, Scenario};
-use course::problem::{Code, Problem, did_you_mean};
-use course::source::Source;
+use crate::model::{Exercise, Scenario};
+use crate::problem::{Code, Problem, did_you_mean};
+use crate::source::Source;
 
 /// The maximum size of a saved plan, in bytes.
 const PLAN_LIMIT: u64 = 16 * 1024 * 1024;
@@ -81,7 +81,7 @@ pub fn parse(source: &Source) -> Result<Plan, Problem> {
 }
 
 /// Whether a tool may have rounded the seed of this plan, which has no exact copy of it.
-pub(crate) fn is_doubtful(plan: &Plan) -> bool {
+pub fn is_doubtful(plan: &Plan) -> bool {
     plan.random_text.is_none() && looks_rounded(plan.random)
 }
 
@@ -108,7 +108,7 @@ fn has_lost_its_seed(plan: &Plan) -> bool {
 const ORIGINAL: &str = "use the original plan, and edit it as text: JavaScript, jq and spreadsheets round large numbers";
 
 /// The problem of the plan in `path`, if that is the `reason` why a suite gave no verdict. Only a suite knows its nodes.
-pub(crate) fn unfit(reason: &str, path: &Path) -> Option<Problem> {
+pub fn unfit(reason: &str, path: &Path) -> Option<Problem> {
     let problem = Problem::new(Code::BadValue, reason.strip_prefix(UNFIT)?);
     Some(
         problem

@@ -10,9 +10,6 @@ use std::path::PathBuf;
 
 use formats::record::{Effort, Line, RECORD_FORMAT, Verdict};
 
-use super::event::Reached;
-use super::outcome::Stuck;
-
 /// The maximum size of a record, more than any suite needs. Anything beyond it is not read.
 const LIMIT: u64 = 256 * 1024 * 1024;
 
@@ -25,6 +22,32 @@ const LEFT: &[u8] = br#"{"line":"left"}"#;
 
 /// The start of the line that a suite writes before each run.
 const PROGRESS: &[u8] = br#"{"line":"progress""#;
+
+/// The callback that got stuck, or that was running when the process crashed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Stuck {
+    /// The node's name.
+    pub node: String,
+    /// `on_start`, `on_request`, `on_message` or `on_timer`; or the name of a function under test.
+    pub callback: String,
+    /// Its input.
+    pub with: String,
+    /// The simulated time.
+    pub at: String,
+    /// The run.
+    pub run: String,
+}
+
+/// The progress of a scenario.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Reached {
+    /// The number of runs done.
+    pub done: u64,
+    /// The total number of runs; zero until the suite has reported it.
+    pub of: u64,
+    /// The number of explored states, and the number of steps from the start to the farthest one.
+    pub explored: (u64, u32),
+}
 
 /// The last line of a record.
 #[derive(Clone, Debug, PartialEq)]
