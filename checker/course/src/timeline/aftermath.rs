@@ -18,7 +18,8 @@ pub fn aftermath(trace: &Trace, steps: &[Step<'_>], blame: &Blame) -> Option<usi
     }
 }
 
-fn received<'t>(trace: &'t Trace, step: &Step<'_>) -> Option<&'t TraceMessage> {
+/// The message that a step handles.
+pub fn received<'t>(trace: &'t Trace, step: &Step<'_>) -> Option<&'t TraceMessage> {
     match step.input {
         Input::Message(message) => Some(&trace.messages[message]),
         _ => None,

@@ -4,9 +4,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use formats::trace::{Trace, TraceSpanKind, is_check};
+use formats::diagram::singled_out;
+use formats::trace::{Fate, Trace, TraceMessage, TraceSpanKind, is_check};
 
-use super::aftermath::aftermath;
+use super::aftermath::{aftermath, received};
 use super::blame::Blame;
 use super::changes::Change;
 use super::steps::{Input, Step, at_event, last_change};
@@ -24,6 +25,9 @@ pub fn leads(trace: &Trace, steps: &[Step<'_>], blame: &Blame) -> Vec<usize> {
         Vec::from_iter(passed_on(trace, steps, blame)),
         heard_before_timeout(trace, steps, blame).map_or_else(Vec::new, Vec::from),
         turns(steps, blame),
+        in_a_crowd(trace, steps),
+        Vec::from_iter(settled_on(trace, steps, blame)),
+        Vec::from_iter(never_repeated(trace, steps)),
     ];
     let first = found.into_iter().find(|leads| !leads.is_empty());
     let mut leads = first.unwrap_or_default();
@@ -109,6 +113,43 @@ fn passed_on(trace: &Trace, steps: &[Step<'_>], blame: &Blame) -> Option<usize> 
     let answer = call.response.as_ref().filter(|_| !is_check(call.client))?;
     let sender = at_event(steps, message.cause?)?;
     (message.label.contains(answer) && !steps[sender].has_changed()).then_some(sender)
+}
+
+/// One call of a crowd fails: where it begins, and where it is answered. The others look just as interesting.
+fn in_a_crowd(trace: &Trace, steps: &[Step<'_>]) -> Vec<usize> {
+    let Some(call) = singled_out(trace) else {
+        return Vec::new();
+    };
+    let is_its = |step: &usize| {
+        steps[*step].input == Input::Call(call) || steps[*step].answered.contains(&call)
+    };
+    (0..steps.len()).filter(is_its).collect()
+}
+
+/// The wrong answer ends a second round trip, which only confirms its value: the step that ended the first, and picked it.
+fn settled_on(trace: &Trace, steps: &[Step<'_>], blame: &Blame) -> Option<usize> {
+    let wrong = &steps[blame.wrong?];
+    let answer = trace.calls[*wrong.answered.first()?].response.as_ref()?;
+    let value = answer.split_once('(')?.1.strip_suffix(')')?;
+    let sender = |message: &TraceMessage| at_event(steps, message.cause?);
+    let asked = received(trace, &steps[sender(received(trace, wrong)?)?])?;
+    let picked = sender(asked).filter(|step| received(trace, &steps[*step]).is_some())?;
+    let has_value = asked.label.split(is_sign).any(|word| word == value);
+    (has_value && steps[picked].node == wrong.node).then_some(picked)
+}
+
+/// The only step that changes its node, and sends what a partition drops and nobody sends again. No fault names that message.
+fn never_repeated(trace: &Trace, steps: &[Step<'_>]) -> Option<usize> {
+    let mut later = BTreeSet::new();
+    let last = trace.messages.iter().rev().filter(|it| {
+        later.insert(format!("{} {} {}", it.from, it.to, it.label))
+            && matches!(it.fate, Fate::Cut(_))
+    });
+    let mut senders = last.filter_map(|message| {
+        at_event(steps, message.cause?)
+            .filter(|step| steps[*step].at == message.sent && steps[*step].has_changed())
+    });
+    senders.next().filter(|_| senders.next().is_none())
 }
 
 /// The run ends at a timeout that has come again and again: the message just before it, if that had no effect, and the

@@ -154,6 +154,38 @@ fn a_single_fault_shows_where_it_does_its_damage() {
 }
 
 #[test]
+fn a_value_that_a_second_round_confirms_shows_where_it_was_picked() {
+    let rows = first(&recorded("leads/second-round"), 2);
+    assert!(
+        rows[0].starts_with("n0 Promise(2.0, (1.1, 20)) from n1"),
+        "{rows:?}"
+    );
+}
+
+#[test]
+fn a_change_that_a_partition_hides_has_a_row() {
+    let rows = first(&recorded("leads/unheard"), 1);
+    assert_eq!(rows, ["hotel Do(7) from agency: steps gains 7=Done"]);
+}
+
+#[test]
+fn in_a_crowd_the_quoted_call_is_listed_and_has_rows() {
+    let mut trace = recorded("leads/unheard");
+    let mut other = trace.calls[0].clone();
+    other.request = "Book(8)".to_owned();
+    trace.calls.extend(vec![other; 12]);
+    for event in &mut trace.events {
+        if let TraceEventKind::Violation { text } = &mut event.what {
+            *text = "Expected Booked for Book(7).".to_owned();
+        }
+    }
+    assert!(formats::diagram::listed_calls(&trace).contains(&0));
+    let rows = first(&trace, 2);
+    assert!(rows[0].starts_with("agency call Book(7)"), "{rows:?}");
+    assert!(rows[1].starts_with("agency timer Timeout(7)"), "{rows:?}");
+}
+
+#[test]
 fn of_calls_with_the_same_times_the_cited_one_is_marked() {
     let mut trace = recorded("leads/same-times");
     assert!(first(&trace, 1)[0].starts_with("s0 timer Answer(Call(1)"));

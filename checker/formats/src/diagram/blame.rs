@@ -7,6 +7,8 @@ use crate::trace::{Fate, Trace, TraceCall, TraceEvent, TraceEventKind};
 
 /// If only the check makes calls, a story lists this many of them.
 const LISTED_CALLS: usize = 4;
+/// This many calls that wait at the same time are a crowd.
+const CROWD: usize = 10;
 
 /// Returns the calls that a story lists and draws if the check made them all. The most important are those that the failure
 /// names, then the wrong or last one, then the earlier call that it repeats, then those just before it.
@@ -19,7 +21,7 @@ pub fn listed_calls(trace: &Trace) -> BTreeSet<usize> {
     let wrong = wrong_answer(trace);
     let last = match wrong {
         Wrong::Marked(event) => answered_call(trace, event),
-        _ => None,
+        _ => singled_out(trace),
     };
     let last = last.unwrap_or(calls.len() - 1);
     let repeated = calls[..last]
@@ -35,6 +37,18 @@ pub fn listed_calls(trace: &Trace) -> BTreeSet<usize> {
         }
     }
     listed
+}
+
+/// Returns the one call that the broken promise quotes, if it is part of a crowd.
+pub fn singled_out(trace: &Trace) -> Option<usize> {
+    let text = seen(trace).join(" ");
+    let calls = &trace.calls;
+    let mut quoted = (0..calls.len()).filter(|call| text.contains(&calls[*call].request));
+    let call = quoted.next().filter(|_| quoted.next().is_none())?;
+    let at = calls[call].called;
+    let waits =
+        |other: &&TraceCall| other.called <= at && other.answered.is_none_or(|end| at < end);
+    (calls.iter().filter(waits).count() >= CROWD).then_some(call)
 }
 
 /// What the text of a broken promise refers to.

@@ -26,10 +26,10 @@ use std::ops::Range;
 
 pub use crate::label::condense;
 use crate::label::{fit, shorten};
-use crate::trace::{Fate, Trace, TraceEventKind, TraceMessage, TraceSpanKind};
+use crate::trace::{Fate, Trace, TraceEventKind, TraceMessage, TraceSpan, TraceSpanKind};
 use crate::{Time, chart};
 #[doc(hidden)]
-pub use blame::{Cited, cited, listed_calls};
+pub use blame::{Cited, cited, listed_calls, singled_out};
 use moments::{Moment, What, choose, has_ended, moments};
 
 /// The maximum width of a diagram, in columns. A report indents it by four and stays within 80.
@@ -40,6 +40,8 @@ const GAP: char = '⋮';
 
 const TIME: usize = 10;
 const NARROWEST: usize = 8;
+/// Second copies come last, and a story of liars makes no sense without them.
+const NARROWEST_WITH_LIARS: usize = 6;
 const WIDEST: usize = 26;
 
 /// Draws `trace` as rows of at most [`WIDTH`] columns.
@@ -148,8 +150,13 @@ impl Layout {
         let has_clients = !trace.calls.is_empty();
         let columns = shown.iter().filter(|shown| **shown).count() + usize::from(has_clients);
         let room = width - TIME - 4;
+        let is_lie = |span: &TraceSpan| matches!(span.what, TraceSpanKind::Lying { .. });
+        let narrowest = match trace.spans.iter().any(is_lie) {
+            true => NARROWEST_WITH_LIARS,
+            false => NARROWEST,
+        };
         // The last column needs room on its right for the text of its events.
-        let pitch = (room / columns.max(1)).clamp(NARROWEST, WIDEST);
+        let pitch = (room / columns.max(1)).clamp(narrowest, WIDEST);
         let first = TIME + 3;
         let client = has_clients.then_some(first);
         let mut next = first + usize::from(has_clients) * pitch;
@@ -181,7 +188,9 @@ impl Layout {
     fn header(&self, trace: &Trace) -> String {
         let mut row = Row::blank(format!("{:>TIME$}", "time"), self.width);
         if let Some(client) = self.client {
-            row.put(client.saturating_sub(1), "client");
+            // It must not touch the first node's name.
+            let before = if self.pitch < NARROWEST { 2 } else { 1 };
+            row.put(client.saturating_sub(before), "client");
         }
         for (name, column) in trace.nodes.iter().zip(&self.nodes) {
             let Some(column) = column else { continue };

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::basics::fingerprint::{fingerprint, rounded};
 use crate::plan::{Fault, MessageKey, TimerKey};
-use crate::trace::{Trace, TraceEventKind, TraceMessage, TraceSpan, TraceSpanKind};
+use crate::trace::{Fate, Trace, TraceEventKind, TraceMessage, TraceSpan, TraceSpanKind};
 use crate::{NodeId, Time};
 use formats::label::label;
 use formats::micros::micros_in_words;
@@ -74,12 +74,20 @@ impl Names<'_> {
                 which(*message)
             ),
             Fault::Delay { message, extra } => {
-                format!(
-                    "{} arrives {} late{}",
+                let (named, late, which) = (
                     self.named(*message),
                     micros_in_words(*extra),
-                    which(*message)
-                )
+                    which(*message),
+                );
+                match self.message(*message).map(|message| message.fate) {
+                    Some(Fate::Cut(_)) => {
+                        format!("{named} is {late} late and lost in the partition{which}")
+                    }
+                    Some(Fate::NodeDown(_)) => {
+                        format!("{named} is {late} late and finds the node down{which}")
+                    }
+                    _ => format!("{named} arrives {late} late{which}"),
+                }
             }
             Fault::Late { timer, extra } => {
                 let (node, late) = (self.node(timer.node), micros_in_words(*extra));

@@ -275,3 +275,43 @@ fn setting_a_timer_again_starts_it_anew() {
         assert_eq!(ask(sim, A, Request::Tell)[1..], ["timer 4 at 7 ms"]);
     });
 }
+
+#[test]
+fn a_late_message_that_never_arrives_is_not_said_to() {
+    for (crashes, words) in [
+        (false, "late and lost in the partition"),
+        (true, "late and finds the node down"),
+    ] {
+        let late = Faults::none().delay(ms(1)..ms(50));
+        let experiment = scenario(|_| Witness::default())
+            .faults(late)
+            .ready(move |sim| {
+                ask(sim, A, Request::Send(B, 7));
+                sim.run_for(ms(5));
+                let seen = ask(sim, B, Request::Tell);
+                match crashes {
+                    true => sim.crash(B),
+                    false => sim.partition(&[A], &[B]),
+                }
+                sim.run_for(ms(1_000));
+                assert_eq!(seen.len(), 2);
+            });
+        let faults = broken(&experiment).faults;
+        assert!(faults[0].ends_with(words), "{faults:?}");
+    }
+}
+
+#[test]
+fn the_diagram_has_room_for_seven_nodes_and_two_second_copies() {
+    let nodes = scenario(|_| Witness::default()).nodes(7);
+    let experiment = nodes.lies(|request| Some(request.clone())).ready(|sim| {
+        sim.lie(A, &[], &[B]);
+        sim.lie(B, &[], &[A]);
+        (2..7).for_each(|node| sim.crash(NodeId::new(node)));
+        ask(sim, A, Request::Send(B, 7));
+        panic!("broken");
+    });
+    let header = broken(&experiment).diagram.remove(0);
+    let names = Vec::from_iter(header.split_whitespace()).join(" ");
+    assert_eq!(names, "time client n0 n1 n2 n3 n4 n5 n6 n0′ n1′");
+}
