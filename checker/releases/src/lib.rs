@@ -9,7 +9,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 /// The released commits, oldest first.
-pub const RELEASES: [&str; 2] = ["4a2e31e", "ede3515"];
+pub const RELEASES: [&str; 3] = ["4a2e31e", "ede3515", "b1a9991"];
 
 /// The first release whose points and hidden seeds must stay.
 pub const GRADING_SINCE: &str = "ede3515";
