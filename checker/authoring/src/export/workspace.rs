@@ -1,4 +1,4 @@
-//! Rewrites the files that list others: `course.toml`, every `Cargo.toml`, `Cargo.lock` and the README.
+//! Rewrites the files that list others: `course.toml`, every `Cargo.toml`, `Cargo.lock`, cargo's aliases and the README.
 
 use std::collections::BTreeSet;
 
@@ -30,6 +30,7 @@ pub fn rewrite(title: &str, files: &mut Files) -> Result<()> {
         edit(&format!("{package}/Cargo.toml"), &without_tests);
     }
     edit("Cargo.toml", &members);
+    edit(".cargo/config.toml", &without_xtask);
     if !problems.is_empty() {
         return Err(problems.into());
     }
@@ -66,6 +67,13 @@ pub fn rewrite_file(
     change(&mut document, files);
     files.insert(name.to_owned(), document.to_string().into_bytes());
     Ok(())
+}
+
+/// Removes the alias of `xtask`, which is not exported.
+fn without_xtask(config: &mut DocumentMut, _: &Files) {
+    if let Some(aliases) = config.get_mut("alias").and_then(Item::as_table_like_mut) {
+        aliases.remove("xtask");
+    }
 }
 
 /// Keeps only the exported members of the workspace.
