@@ -18,7 +18,7 @@ const CARGO_OK: &str = ".cargo-ok";
 
 const NO_COURSE: &str = "\
 this package has no course in it
-`cargo package` alone cannot pack the course. Run `checker/installer/package`.";
+`cargo package` alone cannot pack the course. Run `cargo xtask package`.";
 
 const NO_COMMIT: &str = "\
 this copy of the course has no git commit, so its files cannot be told from yours

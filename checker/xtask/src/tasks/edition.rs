@@ -1,0 +1,47 @@
+//! Exports the students' edition, and uses it unchanged: in a terminal, to hand in, and in a browser.
+
+use super::commands::expect;
+use super::share_build;
+use anyhow::{Result, ensure};
+use xshell::{Shell, cmd};
+
+pub fn run(shell: &Shell) -> Result<()> {
+    let root = shell.current_dir();
+    let scratch = tempfile::tempdir()?;
+    let edition = scratch.path().join("course");
+    cmd!(shell, "cargo checker export --students {edition}").run()?;
+    // This saves only the registry's packages. Ours are exported without their unit tests, so their manifests must say
+    // `test = false`, and that is part of cargo's fingerprint.
+    share_build::run(shell, &edition)?;
+
+    let _folder = shell.push_dir(&edition);
+    for file in [".cargo/config.toml", "Cargo.toml", "Cargo.lock"] {
+        ensure!(
+            !shell.read_file(file)?.contains("xtask"),
+            "the exported `{file}` names xtask, which students do not get"
+        );
+    }
+    for manifest in ["Cargo.toml", "book/preprocessor/Cargo.toml"] {
+        let metadata = cmd!(
+            shell,
+            "cargo metadata --locked --format-version 1 --manifest-path {manifest}"
+        );
+        metadata.ignore_stdout().run()?;
+    }
+    // In a shared folder, the edition and the course would keep overwriting each other's builds.
+    let student = |program| shell.cmd(program).env_remove("CARGO_TARGET_DIR");
+    let checker = |line: &str| student("cargo".into()).arg("checker").args(line.split(' '));
+    expect(1, "✗", checker("run request-reply"))?;
+    expect(
+        1,
+        "not implemented yet",
+        checker("live quorum-register --storm"),
+    )?;
+    for script in [
+        "checker/class/tests/hand-in",
+        "checker/tests/browser/run-edition",
+    ] {
+        student(root.join(script)).arg(&edition).run()?;
+    }
+    Ok(())
+}
