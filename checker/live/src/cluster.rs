@@ -68,6 +68,7 @@ pub enum Event {
     Killed,
     Stopped(Stop),
     Note(String),
+    Warning(String),
     /// The latencies of some commands, in microseconds.
     Served(Vec<u64>),
 }
@@ -269,6 +270,7 @@ impl Process {
                     emit(Event::Served(latencies));
                 }
                 Ok(Report::Note(text)) => emit(Event::Note(text)),
+                Ok(Report::Warning(text)) => emit(Event::Warning(text)),
                 Ok(Report::Stopped(stop)) => return Some(Event::Stopped(stop)),
                 Err(TryRecvError::Empty) => return None,
                 Err(TryRecvError::Disconnected) => {

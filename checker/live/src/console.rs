@@ -121,6 +121,11 @@ impl Console<'_> {
                 advice,
             }) => format!("{node} stopped: cannot {doing}: {error}\n{advice}"),
             Event::Note(text) => format!("{node}: {text}"),
+            Event::Warning(_) if self.dashboard.warning.is_some() => return None,
+            Event::Warning(text) => {
+                let text = self.dashboard.warning.insert(text);
+                return (!watch::has_terminal()).then(|| format!("warning: {text}"));
+            }
             Event::Served(latencies) => {
                 self.dashboard
                     .count(self.cluster.clock.now(), node, latencies);

@@ -24,6 +24,8 @@ pub trait Contract: 'static {
     const COMMANDS: &[&str] = Self::EXAMPLES;
     /// What [`Contract::judge`] and [`Contract::converged`] check.
     const PROMISE: &str;
+    /// The [size](Contract::size) from which the reader is warned that the nodes slow down. Default: there is no warning.
+    const WARNING_SIZE: usize = usize::MAX;
 
     /// Creates a node.
     fn node(id: NodeId) -> Self::Node;
@@ -64,6 +66,11 @@ pub trait Contract: 'static {
     /// How many bytes the data in that answer counts as.
     fn size(_contents: &Response<Self>) -> usize {
         0
+    }
+
+    /// Whether the request could make that data larger. If not, even a full node accepts it. Default: it could.
+    fn grows(_contents: &Response<Self>, _request: &Request<Self>) -> bool {
+        true
     }
 
     /// A command of the storm that writes. No other gets the same `number`, which counts from 1. Default: `SET x number`.

@@ -46,6 +46,8 @@ pub enum Report {
         latencies: Vec<u64>,
     },
     Note(String),
+    /// The data is large enough to slow the nodes down. The reader sees only the first warning of a run.
+    Warning(String),
     Stopped(Stop),
 }
 

@@ -23,6 +23,8 @@ const NEWS: usize = 7;
 
 pub struct Dashboard<'a> {
     pub selected: NodeId,
+    /// It stays above the events, because the elections that it explains would push it off the screen.
+    pub warning: Option<String>,
     exercise: &'a str,
     examples: &'a [&'a str],
     proxy: u16,
@@ -39,6 +41,7 @@ impl<'a> Dashboard<'a> {
     pub fn new(exercise: &'a str, examples: &'a [&'a str], proxy: u16) -> Dashboard<'a> {
         Dashboard {
             selected: NODES[0],
+            warning: None,
             exercise,
             examples,
             proxy,
@@ -132,12 +135,16 @@ impl<'a> Dashboard<'a> {
             _ => "  ops/s     no commands in the last minute".to_owned(),
         };
         table.push(graph);
-        let news = (0..NEWS).map(|line| self.news.get(line).cloned().unwrap_or_default());
+        let warning = self.warning.iter().flat_map(|text| field("Warning", text));
+        let mut news: Vec<String> = warning.collect();
+        let hidden = (news.len() + self.news.len()).saturating_sub(NEWS);
+        news.extend(self.news.iter().skip(hidden).cloned());
+        news.resize(NEWS, String::new());
         let parts = [
             row(&format!("{} · live", self.exercise), &files),
             self.invitation(cluster),
             table,
-            news.collect(),
+            news,
             vec![KEYS.to_owned()],
         ];
         parts.map(|lines| lines.join("\n")).join("\n\n")

@@ -5,6 +5,7 @@
 #![cfg(target_os = "linux")]
 
 mod clients;
+mod limits;
 mod protocol;
 mod shards;
 mod support;
@@ -16,8 +17,9 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use live::Ports;
+use live::resp::Client;
 use rustix::process::{Pid, Signal, kill_process};
-use support::{Run, eventually, live, root};
+use support::{FOREVER, Run, eventually, live, root};
 
 const STORE: &str = "coordination/replicated-kv";
 const REGISTER: &str = "replication/quorum-register";
@@ -58,6 +60,10 @@ fn signal(pid: i32, signal: Signal) {
     kill_process(Pid::from_raw(pid).unwrap(), signal).unwrap();
 }
 
+fn connect(port: u16) -> std::io::Result<Client> {
+    Client::connect(([127, 0, 0, 1], port).into(), FOREVER)
+}
+
 impl Run {
     fn press(&mut self, keys: &str, then: &str) -> String {
         self.supervisor
@@ -92,8 +98,17 @@ impl Run {
         eventually(|| Some(self.ask_once(node, &format!("-c {line}"))).filter(is_answer))
     }
 
+    /// A client of the proxy that needs no other program.
+    fn client(&self) -> impl FnMut(&[&str]) -> String + use<> {
+        let mut client = connect(self.proxy).unwrap();
+        move |words| {
+            eventually(|| Some(client.ask(words).unwrap()).filter(|it| !protocol::is_transient(it)))
+        }
+    }
+
     fn leader(&self) -> usize {
-        eventually(|| (0..3).find(|node| self.ask_once(*node, "GET nothing") == "(nil)"))
+        let read = |node| connect(self.port + node as u16)?.ask(&["GET", "nothing"]);
+        eventually(|| (0..3).find(|node| read(*node).is_ok_and(|reply| reply == "$-1")))
     }
 
     fn file(&self, name: &str) -> PathBuf {
@@ -131,6 +146,20 @@ impl Drop for Tmux {
 }
 
 #[test]
+fn a_write_survives_a_killed_leader() {
+    let mut run = Run::start(&mut solution(STORE));
+    let mut ask = run.client();
+    assert_eq!(ask(&["SET", "x", "5"]), "+OK");
+    signal(run.pids[run.leader()], Signal::KILL);
+    run.expect("was killed");
+    assert_eq!(ask(&["GET", "x"]), "5");
+    assert_eq!(ask(&["SET", "x", "6"]), "+OK");
+    assert_eq!(ask(&["GET", "x"]), "6");
+    assert!(run.warnings.is_empty(), "{:?}", run.warnings);
+}
+
+#[test]
+#[ignore = "needs redis-cli"]
 fn redis_cli_loses_nothing_in_ten_kills_of_the_leader() {
     let mut run = Run::start(&mut solution(STORE));
     for round in 0..10 {
@@ -156,6 +185,7 @@ fn redis_cli_loses_nothing_in_ten_kills_of_the_leader() {
 }
 
 #[test]
+#[ignore = "needs redis-benchmark"]
 fn redis_benchmark_runs() {
     let run = Run::start(&mut solution(STORE));
     let benchmark = || {
@@ -233,6 +263,7 @@ fn a_missing_or_late_sync_comes_back_as_a_short_story() {
 }
 
 #[test]
+#[ignore = "needs redis-cli"]
 fn keys_do_what_the_contract_allows() {
     let mut run = Run::start(&mut solution("cap/cp-register"));
     assert_eq!(run.ask(0, "set x 5"), "OK");
@@ -249,6 +280,7 @@ fn keys_do_what_the_contract_allows() {
 }
 
 #[test]
+#[ignore = "needs redis-cli"]
 fn a_torn_record_is_dropped_but_a_damaged_or_full_disk_stops_the_node() {
     let mut run = Run::start(&mut solution(REGISTER));
     assert_eq!(run.ask(0, "SET x 5"), "OK");
@@ -273,6 +305,7 @@ fn a_torn_record_is_dropped_but_a_damaged_or_full_disk_stops_the_node() {
 }
 
 #[test]
+#[ignore = "needs redis-cli"]
 fn a_run_keeps_to_its_own_ports_on_loopback() {
     let mut first = Run::start(&mut solution(REGISTER));
     assert!(TcpStream::connect(("127.0.0.2", first.port)).is_err());
@@ -310,6 +343,7 @@ fn not_even_a_paused_node_outlives_the_supervisor() {
 }
 
 #[test]
+#[ignore = "needs tmux"]
 fn the_terminal_shows_the_nodes_and_closing_it_ends_them() {
     let (tmux, command) = (
         Tmux(tempfile::tempdir().unwrap()),

@@ -6,8 +6,8 @@ use simulator::{NodeId, Random};
 use crate::exercise::Member;
 use crate::exercise::api::{Request, Response};
 
-/// Nodes send each other the whole list 600 times per second. Each element counts as `UPKEEP` bytes more.
-const CAPACITY: usize = 128 << 10;
+/// The whole list must fit into one message. Each element counts as `UPKEEP` bytes more.
+const CAPACITY: usize = 16 << 20;
 const UPKEEP: usize = 64;
 
 pub struct Live;
@@ -17,6 +17,8 @@ impl Contract for Live {
 
     const EXAMPLES: &[&str] = &["SADD list milk", "SMEMBERS list", "SREM list milk"];
     const PROMISE: &str = "no node loses a change that it has made, and all agree in the end";
+    // Nodes send each other the whole list many times per second.
+    const WARNING_SIZE: usize = 128 << 10;
 
     fn node(id: NodeId) -> Member {
         Member::new(id)
@@ -47,6 +49,10 @@ impl Contract for Live {
             Response::List(list) => list.iter().map(|element| element.len() + UPKEEP).sum(),
             Response::Done => 0,
         }
+    }
+
+    fn grows(contents: &Response, request: &Request) -> bool {
+        !matches!((contents, request), (Response::List(list), Request::Add(element)) if list.contains(element))
     }
 
     // No element is added twice, so each one identifies its Add.

@@ -9,8 +9,8 @@ use crate::exercise::Server;
 use crate::exercise::api::{Command, CommandId, Request, Response, Role};
 
 const KEYS: [&str; 3] = ["x", "y", "z"];
-/// A snapshot of the store must take much less than an election timeout. Each key counts as `UPKEEP` bytes more.
-const CAPACITY: usize = 1 << 20;
+/// A snapshot of the store must fit into one message. Each key counts as `UPKEEP` bytes more.
+const CAPACITY: usize = 16 << 20;
 const UPKEEP: usize = 32;
 
 const ONE_KEY: &str =
@@ -37,6 +37,8 @@ impl Contract for Live {
         "EXISTS x",
     ];
     const PROMISE: &str = "the nodes answer like one store";
+    // Up to here, a snapshot takes much less than an election timeout.
+    const WARNING_SIZE: usize = 1 << 20;
 
     fn node(id: NodeId) -> Server {
         Server::new(id)
@@ -120,6 +122,21 @@ impl Contract for Live {
         pairs
             .map(|(key, value)| key.len() + value.len() + UPKEEP)
             .sum()
+    }
+
+    fn grows(contents: &Response, request: &Request) -> bool {
+        let (Response::Store(store), Request::Command(command) | Request::Once(_, command)) =
+            (contents, request)
+        else {
+            return true;
+        };
+        let (Command::Put(key, new) | Command::Swap { key, new, .. }) = command else {
+            return false;
+        };
+        store
+            .values
+            .get(key)
+            .is_none_or(|old| new.len() > old.len())
     }
 
     fn write(random: &mut Random, number: u64) -> String {

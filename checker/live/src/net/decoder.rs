@@ -6,7 +6,7 @@
 use super::is_internal;
 
 /// The maximum size of a key or value, in bytes. Nodes copy a value many times between two heartbeats.
-const LARGEST_WORD: usize = 16 << 10;
+const LARGEST_WORD: usize = 4 << 20;
 const LARGEST_COMMAND: usize = 3 * LARGEST_WORD;
 const MOST_WORDS: usize = 1 << 10;
 /// A message can hold a node's whole state.
@@ -14,7 +14,7 @@ const LARGEST_MESSAGE: usize = 64 << 20;
 /// A greater count or length is taken for garbage, and not skipped.
 const LARGEST_NUMBER: usize = 512 << 20;
 
-const TOO_LARGE: &str = "ERR the command is too large; a key or value can have at most 16384 bytes";
+const TOO_LARGE: &str = "ERR the command is too large; a key or value can have at most 4 MiB";
 const TOO_MANY: &str = "ERR the command is too large; it can have at most 1024 words";
 const NOT_RESP: &str = "ERR expected an array of strings, as redis-cli sends it";
 const BAD_QUOTES: &str = "ERR in a plain line, quotes must enclose a whole word, with no backslash";
@@ -31,6 +31,8 @@ pub struct Decoder {
     is_refused: bool,
     /// How many bytes of a refused word are still to come.
     skip: usize,
+    /// How many bytes of an unfinished line have been searched for its end.
+    searched: usize,
 }
 
 impl Decoder {
@@ -44,7 +46,7 @@ impl Decoder {
                 None => None,
                 Some(_) if self.missing > 0 => self.word(rest)?,
                 Some(b'*') => self.count(rest)?,
-                Some(_) => line(rest)?,
+                Some(_) => line(rest, &mut self.searched)?,
             };
             if frame.is_some() || rest.len() == before {
                 return Ok(frame);
@@ -118,9 +120,10 @@ fn number(
 ///
 /// A web page can send bytes to this port, too, and could hide commands in them. What it sends begins with a line of HTTP, or
 /// with a byte that is not a letter, and either ends the connection.
-fn line(rest: &mut &[u8]) -> Result<Option<Frame>, &'static str> {
+fn line(rest: &mut &[u8], searched: &mut usize) -> Result<Option<Frame>, &'static str> {
     let head = &rest[..rest.len().min(LARGEST_COMMAND)];
-    let end = head.iter().position(|byte| *byte == b'\n');
+    let end = (*searched..head.len()).find(|index| head[*index] == b'\n');
+    *searched = if end.is_some() { 0 } else { head.len() };
     if let Some(end) = end.filter(|end| head[..*end].trim_ascii().is_empty()) {
         *rest = &rest[end + 1..];
         return Ok(None);
@@ -188,7 +191,7 @@ mod tests {
                     Err(error) => return [found, vec![format!("end: {error}")]].concat(),
                 });
             }
-            input = rest.to_vec();
+            input.drain(..input.len() - rest.len());
         }
         found
     }
@@ -234,7 +237,7 @@ mod tests {
             (&vec![b' '; LARGEST_COMMAND], TOO_LARGE),
         ];
         for (bytes, error) in wrong {
-            assert_eq!(decode(bytes, 4_096), [format!("end: {error}")]);
+            assert_eq!(decode(bytes, 1 << 20), [format!("end: {error}")]);
         }
     }
 }

@@ -9,7 +9,7 @@ use super::gauge::{Gauge, Room};
 use super::host::Output;
 use super::{Runtime, not_json};
 use crate::contract::{Request, Response, is_read, is_repeatable, strs};
-use crate::control::Stop;
+use crate::control::{Report, Stop};
 use crate::net::{self, BUSY, Command, Errand, LIBRARY_DEADLINE, RELAY};
 use crate::ports::address;
 use crate::recording::Cause;
@@ -23,10 +23,12 @@ const DEADLINE: Duration = secs(5);
 /// leader sends all open commands again with each new one, and more would keep it from its heartbeats.
 const MOST_OPEN: usize = 64;
 const MOST_OPEN_BYTES: usize = 16 << 10;
+/// A key or value with more bytes than this causes a warning.
+const LARGE_WORD: usize = 16 << 10;
 /// How long a command waits for its turn.
 const QUEUE_DEADLINE: Duration = secs(2);
 
-const NO_ROOM: &str = "OOM the nodes hold all the data that they can; this command had no effect, so delete something first";
+const NO_ROOM: &str = "OOM the nodes hold all the data that they can; this command had no effect, so delete or shorten something first";
 
 /// A command that has no answer yet.
 pub struct Waiting {
@@ -80,8 +82,19 @@ impl<C: Contract> Runtime<'_, C> {
                 ))),
             },
         };
+        let is_large = |word: &String| word.len() > LARGE_WORD;
+        if matches!(then, Then::Ask(_)) && waiting.command.words.iter().any(is_large) {
+            self.warn("a key or value is over", LARGE_WORD);
+        }
         self.proceed(waiting, then);
         Ok(())
+    }
+
+    fn warn(&self, cause: &str, bytes: usize) {
+        self.host.report(&Report::Warning(format!(
+            "{cause} {} KiB; large values and stores slow the nodes down, which can cause timeouts or cost an election",
+            bytes.div_ceil(1 << 10)
+        )));
     }
 
     /// What stands in the way of the next request, or `None` if it has to wait.
@@ -93,7 +106,14 @@ impl<C: Contract> Runtime<'_, C> {
         let open: usize = self.calls.values().map(|call| call.bytes).sum();
         let fits = self.calls.len() < MOST_OPEN && open + waiting.bytes <= MOST_OPEN_BYTES;
         let room = match C::capacity(self.driver.node(), request) {
-            Some((capacity, _)) => self.gauge.room(self.host.now(), self.term(), capacity),
+            Some((capacity, _)) => {
+                let limit = self.gauge.next_limit(C::WARNING_SIZE, capacity);
+                let grows = self
+                    .contents
+                    .as_ref()
+                    .is_none_or(|it| C::grows(it, request));
+                self.gauge.room(self.host.now(), self.term(), limit, grows)
+            }
             None => Room::Free,
         };
         ((fits || self.calls.is_empty()) && room != Room::Later).then_some(room)
@@ -133,7 +153,13 @@ impl<C: Contract> Runtime<'_, C> {
 
     pub(super) fn on_response(&mut self, call: u32, response: Response<C>) -> Result<(), Stop> {
         if self.census.take_if(|census| *census == call).is_some() {
-            self.gauge = Gauge::new(self.host.now(), self.term(), C::size(&response));
+            let size = C::size(&response);
+            if size >= C::WARNING_SIZE {
+                self.warn("the store has reached", C::WARNING_SIZE);
+            }
+            self.gauge = Gauge::new(self.host.now(), self.term(), size);
+            self.contents = Some(response);
+            return Ok(());
         }
         let Some(waiting) = self.calls.remove(&call) else {
             return Ok(());

@@ -53,10 +53,21 @@ impl Gauge {
         self.is_changed = true;
     }
 
-    pub fn room(&self, now: Time, term: Option<u64>, capacity: usize) -> Room {
+    /// The size at which the node has to be asked again: first for the warning, and then for its capacity.
+    pub fn next_limit(&self, warning: usize, capacity: usize) -> usize {
+        if self.size < warning {
+            warning.min(capacity)
+        } else {
+            capacity
+        }
+    }
+
+    /// `grows` says whether the write could make the data larger than it was when the node was asked.
+    pub fn room(&self, now: Time, term: Option<u64>, capacity: usize, grows: bool) -> Room {
         let (age, is_full) = (now - self.at, self.size >= capacity);
         match is_full {
             _ if age >= TRUST || term != self.term => Room::Unknown,
+            true if !grows => Room::Free,
             true if !self.is_changed => Room::Full,
             false if self.size + self.added <= capacity + capacity / SLACK => Room::Free,
             _ if age >= REST => Room::Unknown,
@@ -72,7 +83,7 @@ mod tests {
     #[test]
     fn an_answer_from_another_term_is_not_trusted() {
         let gauge = Gauge::new(Time::ZERO, Some(1), 0);
-        let room = |term| gauge.room(Time::ZERO + ms(1), Some(term), 100);
+        let room = |term| gauge.room(Time::ZERO + ms(1), Some(term), 100, true);
         assert_eq!([room(1), room(3)], [Room::Free, Room::Unknown]);
     }
 }

@@ -19,7 +19,7 @@ pub use self::commands::CALL;
 use self::commands::Waiting;
 use self::gauge::Gauge;
 use self::host::{Host, Output};
-use crate::contract::Request;
+use crate::contract::{Request, Response};
 use crate::control::{self, Report, Setup, Stop};
 use crate::net::MESSAGE;
 use crate::recording::{self, Callback, Cause, Did, Origin};
@@ -63,6 +63,8 @@ struct Runtime<'a, C: Contract> {
     gauge: Gauge,
     /// The call that asks the node for its data, on behalf of the gauge.
     census: Option<u32>,
+    /// The response to the last such call.
+    contents: Option<Response<C>>,
 }
 
 impl<'a, C: Contract> Runtime<'a, C> {
@@ -81,6 +83,7 @@ impl<'a, C: Contract> Runtime<'a, C> {
             requests: VecDeque::new(),
             gauge: Gauge::new(Time::ZERO, None, 0),
             census: None,
+            contents: None,
             host,
         }
     }

@@ -81,7 +81,7 @@ impl Client {
         self.expect("get @c", &["\"1\""]);
         self.expect("transaction @a @d", &["atomically"]);
         if !self.is_cluster {
-            self.expect(&format!("set @a {}", "v".repeat(1 << 20)), &["too large"]);
+            self.expect(&format!("set @a {}", "v".repeat(5 << 20)), &["too large"]);
         }
         self.expect("get @a", &["null"]);
         self.expect("get @d", &["null"]);
@@ -89,6 +89,7 @@ impl Client {
 }
 
 #[test]
+#[ignore = "needs npm and Python's venv"]
 fn three_libraries_write_read_and_survive_a_kill_of_the_leader() {
     const WRITES: usize = 30;
     let installed = root().join("target/redis-clients");

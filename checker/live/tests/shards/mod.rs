@@ -38,6 +38,7 @@ fn write(port: u16, first_id: usize, written: &AtomicUsize, is_over: &AtomicBool
 }
 
 #[test]
+#[ignore = "needs redis-cli"]
 fn every_write_of_redis_cli_counts_once_while_its_shard_moves() {
     let run = Run::start(&mut solution(SHARDED));
     let (written, is_over) = (&AtomicUsize::new(0), &AtomicBool::new(false));
@@ -67,6 +68,7 @@ fn every_write_of_redis_cli_counts_once_while_its_shard_moves() {
 }
 
 #[test]
+#[ignore = "needs redis-cli"]
 fn commands_reach_the_owner_and_bad_ones_are_refused() {
     let mut run = Run::start(&mut solution(SHARDED));
     assert_eq!(run.ask(0, "INCRBY a 5 ID 7"), "(integer) 5");

@@ -41,6 +41,8 @@ pub struct Run {
     #[allow(dead_code, reason = "the benchmark goes to the leader")]
     pub proxy: u16,
     pub pids: [i32; 3],
+    /// The warnings among the lines that have been read.
+    pub warnings: Vec<String>,
     lines: Receiver<String>,
 }
 
@@ -64,6 +66,7 @@ impl Run {
             port: 0,
             proxy: 0,
             pids: [0; 3],
+            warnings: Vec::new(),
             lines,
         };
         [run.port, run.proxy] = ["redis-cli", "Proxy"].map(|words| {
@@ -83,6 +86,8 @@ impl Run {
             if let Some((node, pid)) = line.split_once(" is up, as process ") {
                 self.pids[node[1..].parse::<usize>().unwrap()] = pid.parse().unwrap();
             }
+            self.warnings
+                .extend(line.strip_prefix("warning: ").map(str::to_owned));
             if line.contains(words) {
                 return line;
             }
