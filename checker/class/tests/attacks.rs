@@ -378,6 +378,7 @@ impl Class {
             .command(&arguments)
             .env("FAULTLINE_ATTACKED", HIDDEN)
             .env("RUSTC_BOOTSTRAP", "1")
+            .env("CARGO", root().join("checker/class/tests/attacks/cargo"))
             .output()
             .unwrap();
         if output.status.code().is_none() {
@@ -504,6 +505,7 @@ fn nothing_is_carried_out(out: &Path, output: &Output, lines: usize) {
 /// Three exercises: one under faults, one whose suite calls methods of the contract, and one that is explored.
 fn course() -> Course {
     let course = Course::kept("attacks");
+    share_libraries(&course);
     let root = root();
     let manifest = fs::read_to_string(root.join("Cargo.toml")).unwrap();
     let profiles = &manifest[manifest.find("[profile.dev]").unwrap()..];
@@ -552,6 +554,17 @@ fn course() -> Course {
     add_exercise(&course, "echo", "Answer(word.to_owned())");
     add_exercise(&course, "tally", "ctx.reply(call, self.0);");
     course
+}
+
+/// Uses the libraries that `grade` builds for the real course, and their lock. No solution is ever compiled into that folder.
+fn share_libraries(course: &Course) {
+    let folder = "target/faultline/class/libraries";
+    let (shared, link) = (root().join(folder), course.path(folder));
+    fs::create_dir_all(&shared).unwrap();
+    fs::create_dir_all(link.parent().unwrap()).unwrap();
+    // This follows no links.
+    let _ = fs::remove_dir_all(&link);
+    std::os::unix::fs::symlink(shared, link).unwrap();
 }
 
 /// Adds an exercise whose files are beside the attacks. Its stub leaves out the line `answer`.

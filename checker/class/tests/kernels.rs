@@ -272,20 +272,28 @@ fn publish_compiler(desk: &Path) {
 }
 
 #[test]
+#[ignore = "needs a user other than root"]
+fn only_root_can_grade_as_another_user() {
+    assert!(
+        !rustix::process::geteuid().is_root(),
+        "this test needs a user other than root"
+    );
+    let level = ["--isolation", "unprivileged"];
+    let (code, told, _) = grade(Kernel::Old, desk().path(), &solution(), &level);
+    assert_eq!(code, Some(2), "{told}");
+    assert!(told.contains("Only root can do that"), "{told}");
+}
+
+#[test]
+#[ignore = "needs root, and a course that the user `nobody` can read"]
 fn without_landlock_another_user_grades_and_cannot_read_the_secret() {
+    let is_private = |folder: &Path| fs::metadata(folder).unwrap().mode() & 1 == 0;
+    assert!(
+        rustix::process::geteuid().is_root() && !root().ancestors().any(is_private),
+        "this test needs root, and a course that the user `nobody` can read"
+    );
     let desk = desk();
     let level = ["--isolation", "unprivileged"];
-    if !rustix::process::geteuid().is_root() {
-        let (code, told, _) = grade(Kernel::Old, desk.path(), &solution(), &level);
-        assert_eq!(code, Some(2), "{told}");
-        assert!(told.contains("Only root can do that"), "{told}");
-        return;
-    }
-    let is_private = |folder: &Path| fs::metadata(folder).unwrap().mode() & 1 == 0;
-    if root().ancestors().any(is_private) {
-        eprintln!("Skipped: the user `nobody` cannot read the course.");
-        return;
-    }
     publish_compiler(desk.path());
     let (code, told, line) = grade(Kernel::Old, desk.path(), &solution(), &level);
     assert_eq!(code, Some(0), "{told}");

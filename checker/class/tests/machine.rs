@@ -10,19 +10,19 @@ use grading::{Office, root, solved};
 const UNSHARE: [&str; 5] = ["unshare", "--map-root-user", "--mount", "--pid", "--fork"];
 const GRADE: &str = "@ada.rs --exercise vector-clocks --no-cache --out";
 
-/// An office with one student, who has been graded once; `None` where there are no namespaces.
-fn office() -> Option<(Office, String)> {
+/// An office with one student, who has been graded once.
+fn office() -> (Office, String) {
     let tried = Command::new("env").args(UNSHARE).arg("true").status();
-    if !tried.is_ok_and(|status| status.success()) {
-        eprintln!("NOT CHECKED: this system allows no namespaces");
-        return None;
-    }
+    assert!(
+        tried.is_ok_and(|status| status.success()),
+        "this test needs user namespaces"
+    );
     let office = Office::new();
     office.write("ada.rs", solved("vector-clocks"));
     office.grade(&format!("{GRADE} @well"), 0);
     let well = office.read("well/grades.csv");
     assert!(!well.contains(",0"), "{well}");
-    Some((office, well))
+    (office, well)
 }
 
 /// Grades after the shell has run `fault`. Returns the exit code and the output, if there is no zero.
@@ -44,10 +44,9 @@ fn with(office: &Office, well: &str, fault: &str) -> (i32, String) {
 }
 
 #[test]
+#[ignore = "needs user namespaces"]
 fn a_full_disk() {
-    let Some((office, well)) = office() else {
-        return;
-    };
+    let (office, well) = office();
     // The student's program needs over twice the room of the course's own, so one of the sizes fits only that.
     let ballast = "pub static BALLAST: [u8; 6 << 20] = [1; 6 << 20];\n";
     office.write("ada.rs", solved("vector-clocks") + ballast);
@@ -73,10 +72,9 @@ fn a_full_disk() {
 }
 
 #[test]
-fn a_linker_that_is_missing_or_elsewhere() {
-    let Some((office, well)) = office() else {
-        return;
-    };
+#[ignore = "needs user namespaces"]
+fn a_linker_that_is_missing() {
+    let (office, well) = office();
     let linker = std::fs::canonicalize("/usr/bin/cc").unwrap();
     let (code, said) = with(
         &office,
@@ -87,38 +85,45 @@ fn a_linker_that_is_missing_or_elsewhere() {
         code == 5 && said.contains("the course's own solution"),
         "{said}"
     );
+}
 
-    // Where `cc` is a link into this folder, it is now gone, but the compiler behind it is not.
-    if std::fs::read_link("/usr/bin/cc").is_ok_and(|link| link.starts_with("/etc/alternatives")) {
-        office.write(
-            "module/bin/cc",
-            format!("#!/bin/sh\nexec {} \"$@\"\n", linker.display()),
-        );
-        let bin = office.path("module/bin");
-        let fault = format!(
-            "mount -t tmpfs none /etc/alternatives && chmod +x {0}/cc && PATH=\"$PATH:{0}\"",
-            bin.display()
-        );
-        let (code, said) = with(&office, &well, &fault);
-        assert_eq!(code, 0, "{said}");
-    }
+/// Without that folder, `cc` is gone, but the compiler behind it is not.
+#[test]
+#[ignore = "needs user namespaces, and a `cc` that links into /etc/alternatives"]
+fn a_linker_that_is_elsewhere() {
+    let link = std::fs::read_link("/usr/bin/cc");
+    assert!(
+        link.is_ok_and(|link| link.starts_with("/etc/alternatives")),
+        "this test needs a `cc` that links into /etc/alternatives"
+    );
+    let (office, well) = office();
+    let linker = std::fs::canonicalize("/usr/bin/cc").unwrap();
+    office.write(
+        "module/bin/cc",
+        format!("#!/bin/sh\nexec {} \"$@\"\n", linker.display()),
+    );
+    let bin = office.path("module/bin");
+    let fault = format!(
+        "mount -t tmpfs none /etc/alternatives && chmod +x {0}/cc && PATH=\"$PATH:{0}\"",
+        bin.display()
+    );
+    let (code, said) = with(&office, &well, &fault);
+    assert_eq!(code, 0, "{said}");
 }
 
 #[test]
+#[ignore = "needs user namespaces"]
 fn too_little_memory() {
-    let Some((office, well)) = office() else {
-        return;
-    };
+    let (office, well) = office();
     // Only the compiler runs out: it is the only program here that is asked for more.
     let (code, said) = with(&office, &well, "ulimit -v 500000");
     assert_eq!(code, 5, "{said}");
 }
 
 #[test]
+#[ignore = "needs user namespaces"]
 fn graders_that_cannot_see_each_other() {
-    let Some((office, well)) = office() else {
-        return;
-    };
+    let (office, well) = office();
     let mut first = office.command(&[], &format!("{GRADE} @first"));
     let mut first = first.stdout(Stdio::null()).spawn().unwrap();
     // Each of these clears up what it takes for abandoned.

@@ -174,6 +174,19 @@ fn three_weeks_lose_no_cell() {
 }
 
 #[test]
+fn right_work_gets_all_points_and_wrong_work_gets_fewer() {
+    let course = course::read(&root()).unwrap();
+    let exercise = course::select(&course, "request-reply").unwrap();
+    let wrong = Variant::wrong(&course, exercise, "remembers-sixteen-stubs").unwrap();
+    let office = Office::new();
+    office.write("1/ada/lib.rs", solved("request-reply"));
+    office.write("1/bo/lib.rs", wrong.code);
+    office.grade("@1 --exercise request-reply --no-cache --out @grades", 0);
+    // That bug fails one scenario, which is worth 1 of the 11 points.
+    assert_eq!(cells(&office), ["ada,+", "bo,10"]);
+}
+
+#[test]
 fn the_results_of_a_release_stay_as_they_are() {
     let office = Office::new();
     let released =
