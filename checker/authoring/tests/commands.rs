@@ -5,33 +5,24 @@ mod support;
 
 mod guide;
 mod incident;
+mod libraries;
 
-use std::fs;
 use std::io::{BufRead, BufReader};
 use std::process::Stdio;
 
 use course::hunt::Hunt;
-use support::{Course, root};
+use support::Course;
 
-/// A course without exercises around the real simulator. Its folder stays, because building the simulator takes longest.
+/// A course without exercises around the real simulator. Its folder stays, so that a second run compiles less.
 fn empty_course(name: &str) -> Course {
     let course = Course::kept(name);
-    let simulator = root().join("checker/simulator");
-    let lock = root().join("Cargo.lock");
+    libraries::share_with(&course);
     course
-        .write(
-            "Cargo.toml",
-            format!(
-                "[workspace]\nresolver = \"3\"\nmembers = [\"exercises/*/*\", \"solutions/*/*\"]\n\n\
-                 [workspace.package]\nedition = \"2024\"\npublish = false\n\n\
-                 [workspace.dependencies]\nserde = {{ version = \"1\", features = [\"derive\"] }}\n\
-                 simulator = {{ path = {:?} }}\n\n[profile.dev]\ndebug = 0\n",
-                simulator.to_string_lossy()
-            ),
-        )
-        .write("Cargo.lock", fs::read(lock).unwrap())
         .write("course.toml", COURSE)
-        .write("book/src/SUMMARY.md", "# Summary\n\n[Welcome](welcome.md)\n")
+        .write(
+            "book/src/SUMMARY.md",
+            "# Summary\n\n[Welcome](welcome.md)\n",
+        )
         .write("book/src/welcome.md", "# Welcome\n");
     course
 }
@@ -46,6 +37,16 @@ id = \"queues\"
 title = \"Queues\"
 exercises = []
 ";
+
+#[test]
+fn a_new_exercise_passes_verify() {
+    let course = empty_course("first");
+    let told = course.run(&["new", "queues/first-exercise"]);
+    assert!(told.starts_with("exit code 0\n"), "{told}");
+    let told = course.run(&["verify"]);
+    assert!(told.starts_with("exit code 0\n"), "{told}");
+    assert!(told.contains("of 1 exercise: all passed"), "{told}");
+}
 
 #[test]
 fn a_new_exercise_is_sound() {
