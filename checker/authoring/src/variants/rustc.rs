@@ -37,7 +37,8 @@ pub fn compile(
     let searched = built
         .packages
         .keys()
-        .filter_map(|name| library(built, name)?.parent());
+        .flat_map(|name| library(built, name))
+        .filter_map(Path::parent);
     let searched: BTreeSet<&Path> = searched.collect();
     let searched = searched
         .iter()
@@ -88,18 +89,27 @@ fn dependencies<'b>(exercise: &Exercise, built: &'b Output) -> Vec<(String, &'b 
     let manifest: DocumentMut = manifest.parse().unwrap_or_default();
     let tables = ["dependencies", "dev-dependencies"].map(|table| manifest.get(table));
     let tables = tables.into_iter().flatten().filter_map(Item::as_table_like);
-    let found = |(name, _): (&str, _)| Some((name.replace('-', "_"), library(built, name)?));
+    let found = |(name, _): (&str, _)| {
+        let files = library(built, name).into_iter();
+        Vec::from_iter(files.map(|file| (name.replace('-', "_"), file)))
+    };
     tables
         .flat_map(|table| table.iter())
-        .filter_map(found)
+        .flat_map(found)
         .collect()
 }
 
-fn library<'b>(built: &'b Output, package: &str) -> Option<&'b Path> {
-    let artifacts = built.packages.get(package)?.artifacts.iter();
-    let mut files = artifacts.flat_map(|it| &it.files).map(PathBuf::as_path);
-    files.find(|it| {
-        it.extension()
-            .is_some_and(|end| end == "rlib" || end == DLL_EXTENSION)
-    })
+/// The files of a package's library. Newer versions of cargo keep its metadata only in a separate file.
+fn library<'b>(built: &'b Output, package: &str) -> Vec<&'b Path> {
+    let has_extension = |file: &Path, end: &str| file.extension() == Some(end.as_ref());
+    let packages = built.packages.get(package).into_iter();
+    let mut artifacts = packages.flat_map(|it| &it.artifacts);
+    let found = artifacts.find_map(|artifact| {
+        let files = || artifact.files.iter().map(PathBuf::as_path);
+        let code =
+            files().find(|it| has_extension(it, "rlib") || has_extension(it, DLL_EXTENSION))?;
+        let metadata = files().filter(|it| has_extension(it, "rmeta"));
+        Some([code].into_iter().chain(metadata).collect())
+    });
+    found.unwrap_or_default()
 }
