@@ -10,7 +10,8 @@ const LAYERS: [&str; 9] = [
 ];
 
 fn source() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("src")
+    // The package `simulator-tests` runs these tests, too.
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../simulator/src")
 }
 
 fn entries(folder: &Path) -> Vec<PathBuf> {

@@ -19,7 +19,10 @@ fn fail(test: &str, variables: &[(&str, &str)]) -> String {
 
 fn file(name: &str) -> PathBuf {
     let target = Path::new(env!("CARGO_TARGET_TMPDIR")).parent().unwrap();
-    let folder = target.join("faultline").join("simulator").join("library");
+    let folder = target
+        .join("faultline")
+        .join(env!("CARGO_PKG_NAME"))
+        .join("library");
     folder.join(format!("failing.{name}"))
 }
 

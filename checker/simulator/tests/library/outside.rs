@@ -18,9 +18,9 @@ mod inner;
 ";
 
 #[test]
-#[ignore = "builds the simulator twice more"]
+#[ignore = "slow: builds the simulator twice more"]
 fn a_crate_with_its_own_allocator_gets_plans_pictures_and_commands() {
-    let simulator = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let simulator = Path::new(env!("CARGO_MANIFEST_DIR")).with_file_name("simulator");
     let root = Path::new(env!("CARGO_TARGET_TMPDIR")).join("Jo's work");
     let write = |file: &str, text: &str| {
         fs::create_dir_all(root.join(file).parent().unwrap()).unwrap();

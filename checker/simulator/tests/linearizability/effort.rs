@@ -172,6 +172,7 @@ fn check_register(values: u32, unknown: f64, wrong: u32, limits: Limits) {
 }
 
 #[test]
+#[ignore = "slow: checks many long histories"]
 fn a_register_of_distinct_values() {
     check_register(
         u32::MAX,
@@ -185,6 +186,7 @@ fn a_register_of_distinct_values() {
 }
 
 #[test]
+#[ignore = "slow: checks many long histories"]
 fn a_register_of_five_values() {
     check_register(
         5,
@@ -198,6 +200,7 @@ fn a_register_of_five_values() {
 }
 
 #[test]
+#[ignore = "slow: checks many long histories"]
 fn a_register_of_distinct_values_with_unknown_outcomes() {
     check_register(
         u32::MAX,
@@ -211,6 +214,7 @@ fn a_register_of_distinct_values_with_unknown_outcomes() {
 }
 
 #[test]
+#[ignore = "slow: checks many long histories"]
 fn a_register_of_five_values_with_unknown_outcomes() {
     check_register(
         5,
@@ -253,6 +257,7 @@ fn a_map_with_unknown_outcomes() {
 }
 
 #[test]
+#[ignore = "slow: checks many long histories"]
 fn a_counter() {
     let operations = || -> Operations<Counter> {
         Box::new(|random| match random.random_range(0..4) {

@@ -222,16 +222,19 @@ fn check<O: Object>(seed: u64) {
 }
 
 #[test]
+#[ignore = "slow: tries every order of many histories"]
 fn registers_agree_with_trying_every_order() {
     check::<SmallRegister>(11);
 }
 
 #[test]
+#[ignore = "slow: tries every order of many histories"]
 fn maps_agree_with_trying_every_order() {
     check::<SmallMap>(12);
 }
 
 #[test]
+#[ignore = "slow: tries every order of many histories"]
 fn counters_agree_with_trying_every_order() {
     check::<SmallCounter>(13);
 }

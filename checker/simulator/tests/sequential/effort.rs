@@ -165,6 +165,7 @@ fn forty_calls_of_four_clients() {
 }
 
 #[test]
+#[ignore = "slow: checks many long histories"]
 fn a_hundred_calls_of_four_clients_with_values_of_their_own() {
     let shape = Shape {
         calls: 100,

@@ -78,6 +78,7 @@ fn random_path(ready: &Ready<Register>, input: &Input, seed: u64, longest: u64) 
 }
 
 #[test]
+#[ignore = "slow: explores many states"]
 fn a_path_is_a_run() {
     let seen = Seen::default();
     let ready = registers(&seen);
@@ -260,6 +261,7 @@ fn ends(seed: u64, looks: bool, has_clock: bool, scope: Scope) -> (BTreeSet<Stri
 const MADE_UP: u64 = 320;
 
 #[test]
+#[ignore = "slow: explores many states"]
 fn what_is_left_out_would_have_shown_nothing_new() {
     let (mut compared, mut full, mut reduced) = (0, 0, 0);
     for seed in 0..MADE_UP {
@@ -287,6 +289,7 @@ fn what_is_left_out_would_have_shown_nothing_new() {
 }
 
 #[test]
+#[ignore = "slow: explores many states"]
 fn remembered_steps_lead_to_the_same_states() {
     let mut cheaper = 0;
     for seed in 0..MADE_UP {

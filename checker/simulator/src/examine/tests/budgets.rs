@@ -121,6 +121,7 @@ fn a_state_that_grows_with_the_operations_is_told() {
 }
 
 #[test]
+#[ignore = "slow: simulates long runs"]
 fn a_node_that_only_fails_after_many_operations_is_told_as_failed() {
     match verdict(&holding(Bug::WearsOut)).0 {
         Verdict::Crashed(story) => assert_eq!(story.operations.len(), 150, "{story}"),

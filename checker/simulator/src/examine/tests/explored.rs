@@ -110,6 +110,7 @@ fn exploring_is_the_same_every_time() {
 }
 
 #[test]
+#[ignore = "slow: explores many states"]
 fn a_right_register_is_proved_in_its_scope() {
     let quiet = explored(Scope::new(), Faults::none(), a_write_and_a_read);
     assert_eq!(quiet.extent, Extent::Everything);

@@ -188,6 +188,7 @@ fn each_search_agrees_with_trying_every_order() {
 }
 
 #[test]
+#[ignore = "slow: checks many long histories"]
 fn the_searches_agree_on_longer_histories() {
     let mut random = Xoshiro256PlusPlus::seed_from_u64(2);
     let (mut explained, mut impossible) = (0, 0);
