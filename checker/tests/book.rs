@@ -3,6 +3,7 @@
 #![cfg(unix)]
 
 mod support;
+mod terminal;
 
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
@@ -390,7 +391,7 @@ fn doctor_finds_the_mdbook_that_book_would_use() {
 fn answer(course: &Course, answer: &str) -> String {
     let (master, slave) = pty::open().unwrap();
     master.resize(Size::new(24, 80)).unwrap();
-    let mut child = pty::Command::new(env!("CARGO_BIN_EXE_checker"))
+    let mut child = terminal::checker()
         .args(["book", "--port", "0", "--no-open"])
         .current_dir(course.path(""))
         .env_clear()

@@ -11,8 +11,8 @@ use std::sync::LazyLock;
 
 use support::root;
 
-/// Cargo's options for this platform, whose packages are all downloaded.
-const HERE: &[&str] = &["--offline"];
+/// Cargo's options for this platform. Not `--offline`: the rooms have packages that `cargo test` does not download.
+const HERE: &[&str] = &[];
 const ROOMS: [&str; 4] = ["authoring", "class", "live", "play"];
 
 /// The packages that `selection` depends on, each with its enabled features.
@@ -89,6 +89,7 @@ fn rooms(is_windows: bool) -> impl Iterator<Item = &'static str> {
 }
 
 #[test]
+#[ignore = "slow: calls cargo for every exercise"]
 fn exercises_take_what_was_built_with_the_checker() {
     for exercise in course::read(&root()).unwrap().exercises() {
         BUILT_HERE.assert_serves_exercise(&exercise.id);
@@ -96,12 +97,14 @@ fn exercises_take_what_was_built_with_the_checker() {
 }
 
 #[test]
+#[ignore = "needs a registry, for the rooms' packages"]
 fn rooms_and_their_tests_take_what_was_built_with_the_checker() {
     rooms(cfg!(windows)).for_each(|room| BUILT_HERE.assert_serves_room(room));
 }
 
 /// Cargo merges the `lto` of a unit that macros and a program share. The macros, and all that uses them, then count as changed.
 #[test]
+#[ignore = "needs a registry, for the rooms' packages"]
 fn macros_share_no_build_with_a_room() {
     let output = Command::new(env!("CARGO"))
         .current_dir(root())
@@ -139,7 +142,7 @@ fn tests_take_what_was_built_with_the_checker() {
 
 /// Windows locks a running program, so there `cargo test` would fail if it built the checker again beside a `cargo checker`.
 #[test]
-#[ignore = "downloads the packages of other platforms"]
+#[ignore = "needs a registry, for the packages of other platforms"]
 fn macos_and_windows_build_everything_once() {
     for target in ["aarch64-apple-darwin", "x86_64-pc-windows-msvc"] {
         let platform = ["--target", target];

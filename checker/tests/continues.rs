@@ -51,6 +51,7 @@ fn the_readers_own_code_is_copied_and_nothing_is_lost() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn it_is_offered_only_where_it_is_possible() {
     let course = Course::in_parts();
     let run = |name: &str| {

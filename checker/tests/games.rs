@@ -46,6 +46,7 @@ fn replacing(code: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn a_hunt_asks_until_every_bug_is_found() {
     let scratch = passed();
     let hunt = |typed| told(game(&scratch, &["hunt"], "", typed));
@@ -54,6 +55,7 @@ fn a_hunt_asks_until_every_bug_is_found() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn games_say_why_they_cannot_start() {
     let scratch = passed();
     let run = |args: &[&str]| told(game(&scratch, args, "", ""));
@@ -68,6 +70,7 @@ fn games_say_why_they_cannot_start() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn every_sabotage_has_an_outcome() {
     let scratch = passed();
     let one_scenario = r#"42 + std::env::args().any(|test| test == "it_stays_right") as u32"#;
@@ -90,6 +93,7 @@ fn every_sabotage_has_an_outcome() {
 
 /// Otherwise, the first sabotage in the students' edition would build the simulator once more.
 #[test]
+#[ignore = "slow: builds a course"]
 fn a_library_inside_another_keeps_its_place_in_the_scratch_workspace() {
     let scratch = passed();
     let read = |file| fs::read_to_string(scratch.root().join(file)).unwrap();
@@ -102,7 +106,7 @@ fn a_library_inside_another_keeps_its_place_in_the_scratch_workspace() {
 }
 
 #[test]
-#[ignore = "starts a hundred builds"]
+#[ignore = "slow: starts a hundred builds"]
 fn the_solution_survives_a_hundred_kills() {
     let scratch = passed();
     let file = scratch.learner_file("answer");

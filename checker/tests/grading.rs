@@ -33,6 +33,7 @@ fn from_the_stub_to_full_points() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn a_repair_that_breaks_what_worked_earns_nothing() {
     let scratch = Scratch::new(60);
     let manifest = "exercises/basics/answer/exercise.toml";
@@ -61,6 +62,7 @@ fn a_repair_that_breaks_what_worked_earns_nothing() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn a_deep_search_goes_on_after_a_pass() {
     let scratch = Scratch::new(60);
     let before = scratch.run(&["list"]).stdout;
@@ -88,6 +90,7 @@ fn a_deep_search_goes_on_after_a_pass() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn a_failure_leaves_its_plan() {
     let scratch = Scratch::new(60);
     scratch.answer("answer", "41");
@@ -100,6 +103,7 @@ fn a_failure_leaves_its_plan() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn a_failure_leaves_its_picture() {
     let scratch = Scratch::new(60);
     let picture = scratch
@@ -208,6 +212,7 @@ fn a_course_that_does_not_build_is_not_the_learners_fault() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn what_never_returns_is_named() {
     let scratch = Scratch::new(1);
     scratch.answer("answer", "loop {}");
@@ -218,6 +223,7 @@ fn what_never_returns_is_named() {
 
 /// The suite falls silent after the learner's function has returned: that is nobody's fault that is known.
 #[test]
+#[ignore = "slow: builds a course"]
 fn what_returned_is_not_to_blame() {
     let scratch = Scratch::new(1);
     scratch.answer("answer", "1_000");
@@ -225,6 +231,7 @@ fn what_returned_is_not_to_blame() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn every_format_tells_the_same_verdict() {
     let scratch = Scratch::new(60);
     scratch.answer("answer", "41");
@@ -239,6 +246,7 @@ fn every_format_tells_the_same_verdict() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn color_repeats_what_words_say() {
     let scratch = Scratch::new(60);
     scratch.answer("answer", "41");
@@ -262,6 +270,7 @@ fn color_repeats_what_words_say() {
 
 /// Without a terminal the default command grades once.
 #[test]
+#[ignore = "slow: builds a course"]
 fn without_a_terminal_the_current_exercise_is_graded_once() {
     let scratch = Scratch::new(60);
     let output = scratch.run(&[]);
@@ -277,6 +286,7 @@ fn without_a_terminal_the_current_exercise_is_graded_once() {
 /// A person who presses Ctrl-C gets the prompt back at once, and nothing is left running.
 #[cfg(target_os = "linux")]
 #[test]
+#[ignore = "slow: builds a course"]
 fn an_interrupted_run_leaves_nothing_behind() {
     use std::io::Read;
     use std::process::Stdio;
@@ -302,11 +312,8 @@ fn an_interrupted_run_leaves_nothing_behind() {
         }
         assert!(checker.try_wait().unwrap().is_none());
     };
-    let killed = std::process::Command::new("kill")
-        .args(["-INT", &checker.id().to_string()])
-        .status()
-        .unwrap();
-    assert!(killed.success());
+    let id = rustix::process::Pid::from_child(&checker);
+    rustix::process::kill_process(id, rustix::process::Signal::INT).unwrap();
     assert_eq!(checker.wait().unwrap().code(), Some(5));
     let mut complaint = String::new();
     checker

@@ -66,6 +66,7 @@ fn pages_are_expanded_the_same() {
 
 #[cfg(unix)]
 #[test]
+#[ignore = "needs git"]
 fn git_checks_out_what_was_committed_even_if_it_is_set_to_convert() {
     let course = Course::new();
     let attributes = fs::read(root().join(".gitattributes")).unwrap();

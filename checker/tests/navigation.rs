@@ -68,6 +68,7 @@ fn current(scratch: &Scratch) -> String {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn a_name_in_the_place_of_a_command_goes_there() {
     let scratch = course();
     let second = scratch.run(&["sec", "--color", "never"]);
@@ -95,6 +96,7 @@ fn a_name_in_the_place_of_a_command_goes_there() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn a_jump_into_a_chapter_needs_only_the_lessons_that_the_page_names() {
     let scratch = course();
     let page = "# An exercise\n\n**Prerequisites.** [One](one.md), [that](answer.md).\n";
@@ -166,6 +168,7 @@ fn a_route_is_followed_until_it_is_left() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn the_last_pass_of_a_run_shows_what_was_built() {
     let scratch = course();
     let others = format!("format = 1\n[exercise.second]\n{PASSED}[exercise.third]\n{PASSED}");

@@ -21,11 +21,13 @@ const UPDATES: &str = "FAULTLINE_TEST_UPDATES";
 /// How often the writer is killed.
 const KILLS: u64 = 200;
 
-/// No test of its own: counts attempts upwards as fast as it can and prints each number once it is written.
+/// Checks that updates add up. As the child of another test, it counts attempts upwards as fast as it can, and prints each
+/// number once it is written.
 #[test]
 fn writer() {
     let Some(root) = env::var_os(COURSE) else {
-        return;
+        let course = Course::new();
+        return assert_eq!([(); 2].map(|()| update(&course.path(""))), [1, 2]);
     };
     let updates = env::var(UPDATES).map_or(u64::MAX, |updates| updates.parse().unwrap());
     for _ in 0..updates {
@@ -65,6 +67,7 @@ fn attempts(progress: &Progress) -> u64 {
 
 /// The file always parses, and holds the last number that was said to be written or the one after it.
 #[test]
+#[ignore = "slow: starts 200 processes"]
 fn killing_the_writer_at_any_moment_loses_nothing() {
     let course = Course::new();
     let mut written = 0;

@@ -6,6 +6,7 @@
 #![cfg(unix)]
 
 mod support;
+mod terminal;
 
 use std::io::{Read, Write};
 use std::process::{Child, ExitStatus, Stdio};
@@ -15,7 +16,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use pty_process::Size;
-use pty_process::blocking::{Command, Pty, open};
+use pty_process::blocking::{Pty, open};
 use support::Course;
 
 const DEADLINE: Duration = Duration::from_secs(60);
@@ -39,7 +40,7 @@ impl Terminal {
         let (master, slave) = open().unwrap();
         master.resize(Size::new(ROWS, columns)).unwrap();
         let settings_before = settings(&master);
-        let child = Command::new(env!("CARGO_BIN_EXE_checker"))
+        let child = terminal::checker()
             .arg("quiz")
             .args(arguments)
             .current_dir(course.path(""))

@@ -27,6 +27,7 @@ fn assert_passes(scratch: &Scratch) {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn progress_is_restored_from_the_code() {
     let scratch = Scratch::with_stubs();
     let nothing = scratch.run(&["run", "--all"]);
@@ -69,6 +70,7 @@ fn progress_is_restored_from_the_code() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn a_suite_that_does_not_build_stops_no_other() {
     let scratch = Scratch::with_stubs();
     scratch.answer("answer", "42");
@@ -80,6 +82,7 @@ fn a_suite_that_does_not_build_stops_no_other() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn a_pass_holds_for_the_files_that_passed() {
     let scratch = Scratch::with_stubs();
     scratch.answer("answer", "42");

@@ -60,11 +60,13 @@ fn survives(has_git: bool, kill: impl Fn(&World, usize, &Folder) -> bool) -> usi
 }
 
 #[test]
+#[ignore = "needs git"]
 fn killed_before_each_file() {
     assert!(survives(false, |_, step, reader| kill_before(step, reader)) > 20);
 }
 
 #[test]
+#[ignore = "needs git"]
 fn killed_after_each_program_that_it_starts() {
     let path = env::var("PATH").unwrap();
     let points = survives(true, |world, point, reader| {
@@ -88,6 +90,7 @@ fn killed_after_each_program_that_it_starts() {
 }
 
 #[test]
+#[ignore = "needs git"]
 fn cargo_checker_finishes_an_update_even_if_the_checker_does_not_compile() {
     let world = World::new();
     let reader = world.clone("reader");

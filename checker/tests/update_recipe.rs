@@ -12,11 +12,11 @@ use updating::{CHECKER, Folder, PROGRESS, World, assert_has, told};
 const RELEASE: &str = "ede3515";
 
 #[test]
+#[ignore = "needs git and the project's history"]
 fn the_recipe_keeps_every_byte_and_the_progress() {
     let project = Folder(Path::new(env!("CARGO_MANIFEST_DIR")).join(".."));
-    if project.try_git(&["cat-file", "-e", RELEASE]).0 != 0 {
-        return eprintln!("NOT CHECKED: this needs the git history");
-    }
+    let (code, _) = project.try_git(&["cat-file", "-e", RELEASE]);
+    assert_eq!(code, 0, "this test needs a full clone, with {RELEASE}");
     let docs = project.read("CHANGELOG.md");
     let (_, section) = docs.split_once("has no `update`").unwrap();
     let block = section.split("```").nth(1).unwrap().lines();

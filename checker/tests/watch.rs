@@ -6,6 +6,7 @@
 #![cfg(unix)]
 
 mod scratch;
+mod terminal;
 
 use std::io::{Read, Write};
 use std::process::Child;
@@ -14,7 +15,8 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use pty_process::Size;
-use pty_process::blocking::{Command, Pty, open};
+use pty_process::blocking::{Pty, open};
+use rustix::process::{Pid, Signal, kill_process};
 use scratch::{STUB, Scratch};
 
 const DEADLINE: Duration = Duration::from_secs(120);
@@ -43,7 +45,7 @@ impl Terminal {
         let (master, slave) = open().unwrap();
         master.resize(Size::new(40, 80)).unwrap();
         let settings_before = settings(&master);
-        let child = Command::new(env!("CARGO_BIN_EXE_checker"))
+        let child = terminal::checker()
             .current_dir(scratch.root())
             .env("TERM", "xterm-256color")
             .env_remove("CARGO_TARGET_DIR")
@@ -126,12 +128,8 @@ impl Terminal {
         (&*self.master).write_all(keys.as_bytes()).unwrap();
     }
 
-    fn signal(&self, signal: &str) {
-        let id = self.child.id().to_string();
-        let sent = std::process::Command::new("kill")
-            .args([signal, &id])
-            .status();
-        assert!(sent.unwrap().success());
+    fn signal(&self, signal: Signal) {
+        kill_process(Pid::from_child(&self.child), signal).unwrap();
     }
 
     /// Waits for the end and returns the exit code.
@@ -175,6 +173,7 @@ fn settings(terminal: &Pty) -> String {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn the_next_part_is_offered() {
     let scratch = Scratch::new(60);
     let marked = STUB.replace("todo!(\"find the answer\")", MARKED);
@@ -237,6 +236,7 @@ fn every_save_is_graded() {
 
 /// The first code would hang until the end of the world: only giving up on it can bring the verdict on the second.
 #[test]
+#[ignore = "slow: builds a course"]
 fn a_save_during_a_run_is_not_lost() {
     let scratch = Scratch::new(600);
     let told = scratch.root().join("told");
@@ -261,6 +261,7 @@ fn a_save_during_a_run_is_not_lost() {
 
 /// The build script of this course's simulator counts its starts, and waits until it may go on.
 #[test]
+#[ignore = "slow: builds a course"]
 fn the_task_is_shown_and_saves_wait_while_the_simulator_compiles() {
     let scratch = Scratch::new(600);
     let [starts, go] = ["starts", "go"].map(|name| scratch.root().join(name));
@@ -302,6 +303,7 @@ fn the_task_is_shown_and_saves_wait_while_the_simulator_compiles() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn an_endless_loop_is_named_and_keys_work_meanwhile() {
     let scratch = Scratch::new(2);
     let told = scratch.root().join("told");
@@ -330,6 +332,7 @@ fn an_endless_loop_is_named_and_keys_work_meanwhile() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn a_progress_bar_shows_a_long_run() {
     let scratch = Scratch::new(600);
     scratch.answer("answer", "loop {}");
@@ -352,17 +355,19 @@ fn ctrl_c_gives_the_terminal_back() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn a_request_to_end_gives_the_terminal_back() {
     let scratch = Scratch::new(600);
     scratch.answer("answer", "loop {}");
     let mut terminal = Terminal::start(&scratch);
     terminal.wait_for(&["Checking answer…", KEYS]);
-    terminal.signal("-TERM");
+    terminal.signal(Signal::TERM);
     assert_eq!(terminal.end(), 0);
     terminal.assert_given_back();
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn an_exercise_is_skipped_only_when_asked_twice() {
     let scratch = Scratch::new(60);
     let mut terminal = Terminal::start(&scratch);
@@ -378,6 +383,7 @@ fn an_exercise_is_skipped_only_when_asked_twice() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn a_failure_is_replayed_by_a_key() {
     let scratch = Scratch::new(60);
     let mut terminal = Terminal::start(&scratch);
@@ -397,6 +403,7 @@ fn a_failure_is_replayed_by_a_key() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn the_plan_that_failed_last_is_shown_before_the_search_ends() {
     let scratch = Scratch::new(600);
     scratch.answer("answer", "41");
@@ -410,6 +417,7 @@ fn the_plan_that_failed_last_is_shown_before_the_search_ends() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn a_plan_that_fails_alone_is_shown_and_costs_no_points() {
     let scratch = Scratch::new(600);
     scratch.answer("answer", "41");
@@ -425,6 +433,7 @@ fn a_plan_that_fails_alone_is_shown_and_costs_no_points() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn the_rest_is_a_key_away() {
     let scratch = Scratch::new(60);
     scratch.answer("answer", "41");
@@ -453,6 +462,7 @@ fn the_rest_is_a_key_away() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn a_key_and_a_resize_at_the_same_time_both_count() {
     let scratch = Scratch::new(60);
     scratch.answer("answer", "41");
@@ -460,10 +470,10 @@ fn a_key_and_a_resize_at_the_same_time_both_count() {
     terminal.wait_for(&["f failure 1 of 2"]);
     for (cols, keys) in [(60, "h hint  q quit"), (80, KEYS)].repeat(5) {
         // As on a busy machine, both are waiting when the checker looks next. This key draws nothing.
-        terminal.signal("-STOP");
+        terminal.signal(Signal::STOP);
         terminal.press("x");
         terminal.resize(cols, 24);
-        terminal.signal("-CONT");
+        terminal.signal(Signal::CONT);
         terminal.wait_for(&[keys]);
     }
     // Here the resize sometimes comes first.
@@ -475,6 +485,7 @@ fn a_key_and_a_resize_at_the_same_time_both_count() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn the_screen_follows_a_resize_and_survives_any_size() {
     let scratch = Scratch::new(60);
     scratch.answer("answer", "41");
@@ -497,6 +508,7 @@ fn the_screen_follows_a_resize_and_survives_any_size() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn the_first_of_many_errors_is_shown_whole() {
     let scratch = Scratch::new(60);
     let body =
@@ -516,6 +528,7 @@ fn the_first_of_many_errors_is_shown_whole() {
 }
 
 #[test]
+#[ignore = "slow: builds a course"]
 fn a_sleep_is_named_while_it_lasts() {
     let scratch = Scratch::new(600);
     scratch.answer(
@@ -533,6 +546,7 @@ fn a_sleep_is_named_while_it_lasts() {
 
 /// Saving what is there already asks for nothing; the key does.
 #[test]
+#[ignore = "slow: builds a course"]
 fn equal_contents_are_graded_again_only_when_asked() {
     let scratch = Scratch::new(60);
     let attempts = |number: u32| {

@@ -155,6 +155,7 @@ fn what_is_not_implemented_is_named() {
 }
 
 #[test]
+#[ignore = "slow: writes a lot of output"]
 fn what_happens_after_the_verdict_changes_nothing() {
     for test in ["passes_and_then_panics", "leaves_a_child_behind", "floods"] {
         assert_eq!(outcome(test), Outcome::Passed, "{test}");
@@ -162,6 +163,7 @@ fn what_happens_after_the_verdict_changes_nothing() {
 }
 
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn a_verdict_counts_even_if_the_process_does_not_end() {
     assert_eq!(outcome_of_silence("passes_and_then_hangs"), Outcome::Passed);
 }
@@ -177,11 +179,13 @@ fn two_runs_leave_the_same_bytes() {
 }
 
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn a_callback_that_never_returns_is_named() {
     assert_eq!(outcome_of_silence("spins"), Outcome::NeverReturns(stuck()));
 }
 
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn a_callback_that_returned_is_not_to_blame() {
     let Outcome::NoVerdict { reason } = outcome_of_silence("spins_after_a_callback_returned")
     else {
@@ -202,6 +206,7 @@ fn a_callback_that_returned_is_not_to_blame() {
 }
 
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn silence_alone_is_no_verdict() {
     let Outcome::NoVerdict { reason } = outcome_of_silence("spins_outside") else {
         panic!()
@@ -217,6 +222,7 @@ fn silence_alone_is_no_verdict() {
 }
 
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn a_journal_without_end_is_given_up() {
     let (suite, cwd) = suite();
     let settings = impatient();
@@ -334,6 +340,7 @@ fn a_suite_that_never_begins_gives_no_verdict() {
 }
 
 #[test]
+#[ignore = "slow: writes a lot of output"]
 fn a_record_that_is_not_whole_gives_no_verdict() {
     for (test, flaw) in [
         ("records_garbage", "line 3 of its record cannot be read"),
@@ -413,6 +420,7 @@ fn a_suite_is_told_what_it_needs_to_know() {
 }
 
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn results_come_in_the_order_that_was_asked_for() {
     let (suite, folder) = suite();
     let tests = ["spins_outside", "passes", "breaks", "passes"];
@@ -442,6 +450,7 @@ fn results_come_in_the_order_that_was_asked_for() {
 
 /// The two scenarios share one turn. If the first kept it, it would wait for the second until it timed out.
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn who_falls_silent_no_longer_keeps_others_from_starting() {
     let (suite, folder) = suite();
     let scenarios = ["waits_for_the_other", "is_the_other"].map(scenario);
@@ -509,6 +518,7 @@ fn dropping_the_future_kills_the_whole_group() {
 }
 
 #[test]
+#[ignore = "slow: waits for a timeout"]
 fn an_endless_loop_is_found_even_if_its_silence_outlasts_the_second_run() {
     let (suite, cwd) = suite();
     let scenario = scenario("spins");

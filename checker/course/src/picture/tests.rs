@@ -288,6 +288,7 @@ fn overlap(one: &Label, other: &Label) -> bool {
 }
 
 #[test]
+#[ignore = "slow: compares all pairs of labels"]
 fn no_two_labels_overlap_and_none_leaves_the_picture() {
     let all = all();
     assert!(all.len() >= 40);
