@@ -85,6 +85,10 @@ impl Program<'_> {
         match built.and_then(|built| built.program("bin", &name)) {
             Some(program) => Ok(Built::Ready(program)),
             None if has_errors(&exercise.id) => Ok(Built::DoesNotCompile(messages)),
+            // An outdated adapter is not the learner's fault.
+            None if has_errors(&name) && messages.contains(crate::outdated::HEADING) => {
+                Ok(Built::DoesNotCompile(messages))
+            }
             None if has_errors(&name) => Ok(Built::DoesNotCompile(messages + CONTRACT_ADVICE)),
             None => Err(Error::DoesNotBuild { messages }),
         }

@@ -2,6 +2,8 @@
 //!
 //! This is the last resort. Old code should compile as it is, with a deprecated item if necessary.
 
+use course::words::uncolored;
+
 use crate::update::conflicts;
 
 /// A change that no deprecated item can hide.
@@ -28,26 +30,6 @@ const CHANGES: &[Change] = &[
         what: "In raft-election, `Response` is now an enum. Read its fields with\n  \
                let Response::Leader { term, leader } = response;",
         edit: None,
-    },
-    Change {
-        signs: &["missing field `sync` in initializer", "Crash {"],
-        what: "`Fault::Crash` has a new field.",
-        edit: Some(("Crash {", "Crash { sync: None,")),
-    },
-    Change {
-        signs: &["pattern does not mention field `sync`", "Crash {"],
-        what: "`Fault::Crash` has a new field.",
-        edit: Some(("Crash {", "Crash { sync: _,")),
-    },
-    Change {
-        signs: &["missing field `messages_last` in initializer", "Pause {"],
-        what: "`Fault::Pause` has a new field.",
-        edit: Some(("Pause {", "Pause { messages_last: false,")),
-    },
-    Change {
-        signs: &["pattern does not mention field `messages_last`", "Pause {"],
-        what: "`Fault::Pause` has a new field.",
-        edit: Some(("Pause {", "Pause { messages_last: _,")),
     },
     Change {
         signs: &[
@@ -102,20 +84,120 @@ const CHANGES: &[Change] = &[
     },
 ];
 
+/// The fields that released structs and variants have gained, each with the value that keeps the earlier meaning.
+const NEW_FIELDS: &[(&str, &[(&str, &str)])] = &[
+    ("Crash", &[("sync", "None")]),
+    ("Effort", &[("detours", "0"), ("unmatched", "0")]),
+    ("Pause", &[("messages_last", "false")]),
+    (
+        "Plan",
+        &[
+            ("random_text", "None"),
+            ("check_at", "None"),
+            ("five_nodes", "false"),
+            ("detour", "None"),
+        ],
+    ),
+    ("Trace", &[("chart", "None")]),
+    ("TraceEvent", &[("timers", "Vec::new()"), ("gap", "None")]),
+    (
+        "TraceSpan",
+        &[("events_before", "0"), ("events_until", "0")],
+    ),
+];
+
+/// The variants that released enums have gained.
+const NEW_VARIANTS: &[&str] = &[
+    "Extent::Inconclusive",
+    "Fault::Lie",
+    "FaultKind::Lie",
+    "Line::Running",
+    "Run::Answer",
+    "Run::Detour",
+    "Run::Example",
+    "TraceSpanKind::Lying",
+];
+
 /// How each piece of advice begins.
 pub const HEADING: &str = "This looks like code for an earlier version of the course.";
 
 /// The compiler's messages, followed by the advice for each change that they show, and for conflict markers.
 pub fn with_advice(mut messages: String) -> String {
-    let is_there = |sign: &&str| sign.split('|').any(|words| messages.contains(words));
-    let is_shown = |change: &&Change| change.signs.iter().all(is_there);
-    let shown: Vec<&Change> = CHANGES.iter().filter(is_shown).collect();
-    for Change { what, edit, .. } in shown {
-        messages = format!("{}\n\n{HEADING}\n{what}\n", messages.trim_end());
-        if let Some((old, new)) = edit {
-            messages += &format!("  Replace  {old}\n  with     {new}\n");
+    let plain = uncolored(&messages);
+    let is_there = |sign: &&str| sign.split('|').any(|words| plain.contains(words));
+    let shown = CHANGES.iter().filter(|it| it.signs.iter().all(is_there));
+    let changes = shown.map(|Change { what, edit, .. }| {
+        let edit = edit.map(|(old, new)| replacement(old, new));
+        format!("{what}\n{}", edit.unwrap_or_default())
+    });
+    let errors = plain.split("error[");
+    let additions = errors.filter_map(|error| new_fields(error).or_else(|| new_variants(error)));
+    for advice in changes.chain(additions) {
+        if !messages.contains(&advice) {
+            messages = format!("{}\n\n{HEADING}\n{advice}\n", messages.trim_end());
         }
-        messages.push('\n');
     }
     conflicts::with_advice(messages)
+}
+
+/// The file of the first error that has advice. It may be a suite or a contract, which the reader did not write.
+pub fn file(messages: &str) -> Option<String> {
+    let plain = uncolored(messages);
+    let error = plain.split_once(HEADING)?.0.rsplit("error[").next()?;
+    let place = error.split_once("--> ")?.1.lines().next()?;
+    place.rsplitn(3, ':').nth(2).map(str::to_owned)
+}
+
+fn replacement(old: &str, new: &str) -> String {
+    format!("  Replace  {old}\n  with     {new}\n")
+}
+
+/// The parts of a text that are in backticks.
+fn quoted(text: &str) -> Vec<&str> {
+    text.split('`').skip(1).step_by(2).collect()
+}
+
+/// The advice for a literal or a pattern that lacks only new fields.
+fn new_fields(error: &str) -> Option<String> {
+    let is_pattern = error.starts_with("E0027");
+    if !is_pattern && !error.starts_with("E0063") {
+        return None;
+    }
+    let title = error.lines().next()?.split(" in initializer").next()?;
+    let missing = quoted(title);
+    let (name, fields) = NEW_FIELDS.iter().find(|(name, fields)| {
+        let is_new = |missing: &&str| fields.iter().any(|(field, _)| field == missing);
+        error.contains(&format!("{name} {{")) && missing.iter().all(is_new)
+    })?;
+    let old = format!("{name} {{");
+    let mut new = old.clone();
+    for (field, value) in *fields {
+        // The compiler names three fields, and only counts the others.
+        if missing.contains(field) || title.contains(" other field") {
+            new += &format!(" {field}: {},", if is_pattern { "_" } else { value });
+        }
+    }
+    Some(format!(
+        "`{name}` has more fields now.\n{}",
+        replacement(&old, &new)
+    ))
+}
+
+/// The advice for a `match` that lacks only new variants.
+fn new_variants(error: &str) -> Option<String> {
+    let title = error.strip_prefix("E0004")?.lines().next()?;
+    let variant = |pattern: &str| {
+        let mut paths = pattern.split(|it: char| !it.is_alphanumeric() && it != ':');
+        paths.find_map(|path| {
+            let is_meant = |new: &&&str| path == **new || path.ends_with(&format!("::{new}"));
+            NEW_VARIANTS.iter().find(is_meant).copied()
+        })
+    };
+    let new: Option<Vec<&str>> = quoted(title).into_iter().map(variant).collect();
+    let new = new.filter(|new| !new.is_empty())?.join("`, `");
+    Some(format!(
+        "This `match` lacks what was added since: `{new}`.\n  \
+         Add the last arm  _ => unimplemented!(),\n\
+         If that case can occur in your code, handle it in the new arm.\n"
+    ))
 }

@@ -127,7 +127,8 @@ impl Gradebook {
             Some((student, exercise)) => Err(Error::Usage(format!(
                 "the result of {student} in {exercise} was not sealed with this secret,\n\
                  or has changed since. It is in `{}`.\n\
-                 Use the term's secret, or another `--out`, or grade again with `--regrade`.",
+                 Use the term's secret, or grade again with `--regrade`.\n\
+                 For the results of this run alone, run it with `--out NEW-FOLDER`.",
                 self.folder.join(GRADES).display()
             ))),
         }

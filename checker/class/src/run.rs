@@ -56,10 +56,7 @@ impl<'c> Run<'_, 'c> {
         let outdated = outdated.filter(|line| !named.contains(&*line.student));
         let others: Vec<&Line> = outdated.filter(|line| line.basis.file.is_some()).collect();
         let (how, lines) = match regrade {
-            false => (
-                "Add `--regrade` to grade them again, too, or choose another `--out`.",
-                others,
-            ),
+            false => ("Add `--regrade` to grade them again, too.", others),
             true => (
                 "Their files are not among the results. Name their submissions, too.",
                 others
@@ -74,7 +71,8 @@ impl<'c> Run<'_, 'c> {
         Err(Error::Usage(format!(
             "`{}` has {} from another version of the exercise or\n\
              the checker, such as that of {} in {}.\n\
-             One column cannot have both, so nothing was changed.\n{how}",
+             One column cannot have both, so nothing was changed.\n{how}\n\
+             For the results of this run alone, run it with `--out NEW-FOLDER`.",
             self.folder.display(),
             count(lines.len() as u64, "result"),
             first.student,

@@ -200,7 +200,10 @@ fn does_not_compile(report: &Report<'_>, messages: &str) -> Vec<String> {
         vec![format!("✗ {} does not compile", report.exercise.id)],
         Kind::Broken,
     ));
-    lines.extend(edit(report));
+    lines.extend(match crate::outdated::file(messages) {
+        Some(file) => edit_file(report, &file),
+        None => edit(report),
+    });
     lines
 }
 
@@ -222,6 +225,10 @@ fn edit(report: &Report<'_>) -> Vec<String> {
     let file = report
         .exercise
         .relative(report.root, &report.exercise.learner_file());
+    edit_file(report, &file)
+}
+
+fn edit_file(report: &Report<'_>, file: &str) -> Vec<String> {
     let then = match report.next {
         Next::Done | Next::Elsewhere => {
             format!("Then run `cargo checker run {}`.", report.exercise.id)

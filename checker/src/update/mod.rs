@@ -18,6 +18,7 @@ mod suspect;
 mod tree;
 
 pub use journal::Journal;
+pub use known::Record;
 
 use std::fs::{self, File};
 use std::io;
@@ -29,7 +30,7 @@ use course::error::{Error, Result};
 use crate::cli::UpdateArgs;
 use crate::program::meanwhile;
 use git::Git;
-use known::{Known, RECORD, Record};
+use known::{Known, RECORD};
 use plan::Plan;
 use tree::{Links, Tree};
 

@@ -152,7 +152,7 @@ fn check(
             writeln!(
                 out,
                 "{}\n✗ {id} would not compile in a class",
-                messages.trim_end()
+                checker::outdated::with_advice(messages).trim_end()
             )?;
             Exit::DoesNotCompile
         }

@@ -27,6 +27,10 @@ pub const UNCLEAR: &str = "\
 An unclear submission is not a zero. Choose a file with `--take STUDENT=FILE`,
 or put the right one into a folder with exactly the name above, and grade that.";
 
+const CUMULATIVE: &str = "\
+`total` in grades.csv and `score` in gradescope/ include the earlier results.
+For the results of this run alone, run it with `--out NEW-FOLDER`.";
+
 fn kind(line: &Line) -> &'static str {
     KINDS[match line.finding {
         Finding::Ran { .. } => usize::from(!line.is_full()),
@@ -159,6 +163,7 @@ pub fn summary(
             count(columns.len() as u64, "exercise"),
         );
         writeln!(out, "The gradebook now has {rows} and {columns}.")?;
+        writeln!(out, "{CUMULATIVE}")?;
     }
     writeln!(
         out,

@@ -380,6 +380,7 @@ pub fn course_fault(stop: Stop) -> Error {
     match stop {
         Stop::System(error) => error,
         Stop::Failed(messages) if machine::is_cleared(&messages) => {
+            let messages = checker::outdated::with_advice(messages);
             Error::DoesNotBuild { messages }
         }
         Stop::Refused(messages) => Error::DoesNotBuild { messages },
