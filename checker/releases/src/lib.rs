@@ -1,18 +1,48 @@
 //! What the tests of releases share: the released commits, their files, and today's programs.
 
-use std::fs;
+pub mod commands;
+pub mod source;
+pub mod term;
+pub mod values;
+
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::{fs, io};
 
 use course::model::Course;
 use serde_json::Value;
 use tempfile::TempDir;
 
-/// The released commits, oldest first.
-pub const RELEASES: [&str; 3] = ["4a2e31e", "ede3515", "b1a9991"];
+/// The released commits, oldest first. `add-release` extends the list.
+pub const RELEASES: [&str; 3] = [
+    "4a2e31e", // 0.1.0
+    "ede3515", // 0.1.1
+    "b1a9991", // 0.1.2
+];
 
 /// The first release whose points and hidden seeds must stay.
 pub const GRADING_SINCE: &str = "ede3515";
+
+/// The first release with fixtures of its defaults, a term's gradebook, an export and an update.
+pub const ALL_FIXTURES_SINCE: &str = "b1a9991";
+
+/// This release and all later ones.
+pub fn since(first: &str) -> &'static [&'static str] {
+    &RELEASES[RELEASES.iter().position(|it| *it == first).unwrap()..]
+}
+
+/// Fails unless `accepted-changes.txt` lists each of these differences from a release.
+pub fn assert_accepted(release: &str, mut changes: Vec<String>) {
+    let name = "checker/releases/accepted-changes.txt";
+    let accepted = fs::read_to_string(root().join(name)).unwrap();
+    changes.retain(|change| !accepted.lines().any(|line| line == change));
+    assert!(
+        changes.is_empty(),
+        "These defaults or limits of {release} have changed. Restore them. If no user can depend on one, add its line \
+         to {name}, with the reason.\n{}",
+        changes.join("\n")
+    );
+}
 
 /// The folder of this project.
 pub fn root() -> PathBuf {
@@ -90,9 +120,14 @@ pub fn unpack(release: &str, paths: &[&str], folder: &Path) {
 
 /// Today's program of `package`, such as `checker`, to be run in this project. Cargo builds it if necessary.
 pub fn program(package: &str) -> Command {
+    program_in(&root(), package)
+}
+
+/// Like [`program`], for the project in `root`.
+pub fn program_in(root: &Path, package: &str) -> Command {
     let mut cargo = Command::new(env!("CARGO"));
     cargo.args(["build", "--message-format=json", "--package", package]);
-    let built = cargo.current_dir(root()).output().unwrap();
+    let built = cargo.current_dir(root).output().unwrap();
     let complaints = String::from_utf8_lossy(&built.stderr);
     assert!(built.status.success(), "{complaints}");
     let messages = serde_json::Deserializer::from_slice(&built.stdout).into_iter();
@@ -101,7 +136,28 @@ pub fn program(package: &str) -> Command {
         (message["target"]["name"] == package).then(|| path.to_owned())
     });
     let mut program = Command::new(path.unwrap());
-    program.current_dir(root()).stdin(Stdio::null());
+    program.current_dir(root).stdin(Stdio::null());
     program.env("NO_COLOR", "1");
     program
+}
+
+/// What a command prints on standard output. Any other exit code than `expected` is an error.
+pub fn run(command: &mut Command, expected: i32) -> io::Result<String> {
+    let output = command.output();
+    let output =
+        output.map_err(|error| io::Error::other(format!("cannot start {command:?}: {error}")))?;
+    let [printed, errors] = [&output.stdout, &output.stderr].map(|it| String::from_utf8_lossy(it));
+    if output.status.code() != Some(expected) {
+        let status = output.status;
+        return Err(io::Error::other(format!(
+            "{command:?} ended with {status}\n{printed}{errors}"
+        )));
+    }
+    Ok(printed.into_owned())
+}
+
+/// Writes a file, and creates its folder.
+pub fn write(path: &Path, text: &str) -> io::Result<()> {
+    fs::create_dir_all(path.parent().unwrap_or(path))?;
+    fs::write(path, text)
 }

@@ -8,8 +8,9 @@ mod compiler;
 use std::fs;
 
 use checker::outdated::HEADING;
-use compiler::{assert_none, errors, exercises, inlined, module};
-use releases::{RELEASES, root};
+use compiler::{OPTIONS, assert_none, errors, with_edits};
+use releases::source::with_contracts;
+use releases::{ALL_FIXTURES_SINCE, RELEASES, assert_accepted, fixture, root, since, values};
 
 const GONE: &str = "// Gone: ";
 
@@ -21,22 +22,9 @@ fn uses() -> String {
     RELEASES.map(read).concat()
 }
 
-/// Today's contracts, as `contracts::request_reply::api` and so on.
-fn contracts() -> String {
-    let mut text = "extern crate self as contracts;\n".to_owned();
-    for (name, folder) in exercises(&root()) {
-        let api = inlined(&root().join("exercises").join(folder).join("src/api.rs"));
-        text += &module(
-            &name,
-            &module("api", &api.replace("crate::", &format!("crate::{name}::"))),
-        );
-    }
-    text
-}
-
 #[test]
 fn released_items_are_still_there() {
-    assert_none(&errors("api", &(uses() + &contracts())));
+    assert_none(&errors("api", &with_contracts(&root(), &uses())));
 }
 
 #[test]
@@ -46,7 +34,7 @@ fn the_checker_has_advice_for_each_item_that_is_gone() {
         .lines()
         .filter_map(|line| line.strip_prefix(GONE))
         .collect();
-    let errors = errors("gone", &(gone.join("\n") + "\n" + &contracts()));
+    let errors = errors("gone", &with_contracts(&root(), &gone.join("\n")));
     let is_advised = |line| {
         errors
             .iter()
@@ -62,4 +50,31 @@ fn the_checker_has_advice_for_each_item_that_is_gone() {
         "Add advice to checker/src/outdated.rs, or remove `{GONE}` if the line compiles:\n{}",
         neglected.join("\n")
     );
+}
+
+#[test]
+fn the_edit_for_each_new_field_and_variant_compiles() {
+    let uses = uses();
+    let gone = uses.lines().filter_map(|line| line.strip_prefix(GONE));
+    // These items have moved to another package. `programs.rs` tests their edits.
+    let grown: Vec<&str> = gone
+        .filter(|line| !line.contains("simulator::history::"))
+        .collect();
+    let source = with_contracts(&root(), &grown.join("\n"));
+    let found = errors("grown", &source);
+    assert_eq!(found.len(), grown.len());
+    assert_none(&errors("grown_edited", &with_edits(&source, &found)));
+}
+
+#[test]
+fn public_constants_and_defaults_keep_their_values() {
+    let now = values::list(&root(), &uses(), &OPTIONS);
+    for release in since(ALL_FIXTURES_SINCE) {
+        let then = fs::read_to_string(fixture(release, "values.txt")).unwrap();
+        assert!(then.contains("<simulator::Scope>::new() = Scope {"));
+        let changed = then
+            .lines()
+            .filter(|then| !now.lines().any(|now| values::keeps(now, then)));
+        assert_accepted(release, changed.map(str::to_owned).collect());
+    }
 }

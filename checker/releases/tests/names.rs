@@ -2,32 +2,61 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::process::Command;
 
 use course::book::expand::Expansion;
 use course::book::links::{PAGES, read_pages};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
-use releases::{GRADING_SINCE, RELEASES, files, fixture, program, released, root, today};
+use releases::{
+    GRADING_SINCE, RELEASES, assert_accepted, commands, files, fixture, program, released, root,
+    today,
+};
 
 #[test]
 fn commands_flags_and_their_values_are_still_offered() {
-    let mut list = Command::new(root().join("checker/releases/list-commands"));
-    let listed = list.arg(program("checker").get_program()).output().unwrap();
-    assert!(listed.status.success(), "{listed:?}");
-    let now = String::from_utf8(listed.stdout).unwrap();
+    let now = commands::list(program("checker").get_program()).unwrap();
     let now: BTreeSet<&str> = now.lines().collect();
     for release in RELEASES {
         let then = fs::read_to_string(fixture(release, "commands.txt")).unwrap();
         let then: BTreeSet<&str> = then.lines().collect();
         let gone = then.difference(&now);
-        let gone: Vec<_> = gone.filter(|line| !line.contains(": requires")).collect();
+        let gone = gone
+            .filter(|line| !line.contains(": requires"))
+            .map(|line| line.to_string());
+        let (defaults, gone): (Vec<_>, Vec<_>) =
+            gone.partition(|line| line.contains(" defaults to "));
+        assert_accepted(release, defaults);
         assert!(gone.is_empty(), "{release} offered {gone:#?}");
         for line in now.difference(&then) {
             if let Some((command, _)) = line.split_once(": requires") {
                 let is_new = !then.contains(&*format!("{command}: exists"));
                 assert!(is_new, "`{command}` requires more than in {release}");
             }
+        }
+    }
+}
+
+#[test]
+fn every_list_of_releases_has_the_same_versions() {
+    let text = |name| {
+        fs::read_to_string(root().join(name))
+            .unwrap()
+            .replace('\r', "")
+    };
+    let listed: toml_edit::DocumentMut = text("releases.toml").parse().unwrap();
+    let listed = listed["release"].as_array_of_tables().unwrap();
+    assert_eq!(listed.len(), RELEASES.len());
+    for (release, commit) in listed.iter().zip(RELEASES) {
+        assert_eq!(release["commit"].as_str(), Some(commit));
+        let version = release["version"].as_str().unwrap();
+        for (file, entry) in [
+            ("CHANGELOG.md", format!("## {commit}\n\nVersion {version},")),
+            (
+                "docs/compatibility.md",
+                format!("| {version} | `{commit}` |"),
+            ),
+        ] {
+            assert!(text(file).contains(&entry), "{file} lacks {entry}");
         }
     }
 }

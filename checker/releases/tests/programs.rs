@@ -5,11 +5,13 @@
 
 mod compiler;
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use checker::outdated::HEADING;
-use compiler::{Error, assert_none, errors, exercises, inlined, module};
+use compiler::{assert_none, errors, with_edits};
+use releases::source::{exercises, inlined, module};
 use releases::{RELEASES, root, unpack};
 
 /// The release and exercise whose programs need an edit for today's contract.
@@ -89,15 +91,7 @@ impl Exercise {
 fn edited(name: &str, source: &str) -> String {
     let errors = errors(name, source);
     assert!(!errors.is_empty(), "{name} compiles; remove the exception.");
-    let mut lines: Vec<String> = source.lines().map(str::to_owned).collect();
-    for Error { line, text } in errors {
-        let after = |label| text.lines().find_map(|line| line.strip_prefix(label));
-        let (Some(old), Some(new)) = (after("  Replace  "), after("  with     ")) else {
-            panic!("The checker names no edit for this error:\n{text}");
-        };
-        lines[line] = lines[line].replacen(old, new, 1);
-    }
-    lines.join("\n") + "\n"
+    with_edits(source, &errors)
 }
 
 /// Checks what `module` makes of each released exercise and today's exercise of that name. It returns `None` for code that
@@ -105,7 +99,7 @@ fn edited(name: &str, source: &str) -> String {
 fn check(
     title: &str,
     exceptions: &[(&str, &str)],
-    module: impl Fn(&Exercise, &Exercise) -> Option<String>,
+    mut module: impl FnMut(&Exercise, &Exercise) -> Option<String>,
 ) {
     let today = Exercise::all(&root());
     for release in RELEASES {
@@ -127,18 +121,20 @@ fn check(
 
 #[test]
 fn released_programs_compile_with_todays_contracts_and_suites() {
+    let mut seen = BTreeSet::new();
     check("programs", EDITED_BY_READERS, |old, new| {
         let (mut programs, known) = (old.programs(), new.programs());
-        programs.retain(|program| !known.contains(program));
+        programs.retain(|program| !known.contains(program) && seen.insert(program.clone()));
         (!programs.is_empty()).then(|| new.with(&programs))
     });
 }
 
 #[test]
 fn released_exercises_compile_with_todays_libraries() {
+    let mut seen = BTreeSet::new();
     check("exercises", EDITED_BY_INSTRUCTORS, |old, new| {
         let [old, new] = [old, new].map(|exercise| exercise.with(&[exercise.solution()]));
-        (old != new).then_some(old)
+        (old != new && seen.insert(old.clone())).then_some(old)
     });
 }
 
@@ -177,6 +173,8 @@ fn what_has_no_exact_edit_has_advice_and_other_errors_have_none() {
         "fn f() { Response { total: 1 }; }",
         "fn f(it: simulator::Time) { it.term; }",
         "fn f(it: Guarantee) {}",
+        "fn f() { simulator::trace::Trace { format: 2 }; }",
+        "fn f(it: simulator::FaultKind) { match it { simulator::FaultKind::Lie => {} } }",
     ];
     let lines = outdated
         .iter()

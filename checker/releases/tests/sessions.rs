@@ -7,7 +7,9 @@ use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use releases::{GRADING_SINCE, RELEASES, fixture, program, root, show};
+use releases::{
+    ALL_FIXTURES_SINCE, GRADING_SINCE, RELEASES, fixture, program, root, show, since, term,
+};
 use serde_json::Value;
 use toml_edit::{Array, DocumentMut, value};
 
@@ -162,6 +164,141 @@ fn reports_keep_their_fields_and_commands_their_exit_codes() {
     desk.run("list", 4);
 }
 
+/// The fields that hold text for people, which may be reworded.
+const WORDING: [&str; 2] = [".output", "report.messages"];
+
+/// The fields that depend on which failing run the search finds.
+const SEARCH: [&str; 11] = [
+    ".effort",
+    ".hint",
+    ".told",
+    ".story.broken",
+    ".story.diagram",
+    ".faults",
+    ".operations",
+    ".story.place.text",
+    ".story.plan.random",
+    ".story.run",
+    ".story.trace",
+];
+
+/// The places at which `now` lacks a value of `then`.
+fn differences(now: &Value, then: &Value, path: &str, unpinned: &[&str]) -> Vec<String> {
+    match (now, then) {
+        _ if now == then || unpinned.iter().any(|end| path.ends_with(end)) => Vec::new(),
+        (Value::Object(_), Value::Object(then)) => then
+            .iter()
+            .flat_map(|(key, then)| {
+                differences(&now[key], then, &format!("{path}.{key}"), unpinned)
+            })
+            .collect(),
+        (Value::Array(now), Value::Array(then)) if now.len() == then.len() => now
+            .iter()
+            .zip(then)
+            .flat_map(|(now, then)| differences(now, then, &format!("{path}[]"), unpinned))
+            .collect(),
+        _ => vec![format!("{path}: expected {then}, got {now}")],
+    }
+}
+
+fn assert_values(now: &str, release: &str, name: &str) {
+    // The test's chapter has another name.
+    let then = stored(release, name);
+    let [now, then] = [now, &then].map(|text| values(&text.replace("why-distribute", "released")));
+    let search = SEARCH.iter().filter(|_| name == "broken.json");
+    let unpinned: Vec<&str> = WORDING.iter().chain(search).copied().collect();
+    let changed = differences(&now[0], &then[0], "report", &unpinned);
+    assert!(changed.is_empty(), "{name} of {release}: {changed:#?}");
+}
+
+#[test]
+fn the_same_exercise_and_code_give_the_same_values() {
+    let desk = Desk::new();
+    for release in RELEASES {
+        let folder = format!("exercises/why-distribute/{ID}");
+        for file in releases::files(release, &folder) {
+            desk.write(
+                &file.replace("why-distribute", "released"),
+                &show(release, &file),
+            );
+        }
+        let check = |name, code| {
+            assert_values(
+                &desk.run("run request-reply --format json", code),
+                release,
+                name,
+            );
+        };
+        check("stub.json", 1);
+        desk.edit("not Rust");
+        check("malformed.json", 3);
+        desk.edit(&stored(release, "submission.rs"));
+        check("broken.json", 1);
+    }
+}
+
+#[test]
+fn an_outdated_suite_or_contract_is_not_blamed_on_the_reader() {
+    let outdated = "fn old(it: &simulator::trace::TraceEvent) {
+        let simulator::trace::TraceEvent {
+            at, node, what, state,
+        } = it;
+    }";
+    for file in ["tests/grade.rs", "src/api.rs", "src/lib.rs"] {
+        let desk = Desk::new();
+        let file = format!("exercises/released/{ID}/{file}");
+        desk.write(&file, &(text(desk.folder.join(&file)) + outdated));
+        let printed = desk.run("run request-reply --color always", 3);
+        assert!(
+            printed.contains("with     TraceEvent { timers: _, gap: _,"),
+            "{printed}"
+        );
+        assert!(printed.contains(&format!("Edit {file}")), "{printed}");
+        assert!(!printed.contains("checker reset"), "{printed}");
+    }
+}
+
+#[test]
+fn a_second_assignment_adds_to_the_totals_and_says_how_to_avoid_that() {
+    let release = ALL_FIXTURES_SINCE;
+    let folder = tempfile::tempdir().unwrap();
+    let printed = term::grade(|| program("class"), release, folder.path()).unwrap();
+    assert!(!printed[0].contains("`--out NEW-FOLDER`"), "{printed:?}");
+    assert!(printed[1].contains("`--out NEW-FOLDER`"), "{printed:?}");
+    let written = |name| text(folder.path().join("grades").join(name));
+    assert_eq!(written("grades.csv"), stored(release, "term/grades.csv"));
+    let score = |text: String| values(&text)[0]["score"].as_f64().unwrap();
+    assert_eq!(
+        score(written("gradescope/ada.json")),
+        score(stored(release, "term/gradescope/ada.json"))
+    );
+}
+
+#[test]
+fn the_results_of_a_term_give_the_same_reports() {
+    for release in since(ALL_FIXTURES_SINCE) {
+        let folder = tempfile::tempdir().unwrap();
+        fs::copy(
+            fixture(release, "term/roster.json"),
+            folder.path().join("roster.json"),
+        )
+        .unwrap();
+        let mut merge = program("class");
+        merge.args(["grade", "merge"]).arg(fixture(release, "term"));
+        merge.arg("--course-secret").arg(fixture(".", "secret"));
+        releases::run(merge.arg("--out").arg(folder.path()), 0).unwrap();
+        let written = |name| text(folder.path().join(name));
+        for name in ["grades.jsonl", "grades.csv"] {
+            assert_eq!(written(name), stored(release, &format!("term/{name}")));
+        }
+        assert_values(
+            &written("gradescope/ada.json"),
+            release,
+            "term/gradescope/ada.json",
+        );
+    }
+}
+
 #[test]
 fn a_kept_plan_shows_its_failure_again() {
     let desk = Desk::new();
@@ -257,5 +394,6 @@ fn class_results_merge_to_the_same_gradebook() {
             assert_eq!(written(name), stored(release, name), "{name} of {release}");
         }
         assert_fields(&written("gradescope/ada.json"), release, "gradescope.json");
+        assert_values(&written("gradescope/ada.json"), release, "gradescope.json");
     }
 }

@@ -1,15 +1,12 @@
 //! Type-checks Rust code against today's libraries, and reports errors as the checker shows them.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::Command;
 use std::sync::LazyLock;
 
 use checker::cargo::{Output, Severity, tool};
 use serde_json::{Value, json};
-
-/// What exercises can use.
-const LIBRARIES: [&str; 5] = ["consistency", "live", "serde", "serde_json", "simulator"];
 
 /// An error of the compiler.
 pub struct Error {
@@ -20,32 +17,8 @@ pub struct Error {
 }
 
 /// The options that let rustc find the libraries.
-static OPTIONS: LazyLock<Vec<String>> = LazyLock::new(|| {
-    let built = Command::new(tool("cargo"))
-        .args(["build", "--message-format=json"])
-        .args(["--package=live", "--package=consistency"])
-        .current_dir(releases::root())
-        .output()
-        .unwrap();
-    let mut output = Output::default();
-    for line in String::from_utf8_lossy(&built.stdout).lines() {
-        output.take_in(line);
-    }
-    output.said = String::from_utf8_lossy(&built.stderr).into_owned();
-    assert!(built.status.success(), "{}", output.complaints());
-    let options = |name: &str| {
-        let artifacts = output.packages[name].artifacts.iter();
-        let mut files = artifacts.flat_map(|artifact| &artifact.files);
-        let file = files
-            .find(|file| file.extension().is_some_and(|it| it == "rlib"))
-            .unwrap();
-        [
-            format!("--extern={name}={}", file.display()),
-            format!("-Ldependency={}", file.parent().unwrap().display()),
-        ]
-    };
-    LIBRARIES.into_iter().flat_map(options).collect()
-});
+pub static OPTIONS: LazyLock<Vec<String>> =
+    LazyLock::new(|| releases::source::library_options(&releases::root()));
 
 /// The errors in a crate, including its tests. The source stays in `target/tmp`, where the messages point.
 pub fn errors(name: &str, source: &str) -> Vec<Error> {
@@ -94,63 +67,21 @@ pub fn assert_none(errors: &[Error]) {
     );
 }
 
-/// The text of a file with its modules written out, so that it can be a module of any crate. The module `api` is left to
-/// the enclosing module: many programs share it.
-pub fn inlined(file: &Path) -> String {
-    let source =
-        fs::read_to_string(file).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
-    let (mut text, mut path) = (String::new(), None);
-    for line in source.lines() {
-        let declared = line.trim_start_matches("pub ").strip_prefix("mod ");
-        if let Some(attribute) = line.strip_prefix("#[path = ") {
-            path = attribute.split('"').nth(1).map(str::to_owned);
-        } else if let Some(name) = declared.and_then(|rest| rest.strip_suffix(';')) {
-            let places = [format!("{name}.rs"), format!("{name}/mod.rs")];
-            let mut places = path
-                .take()
-                .into_iter()
-                .chain(places)
-                .map(|place| file.with_file_name(place));
-            text += &match name {
-                "api" => "pub use super::api;\n".to_owned(),
-                _ => module(
-                    name,
-                    &inlined(&places.find(|place| place.exists()).unwrap()),
-                ),
-            };
+/// The source after the edit that the checker names for each error, at the line that the error marks.
+pub fn with_edits(source: &str, errors: &[Error]) -> String {
+    let mut lines: Vec<String> = source.lines().map(str::to_owned).collect();
+    for Error { line, text } in errors {
+        let after = |label| text.lines().find_map(|line| line.strip_prefix(label));
+        let line = &mut lines[*line];
+        if let Some(arm) = after("  Add the last arm  ") {
+            *line = line.replacen("=> {} }", &format!("=> {{}} {arm} }}"), 1);
+        } else if let Some((old, new)) = after("  Replace  ").zip(after("  with     ")) {
+            // An earlier occurrence can be the return type of a function.
+            let (start, end) = line.rsplit_once(old).expect(text);
+            *line = format!("{start}{new}{end}");
         } else {
-            text = text + line + "\n";
+            panic!("The checker names no edit for this error:\n{text}");
         }
     }
-    text
-}
-
-/// A public module with this text.
-pub fn module(name: &str, text: &str) -> String {
-    format!("pub mod {name} {{\n{text}}}\n")
-}
-
-/// The exercises of a project, each with the name of its crate and its folder below `exercises`.
-pub fn exercises(root: &Path) -> Vec<(String, PathBuf)> {
-    let top = root.join("exercises");
-    let entries = |folder: PathBuf| {
-        fs::read_dir(folder)
-            .into_iter()
-            .flatten()
-            .map(|entry| entry.unwrap().path())
-    };
-    let folders = entries(top.clone())
-        .flat_map(entries)
-        .filter(|folder| folder.is_dir());
-    let named = |folder: PathBuf| {
-        let name = folder
-            .file_name()
-            .unwrap()
-            .to_string_lossy()
-            .replace('-', "_");
-        (name, folder.strip_prefix(&top).unwrap().to_owned())
-    };
-    let mut all: Vec<_> = folders.map(named).collect();
-    all.sort();
-    all
+    lines.join("\n") + "\n"
 }

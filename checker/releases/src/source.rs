@@ -1,0 +1,115 @@
+//! Puts the code of exercises into a single file that rustc can compile.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use checker::cargo::{Output, tool};
+
+/// What exercises can use.
+const LIBRARIES: [&str; 5] = ["consistency", "live", "serde", "serde_json", "simulator"];
+
+/// Builds a project's libraries, and returns the options that let rustc find them.
+pub fn library_options(root: &Path) -> Vec<String> {
+    let built = Command::new(tool("cargo"))
+        .args(["build", "--message-format=json"])
+        .args(["--package=live", "--package=consistency"])
+        .current_dir(root)
+        .output()
+        .unwrap();
+    let mut output = Output::default();
+    for line in String::from_utf8_lossy(&built.stdout).lines() {
+        output.take_in(line);
+    }
+    output.said = String::from_utf8_lossy(&built.stderr).into_owned();
+    assert!(built.status.success(), "{}", output.complaints());
+    // Newer versions of cargo give each package its own folder, and keep a library's metadata in a separate file.
+    let mut options = BTreeSet::new();
+    for (name, package) in &output.packages {
+        for file in package.artifacts.iter().flat_map(|it| &it.files) {
+            options.insert(format!("-Ldependency={}", file.parent().unwrap().display()));
+            let is_library = file
+                .extension()
+                .is_some_and(|it| it == "rlib" || it == "rmeta");
+            if is_library && LIBRARIES.contains(&name.as_str()) {
+                options.insert(format!("--extern={name}={}", file.display()));
+            }
+        }
+    }
+    options.into_iter().collect()
+}
+
+/// `source`, followed by the project's contracts that it names, as `contracts::request_reply::api` and so on.
+pub fn with_contracts(root: &Path, source: &str) -> String {
+    let mut text = format!("{source}\nextern crate self as contracts;\n");
+    for (name, folder) in exercises(root) {
+        if source.contains(&format!("contracts::{name}")) {
+            let api = inlined(&root.join("exercises").join(folder).join("src/api.rs"));
+            let api = api.replace("crate::", &format!("crate::{name}::"));
+            text += &module(&name, &module("api", &api));
+        }
+    }
+    text
+}
+
+/// The text of a file with its modules written out, so that it can be a module of any crate. The module `api` is left to
+/// the enclosing module: many programs share it.
+pub fn inlined(file: &Path) -> String {
+    let source =
+        fs::read_to_string(file).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
+    let (mut text, mut path) = (String::new(), None);
+    for line in source.lines() {
+        let declared = line.trim_start_matches("pub ").strip_prefix("mod ");
+        if let Some(attribute) = line.strip_prefix("#[path = ") {
+            path = attribute.split('"').nth(1).map(str::to_owned);
+        } else if let Some(name) = declared.and_then(|rest| rest.strip_suffix(';')) {
+            let places = [format!("{name}.rs"), format!("{name}/mod.rs")];
+            let mut places = path
+                .take()
+                .into_iter()
+                .chain(places)
+                .map(|place| file.with_file_name(place));
+            text += &match name {
+                "api" => "pub use super::api;\n".to_owned(),
+                _ => module(
+                    name,
+                    &inlined(&places.find(|place| place.exists()).unwrap()),
+                ),
+            };
+        } else {
+            text = text + line + "\n";
+        }
+    }
+    text
+}
+
+/// A public module with this text.
+pub fn module(name: &str, text: &str) -> String {
+    format!("pub mod {name} {{\n{text}}}\n")
+}
+
+/// The exercises of a project, each with the name of its crate and its folder below `exercises`.
+pub fn exercises(root: &Path) -> Vec<(String, PathBuf)> {
+    let top = root.join("exercises");
+    let entries = |folder: PathBuf| {
+        fs::read_dir(folder)
+            .into_iter()
+            .flatten()
+            .map(|entry| entry.unwrap().path())
+    };
+    let folders = entries(top.clone())
+        .flat_map(entries)
+        .filter(|folder| folder.is_dir());
+    let named = |folder: PathBuf| {
+        let name = folder
+            .file_name()
+            .unwrap()
+            .to_string_lossy()
+            .replace('-', "_");
+        (name, folder.strip_prefix(&top).unwrap().to_owned())
+    };
+    let mut all: Vec<_> = folders.map(named).collect();
+    all.sort();
+    all
+}
