@@ -128,7 +128,9 @@ fn wrong_implementations(shell: &Shell, scratch: &Path) -> Result<Vec<PathBuf>> 
             files::copy(&file, &scratch.join(file.strip_prefix(&root)?))?;
         }
     }
-    let patches = matching(scratch, "solutions/*/*/wrong/*.patch")?;
+    let mut patches = matching(scratch, "solutions/*/*/wrong/*.patch")?;
+    // An incident's `as-given.patch` has only a header. Its code is the stub, which is in the workspace.
+    patches.retain(|patch| name(patch) != "as-given.patch");
     let apply = |patch: &PathBuf| {
         let (file, solution) = (patch.with_extension("rs"), parent(parent(patch)));
         let command = cmd!(
