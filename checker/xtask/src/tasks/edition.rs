@@ -31,7 +31,7 @@ pub fn run(shell: &Shell) -> Result<()> {
     // In a shared folder, the edition and the course would keep overwriting each other's builds.
     let student = |program| shell.cmd(program).env_remove("CARGO_TARGET_DIR");
     let checker = |line: &str| student("cargo".into()).arg("checker").args(line.split(' '));
-    expect(1, "✗", checker("run request-reply"))?;
+    expect(1, "not implemented yet", checker("run request-reply"))?;
     expect(
         1,
         "not implemented yet",
