@@ -94,7 +94,8 @@ pub fn does_not_compile(Rejected { variant, messages }: &Rejected) -> Line {
 
 fn shortened(messages: &str) -> String {
     let lines: Vec<&str> = messages.lines().collect();
-    if lines.len() <= MESSAGE_LINES {
+    // The edit for outdated code comes after the error.
+    if lines.len() <= MESSAGE_LINES || messages.contains(checker::outdated::HEADING) {
         return messages.to_owned();
     }
     format!(
