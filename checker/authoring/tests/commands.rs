@@ -129,7 +129,10 @@ fn a_run_on_a_page_is_compared(course: &Course) {
     assert!(told.contains("✓ recordings: up to date"), "{told}");
     let recording = format!("book/traces/outbox/{scenario}--one-is-enough.json");
     course.replace(&recording, "Tell(1)", "Tell(2)");
-    let told = course.run(&["verify", "outbox"]);
+    let told = course.run(&["verify", "outbox", "--only", "stories"]);
+    assert!(told.starts_with("exit code 0\n"), "{told}");
+    assert!(told.contains("! recordings"), "{told}");
+    let told = course.run(&["verify", "outbox", "--strict"]);
     let (_, told) = told.split_once("\nbook\n").unwrap();
     insta::assert_snapshot!("new-stale-recording", told);
 }

@@ -251,4 +251,22 @@ pub struct VerifyArgs {
     /// Build every implementation as its own package; this is slower, and must give the same results
     #[arg(long, conflicts_with_all = ["mutants", "secrets"])]
     pub separately: bool,
+    /// Run only one part of the checks
+    #[arg(long, value_name = "PART", conflicts_with_all = ["mutants", "secrets"])]
+    pub only: Option<VerifyPart>,
+    /// Fail, instead of warning, if a file that `record` writes is out of date
+    #[arg(long, conflicts_with_all = ["mutants", "secrets"])]
+    pub strict: bool,
+}
+
+/// A part of the checks of `verify`. Together, the parts are all of them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+#[non_exhaustive]
+pub enum VerifyPart {
+    /// Manifests, pages, quizzes and leaked solutions; builds nothing
+    Files,
+    /// Right designs pass, wrong ones are caught, and the code is clean
+    Verdicts,
+    /// Failures shrink and repeat, and match their hints, hunts and recordings
+    Stories,
 }

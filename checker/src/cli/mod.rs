@@ -17,7 +17,7 @@ use clap_complete::Shell;
 
 pub use authoring::{
     AuthoringCommand, ExportArgs, NewArgs, NewKind, RecordArgs, RemoveArgs, RenameArgs, SchemaArgs,
-    StubArgs, VerifyArgs, WrongAddArgs, WrongCommand, WrongEditArgs, WrongRecordArgs,
+    StubArgs, VerifyArgs, VerifyPart, WrongAddArgs, WrongCommand, WrongEditArgs, WrongRecordArgs,
     WrongRefreshArgs,
 };
 pub use book::BookArgs;

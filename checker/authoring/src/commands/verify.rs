@@ -37,6 +37,11 @@ pub fn verify(course: &Course, args: &VerifyArgs, out: &mut dyn Write) -> Result
         true => Sharing::Separately,
         false => Sharing::Batched,
     };
+    let options = verify::Options {
+        sharing,
+        only: args.only,
+        strict: args.strict,
+    };
     if let Some(secrets) = args.secrets {
         return secrets::run(course, &exercises, secrets.max(1), out);
     }
@@ -49,8 +54,8 @@ pub fn verify(course: &Course, args: &VerifyArgs, out: &mut dyn Write) -> Result
             };
             mutants::run(course, &exercises, options, out)
         }
-        (false, true, [exercise]) => watch(course, exercise, sharing, out),
-        _ => verify::verify(course, &exercises, sharing, out),
+        (false, true, [exercise]) => watch(course, exercise, options, out),
+        _ => verify::verify(course, &exercises, options, out),
     }
 }
 
@@ -58,7 +63,7 @@ pub fn verify(course: &Course, args: &VerifyArgs, out: &mut dyn Write) -> Result
 fn watch(
     course: &Course,
     exercise: &Exercise,
-    sharing: Sharing,
+    options: verify::Options,
     out: &mut dyn Write,
 ) -> Result<Exit> {
     let start = |error| Error::system("watch files", error, "Run the command without `--watch`.");
@@ -72,7 +77,7 @@ fn watch(
         // Read the course again, because a manifest may have changed.
         let verified = course::read(&course.root).and_then(|course| {
             let exercise = course::select(&course, &exercise.id)?;
-            verify::verify(&course, &[exercise], sharing, out)
+            verify::verify(&course, &[exercise], options, out)
         });
         match verified {
             Ok(_) => {}

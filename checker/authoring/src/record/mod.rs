@@ -20,7 +20,7 @@ pub use self::files::{Change, Found};
 use self::files::Texts;
 use self::wanted::Runs;
 use crate::variants::{self, Program, Rejected, Sharing, Variant};
-use course::book::play::module_file;
+use course::book::play::{module_file, plan_file};
 use course::book::reference::{FOLDER, Run};
 use course::error::{Error, Result};
 use course::exit::Exit;
@@ -104,6 +104,26 @@ pub fn check(
     let runs = wanted::wanted(course, exercises)?;
     let texts = recordings(course, exercises, &runs, programs)?;
     compare(course, exercises, &runs, texts)
+}
+
+/// Finds the recordings that are missing or not needed, without running anything.
+///
+/// # Errors
+/// All problems with pages, quizzes and patches; files that cannot be read.
+pub fn check_names(course: &Course, exercises: &[&Exercise]) -> Result<Vec<Change>> {
+    let runs = wanted::wanted(course, exercises)?;
+    let mut names = Vec::new();
+    for (reference, place) in &runs {
+        names.extend(place.is_recorded.then(|| reference.file()));
+        names.extend(place.needs_plan.then(|| plan_file(reference)));
+    }
+    for exercise in exercises {
+        names.extend(hunt::is_wanted(course, exercise)?.then(|| hunt::file(course, exercise)));
+    }
+    let texts = names.into_iter().map(|name| (name, String::new()));
+    let mut changes = compare(course, exercises, &runs, texts.collect())?;
+    changes.retain(|change| matches!(change.found, Found::Missing | Found::Unneeded));
+    Ok(changes)
 }
 
 /// What to do about these changes; `None` if they change nothing.

@@ -13,7 +13,7 @@ use course::model::{Course, Exercise};
 use course::quiz;
 
 /// The beginnings of paths that no verdict of an exercise depends on. Any other path that belongs to no exercise affects all.
-const HARMLESS: [&str; 20] = [
+const HARMLESS: [&str; 23] = [
     ".",
     "LICENSE",
     "book/",
@@ -28,9 +28,12 @@ const HARMLESS: [&str; 20] = [
     "checker/play/",
     "checker/releases/",
     "checker/schemas/",
+    "checker/simulator-tests/",
     "checker/simulator/tests/",
+    "checker/solution-tests/",
     "checker/tests/",
     "checker/tikv-raft/",
+    "checker/xtask/",
     "docs/",
     "releases.toml",
     "rust-analyzer.toml",

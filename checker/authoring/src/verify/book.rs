@@ -32,15 +32,21 @@ pub fn pages(course: &Course) -> Option<Line> {
 }
 
 /// The check that the recorded runs of these exercises are what the simulator does now. `None` if there are none.
+/// Without programs, only checks that the right files exist.
 ///
 /// # Errors
 /// If the reader interrupts it.
 pub fn recordings(
     course: &Course,
     exercises: &[&Exercise],
-    programs: &[&Program],
+    programs: Option<&[&Program]>,
+    strict: bool,
 ) -> Result<Option<Line>> {
-    let changes = match record::check(course, exercises, programs) {
+    let changes = match programs {
+        Some(programs) => record::check(course, exercises, programs),
+        None => record::check_names(course, exercises),
+    };
+    let changes = match changes {
         Err(error @ Error::Problems(_)) => {
             return Ok(Some(line("recordings", reasons(&error), "")));
         }
@@ -51,5 +57,12 @@ pub fn recordings(
     };
     let stale = changes.iter().filter(|it| it.found != Found::Same);
     let lines: Vec<String> = stale.map(|it| it.line(true)).chain([advice]).collect();
-    Ok(Some(failed("recordings", lines.join("\n"))))
+    // The pages decide which files exist, so an upgrade does not explain one too few or too many.
+    let strict = strict
+        || changes
+            .iter()
+            .any(|it| matches!(it.found, Found::Missing | Found::Unneeded));
+    Ok(Some(
+        failed("recordings", lines.join("\n")).outdated(strict),
+    ))
 }

@@ -32,6 +32,9 @@ pub enum Found {
     Holds(String),
     /// It failed, with the reasons. A reason can have several lines.
     Fails(Vec<String>),
+    /// A generated file is not what this version writes, with the details. This is only a warning, because an upgrade
+    /// causes it in exercises that nobody has touched, and no verdict depends on these files.
+    Outdated(Vec<String>),
 }
 
 /// A check that passed.
@@ -77,10 +80,19 @@ impl Line {
         matches!(self.found, Found::Fails(_))
     }
 
+    /// Turns a failure into a warning about an outdated file, unless `strict` is set.
+    pub fn outdated(mut self, strict: bool) -> Line {
+        self.found = match self.found {
+            Found::Fails(reasons) if !strict => Found::Outdated(reasons),
+            other => other,
+        };
+        self
+    }
+
     /// Why it failed.
     pub fn reasons(&self) -> &[String] {
         match &self.found {
-            Found::Holds(_) => &[],
+            Found::Holds(_) | Found::Outdated(_) => &[],
             Found::Fails(reasons) => reasons,
         }
     }
@@ -128,6 +140,13 @@ pub fn print_line(line: &Line, out: &mut dyn Write) -> Result<()> {
             writeln!(out, "  {} {}: failed", "✗".red(), line.name)?;
             for reason in reasons {
                 print_reason(reason, out)?;
+            }
+        }
+        Found::Outdated(reasons) => {
+            writeln!(out, "  {} {}: warning", "!".yellow(), line.name)?;
+            for reason in reasons {
+                // The summary tells the author to fix everything that has this mark.
+                print_reason(&reason.replace('✗', "!"), out)?;
             }
         }
     }

@@ -12,7 +12,7 @@ use course::text::count;
 ///
 /// # Errors
 /// If the reader interrupts it.
-pub fn check(exercise: &Exercise, programs: &[&Program]) -> Result<Option<Line>> {
+pub fn check(exercise: &Exercise, programs: &[&Program], strict: bool) -> Result<Option<Line>> {
     if !record::mistakes::are_kept(exercise) {
         return Ok(None);
     }
@@ -45,5 +45,7 @@ pub fn check(exercise: &Exercise, programs: &[&Program]) -> Result<Option<Line>>
         "the records of {} are up to date",
         count(known.len() as u64, "mistake")
     );
-    Ok(Some(line("hints", reasons, there)))
+    // No release wrote a file from which nothing can be read.
+    let strict = strict || known.is_empty();
+    Ok(Some(line("hints", reasons, there).outdated(strict)))
 }

@@ -12,7 +12,12 @@ use course::text::count;
 ///
 /// # Errors
 /// If a plan cannot be passed to a suite, or if the reader interrupts it.
-pub fn check(course: &Course, exercise: &Exercise, programs: &[&Program]) -> Result<Option<Line>> {
+pub fn check(
+    course: &Course,
+    exercise: &Exercise,
+    programs: &[&Program],
+    strict: bool,
+) -> Result<Option<Line>> {
     let cases = match hunt::read(&course.root, exercise) {
         Ok(cases) if cases.is_empty() => return Ok(None),
         Ok(cases) => cases,
@@ -24,6 +29,7 @@ pub fn check(course: &Course, exercise: &Exercise, programs: &[&Program]) -> Res
     };
     let record = format!("run `cargo checker record {}`", exercise.id);
     let mut reasons = Vec::new();
+    let mut is_ambiguous = false;
     for case in &cases {
         let culprit = &case.culprit.slug;
         let story = suite(&case.culprit).map(|suite| failure(suite, &case.plan));
@@ -36,6 +42,7 @@ pub fn check(course: &Course, exercise: &Exercise, programs: &[&Program]) -> Res
         for bug in &case.survivors {
             let survived = suite(bug).map(|suite| survives(suite, &story));
             if survived.transpose()? != Some(true) {
+                is_ambiguous = true;
                 reasons.push(format!(
                     "`{}` does not survive the plan that breaks `{culprit}`; name another survivor in `{FILE}` or \
                      delete that file, then {record}",
@@ -45,9 +52,8 @@ pub fn check(course: &Course, exercise: &Exercise, programs: &[&Program]) -> Res
         }
     }
     let questions = count(cases.len() as u64, "question");
-    Ok(Some(line(
-        "hunt",
-        reasons,
-        format!("{questions} with exactly one right answer"),
-    )))
+    let what = format!("{questions} with exactly one right answer");
+    Ok(Some(
+        line("hunt", reasons, what).outdated(strict || is_ambiguous),
+    ))
 }

@@ -20,7 +20,7 @@ const MESSAGE_LINES: usize = 24;
 ///
 /// They share the suite and the contract, and most are made from the solution. So if the solution does not compile, its
 /// errors are not repeated for the others.
-pub fn all(mine: &[(&Built, &Option<Observed>)]) -> Vec<Line> {
+pub fn all(mine: &[(&Built, &Option<Observed>)], is_shrunk: bool) -> Vec<Line> {
     let is_solution = |it: &Rejected| matches!(it.variant.kind, Kind::Solution);
     let rejected = mine.iter().filter_map(|(built, _)| built.as_ref().err());
     let errors = rejected
@@ -32,6 +32,11 @@ pub fn all(mine: &[(&Built, &Option<Observed>)]) -> Vec<Line> {
     let mut same = 0u64;
     for (built, observed) in mine {
         match (built, observed) {
+            (Ok(program), Some(observed))
+                if !is_shrunk && matches!(program.variant.kind, Kind::Wrong(_)) =>
+            {
+                lines.push(wrong_unshrunk(&program.variant, observed))
+            }
             (Ok(program), Some(observed)) => {
                 lines.push(judge(&program.variant, &program.warnings, observed))
             }
@@ -211,6 +216,17 @@ fn zero(observed: &Observed) -> Vec<String> {
         .collect()
 }
 
+fn wrong_unshrunk(variant: &Variant, observed: &Observed) -> Line {
+    let results = observed.first.iter().map(|run| &run.result);
+    let missed = results.filter(|result| matches!(caught(&result.outcome), Caught::Not));
+    let reasons = missed.map(|result| variant.at_home(&not_caught(result)));
+    line(variant.name(), reasons.collect(), "caught")
+}
+
+fn not_caught(result: &ScenarioResult) -> String {
+    format!("`{}` should catch it, but {}", result.test, words(result))
+}
+
 fn wrong(observed: &Observed) -> (Vec<String>, String) {
     let mut reasons = Vec::new();
     let mut sizes = Vec::new();
@@ -237,13 +253,7 @@ fn wrong(observed: &Observed) -> (Vec<String>, String) {
             }
             Caught::Without(how) if others.contains(&how) => {}
             Caught::Without(how) => others.push(how),
-            Caught::Not => {
-                reasons.push(format!(
-                    "`{}` should catch it, but {}",
-                    run.result.test,
-                    words(&run.result)
-                ));
-            }
+            Caught::Not => reasons.push(not_caught(&run.result)),
         }
     }
     reasons.extend(same_twice(&observed.first, &observed.again));

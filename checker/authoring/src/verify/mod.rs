@@ -14,6 +14,7 @@ mod language;
 pub mod leaks;
 mod lint;
 pub mod mutants;
+mod options;
 mod packages;
 pub mod promises;
 mod quizzes;
@@ -21,16 +22,19 @@ pub mod runs;
 pub mod secrets;
 mod stories;
 
+use std::collections::BTreeMap;
 use std::io::Write;
 
 pub use self::check::print_line;
+pub use self::options::Options;
 
-use self::check::{Checks, Line, failed};
+use self::check::{Checks, Found, Line, failed};
 use self::counterexamples::Counterexamples;
 use self::runs::Observed;
 use crate::export::{self, Files, Withheld};
 use crate::scaffold::placeholders;
-use crate::variants::{self, Built, Program, Sharing, Variant, side_by_side};
+use crate::variants::{self, Built, Program, Variant, side_by_side};
+use checker::cli::VerifyPart;
 use checker::program::meanwhile;
 use course::error::Result;
 use course::exit::Exit;
@@ -38,7 +42,10 @@ use course::leftovers::leftovers;
 use course::model::{Course, Exercise};
 use course::text::count;
 
-/// Runs all checks on these exercises, and prints one line per check.
+const OUTDATED: &str = "Some generated files are out of date (!), which is normal after an upgrade.\n\
+    Run `cargo checker record`. To make this a failure, add `--strict`.";
+
+/// Runs the checks on these exercises, and prints one line per check.
 ///
 /// # Errors
 /// If cargo cannot be used, or the output cannot be written. A failed check is not an error: it shows in its line and
@@ -46,74 +53,110 @@ use course::text::count;
 pub fn verify(
     course: &Course,
     exercises: &[&Exercise],
-    sharing: Sharing,
+    options: Options,
     out: &mut dyn Write,
 ) -> Result<Exit> {
-    let (mut checks, variants) = variants(course, exercises);
-    let implementations = count(variants.len() as u64, "implementation");
-    let built = variants::build(course, variants, sharing)?;
+    let (mut checks, mut variants) = variants(course, exercises);
+    variants.retain(|variant| options.builds(&variant.kind));
+    let built = variants::build(course, variants, options.sharing)?;
+    let counterexamples = check_programs(course, &built, options, &mut checks)?;
+
+    let [mut quizzes, mut book, mut export, mut left] = [const { Vec::new() }; 4];
+    let mut warnings = Vec::new();
+    if options.includes(VerifyPart::Files) {
+        let edition = export::gathered(course, &Withheld::default(), &[]);
+        for Checks { exercise, lines } in &mut checks {
+            lines.push(language::check(course, exercise));
+            if let Ok(files) = &edition {
+                lines.extend(leaks::check(course, exercise, files));
+            }
+            warnings.extend(placeholders(course, exercise));
+        }
+        quizzes = quizzes::check(course, exercises);
+        book.extend(book::pages(course));
+        for it in leftovers(course) {
+            left.push(failed(it.path, format!("it {}\n{}", it.why, it.remedy)));
+        }
+        export.extend(not_exported(&edition, &checks, &left));
+    }
+    let lines = checks.iter().flat_map(|found| &found.lines);
+    let has_failed = lines.chain(&quizzes).chain(&book).any(Line::failed);
+    if !has_failed && options.only != Some(VerifyPart::Verdicts) {
+        let programs: Vec<&Program> = built.iter().flatten().collect();
+        let programs = options.includes(VerifyPart::Stories).then_some(&*programs);
+        book.extend(book::recordings(
+            course,
+            exercises,
+            programs,
+            options.strict,
+        )?);
+    }
+    let of_course = [
+        ("quizzes", quizzes),
+        ("book", book),
+        ("students' edition", export),
+        ("left over", left),
+    ];
+    print(
+        &checks,
+        &of_course,
+        warnings.into_iter(),
+        &counterexamples,
+        out,
+    )
+}
+
+/// Runs the implementations, and adds the results to the checks of their exercises.
+fn check_programs(
+    course: &Course,
+    built: &[Built],
+    options: Options,
+    checks: &mut [Checks],
+) -> Result<Counterexamples> {
+    let [verdicts, stories] =
+        [VerifyPart::Verdicts, VerifyPart::Stories].map(|part| options.includes(part));
     let programs: Vec<&Program> = built.iter().flatten().collect();
-    let linted = lint::clippy(course, &programs)?;
+    let linted = if verdicts {
+        lint::clippy(course, &programs)?
+    } else {
+        BTreeMap::new()
+    };
+    let mut judged: Vec<&Built> = built.iter().collect();
+    judged.retain(|built| built.is_err() || options.judges(&variants::variant_of(built).kind));
     if !programs.is_empty() {
+        let implementations = count(judged.len() as u64, "implementation");
         meanwhile(&format!("Running the suites of {implementations}."));
     }
-    let observed = side_by_side(&built, |built| {
-        built.as_ref().ok().map(runs::observe).transpose()
+    let observe = if stories {
+        runs::observe
+    } else {
+        runs::observe_unshrunk
+    };
+    let observed = side_by_side(&judged, |built| {
+        built.as_ref().ok().map(observe).transpose()
     })?;
-    let all: Vec<(&Built, &Option<Observed>)> = built.iter().zip(&observed).collect();
+    let all: Vec<(&Built, &Option<Observed>)> = judged.into_iter().zip(&observed).collect();
 
-    let edition = export::gathered(course, &Withheld::default(), &[]);
-    for found in &mut checks {
-        let exercise = found.exercise;
+    for Checks { exercise, lines } in checks {
         let mut mine = all.clone();
         mine.retain(|(built, _)| variants::variant_of(built).exercise.id == exercise.id);
-        found.lines.extend(judge::all(&mine));
-        let programs: Vec<&Program> = mine.iter().flat_map(|(built, _)| *built).collect();
-        found.lines.extend(hints::check(exercise, &programs)?);
-        found
-            .lines
-            .extend(hunt::check(course, exercise, &programs)?);
-        found.lines.extend(lint::check(course, exercise, &linted)?);
-        found.lines.push(language::check(course, exercise));
-        if let Ok(files) = &edition {
-            found.lines.extend(leaks::check(course, exercise, files));
+        lines.extend(judge::all(&mine, stories));
+        if stories {
+            let programs: Vec<&Program> = mine.iter().flat_map(|(built, _)| *built).collect();
+            lines.extend(hints::check(exercise, &programs, options.strict)?);
+            lines.extend(hunt::check(course, exercise, &programs, options.strict)?);
+        }
+        if verdicts {
+            lines.extend(lint::check(course, exercise, &linted)?);
         }
     }
     let mut counterexamples = Counterexamples::default();
-    for (program, observed) in programs.iter().zip(observed.iter().flatten()) {
-        counterexamples.add(&program.variant, observed);
+    for (built, observed) in all {
+        if stories && let Some(observed) = observed {
+            counterexamples.add(variants::variant_of(built), observed);
+        }
     }
-    let of_course = of_course(course, exercises, &programs, &checks, &edition)?;
-    let warnings = exercises
-        .iter()
-        .flat_map(|exercise| placeholders(course, exercise));
-    print(&checks, &of_course, warnings, &counterexamples, out)
-}
-
-/// The checks that do not belong to one exercise, under their titles.
-fn of_course(
-    course: &Course,
-    exercises: &[&Exercise],
-    programs: &[&Program],
-    checks: &[Checks],
-    edition: &Result<Files>,
-) -> Result<[(&'static str, Vec<Line>); 4]> {
-    let quizzes = quizzes::check(course, exercises);
-    let mut book: Vec<Line> = book::pages(course).into_iter().collect();
-    let lines = checks.iter().flat_map(|found| &found.lines);
-    if !lines.chain(&quizzes).chain(&book).any(Line::failed) {
-        book.extend(book::recordings(course, exercises, programs)?);
-    }
-    let left = leftovers(course).into_iter();
-    let left = left.map(|left| failed(left.path, format!("it {}\n{}", left.why, left.remedy)));
-    let left: Vec<Line> = left.collect();
-    let edition = not_exported(edition, checks, &left).into_iter().collect();
-    Ok([
-        ("quizzes", quizzes),
-        ("book", book),
-        ("students' edition", edition),
-        ("left over", left),
-    ])
+    Ok(counterexamples)
 }
 
 /// Why the students' edition cannot be written, except for what other lines already say.
@@ -165,6 +208,12 @@ fn print(
         .flat_map(|found| &found.lines)
         .chain(of_course);
     let failed = lines.clone().filter(|line| line.failed()).count() as u64;
+    if lines
+        .clone()
+        .any(|line| matches!(line.found, Found::Outdated(_)))
+    {
+        writeln!(out, "{OUTDATED}")?;
+    }
     let all = lines.count() as u64;
     if failed == 0 {
         writeln!(

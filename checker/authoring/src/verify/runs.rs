@@ -27,6 +27,22 @@ pub struct Fresh {
     pub runs: Vec<ScenarioRun>,
 }
 
+/// Like [`observe`], but only finds the failures of a wrong implementation. Shrinking them takes several times as long.
+///
+/// # Errors
+/// If the reader interrupts it.
+pub fn observe_unshrunk(program: &Program) -> Result<Observed> {
+    if !matches!(program.variant.kind, Kind::Wrong(_)) {
+        return observe(program);
+    }
+    let scenarios = program.variant.scenarios();
+    Ok(Observed {
+        first: program.run(&scenarios, |settings| settings.shrinks = false)?,
+        again: Vec::new(),
+        fresh: None,
+    })
+}
+
 /// Makes the runs of an implementation.
 ///
 /// # Errors
