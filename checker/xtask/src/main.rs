@@ -1,5 +1,8 @@
 //! `cargo xtask`: runs the project's checks, regenerates its files, and prepares releases.
 
+mod ci;
+mod commands;
+mod files;
 mod skip;
 mod tasks;
 
@@ -13,15 +16,22 @@ use xshell::Shell;
 #[derive(Parser)]
 #[command(bin_name = "cargo xtask")]
 enum Command {
+    /// Run the core checks, and as many other jobs as fit into the time budget
+    Ci(ci::Options),
     #[command(flatten)]
     Task(tasks::Task),
 }
 
 fn run(command: Command) -> Result<()> {
     let shell = Shell::new()?;
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2);
+    // Not the folder at compile time: checkouts can share a build folder.
+    let package = shell
+        .var_os("CARGO_MANIFEST_DIR")
+        .context("start this with `cargo xtask`")?;
+    let root = Path::new(&package).ancestors().nth(2);
     shell.change_dir(root.context("xtask is not in `checker/xtask`")?);
     match command {
+        Command::Ci(options) => ci::run(&shell, &options),
         Command::Task(task) => task.run(&shell),
     }
 }
@@ -34,6 +44,10 @@ fn main() -> ExitCode {
             ExitCode::from(skip::EXIT_CODE)
         }
         Err(error) => {
+            if let Some(commands::ExitCode(code)) = error.downcast_ref() {
+                eprintln!("error: {error}");
+                std::process::exit(*code);
+            }
             eprintln!("error: {error:#}");
             ExitCode::FAILURE
         }

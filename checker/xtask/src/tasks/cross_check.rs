@@ -1,6 +1,6 @@
 //! Checks that the project compiles for another system. It links nothing, so it only needs that system's standard library.
 
-use super::commands::succeeds;
+use crate::commands::succeeds;
 use crate::skip::Skipped;
 use anyhow::{Result, ensure};
 use xshell::{Shell, cmd};

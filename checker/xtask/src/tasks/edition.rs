@@ -1,7 +1,8 @@
-//! Exports the students' edition, and uses it unchanged: in a terminal, to hand in, and in a browser.
+//! Exports the students' edition, and uses it: in a terminal, to hand in, and in a browser.
 
-use super::commands::expect;
 use super::share_build;
+use crate::commands::expect;
+use crate::files::matching;
 use anyhow::{Result, ensure};
 use xshell::{Shell, cmd};
 
@@ -10,8 +11,17 @@ pub fn run(shell: &Shell) -> Result<()> {
     let scratch = tempfile::tempdir()?;
     let edition = scratch.path().join("course");
     cmd!(shell, "cargo checker export --students {edition}").run()?;
-    // This saves only the registry's packages. Ours are exported without their unit tests, so their manifests must say
-    // `test = false`, and that is part of cargo's fingerprint.
+    // The export adds `test = false` to our libraries. Cargo would build them all again for that line alone.
+    for manifest in matching(&edition, "checker/**/Cargo.toml")? {
+        let text = shell.read_file(&manifest)?;
+        let tables = text
+            .split("\n[")
+            .map(|table| match table.starts_with("lib]") {
+                true => table.replace("\ntest = false", ""),
+                false => table.to_owned(),
+            });
+        shell.write_file(manifest, Vec::from_iter(tables).join("\n["))?;
+    }
     share_build::run(shell, &edition)?;
 
     let _folder = shell.push_dir(&edition);

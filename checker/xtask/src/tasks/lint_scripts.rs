@@ -1,7 +1,7 @@
 //! Lints every script of the project, except those in `.ci/scripts/exempt`.
 
-use super::commands::forward_exit_code;
-use super::files;
+use crate::commands::forward_exit_code;
+use crate::files;
 use anyhow::Result;
 use xshell::{Shell, cmd};
 

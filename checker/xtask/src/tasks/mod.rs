@@ -1,22 +1,35 @@
 //! Checks and chores that take more than a few commands.
 
-mod commands;
 mod cross_check;
 mod edition;
-mod files;
 mod lint_scripts;
 mod oldest_rust;
 mod package;
+mod regenerate;
 mod share_build;
 mod tikv_raft;
 mod try_installer;
 
+use crate::commands::forward_exit_code;
 use anyhow::Result;
 use std::path::{PathBuf, absolute};
-use xshell::Shell;
+use xshell::{Shell, cmd};
 
 #[derive(clap::Subcommand)]
 pub enum Task {
+    /// Write the generated files again; read `git diff` afterward
+    Regenerate {
+        /// Write only this exercise's stub and recordings, and no schemas or snapshots
+        #[arg(value_name = "EXERCISE")]
+        exercises: Vec<String>,
+    },
+    /// Pin a commit as a release, so that tests keep it compatible
+    AddRelease {
+        /// The commit, or a clone that has it checked out
+        commit: String,
+        /// Its version number [default: the one in its Cargo.toml]
+        version: Option<String>,
+    },
     /// Check that the oldest Rust that Cargo.toml allows compiles the project
     OldestRust {
         /// Also check the wrong and zero implementations
@@ -59,7 +72,17 @@ pub enum Task {
 impl Task {
     /// Runs the task. The shell is at the root of the course; the process is still in the folder where it was started.
     pub fn run(self, shell: &Shell) -> Result<()> {
-        let result = match self {
+        match self {
+            Task::Regenerate { exercises } => regenerate::run(shell, &exercises),
+            Task::AddRelease { commit, version } => {
+                // It needs the libraries whose output it records, which xtask must not depend on.
+                let manifest = shell.current_dir().join("checker/releases/Cargo.toml");
+                shell.change_dir(std::env::current_dir()?);
+                forward_exit_code(cmd!(
+                    shell,
+                    "cargo run --quiet --manifest-path {manifest} --bin add-release -- {commit} {version...}"
+                ))
+            }
             Task::OldestRust { all, toolchain } => {
                 oldest_rust::run(shell, all, toolchain.map(absolute).transpose()?)
             }
@@ -72,12 +95,6 @@ impl Task {
             Task::TryInstaller { share_build } => try_installer::run(shell, share_build),
             Task::TikvRaft => tikv_raft::run(shell),
             Task::CrossCheck { target } => cross_check::run(shell, &target),
-        };
-        result.inspect_err(|error| {
-            if let Some(commands::ExitCode(code)) = error.downcast_ref() {
-                eprintln!("error: {error:#}");
-                std::process::exit(*code);
-            }
-        })
+        }
     }
 }

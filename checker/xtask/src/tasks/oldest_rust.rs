@@ -1,7 +1,7 @@
 //! Checks that the oldest Rust that Cargo.toml allows compiles the project. It links and runs nothing.
 
-use super::commands::{path_with, succeeds};
-use super::files::{self, matching, name, parent};
+use crate::commands::{path_with, succeeds};
+use crate::files::{self, matching, name, parent};
 use crate::skip::Skipped;
 use anyhow::{Context, Result, ensure};
 use serde_json::Value;

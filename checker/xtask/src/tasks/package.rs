@@ -1,7 +1,7 @@
 //! Builds the package of `faultline`, with the last commit's course in it.
 
-use super::commands::forward_exit_code;
-use super::files;
+use crate::commands::forward_exit_code;
+use crate::files;
 use anyhow::{Context, Result, ensure};
 use std::env::consts::EXE_EXTENSION;
 use std::path::PathBuf;

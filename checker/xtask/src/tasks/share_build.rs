@@ -2,7 +2,7 @@
 //!
 //! Cargo still builds whatever has other sources, features or options there, and fails if a file is missing.
 
-use super::files::{self, matching, parent};
+use crate::files::{self, matching, parent};
 use anyhow::{Context, Result, ensure};
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};

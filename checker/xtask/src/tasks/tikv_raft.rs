@@ -1,7 +1,7 @@
 //! Does what the page "Test your own protocol" says, and compares what it quotes with the real output.
 
-use super::commands::expect;
-use super::files;
+use crate::commands::expect;
+use crate::files;
 use crate::skip::Skipped;
 use anyhow::{Context, Result, ensure};
 use std::fs;

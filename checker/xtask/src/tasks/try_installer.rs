@@ -1,8 +1,9 @@
 //! Does what docs/installing.md says, outside this checkout: installs `faultline` from git and from a package, writes a course
 //! with each, solves the first exercise, and updates. Uncommitted changes are included.
 
-use super::commands::{expect, path_with};
-use super::{files, package, share_build};
+use super::{package, share_build};
+use crate::commands::{expect, path_with};
+use crate::files;
 use crate::skip::Skipped;
 use anyhow::{Context, Result, ensure};
 use std::collections::BTreeSet;

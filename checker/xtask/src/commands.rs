@@ -5,7 +5,7 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 use std::process::Command;
 use std::{env, fmt};
-use xshell::Cmd;
+use xshell::{Cmd, Shell, cmd};
 
 /// An error that ends xtask with this exit code.
 #[derive(Debug)]
@@ -26,6 +26,11 @@ pub fn forward_exit_code(command: Cmd) -> Result<()> {
         0 => Ok(()),
         code => Err(anyhow!(ExitCode(code)).context(format!("`{program}` failed"))),
     }
+}
+
+/// A command line for bash, which fails if any part of it fails.
+pub fn bash<'a>(shell: &'a Shell, line: &str) -> Cmd<'a> {
+    cmd!(shell, "bash -euo pipefail -c {line}").quiet()
 }
 
 /// Runs a command silently, and returns whether it exists and succeeds.
