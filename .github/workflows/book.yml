@@ -21,11 +21,11 @@ jobs:
       name: github-pages
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
-      - uses: actions/checkout@v4
-      - run: cargo install mdbook --version '^0.5' --locked
+      - uses: actions/checkout@v7
+      - run: cargo install mdbook --version 0.5.2 --locked
       - run: mdbook build book --dest-dir "$RUNNER_TEMP/book"
-      - uses: actions/upload-pages-artifact@v3
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: ${{ runner.temp }}/book
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

@@ -8,33 +8,53 @@ on:
 permissions:
   contents: read
 
+# A new compiler brings new warnings, so it changes only with a commit.
+env:
+  RUSTUP_TOOLCHAIN: "1.95"
+
 jobs:
   everything:
-    name: Everything (Linux)
+    name: All jobs, part ${{ matrix.shard }} (Linux)
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4, 5, 6]
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 60
     env:
       # The runner has it; Ubuntu's own package of Chromium is a snap.
       CHROMIUM: google-chrome
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The tests of releases read their files from the history.
           fetch-depth: 0
-      - run: .ci/run
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update --component clippy,rustfmt
+      - run: cargo xtask ci --all --keep-going --shard ${{ matrix.shard }}/${{ strategy.job-total }}
+
+  stable:
+    name: Stable Rust (Linux)
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    env:
+      RUSTUP_TOOLCHAIN: stable
+    steps:
+      - uses: actions/checkout@v7
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update --component clippy,rustfmt
+      - run: cargo xtask ci --keep-going cargo-test authoring-smoke class-smoke live-smoke
 
   oldest:
     name: The oldest Rust (Linux)
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Install the version that Cargo.toml names
         run: |
           version=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)
           rustup toolchain install "$version" --profile minimal --no-self-update
           echo "RUSTUP_TOOLCHAIN=$version" >>"$GITHUB_ENV"
-      - run: .ci/oldest-rust --all
+      - run: cargo xtask oldest-rust --all
       - run: cargo test
 
   readers:
@@ -46,9 +66,11 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
-      - run: cargo test --package formats --package simulator --package course
-      - run: cargo test --package checker --test built_once --test line_breaks
+      - uses: actions/checkout@v7
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update
+        shell: bash
+      - run: cargo test --package formats --package simulator-tests --package course
+      - run: cargo test --package checker --test built_once --test line_breaks -- --include-ignored
       - name: The first exercise is graded
         shell: bash
         # Its stub fails, with status 1. Any other status is a fault of the checker.

@@ -12,14 +12,14 @@ jobs:
   package:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Install the course, solve an exercise, and update
-        run: checker/installer/try
+        run: cargo xtask try-installer
       - name: Attach the package to the release
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          package=$(checker/installer/package)
+          package=$(cargo xtask package)
           # The tag may have been made together with its release.
           gh release view "$GITHUB_REF_NAME" >/dev/null || gh release create "$GITHUB_REF_NAME" --generate-notes
           gh release upload "$GITHUB_REF_NAME" "$package" --clobber
