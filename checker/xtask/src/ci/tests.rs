@@ -143,9 +143,16 @@ fn every_test_target_has_a_job() {
     let lines = Vec::from_iter(jobs.flat_map(|job| &job.run).map(|line| format!("{line} ")));
     for folder in ["checker", "checker/authoring", "checker/class"] {
         let folder = root().current_dir().join(folder);
-        for file in files::matching(&folder, "tests/*.rs").unwrap() {
+        let roots =
+            ["tests/*.rs", "tests/*/main.rs"].map(|it| files::matching(&folder, it).unwrap());
+        for file in roots.concat() {
+            let path = if file.ends_with("main.rs") {
+                files::parent(&file)
+            } else {
+                &file
+            };
             let package = files::name(&folder);
-            let target = format!("--test {} ", files::name(&file).trim_end_matches(".rs"));
+            let target = format!("--test {} ", files::name(path).trim_end_matches(".rs"));
             let mut runs = lines.clone();
             runs.retain(|it| it.contains(&format!("--package {package} ")) && it.contains(&target));
             if root().read_file(&file).unwrap().contains("#[ignore") {
