@@ -55,7 +55,7 @@ pub fn is_clutter(path: &str) -> bool {
         let is_own = match std::mem::replace(&mut parent, name) {
             "target" => "book debug doc faultline flycheck0 release rust-analyzer tmp",
             "checker" => {
-                "authoring benches class consistency course engines formats installer live play releases schemas simulator src tests tikv-raft"
+                "authoring benches class consistency course engines formats installer live play releases schemas simulator simulator-tests solution-tests src tests tikv-raft xtask"
             }
             "wrong" if path.ends_with(".patch") => name,
             "book" => "blocks book preprocessor src theme traces",
