@@ -6,7 +6,7 @@ mod updating;
 
 use updating::{CHECKER, Folder, PROGRESS, World, answer, assert_has, code, file, told};
 
-const UP_TO_DATE: &str = "The course is up to date.\n";
+const UP_TO_DATE: &str = "The course is up to date";
 const BACKUPS: &str = ".faultline/backups/update-1";
 const FROM: &[&str] = &["--from", "../course"];
 
@@ -18,12 +18,18 @@ M  exercises/basics/two/src/lib.rs
 ?? notes.md
 ";
 
+/// The files that only the first version has. Without a list or a history, nothing says that they are not the reader's.
+fn left_over(world: &World) -> impl Iterator<Item = (String, String)> {
+    let first = World::new().course.files().into_iter();
+    first.filter(|(name, _)| !world.course.has(name))
+}
+
 #[test]
 #[ignore = "needs git"]
 fn committed_staged_and_uncommitted_work_stays_as_it_is() {
     let world = World::new();
     let reader = world.clone("reader");
-    assert_eq!(reader.update(&[]), UP_TO_DATE);
+    assert_has(&reader.update(&[]), UP_TO_DATE);
     let work = reader.work();
     world.release();
     insta::assert_snapshot!(reader.update(&[]));
@@ -33,10 +39,9 @@ fn committed_staged_and_uncommitted_work_stays_as_it_is() {
     assert_eq!(reader.git(&["status", "--short"]), STATUS);
     let committed = reader.git(&["show", &format!("HEAD:{}", code("one"))]);
     assert_eq!(committed, answer("42"));
-    assert_eq!(reader.git(&["log", "HEAD..origin/main"]), "");
 
     let head = reader.git(&["rev-parse", "HEAD"]);
-    assert_eq!(reader.update(&[]), UP_TO_DATE);
+    assert_has(&reader.update(&[]), UP_TO_DATE);
     assert_eq!(reader.git(&["rev-parse", "HEAD"]), head);
     world.course.exercise("idle", "third");
     world.course.commit();
@@ -72,8 +77,7 @@ fn a_zip_needs_no_git_and_remembers_where_it_was_updated_from() {
     let text = told(reader.updater(FROM).env("PATH", world.script("true", ""))).1;
     assert_has(&text, "you may have edited");
     assert_eq!(reader.read(&format!("{BACKUPS}/README.md")), edited);
-    // Nothing says that this page was not the reader's.
-    work.insert("book/old.md".into(), "Soon gone.\n".into());
+    work.extend(left_over(&world));
     reader.assert_is(&world.course, &work);
 
     world.course.write("README.md", "Third.\n");
@@ -123,26 +127,11 @@ fn a_zip_is_recognized_in_the_history() {
 #[ignore = "needs git"]
 fn students_get_a_new_week_from_a_folder_or_an_unrelated_repository() {
     let world = World::new();
-    let list = |course: &Folder| {
-        let hash = |text: &str| {
-            let step = |hash: u64, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
-            text.bytes().fold(0xcbf2_9ce4_8422_2325, step)
-        };
-        let files = course.files().into_iter();
-        let files = files.filter(|(name, _)| name != ".faultline-export");
-        let lines: Vec<_> = files
-            .map(|(name, it)| format!("{:016x} {name}\n", hash(&it)))
-            .collect();
-        course.write(
-            ".faultline-export",
-            &format!("faultline-export 1\n{}", lines.concat()),
-        );
-    };
-    list(&world.course);
+    world.course.list_export();
     let (zip, clone) = (world.unzip("zip"), world.clone("clone"));
     world.course.remove(".git");
     world.release();
-    list(&world.course);
+    world.course.list_export();
     let work = zip.work();
     zip.update(FROM);
     zip.assert_is(&world.course, &work);
@@ -163,12 +152,12 @@ fn work_in_the_readers_own_remote_is_not_taken_for_the_course() {
     fork.commit();
     world.at("").git(&["clone", "-q", "fork", "reader"]);
     let reader = world.at("reader");
-    assert_eq!(reader.update(&[]), UP_TO_DATE);
+    assert_has(&told(&mut reader.updater(&[])).1, "is a reader's copy");
     world.release();
     world.course.remove(".git");
     reader.update(FROM);
     work.remove(PROGRESS);
-    work.insert("book/old.md".into(), "Soon gone.\n".into());
+    work.extend(left_over(&world));
     reader.assert_is(&world.course, &work);
 }
 
@@ -223,7 +212,7 @@ fn edited_files_and_files_in_the_way_are_kept_or_backed_up() {
     reader.assert_is(course, &work);
     assert_eq!(reader.read(".faultline/new/three/src/more.rs"), "New.\n");
     assert_has(&text, ".faultline/new/one/Cargo.toml");
-    assert_eq!(reader.update(&[]), UP_TO_DATE);
+    assert_has(&reader.update(&[]), UP_TO_DATE);
 }
 
 #[test]
@@ -272,7 +261,7 @@ fn a_source_that_is_no_newer_course_changes_nothing() {
     let reader = world.clone("reader");
     world.release();
     let zip = world.unzip("zip");
-    reader.update(&[]);
+    reader.update(&["--from", "origin"]);
     reader.work();
     world.at("other").write("a.zip", "");
     world.at("other").init();
@@ -309,9 +298,7 @@ fn a_commit_that_the_reader_is_past_brings_nothing_back() {
     world.release();
     let reader = world.clone("reader");
     let from = ["--from", &old.url()];
-    assert_has(&told(&mut reader.updater(&from)).1, "is older than yours");
-    reader.git(&["remote", "remove", "origin"]);
-    assert_eq!(reader.update(&from), UP_TO_DATE);
+    assert_has(&reader.update(&from), UP_TO_DATE);
     reader.assert_is(&world.course, &[].into());
 }
 
@@ -420,5 +407,5 @@ fn an_installed_course_is_updated_from_the_installed_program() {
     world
         .course
         .write("course.toml", &reader.read("course.toml"));
-    assert_eq!(reader.update(FROM), UP_TO_DATE);
+    assert_has(&reader.update(FROM), UP_TO_DATE);
 }

@@ -5,25 +5,8 @@
 mod updating;
 
 use std::env;
-use std::io::{BufRead, BufReader};
-use std::process::Stdio;
 
-use updating::{CHECKER, Folder, World, answer, assert_has, code, told};
-
-/// Kills an update before this step. `false` if it has fewer steps.
-fn kill_before(step: usize, reader: &Folder) -> bool {
-    let mut update = reader.updater(&[]);
-    update.env("FAULTLINE_UPDATE_PAUSE", step.to_string());
-    let mut child = update
-        .stdout(Stdio::null())
-        .stderr(Stdio::piped())
-        .spawn()
-        .unwrap();
-    let said = BufReader::new(child.stderr.take().unwrap()).lines().next();
-    child.kill().unwrap();
-    child.wait().unwrap();
-    said.is_some_and(|line| line.unwrap() == "paused")
-}
+use updating::{CHECKER, Folder, World, answer, assert_has, code, kill_before, told};
 
 /// Lets `kill` end an update at its points 0, 1, …, until it says that there are no more. Returns their number.
 fn survives(has_git: bool, kill: impl Fn(&World, usize, &Folder) -> bool) -> usize {
@@ -62,7 +45,7 @@ fn survives(has_git: bool, kill: impl Fn(&World, usize, &Folder) -> bool) -> usi
 #[test]
 #[ignore = "needs git"]
 fn killed_before_each_file() {
-    assert!(survives(false, |_, step, reader| kill_before(step, reader)) > 20);
+    assert!(survives(false, |_, step, reader| kill_before(step, reader, &[])) > 20);
 }
 
 #[test]
@@ -95,7 +78,7 @@ fn cargo_checker_finishes_an_update_even_if_the_checker_does_not_compile() {
     let world = World::new();
     let reader = world.clone("reader");
     world.release();
-    assert!(kill_before(2, &reader));
+    assert!(kill_before(2, &reader, &[]));
     let cargo = |arguments: &[&str]| told(&mut reader.command(env!("CARGO"), arguments));
     assert_has(&cargo(&["build", "-p", "checker"]).1, "could not compile");
     assert_has(

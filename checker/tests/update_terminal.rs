@@ -20,8 +20,10 @@ fn the_reader_sees_what_has_changed_and_what_no_longer_passes() {
     world.course.write(&suite, &stricter);
     world.course.commit();
     let tmux = Tmux::watch(&reader.0, &["sh", "-c", "cargo -q checker update"]);
-    let screen = tmux.press(&[], "exit code 1");
-    insta::assert_snapshot!(screen);
+    tmux.press(&[], "[y/N]");
+    let screen = tmux.press(&["y", "Enter"], "exit code 1");
+    insta::assert_snapshot!(screen.replace(&world.course.url(), "URL"));
+    assert_has(&reader.read(".faultline/course.json"), &world.course.url());
     work.remove(PROGRESS);
     work.insert("Cargo.lock".into(), reader.read("Cargo.lock"));
     reader.assert_is(&world.course, &work);

@@ -10,7 +10,7 @@ use crate::cli::UpdateArgs;
 use crate::color::Color;
 use crate::processes::failed;
 use crate::progress;
-use crate::update::{Journal, is_installed, lock, prepare};
+use crate::update::{Journal, lock, prepare, up_to_date};
 use course::error::{Error, Result};
 use course::exit::Exit;
 
@@ -29,21 +29,10 @@ pub fn update(args: &UpdateArgs, color: Color, out: &mut dyn Write) -> Result<Ex
     // The interruption may have been weeks ago.
     let exit = finish(&root, &prepare(&root, args)?, color, out)?;
     if exit.is_none() && resumed.flatten().is_none() {
-        let text = match is_installed(&root) {
-            true => AS_INSTALLED,
-            false => "The course is up to date.",
-        };
-        writeln!(out, "{text}")?;
+        writeln!(out, "{}", up_to_date(&root))?;
     }
     Ok(exit.or(resumed.flatten()).unwrap_or(Exit::AllPassed))
 }
-
-const AS_INSTALLED: &str = "\
-You already have the course that the installed `faultline` carries.
-For a newer one, install it again, from git or from a newer package:
-
-  cargo install --git URL faultline-course
-  cargo checker update";
 
 /// Carries out the update, reports it and grades. `None` if there was nothing new.
 fn finish(

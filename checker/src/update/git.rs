@@ -30,6 +30,41 @@ impl Git {
             .then_some(git)
     }
 
+    /// Fails with git's own words if git is installed, but refuses to use the repository in `root`.
+    pub fn check(root: &Path) -> io::Result<()> {
+        if !root.join(".git").exists() {
+            return Ok(());
+        }
+        match Git::at(root).run(&["rev-parse", "--git-dir"]) {
+            Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
+            _ => Ok(()),
+        }
+    }
+
+    /// The names of the remotes.
+    pub fn remotes(&self) -> Vec<String> {
+        let remotes = self.ask(&["remote"]).unwrap_or_default();
+        remotes.lines().map(str::to_owned).collect()
+    }
+
+    /// A setting of the current branch.
+    pub fn branch_setting(&self, key: &str) -> Option<String> {
+        let branch = self.ask(&["symbolic-ref", "--short", "HEAD"])?;
+        self.ask(&["config", &format!("branch.{branch}.{key}")])
+    }
+
+    /// The output of `git log`, whatever the reader has configured.
+    pub fn log(&self, arguments: &[&str]) -> Option<String> {
+        self.ask(
+            &[
+                &["log", "--no-show-signature", "--no-color"],
+                arguments,
+                &["--"],
+            ]
+            .concat(),
+        )
+    }
+
     /// The same repository with `folder` as its work tree, and with an index beside that folder.
     pub fn working_in(&self, folder: &Path) -> io::Result<Git> {
         fs::create_dir_all(folder)?;
@@ -93,7 +128,10 @@ impl Git {
         })?;
         if !output.status.success() {
             let said = String::from_utf8_lossy(&output.stderr);
+            // After an empty line, git gives general advice, or else the indented command that helps.
             let lines = said.lines().take_while(|line| !line.is_empty());
+            let rest = said.lines().skip_while(|line| !line.is_empty());
+            let lines = lines.chain(rest.filter(|line| line.starts_with("\tgit ")));
             let said: String = lines.map(|line| format!("\n  {line}")).collect();
             return Err(io::Error::other(format!("git says:{said}")));
         }

@@ -10,6 +10,7 @@ use super::finish::{FOLDER, stamp};
 use super::git::{Difference, Git};
 use super::known::Known;
 use super::plan::Plan;
+use super::version::{Version, message};
 
 /// A move of the reader's branch.
 #[derive(Serialize, Deserialize)]
@@ -22,16 +23,20 @@ pub struct Move {
 
 /// Stores the files in `new` in the reader's repository, and returns the id of their tree.
 pub fn store(git: &Git, new: &Path) -> io::Result<String> {
+    // Another repository may have unpacked them, and left an index in its own format.
+    let _ = fs::remove_file(new.with_extension("index"));
     let git = git.working_in(new)?;
     git.run(&["add", "--all"])?;
     git.run(&["write-tree"])
 }
 
 /// Prepares the move to `course`, which is the id of a commit or, if the course has no history, of a tree.
+/// An error of the kind `Unsupported` means that git cannot sign the commit.
 pub fn prepare(
     root: &Path,
     git: &Git,
     (course, is_commit): (&str, bool),
+    version: Option<&Version>,
     known: &Known,
     plan: &Plan,
 ) -> io::Result<Option<Move>> {
@@ -39,20 +44,30 @@ pub fn prepare(
     let is_merged = !is_commit || git.leads_to(course, &from);
     let to = if is_commit && git.leads_to(&from, course) {
         course.to_owned()
-    } else if is_merged && plan.summary.files == 0 {
+    } else if (is_merged || known.is_taken) && plan.summary.files == 0 {
         return Ok(None);
     } else {
         let tree = tree(root, git, course, known, plan)?;
-        if is_merged && tree == git.run(&["rev-parse", "HEAD^{tree}"])? {
+        let is_merge = !is_merged && keeps_both_sides(git, course, &tree)?;
+        if !is_merge && tree == git.run(&["rev-parse", "HEAD^{tree}"])? {
             return Ok(None);
         }
         let mut commit = Vec::new();
         if git.ask(&["var", "GIT_COMMITTER_IDENT"]).is_none() {
             commit.extend(["-c", "user.name=cargo checker", "-c", "user.email=none"]);
         }
-        commit.extend(["commit-tree", &tree, "-m", MESSAGE, "-p", &from]);
-        commit.extend(["-p", course].into_iter().filter(|_| !is_merged));
-        git.run(&commit)?
+        let message = message(version);
+        commit.extend(["commit-tree", &tree, "-m", &message, "-p", &from]);
+        commit.extend(["-p", course].into_iter().filter(|_| is_merge));
+        // `commit-tree` does not read this setting.
+        let signs = git.ask(&["config", "--bool", "commit.gpgSign"]);
+        if signs.is_some_and(|it| it == "true") {
+            commit.push("-S");
+            let unsigned = |error| io::Error::new(io::ErrorKind::Unsupported, error);
+            git.run(&commit).map_err(unsigned)?
+        } else {
+            git.run(&commit)?
+        }
     };
     if to == from {
         return Ok(None);
@@ -81,19 +96,42 @@ pub fn prepare(
     Ok(Some(Move { from, to, index }))
 }
 
-const MESSAGE: &str = "Update the course\n\nWritten by `cargo checker update`.";
+/// Whether `tree` has every change that the reader and the course have made since they parted.
+///
+/// Only then may it be recorded as a merge. Git takes a merge's word that both sides are in it: `git pull` would never offer
+/// the dropped change again, and `git log FILE` would hide its commit.
+fn keeps_both_sides(git: &Git, course: &str, tree: &str) -> io::Result<bool> {
+    let Some(base) = git.ask(&["merge-base", "HEAD", course]) else {
+        return Ok(false);
+    };
+    let changed = |from: &str, to: &str| -> io::Result<BTreeSet<String>> {
+        let names = git.run(&["diff-tree", "-r", "-z", "--name-only", from, to, "--"])?;
+        Ok(names.split_terminator('\0').map(str::to_owned).collect())
+    };
+    let keeps =
+        |side| -> io::Result<bool> { Ok(changed(&base, side)?.is_disjoint(&changed(side, tree)?)) };
+    Ok(keeps("HEAD")? && keeps(course)?)
+}
 
 /// The last commit's files, with the same changes as the reader's folder gets.
 fn tree(root: &Path, git: &Git, course: &str, known: &Known, plan: &Plan) -> io::Result<String> {
     let folder = root.join(FOLDER).join("head");
     git.unpack("HEAD", &folder)?;
     let is_taken = |file: &&Difference| {
+        // The last commit may have a later version than `course`.
+        if known.is_taken && !plan.touches(file.name) {
+            return false;
+        }
         let Ok(committed) = fs::read(folder.join(file.name)) else {
             return file.before.bytes().all(|digit| digit == b'0');
         };
         // A solution stays committed even if the reader has since reset the exercise.
         let is_code = file.name.starts_with("exercises/") && file.name.ends_with("/src/lib.rs");
-        known.is_untouched(file.name, &stamp(&committed))
+        let is_old = known.is_untouched(file.name, &stamp(&committed))
+            || !is_code && known.has_blob(file.name, file.before);
+        // Where the folder keeps its file, the commit does, too.
+        let stays = !plan.touches(file.name) && is_removal(file) && root.join(file.name).exists();
+        is_old && !stays
             || plan.touches(file.name) && !(is_code && plan.put.contains_key(file.name))
     };
     let raw = difference(git, course)?;
@@ -106,6 +144,10 @@ fn tree(root: &Path, git: &Git, course: &str, known: &Known, plan: &Plan) -> io:
     let git = git.working_in(&folder)?;
     git.feed(UPDATE_INDEX, &entries)?;
     git.run(&["write-tree"])
+}
+
+fn is_removal(file: &Difference) -> bool {
+    file.after.bytes().all(|digit| digit == b'0')
 }
 
 const UPDATE_INDEX: &[&str] = &["update-index", "--add", "--replace", "-z", "--index-info"];

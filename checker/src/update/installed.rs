@@ -22,6 +22,14 @@ the program `faultline`, which carries the course, is not on your PATH
 Nothing was changed. Install it with `cargo install --git URL faultline-course`,
 or name the newer course: `cargo checker update --from URL`, or `--from FOLDER`.";
 
+/// What an update says if that program has no newer course.
+pub const NOTHING_NEW: &str = "\
+You already have the course that the installed `faultline` carries.
+For a newer one, install it again, from git or from a newer package:
+
+  cargo install --git URL faultline-course
+  cargo checker update";
+
 /// Has the program write its course to where the update is prepared.
 pub fn fetch(root: &Path) -> Result<Fetched> {
     let program = find().ok_or_else(|| Error::Usage(MISSING.to_owned()))?;
@@ -39,10 +47,7 @@ pub fn fetch(root: &Path) -> Result<Fetched> {
         fs::remove_dir_all(new.join(".faultline"))
     };
     write().map_err(unchanged(PREPARE))?;
-    Ok(Fetched {
-        from: None,
-        commit: None,
-    })
+    Ok(Fetched::default())
 }
 
 fn find() -> Option<PathBuf> {

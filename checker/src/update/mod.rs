@@ -11,14 +11,17 @@ mod history;
 mod installed;
 mod journal;
 mod known;
+mod origin;
 mod plan;
+mod record;
 mod source;
 mod summary;
 mod suspect;
 mod tree;
+mod version;
 
 pub use journal::Journal;
-pub use known::Record;
+pub use record::Record;
 
 use std::fs::{self, File};
 use std::io;
@@ -30,9 +33,13 @@ use course::error::{Error, Result};
 use crate::cli::UpdateArgs;
 use crate::program::meanwhile;
 use git::Git;
-use known::{Known, RECORD};
+use known::Known;
+use origin::{NAME_THE_COURSE, Origin};
 use plan::Plan;
+use record::RECORD;
+use source::Fetched;
 use tree::{Links, Tree};
+use version::Version;
 
 /// Keeps other updates out until the file is dropped.
 ///
@@ -60,100 +67,145 @@ pub fn prepare(root: &Path, args: &UpdateArgs) -> Result<Journal> {
 }
 
 fn try_to_prepare(root: &Path, args: &UpdateArgs) -> Result<Journal> {
+    Git::check(root).map_err(|error| Error::system("use git here", error, GIT_REFUSES))?;
     if let Some(advice) = conflicts::unfinished(root) {
         return Err(Error::Usage(advice));
     }
-    let (git, record) = (Git::of(root), Record::read(root)?);
+    let (git, record) = (Git::of(root), Record::read(root)?.trusted());
     let git = git.as_ref();
-    let from = origin(args, git, &record)?;
-    let name = from.as_deref().unwrap_or(installed::NAME);
-    meanwhile(&format!("Fetching the course from {name}."));
+    let origin = Origin::choose(args, git, &record)?;
     let failed = unchanged(PREPARE);
     let folder = root.join(finish::FOLDER);
     fs::create_dir_all(&folder).map_err(&failed)?;
-    let (fetched, name) = match &from {
-        Some(from) => (source::fetch(root, git, from)?, format!("`{from}`")),
-        None => (installed::fetch(root)?, name.to_owned()),
-    };
+    let (mut fetched, name) = fetch(root, git, &origin)?;
     let own = Tree::read(root, Links::Follow).map_err(&failed)?;
-    let mut new = Tree::read(&folder.join(finish::NEW), Links::Skip).map_err(&failed)?;
-    let objection = suspect::objection((&own, &new), &record, git, &fetched);
+    let new = Tree::read(&folder.join(finish::NEW), Links::Skip).map_err(&failed)?;
+    if fetched.repository.is_none() {
+        // A course that was made from a zip keeps that zip's version in all of its own.
+        let is_news = |version: &Version| Some(version) != Version::of_archive(&own).as_ref();
+        fetched.version = Version::of_archive(&new).filter(is_news);
+    }
+
+    let sign = origin::sign_of_the_reader((&own, &new), &fetched);
+    let is_insisted_on = args.force && args.from.is_some();
+    if let Some(sign) = sign.filter(|_| !is_insisted_on) {
+        let anyway = args
+            .from
+            .as_ref()
+            .map(|_| " To take it anyway, add `--force`.");
+        return Err(Error::Usage(format!(
+            "{name} is a reader's copy, not the course:\n{sign}.\n\
+             Nothing was changed.{}\n\n{NAME_THE_COURSE}",
+            anyway.unwrap_or_default()
+        )));
+    }
+    let mut is_confirmed = sign.is_none();
+    if let Origin::Unconfirmed(remote) = &origin {
+        match origin::ask(remote, &fetched)? {
+            Some(true) => {}
+            Some(false) => {
+                return Err(Error::Usage(format!(
+                    "the course's source is not known yet. Nothing was changed.\n\n{NAME_THE_COURSE}"
+                )));
+            }
+            None => is_confirmed = false,
+        }
+    }
+    // A repository that holds only the reader's own files has nothing to learn from an update.
+    let tracked = format!("HEAD:{COURSE_FILE}");
+    let tracking = git.filter(|git| git.ask(&["cat-file", "-e", &tracked]).is_some());
+    let known = Known::gather((&own, &new), &record, tracking, &fetched, args.force);
+    let known = known.map_err(&failed)?;
+    if let Origin::Unconfirmed(remote) = &origin
+        && !is_confirmed
+        && !origin::suits_a_script(&new, &known, &fetched)
+    {
+        return Err(Error::Usage(format!(
+            "cannot tell whether {name} is the course, or your own fork or copy\n\
+             Nothing was changed. If it is the course, run:\n\n  \
+             cargo checker update --from {remote}\n\n{NAME_THE_COURSE}"
+        )));
+    }
+    let objection = suspect::objection((&own, &new), &record, &known, git, &fetched);
     if let Some(objection) = objection.filter(|_| !args.force) {
         return Err(Error::Usage(format!(
             "the course in {name}\n{objection}\n\
              Nothing was changed. To take it anyway, add `--force`. Your work is kept."
         )));
     }
-    if let Some((git, (_, commit))) = git.zip(fetched.commit.as_ref())
-        && !args.force
-        && git.leads_to(commit, "HEAD")
-    {
-        // What a later commit has deleted is not missing.
-        let deleted = [
-            "diff-tree",
-            "-r",
-            "-z",
-            "--name-only",
-            "--diff-filter=D",
-            commit,
-            "HEAD",
-        ];
-        for name in git.run(&deleted).map_err(&failed)?.split('\0') {
-            if !own.stamps.contains_key(name) {
-                new.stamps.remove(name);
-            }
-        }
-    }
     let decide = || {
-        // A repository that holds only the reader's own files has nothing to learn from an update.
-        let tracked = format!("HEAD:{COURSE_FILE}");
-        let tracking = git.filter(|git| git.ask(&["cat-file", "-e", &tracked]).is_some());
+        let history = fetched.history().filter(|_| fetched.is_in_own_repository);
         // This comes before the plan, which puts the reader's files among the new ones.
-        let course = match (tracking, &fetched.commit) {
-            (Some(git), Some((_, commit))) => Some((git, commit.clone())),
+        let course = match (tracking, history) {
+            (Some(git), Some((_, commit))) => Some((git, commit.to_owned())),
             (Some(git), None) => Some((git, history::store(git, &new.root)?)),
             (None, _) => None,
         };
-        let known = Known::gather((&own, &new), &record, git, &fetched, args.force)?;
-        let is_pristine = new.is_pristine();
         let mut plan = Plan::make(&own, &new, &known)?;
-        let moved = course.map(|(git, id)| {
-            history::prepare(root, git, (&id, fetched.commit.is_some()), &known, &plan)
+        // The time of a commit that may be the reader's says nothing about the course's.
+        let version = fetched.version.clone().map(|version| Version {
+            time: version.time.filter(|_| is_confirmed),
+            ..version
         });
-        // Otherwise the next update would take someone's work for files of the course.
-        if is_pristine {
-            let text = record.next(&known, &new, &fetched)?;
+        let moved = course.map(|(git, id)| {
+            let course = (id.as_str(), history.is_some());
+            history::prepare(root, git, course, version.as_ref(), &known, &plan)
+        });
+        if is_confirmed {
+            let text = record.next(known.base(), &new, &fetched)?;
             plan::stage(&new, RECORD, text.as_bytes())?;
             let before = fs::read(root.join(RECORD)).unwrap_or_default();
             plan.put.insert(RECORD.to_owned(), finish::stamp(&before));
         }
         Journal::write(root, &new, plan, moved.transpose()?.flatten())
     };
-    decide().map_err(&failed)
+    decide().map_err(|error| match error.kind() {
+        io::ErrorKind::Unsupported => Error::system(PREPARE, error, CANNOT_SIGN),
+        _ => failed(error),
+    })
 }
 
-/// The remote, URL or folder to take the course from. `None` stands for the installed program.
-fn origin(args: &UpdateArgs, git: Option<&Git>, record: &Record) -> Result<Option<String>> {
-    // If an installed course has a remote, the reader has added it for their own work.
-    if args.installed || args.from.is_none() && record.installed {
-        return Ok(None);
+/// Fetches the course. Also returns what messages call its source.
+fn fetch(root: &Path, git: Option<&Git>, origin: &Origin) -> Result<(Fetched, String)> {
+    match origin {
+        Origin::Installed => {
+            meanwhile(&format!("Fetching the course from {}.", installed::NAME));
+            Ok((installed::fetch(root)?, installed::NAME.to_owned()))
+        }
+        Origin::Named(from) | Origin::Unconfirmed(from) => {
+            meanwhile(&format!("Fetching the course from {from}."));
+            Ok((source::fetch(root, git, from)?, format!("`{from}`")))
+        }
     }
-    let from = args.from.clone().or_else(|| source::remote(git?));
-    let from = from.or_else(|| record.from.clone()).map(Some);
-    from.ok_or_else(|| Error::Usage(NO_REMOTE.to_owned()))
 }
 
-/// Whether the course last came from the installed program.
-pub fn is_installed(root: &Path) -> bool {
-    Record::read(root).is_ok_and(|record| record.installed)
+/// What to tell a reader whose update has brought nothing.
+pub fn up_to_date(root: &Path) -> String {
+    let record = Record::read(root).unwrap_or_default().trusted();
+    if record.installed {
+        return installed::NOTHING_NEW.to_owned();
+    }
+    let Some(from) = record.from else {
+        return format!(
+            "The course is up to date with your remote. If that is your own fork or copy,\n\
+             the course may have moved on.\n\n{NAME_THE_COURSE}"
+        );
+    };
+    let mut text = format!("The course is up to date.\nIts source is {from}");
+    if Git::of(root).is_some_and(|git| source::follows_another(root, &git, &from)) {
+        text += "\nTo get your own commits from another computer, run `git pull`.";
+    }
+    text
 }
 
 const PREPARE: &str = "prepare the update";
 
-const NO_REMOTE: &str = "\
-this course has no git remote to take a newer course from
-Say where it is: `cargo checker update --from URL`, or `--from FOLDER`.
-If `faultline init` wrote this course, run `cargo checker update --installed`.";
+const CANNOT_SIGN: &str = "\
+Nothing was changed. Your git signs every commit, but cannot sign this one.
+Fix that, or turn signing off here with `git config commit.gpgSign false`.";
+
+const GIT_REFUSES: &str = "\
+Nothing was changed. Run `git status`, and fix what it reports.";
 
 /// The error for a failure before the journal is written.
 fn unchanged(doing: &str) -> impl Fn(io::Error) -> Error {

@@ -10,6 +10,7 @@ use super::finish::stamp;
 use super::known::Known;
 use super::summary::Summary;
 use super::tree::{Stamps, Tree, code, id, split};
+use super::version::VERSION_FILE;
 
 /// The stamp that no file has: whatever is there is backed up.
 const BACK_UP: &str = "-";
@@ -32,8 +33,17 @@ impl Plan {
     pub fn make(own: &Tree, new: &Tree, known: &Known) -> io::Result<Plan> {
         let mut plan = Plan::default();
         let (before, after) = (own.packages(), new.packages());
-        let came_with_course =
-            |folder: &&str| known.is_blind() || own.files_in(folder).any(|it| known.had(it));
+        let mut added = &new.exercises() - &own.exercises();
+        added.retain(|folder| !known.deleted.contains(&code(folder)));
+        let released = course::releases::read(&new.root).unwrap_or_default();
+        let is_named = |folder: &str| {
+            let mut releases = released.iter();
+            releases.any(|release| release.exercises.contains_key(&id(folder)))
+                || added.iter().any(|added| id(added) == id(folder))
+        };
+        let came_with_course = |folder: &&str| {
+            own.files_in(folder).any(|it| known.had(it)) || known.is_blind() && is_named(folder)
+        };
         let gone = before.difference(&after).copied();
         let gone: BTreeSet<&str> = gone.filter(came_with_course).collect();
         let is_gone = |name: &str| split(name).is_some_and(|(folder, _)| gone.contains(folder));
@@ -41,6 +51,7 @@ impl Plan {
             match own.stamps.get(name).filter(|_| !is_gone(name)) {
                 Some(same) if same == stamp => {}
                 Some(_) => plan.replace(name, own, new, known)?,
+                None if known.deleted.contains(name) => {}
                 None => {
                     if !is_gone(name) {
                         plan.summary.backed_up.extend(obstacle(name, own, known));
@@ -51,10 +62,9 @@ impl Plan {
         }
         for (name, stamp) in &own.stamps {
             if !new.stamps.contains_key(name) && !is_gone(name) {
-                plan.clear_away(name, stamp, known);
+                plan.clear_away(name, stamp, new, known);
             }
         }
-        let mut added = &new.exercises() - &own.exercises();
         for folder in gone.iter().copied() {
             let successor = successor(folder, own, &gone, new, &added);
             added.retain(|added| Some(*added) != successor);
@@ -72,6 +82,10 @@ impl Plan {
             }
         }
         carry::crates(own, new, &plan)?;
+        // A zip and a clone of the same version differ in this file.
+        if plan.remove.is_empty() && plan.put.keys().eq([VERSION_FILE]) {
+            plan.put.clear();
+        }
         let in_course = plan.put.keys().filter(|name| !name.starts_with(BESIDE));
         plan.summary.files = in_course.count() + plan.remove.len();
         plan.summary.is_blind = known.is_blind();
@@ -89,9 +103,10 @@ impl Plan {
 
     /// A file that differs from the new course's.
     fn replace(&mut self, name: &str, own: &Tree, new: &Tree, known: &Known) -> io::Result<()> {
-        if known.is_own_untouched(name) {
+        let is_outdated = known.is_published(name) || name == VERSION_FILE;
+        if known.is_own_untouched(name) || name == VERSION_FILE {
             // Otherwise it is the stub of a solution that the reader has changed, or has a later version of.
-            if known.before(name) != new.stamps.get(name) {
+            if is_outdated || known.before(name) != new.stamps.get(name) {
                 self.put.insert(name.to_owned(), own.stamps[name].clone());
             }
             return Ok(());
@@ -135,16 +150,20 @@ impl Plan {
     }
 
     /// A file that the new course does not have.
-    fn clear_away(&mut self, name: &str, stamp: &str, known: &Known) {
+    fn clear_away(&mut self, name: &str, stamp: &str, new: &Tree, known: &Known) {
         // The reader's code may still use it.
         if is_work(name) && split(name).is_some_and(|(folder, _)| known.is_started(folder)) {
             return;
         }
-        // A leftover there can break the build: `a.rs` beside `a/mod.rs`.
         let is_program = name.starts_with("checker/") && name.ends_with(".rs");
+        // Rust rejects `a.rs` beside `a/mod.rs`.
+        let twin = match name.strip_suffix("/mod.rs") {
+            Some(module) => format!("{module}.rs"),
+            None => format!("{}/mod.rs", name.trim_end_matches(".rs")),
+        };
         if known.had(name) && known.is_own_untouched(name) {
             self.remove.insert(name.to_owned(), stamp.to_owned());
-        } else if is_program && (known.is_blind() || known.had(name)) {
+        } else if is_program && (known.had(name) || new.stamps.contains_key(&twin)) {
             self.remove.insert(name.to_owned(), BACK_UP.to_owned());
             self.summary.backed_up.push(name.to_owned());
         }
@@ -246,7 +265,7 @@ fn is_contract(name: &str) -> bool {
 }
 
 /// Whether the file is part of a reader's answer, which may not compile without it.
-fn is_work(name: &str) -> bool {
+pub fn is_work(name: &str) -> bool {
     let is_source = |(_, file): (_, &str)| file == "Cargo.toml" || file.starts_with("src/");
     name.starts_with("exercises/") && split(name).is_some_and(is_source) && !is_contract(name)
 }

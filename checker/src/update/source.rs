@@ -11,47 +11,68 @@ use super::finish::{FOLDER, NEW};
 use super::git::Git;
 use super::tree::{Links, names};
 use super::unchanged;
+use super::version::Version;
 
 /// The course that was fetched.
+#[derive(Default)]
 pub struct Fetched {
     /// Where it came from, in a form that works from any folder. `None` for the installed program.
     pub from: Option<String>,
-    /// Its commit, if it has one, and the repository that holds it now.
-    pub commit: Option<(Git, String)>,
+    /// Its version, if git has recorded one.
+    pub version: Option<Version>,
+    /// The repository that holds its history now, if it came with one.
+    pub repository: Option<Git>,
+    /// Whether that is the reader's repository.
+    pub is_in_own_repository: bool,
+    /// Whether the reader has pushed to the branch that it came from.
+    pub was_pushed_to: bool,
 }
 
-/// The remote to take the course from. A reader who has forked the course calls the original `upstream`.
-pub fn remote(git: &Git) -> Option<String> {
-    let remotes = git.ask(&["remote"])?;
-    let tracked = tracked(git, "remote").unwrap_or_default();
-    let wanted = ["upstream", &tracked, "origin"].into_iter();
-    let mut found = wanted.filter(|wanted| remotes.lines().any(|remote| remote == *wanted));
-    found.next().or(remotes.lines().next()).map(str::to_owned)
+impl Fetched {
+    /// The repository that holds its history, and its commit.
+    pub fn history(&self) -> Option<(&Git, &str)> {
+        Some((self.repository.as_ref()?, &self.version.as_ref()?.commit))
+    }
 }
 
-/// A setting of the current branch.
-fn tracked(git: &Git, key: &str) -> Option<String> {
-    let branch = git.ask(&["symbolic-ref", "--short", "HEAD"])?;
-    git.ask(&["config", &format!("branch.{branch}.{key}")])
+/// The URL of a remote. That is recorded instead of its name, which may later be given to a fork.
+fn url(root: &Path, git: &Git, remote: &str) -> Option<String> {
+    let url = git.ask(&["config", &format!("remote.{remote}.url")])?;
+    if is_url(&url) {
+        return Some(url);
+    }
+    Some(root.join(url).to_string_lossy().into_owned())
+}
+
+/// Whether the reader's branch follows another remote than the one with this URL.
+pub fn follows_another(root: &Path, git: &Git, from: &str) -> bool {
+    let followed = git.branch_setting("remote");
+    let followed = followed.and_then(|remote| url(root, git, &remote));
+    followed.is_some_and(|url| url != from)
 }
 
 /// Copies the course from a remote, a URL or a folder. `git` is the reader's repository.
 pub fn fetch(root: &Path, git: Option<&Git>, from: &str) -> Result<Fetched> {
     let new = root.join(FOLDER).join(NEW);
-    let remotes = git.and_then(|git| git.ask(&["remote"])).unwrap_or_default();
-    let is_remote = remotes.lines().any(|remote| remote == from);
-    let fetched = if is_remote || !Path::new(from).exists() && is_url(from) {
-        from_git(root, git, from, &new)?
+    let remotes = git.map(Git::remotes).unwrap_or_default();
+    let mut remotes = remotes
+        .iter()
+        .filter_map(|remote| Some((remote.as_str(), url(root, git?, remote)?)));
+    let remote = remotes.find(|(remote, url)| *remote == from || url == from);
+    let fetched = if let Some((remote, url)) = remote {
+        from_git(root, git, Some(remote), &url, &new)?
+    } else if !Path::new(from).exists() && is_url(from) {
+        from_git(root, git, None, from, &new)?
     } else {
         let folder = folder(root, from)?;
         let from = folder.to_string_lossy().into_owned();
         if is_committed(&folder) {
-            from_git(root, git, &from, &new)?
+            from_git(root, git, None, &from, &new)?
         } else {
             copy(&folder, &new).map_err(unchanged(&format!("copy `{from}`")))?;
             Fetched {
                 from: Some(from),
-                commit: None,
+                ..Fetched::default()
             }
         }
     };
@@ -62,7 +83,7 @@ pub fn fetch(root: &Path, git: Option<&Git>, from: &str) -> Result<Fetched> {
 }
 
 /// Whether this looks like `https://host/path` or `host:path`, and not like `C:\path`.
-fn is_url(from: &str) -> bool {
+pub fn is_url(from: &str) -> bool {
     let before = from.split_once(':').map(|(before, _)| before);
     before.is_some_and(|before| before.len() > 1 && !before.contains(['/', '\\']))
 }
@@ -74,7 +95,9 @@ fn folder(root: &Path, from: &str) -> Result<PathBuf> {
         return refuse("is not a folder\nIf it is a zip, unpack it, and name the new folder.");
     }
     if !folder.is_dir() {
-        return refuse("does not exist\nName the folder of the newer course, or its git URL.");
+        return refuse(
+            "does not exist\nName the newer course with `--from URL` or `--from FOLDER`.",
+        );
     }
     if fs::canonicalize(&folder).ok() == fs::canonicalize(root).ok() {
         return refuse("is the course that you are updating\nName the newer course instead.");
@@ -142,41 +165,67 @@ fn copy(folder: &Path, new: &Path) -> io::Result<()> {
     Ok(())
 }
 
-fn from_git(root: &Path, git: Option<&Git>, from: &str, new: &Path) -> Result<Fetched> {
+fn from_git(
+    root: &Path,
+    own: Option<&Git>,
+    remote: Option<&str>,
+    url: &str,
+    new: &Path,
+) -> Result<Fetched> {
     let fetch = || {
-        let git = match git {
-            Some(git) => git.clone(),
+        let scratch = root.join(FOLDER);
+        let from = remote.unwrap_or(url);
+        let outside = Git::at(&scratch);
+        let (branch, id) = branch(own.unwrap_or(&outside), from)?;
+        // A repository cannot fetch from one that uses another hash function.
+        let fits =
+            |git: &&Git| git.ask(&["rev-parse", "HEAD"]).map(|it| it.len()) == Some(id.len());
+        let own = own.filter(fits);
+        let (git, from) = match own {
+            Some(git) => (git.clone(), from),
             None => {
-                let folder = root.join(FOLDER);
-                Git::at(&folder).run(&["init", "--quiet", "git"])?;
-                Git::at(&folder.join("git"))
+                outside.run(&["clone", "--quiet", "--no-checkout", "--", url, "git"])?;
+                (Git::at(&scratch.join("git")), url)
             }
         };
-        let branch = branch(&git, from)?;
-        git.run(&["fetch", "--quiet", "--no-tags", "--", from, &branch])?;
-        let commit = git.run(&["rev-parse", "--verify", "FETCH_HEAD^{commit}"])?;
+        let commit = if own.is_none() && git.ask(&["cat-file", "-e", &id]).is_some() {
+            id
+        } else {
+            git.run(&["fetch", "--quiet", "--no-tags", "--", from, &branch])?;
+            git.run(&["rev-parse", "--verify", "FETCH_HEAD^{commit}"])?
+        };
         git.unpack(&commit, new)?;
+        let moves = remote.and_then(|remote| {
+            let tracking = branch.replacen("refs/heads", &format!("refs/remotes/{remote}"), 1);
+            own?.log(&["--walk-reflogs", "--format=%gs", &tracking])
+        });
         Ok(Fetched {
-            from: Some(from.to_owned()),
-            commit: Some((git, commit)),
+            from: Some(url.to_owned()),
+            version: Version::of_commit(&git, &commit),
+            repository: Some(git),
+            is_in_own_repository: own.is_some(),
+            was_pushed_to: moves.is_some_and(|it| it.lines().any(|it| it == "update by push")),
         })
     };
-    fetch().map_err(|error| Error::system(format!("fetch `{from}`"), error, UNREACHABLE))
+    fetch().map_err(|error| {
+        let from = remote.unwrap_or(url);
+        Error::system(format!("fetch `{from}`"), error, UNREACHABLE)
+    })
 }
 
 const UNREACHABLE: &str = "\
 Nothing was changed. Check the address and your network. Or download the newer
 course, and run `cargo checker update --from FOLDER`.";
 
-/// The branch that the reader follows there, or else the default branch.
-fn branch(git: &Git, from: &str) -> io::Result<String> {
+/// The branch that the reader follows there, or else the default branch, and the id of its commit.
+fn branch(git: &Git, from: &str) -> io::Result<(String, String)> {
     let listed = git.run(&["ls-remote", "--symref", "--", from, "HEAD", "refs/heads/*"])?;
     let default = listed.strip_prefix("ref: ");
     let default = default.and_then(|rest| rest.split('\t').next());
-    let names = listed.lines().filter_map(|line| line.split('\t').nth(1));
-    let names: Vec<&str> = names.collect();
-    let followed =
-        tracked(git, "merge").filter(|_| tracked(git, "remote").is_some_and(|it| it == from));
+    let branches = listed.lines().filter(|line| !line.starts_with("ref: "));
+    let branches: Vec<(&str, &str)> = branches.filter_map(|it| it.split_once('\t')).collect();
+    let is_followed = git.branch_setting("remote").is_some_and(|it| it == from);
+    let followed = git.branch_setting("merge").filter(|_| is_followed);
     // By its name, so that git also updates the remote-tracking branch. A server's `HEAD` may name no branch at all.
     let wanted = [
         followed.as_deref(),
@@ -184,7 +233,9 @@ fn branch(git: &Git, from: &str) -> io::Result<String> {
         Some("HEAD"),
         Some("refs/heads/main"),
     ];
-    let found = wanted.into_iter().flatten().find(|it| names.contains(it));
-    let found = found.or(names.first().copied()).map(str::to_owned);
-    found.ok_or_else(|| io::Error::other("the repository is empty"))
+    let called = |wanted| branches.iter().find(|(_, name)| *name == wanted);
+    let found = wanted.into_iter().flatten().find_map(called);
+    let found = found.or(branches.first());
+    let (id, name) = found.ok_or_else(|| io::Error::other("the repository is empty"))?;
+    Ok((name.to_string(), id.to_string()))
 }

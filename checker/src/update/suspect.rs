@@ -5,14 +5,17 @@ use std::collections::BTreeSet;
 use course::COURSE_FILE;
 
 use super::git::Git;
-use super::known::Record;
+use super::known::Known;
+use super::record::Record;
 use super::source::Fetched;
-use super::tree::{Tree, id};
+use super::tree::{EXPORT, Tree, code, id};
+use super::version::{Version, last_update};
 
 /// What is wrong with the new course, as the end of a sentence about it. `git` is the reader's repository.
 pub fn objection(
     (own, new): (&Tree, &Tree),
     record: &Record,
+    known: &Known,
     git: Option<&Git>,
     fetched: &Fetched,
 ) -> Option<String> {
@@ -33,27 +36,26 @@ pub fn objection(
         return Some("is another edition: only one of the two has solutions".to_owned());
     }
     let older = Some("is older than yours".to_owned());
-    if let Some((holder, commit)) = &fetched.commit {
-        let shared = |other: &str| git?.ask(&["merge-base", "HEAD", other]);
-        let is_behind = |last: &String| last != commit && holder.leads_to(commit, last);
-        // The reader's own remote is ahead by the reader's work, which does not make the course older.
-        let is_newer_course = |pulled: &String| {
-            let compare = ["diff-tree", "-r", "--quiet", commit, pulled, "--"];
-            let parts = [COURSE_FILE, "book", "checker", "solutions"];
-            is_behind(pulled) && holder.ask(&[&compare[..], &parts].concat()).is_none()
-        };
-        if record.commit.iter().any(is_behind) || shared("@{upstream}").iter().any(is_newer_course)
-        {
-            return older;
-        }
-        // History says that it is newer or already taken, so even an exercise that is gone is meant to be.
-        let follows = |last: &String| holder.leads_to(last, commit);
-        if record.commit.iter().any(follows)
-            || shared(commit).is_some() && !record.has_replaced(new)
-        {
-            return None;
-        }
+    // The source has not changed since the last update, but `git pull` has brought a later export from another computer.
+    let lists = [&own.stamps, &record.files, &new.stamps].map(|files| files.get(EXPORT));
+    if matches!(lists, [Some(own), Some(last), Some(new)] if last == new && own != new) {
+        return older;
     }
+    let order = order(own, record, git, fetched);
+    match order {
+        Order::Older => return older,
+        Order::LaterInHistory => return None,
+        Order::LaterInTime | Order::Unknown => {}
+    }
+    let number = |tree: &Tree| -> Option<Vec<u32>> {
+        let manifest = tree.toml("Cargo.toml");
+        let version = manifest.get("workspace")?.get("package")?.get("version")?;
+        version
+            .as_str()?
+            .split('.')
+            .map(|it| it.parse().ok())
+            .collect()
+    };
     let releases = |tree: &Tree| {
         let text = tree.text(course::releases::FILE).unwrap_or_default();
         text.matches("[[release]]").count()
@@ -61,13 +63,61 @@ pub fn objection(
     let can_update = |tree: &Tree| tree.stamps.contains_key("checker/src/update/mod.rs");
     if record.has_replaced(new)
         || releases(new) < releases(own)
+        || number(new).is_some_and(|new| number(own) > Some(new))
         || can_update(own) && !can_update(new)
     {
         return older;
     }
-    let missing = before.difference(&after).next();
-    let missing = missing.filter(|_| after.is_subset(&before))?;
+    if order == Order::LaterInTime || !after.is_subset(&before) {
+        return None;
+    }
+    let mut shipped = own.exercises();
+    shipped.retain(|folder| known.is_blind() || known.had(&code(folder)));
+    let missing = shipped.into_iter().map(id).find(|it| !after.contains(it))?;
     Some(format!(
         "looks older than yours: it lacks `{missing}`, and adds no exercise"
     ))
+}
+
+/// How the new course compares with the reader's. The same version counts as later.
+#[derive(PartialEq, Eq)]
+enum Order {
+    Older,
+    LaterInHistory,
+    LaterInTime,
+    Unknown,
+}
+
+/// Compares the new version with those in the record, in the last update's commit, and in the zip that the reader began with.
+fn order(own: &Tree, record: &Record, git: Option<&Git>, fetched: &Fetched) -> Order {
+    let Some(offered) = &fetched.version else {
+        return Order::Unknown;
+    };
+    let holder = fetched.repository.as_ref().or(git);
+    let leads_to = |earlier: &Version, later: &Version| {
+        holder.is_some_and(|git| git.leads_to(&earlier.commit, &later.commit))
+    };
+    let compare = |had: Version| match had.time.zip(offered.time) {
+        _ if had.commit == offered.commit || leads_to(&had, offered) => Order::LaterInHistory,
+        _ if leads_to(offered, &had) => Order::Older,
+        Some((had, offered)) if had > offered => Order::Older,
+        Some(_) => Order::LaterInTime,
+        None => Order::Unknown,
+    };
+    let brought = git.and_then(|git| Version::brought_by(git, &last_update(git, &["HEAD"])?));
+    let had = [record.version(), brought, Version::of_archive(own)];
+    let orders: Vec<Order> = had.into_iter().flatten().map(compare).collect();
+    if orders.contains(&Order::Older) {
+        return Order::Older;
+    }
+    // The last update came from a source without a version, so the others may be outdated.
+    if record.version().is_none() && !record.files.is_empty() {
+        return Order::Unknown;
+    }
+    let is_shared = |git: &Git| git.ask(&["merge-base", "HEAD", &offered.commit]).is_some();
+    match orders.into_iter().next() {
+        Some(order) => order,
+        None if git.is_some_and(is_shared) => Order::LaterInHistory,
+        None => Order::Unknown,
+    }
 }

@@ -17,6 +17,9 @@ use course::model::GIVEN_FILE;
 /// Stamps, by the paths of their files.
 pub type Stamps = BTreeMap<String, String>;
 
+/// The list that `export` writes into a students' edition.
+pub const EXPORT: &str = ".faultline-export";
+
 /// Names that are never part of a course, wherever they are.
 const NOWHERE: [&str; 5] = [".git", ".DS_Store", "__MACOSX", "node_modules", "target"];
 /// The same in its top folder.
@@ -108,12 +111,6 @@ impl Tree {
     /// Whether the exercise's code is its stub. `None` if that cannot be told.
     pub fn is_stub(&self, folder: &str) -> Option<bool> {
         Some(self.stub(folder)? == *self.stamps.get(&code(folder))?)
-    }
-
-    /// Whether it is certain that nobody has worked on an exercise here.
-    pub fn is_pristine(&self) -> bool {
-        let is_stub = |folder| self.is_stub(folder) == Some(true);
-        self.exercises().into_iter().all(is_stub)
     }
 }
 

@@ -5,9 +5,11 @@
 
 use std::collections::BTreeMap;
 use std::fs;
+use std::io::{BufRead, BufReader};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use tempfile::TempDir;
 use walkdir::WalkDir;
@@ -47,6 +49,9 @@ impl World {
         let world = World::empty();
         let course = &world.course;
         course.write(".gitignore", "/target\n/.faultline\n");
+        course.write(".gitattributes", ".faultline-version export-subst\n");
+        let version = include_str!("../../../.faultline-version");
+        course.write(".faultline-version", version);
         let alias = "[alias]\nchecker = \"run --package checker --\"\n";
         course.write(".cargo/config.toml", alias);
         let members = "[workspace]\nresolver = \"3\"\nmembers = [\"checker\", \"exercises/*/*\"]\n";
@@ -85,6 +90,36 @@ impl World {
             self.course.init();
         }
         self.at("").git(&["clone", "-q", &self.course.url(), name]);
+        self.at(name)
+    }
+
+    /// A clone of the reader's own fork, `own.git`.
+    pub fn fork(&self, name: &str) -> Folder {
+        self.clone("forked");
+        self.at("")
+            .git(&["clone", "-q", "--bare", "forked", "own.git"]);
+        self.second_computer(name)
+    }
+
+    /// A clone of `own.git`, which has the course's files but none of its history.
+    pub fn template(&self, name: &str) -> Folder {
+        self.clone("template").remove(".git");
+        self.at("template").init();
+        self.at("")
+            .git(&["clone", "-q", "--bare", "template", "own.git"]);
+        self.second_computer(name)
+    }
+
+    /// Another clone of `own.git`.
+    pub fn second_computer(&self, name: &str) -> Folder {
+        self.at("").git(&["clone", "-q", "own.git", name]);
+        self.at(name)
+    }
+
+    /// The course as the zip that git makes of it.
+    pub fn archive(&self, name: &str) -> Folder {
+        let script = format!("git -C course archive --prefix={name}/ HEAD | tar x");
+        assert_eq!(told(&mut self.at("").command("sh", &["-c", &script])).0, 0);
         self.at(name)
     }
 
@@ -139,6 +174,23 @@ impl Folder {
         self.write(
             "course.toml",
             &format!("format = 1\ntitle = \"Small\"\nedition = \"students\"\n\n{chapter}"),
+        );
+    }
+
+    /// Writes the list of files that `export` writes.
+    pub fn list_export(&self) {
+        let hash = |text: &str| {
+            let step = |hash: u64, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
+            text.bytes().fold(0xcbf2_9ce4_8422_2325, step)
+        };
+        let files = self.files().into_iter();
+        let files = files.filter(|(name, _)| name != ".faultline-export");
+        let lines: Vec<_> = files
+            .map(|(name, it)| format!("{:016x} {name}\n", hash(&it)))
+            .collect();
+        self.write(
+            ".faultline-export",
+            &format!("faultline-export 1\n{}", lines.concat()),
         );
     }
 
@@ -282,7 +334,11 @@ impl Folder {
 
     pub fn try_git(&self, arguments: &[&str]) -> (i32, String) {
         let identity = ["-c", "user.name=a", "-c", "user.email=a@example.org"];
-        told(&mut self.command("git", &[&identity, arguments].concat()))
+        let mut git = self.command("git", &[&identity, arguments].concat());
+        // Versions are not published within one second.
+        static CLOCK: AtomicU64 = AtomicU64::new(1_700_000_000);
+        let time = CLOCK.fetch_add(1, Ordering::Relaxed);
+        told(git.env("GIT_COMMITTER_DATE", format!("{time} +0000")))
     }
 
     /// A program in this folder, without this machine's settings.
@@ -314,6 +370,21 @@ impl Folder {
         assert!(!self.has(".faultline/update"));
         text
     }
+}
+
+/// Kills an update before this step. `false` if it has fewer steps.
+pub fn kill_before(step: usize, reader: &Folder, arguments: &[&str]) -> bool {
+    let mut update = reader.updater(arguments);
+    update.env("FAULTLINE_UPDATE_PAUSE", step.to_string());
+    let mut child = update
+        .stdout(Stdio::null())
+        .stderr(Stdio::piped())
+        .spawn()
+        .unwrap();
+    let said = BufReader::new(child.stderr.take().unwrap()).lines().next();
+    child.kill().unwrap();
+    child.wait().unwrap();
+    said.is_some_and(|line| line.unwrap() == "paused")
 }
 
 /// The exit code, or -1 for a signal; and both outputs.

@@ -26,7 +26,7 @@ pub fn interrupted(checker: &OsStr) -> Result<String> {
         &origin.join("exercises/basics/first/exercise.toml"),
         "title = \"First\"\n",
     )?;
-    // An update writes its record only if all exercises of the new course are stubs.
+    // A source with work on exercises is not recorded as the course.
     for name in ["stub.rs", "src/lib.rs"] {
         write(&origin.join("exercises/basics/first").join(name), "")?;
     }
@@ -43,7 +43,7 @@ pub fn interrupted(checker: &OsStr) -> Result<String> {
     // With its only exercise renamed, the new course looks unrelated.
     let mut update = Command::new(checker);
     update
-        .args(["update", "--force"])
+        .args(["update", "--from", "origin", "--force"])
         .current_dir(&reader)
         .env("FAULTLINE_UPDATE_PAUSE", "0");
     let mut update = update.stderr(Stdio::piped()).spawn()?;
