@@ -3,13 +3,13 @@
 import assert from "node:assert/strict";
 import { createReadStream, existsSync, readFileSync, readdirSync, statSync } from "node:fs";
 import { createServer } from "node:http";
-import { extname, join, normalize } from "node:path";
+import { dirname, extname, join, normalize } from "node:path";
 import { after, before, test } from "node:test";
 import { chromium } from "playwright-core";
 import "../../../book/theme/play/game.js";
 import { click, press, verdict } from "./board.js";
 
-const { CHROMIUM, BOOK, SCREENSHOTS } = process.env;
+const { CHROMIUM, BOOK, FOLDER, SCREENSHOTS } = process.env;
 const WIDTHS = [1280, 400];
 const THEMES = ["light", "navy"];
 const TYPES = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml", ".png": "image/png", ".woff2": "font/woff2" };
@@ -102,13 +102,16 @@ const ids = (page) => page.evaluate(() => [...document.querySelectorAll("[id]")]
 const screenshot = async (page, name) => SCREENSHOTS && (await page.screenshot({ path: `${SCREENSHOTS}/${name}.png`, fullPage: true }));
 
 assert.ok(PAGES.length > 10, `${BOOK} holds a book`);
-for (const [index, width] of WIDTHS.entries())
+// Showing every page takes minutes, so CI has a job for each folder. `FOLDER=.` is the top one, and `FOLDER=` is none.
+const SHOWN = PAGES.filter((path) => FOLDER === undefined || dirname(path) === FOLDER);
+assert.ok(SHOWN.length > 0 || FOLDER === "", `the book has pages in ${FOLDER}`);
+for (const [index, width] of SHOWN.length > 0 ? WIDTHS.entries() : [])
   // A theme changes only colors, so only screenshots need it at every width.
   for (const theme of SCREENSHOTS ? THEMES : [THEMES[index % THEMES.length]])
     test(`every page at ${width} pixels, ${theme}`, async (pages) => {
       // All in one tab, because a new one needs new processes.
       const { page, complaints, visit, close } = await tab({ theme, width });
-      for (const path of PAGES)
+      for (const path of SHOWN)
         await pages.test(path, async () => {
           await visit(path);
           await unfold(page);

@@ -20,6 +20,8 @@ pub struct Table {
     pub jobs: Vec<Job>,
     #[serde(default, rename = "exercise-job")]
     exercise_jobs: Vec<Job>,
+    #[serde(default, rename = "chapter-job")]
+    chapter_jobs: Vec<Job>,
     #[serde(default, rename = "exercise-costs")]
     exercise_costs: BTreeMap<String, BTreeMap<String, u64>>,
 }
@@ -67,7 +69,7 @@ impl Job {
             || self.stages.iter().any(|stage| stage == name)
     }
 
-    fn for_exercise(&self, id: &str, cost: Option<u64>) -> Job {
+    fn with_id(&self, id: &str, cost: Option<u64>) -> Job {
         let fill = |texts: &[String]| texts.iter().map(|it| it.replace("{id}", id)).collect();
         Job {
             name: format!("{}/{id}", self.name),
@@ -81,15 +83,21 @@ impl Job {
 }
 
 impl Table {
-    /// Adds the jobs of every exercise, and finds the files of every job. Each of the `existing` files must be claimed.
+    /// Adds the jobs of every exercise and chapter, and finds the files of every job. Each of the `existing` files must be claimed.
     pub fn parse(text: &str, mut patterns: Patterns, existing: &Files) -> Result<Table> {
         let mut table: Table = toml::from_str(text)?;
         for id in patterns.exercises() {
             for job in &table.exercise_jobs {
                 let costs = table.exercise_costs.get(id);
                 let cost = costs.and_then(|costs| costs.get(&job.name)).copied();
-                table.jobs.push(job.for_exercise(id, cost));
+                table.jobs.push(job.with_id(id, cost));
             }
+        }
+        let pages = existing.iter().filter(|file| file.ends_with(".md"));
+        let chapters = pages.filter_map(|page| page.strip_prefix("book/src/")?.split_once('/'));
+        for id in BTreeSet::from_iter(chapters.map(|(id, _)| id)) {
+            let jobs = table.chapter_jobs.iter().map(|job| job.with_id(id, None));
+            table.jobs.extend(jobs);
         }
         patterns.sets.append(&mut table.sets);
         let mut unclaimed = existing.clone();

@@ -102,7 +102,11 @@ fn a_change_selects_the_jobs_that_check_it() {
         ),
         ("checker/class/src/lib.rs", "class", "verdicts/saga"),
         ("checker/src/watch/screen.rs", "watch", "class"),
+        ("checker/src/watch/screen.rs", "watch-screens", "edition"),
         ("book/src/welcome.md", "pages", "cargo-test"),
+        ("book/src/glossary.md", "layout/top", "layout/cap"),
+        ("book/src/cap/index.md", "layout/cap", "book-pages"),
+        ("book/book.toml", "layout/cap", "class"),
     ] {
         let jobs = names(&select(&PROJECT.jobs, &Options::default(), &just(file)).unwrap());
         assert!(

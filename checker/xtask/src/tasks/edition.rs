@@ -6,7 +6,7 @@ use crate::files::matching;
 use anyhow::{Result, ensure};
 use xshell::{Shell, cmd};
 
-pub fn run(shell: &Shell) -> Result<()> {
+pub fn run(shell: &Shell, only: Option<&str>) -> Result<()> {
     let root = shell.current_dir();
     let scratch = tempfile::tempdir()?;
     let edition = scratch.path().join("course");
@@ -42,16 +42,17 @@ pub fn run(shell: &Shell) -> Result<()> {
     let student = |program| shell.cmd(program).env_remove("CARGO_TARGET_DIR");
     let checker = |line: &str| student("cargo".into()).arg("checker").args(line.split(' '));
     expect(1, "not implemented yet", checker("run request-reply"))?;
+    let follow_book = student(root.join("checker/tests/browser/run-edition")).arg(&edition);
+    if let Some(pattern) = only {
+        let options = ["--test-reporter=tap", "--test-name-pattern", pattern];
+        return Ok(follow_book.args(options).run()?);
+    }
     expect(
         1,
         "not implemented yet",
         checker("live quorum-register --storm"),
     )?;
-    for script in [
-        "checker/class/tests/hand-in",
-        "checker/tests/browser/run-edition",
-    ] {
-        student(root.join(script)).arg(&edition).run()?;
-    }
-    Ok(())
+    let hand_in = student(root.join("checker/class/tests/hand-in"));
+    hand_in.arg(&edition).run()?;
+    Ok(follow_book.run()?)
 }

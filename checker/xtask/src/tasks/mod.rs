@@ -47,7 +47,11 @@ pub enum Task {
         folder: PathBuf,
     },
     /// Export the students' edition, and use it as a student would
-    Edition,
+    Edition {
+        /// Run only the tests of edition.test.js whose names match this regular expression
+        #[arg(long, value_name = "PATTERN")]
+        only: Option<String>,
+    },
     /// Build the package of `faultline` from the last commit, and print its path
     Package {
         /// Options for `cargo package`
@@ -88,7 +92,7 @@ impl Task {
             }
             Task::LintScripts => lint_scripts::run(shell),
             Task::ShareBuild { folder } => share_build::run(shell, &absolute(folder)?),
-            Task::Edition => edition::run(shell),
+            Task::Edition { only } => edition::run(shell, only.as_deref()),
             Task::Package { options } => {
                 package::build(shell, &options).map(|file| println!("{}", file.display()))
             }
