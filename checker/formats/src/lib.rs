@@ -8,6 +8,8 @@ pub mod chart;
 pub mod diagram;
 mod fault;
 #[doc(hidden)]
+pub mod hash;
+#[doc(hidden)]
 pub mod label;
 #[doc(hidden)]
 pub mod micros;

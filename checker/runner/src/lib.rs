@@ -1,0 +1,1 @@
+//! Builds Faultline's suites and runs them in supervised processes.

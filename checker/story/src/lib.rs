@@ -1,0 +1,1 @@
+//! Turns a recorded run into a timeline or a picture.
