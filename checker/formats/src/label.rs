@@ -13,7 +13,10 @@ pub fn label(debug: &str) -> String {
 
 /// Returns the name of a type without its path.
 pub fn type_name<T: ?Sized>() -> &'static str {
-    let name = std::any::type_name::<T>();
+    unqualified(std::any::type_name::<T>())
+}
+
+fn unqualified(name: &str) -> &str {
     let name = name.split('<').next().unwrap_or_default();
     name.rsplit("::").next().unwrap_or_default()
 }

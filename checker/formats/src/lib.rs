@@ -10,6 +10,8 @@ mod fault;
 #[doc(hidden)]
 pub mod hash;
 #[doc(hidden)]
+pub mod json;
+#[doc(hidden)]
 pub mod label;
 #[doc(hidden)]
 pub mod micros;

@@ -11,7 +11,7 @@ pub trait OrderBy<T> {
     fn order_by(&mut self, compare: impl Fn(&T, &T) -> Ordering);
 
     /// Like [`slice::sort_by_cached_key`].
-    fn order_by_key<K: Ord>(&mut self, key: impl Fn(&T) -> K);
+    fn order_by_key<K: Ord>(&mut self, key: impl FnMut(&T) -> K);
 }
 
 impl<T> OrderBy<T> for [T] {
@@ -21,7 +21,10 @@ impl<T> OrderBy<T> for [T] {
         }
     }
 
-    fn order_by_key<K: Ord>(&mut self, key: impl Fn(&T) -> K) {
+    fn order_by_key<K: Ord>(&mut self, mut key: impl FnMut(&T) -> K) {
+        if self.len() < 2 {
+            return;
+        }
         let mut keys = Vec::with_capacity(self.len());
         for item in self.iter() {
             keys.push(key(item));
@@ -34,6 +37,9 @@ impl<T> OrderBy<T> for [T] {
 
 /// Returns the swaps that sort `count` items.
 fn swaps(count: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<(usize, usize)> {
+    if (1..count).all(|index| compare(index - 1, index).is_le()) {
+        return Vec::new();
+    }
     let mut sources: Vec<usize> = (0..count).collect();
     sources.sort_by(|one, other| compare(*one, *other));
     let mut swaps = Vec::new();

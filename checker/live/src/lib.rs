@@ -16,7 +16,6 @@ mod ports;
 mod recording;
 pub mod resp;
 mod storm;
-mod story;
 
 use std::env;
 use std::process::ExitCode;

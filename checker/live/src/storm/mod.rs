@@ -5,6 +5,7 @@
 
 mod clients;
 pub mod nemesis;
+mod replay;
 mod timeline;
 
 use std::sync::atomic::Ordering::SeqCst;
@@ -26,7 +27,7 @@ use self::timeline::Timeline;
 use crate::cluster::{Cluster, Site, fresh_seed};
 use crate::contract::{is_success, recovered};
 use crate::recording::Recording;
-use crate::{Contract, Job, NODES, Objection, print, story};
+use crate::{Contract, Job, NODES, Objection, print};
 
 /// Away from the ports of a run that the reader may want to start meanwhile.
 const USUAL_PORT: u16 = 17_001;
@@ -69,7 +70,7 @@ pub fn run<C: Contract>(job: Job, length: Duration) -> Result<Exit> {
             exit,
             [vec![String::new()], paragraph(&text)].concat(),
         )?;
-        let is_confirmed = story::bring_back(
+        let is_confirmed = replay::reproduce(
             job,
             &round,
             Recording::read(&site.folder),

@@ -2,6 +2,7 @@
 
 use std::alloc::{GlobalAlloc, Layout, System};
 
+use super::free_lists::SizeClass;
 use super::memory::LEFT;
 
 struct Limited;
@@ -29,32 +30,61 @@ fn give_back(bytes: usize) {
     let _ = LEFT.try_with(|left| left.set(left.get().saturating_add_unsigned(bytes)));
 }
 
-// SAFETY: every call is passed on to the system's allocator with the same arguments or answered with null, which the
+// SAFETY: a block's layout alone decides whether the free lists or the system serve it. A call can get null, which the
 // contract of `GlobalAlloc` allows. The counting neither allocates nor unwinds.
 unsafe impl GlobalAlloc for Limited {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         if !take(layout.size()) {
             return std::ptr::null_mut();
         }
-        // SAFETY: the caller keeps the contract of `alloc`.
-        unsafe { System.alloc(layout) }
+        match SizeClass::of(layout) {
+            Some(class) => class.allocate(),
+            // SAFETY: the caller keeps the contract of `alloc`.
+            None => unsafe { System.alloc(layout) },
+        }
     }
 
     unsafe fn alloc_zeroed(&self, layout: Layout) -> *mut u8 {
         if !take(layout.size()) {
             return std::ptr::null_mut();
         }
-        // SAFETY: the caller keeps the contract of `alloc_zeroed`.
-        unsafe { System.alloc_zeroed(layout) }
+        let Some(class) = SizeClass::of(layout) else {
+            // SAFETY: the caller keeps the contract of `alloc_zeroed`.
+            return unsafe { System.alloc_zeroed(layout) };
+        };
+        let block = class.allocate();
+        if !block.is_null() {
+            // SAFETY: the block has at least this size.
+            unsafe { block.write_bytes(0, layout.size()) }
+        }
+        block
     }
 
     unsafe fn dealloc(&self, pointer: *mut u8, layout: Layout) {
         give_back(layout.size());
         // SAFETY: the caller keeps the contract of `dealloc`.
-        unsafe { System.dealloc(pointer, layout) }
+        unsafe {
+            match SizeClass::of(layout) {
+                Some(class) => class.free(pointer),
+                None => System.dealloc(pointer, layout),
+            }
+        }
     }
 
     unsafe fn realloc(&self, pointer: *mut u8, layout: Layout, size: usize) -> *mut u8 {
+        // SAFETY: the caller guarantees that the new size is valid for this alignment.
+        let new = unsafe { Layout::from_size_align_unchecked(size, layout.align()) };
+        if SizeClass::of(layout).or(SizeClass::of(new)).is_some() {
+            // SAFETY: the caller keeps the contract of `realloc`, and the two blocks are distinct.
+            unsafe {
+                let block = self.alloc(new);
+                if !block.is_null() {
+                    block.copy_from_nonoverlapping(pointer, layout.size().min(size));
+                    self.dealloc(pointer, layout);
+                }
+                return block;
+            }
+        }
         if !take(size) {
             return std::ptr::null_mut();
         }

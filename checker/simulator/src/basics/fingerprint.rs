@@ -92,9 +92,8 @@ impl Fingerprint {
         for word in &mut words {
             self.word(u64::from_le_bytes(word.try_into().unwrap_or_default()));
         }
-        let mut rest = [0; 8];
-        rest[..words.remainder().len()].copy_from_slice(words.remainder());
-        self.word(u64::from_le_bytes(rest));
+        let rest = words.remainder().iter();
+        self.word(rest.rfold(0, |word, byte| word << 8 | u64::from(*byte)));
     }
 }
 

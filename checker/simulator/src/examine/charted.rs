@@ -1,5 +1,7 @@
 //! Runs that are told as a chart. They keep all their calls: with fewer, there would be no overload to show.
 
+use formats::order::OrderBy;
+
 use super::experiment::{FaultChoice, Input, Outcome, Watch};
 use super::inquiry::{Found, Inquiry};
 use crate::plan::Fault;
@@ -27,7 +29,7 @@ pub(super) fn take_trace(outcome: &mut Outcome) -> Option<Trace> {
     for span in &trace.spans {
         chart = chart.band(&label(&span.what, &trace.nodes), span.from..span.until);
     }
-    chart.bands.sort_by_key(|band| band.during.start);
+    chart.bands.order_by_key(|band| band.during.start);
     chart.scattered.extend(scattered(&outcome.happened));
     Some(Trace {
         events: Vec::new(),

@@ -5,6 +5,7 @@ use super::inquiry::{Inquiry, in_words};
 use crate::record::{Difference, Run, Verdict};
 use crate::story::events::{Line, lines};
 use formats::label::shorten;
+use formats::order::OrderBy;
 
 /// How many pairs of runs to try until a recorded pair differs.
 const ATTEMPTS: usize = 50;
@@ -80,7 +81,7 @@ fn in_order(text: &str, is_json: bool) -> String {
                 let mut parts = Vec::from_iter(parts.iter().map(String::as_str));
                 if *is_sorted {
                     parts.iter_mut().for_each(|part| *part = part.trim());
-                    parts.sort_unstable();
+                    parts.order_by(Ord::cmp);
                 }
                 part = format!("{before}{}{letter}", parts.join(", "));
                 open.pop();

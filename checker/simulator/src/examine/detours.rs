@@ -31,15 +31,6 @@ const TRIES: u64 = 24;
 /// How many times as many detours a thorough search takes.
 const THOROUGH: u64 = 10;
 
-/// What the author of a scenario has set for its detours.
-#[derive(Clone, Debug)]
-pub(crate) struct Detouring {
-    pub faults: Faults,
-    pub runs: u64,
-    pub many_operations: Option<usize>,
-    pub promise: Option<String>,
-}
-
 /// A run that has passed.
 struct Trail {
     input: Input,

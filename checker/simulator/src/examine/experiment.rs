@@ -5,8 +5,7 @@ use std::rc::Rc;
 
 use serde_json::Value;
 
-use super::detours::Detouring;
-use super::explore::Explorable;
+use super::scope::Scope;
 use crate::basics::panics::{AlwaysBroken, Caught, SuiteAtFault};
 use crate::basics::promise::Broken;
 use crate::faults::Faults;
@@ -15,7 +14,7 @@ use crate::node::storm::Storm;
 use crate::plan::{Detour, Fault, MessageKey};
 use crate::record::Place;
 use crate::trace::Trace;
-use crate::world::{Eventful, Journal, Kinds, Limits, Sightings, Spent};
+use crate::world::{Copying, Eventful, Journal, Kinds, Limits, Sightings, Spent, World};
 use crate::{Chart, NodeId, Random, Time};
 
 /// A scenario without its types.
@@ -84,7 +83,7 @@ pub(crate) struct Settings {
     pub bounded: Vec<NodeId>,
     /// Whether that also holds if all requests are of one kind.
     pub is_bounded_for_each_kind: bool,
-    pub detours: Option<Detouring>,
+    pub detours: Option<DetourSettings>,
     pub limits: Limits,
     /// The suite's source file. A panic there is a broken promise; a panic elsewhere is a crash.
     pub suite: String,
@@ -291,6 +290,29 @@ pub(crate) fn classify_payload(
 fn is_in_suite(file: &str, suite: &str) -> bool {
     let is_below_tests = |path: &str| path.rfind("tests/") > path.rfind("src/");
     file == suite || is_below_tests(file) && is_below_tests(suite)
+}
+
+/// What the author of a scenario has set for its detours.
+#[derive(Clone, Debug)]
+pub(crate) struct DetourSettings {
+    pub faults: Faults,
+    pub runs: u64,
+    pub many_operations: Option<usize>,
+    pub promise: Option<String>,
+}
+
+/// What can be explored: the parts of a scenario that depend on its types.
+pub(crate) trait Explorable {
+    fn scope(&self) -> Scope;
+    fn copying(&self) -> Copying;
+    /// Creates a run that has not started yet.
+    fn world(&self, input: &Input, watch: Watch) -> Box<World>;
+    /// Starts the nodes and plans the operations.
+    fn start(&self, world: &mut World, input: &Input);
+    /// Checks every promise that must always hold.
+    fn holds(&self, world: Box<World>) -> (Box<World>, Option<Failure>);
+    /// Plays the run to the end of its operations, and judges it.
+    fn conclude(&self, world: Box<World>) -> (Box<World>, Option<Failure>);
 }
 
 #[cfg(test)]

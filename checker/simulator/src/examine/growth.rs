@@ -1,8 +1,6 @@
 //! The state of nodes must not grow with the number of operations: this module compares a run with few operations and
 //! one with many.
 
-use std::collections::BTreeMap;
-
 use super::experiment::{Cause, Failure, FaultChoice, Input, Operation, Outcome, Watch};
 use super::inquiry::{Inquiry, Stop};
 use crate::basics::memory;
@@ -11,6 +9,7 @@ use crate::record::{Run, Verdict};
 use crate::world::{Kinds, free_spare};
 use crate::{NodeId, Time};
 use formats::label::shorten;
+use formats::order::OrderBy;
 
 /// The promise of a bounded state.
 const PROMISE: &str = "what a node holds does not grow with the number of operations";
@@ -113,8 +112,13 @@ impl Inquiry<'_> {
             return Vec::new();
         }
         let operations = self.experiment.draw(size, self.salt.seed(300));
-        let requests = operations.into_iter().rev().map(|it| it.request);
-        let kinds: BTreeMap<_, _> = requests.map(|it| (it.shape(), it)).collect();
+        let mut kinds = Vec::from_iter(
+            operations
+                .iter()
+                .map(|it| (it.request.shape(), &it.request)),
+        );
+        kinds.order_by_key(|(shape, _)| *shape);
+        kinds.dedup_by_key(|(shape, _)| *shape);
         let settings = kinds.into_iter().map(|(shape, example)| {
             let (faults, shape) = (FaultChoice::Given(Vec::new()), Some(shape));
             let when = format!(", all of them like `{}`", example.label(LONGEST));

@@ -19,14 +19,14 @@ mod summary;
 mod tell;
 #[cfg(test)]
 mod tests;
+mod verdict;
 
-pub(crate) use detours::Detouring;
 #[cfg(all(feature = "play", target_family = "wasm"))]
 pub(crate) use experiment::classify_payload;
 pub(crate) use experiment::{
-    Cause, Experiment, Failure, FaultChoice, Input, Journaling, Operation, Outcome, Settings,
-    Watch, classify,
+    Cause, DetourSettings, Experiment, Explorable, Failure, FaultChoice, Input, Journaling,
+    Operation, Outcome, Settings, Watch, classify,
 };
-pub(crate) use explore::Explorable;
-pub(crate) use inquiry::{MakeJournal, Order, Which, examine, in_words, without_story};
+pub(crate) use inquiry::{MakeJournal, Order, Which, in_words, without_story};
 pub(crate) use repeat::{planned, trace};
+pub(crate) use verdict::examine;

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use super::charted::take_trace;
 use super::experiment::{Experiment, FaultChoice, Input, Operation, Settings, Watch};
-use super::inquiry::{Order, Which};
+use super::inquiry::{Order, Which, seeded};
 use crate::basics::fingerprint::rounded;
 use crate::basics::salt::Salt;
 use crate::plan::{Fault, Plan, UNFIT};
@@ -26,18 +26,6 @@ pub(crate) fn trace(experiment: &dyn Experiment, order: &Order) -> Option<Trace>
         ..Watch::default()
     };
     take_trace(&mut experiment.run(&input, watch))
-}
-
-/// Returns the input of the run with this seed.
-pub(super) fn seeded(experiment: &dyn Experiment, salt: Salt, seed: u64) -> Input {
-    let size = experiment.settings().size(seed);
-    Input {
-        random: salt.part(seed, 10),
-        operations: experiment.draw(size, salt.part(seed, 11)),
-        faults: FaultChoice::Seeded(salt.part(seed, 12)),
-        check_at: None,
-        detour: None,
-    }
 }
 
 /// Returns the input of the only run of a script.

@@ -6,6 +6,8 @@
 use std::collections::VecDeque;
 use std::mem::discriminant;
 
+use formats::order::OrderBy;
+
 use super::experiment::{FaultChoice, Input, Settings};
 use super::inquiry::{Ending, Inquiry};
 use crate::basics::random::Random;
@@ -87,7 +89,7 @@ impl<'a> Schedules<'a> {
                 silences.push_back(silence);
             }
         }
-        singles.sort_by_key(|(_, index)| *index);
+        singles.order_by_key(|(_, index)| *index);
         Schedules {
             grounds,
             singles: singles.into(),
@@ -108,7 +110,7 @@ impl<'a> Schedules<'a> {
             let turn = (number + index + index / count) % count;
             (index + 1) * (turn + 1)
         };
-        self.singles.make_contiguous().sort_by_key(rank);
+        self.singles.make_contiguous().order_by_key(rank);
         self
     }
 
@@ -139,7 +141,7 @@ impl<'a> Schedules<'a> {
     /// Gives every single fault so far the same chance to be in the next pairs. Otherwise, the latest come first.
     pub fn shuffle(&mut self) {
         let survived = self.survived.make_contiguous();
-        survived.sort_by_key(|survived| survived.single);
+        survived.order_by_key(|survived| survived.single);
         self.random.shuffle(survived);
     }
 

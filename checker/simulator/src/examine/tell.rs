@@ -1,5 +1,7 @@
 //! Turns a failed run into a story that people can read.
 
+use formats::order::OrderBy;
+
 use super::charted::take_trace;
 use super::experiment::{Cause, Failure, FaultChoice, Input, Operation, Outcome, Settings};
 use crate::diagram::{draw, listed_calls};
@@ -117,7 +119,7 @@ fn faults(
     {
         in_order.extend(scripted);
     }
-    in_order.sort_by_key(|fault| names.begins(fault));
+    in_order.order_by_key(|fault| names.begins(fault));
     let listed = in_order.into_iter().map(|fault| names.fault(fault));
     let mut faults: Vec<String> = listed.chain(names.changed_clocks(planned)).collect();
     if planned.is_empty() && faults.len() > MOST_LISTED {

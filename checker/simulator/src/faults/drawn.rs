@@ -1,5 +1,7 @@
 //! Draws the faults of a random run from its seed.
 
+use formats::order::OrderBy;
+
 use super::Faults;
 use super::placed::are_apart;
 use crate::basics::random::{Random, combine, threshold};
@@ -116,7 +118,7 @@ impl Faults {
         let end = start + random.within(self.partition_length.clone());
         let sorted = |nodes: &[NodeId]| {
             let mut nodes = nodes.to_vec();
-            nodes.sort();
+            nodes.order_by(Ord::cmp);
             nodes
         };
         let (start, end) = (Time::from_micros(start), Time::from_micros(end));

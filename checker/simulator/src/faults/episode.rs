@@ -1,5 +1,7 @@
 //! Draws the faults of a detour: a few moves that begin at one callback, and mostly hit the nodes that took part in it.
 
+use formats::order::OrderBy;
+
 use super::Faults;
 use crate::basics::random::Random;
 use crate::plan::Fault;
@@ -307,7 +309,7 @@ impl Drawing<'_> {
         self.now += 1;
         let is_old = |sent: &&Sent| sent.key.to == node && sent.at + LATENCY < self.now;
         let mut old: Vec<&Sent> = self.sent.iter().filter(is_old).collect();
-        old.sort_by_key(|sent| (sent.shape, sent.key.from));
+        old.order_by_key(|sent| (sent.shape, sent.key.from));
         let kinds =
             old.chunk_by(|one, other| (one.shape, one.key.from) == (other.shape, other.key.from));
         let mut kinds: Vec<&[&Sent]> = kinds.collect();
@@ -383,8 +385,8 @@ impl Drawing<'_> {
             false => self.declared.partitions,
         };
         if declared > 0 && !to.is_empty() && !from.is_empty() {
-            from.sort();
-            to.sort();
+            from.order_by(Ord::cmp);
+            to.order_by(Ord::cmp);
             let (start, end) = (
                 Time::from_micros(self.now),
                 Time::from_micros(self.now + OPEN),

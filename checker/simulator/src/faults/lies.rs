@@ -1,5 +1,7 @@
 //! Chooses which nodes lie, and who hears each of their copies.
 
+use formats::order::OrderBy;
+
 use super::Faults;
 use crate::basics::random::{Random, combine};
 use crate::plan::Fault;
@@ -47,7 +49,7 @@ impl Faults {
         };
         // Two copies differ most if they get a request.
         if random.chance(0.8) {
-            liars.sort_by_key(|node| *node != asked);
+            liars.order_by_key(|node| *node != asked);
         }
         liars.truncate(match random.chance(0.8) {
             true => self.liars as usize,

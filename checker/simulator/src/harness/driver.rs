@@ -6,6 +6,8 @@ use std::time::Duration;
 use serde_json::Value;
 
 use crate::basics::fingerprint::fingerprint;
+#[cfg(feature = "allocator")]
+use crate::basics::free_lists::BlockReuse;
 use crate::basics::panics::catch;
 use crate::examine::classify;
 use crate::node::context::{Action, Own};
@@ -53,6 +55,8 @@ pub struct Driver<N: Node> {
     node: N,
     own: Own,
     store: Typed<N>,
+    #[cfg(feature = "allocator")]
+    _reuse: BlockReuse,
 }
 
 impl<N: Node> Driver<N> {
@@ -68,7 +72,13 @@ impl<N: Node> Driver<N> {
         let mut own = Own::new(id, count, seed);
         own.disk = Disk::mirrored(disk);
         let store = Typed::default();
-        Driver { node, own, store }
+        Driver {
+            node,
+            own,
+            store,
+            #[cfg(feature = "allocator")]
+            _reuse: BlockReuse::start(),
+        }
     }
 
     /// Returns the node.

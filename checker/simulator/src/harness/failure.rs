@@ -3,13 +3,13 @@
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
-use super::picture;
 use super::rerun::{Build, Test};
+use super::{picture, story};
 use crate::basics::panics::catch;
 use crate::examine::in_words;
 use crate::plan::Plan;
 use crate::record::{
-    MEMORY_VARIABLE, PLAN_VARIABLE, Run, SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE, Story,
+    MEMORY_VARIABLE, PLAN_VARIABLE, Run, SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE,
     THOROUGH_VARIABLE, UNSHRUNK_VARIABLE, Verdict,
 };
 
@@ -54,20 +54,12 @@ pub(super) fn follow_up(test: &Test, verdict: &Verdict, fails: &dyn Fn(Plan) -> 
     println!("  Replay    {command}");
 }
 
-/// Returns the story in a verdict, if it has one.
-pub(super) fn story(verdict: &Verdict) -> Option<&Story> {
-    match verdict {
-        Verdict::Broken(story) | Verdict::Crashed(story) | Verdict::Storm(story) => Some(story),
-        _ => None,
-    }
-}
-
 /// Saves a plan. Returns its file if that replays the failure. It does not if only many runs together fail, or if a
 /// request cannot be read back from JSON.
 fn save_plan(file: PathBuf, plan: &Plan, fails: &dyn Fn(Plan) -> bool) -> Option<PathBuf> {
-    let text = serde_json::to_string_pretty(&plan.for_file()).ok()?;
+    let text = formats::json::write_plan(plan).ok()?;
     save("Plan", &file, &text).ok()?;
-    if serde_json::from_str(&text).is_ok_and(fails) {
+    if formats::json::read_plan(&text).is_ok_and(fails) {
         return Some(file);
     }
     println!("            does not fail by itself, so the command repeats the search");

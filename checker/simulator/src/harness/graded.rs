@@ -57,7 +57,7 @@ fn prepare(tests: &[(&str, fn())], suite: &'static str) -> Option<fn()> {
     let record = inherited(descriptor)?;
     let mut text = String::new();
     io::stdin().read_to_string(&mut text).ok()?;
-    let variables: std::collections::BTreeMap<String, String> = text
+    let variables: std::collections::HashMap<String, String> = text
         .lines()
         .filter_map(|line| line.split_once('='))
         .map(|(name, value)| (name.to_owned(), value.to_owned()))

@@ -26,7 +26,7 @@ use crate::examine::{Experiment, Order, Which, examine, trace};
 use crate::plan::Plan;
 use crate::record::{
     Effort, JOURNAL_VARIABLE, Line, MARK, MARKS_VARIABLE, MEMORY_VARIABLE, RECORD_FORMAT,
-    RECORD_VARIABLE, TOKEN_VARIABLE, TRACE_VARIABLE, Verdict,
+    RECORD_VARIABLE, Story, TOKEN_VARIABLE, TRACE_VARIABLE, Verdict,
 };
 use crate::trace::Trace;
 
@@ -99,6 +99,8 @@ fn report_with(
     {
         return;
     }
+    #[cfg(feature = "allocator")]
+    let _reuse = crate::basics::free_lists::BlockReuse::start();
     memory::limit(orders.number(MEMORY_VARIABLE).unwrap_or(USUAL_MEMORY));
     let record = Record::new(record);
     let token = orders.get(TOKEN_VARIABLE).unwrap_or_default();
@@ -145,7 +147,7 @@ fn report_with(
                 return false;
             };
             let which = Which::Plan(plan);
-            failure::story(&replay(&Order { which, ..order })).is_some()
+            story(&replay(&Order { which, ..order })).is_some()
         };
         failure::follow_up(&test, &verdict, &fails);
     }
@@ -173,8 +175,16 @@ fn write_trace(orders: &Orders, verdict: &Verdict, passing: impl FnOnce() -> Opt
         Verdict::Passed => passing(),
         Verdict::NotImplemented(_) | Verdict::NotDeterministic(_) | Verdict::SuiteFault(_) => None,
     };
-    if let Some(text) = seen.and_then(|seen| serde_json::to_string(&seen).ok()) {
+    if let Some(text) = seen.and_then(|seen| formats::json::write_trace(&seen).ok()) {
         // If this fails, the file is missing, which the reader of the trace will notice.
         let _ = std::fs::write(path, text);
+    }
+}
+
+/// Returns the story in a verdict, if it has one.
+fn story(verdict: &Verdict) -> Option<&Story> {
+    match verdict {
+        Verdict::Broken(story) | Verdict::Crashed(story) | Verdict::Storm(story) => Some(story),
+        _ => None,
     }
 }

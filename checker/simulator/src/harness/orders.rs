@@ -6,7 +6,7 @@
 //! begins, earlier or later, gets neither.
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
+use std::collections::HashMap;
 use std::env;
 use std::fs::{File, OpenOptions};
 use std::panic::Location;
@@ -43,7 +43,7 @@ pub(crate) struct Handed {
     /// The path of the suite's file as the compiler reports it. Only a scenario that begins there can claim the orders.
     pub suite: &'static str,
     /// The values of the variables in [`crate::record`].
-    pub variables: BTreeMap<String, String>,
+    pub variables: HashMap<String, String>,
     /// The file to write the record to.
     pub record: File,
 }
@@ -83,8 +83,7 @@ pub(crate) fn scenario_name() -> String {
 pub fn or_five(usual: usize) -> usize {
     let file = trusted_path(PROBE_VARIABLE).or_else(|| trusted_path(PLAN_VARIABLE));
     let text = file.and_then(|file| std::fs::read_to_string(file).ok());
-    let wanted =
-        text.and_then(|text| serde_json::from_str::<serde_json::Value>(without_bom(&text)).ok());
+    let wanted = text.and_then(|text| formats::json::read_value(without_bom(&text)).ok());
     match wanted {
         Some(wanted) if wanted["five-nodes"] == true => 5,
         _ => usual,
@@ -112,7 +111,7 @@ pub(crate) enum Orders {
     /// Orders in environment variables.
     Environment,
     /// Orders that were handed over. They are empty for any scenario that did not claim them.
-    Handed(BTreeMap<String, String>),
+    Handed(HashMap<String, String>),
 }
 
 impl Orders {
@@ -129,7 +128,7 @@ impl Orders {
             .with_borrow_mut(|claimed| claimed.take_if(|handed| handed.scenario == scenario));
         match mine {
             Some(handed) => (Orders::Handed(handed.variables), Some(handed.record)),
-            None => (Orders::Handed(BTreeMap::new()), None),
+            None => (Orders::Handed(HashMap::new()), None),
         }
     }
 
@@ -190,7 +189,7 @@ fn plan(path: &Path) -> Result<Plan, String> {
     let text = std::fs::read_to_string(path);
     let path = path.display();
     let text = text.map_err(|problem| format!("{path} cannot be read: {problem}"))?;
-    let plan: Plan = serde_json::from_str(without_bom(&text))
+    let plan = formats::json::read_plan(without_bom(&text))
         .map_err(|problem| format!("{path} holds no plan: {problem}"))?;
     if plan.format != PLAN_FORMAT {
         return Err(format!(

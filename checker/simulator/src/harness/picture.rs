@@ -3,7 +3,7 @@
 //! The course's picture needs the package `course`, which no exercise should have to link. So it is a feature, and
 //! without it there is a plain page.
 
-use super::failure::story;
+use super::story;
 use crate::record::Verdict;
 
 /// Returns the picture that the checker would draw, or `None` if the verdict has no run.

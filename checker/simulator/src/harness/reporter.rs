@@ -71,7 +71,7 @@ impl Record {
 
     pub fn write(&self, line: &Line) {
         let Some(file) = &self.0 else { return };
-        if let Ok(mut text) = serde_json::to_string(line) {
+        if let Ok(mut text) = formats::json::write_line(line) {
             text.push('\n');
             // If a line is lost, there is no verdict, which the checker notices.
             let _ = file.borrow_mut().write_all(text.as_bytes());

@@ -153,7 +153,7 @@ impl Build {
                 Some((entry.path(), *option, stem.strip_prefix(prefix)?.to_owned()))
             })
         })?;
-        let note: Value = serde_json::from_str(&fs::read_to_string(file).ok()?).ok()?;
+        let note: Value = formats::json::read_value(&fs::read_to_string(file).ok()?).ok()?;
         let list = |key: &str| -> Vec<String> {
             serde_json::from_str(note[key].as_str().unwrap_or("")).unwrap_or_default()
         };

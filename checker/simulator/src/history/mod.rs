@@ -80,6 +80,7 @@
 mod composite;
 mod counter_model;
 mod erased;
+mod evidence;
 mod fewest;
 mod fixed_hash;
 mod key_value_model;

@@ -1,7 +1,10 @@
 //! The record of a run's calls.
 
+use std::fmt::Debug;
 use std::rc::Rc;
 use std::slice;
+
+use formats::order::OrderBy;
 
 use crate::{NodeId, Time};
 
@@ -80,6 +83,34 @@ impl<R> CallOutcome<R> {
     }
 }
 
+/// A history without its types, so that the code that describes it is not compiled again for every suite.
+pub(super) type DebugHistory<'h> = History<&'h dyn Debug, &'h dyn Debug>;
+
+impl<Q: Debug, R: Debug> History<Q, R> {
+    pub(super) fn as_debug(&self) -> DebugHistory<'_> {
+        let mut calls = Vec::new();
+        for call in &self.calls {
+            calls.push(CallRecord {
+                client: call.client,
+                node: call.node,
+                request: &call.request as &dyn Debug,
+                called: call.called,
+                outcome: match &call.outcome {
+                    CallOutcome::Answered { response, at } => CallOutcome::Answered {
+                        response: response as &dyn Debug,
+                        at: *at,
+                    },
+                    CallOutcome::Unknown => CallOutcome::Unknown,
+                },
+            });
+        }
+        History {
+            calls,
+            names: Rc::clone(&self.names),
+        }
+    }
+}
+
 impl<Q, R> History<Q, R> {
     /// Returns the same history with these names for the nodes in reports.
     pub(crate) fn with_names(self, names: Rc<[String]>) -> History<Q, R> {
@@ -100,7 +131,7 @@ impl<Q, R> History<Q, R> {
     /// # Panics
     /// If a call was answered before it was made.
     pub fn new(mut calls: Vec<CallRecord<Q, R>>) -> History<Q, R> {
-        calls.sort_by_key(|call| call.called);
+        calls.order_by(|one, other| one.called.cmp(&other.called));
         for call in &calls {
             if let Some(at) = call.outcome.answered_at() {
                 assert!(

@@ -4,9 +4,10 @@ use std::error::Error;
 use std::fmt::{self, Debug};
 
 use super::composite::Composite;
+use super::evidence::{Evidence, Promise};
 use super::search::{Call, Finding, decide_by_client};
 use super::translate::DEFAULT_STEPS;
-use super::violation::{Part, Promise, Undecided, Violation};
+use super::violation::{Undecided, Violation};
 use super::{History, Meaning, Model, Translated};
 
 /// Why a history could not be shown to be sequentially consistent. Its `Display` is written for the reader of a failed
@@ -144,7 +145,7 @@ impl<Q: Debug, R: Debug, O, A> Translated<'_, Q, R, O, A> {
         match finding {
             Finding::Explained => Ok(taken),
             Finding::Impossible(reason) => {
-                let part = Part {
+                let evidence = Evidence {
                     promise: Promise::SequentialConsistency,
                     key: None,
                     calls: calls.len(),
@@ -163,7 +164,7 @@ impl<Q: Debug, R: Debug, O, A> Translated<'_, Q, R, O, A> {
                     explanation_steps: reason.steps,
                 };
                 Err(SequentialError::Violated(Violation::new(
-                    part,
+                    evidence,
                     self.history,
                 )))
             }

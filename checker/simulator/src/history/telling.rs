@@ -2,6 +2,7 @@
 
 use std::fmt::Debug;
 
+use super::record::DebugHistory;
 use super::{CallRecord, History};
 use crate::Time;
 pub use crate::trace::caller;
@@ -29,15 +30,15 @@ pub fn table<Q: Debug, R: Debug>(
     if left_out > 0 {
         lines.push(format!("    … {left_out} earlier …"));
     }
-    lines.extend(rows(history, &shown, marked, 0).0);
+    lines.extend(rows(&history.as_debug(), &shown, marked, 0).0);
     lines
 }
 
 /// Returns one line for each call, and whether the marked call's answer is there in full. If that answer is too long,
 /// it is shown around the character `focus`. So are other long answers that agree with it up to there; those that leave
 /// it earlier are shown where they do.
-pub(super) fn rows<Q: Debug, R: Debug>(
-    history: &History<Q, R>,
+pub(super) fn rows(
+    history: &DebugHistory,
     shown: &[usize],
     marked: usize,
     focus: usize,

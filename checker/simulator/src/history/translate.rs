@@ -5,10 +5,11 @@ use std::collections::HashMap;
 use std::fmt::Debug;
 
 use super::erased::Erased;
+use super::evidence::{Evidence, Promise};
 use super::fixed_hash::FixedState;
 use super::search::{Call, Explanation, Object};
 use super::turns::{self, Verdict};
-use super::violation::{LinearizabilityError, Part, Promise, Undecided, Violation};
+use super::violation::{LinearizabilityError, Undecided, Violation};
 use super::{History, Model};
 use crate::Time;
 
@@ -265,7 +266,7 @@ impl<'a, Q: Debug, R: Debug, M: Model> NumberedPart<'a, Q, R, M> {
 
     fn violation(&self, reason: &Explanation, key: Option<String>, steps: u64) -> Violation {
         let answer = |&answer: &u32| format!("{:?}", self.object.answers.value(answer));
-        let part = Part {
+        let evidence = Evidence {
             promise: Promise::Linearizability,
             key,
             calls: self.calls.len(),
@@ -283,7 +284,7 @@ impl<'a, Q: Debug, R: Debug, M: Model> NumberedPart<'a, Q, R, M> {
             steps,
             explanation_steps: reason.steps,
         };
-        Violation::new(part, self.history)
+        Violation::new(evidence, self.history)
     }
 }
 

@@ -4,6 +4,7 @@ use std::error::Error;
 use std::fmt::{self, Debug};
 
 use super::History;
+use super::evidence::{Evidence, Promise};
 use super::telling::shortened;
 use super::words::tell;
 
@@ -28,13 +29,6 @@ impl fmt::Display for LinearizabilityError {
 
 impl Error for LinearizabilityError {}
 
-/// The promise that the history was checked for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Promise {
-    Linearizability,
-    SequentialConsistency,
-}
-
 /// A proof that a history is not linearizable, or not sequentially consistent.
 ///
 /// ```
@@ -57,31 +51,13 @@ pub(super) enum Promise {
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
-    facts: Box<Part>,
+    facts: Box<Evidence>,
     text: String,
 }
 
-/// The result of the search, in terms of the history.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Part {
-    pub(super) promise: Promise,
-    /// The part of the object, if there are several.
-    pub(super) key: Option<String>,
-    /// How many calls concerned this part.
-    pub(super) calls: usize,
-    pub(super) unexplained: usize,
-    /// The model's answer to the unexplained call, unless it was only acknowledged.
-    pub(super) answer: Option<String>,
-    pub(super) possible: Vec<String>,
-    pub(super) enough: Vec<usize>,
-    pub(super) happened_after_all: Option<usize>,
-    pub(super) steps: u64,
-    pub(super) explanation_steps: u64,
-}
-
 impl Violation {
-    pub(super) fn new<Q: Debug, R: Debug>(facts: Part, history: &History<Q, R>) -> Violation {
-        let text = tell(&facts, history);
+    pub(super) fn new<Q: Debug, R: Debug>(facts: Evidence, history: &History<Q, R>) -> Violation {
+        let text = tell(&facts, &history.as_debug());
         Violation {
             facts: Box::new(facts),
             text,

@@ -1,11 +1,12 @@
 //! The text that readers see if a history is not linearizable, or not sequentially consistent.
 
 use std::cmp::Reverse;
-use std::fmt::Debug;
 
-use super::History;
+use formats::order::OrderBy;
+
+use super::evidence::{Evidence, Promise};
+use super::record::DebugHistory;
 use super::telling::{COLUMNS, caller, common_start, rows, shortened, window, wrapped};
-use super::violation::{Part, Promise};
 
 /// The maximum number of calls to show.
 const MOST_CALLS: usize = 5;
@@ -14,7 +15,7 @@ const MOST_ANSWERS: usize = 4;
 /// The width of a long answer on a line of its own. With its label, it fits where a report indents the text.
 const WINDOW: usize = 58;
 
-pub(super) fn tell<Q: Debug, R: Debug>(facts: &Part, history: &History<Q, R>) -> String {
+pub(super) fn tell(facts: &Evidence, history: &DebugHistory) -> String {
     let headline = wrapped(&headline(facts));
     let remarks = remarks(facts, history);
     let response = history.call(facts.unexplained).outcome.response();
@@ -24,7 +25,7 @@ pub(super) fn tell<Q: Debug, R: Debug>(facts: &Part, history: &History<Q, R>) ->
     let mut calls = nearest_first(facts, history);
     let table = |calls: &[usize], most: usize| {
         let mut shown = calls[..most.min(calls.len())].to_vec();
-        shown.sort_unstable();
+        shown.order_by(Ord::cmp);
         let mut lines = Vec::new();
         let left_out = calls.len() - shown.len();
         if left_out > 0 {
@@ -59,11 +60,11 @@ pub(super) fn tell<Q: Debug, R: Debug>(facts: &Part, history: &History<Q, R>) ->
 /// Returns the calls of the proof in the order in which they get a line: the unexplained one, then the latest. A long
 /// proof is one that could not be reduced, so many of its calls do not matter. There, those that ended last before the
 /// unexplained one began go first.
-fn nearest_first<Q, R>(facts: &Part, history: &History<Q, R>) -> Vec<usize> {
+fn nearest_first(facts: &Evidence, history: &DebugHistory) -> Vec<usize> {
     let began = history.call(facts.unexplained).called;
     let is_long = facts.enough.len() > 2 * MOST_CALLS;
     let mut calls = facts.enough.clone();
-    calls.sort_by_key(|&call| {
+    calls.order_by_key(|&call| {
         let ended = history.call(call).outcome.answered_at();
         let before = ended.filter(|&ended| is_long && ended <= began);
         Reverse((call == facts.unexplained, before, call))
@@ -131,7 +132,7 @@ impl<'a> Difference<'a> {
 
     /// Moves the calls to the front that probably wrote what the two answers have at this place: those whose requests
     /// contain the most of it.
-    fn move_writers_up<Q: Debug, R>(&self, calls: &mut [usize], history: &History<Q, R>) {
+    fn move_writers_up(&self, calls: &mut [usize], history: &DebugHistory) {
         for text in self.closest.into_iter().chain([self.answer]) {
             let before = self.at.min(WINDOW / 2);
             let around: Vec<char> = text.chars().skip(self.at - before).take(WINDOW).collect();
@@ -183,7 +184,7 @@ impl<'a> Difference<'a> {
 }
 
 /// Returns the lines after the answers.
-fn remarks<Q: Debug, R: Debug>(facts: &Part, history: &History<Q, R>) -> Vec<String> {
+fn remarks(facts: &Evidence, history: &DebugHistory) -> Vec<String> {
     let mut lines = Vec::new();
     let others = facts.calls - facts.enough.len();
     if others > 0 && facts.enough.len() > 1 {
@@ -210,7 +211,7 @@ fn remarks<Q: Debug, R: Debug>(facts: &Part, history: &History<Q, R>) -> Vec<Str
     lines
 }
 
-fn headline(facts: &Part) -> String {
+fn headline(facts: &Evidence) -> String {
     let (enough, all) = (facts.enough.len(), facts.calls);
     let about = facts
         .key
@@ -243,7 +244,7 @@ fn headline(facts: &Part) -> String {
     }
 }
 
-fn possible_answers(facts: &Part) -> String {
+fn possible_answers(facts: &Evidence) -> String {
     let which = if facts.enough.len() == 1 {
         ""
     } else {

@@ -243,7 +243,7 @@ impl Own {
     fn act(&mut self, store: &dyn Store, action: Action) {
         match self.actions_left.checked_sub(1) {
             Some(left) => self.actions_left = left,
-            None => storm(self, store),
+            None => storm(self.actions.len(), self.show_latest(store)),
         }
         self.actions.push(action);
     }

@@ -151,7 +151,10 @@ impl Disk {
     /// If the value cannot be written as JSON, for example a map whose keys are not strings or numbers.
     #[track_caller]
     pub fn write<T: Serialize + ?Sized>(&mut self, key: &str, value: &T) {
-        let value = to_json(key, value);
+        self.write_json(key, to_json(key, value));
+    }
+
+    fn write_json(&mut self, key: &str, value: Value) {
         self.write_down(|| (key.to_owned(), Some(value.to_string())));
         self.cached.insert(key.to_owned(), Unsynced::Written(value));
     }
@@ -178,7 +181,11 @@ impl Disk {
     /// If the item cannot be written as JSON, or if what is under `key` is not a list.
     #[track_caller]
     pub fn append<T: Serialize + ?Sized>(&mut self, key: &str, item: &T) {
-        let item = to_json(key, item);
+        self.append_json(key, to_json(key, item));
+    }
+
+    #[track_caller]
+    fn append_json(&mut self, key: &str, item: Value) {
         let length = self.length(key);
         self.write_down(|| (format!("{key}[{length}]"), Some(item.to_string())));
         self.change(key, length, Some(item));

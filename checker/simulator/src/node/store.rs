@@ -61,9 +61,9 @@ impl<N: Node> Typed<N> {
     #[inline]
     pub fn put_timer(&mut self, timer: N::Timer) -> Handle {
         let hash = self.timers.known.as_ref().map_or(0, |known| {
-            let mut others = (0..known.len() as u64).zip(&self.timers.values);
+            let mut others = (0..known.0.len() as u64).zip(&self.timers.values);
             let equal = others.find(|(_, other)| other.as_ref() == Some(&timer));
-            equal.map_or(known.len() as u64, |(number, _)| number)
+            equal.map_or(known.0.len() as u64, |(number, _)| number)
         });
         self.timers.put(hash, timer)
     }
@@ -121,12 +121,28 @@ impl<N: Node> Store for Typed<N> {
     }
 }
 
+/// A type of its own, so that the map's code is not compiled with a learner's crate.
+#[derive(Default)]
+struct HandlesByHash(BTreeMap<u64, Handle>);
+
+impl HandlesByHash {
+    #[inline(never)]
+    fn get(&self, hash: u64) -> Option<Handle> {
+        self.0.get(&hash).copied()
+    }
+
+    #[inline(never)]
+    fn insert(&mut self, hash: u64, handle: Handle) {
+        self.0.insert(hash, handle);
+    }
+}
+
 /// Values of one type, in slots that are reused.
 pub(crate) struct Slab<T> {
     values: Vec<Option<T>>,
     free: Vec<Handle>,
     /// The handles of all values by their hash, if values are kept.
-    known: Option<BTreeMap<u64, Handle>>,
+    known: Option<HandlesByHash>,
 }
 
 impl<T> Default for Slab<T> {
@@ -142,7 +158,7 @@ impl<T> Default for Slab<T> {
 impl<T: Clone> Slab<T> {
     fn keeping() -> Slab<T> {
         Slab {
-            known: Some(BTreeMap::new()),
+            known: Some(HandlesByHash::default()),
             ..Slab::default()
         }
     }
@@ -158,9 +174,9 @@ impl<T: Clone> Slab<T> {
 
     #[cold]
     fn put_once(&mut self, hash: u64, value: T) -> Handle {
-        let known = self.known.as_ref().and_then(|known| known.get(&hash));
+        let known = self.known.as_ref().and_then(|known| known.get(hash));
         if let Some(handle) = known {
-            return *handle;
+            return handle;
         }
         let handle = self.put_another(value);
         if let Some(known) = &mut self.known {

@@ -1,5 +1,7 @@
 //! A run as text, with one line per event.
 
+use formats::order::OrderBy;
+
 use crate::Time;
 use crate::trace::{Trace, TraceEvent, TraceEventKind};
 
@@ -30,7 +32,7 @@ pub(crate) fn lines(trace: &Trace) -> Vec<Line<'_>> {
             state: None,
         }
     }));
-    lines.sort_by_key(|line| line.at);
+    lines.order_by_key(|line| line.at);
     lines
 }
 

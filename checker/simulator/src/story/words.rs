@@ -1,6 +1,6 @@
 //! Describes faults and operations in words.
 
-use std::collections::BTreeMap;
+use std::collections::HashMap;
 
 use crate::basics::fingerprint::{fingerprint, rounded};
 use crate::plan::{Fault, MessageKey, TimerKey};
@@ -14,7 +14,7 @@ pub(crate) struct Names<'a> {
     pub nodes: &'a [String],
     pub trace: Option<&'a Trace>,
     /// The places of messages in the trace. A flood leaves too many faults and keys to search a list for each.
-    pub keys: BTreeMap<MessageKey, u32>,
+    pub keys: HashMap<MessageKey, u32>,
 }
 
 impl Names<'_> {

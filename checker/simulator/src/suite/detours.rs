@@ -4,10 +4,9 @@ use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::rc::Rc;
 
-use super::run::Check;
-use super::simulation::{Always, Holds};
+use super::simulation::{Always, Check, Holds};
 use crate::basics::random::combine;
-use crate::examine::{Detouring, Operation};
+use crate::examine::{DetourSettings, Operation};
 use crate::plan::Detour;
 use crate::trace::SCRIPT;
 use crate::world::{Caller, Leaving};
@@ -58,7 +57,7 @@ use crate::{Faults, Node, NodeId, Random, Simulation};
 ///     .check(all_differ);
 /// ```
 pub struct Detours<N: Node> {
-    pub(super) settings: Detouring,
+    pub(super) settings: DetourSettings,
     pub(super) requests: Requests<N>,
     always: Vec<(String, Begin<N>)>,
     check: Check<N>,
@@ -77,7 +76,7 @@ impl<N: Node> Detours<N> {
     /// can be of any age. A duplicate also arrives during a partition. Clocks are never wrong.
     pub fn new(faults: Faults, check: impl Fn(&mut Simulation<N>) + 'static) -> Self {
         Detours {
-            settings: Detouring {
+            settings: DetourSettings {
                 faults,
                 runs: 500,
                 many_operations: None,

@@ -6,7 +6,7 @@ use std::time::Duration;
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::simulation::Always;
+use super::simulation::{Always, Check};
 use crate::basics::panics::catch;
 use crate::examine::{
     Cause, Experiment, Explorable, Failure, FaultChoice, Input, Journaling, Operation, Outcome,
@@ -27,7 +27,6 @@ const NO_WORKLOAD: u64 = 200_000;
 
 pub(super) type Draw<N> = Box<dyn Fn(&mut Workload<<N as Node>::Request>)>;
 pub(super) type Witness<N> = Box<dyn Fn(&Simulation<N>) -> bool>;
-pub(super) type Check<N> = Box<dyn Fn(&mut Simulation<N>)>;
 
 /// A fully described scenario.
 pub(crate) struct Ready<N: Node> {

@@ -9,8 +9,8 @@ use std::time::Duration;
 
 use formats::micros::micros;
 
-use super::run::{Check, Draw, Ready, Witness};
-use super::simulation::Always;
+use super::run::{Draw, Ready, Witness};
+use super::simulation::{Always, Check};
 use crate::basics::panics::tidy;
 use crate::examine::Settings;
 use crate::history::FixedHasher;
@@ -23,30 +23,9 @@ use crate::{Detours, Faults, Node, NodeId, Scope, Simulation, Workload, harness,
 #[track_caller]
 pub fn scenario<N: Node>(make: impl Fn(NodeId) -> N + 'static) -> Scenario<N> {
     let make: Make = Rc::new(move |id| Box::new(Shell(make(id))) as Box<dyn Actor>);
-    let name = harness::scenario_name();
     Scenario {
         make,
-        settings: Settings {
-            promise: name.replace('_', " "),
-            scenario: name,
-            noun: "operation".to_owned(),
-            names: default_names(3),
-            faults: Faults::none(),
-            has_workload: false,
-            is_written: false,
-            sizes: (1, 12),
-            seeds: 500,
-            schedules: 1_500,
-            witnesses: Vec::new(),
-            messages_per_operation: None,
-            many_operations: None,
-            warm_up: 0,
-            bounded: Vec::new(),
-            is_bounded_for_each_kind: false,
-            detours: None,
-            limits: Limits::default(),
-            suite: tidy(Location::caller().file()),
-        },
+        settings: default_settings(),
         spacing: ms(10),
         patience: secs(1),
         workload: None,
@@ -56,6 +35,32 @@ pub fn scenario<N: Node>(make: impl Fn(NodeId) -> N + 'static) -> Scenario<N> {
         explored: None,
         detours: None,
         after_check: None,
+    }
+}
+
+#[track_caller]
+fn default_settings() -> Settings {
+    let name = harness::scenario_name();
+    Settings {
+        promise: name.replace('_', " "),
+        scenario: name,
+        noun: "operation".to_owned(),
+        names: default_names(3),
+        faults: Faults::none(),
+        has_workload: false,
+        is_written: false,
+        sizes: (1, 12),
+        seeds: 500,
+        schedules: 1_500,
+        witnesses: Vec::new(),
+        messages_per_operation: None,
+        many_operations: None,
+        warm_up: 0,
+        bounded: Vec::new(),
+        is_bounded_for_each_kind: false,
+        detours: None,
+        limits: Limits::default(),
+        suite: tidy(Location::caller().file()),
     }
 }
 
@@ -291,6 +296,11 @@ impl<N: Node> Scenario<N> {
     }
 
     pub(crate) fn ready(self, check: impl Fn(&mut Simulation<N>) + 'static) -> Ready<N> {
+        self.ready_boxed(Box::new(check))
+    }
+
+    /// This is compiled once per suite, not once per check.
+    fn ready_boxed(self, check: Check<N>) -> Ready<N> {
         assert!(
             self.lies.is_none() || self.explored.is_none() && self.detours.is_none(),
             "a scenario with `lies` can have neither `explore` nor `detours`"
@@ -307,7 +317,7 @@ impl<N: Node> Scenario<N> {
             explored: self.explored,
             detours: self.detours,
             check: match self.after_check {
-                None => Box::new(check),
+                None => check,
                 Some(after) => Box::new(move |sim| {
                     check(sim);
                     after(sim);

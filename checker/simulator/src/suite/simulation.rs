@@ -72,6 +72,9 @@ pub struct Simulation<N: Node> {
     pub(crate) chart: Option<Chart>,
 }
 
+/// Judges a run, and panics if it broke a promise.
+pub(super) type Check<N> = Box<dyn Fn(&mut Simulation<N>)>;
+
 /// A promise that must hold after every event.
 pub(crate) struct Always<N: Node> {
     pub title: String,

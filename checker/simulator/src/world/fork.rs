@@ -3,6 +3,8 @@
 use std::any::Any;
 use std::rc::Rc;
 
+use formats::order::OrderBy;
+
 use super::calls::Clients;
 use super::lateness::Lateness;
 use super::queue::{Event, Place, Queue};
@@ -228,7 +230,7 @@ impl World {
         waiting.for_each(|(place, event)| {
             pending.extend(self.choice(event).map(|event| (place, event)))
         });
-        pending.sort_unstable_by_key(|(place, _)| *place);
+        pending.order_by_key(|(place, _)| *place);
         pending
     }
 
@@ -376,7 +378,7 @@ impl Slot {
         // Timers are hashed in the order in which they were set, because it decides which can fire first. Equal timers
         // have the same handle, because the store of an explored run keeps all values.
         let mut timers: Vec<_> = self.timers.iter().collect();
-        timers.sort_unstable_by_key(|timer| timer.id);
+        timers.order_by_key(|timer| timer.id);
         let timers = timers.into_iter().fold(0, |digest, timer| {
             combine(digest, combine(timer.timer.number(), timer.after))
         });

@@ -1,5 +1,7 @@
 //! Faults that begin at a time of their own, and a record of every fault that really happened.
 
+use formats::order::OrderBy;
+
 use super::eventful::SyncPoint;
 use super::lateness::Lateness;
 use super::network::{SCRIPTED, bits};
@@ -450,7 +452,7 @@ impl World {
     /// arrived during the pause.
     fn put_messages_last(&mut self, node: NodeId) {
         if let Some(deferred) = &mut self.slots[node.index()].paused {
-            deferred.sort_by_key(|event| matches!(event, Event::Deliver(_)));
+            deferred.order_by_key(|event| matches!(event, Event::Deliver(_)));
         }
     }
 

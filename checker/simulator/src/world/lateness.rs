@@ -19,13 +19,12 @@ pub(crate) struct Lateness {
 impl Lateness {
     /// Returns the late timers among `faults`, if there are any.
     pub fn of(faults: &[Fault]) -> Option<Lateness> {
-        let planned: BTreeMap<TimerKey, u64> = faults
-            .iter()
-            .filter_map(|fault| match fault {
-                Fault::Late { timer, extra } => Some((coarse(*timer), *extra)),
-                _ => None,
-            })
-            .collect();
+        let mut planned = BTreeMap::new();
+        for fault in faults {
+            if let Fault::Late { timer, extra } = fault {
+                planned.insert(coarse(*timer), *extra);
+            }
+        }
         (!planned.is_empty()).then(|| Lateness {
             planned,
             ..Lateness::default()

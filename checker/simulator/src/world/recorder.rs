@@ -9,6 +9,7 @@ use crate::trace::{
 };
 use crate::{NodeId, Time};
 use formats::label::LONGEST;
+use formats::order::OrderBy;
 
 /// The number of messages after which a trace takes only those that a fault hits, and those of recorded callbacks. A long
 /// run can have millions.
@@ -319,7 +320,9 @@ impl Recorder {
 
     pub fn finish(mut self, end: Time) -> Trace {
         self.close(end, |_| true);
-        self.trace.spans.sort_by_key(|span| (span.from, span.until));
+        self.trace
+            .spans
+            .order_by_key(|span| (span.from, span.until));
         self.trace.end = end;
         self.trace
     }

@@ -6,8 +6,8 @@
 
 use std::collections::HashMap;
 
-use super::progress::Progress;
-use super::steps::{STEP, Step};
+use super::progress::{Progress, STEP};
+use super::steps::Step;
 use crate::basics::random::combine;
 use crate::history::FixedState;
 use crate::world::{Pending, Place, State, World};

@@ -19,7 +19,7 @@ use self::effects::{Effect, Effects};
 use self::progress::{Progress, ignore, settle};
 use self::realize::realize;
 use self::steps::{Step, crashes_within, is_loopback, steps, take};
-use super::experiment::{Failure, Input, Watch, classify};
+use super::experiment::{Explorable, Failure, Input, Watch, classify};
 use super::inquiry::{Ending, Found, Inquiry, Stop};
 use crate::NodeId;
 use crate::basics::memory;
@@ -28,20 +28,6 @@ use crate::examine::scope::Scope;
 use crate::history::FixedState;
 use crate::record::{Extent, Run};
 use crate::world::{Copying, Pending, Place, State, Status, World};
-
-/// What can be explored: the parts of a scenario that depend on its types.
-pub(crate) trait Explorable {
-    fn scope(&self) -> Scope;
-    fn copying(&self) -> Copying;
-    /// Creates a run that has not started yet.
-    fn world(&self, input: &Input, watch: Watch) -> Box<World>;
-    /// Starts the nodes and plans the operations.
-    fn start(&self, world: &mut World, input: &Input);
-    /// Checks every promise that must always hold.
-    fn holds(&self, world: Box<World>) -> (Box<World>, Option<Failure>);
-    /// Plays the run to the end of its operations, and judges it.
-    fn conclude(&self, world: Box<World>) -> (Box<World>, Option<Failure>);
-}
 
 /// Runs `step` on the world, and returns the failure if it panics.
 fn attempt(suite: &str, world: &mut World, step: impl FnOnce(&mut World)) -> Option<Failure> {

@@ -1,9 +1,44 @@
 //! The limits on how a run in progress may continue, apart from the run itself.
 
-use super::realize::Happened;
-use super::steps::STEP;
+use crate::NodeId;
 use crate::basics::random::combine;
 use crate::world::{Pending, Place, World};
+
+/// How long after the previous event a late or spontaneous event happens, in microseconds.
+pub(super) const STEP: u64 = 1_000;
+
+/// Something that happens in a run, with its time in microseconds.
+pub(super) enum TimedEvent {
+    Event {
+        /// The place it would have had without any delay.
+        place: Place,
+        event: Pending,
+        at: u64,
+    },
+    /// An event that happens only after all delays have ended.
+    Postponed {
+        place: Place,
+        event: Pending,
+        at: u64,
+    },
+    Lost {
+        event: Pending,
+    },
+    Doubled {
+        event: Pending,
+    },
+    Crash {
+        node: NodeId,
+        losing: bool,
+        at: u64,
+        /// Set if the node crashes in the middle of a callback.
+        sync: Option<u32>,
+    },
+    Restart {
+        node: NodeId,
+        at: u64,
+    },
+}
 
 /// How much of the budgets is spent, and which event happened last.
 #[derive(Clone, Debug, Default)]
@@ -34,13 +69,13 @@ pub(super) fn settle(world: &mut World, progress: &Progress, late: Tell<'_>) {
         .filter(|(place, event)| *place < progress.last && *event != Pending::GivingUp);
     for (index, (place, event)) in held_up.enumerate() {
         let at = soon + index as u64;
-        late(world, Happened::Postponed { place, event, at });
+        late(world, TimedEvent::Postponed { place, event, at });
         world.postpone(place.sequence, at);
     }
 }
 
 /// Called with each event before it happens.
-pub(super) type Tell<'a> = &'a mut dyn FnMut(&World, Happened);
+pub(super) type Tell<'a> = &'a mut dyn FnMut(&World, TimedEvent);
 
 /// Ignores all events.
-pub(super) fn ignore(_: &World, _: Happened) {}
+pub(super) fn ignore(_: &World, _: TimedEvent) {}

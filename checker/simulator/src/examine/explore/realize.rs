@@ -2,46 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use super::progress::{Progress, settle};
-use super::steps::{STEP, Step, take};
+use super::progress::{Progress, STEP, TimedEvent, settle};
+use super::steps::{Step, take};
 use super::{Explorable, attempt};
+use crate::Time;
 use crate::examine::{FaultChoice, Input, Watch};
 use crate::plan::{Fault, MessageKey, TimerKey};
 use crate::world::{Pending, Place, World};
-use crate::{NodeId, Time};
-
-/// Something that happens in a run, with its time in microseconds.
-pub(super) enum Happened {
-    Event {
-        /// The place it would have had without any delay.
-        place: Place,
-        event: Pending,
-        at: u64,
-    },
-    /// An event that happens only after all delays have ended.
-    Postponed {
-        place: Place,
-        event: Pending,
-        at: u64,
-    },
-    Lost {
-        event: Pending,
-    },
-    Doubled {
-        event: Pending,
-    },
-    Crash {
-        node: NodeId,
-        losing: bool,
-        at: u64,
-        /// Set if the node crashes in the middle of a callback.
-        sync: Option<u32>,
-    },
-    Restart {
-        node: NodeId,
-        at: u64,
-    },
-}
 
 /// A plan under construction.
 #[derive(Default)]
@@ -90,23 +57,23 @@ pub(super) fn realize(
 }
 
 impl Realized {
-    fn note(&mut self, world: &World, happened: Happened) {
+    fn note(&mut self, world: &World, happened: TimedEvent) {
         match happened {
-            Happened::Event { place, event, at } => {
+            TimedEvent::Event { place, event, at } => {
                 let sequence = place.sequence;
                 self.hold_up(world, Place { at, sequence });
                 self.event(world, event, at, at - place.at);
             }
-            Happened::Postponed { place, event, at } => {
+            TimedEvent::Postponed { place, event, at } => {
                 self.event(world, event, at, at - place.at);
             }
-            Happened::Lost { event } => self.lost.extend(key(world, event)),
-            Happened::Doubled { event } => {
+            TimedEvent::Lost { event } => self.lost.extend(key(world, event)),
+            TimedEvent::Doubled { event } => {
                 if let Some(key) = key(world, event) {
                     self.copies.insert(key, 0);
                 }
             }
-            Happened::Crash {
+            TimedEvent::Crash {
                 node,
                 losing,
                 at,
@@ -126,7 +93,7 @@ impl Realized {
                     self.crashes.push(Fault::LoseUnsynced { node, at });
                 }
             }
-            Happened::Restart { node, at } => {
+            TimedEvent::Restart { node, at } => {
                 let crashed = self.crashes.iter_mut().rev().find_map(|fault| match fault {
                     Fault::Crash {
                         node: crashed,

@@ -1,7 +1,6 @@
 //! Which steps are possible next, and what happens in each.
 
-use super::progress::{Progress, Tell};
-use super::realize::Happened;
+use super::progress::{Progress, STEP, Tell, TimedEvent};
 use crate::NodeId;
 use crate::basics::random::combine;
 use crate::examine::Settings;
@@ -65,9 +64,6 @@ impl Step {
         }
     }
 }
-
-/// How long after the previous event a late or spontaneous event happens, in microseconds.
-pub(super) const STEP: u64 = 1_000;
 
 /// The most timers that fire in one [`Step::Ticks`].
 const TICKS: usize = 1_000;
@@ -163,7 +159,7 @@ pub(super) fn take(world: &mut World, progress: &mut Progress, step: Step, tell:
             progress.faults += 1;
             tell(
                 world,
-                Happened::Crash {
+                TimedEvent::Crash {
                     node: sync.node,
                     losing,
                     at,
@@ -176,14 +172,14 @@ pub(super) fn take(world: &mut World, progress: &mut Progress, step: Step, tell:
         Step::Lose(sequence) => {
             if let Some((_, event)) = world.waiting(sequence) {
                 progress.faults += 1;
-                tell(world, Happened::Lost { event });
+                tell(world, TimedEvent::Lost { event });
                 world.lose(sequence);
             }
         }
         Step::Double(sequence) => {
             if let Some((_, event)) = world.waiting(sequence) {
                 progress.faults += 1;
-                tell(world, Happened::Doubled { event });
+                tell(world, TimedEvent::Doubled { event });
                 progress.doubled.push(sequence);
                 progress.doubled.extend(world.double(sequence));
             }
@@ -199,7 +195,7 @@ pub(super) fn take(world: &mut World, progress: &mut Progress, step: Step, tell:
             let sync = None;
             tell(
                 world,
-                Happened::Crash {
+                TimedEvent::Crash {
                     node,
                     losing,
                     at,
@@ -217,7 +213,7 @@ pub(super) fn take(world: &mut World, progress: &mut Progress, step: Step, tell:
             // The restart comes after everything else at this time.
             let sequence = u64::MAX;
             progress.last = Place { at, sequence };
-            tell(world, Happened::Restart { node, at });
+            tell(world, TimedEvent::Restart { node, at });
             world.now = at;
             world.restart(node);
         }
@@ -266,7 +262,7 @@ fn due(world: &mut World, progress: &mut Progress, sequence: u64, tell: Tell<'_>
         progress.timeouts += 1;
     }
     progress.last = Place { at, sequence };
-    tell(world, Happened::Event { place, event, at });
+    tell(world, TimedEvent::Event { place, event, at });
     Some(at)
 }
 

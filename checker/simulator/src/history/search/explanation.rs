@@ -9,6 +9,8 @@
 use std::cmp::Reverse;
 use std::rc::Rc;
 
+use formats::order::OrderBy;
+
 use super::super::fewest::fewest;
 use super::Outcome;
 use super::allowance::Allowance;
@@ -75,7 +77,7 @@ pub(super) fn explain(
         let possible = attempts.possible(&enough);
         enough.extend(possible.unwrap_or_default().relied_on);
     }
-    enough.sort_unstable();
+    enough.order_by(Ord::cmp);
     enough.dedup();
 
     attempts.allowance.begin_attempts();
@@ -195,7 +197,7 @@ impl Attempts<'_, '_> {
         // the reason; the other part is whatever comes between them and the answer. The last calls to end before the
         // unexplained one began are also likely.
         let began = self.problem.calls[self.prefix.last].called;
-        candidates.sort_by_cached_key(|&call| {
+        candidates.order_by_key(|&call| {
             let returned = self.problem.calls[call].returned;
             let is_concurrent = returned.is_none_or(|returned| returned >= began);
             (

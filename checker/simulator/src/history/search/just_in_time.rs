@@ -18,6 +18,8 @@
 
 use std::rc::Rc;
 
+use formats::order::OrderBy;
+
 use super::Outcome;
 use super::bits::{self, Slots};
 use super::frontier::Frontier;
@@ -197,7 +199,7 @@ impl AlongTime {
     /// Returns what a search that has ended knows about the watched call.
     pub(super) fn possible(&self) -> Possible {
         let mut answers: Vec<u32> = self.rows.iter().map(|row| row[WATCHED] as u32).collect();
-        answers.sort_unstable();
+        answers.order_by(Ord::cmp);
         answers.dedup();
         let maybes = self.open.iter().chain(&self.overwriting_maybes);
         let used = |row: &Vec<u64>| -> Vec<usize> {
@@ -327,7 +329,7 @@ impl AlongTime {
                 overwriting.push(*maybe);
             }
         }
-        overwriting.sort_unstable();
+        overwriting.order_by(Ord::cmp);
         Ok(overwriting)
     }
 

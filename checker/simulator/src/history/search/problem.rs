@@ -1,5 +1,7 @@
 //! The calls to one part of the object, and their time line.
 
+use formats::order::OrderBy;
+
 use crate::Time;
 
 /// A call as the search sees it.
@@ -49,7 +51,7 @@ impl Problem {
             events.push((call.called, Event::Called(index)));
             events.extend(call.returned.map(|at| (at, Event::Returned(index))));
         }
-        events.sort_by_key(|&(at, event)| match event {
+        events.order_by_key(|&(at, event)| match event {
             Event::Called(index) => (at, false, index),
             Event::Returned(index) => (at, true, index),
         });
@@ -60,7 +62,7 @@ impl Problem {
             .filter(|(index, _)| matters[*index])
             .filter_map(|(index, call)| Some((call.client, call.returned?, index)))
             .collect();
-        returns.sort_unstable();
+        returns.order_by(Ord::cmp);
         let just_after = calls
             .iter()
             .enumerate()

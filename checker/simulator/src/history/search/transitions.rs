@@ -2,6 +2,8 @@
 
 use std::collections::HashMap;
 
+use formats::order::OrderBy;
+
 use super::super::fixed_hash::FixedState;
 
 /// The effect of an operation in one state.
@@ -58,7 +60,7 @@ impl<'o> Transitions<'o> {
             .filter(|&(key, _)| *key as u32 == operation)
             .map(|(_, step)| step.answer)
             .collect();
-        answers.sort_unstable();
+        answers.order_by(Ord::cmp);
         answers.dedup();
         answers
     }

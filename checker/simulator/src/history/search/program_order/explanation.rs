@@ -7,6 +7,8 @@
 
 use std::cmp::Reverse;
 
+use formats::order::OrderBy;
+
 use super::super::super::fewest::fewest;
 use super::super::Explanation;
 use super::super::allowance::Allowance;
@@ -34,7 +36,7 @@ pub(super) fn explain(
     let mut answered: Vec<usize> = (0..calls.len())
         .filter(|&call| calls[call].returned.is_some())
         .collect();
-    answered.sort_by_key(|&call| (calls[call].returned, call));
+    answered.order_by_key(|&call| (calls[call].returned, call));
     attempts.allowance.begin_attempts();
     let until = attempts.first_impossible(&answered);
     let answered = &answered[..until];
@@ -91,7 +93,7 @@ impl Attempts<'_, '_> {
         let mut candidates = answered.to_vec();
         // Earlier candidates are preferred. First come the calls that would make the last answer correct, then those of
         // the same client to the same part, then other calls to that part, then the most recent calls.
-        candidates.sort_by_cached_key(|&call| {
+        candidates.order_by_key(|&call| {
             let makes_right = self.makes_right(call, last);
             let (details, last_details) = (&self.calls[call], &self.calls[last]);
             let is_about_it = details.part == last_details.part;
@@ -125,7 +127,7 @@ impl Attempts<'_, '_> {
             enough = next;
         }
         let mut all: Vec<usize> = enough.all().collect();
-        all.sort_unstable();
+        all.order_by(Ord::cmp);
         (last_answered(self.calls, &enough.impossible), all)
     }
 
@@ -254,7 +256,7 @@ impl Attempts<'_, '_> {
         calls.extend(additional.iter().map(excuse));
         // The order in which a client made its calls identifies them.
         let mut order: Vec<usize> = (0..calls.len()).collect();
-        order.sort_by_key(|&call| calls[call].called);
+        order.order_by_key(|&call| calls[call].called);
         numbers.resize(calls.len(), usize::MAX);
         Attempt {
             calls: order.iter().map(|&call| calls[call]).collect(),

@@ -18,6 +18,8 @@ mod explanation;
 
 use std::collections::VecDeque;
 
+use formats::order::OrderBy;
+
 use super::problem::Call;
 use super::transitions::{Known, Object, OutOfSteps, Steps, Transitions};
 use super::{Explanation, Finding};
@@ -71,7 +73,7 @@ fn without_order(
     let mut outcome = whole.run(transitions, steps)?;
 
     let mut by_part = if outcome.is_none() { all() } else { Vec::new() };
-    by_part.sort_by_key(|&call| calls[call].part);
+    by_part.order_by_key(|&call| calls[call].part);
     let parts: Vec<&[usize]> = by_part
         .chunk_by(|&one, &next| calls[one].part == calls[next].part)
         .filter(|part| part.len() < calls.len())

@@ -37,7 +37,7 @@ const READABLE: usize = 30;
 
 /// Repeats a round in the simulator, and tells a short story of its failure. Returns whether it fails there, too. Unless the
 /// round `is_broken`, its nodes only failed to recover.
-pub fn bring_back<C: Contract>(
+pub fn reproduce<C: Contract>(
     job: Job,
     round: &Round<C>,
     recording: Recording,

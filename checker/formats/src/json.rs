@@ -1,0 +1,37 @@
+//! Reads and writes the formats as JSON. Serde's code is large, and would otherwise be compiled in every package that calls it.
+
+use serde_json::{Result, Value};
+
+use crate::plan::Plan;
+use crate::record::Line;
+use crate::trace::Trace;
+
+/// Parses any JSON.
+#[inline(never)]
+pub fn read_value(text: &str) -> Result<Value> {
+    serde_json::from_str(text)
+}
+
+/// Parses a plan, of any format number.
+#[inline(never)]
+pub fn read_plan(text: &str) -> Result<Plan> {
+    serde_json::from_str(text)
+}
+
+/// The text of a plan's file.
+#[inline(never)]
+pub fn write_plan(plan: &Plan) -> Result<String> {
+    serde_json::to_string_pretty(&plan.for_file())
+}
+
+/// A line of a record, without its line break.
+#[inline(never)]
+pub fn write_line(line: &Line) -> Result<String> {
+    serde_json::to_string(line)
+}
+
+/// The text of a trace's file.
+#[inline(never)]
+pub fn write_trace(trace: &Trace) -> Result<String> {
+    serde_json::to_string(trace)
+}

@@ -1,0 +1,164 @@
+//! Keeps the small blocks that a scenario frees, and hands them out again. Every run allocates much the same as the one
+//! before, and the system's allocator would take a quarter of the time.
+
+use std::alloc::{GlobalAlloc, Layout, System};
+use std::cell::Cell;
+use std::ptr;
+
+/// The alignment of small blocks, and the step between their sizes. A free block has room for a pointer to the next.
+const STEP: usize = 8;
+/// The size of the largest small block.
+const LARGEST: usize = 1024;
+/// How many bytes each list keeps at most.
+const CAPACITY: usize = 256 << 10;
+
+/// The free blocks of one size.
+struct FreeList {
+    first: Cell<*mut u8>,
+    /// How many more blocks it takes.
+    room: Cell<usize>,
+}
+
+thread_local! {
+    // Without a destructor, because registering one can allocate.
+    static LISTS: [FreeList; LARGEST / STEP] = const {
+        [const { FreeList { first: Cell::new(ptr::null_mut()), room: Cell::new(0) } }; LARGEST / STEP]
+    };
+}
+
+/// The size of a small block, as the index of its list.
+#[derive(Clone, Copy)]
+pub(super) struct SizeClass(usize);
+
+impl SizeClass {
+    /// Returns `None` if a block with this layout is not small.
+    #[inline]
+    pub fn of(layout: Layout) -> Option<SizeClass> {
+        let index = layout.size().wrapping_sub(1) / STEP;
+        (index < LARGEST / STEP && layout.align() <= STEP).then_some(SizeClass(index))
+    }
+
+    #[inline]
+    fn layout(self) -> Layout {
+        // SAFETY: `STEP` is a power of two, and the size is at most `LARGEST`.
+        unsafe { Layout::from_size_align_unchecked((self.0 + 1) * STEP, STEP) }
+    }
+
+    #[inline]
+    fn pop(self) -> Option<*mut u8> {
+        LISTS.with(|lists| {
+            let list = &lists[self.0];
+            let block = Some(list.first.get()).filter(|block| !block.is_null())?;
+            // SAFETY: the list owns the block, and `free` wrote this pointer into it.
+            list.first.set(unsafe { block.cast::<*mut u8>().read() });
+            list.room.set(list.room.get() + 1);
+            Some(block)
+        })
+    }
+
+    /// Returns a block, or null if the system has no memory.
+    #[inline]
+    pub fn allocate(self) -> *mut u8 {
+        // SAFETY: the size is not zero.
+        self.pop()
+            .unwrap_or_else(|| unsafe { System.alloc(self.layout()) })
+    }
+
+    /// Takes a block back.
+    ///
+    /// # Safety
+    /// It must come from [`SizeClass::allocate`] of this class, on any thread, and must not be used again.
+    #[inline]
+    pub unsafe fn free(self, block: *mut u8) {
+        LISTS.with(|lists| {
+            let list = &lists[self.0];
+            if let Some(room) = list.room.get().checked_sub(1) {
+                list.room.set(room);
+                // SAFETY: the block is ours now, and its size and alignment fit a pointer.
+                unsafe { block.cast::<*mut u8>().write(list.first.replace(block)) }
+            } else {
+                // SAFETY: the system allocated the block with this layout.
+                unsafe { System.dealloc(block, self.layout()) }
+            }
+        });
+    }
+}
+
+/// While this exists, its thread keeps freed blocks. Other threads keep none, so they leak none when they end.
+pub(crate) struct BlockReuse(());
+
+impl BlockReuse {
+    pub fn start() -> BlockReuse {
+        reset(CAPACITY);
+        BlockReuse(())
+    }
+}
+
+impl Drop for BlockReuse {
+    fn drop(&mut self) {
+        reset(0);
+    }
+}
+
+/// Empties every list, and gives it room for this many bytes.
+fn reset(capacity: usize) {
+    for class in (0..LARGEST / STEP).map(SizeClass) {
+        while let Some(block) = class.pop() {
+            // SAFETY: the system allocated the block with this layout, and nothing uses it.
+            unsafe { System.dealloc(block, class.layout()) }
+        }
+        LISTS.with(|lists| lists[class.0].room.set(capacity / class.layout().size()));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Random;
+    use crate::basics::memory;
+
+    #[test]
+    fn a_list_is_bounded_and_keeps_nothing_outside_a_scenario() {
+        let class = SizeClass::of(Layout::new::<[u8; LARGEST]>()).unwrap();
+        let churn = || drop(vec![vec![1_u8; LARGEST]; 1_000]);
+        let reuse = BlockReuse::start();
+        churn();
+        let kept: Vec<_> = (0..1_000).map(|_| class.pop()).collect();
+        assert_eq!(kept.iter().flatten().count(), CAPACITY / LARGEST);
+        for block in kept.into_iter().flatten() {
+            // SAFETY: it was just taken from this list.
+            unsafe { class.free(block) }
+        }
+        drop(reuse);
+        churn();
+        assert_eq!(class.pop(), None);
+    }
+
+    #[test]
+    fn reused_blocks_keep_their_contents_and_count_by_the_byte() {
+        let _reuse = BlockReuse::start();
+        let mut random = Random::from_seed(1);
+        let mut blocks = vec![Vec::<u8>::new(); 50];
+        memory::limit(1 << 30);
+        for _ in 0..5_000 {
+            let (index, size) = (random.below(50) as u8, random.below(1_300) as usize);
+            let block = &mut blocks[usize::from(index)];
+            assert!(block.iter().all(|byte| *byte == index));
+            if random.chance(0.3) {
+                *block = vec![0; size];
+                assert!(block.iter().all(|byte| *byte == 0));
+                block.fill(index);
+            } else {
+                block.resize(size, index);
+                block.shrink_to_fit();
+            }
+        }
+        let held: usize = blocks.iter().map(Vec::capacity).sum();
+        assert_eq!((1 << 30) - memory::left(), held);
+    }
+
+    #[test]
+    fn a_block_with_a_larger_alignment_is_left_to_the_system() {
+        assert!(SizeClass::of(Layout::from_size_align(64, 16).unwrap()).is_none());
+    }
+}

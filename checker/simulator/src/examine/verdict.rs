@@ -1,0 +1,211 @@
+//! The complete examination of a scenario: search for a failure, shrink it, and tell its story.
+
+use super::experiment::{Cause, Experiment, FaultChoice, Watch};
+use super::inquiry::{Ending, Found, Inquiry, MakeJournal, Order, Stop, Which, without_story};
+use super::repeat::{matched, planned, scripted};
+use super::search::search;
+use super::shrink::{Goal, shrink};
+use super::tell::{Finding, tell};
+use super::{charted, determinism, detours};
+use crate::basics::map_order;
+use crate::plan::Plan;
+use crate::record::{Effort, Line, READABLE_FAULTS, Run, Verdict};
+
+/// The search for a story with fewer faults ends after this many other failing runs, or this many events.
+const OTHER_FAILURES: usize = 3;
+const OTHER_EVENTS: u64 = 3_000_000;
+
+/// Examines `experiment` according to `order`. Returns the verdict and the effort that it took.
+pub(crate) fn examine<'a>(
+    experiment: &'a dyn Experiment,
+    order: &Order,
+    progress: &'a mut dyn FnMut(Line),
+    journal: Option<(u64, MakeJournal<'a>)>,
+) -> (Verdict, Effort) {
+    let journal = journal.as_ref().map(|(after, make)| (*after, make));
+    map_order::ignore(false);
+    let usual = examine_once(experiment, order, progress, journal);
+    // Maps of unknown types may be why runs differ, or why a plan misses its messages.
+    let differs = matches!(usual.0, Verdict::NotDeterministic(_));
+    if (differs || usual.1.unmatched > 0) && map_order::ignore(true) {
+        let again = examine_once(experiment, order, progress, journal);
+        if differs || again.1.unmatched < usual.1.unmatched {
+            return again;
+        }
+    }
+    map_order::ignore(false);
+    usual
+}
+
+fn examine_once<'a>(
+    experiment: &'a dyn Experiment,
+    order: &Order,
+    progress: &'a mut dyn FnMut(Line),
+    journal: Option<(u64, &'a MakeJournal<'a>)>,
+) -> (Verdict, Effort) {
+    let settings = experiment.settings();
+    let seeds = match &order.which {
+        Which::All { seeds } => seeds.unwrap_or(settings.seeds),
+        Which::UntilFound | Which::Thorough => settings.seeds,
+        Which::Seed(_) | Which::Plan(_) | Which::Shrunk(_) => 1,
+    };
+    let mut inquiry = Inquiry::new(experiment, order, seeds, progress, journal);
+    let verdict = inquiry.verdict(&order.which, seeds);
+    (verdict, inquiry.effort)
+}
+
+impl Inquiry<'_> {
+    fn verdict(&mut self, which: &Which, seeds: u64) -> Verdict {
+        let ending = match which {
+            Which::Plan(plan) => return self.replay(plan, Self::tell),
+            Which::Shrunk(plan) => return self.replay(plan, Self::judge),
+            Which::Seed(seed) => self.one_seed(*seed),
+            _ if self.experiment.settings().is_script() => self.script(),
+            Which::All { .. } | Which::UntilFound | Which::Thorough => search(self, seeds),
+        };
+        match ending {
+            Err(Stop::Failed(found)) if matches!(which, Which::Seed(_)) => self.judge(*found),
+            Err(Stop::Failed(found)) => self.judge_simplest(*found, seeds),
+            Err(Stop::Differed(run, input)) => determinism::explain(self, run, &input),
+            Ok(()) if matches!(which, Which::Seed(_)) => self.one_passed(),
+            Ok(()) => match self.sum_up() {
+                Verdict::Passed => self.detours(),
+                failed => failed,
+            },
+        }
+    }
+
+    /// Detours come last: they have the longest stories, and must not delay any other failure.
+    fn detours(&mut self) -> Verdict {
+        match detours::search(self) {
+            Err(Stop::Failed(found)) => self.judge(*found),
+            Ok(()) | Err(Stop::Differed(..)) => Verdict::Passed,
+        }
+    }
+
+    fn script(&mut self) -> Ending {
+        let input = scripted(self.experiment, self.salt);
+        self.effort.schedules += 1;
+        let run = match self.experiment.settings().is_written {
+            true => Run::Written,
+            false => Run::Script,
+        };
+        self.try_twice(run, input)
+    }
+
+    fn one_seed(&mut self, seed: u64) -> Ending {
+        let input = self.seeded(seed);
+        self.effort.seeds += 1;
+        self.try_twice(
+            Run::Seed {
+                seed,
+                of: self.experiment.settings().seeds,
+            },
+            input,
+        )
+    }
+
+    /// Shrinks a failed run and tells its story.
+    pub(super) fn judge(&mut self, found: Found) -> Verdict {
+        if let Some(verdict) = without_story(&found.failure) {
+            return verdict;
+        }
+        if self.experiment.settings().is_written || !self.shrinks {
+            return self.tell(found);
+        }
+        let goal = Goal::Failure(found.failure.cause.clone());
+        let input = match found.is_charted {
+            true => charted::simplest(self, &found),
+            false => shrink(self, found.run, found.input, goal),
+        };
+        self.tell(Found { input, ..found })
+    }
+
+    /// Judges a failure that the search found. If a random run still needs many faults after shrinking, tries later seeds:
+    /// shrinking simplifies one run, and cannot find another way to the same failure.
+    fn judge_simplest(&mut self, found: Found, seeds: u64) -> Verdict {
+        let Run::Seed { seed: first, .. } = found.run else {
+            return self.judge(found);
+        };
+        let faults = |verdict: &Verdict| match verdict {
+            Verdict::Broken(story) | Verdict::Crashed(story) => Some(story.faults.len()),
+            _ => None,
+        };
+        let cause = found.failure.cause.clone();
+        let last_event = self.effort.events + OTHER_EVENTS;
+        let simplifies = self.shrinks && !found.is_charted;
+        let mut left = if simplifies { OTHER_FAILURES } else { 0 };
+        let mut best = self.judge(found);
+        for seed in first + 1..=seeds {
+            let Some(fewest) = faults(&best).filter(|faults| *faults > READABLE_FAULTS) else {
+                break;
+            };
+            if left == 0 || self.effort.events > last_event {
+                break;
+            }
+            if let Err(Stop::Failed(other)) = self.try_seed(seed, seeds)
+                && other.failure.cause == cause
+            {
+                left -= 1;
+                let other = self.judge(*other);
+                if faults(&other).is_some_and(|faults| faults < fewest) {
+                    best = other;
+                }
+            }
+        }
+        best
+    }
+
+    /// Repeats the shrunk run, this time with a trace.
+    fn tell(&mut self, found: Found) -> Verdict {
+        let traced = self.traced(&found.input, found.run);
+        match &traced.failure {
+            Some(failure) if failure.cause == found.failure.cause => {}
+            _ => return determinism::explain(self, found.run, &found.input),
+        }
+        let failure = traced.failure.clone().unwrap_or(found.failure);
+        let cause = failure.cause.clone();
+        let story = tell(Finding {
+            settings: self.experiment.settings(),
+            found: found.run,
+            input: &found.input,
+            failure,
+            traced,
+        });
+        match cause {
+            Cause::Always(..)
+            | Cause::Assertion(..)
+            | Cause::Idle
+            | Cause::Plan
+            | Cause::Excess(_) => Verdict::Broken(story),
+            Cause::Panic(..) | Cause::NotImplemented => Verdict::Crashed(story),
+            Cause::Storm => Verdict::Storm(story),
+            Cause::Suite => Verdict::SuiteFault(story.broken),
+        }
+    }
+
+    /// Replays a saved plan, and nothing else.
+    fn replay(&mut self, plan: &Plan, tell: fn(&mut Self, Found) -> Verdict) -> Verdict {
+        let mut input = match planned(self.experiment, plan) {
+            Ok(input) => input,
+            Err(problem) => return Verdict::SuiteFault(problem),
+        };
+        let watch = Watch {
+            faults: true,
+            ..Watch::default()
+        };
+        let outcome = self.run(&input, Run::Plan, watch);
+        if !self.experiment.settings().is_written {
+            let matched = matched(&plan.faults, &outcome.happened);
+            self.effort.unmatched = (plan.faults.len() - matched.len()) as u64;
+            input.faults = FaultChoice::Given(matched);
+        }
+        match self.ending(Run::Plan, input, outcome) {
+            Err(Stop::Failed(found)) => match without_story(&found.failure) {
+                Some(verdict) => verdict,
+                None => tell(self, *found),
+            },
+            Ok(()) | Err(Stop::Differed(..)) => self.one_passed(),
+        }
+    }
+}
