@@ -1,6 +1,6 @@
 //! Grades a sample again, to check that the results are the same.
 
-use super::judge::Desk;
+use super::judge::Grader;
 use super::line::{Finding, Line};
 use super::seal::{Secret, digest};
 use super::submission::{Finder, Submission, TOO_LATE, Taken};
@@ -44,14 +44,14 @@ pub fn audit(
         .exercises()
         .filter(|exercise| chosen.iter().any(|line| line.exercise == exercise.id))
         .collect();
-    let desk = Desk::new(course, &exercises, secret, level)?;
+    let grader = Grader::new(course, &exercises, secret, level)?;
     let mut found = Audit {
         again: 0,
         differences: Vec::new(),
         changed: Vec::new(),
     };
     for exercise in exercises {
-        let task = desk.task(exercise)?;
+        let task = grader.task(exercise)?;
         for line in chosen.iter().filter(|line| line.exercise == exercise.id) {
             // A file may have been found among several exercises, or alone, or chosen by the instructor.
             let mut finder = Finder::new(course, &[exercise])?;
@@ -64,7 +64,7 @@ pub fn audit(
             let attempts = theirs.into_iter().flat_map(|theirs| theirs.each(&finder));
             let mut taken = attempts.filter_map(|mut found| Some(found.pop()?.taken));
             let is_same =
-                |taken: &Taken| desk.basis(&task, &line.student, taken).file == line.basis.file;
+                |taken: &Taken| grader.basis(&task, &line.student, taken).file == line.basis.file;
             let refused = Some(Taken::Refused(TOO_LATE.to_owned())).filter(|_| {
                 theirs.is_some()
                     && matches!(&line.finding, Finding::Refused { reason } if reason == TOO_LATE)
@@ -73,7 +73,7 @@ pub fn audit(
                 found.changed.push(line.student.clone());
                 continue;
             };
-            let again = desk.grade(&task, &line.student, &taken)?;
+            let again = grader.grade(&task, &line.student, &taken)?;
             found.again += 1;
             if !again.confirms(line) {
                 found.differences.push(((*line).clone(), again));

@@ -9,10 +9,11 @@ use std::path::Path;
 use clap::ValueEnum;
 use unicode_normalization::UnicodeNormalization;
 
-use crate::identity::{Member, Register};
-use crate::line::{Finding, Line, Sender};
+use crate::line::{Finding, Line};
 use crate::points::Points;
-use crate::report::name;
+use crate::register::{Member, Register};
+use crate::sanitize::name;
+use crate::sender::Sender;
 use crate::table::{Cells, Table, damage, refusal};
 use crate::time::{self, Round};
 use checker::cli::Count;
@@ -255,7 +256,7 @@ impl Decisions {
     /// The points that count for a line, unless there is no verdict yet.
     pub fn points(&self, line: &Line) -> Option<Points> {
         let set = self.overriding(line).map(|(points, _)| points);
-        set.or_else(|| crate::report::booked(line).map(Points::from))
+        set.or_else(|| line.final_points().map(Points::from))
     }
 
     /// A student's deadline. `due` is the one that this run was given for the class.

@@ -6,8 +6,8 @@ use std::io::Write;
 use std::path::Path;
 
 use crate::line::Line;
+use crate::output::{failed, file_name, mirror, remove};
 use crate::report::{self, About};
-use crate::write::{failed, file_name, mirror, remove};
 use checker::zip;
 use course::error::Result;
 

@@ -12,13 +12,13 @@ use std::path::{Path, PathBuf};
 
 use crate::decisions::Deadline;
 use crate::ledger::{as_text, unwritable};
-use crate::line::{Basis, Line};
-use crate::merge;
+use crate::line::{Basis, LINE_FORMAT, Line};
 use crate::seal::Secret;
 use crate::submission::Work;
 use crate::write::GRADES;
 use checker::files;
 use course::error::{Error, Result};
+use course::source::Source;
 
 const REPLACED: &str = "replaced.jsonl";
 const WITHDRAWN: &str = "withdrawn.jsonl";
@@ -105,7 +105,7 @@ impl Gradebook {
     pub fn open(folder: &Path, secret: &Secret) -> Result<Gradebook> {
         let path = folder.join(GRADES);
         let lines = if path.exists() {
-            merge::parse(&path)?
+            read_lines(&path)?
         } else {
             Vec::new()
         };
@@ -308,6 +308,34 @@ pub fn kept(folder: &Path, digest: &str) -> Option<Work> {
     let bytes = fs::read(folder.join(format!("work/{digest}.json"))).ok()?;
     let Kept { format, work } = serde_json::from_slice(&bytes).ok()?;
     (format == WORK_FORMAT && work.digest() == digest).then_some(work)
+}
+
+/// The lines in a file, whatever their seals.
+///
+/// # Errors
+/// If it cannot be read, or if a line is malformed.
+pub fn read_lines(path: &Path) -> Result<Vec<Line>> {
+    const MAX_BYTES: u64 = 1 << 30;
+    let name = path.to_string_lossy();
+    let source = Source::read(path, &name, MAX_BYTES)?;
+    let mut lines = Vec::new();
+    for (index, text) in source.text.trim_end().lines().enumerate() {
+        let number = index + 1;
+        let line: Line = serde_json::from_str(text).map_err(|error| {
+            Error::Usage(format!(
+                "{name}:{number} is not a valid line of results: {error}\nUse the file that `grade` wrote."
+            ))
+        })?;
+        if line.format != LINE_FORMAT {
+            return Err(Error::Usage(format!(
+                "{name}:{number} has format {}, but this checker reads format {LINE_FORMAT}\n\
+                 Grade and merge with the same version.",
+                line.format
+            )));
+        }
+        lines.push(line);
+    }
+    Ok(lines)
 }
 
 #[cfg(test)]

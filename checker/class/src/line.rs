@@ -8,8 +8,12 @@ use serde::{Deserialize, Serialize};
 
 pub use crate::confine::Level;
 use crate::identity::Identity;
-use crate::time::is_time;
+use crate::sender::sender_of;
 use checker::grading::outcome::Kind;
+
+// Released paths.
+#[doc(hidden)]
+pub use crate::sender::{Platform, Sender};
 
 /// The format of [`Line`]. It increases when something is renamed, removed or gets another meaning, but not when a
 /// field is added.
@@ -77,61 +81,6 @@ pub struct Origin {
     /// The student's ids and names that the sender lacks, such as an address from the roster.
     #[serde(skip_serializing_if = "Identity::is_empty")]
     pub identity: Identity,
-}
-
-/// Who handed in a submission, and when, as far as the learning platform says.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub struct Sender {
-    /// The platform.
-    pub platform: Platform,
-    /// The student's name, as the platform writes it in its download; without one, the id.
-    pub name: String,
-    /// Canvas's user id, Moodle's participant number (another in each assignment), Brightspace's or ILIAS's user id,
-    /// Blackboard's or GitHub's username, or the email address on Gradescope and Autolab.
-    pub id: String,
-    /// The attempt: its time as `2026-10-01 12:00:00`, or else its number, such as Canvas's highest attachment id.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub attempt: Option<String>,
-    /// Whether it was late, if that is known.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub late: Option<bool>,
-}
-
-/// A learning platform.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
-pub enum Platform {
-    /// Canvas.
-    Canvas,
-    /// Moodle.
-    Moodle,
-    /// Blackboard Learn.
-    Blackboard,
-    /// Gradescope.
-    Gradescope,
-    /// GitHub Classroom, or Classroom 50.
-    Classroom,
-    /// Brightspace.
-    Brightspace,
-    /// ILIAS.
-    Ilias,
-    /// Autolab.
-    Autolab,
-    /// None: only the instructor's table says when the work was handed in.
-    Other,
-}
-
-impl Platform {
-    /// Its name for people.
-    pub fn words(self) -> String {
-        match self {
-            Platform::Classroom => "GitHub".to_owned(),
-            Platform::Ilias => "ILIAS".to_owned(),
-            other => format!("{other:?}"),
-        }
-    }
 }
 
 /// The maximum number of ignored paths to list.
@@ -210,6 +159,11 @@ pub struct Scenario {
     pub counterexample: Option<String>,
 }
 
+/// Whether a scenario with this outcome could not be judged.
+pub(crate) fn lacks_verdict(outcome: &str) -> bool {
+    [Kind::NoVerdict.id(), Kind::CourseFault.id()].contains(&outcome)
+}
+
 /// Cuts a text that a submission can make as long as it likes to about `limit` bytes.
 pub(crate) fn cut(mut text: String, limit: usize) -> String {
     if text.len() > limit {
@@ -220,31 +174,28 @@ pub(crate) fn cut(mut text: String, limit: usize) -> String {
     text
 }
 
-impl Sender {
-    /// Sorts the attempts of one platform, the earliest first.
-    pub fn order(&self) -> Option<(usize, String)> {
-        self.attempt.clone().map(|attempt| (attempt.len(), attempt))
-    }
-
-    /// Who it is, for people.
-    pub fn words(&self) -> String {
-        let id = format!("{} id {}", self.platform.words(), self.id);
-        match self.name == self.id {
-            true => id,
-            false => format!("{id}, {}", self.name),
-        }
-    }
-
-    /// When the attempt was handed in, if that is known.
-    pub fn time(&self) -> Option<&str> {
-        self.attempt.as_deref().filter(|attempt| is_time(attempt))
-    }
-}
-
 impl Basis {
     /// What must be the same in a whole column of the gradebook.
     pub fn edition(&self) -> (&str, &str) {
         (&self.course, &self.checker)
+    }
+}
+
+impl Identity {
+    /// The student of a line.
+    pub fn of(line: &Line) -> Identity {
+        let origin = line.origin.clone().unwrap_or_default();
+        let own = match &line.sender {
+            Some(sender) => Identity::sent(sender),
+            None => Identity::plain(&line.student),
+        };
+        // 0.1.1 named a row after its file, and recorded no sender.
+        let is_old = line.sender.is_none() && origin.paths.is_empty();
+        match is_old.then(|| sender_of(&line.student)) {
+            Some(Some(sender)) => own.and(&Identity::sent(&sender)),
+            _ => own,
+        }
+        .and(&origin.identity)
     }
 }
 
@@ -307,6 +258,15 @@ impl Line {
             self.finding,
             Finding::Unclear { .. } | Finding::NoVerdict { .. }
         )
+    }
+
+    /// The points, if they are final: every scenario has a verdict.
+    pub(crate) fn final_points(&self) -> Option<u32> {
+        let is_final = match &self.finding {
+            Finding::Ran { scenarios } => !scenarios.iter().any(|ran| lacks_verdict(&ran.outcome)),
+            _ => self.is_judged(),
+        };
+        is_final.then_some(self.points)
     }
 
     /// Whether every scenario of the exercise passed.

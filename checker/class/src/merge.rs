@@ -5,15 +5,16 @@ use std::path::{Path, PathBuf};
 
 use super::decisions::{Deadline, Decisions};
 use super::gradebook::{self, Gradebook, Offer, declined};
-use super::identity::{Claim, Enrolled, Identity, Register, Scope};
-use super::line::{LINE_FORMAT, Line};
+use super::identity::{Enrolled, Identity, Scope};
+use super::line::Line;
 use super::seal::Secret;
 use super::write::GRADES;
+use crate::register::{Claim, Register};
 use course::error::{Error, Result};
-use course::source::Source;
 
-/// The maximum size of a file of lines, in bytes.
-const LIMIT: u64 = 1 << 30;
+// Released paths.
+#[doc(hidden)]
+pub use crate::gradebook::read_lines as parse;
 
 /// Reads and merges the lines of all `parts`, each of which is a file of lines or a folder that contains one. Of two files
 /// of one student, the later attempt counts, or else the one in the later part. Otherwise, the order does not matter.
@@ -193,7 +194,7 @@ pub fn read(path: &Path, secret: &Secret) -> Result<Vec<Line>> {
              Grade it again with the same `--out`: it continues where it stopped."
         )));
     }
-    let lines = parse(&path)?;
+    let lines = gradebook::read_lines(&path)?;
     match lines.iter().position(|line| !secret.has_sealed(line)) {
         None => Ok(lines),
         Some(index) => Err(Error::Usage(format!(
@@ -203,33 +204,6 @@ pub fn read(path: &Path, secret: &Secret) -> Result<Vec<Line>> {
             lines[index].student
         ))),
     }
-}
-
-/// The lines in a file, whatever their seals.
-///
-/// # Errors
-/// If it cannot be read, or if a line is malformed.
-pub fn parse(path: &Path) -> Result<Vec<Line>> {
-    let name = path.to_string_lossy();
-    let source = Source::read(path, &name, LIMIT)?;
-    let mut lines = Vec::new();
-    for (index, text) in source.text.trim_end().lines().enumerate() {
-        let number = index + 1;
-        let line: Line = serde_json::from_str(text).map_err(|error| {
-            Error::Usage(format!(
-                "{name}:{number} is not a valid line of results: {error}\nUse the file that `grade` wrote."
-            ))
-        })?;
-        if line.format != LINE_FORMAT {
-            return Err(Error::Usage(format!(
-                "{name}:{number} has format {}, but this checker reads format {LINE_FORMAT}\n\
-                 Grade and merge with the same version.",
-                line.format
-            )));
-        }
-        lines.push(line);
-    }
-    Ok(lines)
 }
 
 #[cfg(test)]

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 
 use super::gradebook::{self, Gradebook, Offer};
-use super::judge::{Desk, Task};
+use super::judge::{Grader, Task};
 use super::ledger::{Ledger, as_text};
 use super::line::{Finding, Line};
 use super::submission::{Finder, Found, Submission, Taken};
@@ -18,7 +18,7 @@ use course::text::count;
 /// One run of `grade`.
 pub struct Run<'r, 'c> {
     /// What all submissions have in common.
-    pub desk: &'r Desk<'c>,
+    pub grader: &'r Grader<'c>,
     /// The exercises, in the course's order.
     pub tasks: &'r [Task<'c>],
     /// The results so far.
@@ -114,7 +114,7 @@ impl<'c> Run<'_, 'c> {
                 && let Some(own) = line.origin.as_mut().filter(|own| own.uploader.is_none())
             {
                 (own.feedback, own.shared) = (origin.feedback.clone(), origin.shared || own.shared);
-                line.seal = self.desk.secret.seal(&line);
+                line.seal = self.grader.secret.seal(&line);
             }
             let deadline = submission.deadline(&line.exercise);
             let mut offer = Offer {
@@ -160,7 +160,10 @@ impl<'c> Run<'_, 'c> {
     }
 
     fn is_outdated(&self, book: &Gradebook, task: &Task<'_>, line: &Line) -> bool {
-        !book.is_current(line, &self.desk.basis(task, &line.student, &Taken::Missing))
+        !book.is_current(
+            line,
+            &self.grader.basis(task, &line.student, &Taken::Missing),
+        )
     }
 
     fn outdated<'a>(
@@ -214,7 +217,7 @@ impl<'c> Run<'_, 'c> {
         {
             let (points, possible) = (line.points, line.possible);
             let reason = format!("`{path}` gets {points} of {possible} points, but {doubt}");
-            line = self.desk.grade(task, student, &Taken::Unclear(reason))?;
+            line = self.grader.grade(task, student, &Taken::Unclear(reason))?;
         } else {
             line.path = found.path;
         }
@@ -228,7 +231,7 @@ impl<'c> Run<'_, 'c> {
         {
             line.identify(&identity);
         }
-        line.seal = self.desk.secret.seal(&line);
+        line.seal = self.grader.secret.seal(&line);
         (self.on_line)();
         Ok(line)
     }
@@ -236,10 +239,10 @@ impl<'c> Run<'_, 'c> {
     /// Grades, unless the result is known from the ledger, or from an earlier run with another ledger.
     fn verdict(&self, task: &Task<'_>, student: &str, taken: &Taken) -> Result<Line> {
         let Taken::Work(work) = taken else {
-            return self.desk.grade(task, student, taken);
+            return self.grader.grade(task, student, taken);
         };
         gradebook::keep(self.folder, work)?;
-        let basis = self.desk.basis(task, student, taken);
+        let basis = self.grader.basis(task, student, taken);
         let known = self.ledger.known(student, &task.exercise.id);
         if let Some(line) = known.filter(|line| line.basis == basis) {
             return Ok(line.clone());
@@ -247,7 +250,7 @@ impl<'c> Run<'_, 'c> {
         let cached = self.cached(student, &task.exercise.id);
         let line = match cached.filter(|line| line.basis == basis) {
             Some(line) => line,
-            None => self.desk.grade(task, student, taken)?,
+            None => self.grader.grade(task, student, taken)?,
         };
         self.ledger.add(&line)?;
         if line.is_judged() {
@@ -263,13 +266,13 @@ impl<'c> Run<'_, 'c> {
         let text = std::fs::read(self.cache_file(student, exercise)).ok()?;
         let line: Line = serde_json::from_slice(&text).ok()?;
         let same = line.student == student && line.exercise == exercise;
-        (self.cache == Cache::Used && same && self.desk.secret.has_sealed(&line)).then_some(line)
+        (self.cache == Cache::Used && same && self.grader.secret.has_sealed(&line)).then_some(line)
     }
 
     fn cache_file(&self, student: &str, exercise: &str) -> PathBuf {
         let key = super::seal::digest(format!("{exercise}\0{student}").as_bytes());
         let folder = self
-            .desk
+            .grader
             .course
             .root
             .join("target/faultline/class/verdicts");

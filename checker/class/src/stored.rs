@@ -7,7 +7,7 @@ use std::path::Path;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use crate::write::put;
+use crate::output::put;
 use course::error::{Error, Result};
 
 #[derive(Serialize, Deserialize)]

@@ -1,16 +1,15 @@
 //! Reads the cells of a CSV file, however a platform or a spreadsheet saved it.
 
-use std::borrow::Cow;
 use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use csv::QuoteStyle;
-use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
+use csv::{QuoteStyle, Terminator, WriterBuilder};
+use encoding_rs::WINDOWS_1252;
 
-use crate::identity::folded;
-use crate::report::{is_formula, table};
-use crate::write::put;
+use crate::identity::{folded, is_rounded};
+use crate::output::put;
+use crate::text::decode_table;
 use course::error::Error;
 
 /// The cells of a row.
@@ -23,7 +22,7 @@ pub fn read(bytes: &[u8]) -> Result<Vec<Row>, String> {
 
 /// The same, each with its number in a spreadsheet.
 fn numbered(bytes: &[u8]) -> Result<Vec<(u64, Row)>, String> {
-    let text = decode(bytes);
+    let text = decode_table(bytes);
     if text.contains('\0') || text.trim_start().starts_with(['<', '{']) {
         return Err(
             "it is not a CSV file\nExport it as CSV or plain text, or save it as \"CSV UTF-8\"."
@@ -42,17 +41,6 @@ fn numbered(bytes: &[u8]) -> Result<Vec<(u64, Row)>, String> {
     // A single column can still contain quoted commas; then every delimiter gives the same cells.
     let best = tables.max_by_key(|(rarity, rows)| (divided(rows), *rarity));
     Ok(best.map(|(_, rows)| rows).unwrap_or_default())
-}
-
-fn decode(bytes: &[u8]) -> Cow<'_, str> {
-    let encoding: &'static Encoding = match bytes {
-        [0, 1..=255, ..] => UTF_16BE,
-        [1..=255, 0, ..] => UTF_16LE,
-        _ if str::from_utf8(bytes).is_ok() => UTF_8,
-        _ => WINDOWS_1252,
-    };
-    // A byte order mark overrides the encoding, and is removed.
-    encoding.decode(bytes).0
 }
 
 fn split(text: &str, delimiter: u8) -> Vec<(u64, Row)> {
@@ -203,7 +191,7 @@ impl Table {
         });
         put(
             &self.path,
-            &format!("\u{feff}{}", table(rows, QuoteStyle::Necessary)),
+            &format!("\u{feff}{}", to_csv(rows, QuoteStyle::Necessary)),
         )
     }
 
@@ -253,16 +241,30 @@ pub fn damage(cell: &str) -> Option<String> {
     Some(format!("`{cell}` {cause}"))
 }
 
-/// Whether a cell is a long number that has lost its last digits, as `2.026E+11` has.
-pub fn is_rounded(cell: &str) -> bool {
-    let parts = cell.split_once("E+").or(cell.split_once("e+"));
-    parts.is_some_and(|(digits, power)| {
-        digits.replace(',', ".").parse::<f64>().is_ok() && power.parse::<u8>().is_ok()
-    })
-}
-
 /// Whether a text is UTF-8 that was read as Windows-1252, as `ZoÃ«` is.
 fn is_misread(cell: &str) -> bool {
     let (bytes, _, has_errors) = WINDOWS_1252.encode(cell);
     !cell.is_ascii() && !has_errors && str::from_utf8(&bytes).is_ok()
+}
+
+/// Rows as CSV.
+pub fn to_csv(rows: impl Iterator<Item = Vec<String>>, quotes: QuoteStyle) -> String {
+    let mut writer = WriterBuilder::new()
+        .quote_style(quotes)
+        .terminator(Terminator::CRLF)
+        .flexible(true)
+        .from_writer(Vec::new());
+    for row in rows {
+        // Writing rows of any length to memory cannot fail.
+        let _ = writer.write_record(row);
+    }
+    String::from_utf8_lossy(&writer.into_inner().unwrap_or_default()).into_owned()
+}
+
+/// Whether a spreadsheet would take this text for a formula.
+pub fn is_formula(text: &str) -> bool {
+    // The last four are full-width versions of the first four, which some input methods write.
+    text.trim_start().starts_with([
+        '=', '+', '-', '@', '\u{ff1d}', '\u{ff0b}', '\u{ff0d}', '\u{ff20}',
+    ])
 }

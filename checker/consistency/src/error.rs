@@ -4,7 +4,7 @@ use std::error::Error;
 use std::fmt;
 
 use super::{AccessCall, Label};
-use crate::tell::sentence;
+use crate::words::sentence;
 use simulator::Time;
 use simulator::history::telling::{caller, moment, wrapped};
 

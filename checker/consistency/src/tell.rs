@@ -1,7 +1,7 @@
 //! The text that explains a violation.
 
 use super::Inconsistency;
-use super::words::{Description, Words};
+use super::words::{Description, Words, sentence};
 use simulator::history::telling::wrapped;
 
 /// The maximum number of reasons to show.
@@ -34,15 +34,4 @@ pub(crate) fn tell(words: &Words<'_>, description: Description) -> Inconsistency
         enough,
         text: lines.join("\n"),
     }
-}
-
-/// Capitalizes the text if it starts with a caller. Keys and values stay as they are.
-pub(crate) fn sentence(text: &str) -> String {
-    for name in ["client ", "the check "] {
-        if text.starts_with(name) {
-            let (first, rest) = text.split_at(1);
-            return first.to_uppercase() + rest;
-        }
-    }
-    text.to_owned()
 }

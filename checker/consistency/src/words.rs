@@ -175,3 +175,14 @@ pub(crate) struct Description {
     pub(crate) marked: usize,
     pub(crate) reasons: Vec<String>,
 }
+
+/// Capitalizes the text if it starts with a caller. Keys and values stay as they are.
+pub(crate) fn sentence(text: &str) -> String {
+    for name in ["client ", "the check "] {
+        if text.starts_with(name) {
+            let (first, rest) = text.split_at(1);
+            return first.to_uppercase() + rest;
+        }
+    }
+    text.to_owned()
+}

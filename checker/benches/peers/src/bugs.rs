@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 
 use crate::compile::Programs;
 use crate::cost::{Result, median};
-use crate::program::{Answer, Profile, Tool};
+use crate::program::{Answer, Profile};
 use crate::table::{Section, ahead_of_us, thousands};
+use crate::tool::Tool;
 
 const NOT_FOUND: &str = "not in";
 const ROUNDS: usize = 3;

@@ -6,8 +6,9 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use crate::cost::{Result, median, ratio, succeed};
-use crate::program::{Profile, Program, Tool};
+use crate::program::{Profile, Program};
 use crate::table::{Section, ahead_of_us, times};
+use crate::tool::Tool;
 use crate::workspace::Workspace;
 
 const ROUNDS: usize = 7;

@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 
 use crate::compile::build_register;
 use crate::cost::{Result, median};
-use crate::program::{Answer, Profile, Tool};
+use crate::program::{Answer, Profile};
 use crate::table::{Section, ahead_of_us, thousands};
+use crate::tool::Tool;
 use crate::workspace::Workspace;
 
 const ROUNDS: usize = 3;

@@ -4,7 +4,7 @@ use std::fs;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use crate::cost::{CLOCK, Result};
-use crate::program::Tool;
+use crate::tool::Tool;
 use crate::workspace::Workspace;
 
 /// The load of the machine, as the system tells it: of the last one, five and fifteen minutes.

@@ -16,6 +16,7 @@ mod machine;
 mod program;
 mod table;
 mod throughput;
+mod tool;
 mod verdict;
 mod workspace;
 

@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 
 use crate::compile::Programs;
 use crate::cost::{Result, median, ratio};
-use crate::program::{Profile, Tool};
+use crate::program::Profile;
 use crate::table::{Section, ahead_of_us, thousands, times};
+use crate::tool::Tool;
 
 const ROUNDS: usize = 7;
 /// About how many CPU seconds one measurement takes.

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::cost::Result;
-use crate::program::Tool;
+use crate::tool::Tool;
 
 /// The line of `shared/protocol.rs` that is changed to see how long a change takes.
 const EDITED: &str = "RETRY_MILLIS: u64 = 20;";

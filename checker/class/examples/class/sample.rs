@@ -1,7 +1,8 @@
 //! A class that was made up: every finding, hostile names and texts, and some who copied.
 
-use class::line::{Basis, Finding, LINE_FORMAT, Level, Line, Platform, Scenario, Sender};
+use class::line::{Basis, Finding, LINE_FORMAT, Level, Line, Scenario};
 use class::report::{About, Asked, Check};
+use class::sender::{Platform, Sender};
 use class::similar;
 
 /// A test function's name, what it checks, and the points that it is worth.

@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 use std::io::Write;
 
-use super::summary::say;
+use super::print::say;
 use super::term::{self, Term};
 use crate::decisions::{DECISIONS, known};
-use crate::identity::{Member, Register};
-use crate::report::name;
+use crate::register::{Member, Register};
 use crate::roster::Roster;
+use crate::sanitize::name;
 use crate::seal::Secret;
 use checker::cli::DecideArgs;
 use checker::submission::chosen;

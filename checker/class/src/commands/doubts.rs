@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 
-use super::summary::say;
-use crate::report::name;
-use crate::submission::Roll;
+use super::print::say;
+use crate::sanitize::name;
+use crate::submission::Submissions;
 
 pub const OWNERS: &str = "\
 To say whose work is whose, add `--dry-run --owners owners.csv`, edit the rows
@@ -16,9 +16,9 @@ In such a row, enter the student's id or address, or `-` to leave the work out.
 A dry run adds the rows that the table lacks.";
 
 /// Prints the doubts, and returns whether a hand-in is left without a grade.
-pub fn doubts(roll: &Roll, out: &mut dyn Write) -> io::Result<bool> {
+pub fn doubts(discovered: &Submissions, out: &mut dyn Write) -> io::Result<bool> {
     let mut weak = BTreeMap::<&str, BTreeSet<String>>::new();
-    for entry in &roll.entries {
+    for entry in &discovered.entries {
         if let Some((fit, sender, whom)) = &entry.weak {
             let pair = match sender == whom {
                 true => name(whom),
@@ -31,7 +31,7 @@ pub fn doubts(roll: &Roll, out: &mut dyn Write) -> io::Result<bool> {
         let pairs: Vec<String> = pairs.into_iter().collect();
         say(out, &format!("Matched by {words}: {}", pairs.join("; ")))?;
     }
-    let untimed = roll.submissions.iter().filter(|one| one.lacks_time());
+    let untimed = discovered.submissions.iter().filter(|one| one.lacks_time());
     let untimed: Vec<String> = untimed.map(|one| name(&one.student)).collect();
     if !untimed.is_empty() {
         let advice = "The column `time` of `--owners` takes it, and so does Moodle's worksheet as `--roster`.";
@@ -43,9 +43,9 @@ pub fn doubts(roll: &Roll, out: &mut dyn Write) -> io::Result<bool> {
             ),
         )?;
     }
-    let unowned: BTreeSet<&str> = roll.unowned().map(|entry| entry.path()).collect();
+    let unowned: BTreeSet<&str> = discovered.unowned().map(|entry| entry.path()).collect();
     let mut advice = None;
-    for entry in &roll.entries {
+    for entry in &discovered.entries {
         let unlisted = entry.is_unlisted.then_some("the table has no row for it");
         let Some(doubt) = unlisted.or(entry.doubt.as_deref()) else {
             continue;
@@ -64,7 +64,7 @@ pub fn doubts(roll: &Roll, out: &mut dyn Write) -> io::Result<bool> {
                 place.unwrap_or_default()
             ),
         )?;
-        advice = Some(if roll.has_table { EDIT } else { OWNERS });
+        advice = Some(if discovered.has_table { EDIT } else { OWNERS });
     }
     advice
         .iter()

@@ -5,10 +5,11 @@ use std::io::Write;
 use std::path::Path;
 
 use super::doubts::doubts;
-use super::summary::{UNCLEAR, say};
-use crate::line::{Platform, Sender};
-use crate::report::name;
-use crate::submission::{Finder, Found, Roll, Submission, Taken};
+use super::print::say;
+use super::summary::UNCLEAR;
+use crate::sanitize::name;
+use crate::sender::{Platform, Sender};
+use crate::submission::{Finder, Found, Submission, Submissions, Taken};
 use course::error::Result;
 use course::exit::Exit;
 use course::picture::escape::visible;
@@ -16,7 +17,7 @@ use course::text::{count, wrap};
 
 /// `table` is the file of `--owners`, with the number of rows that were added to it.
 pub fn dry_run(
-    roll: &Roll,
+    discovered: &Submissions,
     submissions: &[Submission],
     finder: &Finder<'_>,
     table: Option<(&Path, usize)>,
@@ -52,7 +53,7 @@ pub fn dry_run(
             .collect();
         let remarks: BTreeSet<&String> = found.iter().flat_map(|found| &found.remarks).collect();
         rows.extend(remarks.into_iter().map(|remark| visible(remark)));
-        let listed = roll
+        let listed = discovered
             .entries
             .iter()
             .flat_map(|entry| entry.listed(&submission.student));
@@ -88,7 +89,7 @@ pub fn dry_run(
     if unclear > 0 {
         writeln!(out, "{UNCLEAR}")?;
     }
-    Ok(match doubts(roll, out)? || unclear > 0 {
+    Ok(match doubts(discovered, out)? || unclear > 0 {
         true => Exit::NoVerdict,
         false => Exit::AllPassed,
     })

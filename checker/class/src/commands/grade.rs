@@ -11,19 +11,20 @@ use super::decide::decide;
 use super::doubts::doubts;
 use super::dry_run::dry_run;
 use super::isolation::isolated;
-use super::summary::{say, summary};
+use super::print::say;
+use super::summary::summary;
 use super::term::{self, Term};
 use crate::audit::{self, Audit};
 use crate::decisions::{DECISIONS, Decisions};
 use crate::gradebook::{self, Gradebook};
-use crate::identity::Register;
-use crate::judge::Desk;
+use crate::judge::Grader;
 use crate::line::Line;
-use crate::report::name;
+use crate::register::Register;
 use crate::roster::Roster;
 use crate::run::{Cache, Run};
+use crate::sanitize::name;
 use crate::seal::Secret;
-use crate::submission::{Finder, Owners, Reading, Roll, Submission};
+use crate::submission::{Finder, Owners, Reading, Submission, Submissions};
 use crate::{merge, shard};
 use checker::cli::{AuditArgs, Count, GradeArgs, GradeCommand, MergeArgs};
 use checker::submission::chosen;
@@ -82,7 +83,7 @@ fn everybody(course: &Course, args: &GradeArgs, out: &mut dyn Write) -> Result<E
         term.decisions = Decisions::read(path, course)?;
     }
     let has_decided = record_count(course, args, &exercises, &mut term.decisions)?;
-    let call = |owners: &Owners, finder: &Finder<'_>| {
+    let discover = |owners: &Owners, finder: &Finder<'_>| {
         let reading = Reading {
             one_each: args.one_student,
             due: args.due.as_deref(),
@@ -92,31 +93,31 @@ fn everybody(course: &Course, args: &GradeArgs, out: &mut dyn Write) -> Result<E
             owners: Some(owners),
             decisions: Some(&term.decisions),
         };
-        Roll::call(&args.submissions, finder, reading)
+        Submissions::discover(&args.submissions, finder, reading)
     };
-    let mut roll = call(&owners, &finder)?;
+    let mut discovered = discover(&owners, &finder)?;
     let added = if args.dry_run {
-        owners.complete(&roll, &finder)?
+        owners.complete(&discovered, &finder)?
     } else {
         None
     };
     if added > Some(0) {
-        roll = call(&owners, &finder)?;
+        discovered = discover(&owners, &finder)?;
     }
-    for note in &roll.notes {
+    for note in &discovered.notes {
         say(out, note)?;
     }
-    if roll.entries.is_empty() && !args.regrade {
+    if discovered.entries.is_empty() && !args.regrade {
         return Err(Error::Usage(
             "nobody was found to grade\nName a platform's download, or one folder or archive per student.".to_owned(),
         ));
     }
-    let mut submissions = roll.submissions.clone();
+    let mut submissions = discovered.submissions.clone();
     submissions.retain(|submission| shard::has(args.shard, &submission.called));
     finder.chosen = picks(args, &submissions)?;
     let Some(secret) = args.course_secret.as_ref().filter(|_| !args.dry_run) else {
         return dry_run(
-            &roll,
+            &discovered,
             &submissions,
             &finder,
             args.owners.as_deref().zip(added),
@@ -131,13 +132,13 @@ fn everybody(course: &Course, args: &GradeArgs, out: &mut dyn Write) -> Result<E
         term.decisions.save()?;
     }
     let mut said = Vec::new();
-    withdraw(&mut book, &roll, &finder.ids(), &secret, &mut said)?;
-    let desk = Desk::new(course, &exercises, secret, args.isolation)?;
-    let tasks = exercises.iter().map(|exercise| desk.task(exercise));
+    withdraw(&mut book, &discovered, &finder.ids(), &secret, &mut said)?;
+    let grader = Grader::new(course, &exercises, secret, args.isolation)?;
+    let tasks = exercises.iter().map(|exercise| grader.task(exercise));
     let jobs = args.jobs.or_else(|| thread::available_parallelism().ok());
     let bar = bar(submissions.len() * exercises.len());
     let run = Run {
-        desk: &desk,
+        grader: &grader,
         tasks: &tasks.collect::<Result<Vec<_>>>()?,
         ledger: &ledger,
         cache: if args.no_cache {
@@ -152,10 +153,10 @@ fn everybody(course: &Course, args: &GradeArgs, out: &mut dyn Write) -> Result<E
     run.check(&book, &submissions, args.regrade)?;
     let offers = run.grade(&mut book, &submissions, &finder, args.regrade)?;
     bar.finish_and_clear();
-    owners.remember(&roll.entries, &args.out)?;
+    owners.remember(&discovered.entries, &args.out)?;
     // A shard has only a part of the roster's students, so it is for the merge to fill it in.
     term.roster.take_if(|_| args.shard.of > 1);
-    term.decisions = roll.decisions.clone();
+    term.decisions = discovered.decisions.clone();
     let students: BTreeSet<&str> = offers.iter().map(|offer| &*offer.line.student).collect();
     let students = Some(&students).filter(|_| !args.submissions.is_empty());
     // Before anything is printed, which ends the program if nobody reads it.
@@ -169,7 +170,7 @@ fn everybody(course: &Course, args: &GradeArgs, out: &mut dyn Write) -> Result<E
     )?;
     let exit = summary(&offers, exercises.len(), &lines, &term, out)?;
     out.write_all(&said)?;
-    Ok(if doubts(&roll, out)? {
+    Ok(if doubts(&discovered, out)? {
         Exit::NoVerdict
     } else {
         exit
@@ -208,19 +209,19 @@ fn record_count(
 /// Takes results out of the rows of students whose work they turn out not to be.
 fn withdraw(
     book: &mut Gradebook,
-    roll: &Roll,
+    discovered: &Submissions,
     exercises: &[&str],
     secret: &Secret,
     out: &mut dyn Write,
 ) -> Result<()> {
     let is_misplaced = |line: &&Line| {
         let code = || Some(gradebook::kept(&book.folder, line.basis.file.as_ref()?)?.root);
-        exercises.contains(&&*line.exercise) && roll.is_misplaced(line, code)
+        exercises.contains(&&*line.exercise) && discovered.is_misplaced(line, code)
     };
     let misplaced: Vec<Line> = book.lines().filter(is_misplaced).cloned().collect();
     for line in misplaced {
         book.withdraw(&line, secret);
-        if roll.decisions.overriding(&line).is_some() {
+        if discovered.decisions.overriding(&line).is_some() {
             let advice = "If it belongs with the work, change its student in decisions.csv.";
             say(
                 out,
@@ -347,7 +348,7 @@ fn again(course: &Course, args: &AuditArgs, out: &mut dyn Write) -> Result<Exit>
         decisions: Some(&term.decisions),
         ..Reading::default()
     };
-    let submissions = Roll::call(&args.submissions, &finder, reading)?.submissions;
+    let submissions = Submissions::discover(&args.submissions, &finder, reading)?.submissions;
     lines.retain(|line| {
         exercises
             .iter()

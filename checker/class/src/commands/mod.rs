@@ -6,6 +6,7 @@ mod doubts;
 mod dry_run;
 mod grade;
 mod isolation;
+mod print;
 mod submit;
 mod summary;
 mod term;

@@ -3,7 +3,7 @@
 use std::fs;
 use std::io::Write;
 
-use super::summary::say;
+use super::print::say;
 use crate::compile::{Build, Stop};
 use crate::judge::course_fault;
 use crate::submission::{Contents, Finder, Taken, Work};

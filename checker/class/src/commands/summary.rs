@@ -3,11 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 
+use super::print::say;
 use super::term::Term;
 use crate::feedback;
 use crate::gradebook::Offer;
 use crate::line::{Finding, Line};
-use crate::report::name;
+use crate::sanitize::name;
 use course::error::Result;
 use course::exit::Exit;
 use course::picture::escape::visible;
@@ -42,14 +43,6 @@ fn kind(line: &Line) -> &'static str {
         Finding::Unclear { .. } => 5,
         Finding::NoVerdict { .. } => 6,
     }]
-}
-
-/// Prints a text that may come from a student, on lines that fit a terminal.
-pub fn say(out: &mut dyn Write, text: &str) -> io::Result<()> {
-    for (index, line) in wrap(&visible(text), 78).iter().enumerate() {
-        writeln!(out, "{}{line}", if index == 0 { "" } else { "  " })?;
-    }
-    Ok(())
 }
 
 /// Prints what a run has found. `book` is the whole gradebook.

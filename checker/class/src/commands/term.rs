@@ -4,14 +4,15 @@ use std::collections::BTreeSet;
 use std::io::Write;
 use std::path::Path;
 
-use super::summary::say;
+use super::print::say;
 use crate::confine::Level;
 use crate::decisions::{DECISIONS, Decisions};
+use crate::gradebook;
 use crate::gradebook::Gradebook;
-use crate::identity::{Enrolled, Register};
+use crate::identity::Enrolled;
 use crate::ledger::Ledger;
 use crate::line::Line;
-use crate::merge;
+use crate::register::Register;
 use crate::report::About;
 use crate::roster::{self, Results, Roster};
 use crate::seal::Secret;
@@ -34,7 +35,7 @@ pub struct Term<'a> {
 pub fn lines(folder: &Path) -> Result<Vec<Line>> {
     let path = folder.join(GRADES);
     match path.exists() {
-        true => merge::parse(&path),
+        true => gradebook::read_lines(&path),
         false => Ok(Vec::new()),
     }
 }

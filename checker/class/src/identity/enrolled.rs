@@ -1,7 +1,7 @@
 //! The students of a roster.
 
 use super::{Directory, Fit, Fits, Identity, Kind, Scope};
-use crate::line::{Platform, Sender};
+use crate::sender::{Platform, Sender};
 
 /// A student on a roster.
 #[derive(Clone, Debug)]

@@ -5,21 +5,22 @@
 
 mod directory;
 mod enrolled;
-mod name;
-mod register;
+pub(crate) mod name;
 
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 use unicode_normalization::UnicodeNormalization;
 
-use crate::line::{Line, Platform, Sender};
-use crate::table::is_rounded;
+use crate::sender::{Platform, Sender};
 
 pub use directory::{Directory, Fits};
 pub use enrolled::{Enrolled, Listed};
 pub use name::folded;
-pub use register::{Claim, Member, Register, Seat};
+
+// Released paths.
+#[doc(hidden)]
+pub use crate::register::{Claim, Member, Register, Seat};
 
 /// What an id is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -188,22 +189,6 @@ impl Identity {
         }
     }
 
-    /// The student of a line.
-    pub fn of(line: &Line) -> Identity {
-        let origin = line.origin.clone().unwrap_or_default();
-        let own = match &line.sender {
-            Some(sender) => Identity::sent(sender),
-            None => Identity::plain(&line.student),
-        };
-        // 0.1.1 named a row after its file, and recorded no sender.
-        let is_old = line.sender.is_none() && origin.paths.is_empty();
-        match is_old.then(|| crate::submission::sender_of(&line.student)) {
-            Some(Some(sender)) => own.and(&Identity::sent(&sender)),
-            _ => own,
-        }
-        .and(&origin.identity)
-    }
-
     /// The same, with one more id. Whatever has an `@` is an address, unless it is an account.
     pub fn with(mut self, kind: Kind, value: &str) -> Identity {
         let kind = match kind {
@@ -264,7 +249,7 @@ impl Identity {
     }
 
     /// What a namesake would have, too.
-    fn only_names(&self) -> Identity {
+    pub(crate) fn only_names(&self) -> Identity {
         Identity {
             names: self.names.clone(),
             ids: BTreeSet::new(),
@@ -322,6 +307,14 @@ impl Identity {
         };
         self.names.is_empty() || known.names.is_empty() || self.names.iter().any(fits)
     }
+}
+
+/// Whether a cell is a long number that has lost its last digits, as `2.026E+11` has.
+pub(crate) fn is_rounded(cell: &str) -> bool {
+    let parts = cell.split_once("E+").or(cell.split_once("e+"));
+    parts.is_some_and(|(digits, power)| {
+        digits.replace(',', ".").parse::<f64>().is_ok() && power.parse::<u8>().is_ok()
+    })
 }
 
 #[cfg(test)]

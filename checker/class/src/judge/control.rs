@@ -6,7 +6,7 @@ use std::sync::{Arc, PoisonError};
 use tempfile::TempDir;
 
 use super::scratch::scratch;
-use super::{Desk, Search, Task};
+use super::{Grader, Search, Task};
 use crate::compile::{Program, Stop};
 use crate::machine;
 use checker::grading::outcome::{Kind, Outcome};
@@ -21,7 +21,7 @@ pub struct Control {
     _tree: TempDir,
 }
 
-impl Desk<'_> {
+impl Grader<'_> {
     /// The control, which is built and run when it is first needed.
     pub(super) fn control(&self, task: &Task<'_>) -> Result<Arc<Control>> {
         let mut known = self.control.lock().unwrap_or_else(PoisonError::into_inner);

@@ -33,6 +33,10 @@ use course::error::{Error, Result};
 use course::model::{self, Course, Exercise};
 use course::source::{Source, TEXT_LIMIT};
 
+// Released paths.
+#[doc(hidden)]
+pub use Grader as Desk;
+
 /// The limit on processor time for one scenario, in seconds.
 const PROCESSOR: u64 = 300;
 
@@ -41,7 +45,7 @@ const PROCESSOR: u64 = 300;
 const SLEEP: u32 = 5;
 
 /// What all submissions have in common.
-pub struct Desk<'c> {
+pub struct Grader<'c> {
     /// The course.
     pub course: &'c Course,
     /// The compiler and the libraries for submissions.
@@ -77,7 +81,7 @@ struct Search {
     is_thorough: bool,
 }
 
-impl<'c> Desk<'c> {
+impl<'c> Grader<'c> {
     /// Builds the libraries that these exercises need.
     ///
     /// # Errors
@@ -87,9 +91,9 @@ impl<'c> Desk<'c> {
         exercises: &[&Exercise],
         secret: Secret,
         level: Level,
-    ) -> Result<Desk<'c>> {
+    ) -> Result<Grader<'c>> {
         scratch::sweep(course);
-        Ok(Desk {
+        Ok(Grader {
             course,
             toolchain: Toolchain::prepare(course, exercises)?,
             secret,

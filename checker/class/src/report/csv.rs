@@ -7,13 +7,13 @@
 
 use std::collections::BTreeMap;
 
-use csv::{QuoteStyle, Terminator, WriterBuilder};
+use csv::QuoteStyle;
 
 use super::about::About;
 use super::students;
-use super::verdict::booked;
 use crate::line::{Finding, Line};
 use crate::points::Points;
+use crate::table::{is_formula, to_csv};
 use course::picture::escape::visible;
 
 /// The gradebook of a class. The first row contains the names of the columns, and the second the points for full
@@ -54,7 +54,7 @@ pub fn csv(lines: &[Line], about: &About) -> String {
         )
     });
     let top = [header.map(cell).collect(), row("(possible)", possible)];
-    table(top.into_iter().chain(students), QuoteStyle::Never)
+    to_csv(top.into_iter().chain(students), QuoteStyle::Never)
 }
 
 /// One row per line: who handed in what. It begins with a byte order mark, without which Excel garbles accents.
@@ -67,7 +67,7 @@ pub fn submissions(lines: &[Line], about: &About) -> String {
             Finding::Refused { .. } => "refused",
             Finding::DoesNotCompile { .. } => "does-not-compile",
             Finding::Unclear { .. } => "unclear",
-            Finding::Ran { .. } if booked(line).is_some() => "ran",
+            Finding::Ran { .. } if line.final_points().is_some() => "ran",
             Finding::Ran { .. } | Finding::NoVerdict { .. } => "no-verdict",
         };
         let late = sender.and_then(|sender| sender.late);
@@ -84,7 +84,7 @@ pub fn submissions(lines: &[Line], about: &About) -> String {
                 .unwrap_or(""),
             late.map_or("", |late| if late { "yes" } else { "no" }),
             line.path.as_deref().unwrap_or(""),
-            &number(booked(line).map(Points::from)),
+            &number(line.final_points().map(Points::from)),
             about.decisions.overriding(line).unwrap_or_default().1,
         ];
         cells.map(cell).to_vec()
@@ -93,29 +93,7 @@ pub fn submissions(lines: &[Line], about: &About) -> String {
     let rows = [header.split(' ').map(cell).collect()]
         .into_iter()
         .chain(lines.map(row));
-    format!("\u{feff}{}", table(rows, QuoteStyle::Never))
-}
-
-/// Rows as CSV.
-pub fn table(rows: impl Iterator<Item = Vec<String>>, quotes: QuoteStyle) -> String {
-    let mut writer = WriterBuilder::new()
-        .quote_style(quotes)
-        .terminator(Terminator::CRLF)
-        .flexible(true)
-        .from_writer(Vec::new());
-    for row in rows {
-        // Writing rows of any length to memory cannot fail.
-        let _ = writer.write_record(row);
-    }
-    String::from_utf8_lossy(&writer.into_inner().unwrap_or_default()).into_owned()
-}
-
-/// Whether a spreadsheet would take this text for a formula.
-pub fn is_formula(text: &str) -> bool {
-    // The last four are full-width versions of the first four, which some input methods write.
-    text.trim_start().starts_with([
-        '=', '+', '-', '@', '\u{ff1d}', '\u{ff0b}', '\u{ff0d}', '\u{ff20}',
-    ])
+    format!("\u{feff}{}", to_csv(rows, QuoteStyle::Never))
 }
 
 fn number(points: Option<Points>) -> String {

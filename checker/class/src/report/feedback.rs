@@ -6,10 +6,10 @@
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
 use super::about::About;
-use super::shown::name;
-use super::verdict::{Row, Verdict, booked, is_late, rows, whole};
+use super::verdict::{Row, Verdict, is_late, rows, whole};
 use crate::line::Line;
 use crate::points::Points;
+use crate::sanitize::name;
 
 const STYLE: &str = include_str!("feedback.css");
 
@@ -26,7 +26,7 @@ pub fn feedback(lines: &[Line], about: &About, is_shared: bool) -> String {
             .filter(|_| !is_shared)
             .map(|(points, _)| points)
     };
-    let points = |line: &&Line| set(line).or(booked(line).map(Points::from));
+    let points = |line: &&Line| set(line).or(line.final_points().map(Points::from));
     let total: Option<Points> = lines.iter().map(points).sum();
     let possible: u32 = lines.iter().map(|line| line.possible).sum();
     let student = lines
@@ -67,7 +67,7 @@ fn exercise(line: &Line, set: Option<Points>, about: &About) -> Markup {
     let title = about
         .exercise(&line.exercise)
         .map(|(_, asked)| &asked.title);
-    let (found, rows) = (booked(line).map(Points::from), rows(line, about));
+    let (found, rows) = (line.final_points().map(Points::from), rows(line, about));
     html! { section {
         h2 { (name(title.unwrap_or(&line.exercise))) }
         p {

@@ -6,10 +6,10 @@ use serde_json::{Value, json};
 
 use super::FORMAT;
 use super::about::About;
-use super::shown::name;
 use super::verdict::{Verdict, is_late, rows, whole};
 use crate::line::{Finding, Line};
 use crate::points::Points;
+use crate::sanitize::name;
 
 /// The results of one student: the contents of `results.json`.
 #[derive(Serialize)]

@@ -2,9 +2,9 @@
 //! exercise.
 
 use super::about::About;
-use super::shown::name;
 use super::verdict::{Row, Verdict, rows};
 use crate::line::Line;
+use crate::sanitize::name;
 use checker::report::junit::{Element, Mark, Suite, document};
 
 /// The results of a class as a JUnit document.

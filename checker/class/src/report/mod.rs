@@ -11,7 +11,6 @@ mod feedback;
 mod gradescope;
 mod html;
 mod junit;
-mod shown;
 mod verdict;
 
 #[cfg(test)]
@@ -21,13 +20,10 @@ use super::line::Line;
 
 pub use about::{About, Asked, Check};
 pub use csv::{csv, submissions};
-pub(crate) use csv::{is_formula, table};
 pub use feedback::feedback;
 pub use gradescope::gradescope;
 pub use html::html;
 pub use junit::junit;
-pub(crate) use shown::name;
-pub(crate) use verdict::booked;
 
 /// The format of the reports, for those that can contain it. It increases when something in them is renamed, removed or
 /// gets another meaning.

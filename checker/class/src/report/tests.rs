@@ -8,9 +8,10 @@ mod sample;
 use insta::assert_snapshot;
 use serde_json::Value;
 
-use super::shown::LONGEST;
 use super::*;
-use crate::line::{Basis, Finding, LINE_FORMAT, Level, Platform, Scenario, Sender};
+use crate::line::{Basis, Finding, LINE_FORMAT, Level, Scenario};
+use crate::sanitize::LONGEST;
+use crate::sender::{Platform, Sender};
 
 const CHECKS: [(&str, &str, u32); 2] = [
     ("writes_survive", "acknowledged writes survive a crash", 4),

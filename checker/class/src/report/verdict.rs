@@ -3,8 +3,8 @@
 use std::borrow::Cow;
 
 use super::about::About;
-use super::shown::shown;
-use crate::line::{Finding, Line};
+use crate::line::{Finding, Line, lacks_verdict};
+use crate::sanitize::shown;
 use checker::grading::outcome::Kind;
 
 /// The verdicts that reports distinguish.
@@ -62,10 +62,7 @@ impl Verdict {
 
     /// The verdict for the `outcome` in a line.
     fn of(outcome: &str) -> Verdict {
-        if [Kind::NoVerdict, Kind::CourseFault]
-            .iter()
-            .any(|kind| kind.id() == outcome)
-        {
+        if lacks_verdict(outcome) {
             return Verdict::Unjudged;
         }
         let known = Verdict::ALL
@@ -154,17 +151,6 @@ pub fn whole(line: &Line) -> Option<Verdict> {
         Finding::Unclear { .. } | Finding::NoVerdict { .. } => Some(Verdict::Unjudged),
         Finding::Ran { .. } => None,
     }
-}
-
-/// The points, if they are final: every scenario has a verdict.
-pub fn booked(line: &Line) -> Option<u32> {
-    let is_final = match &line.finding {
-        Finding::Ran { scenarios } => scenarios
-            .iter()
-            .all(|ran| Verdict::of(&ran.outcome) != Verdict::Unjudged),
-        _ => line.is_judged(),
-    };
-    is_final.then_some(line.points)
 }
 
 /// Whether the platform marks the submission as late.

@@ -2,7 +2,7 @@
 
 use super::sheet::{Column, Kind, Sheet};
 use crate::identity::folded;
-use crate::report::name;
+use crate::sanitize::name;
 use crate::table::number;
 use checker::cli::RosterArgs;
 use course::model::Exercise;

@@ -11,8 +11,7 @@ use crate::decisions::Decisions;
 use crate::identity::{Identity, Scope};
 use crate::line::Line;
 use crate::points::Points;
-use crate::report::{is_formula, table};
-use crate::table::{Row, number};
+use crate::table::{Row, is_formula, number, to_csv};
 use crate::written::Import;
 
 /// Why a student needs the instructor's attention.
@@ -222,9 +221,9 @@ pub fn text(sheet: &Sheet, targets: &[Target], rows: &[Row]) -> String {
     match sheet.kind {
         // Canvas does not recognize the header `LastName` after a byte order mark.
         // Nor is Brightspace known to accept one.
-        Kind::Canvas | Kind::Brightspace => table(rows, QuoteStyle::Necessary),
-        Kind::Blackboard => format!("\u{feff}{}", table(rows, QuoteStyle::Always)),
-        _ => format!("\u{feff}{}", table(rows, QuoteStyle::Necessary)),
+        Kind::Canvas | Kind::Brightspace => to_csv(rows, QuoteStyle::Necessary),
+        Kind::Blackboard => format!("\u{feff}{}", to_csv(rows, QuoteStyle::Always)),
+        _ => format!("\u{feff}{}", to_csv(rows, QuoteStyle::Necessary)),
     }
 }
 

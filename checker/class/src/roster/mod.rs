@@ -4,6 +4,7 @@
 //! `import` writes the result. `stored` remembers who is enrolled.
 
 mod columns;
+mod headers;
 mod import;
 mod people;
 mod platforms;
@@ -19,8 +20,8 @@ use std::path::Path;
 use crate::decisions::Decisions;
 use crate::identity::Enrolled;
 use crate::line::Line;
+use crate::output::put;
 use crate::table;
-use crate::write::put;
 use crate::written::Written;
 use checker::cli::RosterArgs;
 use columns::Target;

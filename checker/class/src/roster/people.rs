@@ -2,9 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::sheet::{Role, kind_of};
+use super::headers::{Role, kind_of};
 use crate::identity::{Enrolled, Identity, Kind, Listed, key};
-use crate::line::{Platform, Sender};
+use crate::sender::{Platform, Sender};
 
 /// A student on a roster.
 #[derive(Clone, Debug, Serialize, Deserialize)]

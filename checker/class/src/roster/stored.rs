@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 use super::people::{Person, enrolled};
 use super::sheet::Sheet;
 use crate::identity::{Enrolled, Identity};
-use crate::line::{Line, Platform};
+use crate::line::Line;
+use crate::sender::Platform;
 use crate::stored;
 use course::error::Result;
 

@@ -6,7 +6,7 @@ use std::path::Path;
 use super::Roster;
 use super::import::{Filled, Note};
 use super::sheet::Kind;
-use crate::report::name;
+use crate::sanitize::name;
 use course::text::{count, wrap};
 
 const WIDTH: usize = 80;

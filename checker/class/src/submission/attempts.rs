@@ -4,12 +4,13 @@ use std::cell::OnceCell;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use super::names::uncopied;
 use super::parcel::Part;
 use super::shape::places;
 use super::{Contents, Finder, Found, Taken};
 use crate::decisions::Deadline;
-use crate::line::{Origin, Platform, Sender};
+use crate::file_names::uncopied;
+use crate::line::Origin;
+use crate::sender::{Platform, Sender};
 
 /// Why work is refused if only attempts before the deadline count.
 pub const TOO_LATE: &str = "it was handed in after the deadline";

@@ -4,11 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use unicode_normalization::UnicodeNormalization;
 
-use super::collect::HandIn;
-use super::names::join;
+use super::hand_in::HandIn;
 use super::parcel::Parcel;
-use crate::identity::{Claim, Identity};
-use crate::line::{Platform, Sender};
+use crate::file_names::join;
+use crate::identity::Identity;
+use crate::register::Claim;
+use crate::sender::{Platform, Sender};
 
 /// Everyone who needs a row, and for each hand-in, the indexes of its senders among them. `rows` are those of
 /// the gradebook.

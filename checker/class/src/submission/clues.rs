@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use super::names::{join, last, stem};
+use super::file_kind::is_root;
 use super::unpack::{Contents, Entry};
+use crate::file_names::{join, last, stem};
 use checker::stub::{bare, stubs_of};
 use course::model::{Course, Exercise};
 
@@ -89,50 +90,6 @@ impl<'c> Clues<'c> {
 fn letters(name: &str) -> String {
     let letters = name.chars().filter(char::is_ascii_alphanumeric);
     letters.collect::<String>().to_ascii_lowercase()
-}
-
-/// Whether a text declares the contract, as every `src/lib.rs` does.
-pub fn is_root(text: &str) -> bool {
-    let mut before = text.match_indices("mod api").map(|(at, _)| &text[..at]);
-    before.any(|before| {
-        let line = before.rsplit('\n').next().unwrap_or(before);
-        !line.contains("//") && !line.ends_with('`')
-    })
-}
-
-/// Whether a file is Rust by its name, as `lib.rs`, `Lib.RS` and `lib.rs.txt` are.
-pub fn is_rust(path: &str) -> bool {
-    let mut endings = last(path).split('.').skip(1);
-    endings.any(|ending| ending.eq_ignore_ascii_case("rs"))
-}
-
-/// Whether a text is a document, a patch or a pointer of Git LFS, which can stand for a program without being one.
-pub fn is_document(path: &str, text: &str) -> bool {
-    let start = text.trim_start_matches(['\u{feff}', ' ', '\r', '\n']);
-    let starts = [
-        "<",
-        "{",
-        "%",
-        "\\",
-        "diff ",
-        "--- ",
-        "From ",
-        "Name: ",
-        "```",
-        "version https:",
-    ];
-    // A merge's markers are the compiler's business.
-    let is_conflict = start.starts_with("<<<<<<<");
-    (starts.iter().any(|sign| start.starts_with(sign)) && !is_conflict)
-        || (!path.ends_with(".rs") && text.contains("\n```"))
-}
-
-/// Whether a document has the contract's declaration, or changes to a `src/lib.rs`.
-pub fn quotes_code(text: &str) -> bool {
-    let is_patch = |line: &str| line.starts_with("+++ ") && line.contains("lib.rs");
-    text.contains("pub mod api;") && !text.contains("`pub mod api;`")
-        || text.contains("mod&nbsp;api")
-        || text.lines().any(is_patch)
 }
 
 /// Whether a path says that its file is an older version.

@@ -4,49 +4,26 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::clues::{Clues, is_rust};
-use super::names::{is_clutter, join, shown, stem};
+use super::clues::Clues;
+use super::file_kind::is_rust;
+use super::hand_in::{Author, HandIn};
 use super::parcel::{Parcel, Part};
 use super::platform::{self, IsKnown, names};
 use super::shape::{Shape, is_download, is_piece, may_have_code, shape};
 use super::unpack::Contents;
-use super::{Reading, folders, gradescope};
+use super::{folders, gradescope};
+use crate::file_names::{is_clutter, join, shown, stem};
 use crate::identity::{Identity, Kind};
-use crate::line::{Platform, Sender};
+use crate::sender::{Platform, Sender, patterns};
 use course::error::{Error, Result};
 
-/// A file or folder that was handed in.
-#[derive(Clone)]
-pub struct HandIn {
-    /// Its path in the download, or among the listed paths. It is the same on every machine.
-    pub path: String,
-    /// The name of the folder or download that was given.
-    pub folder: String,
-    /// The name of its owner's row, if nothing else is known. `None` for a piece that only the table can assign.
-    pub plain: Option<String>,
-    /// Whose it is, as far as a platform says.
-    pub authors: Vec<Author>,
-    /// Its contents, under the name that the student gave them.
-    pub part: Part,
-}
-
-/// A student whom a platform names.
-#[derive(Clone)]
-pub struct Author {
-    pub sender: Sender,
-    pub identity: Identity,
-    /// The path under which the platform's bulk upload takes their feedback.
-    pub feedback: Option<String>,
-}
-
-impl Author {
-    pub fn new(sender: Sender, feedback: Option<String>) -> Author {
-        Author {
-            identity: Identity::sent(&sender),
-            sender,
-            feedback,
-        }
-    }
+/// What the command line says about the paths.
+#[derive(Clone, Copy)]
+pub struct Options<'a> {
+    /// Whether each path is one student's, whatever it looks like.
+    pub one_each: bool,
+    /// The folder of results, which may lie among the submissions.
+    pub out: Option<&'a Path>,
 }
 
 /// All that is at some paths.
@@ -63,7 +40,7 @@ pub struct Collected {
 pub fn collect(
     paths: &[PathBuf],
     clues: &Clues<'_>,
-    reading: Reading<'_>,
+    options: Options<'_>,
     is_known: IsKnown<'_>,
 ) -> Result<Collected> {
     let parts: Vec<Part> = paths.iter().map(|path| part(path)).collect::<Result<_>>()?;
@@ -108,14 +85,14 @@ pub fn collect(
     // Students name their own files, so one that looks like a download among other students' is not believed.
     let classes = parts
         .iter()
-        .map(|part| (!reading.one_each).then(|| class(part))?);
+        .map(|part| (!options.one_each).then(|| class(part))?);
     let classes = classes.collect::<Option<Vec<_>>>().map(|all| all.concat());
     all.is_listed = classes.is_none();
     let folder = paths
         .first()
         .and_then(|path| Some(part(path.parent()?).ok()?.name));
     for (folder, parts) in classes.unwrap_or_else(|| vec![(folder.unwrap_or_default(), parts)]) {
-        all.add(&folder, parts, clues, reading, is_known)?;
+        all.add(&folder, parts, clues, options, is_known)?;
     }
     Ok(all)
 }
@@ -127,7 +104,7 @@ impl Collected {
         folder: &str,
         parts: Vec<(String, Part)>,
         clues: &Clues<'_>,
-        reading: Reading<'_>,
+        options: Options<'_>,
         is_known: IsKnown<'_>,
     ) -> Result<()> {
         let (parents, parts): (Vec<String>, Vec<Part>) = parts.into_iter().unzip();
@@ -155,7 +132,7 @@ impl Collected {
                 members.clone()
             } else if part.name == gradescope::FILE {
                 continue;
-            } else if let Some(why) = nobodys(&part, clues, reading, is_alone) {
+            } else if let Some(why) = nobodys(&part, clues, options, is_alone) {
                 self.notes.push(format!("Skipped: {}: {why}", part.name));
                 continue;
             } else {
@@ -183,7 +160,7 @@ impl Collected {
     }
 }
 
-fn author(named: &platform::Named, is_known: IsKnown<'_>) -> Author {
+fn author(named: &patterns::Named, is_known: IsKnown<'_>) -> Author {
     let mut author = Author::new(named.sender.clone(), named.feedback.clone());
     // Brightspace can put a username or a student number before the name.
     if let (Platform::Brightspace, Some((id, name))) =
@@ -242,17 +219,17 @@ fn parents(paths: &[PathBuf]) -> Vec<String> {
 fn nobodys(
     part: &Part,
     clues: &Clues<'_>,
-    reading: Reading<'_>,
+    options: Options<'_>,
     is_alone: bool,
 ) -> Option<&'static str> {
     let contents = || Contents::of(std::slice::from_ref(part));
-    let out = reading.out.and_then(|out| out.canonicalize().ok());
+    let out = options.out.and_then(|out| out.canonicalize().ok());
     if matches!(&part.parcel, Parcel::Disk(path) if out.is_some() && path.canonicalize().ok() == out)
     {
         Some("the results")
     } else if !part.parcel.is_folder() && stem(&part.name).is_none() && !contents().has_code() {
         Some("not a folder, an archive or Rust")
-    } else if reading.one_each || is_alone {
+    } else if options.one_each || is_alone {
         None
     } else if is_rust(&part.name)
         && is_piece(clues, &part.name)

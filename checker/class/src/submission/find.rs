@@ -5,10 +5,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::clues::{Clues, is_backup, is_document, is_root, is_rust, is_the_courses, quotes_code};
-use super::names::{last, stem};
+use super::clues::{Clues, is_backup, is_the_courses};
+use super::file_kind::{is_document, is_root, is_rust, quotes_code};
 use super::unpack::{Contents, Entry};
 use super::{Found, Taken, Work};
+use crate::file_names::{last, stem};
 use crate::given::contract;
 use crate::line::IGNORED_LIMIT;
 use crate::seal::digest;

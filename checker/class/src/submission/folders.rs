@@ -4,11 +4,12 @@
 use std::collections::BTreeSet;
 use std::io::Read;
 
-use super::collect::Author;
+use super::hand_in::Author;
 use super::parcel::Part;
-use super::platform::{FEEDBACK, IsKnown, is_number, sender};
+use super::platform::IsKnown;
 use crate::identity::{Kind, key};
-use crate::line::Platform;
+use crate::sender::Platform;
+use crate::sender::patterns::{FEEDBACK, is_number, sender};
 use crate::table;
 
 /// The list of students that Classroom 50 puts beside their repositories.

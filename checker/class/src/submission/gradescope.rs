@@ -5,12 +5,12 @@ use std::io::{self, Read};
 
 use yaml_rust2::parser::{Event, Parser};
 
-use super::collect::Author;
-use super::names::shown;
+use super::hand_in::Author;
 use super::parcel::Part;
-use super::platform::sender;
+use crate::file_names::shown;
 use crate::identity::Kind;
-use crate::line::Platform;
+use crate::sender::Platform;
+use crate::sender::patterns::sender;
 
 pub const FILE: &str = "submission_metadata.yml";
 

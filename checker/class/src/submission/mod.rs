@@ -4,7 +4,7 @@
 //! So no link is followed, no name becomes a path on disk, and all reading has limits.
 //!
 //! `collect` turns paths into hand-ins: `shape` tells a class from a student, and `platform`, `folders` and `gradescope` read
-//! who sent them. `ownership` decides whose each is, as far as the instructor's table (`owners`) does not, and `roll` joins
+//! who sent them. `ownership` decides whose each is, as far as the instructor's table (`owners`) does not, and `discover` joins
 //! those of each student. `attempts` chooses
 //! among a student's attempts, `unpack` reads the texts of one, and `find` chooses among those. The result is a [`Work`].
 
@@ -12,17 +12,18 @@ mod attempts;
 mod claims;
 mod clues;
 mod collect;
+mod discover;
+mod file_kind;
 mod find;
 mod folders;
 mod gradescope;
-mod names;
+mod hand_in;
 mod owners;
 mod ownership;
 mod parcel;
 mod platform;
-mod roll;
+mod propose;
 mod shape;
-mod text;
 mod unpack;
 mod work;
 mod zip;
@@ -30,23 +31,25 @@ mod zip;
 #[cfg(test)]
 mod tests;
 
-use crate::line::{Origin, Sender};
+use crate::line::Origin;
+use crate::sender::Sender;
 
 pub use attempts::{Submission, TOO_LATE};
+pub use discover::{Reading, Submissions};
 pub use find::Finder;
 pub use owners::Owners;
 pub use ownership::Ownership;
-pub use roll::{Reading, Roll};
 pub use unpack::Contents;
 pub use work::Work;
 
+// Released paths.
+#[doc(hidden)]
+pub use crate::sender::sender_of;
+#[doc(hidden)]
+pub use discover::Submissions as Roll;
+
 /// The maximum size of a student's file, in bytes.
 pub const FILE_LIMIT: u64 = 256 * 1024;
-
-/// Who a platform says has handed in the file or folder with this name.
-pub fn sender_of(name: &str) -> Option<Sender> {
-    Some(platform::named(name)?.sender)
-}
 
 /// What was found for an exercise.
 #[derive(Clone, Debug, PartialEq, Eq)]

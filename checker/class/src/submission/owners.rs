@@ -6,18 +6,16 @@ use std::slice;
 
 use serde::{Deserialize, Serialize};
 
-use super::collect::HandIn;
-use super::names::{join, last};
+use super::hand_in::HandIn;
+use super::ownership::{NOBODY, OwnerRow};
 use super::shape::places;
-use super::{Contents, Finder, Ownership, Roll};
+use super::{Contents, Ownership};
+use crate::file_names::{join, last};
 use crate::identity::{Fit, key};
 use crate::stored;
 use crate::table::{Cells, Table, damage, refusal};
 use crate::time::{self, Round};
 use course::error::{Error, Result};
-
-/// In place of a student, it says that a hand-in is not to be graded.
-pub const NOBODY: &str = "-";
 
 /// The file among the results with the rows that an instructor has changed.
 const FILE: &str = "owners.json";
@@ -28,7 +26,7 @@ const FORMAT: u32 = 1;
 /// What an instructor says about whose work is whose; nothing by default.
 #[derive(Default)]
 pub struct Owners {
-    table: Option<Table>,
+    pub(super) table: Option<Table>,
     memory: Memory,
 }
 
@@ -43,22 +41,7 @@ struct Remembered {
     /// Another download can have someone else's work at the same path.
     digest: String,
     #[serde(flatten)]
-    told: Told,
-}
-
-/// What the instructor says about one hand-in.
-#[derive(Clone, Default, Serialize, Deserialize)]
-pub struct Told {
-    /// Its row, in words.
-    #[serde(skip)]
-    pub place: String,
-    /// Whether the row says that a dry run proposed its student by name alone.
-    #[serde(skip)]
-    pub is_by_name: bool,
-    /// The cells that name its students.
-    pub students: Vec<String>,
-    pub attempt: Option<u64>,
-    pub time: Option<String>,
+    told: OwnerRow,
 }
 
 fn digest(hand_in: &HandIn) -> String {
@@ -77,7 +60,7 @@ fn digest(hand_in: &HandIn) -> String {
 }
 
 /// Tells a hand-in from someone else's at the same path, as `submission_1` or `lib(1).rs` is in another download.
-fn checksum(hand_in: &HandIn) -> String {
+pub fn checksum(hand_in: &HandIn) -> String {
     let sum = match hand_in.authors.first() {
         Some(author) => crate::seal::digest(author.sender.id.as_bytes()),
         None => digest(hand_in),
@@ -87,7 +70,7 @@ fn checksum(hand_in: &HandIn) -> String {
 }
 
 /// The piece at a path inside a hand-in.
-fn piece(hand_in: &HandIn, inside: &str) -> Option<HandIn> {
+pub fn piece(hand_in: &HandIn, inside: &str) -> Option<HandIn> {
     Some(HandIn {
         path: join(&hand_in.path, inside),
         folder: String::new(),
@@ -165,7 +148,7 @@ impl Owners {
         &self,
         hand_ins: Vec<HandIn>,
         notes: &mut Vec<String>,
-    ) -> Result<Vec<(HandIn, Option<Told>)>> {
+    ) -> Result<Vec<(HandIn, Option<OwnerRow>)>> {
         let Some(table) = self.table() else {
             return self.recall(hand_ins, notes);
         };
@@ -228,7 +211,7 @@ impl Owners {
         &self,
         hand_ins: Vec<HandIn>,
         notes: &mut Vec<String>,
-    ) -> Result<Vec<(HandIn, Option<Told>)>> {
+    ) -> Result<Vec<(HandIn, Option<OwnerRow>)>> {
         let is_here = |row: &&Remembered| {
             hand_ins
                 .iter()
@@ -240,13 +223,13 @@ impl Owners {
                 })
         };
         let rows = self.memory.rows.iter().filter(is_here);
-        let rows: BTreeMap<&str, &Told> = rows.map(|row| (&*row.path, &row.told)).collect();
+        let rows: BTreeMap<&str, &OwnerRow> = rows.map(|row| (&*row.path, &row.told)).collect();
         if !rows.is_empty() {
             let paths: Vec<String> = rows.keys().map(|path| format!("`{path}`")).collect();
             notes.push(format!("As an earlier table said: {}", paths.join(", ")));
         }
         let tell = |hand_in: HandIn| {
-            let told = rows.get(&*hand_in.path).map(|told| Told {
+            let told = rows.get(&*hand_in.path).map(|told| OwnerRow {
                 place: "an earlier table".to_owned(),
                 ..(*told).clone()
             });
@@ -280,83 +263,16 @@ impl Owners {
         }
         stored::store(&folder.join(FILE), FORMAT, &self.memory)
     }
-
-    /// Adds a row for each hand-in that has none, and returns how many that were; `None` if there is no table.
-    ///
-    /// # Errors
-    /// I/O errors.
-    pub fn complete(&mut self, roll: &Roll, finder: &Finder<'_>) -> Result<Option<usize>> {
-        let is_new = self.table().is_none();
-        let Some(table) = &mut self.table else {
-            return Ok(None);
-        };
-        let (is_alone, mut added) = (roll.entries.len() == 1, 0);
-        for entry in roll
-            .entries
-            .iter()
-            .filter(|entry| is_new || entry.is_unlisted)
-        {
-            let (hand_in, told) = (&entry.hand_in, entry.told());
-            let (attempt, time) = (told.attempt.map(|number| number.to_string()), told.time);
-            let sender = hand_in.authors.iter().map(|author| author.sender.words());
-            let sender = sender.collect::<Vec<_>>().join("; ");
-            let mut push = |hand_in: &HandIn, student: &str, how: &str| {
-                added += 1;
-                table.push(&[
-                    ("path", &hand_in.path),
-                    ("student", student),
-                    ("attempt", attempt.as_deref().unwrap_or_default()),
-                    ("time", time.as_deref().unwrap_or_default()),
-                    ("match", how),
-                    ("sender", &sender),
-                    ("checksum", &checksum(hand_in)),
-                ]);
-            };
-            let places = entry.is_guess.then(|| {
-                places(
-                    &Contents::of(slice::from_ref(&hand_in.part)),
-                    finder,
-                    is_alone,
-                )
-            });
-            let places = places
-                .filter(|places| places.differ)
-                .unwrap_or_default()
-                .paths;
-            let pieces: Option<Vec<HandIn>> =
-                places.iter().map(|place| piece(hand_in, place)).collect();
-            match pieces {
-                None => push(
-                    hand_in,
-                    "",
-                    "unknown layout: unpack it, or enter the student",
-                ),
-                Some(pieces) if pieces.is_empty() => {
-                    push(hand_in, &told.students.join("; "), &entry.how)
-                }
-                Some(pieces) => pieces.iter().for_each(|piece| match last(&piece.path) {
-                    name if roll.known.contains(&key(name)) => {
-                        push(piece, name, "unknown layout: its name is an id")
-                    }
-                    _ => push(piece, "", "unknown layout: enter the student"),
-                }),
-            }
-        }
-        if added > 0 {
-            table.save()?;
-        }
-        Ok(Some(added))
-    }
 }
 
 /// Adds what a row says about a hand-in to what earlier rows have said.
-fn add(told: &mut Option<Told>, row: Cells<'_>, hand_in: &HandIn) -> Result<()> {
-    let told = told.get_or_insert_with(|| Told {
+fn add(told: &mut Option<OwnerRow>, row: Cells<'_>, hand_in: &HandIn) -> Result<()> {
+    let told = told.get_or_insert_with(|| OwnerRow {
         place: row.place(),
         is_by_name: row
             .get("match")
             .is_some_and(|how| how.starts_with(Fit::Name.words())),
-        ..Told::default()
+        ..OwnerRow::default()
     });
     told.students.extend(row.get("student").map(str::to_owned));
     if told.students.len() > 1 && told.students.iter().any(|student| student == NOBODY) {

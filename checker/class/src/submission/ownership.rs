@@ -1,19 +1,38 @@
 //! Whose one hand-in is. Detection proposes, and the instructor's table has the last word.
 
+use serde::{Deserialize, Serialize};
 use unicode_normalization::UnicodeNormalization;
 
 use super::attempts::Attempt;
-use super::collect::{Author, HandIn};
-use super::owners::{NOBODY, Told};
-use super::platform;
+use super::hand_in::{Author, HandIn};
 use crate::decisions::known;
-use crate::identity::{Claim, Fit, Identity, Kind, Member, Register, Scope, Seat};
-use crate::line::{Origin, Platform, Sender};
+use crate::identity::{Fit, Identity, Kind, Scope};
+use crate::line::Origin;
+use crate::register::{Claim, Member, Register, Seat};
+use crate::sender::{Platform, Sender, patterns};
 use crate::table::refusal;
 use course::error::Result;
 
 /// How the members of a group are found whose folder has only the group's name.
 const BY_GROUP: &str = "group on the roster";
+
+/// In place of a student, it says that a hand-in is not to be graded.
+pub const NOBODY: &str = "-";
+
+/// What the instructor says about one hand-in.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub struct OwnerRow {
+    /// Its row, in words.
+    #[serde(skip)]
+    pub place: String,
+    /// Whether the row says that a dry run proposed its student by name alone.
+    #[serde(skip)]
+    pub is_by_name: bool,
+    /// The cells that name its students.
+    pub students: Vec<String>,
+    pub attempt: Option<u64>,
+    pub time: Option<String>,
+}
 
 /// A hand-in, and whose it is: a row of the table.
 pub struct Ownership {
@@ -75,9 +94,9 @@ impl Ownership {
     }
 
     /// What a table would have to say to give this entry.
-    pub(super) fn told(&self) -> Told {
+    pub(super) fn told(&self) -> OwnerRow {
         let students = self.students().chain(self.is_skipped.then_some(NOBODY));
-        Told {
+        OwnerRow {
             place: String::new(),
             is_by_name: false,
             students: students.map(str::to_owned).collect(),
@@ -179,7 +198,7 @@ impl Ownership {
     /// Does what the instructor says.
     pub(super) fn follow(
         &mut self,
-        told: Told,
+        told: OwnerRow,
         own: &[(&Claim, &Seat)],
         register: &mut Register<'_>,
     ) -> Result<()> {
@@ -368,7 +387,7 @@ pub(super) fn sent(
     late: Option<bool>,
 ) -> Option<Sender> {
     let other =
-        (attempt.is_some() || late.is_some()).then(|| platform::sender(Platform::Other, row, row));
+        (attempt.is_some() || late.is_some()).then(|| patterns::sender(Platform::Other, row, row));
     Some(Sender {
         attempt,
         late,

@@ -6,8 +6,8 @@ use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::names::{is_clutter, is_passed_over, join, shown, stem, tidy};
 use super::zip::{Member, Zip};
+use crate::file_names::{is_clutter, is_passed_over, join, shown, stem, tidy};
 
 /// The maximum number of files in the archive of a whole class, and of bytes in their names.
 const FILES: usize = 4_000_000;

@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 use std::slice;
 
 use super::clues::{Clues, is_backup};
-use super::names::{stem, uncopied};
 use super::parcel::Part;
-use super::platform::{self, IsKnown, names};
+use super::platform::{IsKnown, names};
 use super::unpack::Contents;
 use super::{Finder, folders, gradescope};
-use crate::line::Platform;
+use crate::file_names::{stem, uncopied};
+use crate::sender::{Platform, patterns};
 
 /// What a folder or a zip archive is, inside the folders that only wrap it.
 pub enum Shape {
@@ -27,7 +27,7 @@ pub fn shape(part: &Part, clues: Option<&Clues<'_>>, is_known: IsKnown<'_>) -> S
     // A download can have a list of its students beside its folder. So can a student have a report beside theirs.
     let mut is_wrapped = true;
     for _ in 0..4 {
-        let (None, Ok(parts)) = (platform::named(&part.name), part.parcel.children()) else {
+        let (None, Ok(parts)) = (patterns::named(&part.name), part.parcel.children()) else {
             break;
         };
         let name = stem(&part.name).unwrap_or(&part.name).to_owned();

@@ -7,12 +7,12 @@ use std::io::{self, Read, Seek};
 use std::path::Path;
 use std::rc::Rc;
 
-use super::clues::{is_document, is_root};
-use super::names::{is_passed_over, join, last, stem, tidy};
+use super::file_kind::{is_document, is_root};
 use super::parcel::{Parcel, Part, regular};
-use super::text::decode;
 use super::zip::{Member, Zip};
 use super::{FILE_LIMIT, Taken};
+use crate::file_names::{is_passed_over, join, last, stem, tidy};
+use crate::text::decode_submitted;
 
 /// The maximum number of entries in a submission.
 const ENTRIES: u64 = 500_000;
@@ -314,7 +314,7 @@ impl Unpacker {
             return self.add(path, Entry::Other(LARGE));
         }
         let is_spare = stem(last(path)).is_none() && self.kept.left.get() < KEPT / 2;
-        let entry = match decode(bytes) {
+        let entry = match decode_submitted(&bytes) {
             Some(text) if text.len() as u64 > FILE_LIMIT => Entry::Other(LARGE),
             // Data must not take the space that code needs.
             Some(_) if is_spare => Entry::Other(LARGE),

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::names::{last, uncopied};
 use super::unpack::{Contents, Entry};
+use crate::file_names::{last, uncopied};
 use crate::rules::without_preamble;
 use crate::seal::digest;
 use course::modules::{joined, named, relative};

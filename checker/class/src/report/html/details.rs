@@ -4,8 +4,8 @@ use maud::{Markup, html};
 
 use super::class::{Class, Work};
 use super::{name, paths};
-use crate::report::shown::shown;
 use crate::report::verdict::{Row, Verdict, is_late, whole};
+use crate::sanitize::shown;
 
 /// The maximum size of all findings on the page, in bytes; a browser could not open a larger page. The rest is only in
 /// the students' own files.

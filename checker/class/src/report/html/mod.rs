@@ -16,8 +16,8 @@ use class::Class;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
 use super::about::About;
-use super::shown::name;
 use crate::line::Line;
+use crate::sanitize::name;
 use crate::similar::{LEAST, pairs};
 use course::picture::PLAYER_CSS;
 

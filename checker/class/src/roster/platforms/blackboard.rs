@@ -1,8 +1,9 @@
 //! Blackboard's Grade Center.
 
 use super::is_digits;
-use crate::line::Platform;
-use crate::roster::sheet::{Column, Kind, Role, Sheet};
+use crate::roster::headers::Role;
+use crate::roster::sheet::{Column, Kind, Sheet};
+use crate::sender::Platform;
 
 /// `Last Name, First Name, Username, …, Lab 1 [Total Pts: 20 Score] |501, …`.
 pub fn gradebook(sheet: &mut Sheet) -> bool {

@@ -10,8 +10,9 @@ mod plain;
 
 use std::collections::HashMap;
 
-use super::sheet::{Role, Sheet};
-use crate::report::name;
+use super::headers::Role;
+use super::sheet::Sheet;
+use crate::sanitize::name;
 use crate::table::Row;
 
 /// How many rows of titles may come before the header.

@@ -2,8 +2,9 @@
 
 use super::is_digits;
 use crate::identity::folded;
-use crate::line::Platform;
-use crate::roster::sheet::{Column, Kind, Role, Sheet};
+use crate::roster::headers::Role;
+use crate::roster::sheet::{Column, Kind, Sheet};
+use crate::sender::Platform;
 use crate::table::number;
 use crate::time::{self, Round};
 

@@ -1,7 +1,8 @@
 //! Any other list of students, including the rosters of GitHub Classroom and Classroom 50.
 
-use crate::line::Platform;
-use crate::roster::sheet::{Column, Role, Sheet};
+use crate::roster::headers::Role;
+use crate::roster::sheet::{Column, Sheet};
+use crate::sender::Platform;
 use crate::table::Row;
 
 /// A list without a header that we know gets one.

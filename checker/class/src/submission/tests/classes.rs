@@ -8,7 +8,7 @@ fn called(paths: &[PathBuf]) -> Vec<String> {
         due: Some("2026-10-01 23:59:59"),
         ..Reading::default()
     };
-    let roll = Roll::call(paths, &FINDER, reading).unwrap();
+    let discovered = Submissions::discover(paths, &FINDER, reading).unwrap();
     let told = |submission: &Submission| {
         let found = submission.take(&FINDER).remove(0);
         let is_solved = found.taken == Taken::Work(solved(ID).into()) && found.doubt.is_none();
@@ -28,7 +28,7 @@ fn called(paths: &[PathBuf]) -> Vec<String> {
         });
         format!("{}{}", submission.student, sender.unwrap_or_default())
     };
-    roll.submissions.iter().map(told).collect()
+    discovered.submissions.iter().map(told).collect()
 }
 
 /// A download gives the same students as a folder, as an archive, wrapped in another folder, and as `folder/*`.

@@ -99,10 +99,11 @@ fn bombs_meet_a_limit() {
 #[test]
 fn a_submission_that_vanishes_is_not_a_missing_one() {
     let folder = written(&files!["ada/lib.rs" => solved(ID)]);
-    let roll = Roll::call(&each(folder.path()), &FINDER, Reading::default()).unwrap();
+    let discovered =
+        Submissions::discover(&each(folder.path()), &FINDER, Reading::default()).unwrap();
     drop(folder);
     assert!(matches!(
-        roll.submissions[0].take(&FINDER)[0].taken,
+        discovered.submissions[0].take(&FINDER)[0].taken,
         Taken::Unreadable(_)
     ));
 }

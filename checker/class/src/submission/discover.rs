@@ -5,12 +5,13 @@ use std::path::{Path, PathBuf};
 use std::slice;
 
 use super::claims::claims;
-use super::collect::collect;
+use super::collect::{Options, collect};
 use super::ownership::sent;
 use super::{Contents, Finder, Owners, Ownership, Submission, attempts};
 use crate::decisions::Decisions;
-use crate::identity::{Claim, Enrolled, Register, Seat, key};
+use crate::identity::{Enrolled, key};
 use crate::line::Line;
+use crate::register::{Claim, Register, Seat};
 use course::error::Result;
 
 /// How to read the paths, and what is known already.
@@ -33,7 +34,7 @@ pub struct Reading<'a> {
 }
 
 /// Who handed in.
-pub struct Roll {
+pub struct Submissions {
     /// The submissions, sorted by student.
     pub submissions: Vec<Submission>,
     /// The hand-ins that they consist of, and those that are nobody's.
@@ -50,13 +51,17 @@ pub struct Roll {
     pub(super) known: BTreeSet<String>,
 }
 
-impl Roll {
+impl Submissions {
     /// The students at these paths.
     ///
     /// # Errors
     /// If a path does not exist, if Gradescope's list of students cannot be read, or if a row of the instructor's makes no
     /// sense.
-    pub fn call(paths: &[PathBuf], finder: &Finder<'_>, reading: Reading<'_>) -> Result<Roll> {
+    pub fn discover(
+        paths: &[PathBuf],
+        finder: &Finder<'_>,
+        reading: Reading<'_>,
+    ) -> Result<Submissions> {
         let (nobody, no_table, exercises) = (Enrolled::default(), Owners::default(), finder.ids());
         let owners = reading.owners.unwrap_or(&no_table);
         let mut register = Register::new(
@@ -65,7 +70,11 @@ impl Roll {
             &exercises,
         );
         let known = register.keys();
-        let found = collect(paths, &finder.clues, reading, &|id| {
+        let options = Options {
+            one_each: reading.one_each,
+            out: reading.out,
+        };
+        let found = collect(paths, &finder.clues, options, &|id| {
             known.contains(&key(id))
         })?;
         let mut notes = found.notes;
@@ -112,7 +121,7 @@ impl Roll {
                     .insert((*exercise).to_owned(), deadline);
             }
         }
-        Ok(Roll {
+        Ok(Submissions {
             submissions,
             entries,
             decisions,
@@ -121,6 +130,16 @@ impl Roll {
             rows,
             known,
         })
+    }
+
+    /// The released name of [`Submissions::discover`].
+    #[doc(hidden)]
+    pub fn call(
+        paths: &[PathBuf],
+        finder: &Finder<'_>,
+        reading: Reading<'_>,
+    ) -> Result<Submissions> {
+        Submissions::discover(paths, finder, reading)
     }
 
     /// The hand-ins that are not graded, although the instructor has not said so.

@@ -6,8 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use unicode_normalization::UnicodeNormalization;
 
-use super::{Directory, Enrolled, Fit, Fits, Identity, Kind, Scope, folded, name};
-use crate::line::{Line, Platform, Sender};
+use crate::identity::{Directory, Enrolled, Fit, Fits, Identity, Kind, Scope, folded, name};
+use crate::line::Line;
+use crate::sender::{Platform, Sender};
 
 /// Someone who needs a row.
 #[derive(Clone, Debug)]
@@ -119,7 +120,7 @@ impl<'a> Register<'a> {
         register
     }
 
-    /// The [`super::key`]s of all ids on the roster and in the gradebook.
+    /// The [`crate::identity::key`]s of all ids on the roster and in the gradebook.
     pub fn keys(&self) -> BTreeSet<String> {
         let listed = (0..self.enrolled.all.len()).map(|index| self.enrolled.identity(index));
         let rows = (0..self.rows.len()).map(|index| self.directory.get(index));
