@@ -2,7 +2,6 @@
 
 #![cfg(unix)]
 
-mod support;
 mod terminal;
 
 use std::fs;
@@ -14,7 +13,7 @@ use std::process::{Child, Command, Stdio};
 use checker::book::{Book, Page};
 use pty_process::{Size, blocking as pty};
 use rustix::process::{Pid, Signal, kill_process};
-use support::Course;
+use testkit::Course;
 
 const INSTALL: &str = "cargo install mdbook --locked --version 0.5.2";
 
@@ -41,7 +40,7 @@ fn course() -> Course {
 }
 
 fn put(course: &Course, program: &str, folder: &str) {
-    let stand_in = support::root()
+    let stand_in = testkit::root()
         .join("checker/tests/fixtures/book")
         .join(program);
     fs::create_dir_all(course.path(folder)).unwrap();
@@ -49,7 +48,7 @@ fn put(course: &Course, program: &str, folder: &str) {
     let script = fs::read_to_string(&stand_in).unwrap();
     // A script with CRLF cannot be started. Others are not copied: one that was just written may be busy for a moment.
     if script.contains('\r') {
-        fs::write(&place, support::with_lf(&script)).unwrap();
+        fs::write(&place, testkit::with_lf(&script)).unwrap();
         fs::set_permissions(place, fs::Permissions::from_mode(0o755)).unwrap();
     } else {
         symlink(stand_in, place).unwrap();

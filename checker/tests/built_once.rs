@@ -2,14 +2,12 @@
 //!
 //! Cargo compiles a package once for each set of enabled features. These tests compare the sets, and build nothing.
 
-mod support;
-
 use std::collections::BTreeSet;
 use std::env;
 use std::process::Command;
 use std::sync::LazyLock;
 
-use support::root;
+use testkit::root;
 
 /// Cargo's options for this platform. Not `--offline`: the rooms have packages that `cargo test` does not download.
 const HERE: &[&str] = &[];

@@ -1,8 +1,6 @@
 //! The commands that need no build, as a reader sees them.
 
-mod support;
-
-use support::{Course, session};
+use testkit::{Course, session};
 
 #[test]
 fn list_shows_where_the_reader_is() {

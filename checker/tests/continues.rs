@@ -1,8 +1,6 @@
 //! An exercise that continues another: readers are offered to start with their own code.
 
-mod support;
-
-use support::{Course, session};
+use testkit::{Course, session};
 
 const EARLIER: &str = "exercises/basics/doubling/src/lib.rs";
 const FILE: &str = "exercises/beyond/tripling/src/lib.rs";

@@ -1,8 +1,6 @@
 //! What a reader is told after a pass, in both editions.
 
-mod support;
-
-use support::{Course, session};
+use testkit::{Course, session};
 
 const FILE: &str = "exercises/basics/doubling/src/lib.rs";
 const MINE: &str =

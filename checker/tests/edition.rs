@@ -1,8 +1,6 @@
 //! What works in the students' edition, and what is told of the rest.
 
-mod support;
-
-use support::{Course, session};
+use testkit::{Course, session};
 
 const FILE: &str = "exercises/basics/doubling/src/lib.rs";
 

@@ -2,13 +2,11 @@
 
 #![cfg(unix)]
 
-mod support;
-
 use std::fs;
 use std::os::unix::fs::symlink;
 use std::path::Path;
 
-use support::{Course, root};
+use testkit::{Course, root};
 use toml_edit::{Array, DocumentMut, value};
 use walkdir::WalkDir;
 
@@ -51,7 +49,7 @@ fn the_stub_fails_and_the_solution_passes() {
 
 /// A course that lists only this exercise, and uses the libraries that are already compiled.
 fn course_of(id: &str) -> Course {
-    let course = Course::kept("first-exercise");
+    let course = Course::kept(env!("CARGO_TARGET_TMPDIR"), "first-exercise");
     let read = |name: &str| fs::read_to_string(root().join(name)).unwrap();
     let mut manifest: DocumentMut = read("Cargo.toml").parse().unwrap();
     for key in ["members", "default-members"] {

@@ -2,16 +2,12 @@
 
 #![cfg(unix)]
 
-mod scratch;
-mod tmux;
-
 use std::fs::{self, File};
 use std::process::{Command, Stdio};
 use std::thread;
 use std::time::Instant;
 
-use scratch::Scratch;
-use tmux::Tmux;
+use testkit::{Scratch, Tmux};
 
 const HUNT: &str = "exercises/basics/answer/hunt.json";
 const COPY: &str = ".faultline/sabotage/answer.rs";

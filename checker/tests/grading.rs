@@ -1,11 +1,9 @@
 //! `run` and `replay` from the outside: a real cargo, real processes, exact output.
 
-mod scratch;
-
 use insta::assert_snapshot;
-use scratch::Scratch;
+use testkit::Scratch;
 
-fn shown(output: &scratch::Output) -> String {
+fn shown(output: &testkit::Output) -> String {
     let stderr = if output.stderr.is_empty() {
         String::new()
     } else {
@@ -40,7 +38,7 @@ fn a_repair_that_breaks_what_worked_earns_nothing() {
     let node = std::fs::read_to_string(scratch.root().join(manifest)).unwrap();
     let incident = node.replace("\"node\"", "\"incident\"");
     scratch.write(manifest, &incident.replace("points = 3", "points = 0"));
-    let given = scratch::STUB.replace("todo!(\"find the answer\")", "41");
+    let given = testkit::STUB.replace("todo!(\"find the answer\")", "41");
     scratch.write("solutions/basics/answer/given.rs", &given);
 
     let only_the_second = r#"41 + u32::from(std::env::args().any(|it| it == "it_stays_right"))"#;
@@ -85,7 +83,7 @@ fn a_deep_search_goes_on_after_a_pass() {
     assert_eq!(scratch.run(&["list"]).stdout, before);
 
     // Without a pass, there is only the usual report.
-    scratch.write("exercises/basics/answer/src/lib.rs", scratch::STUB);
+    scratch.write("exercises/basics/answer/src/lib.rs", testkit::STUB);
     assert_eq!(stub, shown(&scratch.run(&["run", "answer"])));
 }
 

@@ -1,12 +1,10 @@
 //! Git gives a checkout no CRLF, and a course that has CRLF anyway works like any other.
 
-mod support;
-
 use std::fs;
 
 use course::book::preprocess;
 use serde_json::json;
-use support::{Course, root, with_lf};
+use testkit::{Course, root, with_lf};
 use walkdir::WalkDir;
 
 const PAGE: &str = "book/src/basics/doubling.md";

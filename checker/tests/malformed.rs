@@ -1,11 +1,9 @@
 //! Files that are not what they should be: each is told with its place and with what to do, nothing panics, and nothing
 //! is overwritten.
 
-mod support;
-
 use std::fs;
 
-use support::Course;
+use testkit::Course;
 
 const EXERCISE: &str = "exercises/basics/doubling/exercise.toml";
 const SUITE: &str = "exercises/basics/doubling/tests/grade.rs";

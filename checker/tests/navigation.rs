@@ -1,12 +1,8 @@
 //! Finding one's way: names in the place of a command, routes, what to read, and the last screen.
 
-mod scratch;
-#[cfg(unix)]
-mod tmux;
-
 use std::fs;
 
-use scratch::{STUB, Scratch};
+use testkit::{STUB, Scratch};
 
 const PROGRESS: &str = ".faultline/progress.toml";
 const PASSED: &str = "attempts = 1\nbest = 5\npassed-at = 2026-01-31T12:00:00Z\n";
@@ -200,7 +196,7 @@ fn the_last_pass_of_a_run_shows_what_was_built() {
 #[ignore = "needs tmux"]
 fn watch_mode_goes_where_the_reader_likes() {
     let scratch = course();
-    let tmux = tmux::Tmux::small(scratch.root(), &["more"]);
+    let tmux = testkit::Tmux::small(scratch.root(), &["more"]);
     insta::assert_snapshot!("stub", tmux.shows(&[], &["third: 0/5 points", "q quit"]));
     tmux.shows(
         &["l", "Up", "Up", "Up", "Down"],
@@ -233,7 +229,7 @@ fn a_route_is_walked_to_its_last_screen() {
     let scratch = course();
     scratch.run(&["list", "--route", "short"]);
     scratch.answer("answer", "42");
-    let tmux = tmux::Tmux::small(scratch.root(), &[]);
+    let tmux = testkit::Tmux::small(scratch.root(), &[]);
     tmux.shows(
         &[],
         &["short route, 1 of 2", "Press n for the next exercise."],

@@ -2,8 +2,6 @@
 //!
 //! The writer is this test program itself, started again with a variable set.
 
-mod support;
-
 use std::env;
 use std::io::{BufRead, BufReader};
 use std::path::Path;
@@ -13,7 +11,7 @@ use std::thread;
 use std::time::Duration;
 
 use checker::progress::{self, Progress};
-use support::Course;
+use testkit::Course;
 
 const COURSE: &str = "FAULTLINE_TEST_COURSE";
 const UPDATES: &str = "FAULTLINE_TEST_UPDATES";

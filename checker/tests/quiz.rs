@@ -1,12 +1,10 @@
 //! Quizzes, as a reader sees them over a pipe: what is typed is shown where it was typed.
 
-mod support;
-
 use std::fs;
 use std::io::Write;
 use std::process::Stdio;
 
-use support::Course;
+use testkit::Course;
 
 const QUIZ: &str = "exercises/basics/quiz.toml";
 const EVERY_KIND: &str = include_str!("fixtures/quiz/every-kind.toml");

@@ -5,7 +5,6 @@
 
 #![cfg(unix)]
 
-mod support;
 mod terminal;
 
 use std::io::{Read, Write};
@@ -17,7 +16,7 @@ use std::time::{Duration, Instant};
 
 use pty_process::Size;
 use pty_process::blocking::{Pty, open};
-use support::Course;
+use testkit::Course;
 
 const DEADLINE: Duration = Duration::from_secs(60);
 const ROWS: u16 = 60;

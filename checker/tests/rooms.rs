@@ -1,8 +1,6 @@
 //! Commands of other packages: built when they are asked for, with all that they were given.
 
-mod support;
-
-use support::Course;
+use testkit::Course;
 
 /// A course with a package for authors that tells what it is given, and ends as no command does.
 fn course() -> Course {

@@ -1,10 +1,8 @@
 //! `run --all`, and how `list` tells an exercise that passes from one that passed once.
 
-mod scratch;
-
 use std::fs;
 
-use scratch::{STUB, Scratch};
+use testkit::{STUB, Scratch};
 
 const PROGRESS: &str = ".faultline/progress.toml";
 

@@ -1,10 +1,8 @@
 //! `submit` writes its file before it builds or fetches anything. `checker/class/tests/hand-in` tests the check that follows.
 
-mod support;
-
 use std::fs;
 
-use support::Course;
+use testkit::Course;
 
 const SOURCE: &str = "exercises/basics/doubling/src";
 

@@ -1,12 +1,10 @@
 //! Builds go where cargo's settings put the target folder.
 
-mod scratch;
-
 use std::fs;
 
 use checker::linked::{Built, Program};
-use scratch::Scratch;
 use tempfile::TempDir;
+use testkit::Scratch;
 
 /// A course whose target folder and build folder are outside it. Only its own configuration defines `ANSWER`.
 fn course() -> (Scratch, TempDir) {

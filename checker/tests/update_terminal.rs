@@ -2,10 +2,9 @@
 
 #![cfg(unix)]
 
-mod tmux;
 mod updating;
 
-use tmux::Tmux;
+use testkit::Tmux;
 use updating::{PROGRESS, World, assert_has, file};
 
 #[test]

@@ -5,7 +5,6 @@
 
 #![cfg(unix)]
 
-mod scratch;
 mod terminal;
 
 use std::io::{Read, Write};
@@ -17,7 +16,7 @@ use std::time::{Duration, Instant};
 use pty_process::Size;
 use pty_process::blocking::{Pty, open};
 use rustix::process::{Pid, Signal, kill_process};
-use scratch::{STUB, Scratch};
+use testkit::{STUB, Scratch};
 
 const DEADLINE: Duration = Duration::from_secs(120);
 

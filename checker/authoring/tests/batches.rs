@@ -2,9 +2,6 @@
 //!
 //! `FAULTLINE_EXERCISES` names exercises whose implementations are all compared, with spaces between them.
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
 use std::fs;
 use std::time::Duration;
 
@@ -37,7 +34,7 @@ const EDITS: [(&str, &str, &str); 6] = [
 ];
 
 fn course() -> Course {
-    course::read(&fs::canonicalize(support::root()).unwrap()).unwrap()
+    course::read(&fs::canonicalize(testkit::root()).unwrap()).unwrap()
 }
 
 /// The results of both kinds of build, which must be the same.

@@ -1,10 +1,7 @@
 //! `verify --changed` selects the exercises that a change can affect, and no others.
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
 use authoring::variants::changed;
-use support::Course;
+use testkit::Course;
 
 fn affected(course: &Course, since: Option<&str>) -> String {
     let read = course::read(&course.path("")).unwrap();

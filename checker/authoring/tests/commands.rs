@@ -1,8 +1,5 @@
 //! What authors do: a new exercise is sound, and a broken solution becomes a patch.
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
 mod guide;
 mod incident;
 mod libraries;
@@ -11,11 +8,11 @@ use std::io::{BufRead, BufReader};
 use std::process::Stdio;
 
 use course::hunt::Hunt;
-use support::Course;
+use testkit::Course;
 
 /// A course without exercises around the real simulator. Its folder stays, so that a second run compiles less.
 fn empty_course(name: &str) -> Course {
-    let course = Course::kept(name);
+    let course = Course::kept(env!("CARGO_TARGET_TMPDIR"), name);
     libraries::share_with(&course);
     course
         .write("course.toml", COURSE)

@@ -1,7 +1,5 @@
 //! The students' edition: what is in it and what is not, where it may be written, and what works in it.
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
 mod weeks;
 
 use std::collections::BTreeMap;
@@ -10,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use authoring::export::{self, Withheld};
 use authoring::verify::leaks;
-use support::{Course, root};
+use testkit::{Course, root};
 use walkdir::WalkDir;
 
 /// A course with what an author has and a student does not get, and a folder for the edition beside it.

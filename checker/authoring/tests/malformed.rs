@@ -1,12 +1,9 @@
 //! Patches that are not what they should be: each is told with its place and with what to do.
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
 use authoring::variants::patch;
 use course::error::render_all;
 use course::source::{Source, TEXT_LIMIT};
-use support::Course;
+use testkit::Course;
 
 const PATCH: &str = "solutions/basics/doubling/wrong/adds.patch";
 

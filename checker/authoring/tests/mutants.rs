@@ -1,9 +1,6 @@
 //! `verify --mutants` tells caught mutants from survivors and holes, in every right design.
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
-use support::Course;
+use testkit::Course;
 
 const SOLUTION: &str = "solutions/basics/doubling/src/lib.rs";
 

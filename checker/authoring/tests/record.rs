@@ -1,9 +1,6 @@
 //! What `record` refuses, and what it takes away.
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
-use support::Course;
+use testkit::Course;
 
 const QUIZ: &str = include_str!("../../tests/fixtures/quiz/every-kind.toml");
 const TRACE: &str = "{}";

@@ -1,11 +1,8 @@
 //! `rename` and `remove`: everything follows, nothing else changes, and all of it can be undone.
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
 use std::process::Command;
 
-use support::Course;
+use testkit::Course;
 
 const SUMMARY: &str = "\
 # Summary

@@ -1,12 +1,9 @@
 //! A solution changes, and its wrong implementations go with it.
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
 use std::fs;
 
 use authoring::variants::patch::diff_of;
-use support::{Course, session};
+use testkit::{Course, session};
 
 const SOLUTION: &str = "solutions/basics/doubling/src/lib.rs";
 

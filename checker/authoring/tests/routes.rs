@@ -1,9 +1,6 @@
 //! The commands for authors keep the routes of `course.toml` valid.
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
-use support::Course;
+use testkit::Course;
 
 const ROUTES: &str = r#"
 [[route]]

@@ -1,8 +1,6 @@
 //! The schemas for editors: up to date, accepting every manifest, refusing every misspelt key, and known to the editor.
 
 mod judge;
-#[path = "../../tests/support/mod.rs"]
-mod support;
 
 use std::fs;
 
@@ -10,7 +8,7 @@ use authoring::schema::{FOLDER, Schema, schemas};
 use course::source::Source;
 use course::{exercise, manifest, quiz};
 use serde_json::Value;
-use support::{Course, root};
+use testkit::{Course, root};
 use toml_edit::{DocumentMut, Item, TableLike};
 
 fn schema(file: &str) -> Value {

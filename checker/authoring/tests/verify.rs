@@ -1,9 +1,6 @@
 //! `verify` proves an exercise, and fails on every line of its proof as soon as that line is made false.
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
-use support::Course;
+use testkit::Course;
 
 /// The exercises of the course, which are alike.
 const EXERCISES: [&str; 3] = ["basics/doubling", "basics/doubts", "beyond/tripling"];

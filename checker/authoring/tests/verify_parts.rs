@@ -1,11 +1,8 @@
 //! `verify --only` divides the checks without losing one, and `--strict` decides what an outdated file costs.
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
 use std::collections::BTreeSet;
 
-use support::Course;
+use testkit::Course;
 
 const PARTS: [&str; 3] = ["files", "verdicts", "stories"];
 const ADDS: &str = "solutions/basics/doubling/wrong/adds.patch";

@@ -6,9 +6,6 @@
 // The sandbox is Linux's.
 #![cfg(target_os = "linux")]
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
 #[path = "attacks/list.rs"]
 mod list;
 
@@ -25,7 +22,7 @@ use checker::stub::without_api_path;
 use class::similar;
 use list::{ATTACKS, Attack, Danger};
 use serde_json::Value;
-use support::{Course, root};
+use testkit::{Course, root};
 
 const LEVELS: [&str; 3] = ["sandbox", "limits", "process"];
 
@@ -504,7 +501,7 @@ fn nothing_is_carried_out(out: &Path, output: &Output, lines: usize) {
 
 /// Three exercises: one under faults, one whose suite calls methods of the contract, and one that is explored.
 fn course() -> Course {
-    let course = Course::kept("attacks");
+    let course = Course::kept(env!("CARGO_TARGET_TMPDIR"), "attacks");
     share_libraries(&course);
     let root = root();
     let manifest = fs::read_to_string(root.join("Cargo.toml")).unwrap();

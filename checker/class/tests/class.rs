@@ -3,9 +3,6 @@
 //! `FAULTLINE_CLASS` says how many there are.
 #![cfg(target_os = "linux")]
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::Write;
@@ -19,8 +16,8 @@ use authoring::variants::patch;
 use class::line::{Finding, Line};
 use course::model::Exercise;
 use course::source::Source;
-use support::root;
 use tempfile::TempDir;
+use testkit::root;
 
 const EXERCISE: &str = "request-reply";
 

@@ -4,9 +4,6 @@
 //! Without it, this takes one exercise, and only some of its wrong implementations.
 #![cfg(target_os = "linux")]
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
 use std::collections::BTreeMap;
 use std::fs;
 use std::process::Command;
@@ -28,7 +25,7 @@ const USUAL_WRONG: usize = 3;
 
 #[test]
 fn a_class_gets_the_verdicts_that_learners_get() {
-    let course = course::read(&fs::canonicalize(support::root()).unwrap()).unwrap();
+    let course = course::read(&fs::canonicalize(testkit::root()).unwrap()).unwrap();
     let chosen = std::env::var("FAULTLINE_EXERCISES").ok();
     let select = |id| course::select(&course, id).unwrap();
     let exercises: Vec<_> = match chosen.as_deref().unwrap_or(USUAL) {

@@ -1,17 +1,14 @@
 //! The files in `checker/engines`, as far as they can be tested without their engines.
 #![cfg(target_os = "linux")]
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::Path;
 use std::process::{Command, Output};
 
-use support::root;
 use tempfile::TempDir;
+use testkit::root;
 use walkdir::WalkDir;
 
 /// The version of Rust that all engines use.
@@ -152,7 +149,9 @@ fn an_image_has_what_grading_needs_and_nothing_private() {
         "consistency",
         "course",
         "formats",
+        "runner",
         "simulator",
+        "story",
     ] {
         for file in WalkDir::new(root().join("checker").join(package).join("src")) {
             let file = file.unwrap().into_path();

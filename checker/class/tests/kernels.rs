@@ -2,9 +2,6 @@
 //! could weaken a real run.
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
 use std::fs;
 use std::os::fd::{AsRawFd, FromRawFd, OwnedFd};
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
@@ -14,8 +11,8 @@ use std::thread;
 
 use assert_cmd::cargo::cargo_bin;
 use class::confine::{Attempt, Confinement, Level, Limits, Purpose, runtime};
-use support::root;
 use tempfile::TempDir;
+use testkit::root;
 
 #[derive(Clone, Copy)]
 enum Kernel {

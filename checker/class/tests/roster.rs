@@ -5,9 +5,10 @@ use std::num::NonZero;
 use std::path::PathBuf;
 
 use checker::cli::RosterArgs;
-use class::line::{Basis, Finding, LINE_FORMAT, Level, Line, Platform, Sender};
+use class::line::{Basis, Finding, LINE_FORMAT, Level, Line};
 use class::report::{About, Asked};
 use class::roster::{Results, Roster};
+use class::sender::{Platform, Sender};
 use course::model::{Exercise, Kind};
 use tempfile::TempDir;
 

@@ -2,9 +2,6 @@
 //! read.
 #![cfg(target_os = "linux")]
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::process::Command;
@@ -12,7 +9,7 @@ use std::process::Command;
 use checker::cargo::{BuildTarget, tool};
 use checker::scratch::Workspace;
 use class::toolchain::Toolchain;
-use support::Course;
+use testkit::Course;
 
 const CODE: &str = "exercises/basics/doubling/src/lib.rs";
 

@@ -1,8 +1,5 @@
 //! The book: what directives become, everything that can be wrong with a page, and the pages of this course.
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
 use std::fs;
 
 use course::book::expand::Expansion;
@@ -10,7 +7,7 @@ use course::book::{ASSETS, links, preprocess};
 use course::error::render_all;
 use course::source::Source;
 use serde_json::json;
-use support::{Course, root};
+use testkit::{Course, root};
 
 const QUIZ: &str = include_str!("../../tests/fixtures/quiz/every-kind.toml");
 const TRACE: &str = r#"{"format":2,"nodes":["n0","n1"],"calls":[],"spans":[],"violation":null,"end":2000,

@@ -1,15 +1,12 @@
 //! The project's own documents: their links lead somewhere, and the README lists every page of `docs`.
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
 use std::fs;
 use std::path::Path;
 
 use course::book::links::anchors;
 use course::modules::joined;
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
-use support::{Course, root};
+use testkit::{Course, root};
 
 /// The documents outside `docs`.
 const DOCUMENTS: [&str; 5] = [

@@ -1,14 +1,11 @@
 //! Routes, and the map that the book draws of a course.
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
 use course::book::expand::Expansion;
 use course::book::links::{self, read_pages};
 use course::book::map::Outline;
 use course::error::render_all;
 use course::source::Source;
-use support::{Course, root};
+use testkit::{Course, root};
 
 fn route(id: &str, exercises: &str) -> String {
     format!(

@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use formats::hash::fnv;
 use tempfile::TempDir;
 use walkdir::WalkDir;
 
@@ -179,14 +180,10 @@ impl Folder {
 
     /// Writes the list of files that `export` writes.
     pub fn list_export(&self) {
-        let hash = |text: &str| {
-            let step = |hash: u64, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
-            text.bytes().fold(0xcbf2_9ce4_8422_2325, step)
-        };
         let files = self.files().into_iter();
         let files = files.filter(|(name, _)| name != ".faultline-export");
         let lines: Vec<_> = files
-            .map(|(name, it)| format!("{:016x} {name}\n", hash(&it)))
+            .map(|(name, it)| format!("{:016x} {name}\n", fnv(it.as_bytes())))
             .collect();
         self.write(
             ".faultline-export",

@@ -6,7 +6,7 @@ use authoring::variants::{self, Variant};
 use checker::grading::Graded;
 use checker::report::{self, Next, Report};
 
-use crate::support::{Course, root};
+use testkit::{Course, root};
 
 const ID: &str = "lamport-clock";
 const EXERCISE: &str = "exercises/consistency/lamport-clock";

@@ -1,6 +1,6 @@
 //! An incident from `new`: what its author is told.
 
-use crate::support::Course;
+use testkit::Course;
 
 const GIVEN: &str = "solutions/queues/night/given.rs";
 const AS_GIVEN: &str = "solutions/queues/night/wrong/as-given.patch";

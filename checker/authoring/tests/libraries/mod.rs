@@ -4,7 +4,7 @@ use std::fs;
 
 use toml_edit::{Array, DocumentMut, value};
 
-use crate::support::{Course, root};
+use testkit::{Course, root};
 
 /// Gives the course this project's dependencies and profiles. No two courses may have an exercise with the same name.
 pub fn share_with(course: &Course) {
@@ -23,7 +23,8 @@ pub fn share_with(course: &Course) {
 #[cfg(unix)]
 fn simulator(course: &Course) -> String {
     // These are copies, because `verify` rejects links among the files that students get.
-    for package in ["checker/course", "checker/formats", "checker/simulator"] {
+    for name in ["course", "formats", "simulator", "story", "testkit"] {
+        let package = &format!("checker/{name}");
         fs::create_dir_all(course.path(package)).unwrap();
         let parts = ["Cargo.toml", "src"].map(|part| root().join(package).join(part));
         let mut copy = std::process::Command::new("cp");

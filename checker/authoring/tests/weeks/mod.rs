@@ -6,8 +6,8 @@ use std::fs;
 use authoring::export::{self, Withheld};
 use course::book::links;
 
-use crate::support::{Course, root};
 use crate::{Export, files};
+use testkit::{Course, root};
 
 #[test]
 fn every_chapter_is_a_course_with_a_whole_book() {

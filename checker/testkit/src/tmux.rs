@@ -1,16 +1,16 @@
 //! The checker in a tmux server of its own. Tests wait for something to be on the screen; the deadline only keeps a
 //! failure from hanging.
 
-// Every test file that includes this uses a part of it.
-#![allow(dead_code)]
-
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::thread;
 use std::time::{Duration, Instant};
 
+use crate::project::program;
+
 const DEADLINE: Duration = Duration::from_secs(120);
 
+/// A tmux server, which ends when this is dropped.
 pub struct Tmux {
     socket: PathBuf,
 }
@@ -30,7 +30,7 @@ impl Tmux {
         let tmux = Tmux {
             socket: root.join("tmux"),
         };
-        let (root, checker) = (root.to_str().unwrap(), env!("CARGO_BIN_EXE_checker"));
+        let (root, checker) = (root.to_str().unwrap(), program());
         let session = ["new-session", "-d", "-x", "80", "-y", rows, "-c", root];
         let script = "trap : INT; env -u CARGO_TARGET_DIR \"$@\"; echo \"exit code $?\"; read line";
         tmux.run(
@@ -38,7 +38,7 @@ impl Tmux {
                 &session[..],
                 &["sh", "-c", script, "sh"],
                 variables,
-                &[checker],
+                &[checker.to_str().unwrap()],
                 arguments,
             ]
             .concat(),

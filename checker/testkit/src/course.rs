@@ -1,10 +1,6 @@
 //! A small course in a folder of its own, and the program run in it.
 //!
-//! What the program prints is compared whole: exit code, standard output and standard error in one text. The tests of all
-//! packages in `checker` share this file.
-
-// Every test program uses a part of this.
-#![allow(dead_code)]
+//! What the program prints is compared whole: exit code, standard output and standard error in one text.
 
 use std::ffi::OsStr;
 use std::fs;
@@ -14,24 +10,7 @@ use std::process::{Command, Output, Stdio};
 use assert_cmd::assert::OutputAssertExt;
 use tempfile::TempDir;
 
-/// The program of the package whose tests these are.
-const PROGRAMS: [Option<&str>; 3] = [
-    option_env!("CARGO_BIN_EXE_checker"),
-    option_env!("CARGO_BIN_EXE_authoring"),
-    option_env!("CARGO_BIN_EXE_class"),
-];
-
-/// The folder of this project.
-pub fn root() -> PathBuf {
-    let package = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let is_root = |folder: &&Path| folder.join("course.toml").exists();
-    package.ancestors().find(is_root).unwrap().to_owned()
-}
-
-/// A file of this project as it is committed, even if the checkout has CRLF.
-pub fn with_lf(text: &str) -> String {
-    text.replace("\r\n", "\n")
-}
+use crate::project::{program, root, with_lf};
 
 /// A course that may be changed at will.
 pub struct Course {
@@ -58,6 +37,7 @@ impl Folder {
 impl Course {
     /// The course in `checker/tests/fixtures/course`. Its `Cargo.toml`s have another name there, so that cargo does not take
     /// them for members of this workspace.
+    #[expect(clippy::new_without_default, reason = "it writes files")]
     pub fn new() -> Course {
         let folder = tempfile::tempdir().unwrap();
         copy(&root().join("checker/tests/fixtures/course"), folder.path());
@@ -103,8 +83,9 @@ impl Course {
     }
 
     /// An empty folder, in which `target` is what the last use left there: for what takes long to build.
-    pub fn kept(name: &str) -> Course {
-        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+    /// `parent` is the test's `CARGO_TARGET_TMPDIR`, which cargo does not tell a library.
+    pub fn kept(parent: &str, name: &str) -> Course {
+        let folder = Path::new(parent).join(name);
         fs::create_dir_all(&folder).unwrap();
         for entry in fs::read_dir(&folder).unwrap() {
             let path = entry.unwrap().path();
@@ -178,8 +159,7 @@ impl Course {
 
     /// The program, to be run in the course's folder, without a terminal and without color.
     pub fn command<S: AsRef<OsStr>>(&self, arguments: &[S]) -> Command {
-        let program = PROGRAMS.into_iter().flatten().next().unwrap();
-        let mut command = Command::new(program);
+        let mut command = Command::new(program());
         command
             .args(arguments)
             .current_dir(self.folder.path())

@@ -1,13 +1,12 @@
 //! A small course in a folder of its own, whose suites do not need the simulator and so compile at once.
 
-// Every test file that includes this uses a part of it.
-#![allow(dead_code)]
-
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use tempfile::TempDir;
+
+use crate::project::program;
 
 /// The stub.
 pub const STUB: &str = "\
@@ -78,7 +77,7 @@ impl Scratch {
         );
         write("src/lib.rs", STUB);
         write("src/api.rs", "//! The contract.\n");
-        let suite = include_str!("../fixtures/fake_grade.rs");
+        let suite = include_str!("../../tests/fixtures/fake_grade.rs");
         write("tests/grade.rs", &suite.replace("\r\n", "\n"));
         let solution = format!("solutions/basics/{id}");
         self.write(
@@ -120,7 +119,7 @@ impl Scratch {
     /// The checker in this course. What the tests' own cargo says about targets does not concern it: packages of
     /// several scratch courses have the same names.
     pub fn checker(&self, args: &[&str]) -> Command {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_checker"));
+        let mut command = Command::new(program());
         command
             .current_dir(self.root())
             .args(args)
