@@ -2,13 +2,16 @@
 //!
 //! It uses threads: tokio's sockets, or a library, would add to every reader's first build.
 
+use std::fs;
 use std::io::{self, BufRead, BufReader, ErrorKind, Read, Write};
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
+use std::path::Path;
 use std::sync::Arc;
 use std::thread;
 use std::time::Duration;
 
 use course::error::{Error, Result};
+use runner::grading::artifact_folder;
 
 /// The maximum size of a request without its body, in bytes.
 const HEAD_LIMIT: u64 = 64 * 1024;
@@ -129,4 +132,16 @@ pub fn respond(
          X-Content-Type-Options: nosniff\r\n{headers}\r\n"
     );
     stream.write_all(&[head.as_bytes(), body].concat())
+}
+
+/// Leaves an address beside the pictures of failures, for as long as the result lives. It is a script because a page from
+/// a file can load nothing else. Only the reader can read it.
+pub fn publish_address(root: &Path, name: &str, url: &str) -> Option<tempfile::TempPath> {
+    let folder = artifact_folder(root);
+    let file = folder.join(format!("{name}.js"));
+    fs::create_dir_all(&folder).ok()?;
+    let draft = tempfile::NamedTempFile::new_in(&folder).ok()?;
+    fs::write(&draft, format!("window.faultlineAddress = {url:?};\n")).ok()?;
+    draft.persist(&file).ok()?;
+    tempfile::TempPath::try_from_path(file).ok()
 }

@@ -1,7 +1,7 @@
 //! Programs that link a learner's crate with a package in `checker`.
 //!
 //! The checker links no exercise, and no exercise knows those packages. So the program that joins the two is generated, in a
-//! [scratch workspace](crate::scratch) that shares the course's target folder and all that is compiled there.
+//! [scratch workspace](runner::scratch) that shares the course's target folder and all that is compiled there.
 
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::io::{self, Write};
@@ -11,10 +11,10 @@ use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
 
-use crate::cargo::{Call, Severity};
 use crate::color::Color;
-use crate::rooms;
-use crate::scratch::Workspace;
+use crate::subcommand;
+use runner::cargo::{Call, Severity};
+use runner::scratch::Workspace;
 
 /// A program to generate.
 #[derive(Clone, Copy, Debug)]
@@ -43,7 +43,7 @@ impl Program<'_> {
     /// Like [`Program::build`], and if the program cannot be started.
     pub fn enter(&self, course: &Course, color: Color) -> Result<Exit> {
         match self.build(course, color.stderr)? {
-            Built::Ready(program) => rooms::hand_over(&program, self.package),
+            Built::Ready(program) => subcommand::exec_program(&program, self.package),
             Built::DoesNotCompile(messages) => {
                 io::stderr().write_all(messages.as_bytes())?;
                 Ok(Exit::DoesNotCompile)
@@ -73,7 +73,7 @@ impl Program<'_> {
         let options = workspace.options();
         let mut wanted = Call::new(&course.root, &["build"]).with(&options);
         wanted.color = color;
-        let output = rooms::build(wanted, &format!("Building `{package}` with your code."))?;
+        let output = subcommand::build(wanted, &format!("Building `{package}` with your code."))?;
         let has_errors = |name: &str| {
             let built = output.packages.get(name);
             built.is_some_and(|built| built.texts(Severity::Error).next().is_some())
@@ -84,7 +84,7 @@ impl Program<'_> {
             Some(program) => Ok(Built::Ready(program)),
             None if has_errors(&exercise.id) => Ok(Built::DoesNotCompile(messages)),
             // An outdated adapter is not the learner's fault.
-            None if has_errors(&name) && messages.contains(crate::outdated::HEADING) => {
+            None if has_errors(&name) && messages.contains(runner::outdated::HEADING) => {
                 Ok(Built::DoesNotCompile(messages))
             }
             None if has_errors(&name) => Ok(Built::DoesNotCompile(messages + CONTRACT_ADVICE)),

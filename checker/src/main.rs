@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use checker::cli::{self, ClassCommand, Cli, Command, Name, RunArgs};
 use checker::color::Color;
 use checker::quiz::ask::at_desk;
-use checker::rooms::{self, Room};
+use checker::subcommand::{self, Package};
 use checker::{commands, program, watch};
 use course::error::{Error, Result};
 use course::exit::Exit;
@@ -71,11 +71,11 @@ fn carry_out(command: Option<Command>, color: Color) -> Result<Exit> {
         Some(Command::Continue(args)) => commands::continue_exercise(&course()?, &args, &mut out()),
         Some(Command::Completions { shell }) => commands::completions(shell, &mut out()),
         Some(Command::Doctor) => commands::doctor(&mut out()),
-        Some(Command::Play(_)) => rooms::enter(Room::Play, "play"),
-        Some(Command::Authoring(command)) => rooms::enter(Room::Authoring, command.name()),
+        Some(Command::Play(_)) => subcommand::exec(Package::Play, "play"),
+        Some(Command::Authoring(command)) => subcommand::exec(Package::Authoring, command.name()),
         Some(Command::Class(ClassCommand::Submit(args))) => {
             commands::submit(&course()?, &args, &mut out())
         }
-        Some(Command::Class(command)) => rooms::enter(Room::Class, command.name()),
+        Some(Command::Class(command)) => subcommand::exec(Package::Class, command.name()),
     }
 }

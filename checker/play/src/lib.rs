@@ -13,14 +13,15 @@ use std::time::Duration;
 
 use checker::cli::PlayArgs;
 use checker::color::Color;
-use checker::grading::{self, Build};
 use checker::opener::{self, Opened};
-use checker::processes::block_on;
 use checker::report::Bar;
-use checker::{commands, plan, progress};
+use checker::{commands, progress};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
+use course::plan;
+use runner::grading::{self, Build};
+use runner::processes::block_on;
 use serde_json::{Value, json};
 
 use http::{Event, Server};
@@ -61,7 +62,8 @@ pub fn play(course: &Course, args: &PlayArgs, color: Color, out: &mut dyn Write)
     let server = Server::listen(chosen, grading::fresh_secret()?)
         .map_err(|error| Error::system("open a port", error, advice))?;
     // Without it, pictures show a command instead of leading here.
-    let _signpost = grading::signpost(root, &format!("{}-play", exercise.id), &server.url);
+    let _address_file =
+        checker::http::publish_address(root, &format!("{}-play", exercise.id), &server.url);
     let lead = match opener::open(Path::new(&server.url)) {
         Opened::Yes => "Your browser shows this page:",
         Opened::NoDisplay | Opened::No(_) => "Open this page in a browser on this machine:",

@@ -4,11 +4,11 @@ use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
-use checker::grading::{self, Build};
 use course::model::Exercise;
 use course::picture::PLAYER_CSS;
 use formats::plan::Plan;
 use formats::record::PLAN_VARIABLE;
+use runner::grading::{self, Build};
 use serde_json::{Value, json};
 
 use crate::http::{Request, Response};

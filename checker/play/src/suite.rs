@@ -1,15 +1,15 @@
 //! Asks a suite a question. Each question gets its own process, so no node can take the page down with it.
 
 use std::path::Path;
+use std::process::Command;
 use std::time::Duration;
 use std::{fs, io};
 
-use checker::grading::{Build, Event, cancellable};
-use checker::processes::{Capture, Group};
 use course::error::Result;
 use formats::record::PROBE_VARIABLE;
+use runner::grading::{Build, Event, cancellable};
+use runner::processes::run_to_end;
 use tempfile::NamedTempFile;
-use tokio::process::Command;
 
 /// How long one run may take. Most take a millisecond.
 const PATIENCE: Duration = Duration::from_secs(10);
@@ -27,26 +27,16 @@ pub async fn ask(suite: &Path, test: &str, question: &str) -> io::Result<String>
     fs::write(&file, question)?;
     let mut command = Command::new(suite);
     command.args(["--exact", test]).env(PROBE_VARIABLE, &file);
-    let mut group = Group::spawn(command, None).await?;
-    let (mut stdout, mut stderr) = group.outputs();
-    let (mut printed, mut complaints) = (Capture::default(), Capture::default());
-    let ended = async {
-        tokio::join!(
-            group.wait(),
-            printed.drain(&mut stdout),
-            complaints.drain(&mut stderr)
-        )
-        .0
-    };
-    let Ok(status) = tokio::time::timeout(PATIENCE, ended).await else {
+    let ended = run_to_end(command, PATIENCE).await?;
+    let Some(status) = ended.status else {
         return Err(io::Error::other(format!(
             "Your code takes too long: it may be in an endless loop. {ADVICE}"
         )));
     };
-    if !status?.success() {
-        let complaints = complaints.text();
+    if !status.success() {
         return Err(io::Error::other(format!(
-            "Your code ended the run. {ADVICE}\n{complaints}"
+            "Your code ended the run. {ADVICE}\n{}",
+            ended.stderr
         )));
     }
     fs::read_to_string(&file)

@@ -10,7 +10,7 @@ use course::error::Result;
 use walkdir::{DirEntry, WalkDir};
 
 use super::{cannot_write, lock_file, mdbook};
-use crate::processes::block_on;
+use runner::processes::block_on;
 
 /// What the book is made of. The preprocessor's code counts, and pages quote the simulator's doc comments.
 const SOURCES: [&str; 6] = [

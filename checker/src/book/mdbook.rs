@@ -9,10 +9,10 @@ use std::process::Stdio;
 use course::error::{Error, Result};
 use tokio::process::Command;
 
-use crate::cargo::tool;
-use crate::processes::{Capture, Group, block_on, drain, failed};
 use crate::quiz::ask::{Reader, at_desk};
 use crate::report::Bar;
+use runner::cargo::tool;
+use runner::processes::{Capture, Group, block_on, drain, failed};
 
 /// The first version that can build the book.
 const OLDEST: (u32, u32) = (0, 5);

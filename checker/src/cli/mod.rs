@@ -51,7 +51,7 @@ pub struct Cli {
     pub command: Option<Command>,
 }
 
-/// The command line of a program that [`crate::rooms`] starts. This program has already parsed it and passes it on
+/// The command line of a program that [`crate::subcommand`] starts. This program has already parsed it and passes it on
 /// unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, Parser)]
 #[command(name = "checker", bin_name = "cargo checker")]

@@ -5,12 +5,12 @@ use std::io::{self, Write};
 
 use crate::book::{Book, Page};
 use crate::cli::BookArgs;
-use crate::processes::block_on;
 use crate::progress::{self, Progress};
 use course::Either;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::Course;
+use runner::processes::block_on;
 
 /// Serves the book until the reader stops it. If another checker serves it already, only opens the page.
 ///

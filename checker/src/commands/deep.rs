@@ -5,12 +5,12 @@ use std::io::Write;
 use std::slice;
 use std::time::Duration;
 
-use crate::grading::deep::{self, Depth, Found};
-use crate::grading::{self, Build, Graded, Scan, ScenarioResult, Settings};
 use crate::report::{self, Bar, Detail, Report};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::text::count;
+use runner::grading::deep::{self, DeepFailure, Depth};
+use runner::grading::{self, Build, Graded, Scan, ScenarioResult, Settings};
 
 /// Prints the scenarios that have `passed`, and searches until one fails, until `seconds` have passed, or until Ctrl-C.
 ///
@@ -57,7 +57,7 @@ pub fn search_on(
     drop(bar);
 
     let Depth { rounds, runs } = reached.get();
-    let Some(Found { mut result, .. }) = found else {
+    let Some(DeepFailure { mut result, .. }) = found else {
         let (runs, rounds) = (count(runs, "more run"), count(rounds, "complete round"));
         writeln!(out, "No failure in {runs} ({rounds}).")?;
         return Ok(Exit::AllPassed);

@@ -9,12 +9,12 @@ use std::process::{Command, Stdio};
 use notify::Watcher;
 
 use crate::book::mdbook;
-use crate::cargo::{Folders, tool};
 use crate::progress;
 use crate::update::{Journal, conflicts};
 use course::error::{Error, Result, render_all};
 use course::exit::Exit;
 use course::text::count;
+use runner::cargo::{Folders, tool};
 
 /// Prints versions and folders, and any problems with them. Works without a course.
 ///
@@ -193,7 +193,7 @@ fn writable(target: &Path) -> std::io::Result<()> {
         .map(Path::to_owned)
         .unwrap_or_default();
     tempfile::Builder::new()
-        .prefix(crate::files::TEMPORARY_PREFIX)
+        .prefix(runner::files::TEMPORARY_PREFIX)
         .tempfile_in(folder)
         .map(drop)
 }

@@ -6,12 +6,12 @@ use colored::Colorize;
 
 use super::chosen;
 use crate::cli::HintArgs;
-use crate::grading::ScenarioResult;
 use crate::{progress, report};
 use course::error::Result;
 use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
 use course::text::{reflow, wrap};
+use runner::grading::ScenarioResult;
 
 const WIDTH: usize = 76;
 

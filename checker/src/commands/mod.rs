@@ -40,12 +40,12 @@ pub use update::update;
 
 use std::io::{self, Write};
 
-use crate::grading::Scan;
 use crate::progress::{self, Progress, Record};
 use crate::report;
 use course::Either;
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
+use runner::grading::Scan;
 
 /// The named exercise, or the current one if none is named.
 ///

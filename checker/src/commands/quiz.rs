@@ -6,7 +6,6 @@ use std::path::Path;
 use colored::Colorize;
 
 use crate::cli::QuizArgs;
-use crate::files;
 use crate::progress::{self, Day, Progress};
 use crate::quiz::ask::{Desk, Reader, ask, width};
 use crate::quiz::chapter::Quizzes;
@@ -20,6 +19,7 @@ use course::problem::did_you_mean;
 use course::quiz::model::file;
 use course::quiz::{Loaded, Quiz, load};
 use course::text::{count, wrap};
+use runner::files;
 
 /// Asks questions. With `--lint`, checks them instead; with `--export`, exports them.
 ///

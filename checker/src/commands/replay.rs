@@ -9,14 +9,14 @@ use tempfile::TempDir;
 use super::warn;
 use crate::cli::ReplayArgs;
 use crate::color::Color;
-use crate::grading::{self, Build, Event, Graded, Outcome, ScenarioResult, Settings};
 use crate::opener;
-use crate::plan;
 use crate::report::{self, Bar, Detail, Next, Report};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
 use course::picture::About;
+use course::plan;
+use runner::grading::{self, Build, Event, Graded, Outcome, ScenarioResult, Settings};
 
 /// Runs one scenario and shows the story of its failure. It runs with the given seed or with a saved plan; if the
 /// scenario has never failed, it runs as with `run`. Without the name of a scenario, runs every saved plan and shows the
@@ -93,7 +93,7 @@ pub fn replay(
         writeln!(out, "\n{PERHAPS_ROUNDED}")?;
     }
     if let (true, Graded::Ran(results)) = (args.open, &graded) {
-        let shown = grading::told(results).or(results.first());
+        let shown = grading::primary_failure(results).or(results.first());
         let picture = shown.and_then(|result| result.picture.as_ref());
         let told = match picture {
             Some(picture) => {

@@ -7,8 +7,6 @@ use super::run_all::run_all;
 use super::{chosen, destination, offer, switch_to, warn};
 use crate::cli::{Format, RunArgs};
 use crate::color::Color;
-use crate::grading::outcome::Kind;
-use crate::grading::{self, Graded, Settings};
 use crate::progress::{self, Progress};
 use crate::report::layout::{WIDTH, verbatim};
 use crate::report::{self, Bar, Next, Report};
@@ -16,6 +14,8 @@ use course::error::Result;
 use course::exit::Exit;
 use course::model::{Course, Exercise};
 use course::text::wrap;
+use runner::grading::outcome::Kind;
+use runner::grading::{self, Graded, Settings};
 
 /// Grades an exercise and prints the result in the chosen format.
 ///
@@ -70,7 +70,7 @@ fn bearings(course: &Course, report: &Report<'_>, before: &Progress) -> Result<S
     let id = &exercise.id;
     let mut parts = Vec::new();
     let is_unwritten = matches!(report.graded, Graded::Ran(results)
-        if grading::told(results).is_some_and(|told| told.outcome.kind() == Kind::NotImplemented));
+        if grading::primary_failure(results).is_some_and(|told| told.outcome.kind() == Kind::NotImplemented));
     if is_unwritten || progress::is_untouched(course, exercise) {
         let mut lines = report::reading(course, exercise, &now);
         if exercise.page.is_some() {

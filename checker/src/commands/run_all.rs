@@ -5,8 +5,6 @@ use std::io::Write;
 use super::run::{remember, settings};
 use crate::cli::{Format, RunArgs};
 use crate::color::Color;
-use crate::grading::outcome::Kind;
-use crate::grading::{self, Graded};
 use crate::progress::{self, Standing};
 use crate::report::layout::{WIDTH, row};
 use crate::report::{self, Bar, Next, Report};
@@ -14,6 +12,8 @@ use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
 use course::text::{count, wrap};
+use runner::grading::outcome::Kind;
+use runner::grading::{self, Graded};
 
 /// Grades every exercise that has progress or whose code is not the stub, and saves the results. The current exercise stays.
 ///
@@ -88,7 +88,7 @@ fn result(graded: &Graded, has_passed: bool) -> (Kind, String) {
         Graded::Ran(results) => {
             let (earned, possible) = grading::points(results);
             let points = format!("{earned}/{}", count(possible, "point"));
-            match grading::told(results).map(|told| told.outcome.kind()) {
+            match grading::primary_failure(results).map(|told| told.outcome.kind()) {
                 None => (Kind::Passed, points),
                 Some(kind) => (kind, format!("{} · {points}", kind.words())),
             }

@@ -5,7 +5,6 @@ use colored::Colorize;
 use super::passed;
 use crate::cli::SabotageArgs;
 use crate::color::Color;
-use crate::grading::{self, Graded, Settings};
 use crate::progress;
 use crate::quiz::ask::Desk;
 use crate::report::{self, Bar, Next, Report};
@@ -14,6 +13,7 @@ use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
 use course::text::count;
+use runner::grading::{self, Graded, Settings};
 
 /// Plays rounds until the reader quits.
 ///

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use std::path::Path;
 
 use crate::cli::SubmitArgs;
-use crate::rooms::{self, Room};
+use crate::subcommand::{self, Package};
 use crate::submission::{Files, Submission, unchecked};
 use crate::zip;
 use course::error::{Error, Result};
@@ -39,7 +39,7 @@ pub fn submit(course: &Course, args: &SubmitArgs, out: &mut dyn Write) -> Result
     let number = count(submission.exercises.len() as u64, "exercise");
     writeln!(out, "Wrote `{file}` with your work on {number}.")?;
     out.flush()?;
-    rooms::enter(Room::Submit, "submit").or_else(|error| unchecked(&args.out, &error, out))
+    subcommand::exec(Package::Submit, "submit").or_else(|error| unchecked(&args.out, &error, out))
 }
 
 fn write(path: &Path, files: &Files) -> io::Result<()> {

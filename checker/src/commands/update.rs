@@ -5,14 +5,14 @@ use std::path::Path;
 use std::process::Command;
 use std::{env, fs};
 
-use crate::cargo::tool;
 use crate::cli::UpdateArgs;
 use crate::color::Color;
-use crate::processes::failed;
 use crate::progress;
 use crate::update::{Journal, lock, prepare, up_to_date};
 use course::error::{Error, Result};
 use course::exit::Exit;
+use runner::cargo::tool;
+use runner::processes::failed;
 
 /// Updates the course, which may be too damaged to be read. First finishes an update that was interrupted.
 ///

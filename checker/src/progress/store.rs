@@ -8,10 +8,10 @@ use super::document::edit;
 use super::lock::lock;
 use super::model::Progress;
 use super::parse::parse;
-use crate::files;
 use course::error::{Error, Result};
 use course::problem::{Code, Problem};
 use course::source::{Source, TEXT_LIMIT};
+use runner::files;
 
 /// The path of the progress file, relative to the course's folder.
 const NAME: &str = ".faultline/progress.toml";

@@ -9,7 +9,7 @@ use colored::Colorize;
 use super::schedule::{Standing, Verdict};
 use super::select::Asked;
 use super::terminal::{code, hanging, lines};
-use crate::processes::Keyboard;
+use crate::keyboard::Keyboard;
 use course::error::{Error, Result};
 use course::quiz::grade::{self, Answer, DOES_NOT_COMPILE, Input, Judgment};
 use course::quiz::model::{Choice, Kind, ProgramResult, Question, Right};

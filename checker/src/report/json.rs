@@ -4,11 +4,11 @@ use formats::record::{Difference, Effort, Place, Story};
 use serde::Serialize;
 
 use super::Report;
-use crate::grading::outcome::{Crash, Graded, Outcome, ScenarioResult, Stuck};
-use crate::grading::{Scan, earned, exit, points, story, told};
 use course::exit::Exit;
 use course::timeline::{ROWS, Row, Timeline};
 use course::words::uncolored;
+use runner::grading::outcome::{Crash, Graded, Outcome, ScenarioResult, Stuck};
+use runner::grading::{Scan, earned, exit, points, primary_failure, story};
 
 /// The format of [`json`]. It increases when a field is renamed, removed or given another meaning, but not when one is
 /// added.
@@ -46,7 +46,7 @@ fn document<'a>(report: &Report<'a>) -> Document<'a> {
     };
     let told = match report.graded {
         Graded::DoesNotCompile { .. } => None,
-        Graded::Ran(results) => told(results).map(|result| result.test.as_str()),
+        Graded::Ran(results) => primary_failure(results).map(|result| result.test.as_str()),
     };
     Document {
         format: FORMAT,

@@ -6,10 +6,10 @@ use std::fmt::Write;
 
 use super::Report;
 use super::outcome::{headline, in_full};
-use crate::grading::outcome::Kind;
-use crate::grading::outcome::{Graded, ScenarioResult};
-use crate::grading::{self, points};
 use course::words::uncolored;
+use runner::grading::outcome::Kind;
+use runner::grading::outcome::{Graded, ScenarioResult};
+use runner::grading::{self, points};
 
 /// The whole result of an exercise as a JUnit document.
 pub fn junit(report: &Report<'_>) -> String {

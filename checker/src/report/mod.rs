@@ -20,8 +20,8 @@ mod text;
 
 use std::path::Path;
 
-use crate::grading::Graded;
 use course::model::{Edition, Exercise};
+use runner::grading::Graded;
 
 pub use bar::Bar;
 pub use brief::Brief;

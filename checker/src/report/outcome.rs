@@ -5,9 +5,9 @@ use formats::record::Difference;
 use super::layout::{field, paragraph, verbatim};
 use super::story::{Detail, Told, told};
 use super::{Next, Report};
-use crate::grading::ScenarioResult;
-use crate::grading::outcome::{Crash, Kind, Outcome, Stuck};
 use course::model::Exercise;
+use runner::grading::ScenarioResult;
+use runner::grading::outcome::{Crash, Kind, Outcome, Stuck};
 
 /// The right end of the headline: the kind of outcome, the run that showed it, or both.
 pub fn headline(outcome: &Outcome) -> String {

@@ -5,9 +5,9 @@ use std::path::Path;
 use super::layout::{row, verbatim};
 use super::text::{failure, joined, styled};
 use super::{Detail, Report};
-use crate::grading::outcome::Kind;
-use crate::grading::{Graded, ScenarioResult};
 use crate::sabotage::Prediction;
+use runner::grading::outcome::Kind;
+use runner::grading::{Graded, ScenarioResult};
 
 /// One failure in full, one line per scenario, and whether the prediction came true.
 pub fn sabotage(report: &Report<'_>, prediction: Prediction, picture: Option<&Path>) -> String {

@@ -9,12 +9,12 @@ use formats::{chart, diagram};
 
 use super::layout::{WIDTH, field, item, labeled, paragraph, verbatim};
 use super::{Brief, Next};
-use crate::grading::Outcome;
-use crate::grading::outcome::Crash;
 use course::model::{Exercise, Kind};
 use course::picture;
 use course::timeline::{self, Density, Line, ROWS, Timeline, Tone};
 use course::words::lead_in;
+use runner::grading::Outcome;
+use runner::grading::outcome::Crash;
 
 /// How much of a run is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -8,8 +8,8 @@ use insta::assert_snapshot;
 use unicode_width::UnicodeWidthStr;
 
 use super::{Detail, Next, Report, json, junit, replay, text};
-use crate::grading::outcome::{Crash, Graded, Outcome, ScenarioResult, Stuck};
 use course::model::{Edition, Exercise, Kind, Scenario};
+use runner::grading::outcome::{Crash, Graded, Outcome, ScenarioResult, Stuck};
 
 const ROOT: &str = "/course";
 
@@ -379,7 +379,7 @@ fn an_overload_is_told_as_its_chart() {
 fn a_chart_comes_after_a_story_with_rows() {
     let stories = [overload(), usual_story(), overload()];
     let results = results(stories.map(Outcome::Broken));
-    let failures = crate::grading::failures(&results).into_iter();
+    let failures = runner::grading::failures(&results).into_iter();
     let order = Vec::from_iter(failures.map(|result| &*result.test));
     assert_eq!(order, [1, 0, 2].map(|index| TESTS[index].0));
 }
@@ -393,7 +393,10 @@ fn an_earlier_stage_comes_first() {
     ]);
     results[0].title = "stage 2: large".to_owned();
     results[1].title = "stage 10: not written".to_owned();
-    assert_eq!(crate::grading::told(&results).unwrap().test, TESTS[0].0);
+    assert_eq!(
+        runner::grading::primary_failure(&results).unwrap().test,
+        TESTS[0].0
+    );
 }
 
 #[test]
@@ -401,7 +404,10 @@ fn what_worked_before_comes_first() {
     let stories = [usual_story(), usual_story(), overload()];
     let mut results = results(stories.map(Outcome::Broken));
     results[2].points = 0;
-    assert_eq!(crate::grading::told(&results).unwrap().test, TESTS[2].0);
+    assert_eq!(
+        runner::grading::primary_failure(&results).unwrap().test,
+        TESTS[2].0
+    );
 }
 
 #[test]
@@ -481,7 +487,7 @@ fn the_smallest_story_is_told() {
     };
     let told = |outcomes: [&Outcome; 3]| {
         let results = results(outcomes.map(Outcome::clone));
-        crate::grading::told(&results).map(|told| told.outcome.clone())
+        runner::grading::primary_failure(&results).map(|told| told.outcome.clone())
     };
     let first = |outcomes| told(outcomes).unwrap();
     assert_eq!(first([&two_faults, &many_operations, &smallest]), smallest);

@@ -6,11 +6,11 @@ use formats::record::{Effort, Explored, Extent};
 use super::layout::{field, row};
 use super::outcome::{has_plan, headline, in_detail, replay_command};
 use super::{Detail, Next, Report, debrief};
-use crate::grading::outcome::Kind;
-use crate::grading::outcome::{Graded, Outcome, ScenarioResult};
-use crate::grading::{Scan, earned, is_regression, points, told};
 use course::book;
 use course::text::count;
+use runner::grading::outcome::Kind;
+use runner::grading::outcome::{Graded, Outcome, ScenarioResult};
+use runner::grading::{Scan, earned, is_regression, points, primary_failure};
 
 /// The whole result of an exercise: one line per passed scenario, one line per other failure, one failure in full, the
 /// score, and finally what to do next. At most 80 columns wide, except for commands and compiler messages.
@@ -33,7 +33,7 @@ pub fn replay(report: &Report<'_>, detail: Detail) -> String {
         Graded::Ran(results) => results,
     };
     let id = &report.exercise.id;
-    let told = told(results);
+    let told = primary_failure(results);
     let mut lines = match told {
         Some(told) => failure(report, told, detail),
         None => results
@@ -64,7 +64,7 @@ pub fn replay(report: &Report<'_>, detail: Detail) -> String {
 }
 
 fn ran(report: &Report<'_>, results: &[ScenarioResult]) -> Vec<String> {
-    let told = told(results);
+    let told = primary_failure(results);
     let mut lines = others(report, results, told);
     if let Some(told) = told {
         if !lines.is_empty() {
@@ -200,7 +200,7 @@ fn does_not_compile(report: &Report<'_>, messages: &str) -> Vec<String> {
         vec![format!("✗ {} does not compile", report.exercise.id)],
         Kind::Broken,
     ));
-    lines.extend(match crate::outdated::file(messages) {
+    lines.extend(match runner::outdated::file(messages) {
         Some(file) => edit_file(report, &file),
         None => edit(report),
     });

@@ -1,6 +1,6 @@
 //! What the reader expects of a change.
 
-use crate::grading::{self, Outcome, ScenarioResult};
+use runner::grading::{self, Outcome, ScenarioResult};
 
 /// What the reader expects of a change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,6 +30,6 @@ impl Prediction {
     pub fn told(self, results: &[ScenarioResult]) -> Option<&ScenarioResult> {
         self.named(results)
             .filter(|result| result.outcome != Outcome::Passed)
-            .or_else(|| grading::told(results))
+            .or_else(|| grading::primary_failure(results))
     }
 }

@@ -4,14 +4,15 @@ use std::fs;
 use std::path::{MAIN_SEPARATOR_STR, Path, PathBuf};
 
 use super::diff;
-use crate::grading::cancellable::build_with;
-use crate::grading::{self, Build, Event, Graded, ScenarioResult, Settings};
-use crate::processes::block_on;
-use crate::scratch::{Package, Workspace};
+use crate::progress;
 use crate::stub::without_api_path;
-use crate::{files, progress};
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
+use runner::files;
+use runner::grading::cancellable::build_with;
+use runner::grading::{self, Build, Event, Graded, ScenarioResult, Settings};
+use runner::processes::block_on;
+use runner::scratch::{Package, Workspace};
 
 /// The copy of a solution that the reader sabotages.
 #[derive(Debug)]

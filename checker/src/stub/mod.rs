@@ -6,12 +6,12 @@ use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-use crate::files;
 use crate::progress;
 use course::error::{Error, Result};
 use course::model::{Course, Edition, Exercise};
 use course::source::{Source, TEXT_LIMIT};
 use markers::Earlier;
+use runner::files;
 
 /// What happened to the reader's file.
 #[derive(Clone, Debug, PartialEq, Eq)]

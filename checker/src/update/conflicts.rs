@@ -8,23 +8,8 @@ use course::source::Source;
 use super::git::Git;
 use super::tree::{Links, names};
 
-/// What follows an error that conflict markers have caused.
-const ADVICE: &str = "\
-These are git's conflict markers. If `git pull` wrote them, undo it with
-`git merge --abort` (or `git rebase --abort`), and run `cargo checker update`,
-which never merges your files. Otherwise, keep one side of each conflict, and
-delete the lines with <<<<<<<, ======= and >>>>>>>.";
-
-/// The messages of the compiler or of cargo, followed by advice if they show a conflict marker.
-pub fn with_advice(messages: String) -> String {
-    match ["<<<<<<< ", ">>>>>>> "]
-        .iter()
-        .any(|it| messages.contains(it))
-    {
-        true => format!("{}\n\n{ADVICE}\n\n", messages.trim_end()),
-        false => messages,
-    }
-}
+#[doc(hidden)]
+pub use runner::conflict_markers::with_advice;
 
 /// What git is in the middle of, and what to do about it.
 pub fn unfinished(root: &Path) -> Option<String> {

@@ -15,7 +15,8 @@ use super::history::Move;
 use super::plan::{Plan, stage};
 use super::summary::Summary;
 use super::tree::Tree;
-use crate::{files, progress};
+use crate::progress;
+use runner::files;
 
 const FILE: &str = "journal.json";
 /// An older checker writes the journal that a newer one may have to read, so new fields need defaults.

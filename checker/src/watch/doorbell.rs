@@ -10,7 +10,7 @@ use tempfile::TempPath;
 use tokio::sync::mpsc::{Receiver, Sender, channel};
 
 use super::game::Game;
-use crate::grading;
+use runner::grading;
 
 /// How long a caller may be silent, and how many bytes it may send.
 const PATIENCE: Duration = Duration::from_secs(1);
@@ -26,7 +26,8 @@ impl Doorbell {
     /// If no port can be opened, it never rings, and pictures show a command instead.
     pub fn install(root: &Path) -> Doorbell {
         let (bell, rings) = channel(1);
-        let _signpost = listen(bell).and_then(|url| grading::signpost(root, "watch", &url));
+        let _signpost =
+            listen(bell).and_then(|url| crate::http::publish_address(root, "watch", &url));
         Doorbell { rings, _signpost }
     }
 }

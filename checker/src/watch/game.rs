@@ -6,11 +6,11 @@ use std::process::Command;
 use crate::cli::{HuntArgs, SabotageArgs};
 use crate::color::Color;
 use crate::commands;
-use crate::processes::failed;
 use crate::quiz::ask::at_desk;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
+use runner::processes::failed;
 
 /// Something to do between two gradings.
 #[derive(Clone, Debug, PartialEq, Eq)]

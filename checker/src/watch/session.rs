@@ -20,13 +20,13 @@ use super::terminal::{Inputs, Terminal, size};
 use super::verdict::Verdict;
 use crate::color::Color;
 use crate::commands;
-use crate::grading::{self, Event, Graded, ScenarioResult, Settings, cancellable};
 use crate::opener;
-use crate::processes::Interruption;
 use crate::progress;
 use crate::report::{self, Bar, Detail};
 use course::error::{Error, Result};
 use course::model::{Course, Exercise, Scenario};
+use runner::grading::{self, Event, Graded, ScenarioResult, Settings, cancellable};
+use runner::processes::Interruption;
 
 /// Watches until the reader quits, or asks for a pause with the exercise. Begins by showing `message`.
 ///

@@ -5,14 +5,14 @@ use formats::record::Run;
 
 use super::page::{Page, fold};
 use crate::commands;
-use crate::grading::outcome::Kind;
-use crate::grading::{self, Graded, Outcome, Scan, ScenarioResult};
 use crate::report::story::{Told, WIDEST};
 use crate::report::{self, Brief, Detail, Next, Report};
 use course::model::{Course, Exercise};
 use course::text::{count, fit};
 use course::timeline::Timeline;
 use course::words::uncolored;
+use runner::grading::outcome::Kind;
+use runner::grading::{self, Graded, Outcome, Scan, ScenarioResult};
 
 /// The verdict on the saved code, as far as it is known.
 pub struct Verdict<'c> {
@@ -325,6 +325,6 @@ impl<'c> Verdict<'c> {
 
     /// Whether every scenario has passed.
     pub fn is_pass(&self) -> bool {
-        !self.results().is_empty() && grading::told(self.results()).is_none()
+        !self.results().is_empty() && grading::primary_failure(self.results()).is_none()
     }
 }

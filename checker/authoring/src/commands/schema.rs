@@ -5,11 +5,11 @@ use std::io::Write;
 
 use crate::schema::{FOLDER, Schema, schemas};
 use checker::cli::SchemaArgs;
-use checker::files;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::Course;
 use course::text::count;
+use runner::files;
 
 /// Writes the schemas of the manifests. With `--check`, only reports which would change.
 ///

@@ -7,8 +7,8 @@ use std::process::{Command, Stdio};
 use toml_edit::{DocumentMut, Item};
 
 use super::Files;
-use checker::cargo::tool;
 use course::error::{Error, Result};
+use runner::cargo::tool;
 
 /// Removes the packages that no exported package needs, and returns the names of the others.
 ///

@@ -19,7 +19,6 @@ use std::collections::BTreeMap;
 use std::iter::successors;
 
 use checker::commands::LIVE_FILE;
-use checker::grading::mistakes;
 use checker::stub::generated;
 use checker::stub::markers::Earlier;
 use course::book::ASSETS;
@@ -28,6 +27,7 @@ use course::leftovers::leftovers;
 use course::model::{Course, Exercise, STUB_FILE};
 use course::problem::{Code, Problem};
 use gather::Gatherer;
+use runner::grading::mistakes;
 
 pub use place::put;
 pub use withheld::Withheld;

@@ -15,11 +15,11 @@ use super::lines::lines;
 use crate::variants::patch::WrongPatch;
 use crate::variants::replay::{failure, survives};
 use crate::variants::{Program, all_patches};
-use checker::grading;
 use course::error::Result;
 use course::hunt::{self, Bug, Case, FILE, FORMAT, Hunt, Picture};
 use course::model::{Course, Exercise};
 use course::problem::{Code, Problem};
+use runner::grading;
 
 /// The number of wrong answers to a question.
 const SURVIVORS: usize = 3;
@@ -126,7 +126,7 @@ fn new_case(culprit: &Suspect, mut others: Vec<&Suspect>) -> Result<Case> {
 /// The story that a learner with this bug would see, as its plan replays it.
 fn smallest_story(program: &Program) -> Result<Option<Story>> {
     let results = program.results()?;
-    match grading::told(&results).and_then(|told| grading::story(&told.outcome)) {
+    match grading::primary_failure(&results).and_then(|told| grading::story(&told.outcome)) {
         Some(story) => failure(program, &story.plan),
         None => Ok(None),
     }

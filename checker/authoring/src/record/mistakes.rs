@@ -5,14 +5,15 @@ use std::io::{self, Write};
 use colored::Colorize;
 
 use super::files::{Change, Texts};
-use crate::variants::{self, Program, Variant, side_by_side};
-use checker::grading;
-use checker::grading::mistakes::{self, FILE, Mistake};
+use crate::variants::{self, Program, Variant};
 use checker::program::meanwhile;
 use course::error::Result;
 use course::exit::Exit;
 use course::model::{Course, Exercise};
 use course::text::count;
+use runner::grading;
+use runner::grading::mistakes::{self, FILE, Mistake};
+use runner::pool;
 
 /// Whether an exercise has such a record. `wrong record` begins one.
 pub fn are_kept(exercise: &Exercise) -> bool {
@@ -55,7 +56,7 @@ fn mistakes_of<'p>(
 ) -> Result<(Vec<&'p Program<'p>>, Vec<Mistake>)> {
     let mut mine = programs.to_vec();
     mine.retain(|it| it.variant.exercise.id == exercise.id);
-    let known = side_by_side(&mine, |program| {
+    let known = pool::map(&mine, |program| {
         Ok(mistake(program)?.map(|it| (*program, it)))
     })?;
     Ok(known.into_iter().flatten().unzip())
@@ -112,8 +113,8 @@ impl Fit {
             let results = program.results()?;
             let mut others = known.clone();
             let own = others.remove(index);
-            let Some((test, signs)) =
-                grading::told(&results).and_then(|it| own.failures.get_key_value(&it.test))
+            let Some((test, signs)) = grading::primary_failure(&results)
+                .and_then(|it| own.failures.get_key_value(&it.test))
             else {
                 continue;
             };

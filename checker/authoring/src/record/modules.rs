@@ -13,7 +13,6 @@ use std::path::{Path, PathBuf};
 use std::{env, fs};
 
 use checker::program::meanwhile;
-use checker::scratch::{Workspace, write_if_changed};
 use course::book::play::{export, module_file};
 use course::book::reference::{FOLDER, Reference};
 use course::error::{Error, Result};
@@ -22,6 +21,7 @@ use course::model::{Course, Exercise};
 use course::suite;
 use course::text::count;
 use flate2::{Compression, Crc, read::GzEncoder};
+use runner::scratch::{Workspace, write_if_changed};
 use toml_edit::{Array, Value};
 
 use super::Mode;

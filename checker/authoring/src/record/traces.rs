@@ -9,14 +9,15 @@ use simulator::trace::Trace;
 use super::files::Texts;
 use super::lines::lines;
 use super::wanted::{Runs, Wanted};
+use crate::variants::Program;
 use crate::variants::replay::traced;
-use crate::variants::{Program, side_by_side};
-use checker::grading::{Outcome, story};
 use course::book::play::plan_file;
 use course::book::reference::{Reference, Run};
 use course::error::{Error, Result};
 use course::model::Scenario;
 use course::problem::{Code, Problem};
+use runner::grading::{Outcome, story};
+use runner::pool;
 
 /// The traces of these runs, and the plans that boards need.
 ///
@@ -24,7 +25,7 @@ use course::problem::{Code, Problem};
 /// All runs that do not end as their reference says.
 pub fn texts(runs: &Runs, programs: &[&Program]) -> Result<Texts> {
     let runs: Vec<_> = runs.iter().filter(|(_, place)| place.is_recorded).collect();
-    let recorded = side_by_side(&runs, |&(reference, place)| {
+    let recorded = pool::map(&runs, |&(reference, place)| {
         let recorder = Recorder {
             reference,
             place,

@@ -8,9 +8,9 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use checker::files;
 use checker::progress::{folder, lock};
 use course::error::{Error, Result};
+use runner::files;
 use walkdir::WalkDir;
 
 use super::plan::Plan;

@@ -15,12 +15,12 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use crate::ids;
-use checker::cargo::tool;
-use checker::files;
 use checker::stub;
 use course::error::{Error, Result};
 use course::model::Course;
 use course::problem::closest;
+use runner::cargo::tool;
+use runner::files;
 use template::Names;
 
 pub use placeholders::placeholders;

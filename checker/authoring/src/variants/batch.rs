@@ -11,11 +11,11 @@ use walkdir::{DirEntry, WalkDir};
 
 use super::variant::{Kind, Variant};
 use super::weave::{Cut, Lines};
-use checker::grading::SWITCH_VARIABLE;
 use course::error::{Error, Result};
 use course::lexer::tokens;
 use course::model::{Course, Exercise};
 use course::{modules, suite};
+use runner::grading::SWITCH_VARIABLE;
 
 /// The contents of files, by their relative paths.
 pub type Files = BTreeMap<String, Vec<u8>>;

@@ -4,16 +4,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 use super::batch::{self, Seat};
-use super::parallel::side_by_side;
+use super::compile::compile_batch;
 use super::program::Program;
-use super::rustc;
 use super::variant::{Kind, Variant};
-use checker::cargo::{BuildTarget, Folders, Output, QUICK, Severity};
 use checker::program::meanwhile;
-use checker::scratch::Workspace;
 use course::error::{Error, Result};
 use course::model::Course;
 use course::text::count;
+use runner::cargo::{Folders, Output, Severity};
+use runner::pool;
+use runner::rustc::{BuildTarget, OPTIMIZED, QUICK};
+use runner::scratch::Workspace;
 
 /// Whether implementations can share an executable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -87,7 +88,7 @@ pub fn build<'c>(
         Vec::new()
     } else {
         let platform = BuildTarget::of(course, &workspace(course))?;
-        side_by_side(&batches, |batch| compile(course, batch, &output, &platform))?
+        pool::map(&batches, |batch| compile(course, batch, &output, &platform))?
     };
     let mut seated: Seated = compiled.into_iter().flatten().collect();
     let mut apart: Vec<&Variant> = batches.concat();
@@ -170,10 +171,10 @@ fn compile(
     let seated = variants.iter().copied().zip(seats);
     let speed = match variants[0].kind {
         // Survivors run the whole suite many times, and this halves their time.
-        Kind::Mutant(_) => &["-Copt-level=1"],
+        Kind::Mutant(_) => OPTIMIZED,
         _ => QUICK,
     };
-    match rustc::compile(exercise, &files, &folder, built, platform, speed)? {
+    match compile_batch(exercise, &files, &folder, built, platform, speed)? {
         Ok(executable) => Ok(seated
             .map(|(variant, seat)| (variant.package.clone(), Some((executable.clone(), seat))))
             .collect()),

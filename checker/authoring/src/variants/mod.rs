@@ -6,18 +6,19 @@
 mod batch;
 mod build;
 mod changed;
+mod compile;
 pub mod given;
-mod parallel;
 pub mod patch;
 mod program;
 pub mod replay;
-mod rustc;
 mod variant;
 mod weave;
 
 pub use self::batch::{Files, suite_files};
 pub use self::build::{Built, Rejected, Sharing, build, programs, variant_of, workspace};
 pub use self::changed::changed;
-pub use self::parallel::side_by_side;
 pub use self::program::Program;
 pub use self::variant::{Kind, Variant, all_patches};
+
+#[doc(hidden)]
+pub use runner::pool::map as side_by_side;

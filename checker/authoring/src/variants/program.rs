@@ -10,12 +10,12 @@ use tokio::time::timeout;
 
 use super::batch::Seat;
 use super::variant::Variant;
-use checker::grading::deep::{self, Depth, Found};
-use checker::grading::outcome::Crash;
-use checker::grading::{self, Outcome, ScenarioResult, ScenarioRun, Settings, cancellable};
-use checker::processes::block_on;
 use course::error::Result;
 use course::model::{Course, Exercise, Scenario};
+use runner::grading::deep::{self, DeepFailure, Depth};
+use runner::grading::outcome::Crash;
+use runner::grading::{self, Outcome, ScenarioResult, ScenarioRun, Settings, cancellable};
+use runner::processes::block_on;
 
 /// How many times longer a suite can be silent here than when a learner waits for it. A proof must not depend on how
 /// busy the machine is.
@@ -147,7 +147,7 @@ impl<'c> Program<'c> {
     ///
     /// # Errors
     /// If the reader interrupts it.
-    pub fn search(&self, limit: Duration, on_depth: &dyn Fn(Depth)) -> Result<Option<Found>> {
+    pub fn search(&self, limit: Duration, on_depth: &dyn Fn(Depth)) -> Result<Option<DeepFailure>> {
         let Exercise {
             folder, scenarios, ..
         } = self.variant.exercise;

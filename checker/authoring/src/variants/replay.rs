@@ -7,9 +7,9 @@ use simulator::record::Story;
 use simulator::trace::{Fate, Trace, TraceEventKind, TraceMessage};
 
 use super::program::Program;
-use checker::grading::Outcome;
 use course::error::{Error, Result};
 use course::model::Scenario;
+use runner::grading::Outcome;
 
 /// The story of the run, if it breaks a promise.
 ///

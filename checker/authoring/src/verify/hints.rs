@@ -3,10 +3,10 @@
 use super::check::{Line, line};
 use crate::record;
 use crate::variants::Program;
-use checker::grading::mistakes::{self, FILE};
 use course::error::Result;
 use course::model::Exercise;
 use course::text::count;
+use runner::grading::mistakes::{self, FILE};
 
 /// `None` if the exercise has no such file.
 ///

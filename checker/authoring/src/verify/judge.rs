@@ -7,9 +7,9 @@ use super::lint::is_deprecation;
 use super::runs::{Fresh, Observed};
 use super::stories;
 use crate::variants::{Built, Kind, Rejected, Variant, variant_of};
-use checker::grading::outcome::{Crash, Outcome};
-use checker::grading::{ScenarioResult, ScenarioRun, earned};
 use course::text::count;
+use runner::grading::outcome::{Crash, Outcome};
+use runner::grading::{ScenarioResult, ScenarioRun, earned};
 
 /// The maximum number of operations in a counterexample from which a reader can still learn.
 const OPERATIONS: usize = 6;
@@ -100,7 +100,7 @@ pub fn does_not_compile(Rejected { variant, messages }: &Rejected) -> Line {
 fn shortened(messages: &str) -> String {
     let lines: Vec<&str> = messages.lines().collect();
     // The edit for outdated code comes after the error.
-    if lines.len() <= MESSAGE_LINES || messages.contains(checker::outdated::HEADING) {
+    if lines.len() <= MESSAGE_LINES || messages.contains(runner::outdated::HEADING) {
         return messages.to_owned();
     }
     format!(

@@ -8,10 +8,10 @@ use walkdir::WalkDir;
 
 use super::check::{Line, line};
 use crate::variants::{Kind, Program, Variant, workspace};
-use checker::cargo::tool;
-use checker::processes::failed;
 use course::error::Result;
 use course::model::{Course, Exercise};
+use runner::cargo::tool;
+use runner::processes::failed;
 
 /// The files of an exercise and its solution that rustfmt would change, each with what to do.
 ///

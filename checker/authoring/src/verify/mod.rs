@@ -33,7 +33,7 @@ use self::counterexamples::Counterexamples;
 use self::runs::Observed;
 use crate::export::{self, Files, Withheld};
 use crate::scaffold::placeholders;
-use crate::variants::{self, Built, Program, Variant, side_by_side};
+use crate::variants::{self, Built, Program, Variant};
 use checker::cli::VerifyPart;
 use checker::program::meanwhile;
 use course::error::Result;
@@ -41,6 +41,7 @@ use course::exit::Exit;
 use course::leftovers::leftovers;
 use course::model::{Course, Exercise};
 use course::text::count;
+use runner::pool;
 
 const OUTDATED: &str = "Some generated files are out of date (!), which is normal after an upgrade.\n\
     Run `cargo checker record`. To make this a failure, add `--strict`.";
@@ -132,7 +133,7 @@ fn check_programs(
     } else {
         runs::observe_unshrunk
     };
-    let observed = side_by_side(&judged, |built| {
+    let observed = pool::map(&judged, |built| {
         built.as_ref().ok().map(observe).transpose()
     })?;
     let all: Vec<(&Built, &Option<Observed>)> = judged.into_iter().zip(&observed).collect();

@@ -3,8 +3,8 @@
 use std::slice;
 
 use crate::variants::{Kind, Program};
-use checker::grading::{self, ScenarioRun};
 use course::error::Result;
+use runner::grading::{self, ScenarioRun};
 
 /// A failure that took more events to find and shrink is not repeated: a few of those would take longer than all others.
 const REPEATED_EVENTS: u64 = 200_000;

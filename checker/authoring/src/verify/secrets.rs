@@ -10,13 +10,14 @@ use colored::Colorize;
 use simulator::record::{Effort, Extent, Run};
 
 use super::judge::{Caught, caught};
-use crate::variants::{self, Program, Variant, side_by_side};
-use checker::grading::{Outcome, ScenarioResult};
+use crate::variants::{self, Program, Variant};
 use checker::program::meanwhile;
 use course::error::Result;
 use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
 use course::text::count;
+use runner::grading::{Outcome, ScenarioResult};
+use runner::pool;
 
 /// The percentage of secrets with which a bug must be found soon.
 const MOST: usize = 95;
@@ -150,10 +151,10 @@ pub fn run(
     for (solution, wrong) in mine.filter_map(<[_]>::split_first) {
         let exercise = solution.variant.exercise;
         writeln!(out, "{}", exercise.id.bold())?;
-        let solved = side_by_side(&exercise.scenarios, |scenario| {
+        let solved = pool::map(&exercise.scenarios, |scenario| {
             solution.run_one(scenario, |settings| settings.shrinks = false)
         })?;
-        let searched = side_by_side(wrong, |program| best_search(program, &solved, secrets))?;
+        let searched = pool::map(wrong, |program| best_search(program, &solved, secrets))?;
         for (program, search) in wrong.iter().zip(searched) {
             if let Some(search) = search {
                 tell(&program.variant, &search, out)?;

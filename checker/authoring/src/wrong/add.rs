@@ -10,14 +10,14 @@ use crate::verify::check::Line;
 use crate::verify::judge::{self, Caught};
 use crate::verify::promises::{self, plain};
 use crate::verify::runs::{self, Observed};
-use checker::files;
-use checker::grading::ScenarioRun;
 use checker::program::meanwhile;
 use course::error::{Error, Result};
 use course::id::is_kebab_case;
 use course::model::{Course, Exercise};
 use course::source::{Source, TEXT_LIMIT};
 use course::text::count;
+use runner::files;
+use runner::grading::ScenarioRun;
 
 /// The wrong implementation to add.
 #[derive(Clone, Debug)]

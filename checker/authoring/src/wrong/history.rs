@@ -4,11 +4,11 @@ use std::fs;
 use std::path::Path;
 
 use crate::git;
-use checker::files;
 use checker::progress;
 use checker::stub::back_up;
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
+use runner::files;
 
 /// The known versions of a solution, latest first: those that [`keep`] kept, then those in git.
 pub fn versions(course: &Course, exercise: &Exercise) -> Vec<String> {

@@ -6,10 +6,10 @@ use std::path::PathBuf;
 use super::operators::{Change, changes};
 use super::probe::Probe;
 use crate::variants::{Kind, Variant};
-use checker::cargo::Folders;
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 use course::source::{Source, TEXT_LIMIT};
+use runner::cargo::Folders;
 
 /// A right design, and what can be made of it.
 pub struct Design<'c> {

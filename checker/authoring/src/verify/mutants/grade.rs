@@ -10,15 +10,16 @@ use std::time::{Duration, Instant};
 use super::build::{Built, Mutant, unsound};
 use super::design::Design;
 use super::probe::Lines;
-use crate::variants::{Program, side_by_side};
-use checker::grading::Outcome;
-use checker::grading::deep::{self, Depth, Found};
-use checker::processes::failed;
+use crate::variants::Program;
 use checker::program::meanwhile;
-use checker::scratch::write_if_changed;
 use course::error::Result;
 use course::model::Course;
 use course::text::count;
+use runner::grading::Outcome;
+use runner::grading::deep::{self, DeepFailure, Depth};
+use runner::pool;
+use runner::processes::failed;
+use runner::scratch::write_if_changed;
 
 /// How many times longer than its design a mutant may take. Some multiply their messages, and would run for minutes.
 const SLOWER: u32 = 5;
@@ -45,7 +46,7 @@ pub enum Fate {
     /// Only the deep search fails it.
     Hole {
         /// The failure.
-        found: Box<Found>,
+        found: Box<DeepFailure>,
         /// The file with its code.
         file: PathBuf,
         /// Whether the design without the change fails there, too.
@@ -61,7 +62,7 @@ pub fn designs(designs: &[Design], built: &Built) -> Result<Vec<Probed>> {
     let pairs: Vec<_> = designs.iter().zip(&built.probes).collect();
     let all = count(pairs.len() as u64, "design");
     meanwhile(&format!("Running the suite on {all}."));
-    side_by_side(&pairs, |(design, probe)| {
+    pool::map(&pairs, |(design, probe)| {
         // Marks that stay would count as reached. There are none the first time.
         let _ = fs::remove_dir_all(&design.folder);
         fs::create_dir_all(&design.folder)
@@ -99,7 +100,7 @@ pub fn mutants<'d>(
         .iter()
         .map(|_| AtomicU32::new(0))
         .collect();
-    side_by_side(&built.mutants, |(mutant, program)| {
+    pool::map(&built.mutants, |(mutant, program)| {
         match passes(course, program, &probed[mutant.design].took, &catches)? {
             Some(true) => {}
             Some(false) => return Ok((*mutant, Fate::Caught)),
@@ -114,7 +115,7 @@ pub fn mutants<'d>(
         meanwhile(&format!("Searching deeper for a survivor: {name}:{line}."));
         let depth = Cell::new(Depth::default());
         let found = program.search(limit, &|reached| depth.set(reached))?;
-        let is_verdict = |it: &Found| !matches!(it.result.outcome, Outcome::NoVerdict { .. });
+        let is_verdict = |it: &DeepFailure| !matches!(it.result.outcome, Outcome::NoVerdict { .. });
         let Some(found) = found.filter(is_verdict) else {
             let is_cut_short = depth.get().rounds == 0;
             return Ok((*mutant, Fate::Survives { is_cut_short }));

@@ -7,11 +7,11 @@ use colored::Colorize;
 use super::build::Mutant;
 use super::design::Design;
 use super::grade::{Fate, Probed};
-use checker::grading::story;
 use checker::report::layout::WIDTH;
 use course::error::Result;
 use course::model::Course;
 use course::text::{count, wrap};
+use runner::grading::story;
 
 /// The numbers in a row of the table.
 pub struct Counts {

@@ -12,8 +12,7 @@ use formats::{Chart, Family, Time};
 use serde::{Deserialize, Serialize};
 
 use super::Scan;
-use super::artifact::story;
-use super::outcome::{Outcome, ScenarioResult};
+use super::outcome::{Outcome, ScenarioResult, story};
 use course::model::{Exercise, Kind};
 use course::timeline::Timeline;
 
@@ -55,13 +54,13 @@ pub struct Mistake {
     /// The name of the hint that helps.
     pub hint: String,
     /// What its failures look like, by the tests that fail.
-    pub failures: BTreeMap<String, Signs>,
+    pub failures: BTreeMap<String, FailureSignature>,
 }
 
 /// What a failure looks like.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Signs {
+pub struct FailureSignature {
     /// What kind of outcome it is.
     outcome: String,
     /// The promise that was broken.
@@ -104,9 +103,9 @@ const MEANT: [(&[Family], &[&str]); 5] = [
     ),
 ];
 
-impl Signs {
+impl FailureSignature {
     /// What this outcome looks like; `None` if nothing failed.
-    pub fn of(outcome: &Outcome) -> Option<Signs> {
+    pub fn of(outcome: &Outcome) -> Option<FailureSignature> {
         use super::outcome::Kind::{CourseFault, NoVerdict, NotImplemented, Passed};
         if matches!(
             outcome.kind(),
@@ -116,7 +115,7 @@ impl Signs {
         }
         let story = story(outcome);
         let timeline = story.and_then(|story| Timeline::of(story.trace.as_ref()?));
-        Some(Signs {
+        Some(FailureSignature {
             outcome: outcome.kind().id().to_owned(),
             promise: story.map_or_else(String::new, |story| story.promise.clone()),
             said: story.map_or_else(String::new, |story| words(&story.broken)),
@@ -131,7 +130,7 @@ impl Signs {
     }
 
     /// Whether these recorded signs are those of `now`, as far as they were recorded.
-    pub fn describe(&self, now: &Signs) -> bool {
+    pub fn describe(&self, now: &FailureSignature) -> bool {
         let mut now = now.clone();
         if self.steps.is_empty() {
             (now.cause, now.steps) = (None, BTreeSet::new());
@@ -141,7 +140,7 @@ impl Signs {
 
     /// How much this failure looks like a known one, from 0 to 1. It is 0 unless they are of the same kind, take the same
     /// faults, and have the same cause.
-    fn likeness(&self, known: &Signs, is_same_scenario: bool) -> f64 {
+    fn likeness(&self, known: &FailureSignature, is_same_scenario: bool) -> f64 {
         let has_steps = !known.steps.is_empty();
         if !self.is_of_kind(known)
             || self.faults != known.faults
@@ -186,7 +185,7 @@ impl Signs {
         specific.into_iter().chain(general).find(makes_sense)
     }
 
-    fn is_of_kind(&self, other: &Signs) -> bool {
+    fn is_of_kind(&self, other: &FailureSignature) -> bool {
         self.outcome == other.outcome
             && overlap(&wording(&self.said), &wording(&other.said)) >= SAME_KIND
     }
@@ -196,7 +195,7 @@ impl Signs {
     fn belongs_elsewhere(&self, known: &[Mistake], test: &str) -> bool {
         let all = known.iter().flat_map(|mistake| &mistake.failures);
         let (here, elsewhere): (Vec<_>, Vec<_>) = all.partition(|(other, _)| *other == test);
-        let has_kind = |failures: &[(&String, &Signs)]| {
+        let has_kind = |failures: &[(&String, &FailureSignature)]| {
             failures.iter().any(|(_, signs)| self.is_of_kind(signs))
         };
         !self.steps.is_empty() && !here.is_empty() && !has_kind(&here) && has_kind(&elsewhere)
@@ -245,8 +244,9 @@ impl Signs {
 impl Mistake {
     /// The mistake that has these results, and is helped by this hint.
     pub fn new(hint: &str, results: &[ScenarioResult]) -> Mistake {
-        let failure =
-            |result: &ScenarioResult| Some((result.test.clone(), Signs::of(&result.outcome)?));
+        let failure = |result: &ScenarioResult| {
+            Some((result.test.clone(), FailureSignature::of(&result.outcome)?))
+        };
         Mistake {
             hint: hint.to_owned(),
             failures: results.iter().filter_map(failure).collect(),
@@ -258,7 +258,7 @@ impl Mistake {
 pub fn give_hints(exercise: &Exercise, scan: &Scan, results: &mut [ScenarioResult]) {
     let known = read(exercise);
     for result in results {
-        let Some(signs) = Signs::of(&result.outcome) else {
+        let Some(signs) = FailureSignature::of(&result.outcome) else {
             continue;
         };
         let name = signs.hint(exercise, &known, &result.test);
@@ -377,8 +377,8 @@ fn overlap<T: Ord>(one: &BTreeSet<T>, other: &BTreeSet<T>) -> f64 {
 mod tests {
     use super::*;
 
-    fn signs(said: &str, faults: &[Family], steps: &[&str]) -> Signs {
-        Signs {
+    fn signs(said: &str, faults: &[Family], steps: &[&str]) -> FailureSignature {
+        FailureSignature {
             outcome: "broken".to_owned(),
             promise: String::new(),
             said: words(said),
@@ -389,7 +389,7 @@ mod tests {
         }
     }
 
-    fn known(hint: &str, signs: &Signs) -> Mistake {
+    fn known(hint: &str, signs: &FailureSignature) -> Mistake {
         Mistake {
             hint: hint.to_owned(),
             failures: [("all_agree".to_owned(), signs.clone())].into(),
@@ -437,7 +437,7 @@ mod tests {
     fn a_specific_hint_needs_the_same_kind_faults_and_rows() {
         let copy = signs(WRONG, &[Family::Duplicate], &["Add late changes"]);
         let mistakes = [known("counts-twice", &copy)];
-        let hint = |signs: Signs| signs.hint(&exercise(), &mistakes, "all_agree");
+        let hint = |signs: FailureSignature| signs.hint(&exercise(), &mistakes, "all_agree");
         assert_eq!(hint(copy.clone()), Some("counts-twice"));
         for other in [
             signs(
@@ -447,7 +447,7 @@ mod tests {
             ),
             signs(WRONG, &[Family::Loss], &["Add late changes"]),
             signs(WRONG, &[Family::Duplicate], &["Ack late changes"]),
-            Signs {
+            FailureSignature {
                 cause: Some("ignored".to_owned()),
                 ..copy
             },
@@ -473,7 +473,7 @@ mod tests {
     #[test]
     fn a_mistake_that_was_recorded_without_rows_is_still_known() {
         let old = signs(WRONG, &[Family::Duplicate], &[]);
-        let now = Signs {
+        let now = FailureSignature {
             cause: Some("twice".to_owned()),
             ..signs(WRONG, &[Family::Duplicate], &["Add late changes"])
         };

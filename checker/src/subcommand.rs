@@ -13,15 +13,15 @@ use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::Edition;
 
-use crate::cargo::{Call, Output, call};
-use crate::grading::Event;
-use crate::processes::{block_on, failed};
 use crate::program::meanwhile;
 use crate::report::Bar;
+use runner::cargo::{Call, Output, call};
+use runner::grading::Event;
+use runner::processes::{block_on, failed};
 
 /// A package of commands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Room {
+pub enum Package {
     /// For authors of exercises.
     Authoring,
     /// For instructors who grade a class.
@@ -32,22 +32,22 @@ pub enum Room {
     Play,
 }
 
-impl Room {
+impl Package {
     /// The name of its package, of its program, and of its folder in `checker`.
     fn name(self) -> &'static str {
         match self {
-            Room::Authoring => "authoring",
-            Room::Class | Room::Submit => "class",
-            Room::Play => "play",
+            Package::Authoring => "authoring",
+            Package::Class | Package::Submit => "class",
+            Package::Play => "play",
         }
     }
 
-    fn people(self) -> &'static str {
+    fn audience(self) -> &'static str {
         match self {
-            Room::Authoring => "authors",
-            Room::Class => "instructors",
-            Room::Submit => "students",
-            Room::Play => "players",
+            Package::Authoring => "authors",
+            Package::Class => "instructors",
+            Package::Submit => "students",
+            Package::Play => "players",
         }
     }
 }
@@ -56,28 +56,29 @@ impl Room {
 ///
 /// # Errors
 /// If this edition of the course does not include the package, or if it does not build.
-pub fn enter(room: Room, command: &str) -> Result<Exit> {
+pub fn exec(package: Package, command: &str) -> Result<Exit> {
     let root = course::find_root()?;
-    let package = room.name();
-    let is_withheld = room == Room::Class && course::read(&root)?.edition == Edition::Students;
-    if is_withheld || !root.join("checker").join(package).is_dir() {
+    let name = package.name();
+    let is_withheld =
+        package == Package::Class && course::read(&root)?.edition == Edition::Students;
+    if is_withheld || !root.join("checker").join(name).is_dir() {
         return Err(Error::Usage(format!(
             "`{command}` is for {} and not part of this edition of the course\n\
              Run it in the folder that the course was exported from.",
-            room.people()
+            package.audience()
         )));
     }
-    let arguments = ["build", "--package", package, "--bin", package];
-    let building = format!("Building the commands for {}.", room.people());
+    let arguments = ["build", "--package", name, "--bin", name];
+    let building = format!("Building the commands for {}.", package.audience());
     let mut output = build(Call::new(&root, &arguments), &building)?;
-    let built = output.packages.remove(package).unwrap_or_default();
-    let Some(program) = built.program("bin", package).filter(|_| output.succeeded) else {
-        output.packages.insert(package.to_owned(), built);
+    let built = output.packages.remove(name).unwrap_or_default();
+    let Some(program) = built.program("bin", name).filter(|_| output.succeeded) else {
+        output.packages.insert(name.to_owned(), built);
         return Err(Error::DoesNotBuild {
             messages: output.complaints(),
         });
     };
-    hand_over(&program, package)
+    exec_program(&program, name)
 }
 
 /// Calls cargo. If it has something to build, prints `building` and shows its progress.
@@ -93,21 +94,21 @@ pub(crate) fn build(wanted: Call, building: &str) -> Result<Output> {
 }
 
 /// Replaces this program with that of `package`, which gets the same arguments.
-pub(crate) fn hand_over(program: &Path, package: &str) -> Result<Exit> {
+pub(crate) fn exec_program(program: &Path, package: &str) -> Result<Exit> {
     let mut program = Command::new(program);
     program.args(env::args_os().skip(1));
-    become_it(&mut program).map_err(|error| failed(&format!("start `{package}`"), error))
+    replace_process(&mut program).map_err(|error| failed(&format!("start `{package}`"), error))
 }
 
 #[cfg(unix)]
-fn become_it(program: &mut Command) -> io::Result<Exit> {
+fn replace_process(program: &mut Command) -> io::Result<Exit> {
     use std::os::unix::process::CommandExt;
     Err(program.exec())
 }
 
 /// Other systems cannot replace a process, so this waits for the child and exits with its code.
 #[cfg(not(unix))]
-fn become_it(program: &mut Command) -> io::Result<Exit> {
+fn replace_process(program: &mut Command) -> io::Result<Exit> {
     let status = program.status()?;
     std::process::exit(status.code().unwrap_or(i32::from(Exit::NoVerdict.code())))
 }

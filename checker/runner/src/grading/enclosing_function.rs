@@ -8,7 +8,7 @@ use std::path::Path;
 
 /// The function that contains line `line` (counted from one) of `file`: `Replica::on_request` for a method, `merge` for a
 /// free function. The path `file` is relative to `folder` or to one of the folders above it.
-pub fn enclosing_in_file(folder: &Path, file: &str, line: u32) -> Option<String> {
+pub fn in_file(folder: &Path, file: &str, line: u32) -> Option<String> {
     let text = folder
         .ancestors()
         .find_map(|folder| fs::read_to_string(folder.join(file)).ok())?;

@@ -27,7 +27,7 @@ pub fn used(_id: Option<u32>) -> Option<Duration> {
 
 /// Whether a process has had enough time, after being silent for `silence` and using `used` processor time meanwhile. See
 /// [`Settings::idle`](super::Settings::idle).
-pub fn has_had_enough(
+pub fn is_timed_out(
     silence: Duration,
     used: Option<Duration>,
     patience: Duration,
@@ -50,17 +50,12 @@ mod tests {
     #[test]
     fn a_loop_is_told_from_a_wait() {
         let (second, patience) = (Duration::from_secs(1), Duration::from_secs(3));
-        assert!(has_had_enough(3 * second, Some(3 * second), patience, 4));
-        assert!(!has_had_enough(4 * second, Some(second), patience, 4));
-        assert!(!has_had_enough(2 * second, Some(3 * second), patience, 4));
-        assert!(has_had_enough(
-            30 * second,
-            Some(Duration::ZERO),
-            patience,
-            4
-        ));
-        assert!(!has_had_enough(30 * second, Some(second), patience, 40));
-        assert!(has_had_enough(3 * second, None, patience, 4));
+        assert!(is_timed_out(3 * second, Some(3 * second), patience, 4));
+        assert!(!is_timed_out(4 * second, Some(second), patience, 4));
+        assert!(!is_timed_out(2 * second, Some(3 * second), patience, 4));
+        assert!(is_timed_out(30 * second, Some(Duration::ZERO), patience, 4));
+        assert!(!is_timed_out(30 * second, Some(second), patience, 40));
+        assert!(is_timed_out(3 * second, None, patience, 4));
     }
 
     #[cfg(target_os = "linux")]

@@ -2,14 +2,14 @@
 
 use std::fmt;
 use std::io;
-use std::num::NonZero;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::Arc;
-use std::thread;
 use std::time::Duration;
 
 use course::model::Grading;
+
+use crate::pool;
 
 /// The environment variable with [`Settings::switch`].
 pub const SWITCH_VARIABLE: &str = "FAULTLINE_SWITCH";
@@ -88,7 +88,7 @@ impl Settings {
             sleep: None,
             memory: grading.memory,
             color: false,
-            jobs: thread::available_parallelism().map_or(1, NonZero::get),
+            jobs: pool::processors().get(),
             launch: Launch::Test,
             switch: None,
         }

@@ -4,7 +4,7 @@
 
 use course::words::uncolored;
 
-use crate::update::conflicts;
+use crate::conflict_markers;
 
 /// A change that no deprecated item can hide.
 struct Change {
@@ -137,7 +137,7 @@ pub fn with_advice(mut messages: String) -> String {
             messages = format!("{}\n\n{HEADING}\n{advice}\n", messages.trim_end());
         }
     }
-    conflicts::with_advice(messages)
+    conflict_markers::with_advice(messages)
 }
 
 /// The file of the first error that has advice. It may be a suite or a contract, which the reader did not write.

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use formats::record::Story;
 use formats::trace::Trace;
 
-use super::outcome::{Crash, Outcome, ScenarioResult};
+use super::outcome::{Outcome, ScenarioResult, story};
 use crate::files;
 use course::model::{Exercise, Scenario};
 use course::picture::{self, About};
@@ -20,7 +20,7 @@ pub fn slug(exercise: &str, test: &str) -> String {
 
 /// The path of the plan of a scenario's last failure, which `replay` uses by default.
 pub fn saved_plan(root: &Path, exercise: &str, test: &str) -> PathBuf {
-    folder(root).join(format!("{}.plan.json", slug(exercise, test)))
+    artifact_folder(root).join(format!("{}.plan.json", slug(exercise, test)))
 }
 
 /// Like [`saved_plan`], but also finds a plan that was saved under a former name of the scenario.
@@ -36,33 +36,12 @@ pub fn last_plan(root: &Path, exercise: &Exercise, test: &str) -> PathBuf {
 
 /// The path of the trace of a scenario's last failure.
 pub fn saved_trace(root: &Path, exercise: &str, test: &str) -> PathBuf {
-    folder(root).join(format!("{}.trace.json", slug(exercise, test)))
+    artifact_folder(root).join(format!("{}.trace.json", slug(exercise, test)))
 }
 
 /// The path of the picture of a scenario's last failure, or of the run that was drawn last.
 pub fn saved_picture(root: &Path, exercise: &str, test: &str) -> PathBuf {
-    folder(root).join(format!("{}.html", slug(exercise, test)))
-}
-
-/// Leaves an address beside the pictures of failures, for as long as the result lives. It is a script because a page from
-/// a file can load nothing else. Only the reader can read it.
-pub fn signpost(root: &Path, name: &str, url: &str) -> Option<tempfile::TempPath> {
-    let file = folder(root).join(format!("{name}.js"));
-    fs::create_dir_all(folder(root)).ok()?;
-    let draft = tempfile::NamedTempFile::new_in(folder(root)).ok()?;
-    fs::write(&draft, format!("window.faultlineAddress = {url:?};\n")).ok()?;
-    draft.persist(&file).ok()?;
-    tempfile::TempPath::try_from_path(file).ok()
-}
-
-/// The counterexample in an outcome, if it has one.
-pub fn story(outcome: &Outcome) -> Option<&Story> {
-    match outcome {
-        Outcome::Broken(story)
-        | Outcome::Storm(story)
-        | Outcome::Crashed(Crash::Panicked(story)) => Some(story),
-        _ => None,
-    }
+    artifact_folder(root).join(format!("{}.html", slug(exercise, test)))
 }
 
 /// Saves the plan, the trace and the picture of a failure, as far as they exist. Removes files of an earlier failure, which
@@ -71,7 +50,7 @@ pub fn save(root: &Path, exercise: &Exercise, result: &mut ScenarioResult) -> io
     let Some(story) = story(&result.outcome) else {
         return Ok(());
     };
-    fs::create_dir_all(folder(root))?;
+    fs::create_dir_all(artifact_folder(root))?;
     let (id, test) = (&exercise.id, &result.test);
     fs::write(
         saved_plan(root, id, test),
@@ -127,7 +106,7 @@ pub fn about(root: &Path, exercise: &Exercise, result: &ScenarioResult) -> Optio
 
 /// Whether the file has the plan of this story. A replay can draw other runs than the last failure.
 fn is_saved(file: &Path, story: &Story) -> bool {
-    crate::plan::read(file, "").is_ok_and(|plan| plan.for_file() == story.plan.for_file())
+    course::plan::read(file, "").is_ok_and(|plan| plan.for_file() == story.plan.for_file())
 }
 
 /// Draws a run of a scenario and returns the path of the picture.
@@ -138,7 +117,7 @@ pub fn draw_run(
     trace: &Trace,
     about: &About,
 ) -> io::Result<PathBuf> {
-    fs::create_dir_all(folder(root))?;
+    fs::create_dir_all(artifact_folder(root))?;
     let file = saved_picture(root, &exercise.id, test);
     files::swap(&file, &picture::page(trace, about))?;
     Ok(file)
@@ -151,6 +130,7 @@ fn remove(file: &Path) -> io::Result<()> {
     }
 }
 
-fn folder(root: &Path) -> PathBuf {
+/// The folder of saved plans, traces and pictures.
+pub fn artifact_folder(root: &Path) -> PathBuf {
     root.join("target").join("faultline")
 }

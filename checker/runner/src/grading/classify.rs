@@ -6,7 +6,7 @@ use super::attempt::Attempt;
 use super::outcome::{Crash, Stuck};
 
 /// How many of the last lines of output to show.
-const LAST_WORDS: usize = 8;
+const DRAIN_TIMEOUT: usize = 8;
 
 /// How many characters of each line to show.
 const LINE: usize = 200;
@@ -95,7 +95,7 @@ pub fn classify(test: &str, status: ExitStatus, attempt: &Attempt) -> Ending {
     }
     // The test harness prints a result only if the test function returned, not if the code ended the process.
     let returned = stdout.contains("\ntest result: ");
-    let words = last_words(&stderr, &stdout);
+    let words = output_tail(&stderr, &stdout);
     match status.code() {
         Some(0) if returned => Ending::Course(format!(
             "the test `{test}` passed without recording a verdict; in `tests/grade.rs`, end it with a call to a scenario's `run` or `check`"
@@ -156,7 +156,7 @@ fn quoted(words: &str) -> String {
 }
 
 /// The last lines of standard error without noise; if there are none, those of standard output.
-pub fn last_words(stderr: &str, stdout: &str) -> String {
+pub fn output_tail(stderr: &str, stdout: &str) -> String {
     let telling = |text: &str| {
         let lines: Vec<String> = text
             .lines()
@@ -164,7 +164,7 @@ pub fn last_words(stderr: &str, stdout: &str) -> String {
             .filter(|line| !line.is_empty() && !NOISE.iter().any(|noise| line.starts_with(noise)))
             .map(|line| line.chars().take(LINE).collect())
             .collect();
-        lines[lines.len().saturating_sub(LAST_WORDS)..].join("\n")
+        lines[lines.len().saturating_sub(DRAIN_TIMEOUT)..].join("\n")
     };
     let complaint = telling(stderr);
     if complaint.is_empty() {

@@ -4,11 +4,12 @@
 
 use std::ffi::OsString;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use course::error::{Error, Result};
 use course::model::Course;
 
+use super::path_option;
 use crate::scratch::{Workspace, write_if_changed};
 
 /// The name of the package that asks, and of its folder.
@@ -62,11 +63,10 @@ impl BuildTarget {
 
     /// The options that tell the compiler.
     pub fn options(&self) -> Vec<OsString> {
-        let linker = |path: &Path| OsString::from_iter(["-Clinker=".as_ref(), path.as_os_str()]);
-        let target = format!("--target={}", self.target).into();
-        [target]
-            .into_iter()
-            .chain(self.linker.as_deref().map(linker))
-            .collect()
+        let mut options = vec![format!("--target={}", self.target).into()];
+        if let Some(linker) = &self.linker {
+            options.push(path_option("-Clinker=", linker));
+        }
+        options
     }
 }

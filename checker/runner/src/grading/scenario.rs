@@ -8,10 +8,10 @@ use formats::record::{Effort, Verdict};
 use tokio::sync::Semaphore;
 
 use super::Settings;
-use super::attempt::{Attempt, Call, End, Mode, Turn, attempt};
-use super::classify::{Cause, Ending, classify, last_words};
+use super::attempt::{Attempt, Call, End, JobPermit, Mode, attempt};
+use super::classify::{Cause, Ending, classify, output_tail};
+use super::enclosing_function;
 use super::event::Event;
-use super::function;
 use super::outcome::{Crash, Outcome, ScenarioResult};
 use super::prints::{self, Prints};
 use crate::processes::join_all;
@@ -39,17 +39,17 @@ pub async fn run_all(
     settings: &Settings,
     on_event: &dyn Fn(Event),
 ) -> Vec<ScenarioRun> {
-    let turns = Semaphore::new(settings.jobs.max(1));
+    let permits = Semaphore::new(settings.jobs.max(1));
     let runs = scenarios.iter().enumerate().map(async |(index, scenario)| {
         // The semaphore is never closed, so this always succeeds.
-        let mut turn = turns.acquire().await.ok();
+        let mut permit = permits.acquire().await.ok();
         let call = Call {
             suite,
             cwd,
             test: &scenario.test,
             settings,
         };
-        let run = run(call, scenario, index, JOURNAL_LIMIT, &mut turn, on_event).await;
+        let run = run(call, scenario, index, JOURNAL_LIMIT, &mut permit, on_event).await;
         if run.result.outcome != Outcome::Passed {
             on_event(Event::Failed(Box::new(run.result.clone())));
         }
@@ -65,7 +65,7 @@ pub async fn run(
     scenario: &Scenario,
     index: usize,
     journal_limit: Duration,
-    turn: &mut Turn<'_>,
+    permit: &mut JobPermit<'_>,
     on_event: &dyn Fn(Event),
 ) -> ScenarioRun {
     let on_reached = |reached| {
@@ -74,12 +74,12 @@ pub async fn run(
             reached,
         })
     };
-    let found = match attempt(call, Mode::Plain, turn, &on_reached).await {
-        Err(error) => Found::no_verdict(format!(
+    let conclusion = match attempt(call, Mode::Plain, permit, &on_reached).await {
+        Err(error) => Conclusion::no_verdict(format!(
             "the suite could not be started or monitored: {error}"
         )),
-        Ok(first) => match believed(call, &first) {
-            Some(found) => found,
+        Ok(first) => match recorded_verdict(call, &first) {
+            Some(conclusion) => conclusion,
             None => {
                 let again = async || {
                     on_event(Event::LookingInto { scenario: index });
@@ -87,7 +87,7 @@ pub async fn run(
                         after: first.record.reached.done,
                         limit: journal_limit,
                     };
-                    attempt(call, mode, turn, &on_reached).await
+                    attempt(call, mode, permit, &on_reached).await
                 };
                 explain(call, &first, journal_limit, again).await
             }
@@ -99,38 +99,38 @@ pub async fn run(
             title: scenario.title.clone(),
             points: scenario.points,
             hint: scenario.hint.clone(),
-            outcome: found.outcome,
-            effort: found.effort,
+            outcome: conclusion.outcome,
+            effort: conclusion.effort,
             picture: None,
         },
-        record: found.bytes,
+        record: conclusion.bytes,
     }
 }
 
-struct Found {
+struct Conclusion {
     outcome: Outcome,
     effort: Effort,
     bytes: Vec<u8>,
 }
 
-impl Found {
-    fn outcome(outcome: Outcome) -> Found {
-        Found {
+impl Conclusion {
+    fn outcome(outcome: Outcome) -> Conclusion {
+        Conclusion {
             outcome,
             effort: Effort::default(),
             bytes: Vec::new(),
         }
     }
 
-    fn no_verdict(reason: String) -> Found {
-        Found::outcome(Outcome::NoVerdict { reason })
+    fn no_verdict(reason: String) -> Conclusion {
+        Conclusion::outcome(Outcome::NoVerdict { reason })
     }
 }
 
 /// The verdict, if the record is valid. How the process ended afterwards does not matter.
-fn believed(call: Call<'_>, attempt: &Attempt) -> Option<Found> {
+fn recorded_verdict(call: Call<'_>, attempt: &Attempt) -> Option<Conclusion> {
     match (&attempt.record.flaw, &attempt.record.finished) {
-        (None, Some(finished)) => Some(Found {
+        (None, Some(finished)) => Some(Conclusion {
             outcome: outcome(call, finished, &attempt.prints),
             effort: finished.effort,
             bytes: finished.bytes.clone(),
@@ -140,7 +140,7 @@ fn believed(call: Call<'_>, attempt: &Attempt) -> Option<Found> {
 }
 
 fn outcome(call: Call<'_>, finished: &Finished, prints: &[Prints]) -> Outcome {
-    let told = |mut story| {
+    let with_prints = |mut story| {
         if call.settings.keeps_prints {
             prints::add(&mut story, prints);
         }
@@ -148,11 +148,11 @@ fn outcome(call: Call<'_>, finished: &Finished, prints: &[Prints]) -> Outcome {
     };
     match finished.verdict.clone() {
         Verdict::Passed => Outcome::Passed,
-        Verdict::Broken(story) => Outcome::Broken(told(story)),
-        Verdict::Crashed(story) => Outcome::Crashed(Crash::Panicked(told(story))),
-        Verdict::Storm(story) => Outcome::Storm(told(story)),
+        Verdict::Broken(story) => Outcome::Broken(with_prints(story)),
+        Verdict::Crashed(story) => Outcome::Crashed(Crash::Panicked(with_prints(story))),
+        Verdict::Storm(story) => Outcome::Storm(with_prints(story)),
         Verdict::NotImplemented(place) => {
-            let function = function::enclosing_in_file(call.cwd, &place.file, place.line);
+            let function = enclosing_function::in_file(call.cwd, &place.file, place.line);
             Outcome::NotImplemented { place, function }
         }
         Verdict::NotDeterministic(difference) => Outcome::NotDeterministic(difference),
@@ -166,25 +166,25 @@ async fn explain(
     first: &Attempt,
     journal_limit: Duration,
     again: impl AsyncFnOnce() -> io::Result<Attempt>,
-) -> Found {
+) -> Conclusion {
     match first.end {
         End::Exited(status) => match classify(call.test, status, first) {
-            Ending::Course(reason) => Found::outcome(Outcome::CourseFault { reason }),
-            Ending::Unknown(reason) => Found::no_verdict(reason),
+            Ending::Course(reason) => Conclusion::outcome(Outcome::CourseFault { reason }),
+            Ending::Unknown(reason) => Conclusion::no_verdict(reason),
             Ending::Outside(by) => killed(call, &by, again().await.ok()),
             Ending::Crash(cause) => crashed(call, cause, again().await.ok()),
         },
         End::Silent => match (&first.record.flaw, again().await) {
             (Some(flaw), _) => {
-                Found::no_verdict(format!("the suite was killed after a long silence: {flaw}"))
+                Conclusion::no_verdict(format!("the suite was killed after a long silence: {flaw}"))
             }
             (None, Ok(second)) => silent(call, &second, journal_limit),
             (None, Err(error)) => {
-                Found::no_verdict(format!("the suite could not be monitored: {error}"))
+                Conclusion::no_verdict(format!("the suite could not be monitored: {error}"))
             }
         },
         End::Overslept(limit) => overslept(call, limit),
-        End::Unbelievable | End::TooLong => Found::no_verdict(match &first.record.flaw {
+        End::InvalidRecord | End::TooLong => Conclusion::no_verdict(match &first.record.flaw {
             Some(flaw) => format!("the suite was killed: {flaw}"),
             None => "the suite was killed: it took too long".to_owned(),
         }),
@@ -192,78 +192,78 @@ async fn explain(
 }
 
 /// The process crashed. A second run can show in which callback.
-fn crashed(call: Call<'_>, cause: Cause, second: Option<Attempt>) -> Found {
+fn crashed(call: Call<'_>, cause: Cause, second: Option<Attempt>) -> Conclusion {
     let Some(second) = second else {
-        return down(call, cause, None);
+        return crash_at(call, cause, None);
     };
     // A signal can have another cause, so a valid second run counts. An exit of the process itself has only one cause.
-    if let (Cause::Signal(_), Some(found)) = (&cause, believed(call, &second)) {
-        return found;
+    if let (Cause::Signal(_), Some(conclusion)) = (&cause, recorded_verdict(call, &second)) {
+        return conclusion;
     }
     let same = match second.end {
         End::Exited(status) => classify(call.test, status, &second) == Ending::Crash(cause.clone()),
         _ => false,
     };
-    down(call, cause, second.record.entering().filter(|_| same))
+    crash_at(call, cause, second.record.entering().filter(|_| same))
 }
 
 /// The process was killed from outside. That says nothing about the learner's code, but a second run might.
-fn killed(call: Call<'_>, by: &str, second: Option<Attempt>) -> Found {
+fn killed(call: Call<'_>, by: &str, second: Option<Attempt>) -> Conclusion {
     second
-        .and_then(|second| believed(call, &second))
-        .unwrap_or_else(|| Found::no_verdict(outside(by)))
+        .and_then(|second| recorded_verdict(call, &second))
+        .unwrap_or_else(|| Conclusion::no_verdict(killed_from_outside(by)))
 }
 
-fn overslept(call: Call<'_>, limit: Duration) -> Found {
+fn overslept(call: Call<'_>, limit: Duration) -> Conclusion {
     let by = format!(
         "the checker, because your code slept for more than {} s in all",
         limit.as_secs()
     );
-    down(call, Cause::Signal(by), None)
+    crash_at(call, Cause::Signal(by), None)
 }
 
-fn outside(by: &str) -> String {
+fn killed_from_outside(by: &str) -> String {
     format!(
         "the suite was killed from outside, by {by}; the system does this when it runs out of memory: close other programs"
     )
 }
 
-fn down(call: Call<'_>, cause: Cause, at: Option<super::outcome::Stuck>) -> Found {
-    Found::outcome(Outcome::Crashed(cause.at(at, call.settings.memory)))
+fn crash_at(call: Call<'_>, cause: Cause, at: Option<super::outcome::Stuck>) -> Conclusion {
+    Conclusion::outcome(Outcome::Crashed(cause.at(at, call.settings.memory)))
 }
 
 /// The first run fell silent; `second` is the same run with a journal.
-fn silent(call: Call<'_>, second: &Attempt, journal_limit: Duration) -> Found {
-    if let Some(found) = believed(call, second) {
-        return found;
+fn silent(call: Call<'_>, second: &Attempt, journal_limit: Duration) -> Conclusion {
+    if let Some(conclusion) = recorded_verdict(call, second) {
+        return conclusion;
     }
     let seconds = call.settings.patience.as_secs_f64();
     match (second.end, second.record.entering()) {
-        (End::Silent, Some(stuck)) => Found::outcome(Outcome::NeverReturns(stuck)),
-        (End::Silent, None) => Found::no_verdict(format!(
+        (End::Silent, Some(stuck)) => Conclusion::outcome(Outcome::NeverReturns(stuck)),
+        (End::Silent, None) => Conclusion::no_verdict(format!(
             "the suite made no progress for {seconds} s, twice, outside any callback{}",
-            words(second)
+            output_suffix(second)
         )),
         (End::Exited(status), at) => match classify(call.test, status, second) {
-            Ending::Crash(cause) => down(call, cause, at),
-            Ending::Course(reason) => Found::outcome(Outcome::CourseFault { reason }),
-            Ending::Outside(by) => Found::no_verdict(outside(&by)),
-            Ending::Unknown(reason) => Found::no_verdict(reason),
+            Ending::Crash(cause) => crash_at(call, cause, at),
+            Ending::Course(reason) => Conclusion::outcome(Outcome::CourseFault { reason }),
+            Ending::Outside(by) => Conclusion::no_verdict(killed_from_outside(&by)),
+            Ending::Unknown(reason) => Conclusion::no_verdict(reason),
         },
         (End::Overslept(limit), _) => overslept(call, limit),
-        (End::TooLong, _) => Found::no_verdict(format!(
+        (End::TooLong, _) => Conclusion::no_verdict(format!(
             "the suite made no progress for {seconds} s; a second, slower run made progress but did not finish within {} s",
             journal_limit.as_secs_f64()
         )),
-        (End::Unbelievable, _) => Found::no_verdict(match &second.record.flaw {
+        (End::InvalidRecord, _) => Conclusion::no_verdict(match &second.record.flaw {
             Some(flaw) => format!("the suite was killed: {flaw}"),
             None => "the suite was killed".to_owned(),
         }),
     }
 }
 
-fn words(attempt: &Attempt) -> String {
-    match last_words(&attempt.stderr.text(), &attempt.stdout.text()) {
+fn output_suffix(attempt: &Attempt) -> String {
+    match output_tail(&attempt.stderr.text(), &attempt.stdout.text()) {
         words if words.is_empty() => words,
         words => format!(":\n{words}"),
     }

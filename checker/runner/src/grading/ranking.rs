@@ -4,10 +4,9 @@ use formats::Family;
 use formats::order::OrderBy;
 use formats::record::{Run, Story};
 
-use super::artifact::story;
-use super::exercise::is_regression;
 use super::mistakes::faults;
-use super::outcome::{Kind, Outcome, ScenarioResult};
+use super::outcome::{Kind, Outcome, ScenarioResult, story};
+use super::score::is_regression;
 
 /// The families of faults, from the one that is easiest to picture.
 const PLAINEST_FIRST: [Family; 8] = {
@@ -16,7 +15,7 @@ const PLAINEST_FIRST: [Family; 8] = {
 };
 
 /// The failure that the reader should fix first, if anything failed.
-pub fn told(results: &[ScenarioResult]) -> Option<&ScenarioResult> {
+pub fn primary_failure(results: &[ScenarioResult]) -> Option<&ScenarioResult> {
     failures(results).first().copied()
 }
 

@@ -59,7 +59,7 @@ impl Prints {
                 return;
             }
             match self.mark.take() {
-                Some(mark) => self.obey(&String::from_utf8_lossy(&mark)),
+                Some(mark) => self.apply_mark(&String::from_utf8_lossy(&mark)),
                 None => self.mark = Some(vec![end]),
             }
             bytes = &rest[1..];
@@ -81,7 +81,7 @@ impl Prints {
         }
     }
 
-    fn obey(&mut self, mark: &str) {
+    fn apply_mark(&mut self, mark: &str) {
         let Some(word) = mark.strip_prefix(MARK) else {
             return;
         };

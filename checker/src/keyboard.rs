@@ -5,7 +5,7 @@ use std::thread;
 
 use tokio::sync::oneshot;
 
-use super::block_on;
+use runner::processes::block_on;
 
 /// Standard input. Once this process has run a suite, Ctrl-C no longer ends it by itself, so a plain read would go on
 /// waiting. This one fails, with the error of [`block_on`] inside.

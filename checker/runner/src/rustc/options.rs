@@ -26,3 +26,6 @@ pub const QUICK: &[&str] = &[
     "-Zmir-opt-level=2",
     "-Cpasses=function(sroa),cgscc(inline,function(sroa,early-cse,simplifycfg)),globaldce",
 ];
+
+/// The options of an optimized build, as cargo makes it for a reader.
+pub const OPTIMIZED: &[&str] = &["-Copt-level=1"];

@@ -19,7 +19,7 @@ use tokio::process::Command;
 use tokio::sync::SemaphorePermit;
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
 
-use super::busy;
+use super::cpu_time;
 use super::event::Reached;
 use super::prints::Prints;
 use super::secret::token;
@@ -36,10 +36,10 @@ const UNWATCHED_TICK: Duration = Duration::from_millis(60);
 
 /// A process that is silent for longer than this lets others start. If every scenario has an endless loop, they all time out
 /// together instead of one after the other.
-const TURN: Duration = Duration::from_millis(250);
+const PERMIT_TIMEOUT: Duration = Duration::from_millis(250);
 
 /// How long to wait for the outputs to close after the process has ended.
-const LAST_WORDS: Duration = Duration::from_millis(500);
+const DRAIN_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// The limit on address space, in multiples of the memory limit. It must also hold memory that the suite's own allocator
 /// does not see.
@@ -85,7 +85,7 @@ pub enum End {
     /// It was killed because it slept for longer than this.
     Overslept(Duration),
     /// It was killed because its record was no longer valid.
-    Unbelievable,
+    InvalidRecord,
 }
 
 /// The result of running a test once.
@@ -104,16 +104,16 @@ pub struct Attempt {
 }
 
 /// A permit to run, which limits how many processes run at the same time.
-pub type Turn<'t> = Option<SemaphorePermit<'t>>;
+pub type JobPermit<'t> = Option<SemaphorePermit<'t>>;
 
-/// Runs one test. Calls `on_reached` when it makes progress, and releases `turn` early if it falls silent.
+/// Runs one test. Calls `on_reached` when it makes progress, and releases `permit` early if it falls silent.
 ///
 /// # Errors
 /// If the process cannot be started or its record cannot be read.
 pub async fn attempt(
     call: Call<'_>,
     mode: Mode,
-    turn: &mut Turn<'_>,
+    permit: &mut JobPermit<'_>,
     on_reached: &dyn Fn(Reached),
 ) -> io::Result<Attempt> {
     let folder = tempfile::tempdir()?;
@@ -135,10 +135,10 @@ pub async fn attempt(
     let mut record = Record::new(path, token, call.test.to_owned());
 
     let begun = Instant::now();
-    let mut last_word = begun;
-    let mut used = busy::used(process(&group));
+    let mut last_progress = begun;
+    let mut used = cpu_time::used(process(&group));
     let mut sleep = Sleep::start();
-    let mut told = Reached::default();
+    let mut reported = Reached::default();
     let mut ticks = interval(match call.settings.launch {
         Launch::Test => TICK,
         Launch::Confined(_) => UNWATCHED_TICK,
@@ -153,24 +153,24 @@ pub async fn attempt(
             _ = ticks.tick() => {
                 // Read first: if this process itself did not get to run for a while, the test was not silent.
                 if record.read_on()? {
-                    last_word = Instant::now();
-                    used = busy::used(process(&group));
+                    last_progress = Instant::now();
+                    used = cpu_time::used(process(&group));
                 }
-                if last_word.elapsed() >= TURN {
-                    *turn = None;
+                if last_progress.elapsed() >= PERMIT_TIMEOUT {
+                    *permit = None;
                 }
-                if record.reached != told {
-                    told = record.reached;
-                    on_reached(told);
+                if record.reached != reported {
+                    reported = record.reached;
+                    on_reached(reported);
                 }
                 if record.flaw == Some(Flaw::TooLong) {
-                    break End::Unbelievable;
+                    break End::InvalidRecord;
                 }
-                let silence = last_word.elapsed();
+                let silence = last_progress.elapsed();
                 if silence >= call.settings.patience {
-                    let now = busy::used(process(&group));
+                    let now = cpu_time::used(process(&group));
                     let meanwhile = now.zip(used).map(|(now, used)| now.saturating_sub(used));
-                    if busy::has_had_enough(silence, meanwhile, call.settings.patience, call.settings.idle) {
+                    if cpu_time::is_timed_out(silence, meanwhile, call.settings.patience, call.settings.idle) {
                         break End::Silent;
                     }
                 }
@@ -178,7 +178,7 @@ pub async fn attempt(
                     break End::Overslept(limit);
                 }
                 // Silence has its own limit, in processor time, which can take much longer on a busy machine.
-                if matches!(mode, Mode::Journal { limit, .. } if last_word - begun >= limit) {
+                if matches!(mode, Mode::Journal { limit, .. } if last_progress - begun >= limit) {
                     break End::TooLong;
                 }
             }
@@ -187,8 +187,8 @@ pub async fn attempt(
     group.kill();
     // A process that left the group can still hold the outputs open, so do not wait for them forever.
     let rest = async { tokio::join!(drain(&mut stdout, on_output), drain(&mut stderr, on_error)) };
-    let _ = timeout(LAST_WORDS, rest).await;
-    let _ = timeout(LAST_WORDS, group.wait()).await;
+    let _ = timeout(DRAIN_TIMEOUT, rest).await;
+    let _ = timeout(DRAIN_TIMEOUT, group.wait()).await;
     record.read_on()?;
     record.close();
     Ok(Attempt {

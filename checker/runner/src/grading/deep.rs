@@ -24,7 +24,7 @@ pub struct Depth {
 
 /// A failure that a search has found.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Found {
+pub struct DeepFailure {
     /// The secret of its round.
     pub secret: String,
     /// The result of its scenario.
@@ -50,7 +50,7 @@ pub fn search(
     settings: &Settings,
     limit: Duration,
     on_depth: &dyn Fn(Depth),
-) -> Result<Option<Found>> {
+) -> Result<Option<DeepFailure>> {
     let rounds = async {
         let (mut settings, mut depth) = (settings.clone(), Depth::default());
         loop {
@@ -73,7 +73,7 @@ pub fn search(
                 failure = failures.recv() => (Vec::new(), failure),
             };
             if let Some(result) = failure {
-                return Ok(Some(Found { secret, result }));
+                return Ok(Some(DeepFailure { secret, result }));
             }
             let efforts = runs.iter().map(|run| run.result.effort);
             depth.runs += efforts

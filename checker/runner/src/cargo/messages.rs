@@ -5,8 +5,8 @@ use std::path::PathBuf;
 
 use serde::Deserialize;
 
+use crate::conflict_markers;
 use crate::outdated::with_advice;
-use crate::update::conflicts;
 
 /// The result of a call.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -145,7 +145,7 @@ fn complaint(said: &str) -> String {
     if lines.is_empty() {
         "error: cargo ended without building anything\n".to_owned()
     } else {
-        conflicts::with_advice(lines.join("\n") + "\n")
+        conflict_markers::with_advice(lines.join("\n") + "\n")
     }
 }
 

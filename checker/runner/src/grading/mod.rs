@@ -6,23 +6,24 @@
 mod artifact;
 mod attempt;
 mod build;
-mod busy;
 mod classify;
+mod cpu_time;
 pub mod deep;
+mod enclosing_function;
 mod event;
 mod exercise;
-mod function;
 pub mod mistakes;
 pub mod outcome;
 mod prints;
+mod ranking;
 mod scan;
 mod scenario;
+mod score;
 mod secret;
 mod settings;
 mod sleep;
 #[cfg(test)]
 mod tests;
-mod told;
 
 use std::path::Path;
 
@@ -32,19 +33,19 @@ use course::model::{Exercise, Scenario};
 use crate::processes::block_on;
 
 pub use artifact::{
-    about, draw, draw_run, last_plan, save, saved_picture, saved_plan, saved_trace, signpost, slug,
-    story,
+    about, artifact_folder, draw, draw_run, last_plan, save, saved_picture, saved_plan,
+    saved_trace, slug,
 };
 pub use build::{Build, CONTRACT_ADVICE};
 pub use event::{Event, Reached};
-pub use exercise::{earned, exit, is_regression, points};
 pub use mistakes::give_hints;
-pub use outcome::{Graded, Outcome, ScenarioResult};
+pub use outcome::{Graded, Outcome, ScenarioResult, story};
+pub use ranking::{failures, primary_failure, story_size};
 pub use scan::Scan;
 pub use scenario::ScenarioRun;
+pub use score::{earned, exit, is_regression, points};
 pub use secret::fresh_secret;
 pub use settings::{Confine, Launch, SWITCH_VARIABLE, Settings};
-pub use told::{failures, story_size, told};
 
 /// Builds the suite of `package`, a member of the workspace in `root`.
 ///

@@ -11,11 +11,10 @@ use tokio::time::timeout;
 use super::build::{Build, build};
 use super::event::Event;
 use super::mistakes::give_hints;
-use super::outcome::{Graded, Outcome, ScenarioResult};
+use super::outcome::{Graded, ScenarioResult, story};
 use super::scenario::run_all;
 use super::{Scan, Settings, artifact};
 use course::error::{Error, Result};
-use course::exit::Exit;
 use course::model::{Exercise, Scenario};
 
 /// How long the scenarios wait for the plan that failed last, so that it has the processors to itself.
@@ -70,8 +69,8 @@ pub async fn grade_scenarios(
         keeps_prints: scan.prints,
         ..settings.clone()
     };
-    let mut in_turn = scenarios.to_vec();
-    in_turn.order_by_key(|scenario| Some(scenario) != last);
+    let mut in_order = scenarios.to_vec();
+    in_order.order_by_key(|scenario| Some(scenario) != last);
     let replayed = Notify::new();
     let ((), runs) = tokio::join!(
         async {
@@ -82,7 +81,7 @@ pub async fn grade_scenarios(
         },
         async {
             let _ = timeout(HEAD_START, replayed.notified()).await;
-            run_all(&suite, &exercise.folder, &in_turn, settings, on_event).await
+            run_all(&suite, &exercise.folder, &in_order, settings, on_event).await
         }
     );
     let mut results: Vec<ScenarioResult> = runs.into_iter().map(|run| run.result).collect();
@@ -113,7 +112,7 @@ async fn replay(
         ..settings.clone()
     };
     let on_event = |event| {
-        if matches!(&event, Event::Failed(result) if artifact::story(&result.outcome).is_some()) {
+        if matches!(&event, Event::Failed(result) if story(&result.outcome).is_some()) {
             on_event(event);
         }
     };
@@ -125,43 +124,4 @@ async fn replay(
         &on_event,
     )
     .await;
-}
-
-/// The points earned and the points possible.
-pub fn points(results: &[ScenarioResult]) -> (u32, u32) {
-    let earned = results.iter().map(|result| earned(results, result)).sum();
-    (earned, results.iter().map(|result| result.points).sum())
-}
-
-/// The points that one of `results` earns.
-pub fn earned(results: &[ScenarioResult], result: &ScenarioResult) -> u32 {
-    match result.outcome == Outcome::Passed && !results.iter().any(is_regression) {
-        true => result.points,
-        false => 0,
-    }
-}
-
-/// Whether a scenario fails that the stub passes. Then nothing is earned: a cache that was removed is never stale.
-pub fn is_regression(result: &ScenarioResult) -> bool {
-    result.points == 0 && result.outcome != Outcome::Passed
-}
-
-/// The exit code for this result. A fault in the course comes first, because then no verdict can be trusted. A failure that
-/// the learner can fix comes before a missing verdict, which might not happen again.
-pub fn exit(graded: &Graded) -> Exit {
-    let results = match graded {
-        Graded::DoesNotCompile { .. } => return Exit::DoesNotCompile,
-        Graded::Ran(results) => results,
-    };
-    let any =
-        |predicate: fn(&Outcome) -> bool| results.iter().any(|result| predicate(&result.outcome));
-    if any(|outcome| matches!(outcome, Outcome::CourseFault { .. })) {
-        Exit::CourseBroken
-    } else if any(|outcome| !matches!(outcome, Outcome::Passed | Outcome::NoVerdict { .. })) {
-        Exit::Broken
-    } else if any(|outcome| matches!(outcome, Outcome::NoVerdict { .. })) {
-        Exit::NoVerdict
-    } else {
-        Exit::AllPassed
-    }
 }

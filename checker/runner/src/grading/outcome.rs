@@ -181,3 +181,13 @@ impl Kind {
         }
     }
 }
+
+/// The counterexample in an outcome, if it has one.
+pub fn story(outcome: &Outcome) -> Option<&Story> {
+    match outcome {
+        Outcome::Broken(story)
+        | Outcome::Storm(story)
+        | Outcome::Crashed(Crash::Panicked(story)) => Some(story),
+        _ => None,
+    }
+}
