@@ -18,12 +18,23 @@ const HEAD_LIMIT: u64 = 64 * 1024;
 /// How long a client may stall in the middle of a request or a response.
 const PATIENCE: Duration = Duration::from_secs(30);
 
-/// Opens the port that the reader has chosen with `--port`, for this machine only.
+/// What to do if no port can be opened.
+pub const LISTEN_ADVICE: &str = "Allow programs to listen on 127.0.0.1, then try again.";
+
+/// Opens a port for this machine only. With 0, the system chooses a free one.
+///
+/// # Errors
+/// If the system refuses.
+pub fn bind(port: u16) -> io::Result<TcpListener> {
+    TcpListener::bind((Ipv4Addr::LOCALHOST, port))
+}
+
+/// Like [`bind`], for the port that the reader has chosen with `--port`.
 ///
 /// # Errors
 /// If the port is in use, or needs privileges.
 pub fn listen_on(port: u16) -> Result<TcpListener> {
-    TcpListener::bind((Ipv4Addr::LOCALHOST, port)).map_err(|error| {
+    bind(port).map_err(|error| {
         let advice = "Choose another port, or leave out `--port` to take a free one.";
         match error.kind() {
             ErrorKind::AddrInUse => Error::Usage(format!("port {port} is in use\n{advice}")),

@@ -3,7 +3,7 @@
 //! The page is the same as in the book (`book/theme/play`), and knows the rules. For every step, it asks the exercise's
 //! suite to run a plan. This package passes the questions on, and saves the plans that the reader keeps.
 
-mod http;
+mod server;
 mod site;
 mod suite;
 
@@ -15,7 +15,7 @@ use checker::cli::PlayArgs;
 use checker::color::Color;
 use checker::opener::{self, Opened};
 use checker::report::Bar;
-use checker::{commands, progress};
+use checker::{commands, http, progress};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
@@ -24,7 +24,7 @@ use runner::grading::{self, Build};
 use runner::processes::block_on;
 use serde_json::{Value, json};
 
-use http::{Event, Server};
+use server::{Event, Server};
 use site::Site;
 
 /// How long to wait after the last page has closed: it may only be reloading.
@@ -45,7 +45,7 @@ pub fn play(course: &Course, args: &PlayArgs, color: Color, out: &mut dyn Write)
     }
     let start = start(root, exercise, args)?;
     // Before the build, so that you do not wait for it to learn that the port is taken.
-    let chosen = args.port.map(checker::http::listen_on).transpose()?;
+    let chosen = args.port.map(http::listen_on).transpose()?;
     let bar = Bar::new();
     let show = |event| bar.take_in(&event);
     let built = block_on(suite::build(root, &exercise.id, color.stdout, &show))??;
@@ -58,12 +58,10 @@ pub fn play(course: &Course, args: &PlayArgs, color: Color, out: &mut dyn Write)
             return Ok(Exit::DoesNotCompile);
         }
     };
-    let advice = "Allow programs to listen on 127.0.0.1, then try again.";
     let server = Server::listen(chosen, grading::fresh_secret()?)
-        .map_err(|error| Error::system("open a port", error, advice))?;
+        .map_err(|error| Error::system("open a port", error, http::LISTEN_ADVICE))?;
     // Without it, pictures show a command instead of leading here.
-    let _address_file =
-        checker::http::publish_address(root, &format!("{}-play", exercise.id), &server.url);
+    let _address_file = http::publish_address(root, &format!("{}-play", exercise.id), &server.url);
     let lead = match opener::open(Path::new(&server.url)) {
         Opened::Yes => "Your browser shows this page:",
         Opened::NoDisplay | Opened::No(_) => "Open this page in a browser on this machine:",

@@ -11,7 +11,7 @@ use formats::record::PLAN_VARIABLE;
 use runner::grading::{self, Build};
 use serde_json::{Value, json};
 
-use crate::http::{Request, Response};
+use crate::server::{Request, Response};
 use crate::suite;
 
 const PAGE: &str = include_str!("page.html");

@@ -5,7 +5,7 @@
 
 use std::fs::{self, File, TryLockError};
 use std::io;
-use std::net::{Ipv4Addr, TcpListener};
+use std::net::TcpListener;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
@@ -88,15 +88,15 @@ impl Place {
 }
 
 fn listen(wanted: Option<u16>) -> Result<TcpListener> {
-    let bind = |port| TcpListener::bind((Ipv4Addr::LOCALHOST, port));
     let Some(port) = wanted else {
-        let usual = PORTS.into_iter().find_map(|port| bind(port).ok());
-        return usual.map_or_else(|| bind(0), Ok).map_err(cannot_listen);
+        let usual = PORTS.into_iter().find_map(|port| http::bind(port).ok());
+        return usual
+            .map_or_else(|| http::bind(0), Ok)
+            .map_err(cannot_listen);
     };
     http::listen_on(port)
 }
 
 fn cannot_listen(error: io::Error) -> Error {
-    let advice = "Allow programs to listen on 127.0.0.1, then try again.";
-    Error::system("serve the book", error, advice)
+    Error::system("serve the book", error, http::LISTEN_ADVICE)
 }

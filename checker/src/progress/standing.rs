@@ -2,8 +2,10 @@
 
 use std::collections::BTreeSet;
 use std::fs;
+use std::hash::Hasher;
 use std::path::Path;
 
+use formats::hash::Fnv;
 use walkdir::WalkDir;
 
 use super::model::Record;
@@ -77,20 +79,17 @@ pub fn stamp(course: &Course, exercise: &Exercise) -> String {
     format!("{code:016x}-{suite:016x}")
 }
 
-/// FNV-1a, because the standard library's hasher can change with its version.
+/// A hash of the files' contents, without carriage returns.
 fn hash(root: &Path, files: &BTreeSet<String>) -> u64 {
-    let mut hash: u64 = 0xcbf2_9ce4_8422_2325;
+    let mut hasher = Fnv::default();
     for file in files {
         let mut bytes = fs::read(root.join(file)).unwrap_or_default();
-        bytes.push(0);
-        // This package is not optimized, and a chain of iterators would make `list` slow.
-        let mut rest = bytes.as_slice();
-        while let [byte, after @ ..] = rest {
-            if *byte != b'\r' {
-                hash = (hash ^ *byte as u64).wrapping_mul(0x0100_0000_01b3);
-            }
-            rest = after;
+        // Without optimization, `retain` would make `list` slow, but `contains` is fast.
+        if bytes.contains(&b'\r') {
+            bytes.retain(|byte| *byte != b'\r');
         }
+        hasher.write(&bytes);
+        hasher.write(&[0]);
     }
-    hash
+    hasher.finish()
 }

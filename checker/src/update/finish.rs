@@ -20,7 +20,7 @@ pub const LISTS: [&str; 2] = ["remove", "put"];
 /// For tests: the update stops before the step with this number, and waits to be killed.
 const PAUSE: &str = "FAULTLINE_UPDATE_PAUSE";
 
-/// The 64-bit FNV-1a hash, as in `.faultline-export`.
+/// The 64-bit FNV-1a hash, as in `.faultline-export`. It repeats `formats::hash`, which this file cannot use.
 pub fn hash(bytes: &[u8]) -> String {
     let (mut hash, mut rest) = (0xcbf2_9ce4_8422_2325_u64, bytes);
     // The checker is not optimized, and an iterator would take several times as long.

@@ -6,10 +6,10 @@
 
 mod changes;
 mod chooser;
-mod doorbell;
 mod elsewhere;
 mod game;
 mod page;
+mod play_requests;
 mod screen;
 mod session;
 pub mod terminal;
@@ -47,11 +47,14 @@ pub fn watch(course: &Course, color: Color) -> Result<Exit> {
                 "Use `cargo checker run` instead.",
             )
         })?;
-    let mut doorbell = doorbell::Doorbell::install(&course.root);
+    let mut play_requests = play_requests::PlayRequests::listen(&course.root);
     let mut message = None;
-    while let Some((pause, exercise)) =
-        runtime.block_on(session::run(course, color, &mut doorbell, message.take()))?
-    {
+    while let Some((pause, exercise)) = runtime.block_on(session::run(
+        course,
+        color,
+        &mut play_requests,
+        message.take(),
+    ))? {
         match pause {
             Pause::Game(game) => game.play(course, exercise, color)?,
             Pause::Book(page) => {
@@ -72,7 +75,7 @@ pub fn watch(course: &Course, color: Color) -> Result<Exit> {
             }
         }
         // A second click on a picture must not start a second game.
-        let _ = doorbell.rings.try_recv();
+        let _ = play_requests.games.try_recv();
     }
     Ok(Exit::AllPassed)
 }

@@ -11,10 +11,10 @@ use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 
 use super::changes::Changes;
 use super::chooser::Chooser;
-use super::doorbell::Doorbell;
 use super::elsewhere::Elsewhere;
 use super::game::Game;
 use super::page::Page;
+use super::play_requests::PlayRequests;
 use super::screen::{Screen, View};
 use super::terminal::{Inputs, Terminal, size};
 use super::verdict::Verdict;
@@ -35,7 +35,7 @@ use runner::processes::Interruption;
 pub async fn run<'c>(
     course: &'c Course,
     color: Color,
-    doorbell: &mut Doorbell,
+    play_requests: &mut PlayRequests,
     message: Option<String>,
 ) -> Result<Option<(Pause, &'c Exercise)>> {
     let Some(exercise) = progress::read(&course.root)?.current(course) else {
@@ -66,7 +66,7 @@ pub async fn run<'c>(
                 None => Step::Leave,
             },
             () = interruption.next() => Step::Leave,
-            Some(game) = doorbell.rings.recv() => Step::Start(Pause::Game(game)),
+            Some(game) = play_requests.games.recv() => Step::Start(Pause::Game(game)),
             () = session.changes.next() => session.check()?,
             saved = session.elsewhere.next(session.exercise) => session.offer(saved)?,
             result = finished(&mut session.job) => session.end(result)?,

@@ -232,12 +232,7 @@ fn parse(text: &str) -> Option<BTreeMap<String, String>> {
 
 /// The 64-bit FNV-1a hash. It detects files that someone edited; it does not have to resist attacks.
 fn stamp(contents: &[u8]) -> String {
-    let hash = contents
-        .iter()
-        .fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
-            (hash ^ u64::from(*byte)).wrapping_mul(0x0000_0100_0000_01b3)
-        });
-    format!("{hash:016x}")
+    format!("{:016x}", formats::hash::fnv(contents))
 }
 
 #[cfg(test)]

@@ -1,10 +1,10 @@
-//! An HTTP server for one reader on this machine.
+//! Turns the requests of one reader on this machine into events.
 //!
 //! Other machines cannot reach it, because it listens only on the loopback interface. Other users and other web pages can,
 //! so every path begins with a secret. A request must also name this machine, which defeats DNS rebinding.
 
 use std::io;
-use std::net::{Ipv4Addr, TcpListener, TcpStream};
+use std::net::{TcpListener, TcpStream};
 
 use checker::http;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
@@ -74,26 +74,26 @@ impl Response {
 impl Server {
     /// Listens until the program ends. Default: on a free port.
     pub fn listen(chosen: Option<TcpListener>, secret: String) -> io::Result<Server> {
-        let listener = chosen.map_or_else(|| TcpListener::bind((Ipv4Addr::LOCALHOST, 0)), Ok)?;
+        let listener = chosen.map_or_else(|| http::bind(0), Ok)?;
         let (sender, events) = unbounded_channel();
-        let gate = Gate {
+        let handler = Handler {
             prefix: format!("/{secret}/"),
             events: sender,
         };
-        let url = format!("http://{}{}", listener.local_addr()?, gate.prefix);
-        http::serve(listener, move |stream| gate.attend(stream))?;
+        let url = format!("http://{}{}", listener.local_addr()?, handler.prefix);
+        http::serve(listener, move |stream| handler.handle(stream))?;
         Ok(Server { url, events })
     }
 }
 
 /// What a request must name, and where it goes if it does.
-struct Gate {
+struct Handler {
     prefix: String,
     events: UnboundedSender<Event>,
 }
 
-impl Gate {
-    fn attend(&self, mut stream: &TcpStream) -> io::Result<()> {
+impl Handler {
+    fn handle(&self, mut stream: &TcpStream) -> io::Result<()> {
         let Some(request) = self.read(stream) else {
             return Response::not_found().send(stream);
         };
