@@ -25,7 +25,7 @@ pub mod grading {
 
 #[doc(hidden)]
 pub mod processes {
-    pub use crate::keyboard::Keyboard;
+    pub use crate::terminal::Keyboard;
     pub use runner::processes::*;
 }
 

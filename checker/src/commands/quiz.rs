@@ -11,7 +11,8 @@ use crate::quiz::ask::{Desk, Reader, ask, width};
 use crate::quiz::chapter::Quizzes;
 use crate::quiz::select::{Wanted, comes_back, select};
 use crate::quiz::summary::{Closing, words};
-use crate::quiz::{anki, schedule, terminal};
+use crate::quiz::{anki, schedule};
+use crate::terminal::markdown;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::Course;
@@ -291,7 +292,7 @@ fn nothing(
 
 /// Prints the lines of `text`, wrapped to the terminal.
 fn say(text: &str, out: &mut dyn Write) -> Result<()> {
-    for line in text.lines().flat_map(|line| terminal::lines(line, width())) {
+    for line in text.lines().flat_map(|line| markdown::lines(line, width())) {
         writeln!(out, "{line}")?;
     }
     Ok(())

@@ -8,8 +8,8 @@ use colored::Colorize;
 
 use super::schedule::{Standing, Verdict};
 use super::select::Asked;
-use super::terminal::{code, hanging, lines};
-use crate::keyboard::Keyboard;
+use crate::terminal::Keyboard;
+use crate::terminal::markdown::{code, hanging, lines};
 use course::error::{Error, Result};
 use course::quiz::grade::{self, Answer, DOES_NOT_COMPILE, Input, Judgment};
 use course::quiz::model::{Choice, Kind, ProgramResult, Question, Right};
@@ -255,7 +255,7 @@ impl Desk<'_> {
             self.width,
         );
         let below = [prompt, self.choices(shown)].concat();
-        let (_, rows) = crate::watch::terminal::size();
+        let (_, rows) = crate::terminal::size();
         self.lines(abridge(
             question,
             rows.saturating_sub(below.len() + 1).max(3),

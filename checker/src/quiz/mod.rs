@@ -8,6 +8,7 @@ pub mod chapter;
 pub mod schedule;
 pub mod select;
 pub mod summary;
-pub mod terminal;
 
+#[doc(hidden)]
+pub use crate::terminal::markdown as terminal;
 pub use course::quiz::anki;

@@ -4,7 +4,7 @@ use colored::Colorize;
 use formats::trace::Trace;
 
 use super::layout::labeled;
-use super::story::{charted, colored, folded};
+use super::story_parts::{chart_lines, colored_lines, fold_similar_faults};
 use course::timeline::{Density, Timeline};
 
 /// The parts of a failure. Any of them can be empty.
@@ -139,7 +139,7 @@ impl Brief<'_> {
                 } else {
                     "Faults"
                 };
-                list(label, &folded(self.faults), width, room)
+                list(label, &fold_similar_faults(self.faults), width, room)
             }
             Part::Inputs => text("Input", &self.inputs.join("; ")),
             Part::AboveRows | Part::BelowRows => Vec::from_iter(
@@ -154,7 +154,7 @@ impl Brief<'_> {
 
     fn rows(&self, width: usize, room: usize) -> Vec<String> {
         if let Some(trace) = self.charted {
-            return charted(trace, width, room);
+            return chart_lines(trace, width, room);
         }
         let Some(timeline) = self.timeline else {
             // A table begins with its header, and its last rows decide.
@@ -168,7 +168,7 @@ impl Brief<'_> {
             width,
             Density::Roomy,
         );
-        colored(match roomy.len() <= room {
+        colored_lines(match roomy.len() <= room {
             true => roomy,
             false => timeline.within(width, room),
         })

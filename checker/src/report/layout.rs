@@ -2,7 +2,7 @@
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::quiz::terminal;
+use crate::terminal::markdown;
 use course::text::wrap;
 
 /// The width of the report, in columns.
@@ -40,9 +40,9 @@ pub fn labeled(label: &str, text: &str, width: usize) -> Vec<String> {
 
 /// Like [`field`], for a text in Markdown.
 pub fn markdown(label: &str, text: &str) -> Vec<String> {
-    terminal::hanging(
+    markdown::hanging(
         &format!("  {label:<10}"),
-        terminal::lines(text, WIDTH - LABELED),
+        markdown::lines(text, WIDTH - LABELED),
     )
 }
 

@@ -14,6 +14,7 @@ mod outcome;
 mod reading;
 mod sabotage;
 pub mod story;
+mod story_parts;
 #[cfg(test)]
 mod tests;
 mod text;

@@ -2,19 +2,23 @@
 
 use std::io::{self, IsTerminal};
 
-use colored::Colorize;
-use formats::record::{READABLE_FAULTS, Run, Story};
-use formats::trace::Trace;
+use formats::record::{Run, Story};
 use formats::{chart, diagram};
 
 use super::layout::{WIDTH, field, item, labeled, paragraph, verbatim};
+use super::story_parts::{INDENT, chart_lines, colored_lines, fold_similar_faults};
 use super::{Brief, Next};
 use course::model::{Exercise, Kind};
 use course::picture;
-use course::timeline::{self, Density, Line, ROWS, Timeline, Tone};
+use course::timeline::{self, Density, ROWS, Timeline};
 use course::words::lead_in;
 use runner::grading::Outcome;
 use runner::grading::outcome::Crash;
+
+#[doc(hidden)]
+pub use super::story_parts::{
+    chart_lines as charted, colored_lines as colored, fold_similar_faults as folded,
+};
 
 /// How much of a run is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -98,7 +102,7 @@ pub fn told(
     lines.push(String::new());
     let faults = match detail {
         Detail::All => story.faults.clone(),
-        Detail::Rows | Detail::Diagram => folded(&story.faults),
+        Detail::Rows | Detail::Diagram => fold_similar_faults(&story.faults),
     };
     let count = faults.len() + story.operations.len();
     lines.extend(paragraph(&lead_in(story, exercise.kind != Kind::Function)));
@@ -108,7 +112,7 @@ pub fn told(
     let wide = width.map_or(WIDTH, |width| width.clamp(WIDTH, WIDEST));
     if let Some((trace, chart)) = story.trace.as_ref().zip(story.chart()) {
         lines.push(String::new());
-        lines.extend(charted(trace, wide, chart::HEIGHT));
+        lines.extend(chart_lines(trace, wide, chart::HEIGHT));
         if detail == Detail::All {
             lines.push(String::new());
             lines.extend(chart::table(chart, u64::MAX));
@@ -142,7 +146,7 @@ fn rows(
         Detail::All => timeline.all().to_vec(),
         Detail::Rows | Detail::Diagram => timeline.rows(ROWS),
     };
-    let lines = colored(timeline::lines(&rows, width, Density::Roomy));
+    let lines = colored_lines(timeline::lines(&rows, width, Density::Roomy));
     let mut below = Vec::new();
     if rows.iter().any(|row| row.follows_gap) {
         let states = timeline.states().into_iter();
@@ -172,58 +176,6 @@ fn rows(
         .collect()
 }
 
-/// The chart of a run in at most `height` lines, if it has one.
-pub fn charted(trace: &Trace, width: usize, height: usize) -> Vec<String> {
-    let (is_broken, width) = (
-        trace.violation.is_some(),
-        width.saturating_sub(INDENT.len()),
-    );
-    let charts = trace.chart.iter();
-    let lines = charts.flat_map(|chart| chart::draw(chart, is_broken, width, height));
-    let broken = chart::judgment(true);
-    let line = |line: String| INDENT.to_owned() + &line.replace(broken, &broken.red().to_string());
-    lines.map(line).collect()
-}
-
-/// Adds color, which only repeats what the words say.
-pub fn colored(lines: Vec<Line>) -> Vec<String> {
-    let colored = |Line { text, tone }| match tone {
-        Tone::Plain => text,
-        Tone::Fault => text.yellow().to_string(),
-        Tone::Wrong => text.red().to_string(),
-        Tone::Printed => text.cyan().to_string(),
-    };
-    lines.into_iter().map(colored).collect()
-}
-
-/// If there are more faults than anybody reads, each stands for the later ones that differ only in their numbers.
-pub fn folded(faults: &[String]) -> Vec<String> {
-    if faults.len() <= READABLE_FAULTS {
-        return faults.to_vec();
-    }
-    let mut groups: Vec<(Vec<&str>, &String, usize)> = Vec::new();
-    for fault in faults {
-        let (start, _) = fault.split_once(", the ").unwrap_or((fault, ""));
-        // Outside a message, a name such as `n1` tells faults apart.
-        let words = start.split('`').enumerate().flat_map(|(index, part)| {
-            let words = part
-                .split([' ', '('])
-                .filter(|word| word.starts_with(char::is_alphabetic));
-            words.take(if index % 2 == 1 { 1 } else { usize::MAX })
-        });
-        let kind: Vec<&str> = words.filter(|word| !["ms", "s"].contains(word)).collect();
-        match groups.iter_mut().find(|(other, ..)| *other == kind) {
-            Some((.., more)) => *more += 1,
-            None => groups.push((kind, fault, 0)),
-        }
-    }
-    let words = |(_, first, more): (_, &String, usize)| match more {
-        0 => first.clone(),
-        _ => format!("{first} (and {more} more like it)"),
-    };
-    groups.into_iter().map(words).collect()
-}
-
 /// Numbers `texts` from `first` on, in a list that ends with `last`. A flood can leave thousands, which nobody reads.
 fn list(texts: &[String], first: usize, last: usize) -> Vec<String> {
     const MOST: usize = 30;
@@ -235,8 +187,6 @@ fn list(texts: &[String], first: usize, last: usize) -> Vec<String> {
 
 /// So many lines of rows leave the rest of a story on a small screen.
 const SCREEN: usize = 12;
-/// The indentation of a diagram.
-const INDENT: &str = "  ";
 /// The maximum width of a report in a wide terminal, in columns.
 pub const WIDEST: usize = 120;
 

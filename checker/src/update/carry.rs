@@ -4,23 +4,22 @@ use std::{fs, io};
 
 use toml_edit::{DocumentMut, Item, Table};
 
-use super::plan::Plan;
-use super::tree::Tree;
+use super::tree::{Stamps, Tree};
 
 /// Adds what the reader's manifests need to the new `Cargo.toml` and `Cargo.lock`. Without the first, cargo would not even
 /// build the checker. Without the second, it would need the network, and might choose other versions.
-pub fn crates(own: &Tree, new: &Tree, plan: &Plan) -> io::Result<()> {
+pub fn crates(own: &Tree, new: &Tree, replaced: &Stamps) -> io::Result<()> {
     let mut wanted = Vec::new();
     for folder in own.exercises() {
         let name = format!("{folder}/Cargo.toml");
-        if !plan.put.contains_key(&name) && own.stamps.get(&name) != new.stamps.get(&name) {
+        if !replaced.contains_key(&name) && own.stamps.get(&name) != new.stamps.get(&name) {
             let manifest = own.toml(&name);
             for table in ["dependencies", "dev-dependencies"] {
                 wanted.extend(entries(manifest.get(table)).map(|(name, _)| name.to_owned()));
             }
         }
     }
-    if plan.put.contains_key("Cargo.toml") {
+    if replaced.contains_key("Cargo.toml") {
         let manifest = own.toml("Cargo.toml");
         let shared = manifest
             .get("workspace")
@@ -33,7 +32,7 @@ pub fn crates(own: &Tree, new: &Tree, plan: &Plan) -> io::Result<()> {
             }
         })?;
     }
-    if plan.put.contains_key("Cargo.lock") {
+    if replaced.contains_key("Cargo.lock") {
         edit(new, "Cargo.lock", |lock| {
             locked(&own.toml("Cargo.lock"), wanted, lock)
         })?;

@@ -81,7 +81,7 @@ impl Plan {
                 }
             }
         }
-        carry::crates(own, new, &plan)?;
+        carry::crates(own, new, &plan.put)?;
         // A zip and a clone of the same version differ in this file.
         if plan.remove.is_empty() && plan.put.keys().eq([VERSION_FILE]) {
             plan.put.clear();

@@ -13,6 +13,9 @@ use crossterm::terminal::{Clear, ClearType, disable_raw_mode, enable_raw_mode};
 use crossterm::{execute, queue};
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 
+#[doc(hidden)]
+pub use crate::terminal::size;
+
 /// A terminal that delivers single keys instead of lines. Dropping it restores the terminal, and so does a panic.
 #[derive(Debug)]
 pub struct Terminal(());
@@ -63,14 +66,6 @@ impl Terminal {
             MoveTo(0, 0),
             Print(text)
         )
-    }
-}
-
-/// The columns and rows of the terminal. One that does not know its size counts as 80 by 24.
-pub fn size() -> (usize, usize) {
-    match crossterm::terminal::size() {
-        Ok((columns @ 1.., rows @ 1..)) => (columns.into(), rows.into()),
-        _ => (80, 24),
     }
 }
 

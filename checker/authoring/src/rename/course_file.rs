@@ -1,17 +1,15 @@
 //! Renames, moves and removes ids in `course.toml`. All else in the file stays as it is.
 
-use std::ops::Range;
-
 use course::COURSE_FILE;
 use course::error::Result;
 use course::manifest::{self, ChapterManifest};
 use course::source::Source;
-use course::table::At;
 
 use super::change::{Place, Subject};
 use super::edits::{Edit, apply};
 use super::order::earlier_place;
 use super::routes;
+use super::toml_text::{item_span, quoted, table_around};
 
 /// The new text of `course.toml`. `committed` is its text in the last commit, if there is one.
 ///
@@ -63,7 +61,7 @@ fn exercise(
             Some((chapter.exercises[index()?].1.clone(), quoted(&new.id)))
         }
         _ if chapter.id.0 == old.chapter => {
-            Some((without(text, &chapter.exercises, index()?), String::new()))
+            Some((item_span(text, &chapter.exercises, index()?), String::new()))
         }
         Some(new) if !stays && chapter.id.0 == new.chapter => {
             let now: Vec<&str> = chapter
@@ -89,23 +87,6 @@ fn ids(text: &str, chapter: &str) -> Option<Vec<String>> {
     Some(chapter.exercises.into_iter().map(|(id, _)| id).collect())
 }
 
-/// The piece of a list that has to go with one of its items. A comment between two items stays.
-pub fn without(text: &str, list: &[At<String>], index: usize) -> Range<usize> {
-    let span = list[index].1.clone();
-    let is_free = |piece: &Range<usize>| !text[piece.clone()].contains('#');
-    let to_next = list.get(index + 1).map(|(_, next)| span.start..next.start);
-    let from_last = index.checked_sub(1).map(|last| list[last].1.end..span.end);
-    let last = || to_next.is_none().then_some(from_last).flatten();
-    to_next
-        .clone()
-        .or_else(last)
-        .filter(is_free)
-        .unwrap_or_else(|| {
-            let comma = text[span.end..].starts_with(',');
-            span.start..span.end + usize::from(comma)
-        })
-}
-
 /// Inserts an id into the list of a chapter, laid out like its neighbors.
 pub fn insert(text: &str, chapter: &ChapterManifest, place: usize, id: &str) -> Option<Edit> {
     let list = &chapter.exercises;
@@ -128,16 +109,4 @@ pub fn insert(text: &str, chapter: &ChapterManifest, place: usize, id: &str) -> 
             format!(",{spaces}{}", quoted(id)),
         ),
     })
-}
-
-/// The `[[chapter]]` or `[[route]]` around a place, up to the next table.
-pub fn table_around(text: &str, at: usize) -> Range<usize> {
-    let start = text[..at].rfind("[[").unwrap_or(at);
-    let end = text[at..].find("\n[").map(|end| at + end + 1);
-    start..end.unwrap_or(text.len())
-}
-
-/// An id as TOML.
-pub fn quoted(id: &str) -> String {
-    format!("\"{id}\"")
 }

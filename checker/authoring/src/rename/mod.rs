@@ -17,6 +17,7 @@ mod progress;
 mod references;
 mod routes;
 mod summary;
+mod toml_text;
 
 pub use carry_out::{carry_out, recover};
 pub use plan::{PROGRESS, Plan, plan};

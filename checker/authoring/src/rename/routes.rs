@@ -8,8 +8,8 @@ use course::source::Source;
 use course::table::At;
 
 use super::change::Subject;
-use super::course_file::{quoted, table_around, without};
 use super::edits::{Edit, apply};
+use super::toml_text::{item_span, quoted, table_around};
 
 /// The edits that give an exercise its new id in every route.
 pub fn renamed(routes: &[RouteManifest], old: &str, new: &str) -> Vec<Edit> {
@@ -42,10 +42,10 @@ pub fn without_removed(text: &str, subject: &Subject) -> Result<String> {
             let list = route.exercises.as_ref()?;
             let index = list.iter().position(goes)?;
             Some(match list.len() {
-                2.. => without(&text, list, index),
+                2.. => item_span(&text, list, index),
                 _ if text[route.span.clone()].starts_with('{') => {
                     let tables = routes.iter().map(|it| (it.id.0.clone(), it.span.clone()));
-                    without(&text, &Vec::from_iter(tables), at)
+                    item_span(&text, &Vec::from_iter(tables), at)
                 }
                 _ => table_around(&text, route.id.1.start),
             })

@@ -5,6 +5,7 @@
 
 mod course_file;
 mod incident;
+mod names;
 mod package;
 mod placeholders;
 mod summary;
@@ -19,9 +20,9 @@ use checker::stub;
 use course::error::{Error, Result};
 use course::model::Course;
 use course::problem::closest;
+use names::Names;
 use runner::cargo::tool;
 use runner::files;
-use template::Names;
 
 pub use placeholders::placeholders;
 pub use template::Kind;

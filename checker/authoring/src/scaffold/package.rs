@@ -5,7 +5,7 @@ use std::path::Path;
 
 use toml_edit::{DocumentMut, Item};
 
-use super::template::Names;
+use super::names::Names;
 use course::error::Result;
 use course::problem::{Code, Problem};
 use course::source::{Source, TEXT_LIMIT};

@@ -2,7 +2,8 @@
 
 use std::fs;
 
-use super::template::{self, Kind, Names};
+use super::names::Names;
+use super::template::{self, Kind};
 use course::book::links::PAGES;
 use course::model::{Course, Exercise};
 use course::text::count;

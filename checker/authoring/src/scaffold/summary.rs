@@ -2,7 +2,8 @@
 
 use std::path::Path;
 
-use super::template::{File, Names};
+use super::names::Names;
+use super::template::File;
 use crate::rename::end_of_chapter;
 use course::error::Result;
 use course::source::{Source, TEXT_LIMIT};

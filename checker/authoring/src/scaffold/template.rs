@@ -1,6 +1,7 @@
 //! The files of a complete example exercise.
 
 use super::incident;
+use super::names::Names;
 use super::package::{self, Inherited};
 
 /// The kinds of exercise that have a template.
@@ -12,17 +13,6 @@ pub enum Kind {
     Function,
     /// A service to repair.
     Incident,
-}
-
-/// The names of a new exercise.
-#[derive(Clone, Copy, Debug)]
-pub struct Names<'n> {
-    /// The id of its chapter.
-    pub chapter: &'n str,
-    /// Its id.
-    pub exercise: &'n str,
-    /// Its title.
-    pub title: &'n str,
 }
 
 /// The path of a file, relative to the course's folder, and its contents.

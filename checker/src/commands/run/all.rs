@@ -2,7 +2,7 @@
 
 use std::io::Write;
 
-use super::run::{remember, settings};
+use super::{remember, settings};
 use crate::cli::{Format, RunArgs};
 use crate::color::Color;
 use crate::progress::{self, Standing};

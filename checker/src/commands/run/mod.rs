@@ -1,9 +1,12 @@
 //! `run`: grades an exercise once.
 
+mod all;
+mod deep;
+
 use std::io::Write;
 
-use super::deep::search_on;
-use super::run_all::run_all;
+use self::all::run_all;
+use self::deep::search_on;
 use super::{chosen, destination, offer, switch_to, warn};
 use crate::cli::{Format, RunArgs};
 use crate::color::Color;
@@ -94,7 +97,7 @@ fn bearings(course: &Course, report: &Report<'_>, before: &Progress) -> Result<S
     Ok(offer(course, exercise, report.graded) + &String::from_iter(parts))
 }
 
-pub(super) fn settings(course: &Course, args: &RunArgs, color: Color) -> Result<Settings> {
+fn settings(course: &Course, args: &RunArgs, color: Color) -> Result<Settings> {
     Ok(Settings {
         seeds: args.seeds.or(course.grading.seeds),
         secret: args.fresh.then(grading::fresh_secret).transpose()?,

@@ -1,0 +1,63 @@
+//! The parts that the full and the brief form of a story share.
+
+use colored::Colorize;
+use formats::chart;
+use formats::record::READABLE_FAULTS;
+use formats::trace::Trace;
+
+use course::timeline::{Line, Tone};
+
+/// The indentation of a diagram.
+pub const INDENT: &str = "  ";
+
+/// The chart of a run in at most `height` lines, if it has one.
+pub fn chart_lines(trace: &Trace, width: usize, height: usize) -> Vec<String> {
+    let (is_broken, width) = (
+        trace.violation.is_some(),
+        width.saturating_sub(INDENT.len()),
+    );
+    let charts = trace.chart.iter();
+    let lines = charts.flat_map(|chart| chart::draw(chart, is_broken, width, height));
+    let broken = chart::judgment(true);
+    let line = |line: String| INDENT.to_owned() + &line.replace(broken, &broken.red().to_string());
+    lines.map(line).collect()
+}
+
+/// Adds color, which only repeats what the words say.
+pub fn colored_lines(lines: Vec<Line>) -> Vec<String> {
+    let colored = |Line { text, tone }| match tone {
+        Tone::Plain => text,
+        Tone::Fault => text.yellow().to_string(),
+        Tone::Wrong => text.red().to_string(),
+        Tone::Printed => text.cyan().to_string(),
+    };
+    lines.into_iter().map(colored).collect()
+}
+
+/// If there are more faults than anybody reads, each stands for the later ones that differ only in their numbers.
+pub fn fold_similar_faults(faults: &[String]) -> Vec<String> {
+    if faults.len() <= READABLE_FAULTS {
+        return faults.to_vec();
+    }
+    let mut groups: Vec<(Vec<&str>, &String, usize)> = Vec::new();
+    for fault in faults {
+        let (start, _) = fault.split_once(", the ").unwrap_or((fault, ""));
+        // Outside a message, a name such as `n1` tells faults apart.
+        let words = start.split('`').enumerate().flat_map(|(index, part)| {
+            let words = part
+                .split([' ', '('])
+                .filter(|word| word.starts_with(char::is_alphabetic));
+            words.take(if index % 2 == 1 { 1 } else { usize::MAX })
+        });
+        let kind: Vec<&str> = words.filter(|word| !["ms", "s"].contains(word)).collect();
+        match groups.iter_mut().find(|(other, ..)| *other == kind) {
+            Some((.., more)) => *more += 1,
+            None => groups.push((kind, fault, 0)),
+        }
+    }
+    let words = |(_, first, more): (_, &String, usize)| match more {
+        0 => first.clone(),
+        _ => format!("{first} (and {more} more like it)"),
+    };
+    groups.into_iter().map(words).collect()
+}
