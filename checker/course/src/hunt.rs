@@ -8,17 +8,17 @@ use formats::diagram;
 use formats::plan::Plan;
 use formats::trace::Trace;
 use serde::{Deserialize, Serialize};
+use story::can_be_drawn;
+use story::text::fit;
+use story::words::capitalized;
 
 use crate::book::reference::{Reference, Run, TRACE_LIMIT};
 use crate::model::Exercise;
-use crate::picture::can_be_drawn;
 use crate::problem::{Code, Problem};
 use crate::quiz::model::{Choice, Choices, Kind, Order, Recording, Right, Truth};
 use crate::quiz::width::CODE;
 use crate::quiz::{Question, Quiz};
 use crate::source::Source;
-use crate::text::fit;
-use crate::words::capitalized;
 
 /// The name of the file in the exercise's folder.
 pub const FILE: &str = "hunt.json";

@@ -5,9 +5,9 @@ use std::ops::Range;
 
 use annotate_snippets::renderer::DecorStyle;
 use annotate_snippets::{AnnotationKind, Level, Origin, Renderer, Snippet};
+use story::text::wrap;
 
 use crate::source::Source;
-use crate::text::wrap;
 
 /// The kinds of problem. Each has a name that can be looked up and that stays the same when the message changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -1,8 +1,9 @@
 //! The box that presents an exercise on a page, and its hunt.
 
+use story::text::count;
+
 use crate::model::Exercise;
 use crate::quiz::{self, Quiz, escape, inline};
-use crate::text::count;
 
 const KEEP_WORKING: &str = "The service already passes what is worth 0 points. A repair that breaks one of those earns nothing.";
 

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use formats::order::OrderBy;
+use story::picture::{Caption, anchor, figure};
 
 use super::directive::Directive;
 use super::map::{self, Outline};
@@ -12,7 +13,6 @@ use super::play;
 use super::reference::Reference;
 use super::shelf::{Missing, Shelf};
 use super::{api, exercise};
-use crate::picture::{Caption, anchor, figure};
 use crate::problem::{Code, Problem};
 use crate::quiz;
 use crate::source::Source;

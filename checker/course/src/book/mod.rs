@@ -23,7 +23,9 @@ pub mod uses;
 
 pub use preprocess::preprocess;
 
-use crate::{picture, quiz};
+use story::picture;
+
+use crate::quiz;
 
 /// The scripts and styles of pictures and quizzes, as files of the book: their paths relative to the course's folder, and
 /// their contents. mdBook only uses files in its own folder, so the preprocessor copies them there. Git ignores the

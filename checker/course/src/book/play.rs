@@ -1,8 +1,9 @@
 //! The place on a page where the reader plays the network. `book/theme/play/book.js` puts the board there.
 
+use story::escape::html;
+
 use super::links::PAGES;
 use super::reference::{Reference, Run, Word};
-use crate::picture::escape::html;
 
 /// The folder of the WebAssembly modules, in the folder of the pages.
 const MODULES: &str = "designs";

@@ -3,11 +3,12 @@
 //! The quiz works without a script: below each question is its answer, collapsed. [`SCRIPT`] adds a button that checks the
 //! reader's answer and gives feedback; [`STYLE`] makes both legible in light and dark themes.
 
+use story::picture::{self, Caption};
+
 use super::grade::{DOES_NOT_COMPILE, clean};
 use super::markup::{LineBreak, block, code, escape, inline};
 use super::model::{Choice, Choices, Kind, ProgramResult, Question, Quiz, Right, Short, Truth};
 use super::stamp;
-use crate::picture::{self, Caption};
 
 /// The script for pages with quizzes. It has no dependencies and does not use the network.
 pub const SCRIPT: &str = include_str!("quiz.js");

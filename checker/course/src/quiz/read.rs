@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use formats::order::OrderBy;
+use story::text::count;
 
 use super::form::{
     self, ANSWER_INDEX, CHOICE_ANSWER, CHOICE_PROMPT, LINE_NUMBER, QUESTION, QUIZ, RESPONSES,
@@ -19,7 +20,6 @@ use crate::id::check_id;
 use crate::problem::{Code, Problem, did_you_mean};
 use crate::source::Source;
 use crate::table::{At, Keys, OneOrSeveral, Reader, Table};
-use crate::text::count;
 use crate::unique::check_unique;
 
 /// The contents of a quiz file. The files that it names have not been read yet.

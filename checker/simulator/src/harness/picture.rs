@@ -1,6 +1,6 @@
 //! The picture of a failure under plain `cargo test`, as one HTML page.
 //!
-//! The course's picture needs the package `course`, which no exercise should have to link. So it is a feature, and
+//! The course's picture needs the package `story`, which no exercise should have to link. So it is a feature, and
 //! without it there is a plain page.
 
 use super::failure::story;
@@ -17,9 +17,9 @@ pub(super) fn page(package: &str, verdict: &Verdict, command: &str) -> Option<St
     };
     let test = &story.plan.scenario;
     let title = test.replace('_', " ");
-    let mut about = course::picture::About::story(package, test, &title, story, seen);
+    let mut about = ::story::picture::About::story(package, test, &title, story, seen);
     about.commands = vec![("Replay".to_owned(), command.to_owned())];
-    Some(course::picture::page(story.trace.as_ref()?, &about))
+    Some(::story::picture::page(story.trace.as_ref()?, &about))
 }
 
 #[cfg(not(feature = "picture"))]

@@ -55,7 +55,7 @@ fn write_workspace(shell: &Shell, root: &Path) -> Result<()> {
         "exercises",
         "checker/simulator",
         "checker/formats",
-        "checker/course",
+        "checker/story",
         &wrapper,
         &suites,
     ] {

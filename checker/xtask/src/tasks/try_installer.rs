@@ -14,13 +14,15 @@ use xshell::{Cmd, Shell, cmd};
 const COURSE: &str = "Zoë's course";
 const STUB: &str = "exercises/why-distribute/ask-again/src/lib.rs";
 const SOLUTION: &str = "solutions/why-distribute/ask-again/src/lib.rs";
-const LIBRARIES: [&str; 6] = [
+const LIBRARIES: [&str; 8] = [
     "checker",
     "consistency",
     "course",
     "formats",
     "live",
+    "runner",
     "simulator",
+    "story",
 ];
 const FAKE_GIT: &str = "#!/bin/sh\necho \"$@\" >>\"$0-was-run\"\nexit 127\n";
 

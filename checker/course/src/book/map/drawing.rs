@@ -3,11 +3,11 @@
 //! It is tall and narrow, so that a phone shows all of it at the size of text. Its text has the color of mdBook's theme.
 
 use formats::order::OrderBy;
+use story::text::fit;
 
 use super::Outline;
 use crate::model::Exercise;
 use crate::quiz::escape;
-use crate::text::fit;
 
 const ROW: usize = 26;
 /// The room for the names of routes, above the first row.

@@ -6,9 +6,10 @@ mod outline;
 
 pub use outline::{Outline, Page, Time};
 
+use story::text::count;
+
 use super::links::PAGES;
 use crate::model::{Exercise, Route};
-use crate::text::count;
 
 /// A part of the map.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,7 +3,7 @@
 use formats::diagram::condense;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
-use super::escape::visible;
+use crate::escape::visible;
 
 /// The width of one column of a label, in pixels. The SVG sets the length of every label, so the width does not depend on
 /// the reader's fonts.

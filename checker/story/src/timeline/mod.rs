@@ -26,8 +26,8 @@ pub use cause::Cause;
 pub use row::Row;
 pub use text::{Density, Line, Tone, lines};
 
-use crate::picture::can_be_drawn;
-use crate::picture::escape::visible;
+use crate::escape::visible;
+use crate::validate::can_be_drawn;
 use blame::Blame;
 use steps::{Input, Step};
 

@@ -7,7 +7,7 @@ use std::ops::Range;
 use formats::chart::{Series, judgment, moment, short};
 use formats::{Chart, Time};
 
-use super::escape::html;
+use crate::escape::html;
 
 /// The most steps on the axis. A phone shows every other label.
 const TICKS: u64 = 9;

@@ -4,9 +4,9 @@ use std::fmt::Write;
 
 use formats::trace::Trace;
 
-use super::escape::{html, marked};
 use super::label::one_line;
 use super::layout::milliseconds;
+use crate::escape::{html, marked};
 use crate::timeline::{ROWS, Row, Timeline};
 
 /// How much a figure gives away.

@@ -1,8 +1,9 @@
 //! The text above the picture on a page.
 
+use std::ops::Deref;
+
 use formats::record::Story;
 
-use crate::model::{Exercise, Scenario};
 use crate::words::lead_in;
 
 /// The text above the picture on a page: the same story as in the terminal.
@@ -22,6 +23,24 @@ pub struct About {
     pub items: Vec<String>,
     /// Commands to run next, with their labels.
     pub commands: Vec<(String, String)>,
+}
+
+/// An exercise or a scenario, as a page names it.
+pub trait Titled {
+    /// Its name on the command line.
+    fn id(&self) -> &str;
+    /// Its title.
+    fn title(&self) -> &str;
+}
+
+impl<P: Deref<Target: Titled>> Titled for P {
+    fn id(&self) -> &str {
+        (**self).id()
+    }
+
+    fn title(&self) -> &str {
+        (**self).title()
+    }
 }
 
 impl About {
@@ -54,13 +73,13 @@ impl About {
     }
 
     /// The text for a run that broke no promise.
-    pub fn passing(exercise: &Exercise, scenario: &Scenario) -> About {
+    pub fn passing(exercise: &impl Titled, scenario: &impl Titled) -> About {
         About {
-            exercise: exercise.id.clone(),
-            title: scenario.title.clone(),
+            exercise: exercise.id().to_owned(),
+            title: scenario.title().to_owned(),
             outcome: "passes".to_owned(),
             told: vec![("Kept".to_owned(), "this run breaks no promise".to_owned())],
-            commands: commands(&exercise.id, &scenario.test),
+            commands: commands(exercise.id(), scenario.id()),
             ..About::default()
         }
     }

@@ -4,12 +4,12 @@ use std::fmt::Write;
 
 use formats::trace::Trace;
 
-use super::escape::html;
 use super::faults::Mark;
 use super::label::width;
 use super::layout::{
     Anchor, Answered, Arrow, Kind, LABEL, Label, Layout, ROW, Sign, Tip, Voice, Wall,
 };
+use crate::escape::html;
 
 /// The head of an arrow: its length and half its width.
 const HEAD: (f64, f64) = (9.0, 4.0);

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use formats::trace::{Trace, TraceEventKind};
 use serde::Serialize;
 
-use super::escape::visible;
 use super::faults::look;
 use super::moments::{Moments, Place, What};
 use super::pretty::pretty;
+use crate::escape::visible;
 
 /// The maximum size of one state, in bytes. The rest is replaced by a remark.
 const STATE_LIMIT: usize = 24 * 1024;

@@ -8,7 +8,6 @@
 mod about;
 mod callbacks;
 mod chart;
-pub mod escape;
 mod faults;
 mod figure;
 mod label;
@@ -17,17 +16,15 @@ mod layout;
 mod moments;
 mod page;
 mod pretty;
-mod sound;
 mod states;
 mod svg;
 #[cfg(test)]
 mod tests;
 mod words;
 
-pub use about::About;
+pub use about::{About, Titled};
 pub use figure::{Caption, anchor, figure, question};
 pub use page::page;
-pub use sound::can_be_drawn;
 
 /// The script that moves the cursor in every figure on a page. Plain JavaScript without dependencies.
 pub const PLAYER_JS: &str = include_str!("player.js");

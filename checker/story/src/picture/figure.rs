@@ -7,16 +7,16 @@ use serde::Serialize;
 
 use super::callbacks::{Telling, callbacks};
 use super::chart::chart;
-use super::escape::{html, json, visible};
 use super::label::one_line;
 use super::lanes;
 use super::layout::{Layout, layout, milliseconds};
 use super::moments::{Moments, Place, is_violation, moments};
 use super::pretty::pretty;
-use super::sound::flaw;
 use super::states::{Entry, States, Status, shortened, states};
 use super::svg;
 use super::words::sentence;
+use crate::escape::{html, json, visible};
+use crate::validate::flaw;
 
 /// The id and title of a figure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

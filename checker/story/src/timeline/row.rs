@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use super::changes::elide;
 use super::steps::{Input, Step};
-use crate::picture::escape::visible;
+use crate::escape::visible;
 
 /// A row of a timeline: a callback and what it did, or a fault.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -1,14 +1,14 @@
 //! Draws the recorded stories of `checker/tests/fixtures/traces` as pages, and all of them as figures on one page.
 //!
-//! `cargo run -p course --example pictures -- FOLDER`, then open what is in FOLDER.
+//! `cargo run -p story --example pictures -- FOLDER`, then open what is in FOLDER.
 
 use std::error::Error;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use course::picture::{About, Caption, PLAYER_CSS, PLAYER_JS, figure, page};
 use formats::record::Story;
 use serde::Deserialize;
+use story::picture::{About, Caption, PLAYER_CSS, PLAYER_JS, figure, page};
 
 /// A recorded story, and what it is about.
 #[derive(Deserialize)]
@@ -21,7 +21,7 @@ struct Recorded {
 
 fn main() -> Result<(), Box<dyn Error>> {
     let folder = std::env::args_os().nth(1).map(PathBuf::from);
-    let folder = folder.ok_or("name a folder: cargo run -p course --example pictures -- FOLDER")?;
+    let folder = folder.ok_or("name a folder: cargo run -p story --example pictures -- FOLDER")?;
     fs::create_dir_all(&folder)?;
     let recorded = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/fixtures/traces");
     let mut files: Vec<PathBuf> = fs::read_dir(recorded)?

@@ -5,9 +5,9 @@ use std::fmt::Write;
 use formats::trace::Trace;
 
 use super::callbacks::Telling;
-use super::escape::{html, marked};
 use super::figure::{Caption, figure_within};
 use super::{About, PLAYER_CSS, PLAYER_JS};
+use crate::escape::{html, marked};
 
 /// The maximum width of the diagram beside the states of the nodes, on a screen that is 1280 pixels wide.
 const ROOM: f64 = 806.0;
