@@ -13,13 +13,14 @@ use super::{cannot_write, lock_file, mdbook};
 use runner::processes::block_on;
 
 /// What the book is made of. The preprocessor's code counts, and pages quote the simulator's doc comments.
-const SOURCES: [&str; 6] = [
+const SOURCES: [&str; 7] = [
     "book",
     "course.toml",
     "exercises",
     "checker/course/src",
     "checker/formats/src",
     "checker/simulator/src",
+    "checker/story/src",
 ];
 
 /// What a reader changes in the folder of an exercise. None of it is in the book.

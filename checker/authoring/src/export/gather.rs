@@ -7,7 +7,7 @@ use super::Files;
 use course::problem::{Code, Problem};
 
 /// The packages that learners need. Their manifests and sources are exported. `class` has `submit`.
-pub const PACKAGES: [&str; 8] = [
+pub const PACKAGES: [&str; 10] = [
     "checker",
     "checker/class",
     "checker/consistency",
@@ -15,7 +15,9 @@ pub const PACKAGES: [&str; 8] = [
     "checker/formats",
     "checker/live",
     "checker/play",
+    "checker/runner",
     "checker/simulator",
+    "checker/story",
 ];
 
 /// Files to export, if the course has them.

@@ -13,7 +13,7 @@ use course::model::{Course, Exercise};
 use course::quiz;
 
 /// The beginnings of paths that no verdict of an exercise depends on. Any other path that belongs to no exercise affects all.
-const HARMLESS: [&str; 23] = [
+const HARMLESS: &[&str] = &[
     ".",
     "LICENSE",
     "book/",
@@ -27,10 +27,20 @@ const HARMLESS: [&str; 23] = [
     "checker/live/",
     "checker/play/",
     "checker/releases/",
+    "checker/runner/tests/",
     "checker/schemas/",
     "checker/simulator-tests/",
     "checker/simulator/tests/",
     "checker/solution-tests/",
+    "checker/src/book/",
+    "checker/src/quiz/",
+    "checker/src/report/",
+    "checker/src/sabotage/",
+    "checker/src/terminal/",
+    "checker/src/update/",
+    "checker/src/watch/",
+    "checker/story/examples/",
+    "checker/testkit/",
     "checker/tests/",
     "checker/tikv-raft/",
     "checker/xtask/",
