@@ -103,6 +103,23 @@ fn a_change_selects_the_jobs_that_check_it() {
         ("checker/class/src/lib.rs", "class", "verdicts/saga"),
         ("checker/src/watch/screen.rs", "watch", "class"),
         ("checker/src/watch/screen.rs", "watch-screens", "edition"),
+        ("checker/src/report/text.rs", "grading", "stories/saga"),
+        (
+            "checker/story/src/timeline/mod.rs",
+            "stories/saga",
+            "verdicts/saga",
+        ),
+        (
+            "checker/story/src/picture/svg.rs",
+            "pictures",
+            "verdicts/saga",
+        ),
+        (
+            "checker/runner/tests/fixtures/fake_suite.rs",
+            "grading",
+            "class",
+        ),
+        ("checker/testkit/src/lib.rs", "class", "stories/saga"),
         ("book/src/welcome.md", "pages", "cargo-test"),
         ("book/src/glossary.md", "layout/top", "layout/cap"),
         ("book/src/cap/index.md", "layout/cap", "book-pages"),
@@ -114,6 +131,64 @@ fn a_change_selects_the_jobs_that_check_it() {
             "{file}: {jobs:?}"
         );
     }
+}
+
+/// Asserts that `holds` for every `verdicts` job, and every file whose path begins with one of `prefixes`.
+fn assert_for_verdict_jobs(prefixes: &[&str], holds: fn(&Job, &String) -> bool) {
+    let jobs = Vec::from_iter(PROJECT.jobs.iter().filter(|job| job.is_called("verdicts")));
+    let all = files::unignored(&root()).unwrap();
+    for prefix in prefixes {
+        let files = Vec::from_iter(all.iter().filter(|file| file.starts_with(prefix)));
+        assert!(!files.is_empty() && !jobs.is_empty(), "{prefix}");
+        for file in files {
+            for job in &jobs {
+                assert!(holds(job, file), "{file} in {}", job.name);
+            }
+        }
+    }
+}
+
+#[test]
+fn a_change_to_a_screen_neither_selects_nor_invalidates_a_verdict_job() {
+    let screens = [
+        "book/",
+        "checker/course/src/book/expand.rs",
+        "checker/course/src/book/map/",
+        "checker/course/src/quiz/",
+        "checker/src/book/",
+        "checker/src/commands/",
+        "checker/src/quiz/",
+        "checker/src/report/",
+        "checker/src/terminal/",
+        "checker/src/watch/",
+        "checker/story/src/picture/",
+        "checker/story/src/timeline/",
+    ];
+    assert_for_verdict_jobs(&screens, |job, file| {
+        !job.inputs.contains(file) && !job.reads.contains(file)
+    });
+}
+
+#[test]
+fn a_change_that_can_alter_a_verdict_selects_every_verdict_job() {
+    let sources = [
+        ".cargo/",
+        "Cargo.",
+        "checker/authoring/src/variants/",
+        "checker/authoring/src/verify/",
+        "checker/course/src/manifest/",
+        "checker/course/src/model.rs",
+        "checker/course/src/recordings/",
+        "checker/course/src/rust_source/",
+        "checker/formats/src/",
+        "checker/runner/src/",
+        "checker/simulator/src/",
+        "checker/src/cli/authoring.rs",
+        "checker/src/main.rs",
+        "checker/src/program.rs",
+        "checker/src/subcommand.rs",
+    ];
+    assert_for_verdict_jobs(&sources, |job, file| job.inputs.contains(file));
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Derives the sets `package:NAME` and `exercise:ID` from the manifests.
+//! Derives the sets `sources:NAME`, `package:NAME` and `exercise:ID` from the manifests.
 
 use super::patterns::Sets;
 use crate::files::{name, parent};
@@ -24,6 +24,7 @@ struct Package {
 struct Dependency {
     name: String,
     path: Option<PathBuf>,
+    kind: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -42,7 +43,13 @@ pub fn sets(shell: &Shell) -> Result<Sets> {
         let mut set = Vec::from(parts.map(|part| format!("?{folder}/{part}")));
         set.push("@cargo".to_owned());
         let ours = package.dependencies.iter().filter(|it| it.path.is_some());
-        set.extend(ours.map(|it| format!("@package:{}", it.name)));
+        // Cargo builds only a package's own dev-dependencies, and those may depend on the package in turn.
+        let (for_tests, linked): (Vec<_>, Vec<_>) =
+            ours.partition(|it| it.kind.as_deref() == Some("dev"));
+        let sources = |dependency: &Dependency| format!("@sources:{}", dependency.name);
+        set.extend(linked.into_iter().map(sources));
+        sets.insert(format!("sources:{}", package.name), set.clone());
+        set.extend(for_tests.into_iter().map(sources));
         sets.insert(format!("package:{}", package.name), set.clone());
 
         if let Some(place) = folder.strip_prefix("exercises/") {
