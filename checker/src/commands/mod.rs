@@ -4,7 +4,6 @@ mod book;
 mod completions;
 mod continue_exercise;
 mod debrief;
-mod deep;
 mod doctor;
 mod hint;
 mod hunt;
@@ -14,7 +13,6 @@ mod quiz;
 mod replay;
 mod reset;
 mod run;
-mod run_all;
 mod sabotage;
 mod solution;
 mod submit;
@@ -40,12 +38,12 @@ pub use update::update;
 
 use std::io::{self, Write};
 
-use crate::grading::Scan;
 use crate::progress::{self, Progress, Record};
 use crate::report;
 use course::Either;
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
+use runner::grading::Scan;
 
 /// The named exercise, or the current one if none is named.
 ///

@@ -6,13 +6,13 @@ use std::path::Path;
 use colored::Colorize;
 
 use crate::cli::QuizArgs;
-use crate::files;
 use crate::progress::{self, Day, Progress};
 use crate::quiz::ask::{Desk, Reader, ask, width};
 use crate::quiz::chapter::Quizzes;
 use crate::quiz::select::{Wanted, comes_back, select};
 use crate::quiz::summary::{Closing, words};
-use crate::quiz::{anki, schedule, terminal};
+use crate::quiz::{anki, schedule};
+use crate::terminal::markdown;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::Course;
@@ -20,6 +20,7 @@ use course::problem::did_you_mean;
 use course::quiz::model::file;
 use course::quiz::{Loaded, Quiz, load};
 use course::text::{count, wrap};
+use runner::files;
 
 /// Asks questions. With `--lint`, checks them instead; with `--export`, exports them.
 ///
@@ -291,7 +292,7 @@ fn nothing(
 
 /// Prints the lines of `text`, wrapped to the terminal.
 fn say(text: &str, out: &mut dyn Write) -> Result<()> {
-    for line in text.lines().flat_map(|line| terminal::lines(line, width())) {
+    for line in text.lines().flat_map(|line| markdown::lines(line, width())) {
         writeln!(out, "{line}")?;
     }
     Ok(())

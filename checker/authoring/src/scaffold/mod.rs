@@ -5,6 +5,7 @@
 
 mod course_file;
 mod incident;
+mod names;
 mod package;
 mod placeholders;
 mod summary;
@@ -15,13 +16,13 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use crate::ids;
-use checker::cargo::tool;
-use checker::files;
 use checker::stub;
 use course::error::{Error, Result};
 use course::model::Course;
 use course::problem::closest;
-use template::Names;
+use names::Names;
+use runner::cargo::tool;
+use runner::files;
 
 pub use placeholders::placeholders;
 pub use template::Kind;

@@ -1,0 +1,332 @@
+//! Runs one test of a suite once, under supervision.
+
+use std::ffi::OsString;
+use std::fs::File;
+use std::io;
+use std::path::Path;
+use std::process::ExitStatus;
+use std::time::Duration;
+
+use formats::record::{
+    JOURNAL_VARIABLE, MARKS_VARIABLE, MEMORY_VARIABLE, PLAN_VARIABLE, RECORD_VARIABLE,
+    SCENARIO_VARIABLE, SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE, THOROUGH_VARIABLE,
+    TOKEN_VARIABLE, TRACE_VARIABLE, UNSHRUNK_VARIABLE,
+};
+#[cfg(target_os = "linux")]
+use rustix::process::{Pid, Resource, Rlimit, prlimit};
+use tokio::io::AsyncRead;
+use tokio::process::Command;
+use tokio::sync::SemaphorePermit;
+use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
+
+use super::cpu_time;
+use super::event::Reached;
+use super::prints::Prints;
+use super::secret::token;
+use super::sleep::Sleep;
+use super::{Launch, SWITCH_VARIABLE, Settings};
+use crate::processes::{Capture, Group, PIECE, drain, read_some};
+use course::record::{Flaw, Record};
+
+/// How often to read the record.
+const TICK: Duration = Duration::from_millis(5);
+
+/// The same in a class, where nobody watches the progress of a scenario.
+const UNWATCHED_TICK: Duration = Duration::from_millis(60);
+
+/// A process that is silent for longer than this lets others start. If every scenario has an endless loop, they all time out
+/// together instead of one after the other.
+const PERMIT_TIMEOUT: Duration = Duration::from_millis(250);
+
+/// How long to wait for the outputs to close after the process has ended.
+const DRAIN_TIMEOUT: Duration = Duration::from_millis(500);
+
+/// The limit on address space, in multiples of the memory limit. It must also hold memory that the suite's own allocator
+/// does not see.
+#[cfg(target_os = "linux")]
+const ADDRESS_SPACE: u64 = 4;
+
+/// Which test to run, and how.
+#[derive(Clone, Copy, Debug)]
+pub struct Call<'a> {
+    /// The suite's program.
+    pub suite: &'a Path,
+    /// Where to run it.
+    pub cwd: &'a Path,
+    /// The test function.
+    pub test: &'a str,
+    /// Limits and seeds.
+    pub settings: &'a Settings,
+}
+
+/// How closely to observe the test.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mode {
+    /// As fast as possible, for as long as there is progress.
+    Plain,
+    /// Each callback is recorded after the first `after` runs, until it is still making progress after `limit`.
+    Journal {
+        /// The number of runs that are known to be harmless.
+        after: u64,
+        /// When to give up.
+        limit: Duration,
+    },
+}
+
+/// How it ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum End {
+    /// By itself.
+    Exited(ExitStatus),
+    /// It was killed because it wrote nothing for too long.
+    Silent,
+    /// It was killed because it exceeded the time limit of a journal.
+    TooLong,
+    /// It was killed because it slept for longer than this.
+    Overslept(Duration),
+    /// It was killed because its record was no longer valid.
+    InvalidRecord,
+}
+
+/// The result of running a test once.
+#[derive(Debug)]
+pub struct Attempt {
+    /// How it ended.
+    pub end: End,
+    /// Its record.
+    pub record: Record,
+    /// Its standard output.
+    pub stdout: Capture,
+    /// Its standard error.
+    pub stderr: Capture,
+    /// What its marked runs printed to each of the two.
+    pub prints: [Prints; 2],
+}
+
+/// A permit to run, which limits how many processes run at the same time.
+pub type JobPermit<'t> = Option<SemaphorePermit<'t>>;
+
+/// Runs one test. Calls `on_reached` when it makes progress, and releases `permit` early if it falls silent.
+///
+/// # Errors
+/// If the process cannot be started or its record cannot be read.
+pub async fn attempt(
+    call: Call<'_>,
+    mode: Mode,
+    permit: &mut JobPermit<'_>,
+    on_reached: &dyn Fn(Reached),
+) -> io::Result<Attempt> {
+    let folder = tempfile::tempdir()?;
+    let path = folder.path().join("record");
+    let token = token()?;
+    let mut group = start(call, mode, &path, &token).await?;
+    limit_memory(&group, call.settings.memory);
+    let (mut stdout, mut stderr) = group.outputs();
+    let (mut printed, mut complained) = (Capture::default(), Capture::default());
+    let (mut out_prints, mut err_prints) = (Prints::default(), Prints::default());
+    let mut on_output = |bytes: &[u8]| {
+        printed.push(bytes);
+        out_prints.push(bytes);
+    };
+    let mut on_error = |bytes: &[u8]| {
+        complained.push(bytes);
+        err_prints.push(bytes);
+    };
+    let mut record = Record::new(path, token, call.test.to_owned());
+
+    let begun = Instant::now();
+    let mut last_progress = begun;
+    let mut used = cpu_time::used(process(&group));
+    let mut sleep = Sleep::start();
+    let mut reported = Reached::default();
+    let mut ticks = interval(match call.settings.launch {
+        Launch::Test => TICK,
+        Launch::Confined(_) => UNWATCHED_TICK,
+    });
+    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let (mut out_buffer, mut err_buffer) = (vec![0; PIECE], vec![0; PIECE]);
+    let end = loop {
+        tokio::select! {
+            status = group.wait() => break End::Exited(status?),
+            count = read(&mut stdout, &mut out_buffer) => on_output(&out_buffer[..count]),
+            count = read(&mut stderr, &mut err_buffer) => on_error(&err_buffer[..count]),
+            _ = ticks.tick() => {
+                // Read first: if this process itself did not get to run for a while, the test was not silent.
+                if record.read_on()? {
+                    last_progress = Instant::now();
+                    used = cpu_time::used(process(&group));
+                }
+                if last_progress.elapsed() >= PERMIT_TIMEOUT {
+                    *permit = None;
+                }
+                if record.reached != reported {
+                    reported = record.reached;
+                    on_reached(reported);
+                }
+                if record.flaw == Some(Flaw::TooLong) {
+                    break End::InvalidRecord;
+                }
+                let silence = last_progress.elapsed();
+                if silence >= call.settings.patience {
+                    let now = cpu_time::used(process(&group));
+                    let meanwhile = now.zip(used).map(|(now, used)| now.saturating_sub(used));
+                    if cpu_time::is_timed_out(silence, meanwhile, call.settings.patience, call.settings.idle) {
+                        break End::Silent;
+                    }
+                }
+                if let Some(limit) = call.settings.sleep && sleep.total(process(&group)) > limit {
+                    break End::Overslept(limit);
+                }
+                // Silence has its own limit, in processor time, which can take much longer on a busy machine.
+                if matches!(mode, Mode::Journal { limit, .. } if last_progress - begun >= limit) {
+                    break End::TooLong;
+                }
+            }
+        }
+    };
+    group.kill();
+    // A process that left the group can still hold the outputs open, so do not wait for them forever.
+    let rest = async { tokio::join!(drain(&mut stdout, on_output), drain(&mut stderr, on_error)) };
+    let _ = timeout(DRAIN_TIMEOUT, rest).await;
+    let _ = timeout(DRAIN_TIMEOUT, group.wait()).await;
+    record.read_on()?;
+    record.close();
+    Ok(Attempt {
+        end,
+        record,
+        stdout: printed,
+        stderr: complained,
+        prints: [out_prints, err_prints],
+    })
+}
+
+/// Starts the suite with its orders.
+async fn start(call: Call<'_>, mode: Mode, record: &Path, token: &str) -> io::Result<Group> {
+    let orders = orders(call.settings, mode, token);
+    match &call.settings.launch {
+        Launch::Test => Group::spawn(test(call, &orders, record), None).await,
+        Launch::Confined(confine) => {
+            File::create_new(record)?;
+            let mut command = confine.command(call.suite, record)?;
+            command.current_dir(call.cwd).env("RUST_BACKTRACE", "0");
+            let scenario = (SCENARIO_VARIABLE, OsString::from(call.test));
+            let lines: String = orders
+                .into_iter()
+                .chain([scenario])
+                // A confined program gets no paths, so all values are text.
+                .map(|(name, value)| format!("{name}={}\n", value.to_string_lossy()))
+                .collect();
+            Group::spawn(command.into(), Some(lines.as_bytes())).await
+        }
+    }
+}
+
+/// The orders for the suite, under the names that [`formats::record`] defines.
+fn orders(settings: &Settings, mode: Mode, token: &str) -> Vec<(&'static str, OsString)> {
+    let plan = settings.plan.as_deref().map(|plan| {
+        // The suite runs in another folder, so the path must be absolute.
+        std::path::absolute(plan)
+            .unwrap_or_else(|_| plan.to_owned())
+            .into_os_string()
+    });
+    let trace = settings.trace.as_deref().map(OsString::from);
+    let journal = match mode {
+        Mode::Plain => None,
+        Mode::Journal { after, .. } => Some(after),
+    };
+    let number = |number: Option<u64>| number.map(|number| OsString::from(number.to_string()));
+    let orders = [
+        (TOKEN_VARIABLE, Some(OsString::from(token))),
+        (MEMORY_VARIABLE, number(Some(settings.memory))),
+        (SEEDS_VARIABLE, number(settings.seeds)),
+        (SEED_VARIABLE, number(settings.seed)),
+        (PLAN_VARIABLE, plan),
+        (TRACE_VARIABLE, trace),
+        (
+            SECRET_VARIABLE,
+            settings.secret.as_ref().map(OsString::from),
+        ),
+        (JOURNAL_VARIABLE, number(journal)),
+        (THOROUGH_VARIABLE, settings.is_thorough.then(|| "1".into())),
+        (UNSHRUNK_VARIABLE, (!settings.shrinks).then(|| "1".into())),
+        (MARKS_VARIABLE, settings.keeps_prints.then(|| "1".into())),
+        (SWITCH_VARIABLE, number(settings.switch.map(|it| it as u64))),
+    ];
+    orders
+        .into_iter()
+        .filter_map(|(name, value)| Some((name, value?)))
+        .collect()
+}
+
+fn test(call: Call<'_>, orders: &[(&str, OsString)], record: &Path) -> Command {
+    let mut command = Command::new(call.suite);
+    command
+        .current_dir(call.cwd)
+        .args(["--exact", call.test, "--nocapture"]);
+    // The reader's environment must not change the verdict.
+    for variable in [
+        SEEDS_VARIABLE,
+        SEED_VARIABLE,
+        PLAN_VARIABLE,
+        SECRET_VARIABLE,
+        JOURNAL_VARIABLE,
+        TRACE_VARIABLE,
+        THOROUGH_VARIABLE,
+        UNSHRUNK_VARIABLE,
+        MARKS_VARIABLE,
+    ] {
+        command.env_remove(variable);
+    }
+    for variable in [
+        "RUST_TEST_THREADS",
+        "RUST_TEST_SHUFFLE",
+        "RUST_TEST_NOCAPTURE",
+        "RUST_MIN_STACK",
+    ] {
+        command.env_remove(variable);
+    }
+    command.env("RUST_BACKTRACE", "0");
+    command.env(RECORD_VARIABLE, record);
+    for (name, value) in orders {
+        command.env(name, value);
+    }
+    command
+}
+
+/// Limits memory in case the suite's own allocator does not. If the system refuses, the allocator is the only limit.
+#[cfg(target_os = "linux")]
+fn limit_memory(group: &Group, memory: u64) {
+    let id = group.id().and_then(|id| i32::try_from(id).ok());
+    if let Some(id) = id.and_then(Pid::from_raw) {
+        let limit = Some(memory.saturating_mul(ADDRESS_SPACE));
+        let limit = Rlimit {
+            current: limit,
+            maximum: limit,
+        };
+        let _ = prlimit(Some(id), Resource::As, limit);
+    }
+}
+
+/// Other systems cannot limit another process, so the suite's own allocator is the only limit.
+#[cfg(not(target_os = "linux"))]
+fn limit_memory(_group: &Group, _memory: u64) {}
+
+/// The process whose processor time can be looked up.
+#[cfg(target_os = "linux")]
+fn process(group: &Group) -> Option<u32> {
+    group.id()
+}
+
+/// Other systems do not support this.
+#[cfg(not(target_os = "linux"))]
+fn process(_group: &Group) -> Option<u32> {
+    None
+}
+
+/// Reads some bytes. At the end of the stream it never returns, so that `select!` continues with the other branches.
+async fn read(from: &mut Option<impl AsyncRead + Unpin>, buffer: &mut [u8]) -> usize {
+    match read_some(from, buffer).await {
+        0 => std::future::pending().await,
+        count => count,
+    }
+}
