@@ -205,20 +205,34 @@ impl<'a> Value<'a> {
 
 /// Returns the number of bytes of the value that a text begins with.
 fn length(text: &[u8]) -> usize {
-    let (mut at, mut depth, mut is_quoted) = (0, 0, false);
+    let (mut from, mut depth) = (0, 0);
+    while let Some(at) = next_delimiter(text, from) {
+        match text.get(at) {
+            None => break,
+            Some(b'(' | b'[' | b'{') => depth += 1,
+            _ if depth == 0 => return at,
+            Some(b')' | b']' | b'}') => depth -= 1,
+            _ => {}
+        }
+        from = at + 1;
+    }
+    text.len()
+}
+
+/// Returns the offset of the first bracket, comma or colon from `at` on that is outside a string, or else of the text's end.
+/// Returns `None` if the text ends inside a string.
+pub fn next_delimiter(text: &[u8], mut at: usize) -> Option<usize> {
+    let mut is_quoted = false;
     while at < text.len() {
         match text[at] {
             b'\\' if is_quoted => at += 1,
             b'"' => is_quoted = !is_quoted,
-            _ if is_quoted => {}
-            b'(' | b'[' | b'{' => depth += 1,
-            b')' | b']' | b'}' | b',' | b':' if depth == 0 => break,
-            b')' | b']' | b'}' => depth -= 1,
+            b'(' | b'[' | b'{' | b')' | b']' | b'}' | b',' | b':' if !is_quoted => break,
             _ => {}
         }
         at += 1;
     }
-    at.min(text.len())
+    (!is_quoted).then_some(at)
 }
 
 /// Makes a label fit into `room` characters. It is cut off only if it is still too long after [`condense`].
