@@ -3,8 +3,8 @@
 use std::fmt;
 use std::io;
 
+use crate::diagnostics::problem::Problem;
 use crate::exit::Exit;
-use crate::problem::Problem;
 
 /// A result whose error stops a command.
 pub type Result<T, E = Error> = std::result::Result<T, E>;

@@ -7,10 +7,10 @@ use formats::order::OrderBy;
 use crate::book::directive::Directive;
 use crate::book::links::PAGES;
 use crate::book::play::recorded;
-use crate::book::reference::FOLDER;
 use crate::book::uses::{Use, uses};
+use crate::manifest::read::{files, subfolders};
 use crate::model::{Course, Edition};
-use crate::read::{files, subfolders};
+use crate::recordings::reference::FOLDER;
 
 /// Something that no exercise needs.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -5,39 +5,31 @@
 //! does not need to compile anything else.
 
 pub mod book;
+pub mod diagnostics;
 pub mod error;
-pub mod exercise;
 pub mod exit;
-pub mod form;
-pub mod hunt;
-pub mod id;
 pub mod leftovers;
-pub mod lexer;
 pub mod manifest;
-pub mod markers;
 pub mod model;
-pub mod modules;
-pub mod plan;
-pub mod problem;
 pub mod quiz;
-mod read;
-pub mod record;
-pub mod releases;
-mod root;
-pub mod route;
+pub mod recordings;
+pub mod rust_source;
 mod select;
-pub mod source;
-pub mod suite;
-pub mod table;
-pub mod unique;
 
-pub use read::{edition, read, read_exercise};
-pub use root::{COURSE_FILE, find_root};
+pub use manifest::read::{edition, read, read_exercise};
+pub use manifest::root::{COURSE_FILE, find_root};
 pub use select::{Either, find, select, select_chapter, select_either, select_scenario};
 
 // Released paths of items that have moved.
 #[doc(hidden)]
-pub use story::{text, timeline, words};
+pub use {
+    diagnostics::{problem, source},
+    manifest::{exercise, form, id, releases, route, table, unique},
+    quiz::hunt,
+    recordings::{plan, record},
+    rust_source::{lexer, markers, modules, suite},
+    story::{text, timeline, words},
+};
 #[doc(hidden)]
 pub mod picture {
     pub use story::picture::*;

@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
-use super::model::{Chapter, Course, Exercise, Scenario};
+use crate::diagnostics::problem::closest;
 use crate::error::{Error, Result};
-use crate::problem::closest;
-use crate::releases::{self, Release};
+use crate::manifest::releases::{self, Release};
+use crate::model::{Chapter, Course, Exercise, Scenario};
 
 /// An exercise or a chapter.
 #[derive(Clone, Copy, Debug)]

@@ -20,7 +20,7 @@
 
 use serde::{Deserialize, Serialize};
 
-pub use crate::fault::Fault;
+pub use crate::fault::{Fault, MessageKey, TimerKey};
 use crate::{NodeId, Time};
 
 /// The [`Plan`] format that this version reads and writes.
@@ -104,32 +104,4 @@ pub struct PlannedOperation {
     pub at: Time,
     /// The request, as JSON.
     pub request: serde_json::Value,
-}
-
-/// Identifies one message by its contents: number `copy` of the messages with these contents on this link.
-///
-/// Among `n` nodes, the second copy of the liar `i` has the number `n + i` here.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(deny_unknown_fields, rename_all = "kebab-case")]
-pub struct MessageKey {
-    /// The sender.
-    pub from: NodeId,
-    /// The receiver.
-    pub to: NodeId,
-    /// A hash of the contents, the same on every machine.
-    pub contents: u64,
-    /// The number of this message among equal ones, counted from zero.
-    pub copy: u32,
-}
-
-/// Identifies one use of a timer: number `copy` of the times that this node sets a timer with this `Debug` text.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(deny_unknown_fields, rename_all = "kebab-case")]
-pub struct TimerKey {
-    /// The node that sets the timer.
-    pub node: NodeId,
-    /// A hash of the timer's `Debug` text, the same on every machine.
-    pub timer: u64,
-    /// The number of this use among equal ones, counted from zero.
-    pub copy: u32,
 }

@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use crate::problem::Problem;
-use crate::source::{Source, TEXT_LIMIT};
+use crate::diagnostics::problem::Problem;
+use crate::diagnostics::source::{Source, TEXT_LIMIT};
 
 /// The reference for a module of the simulator, whose name is in kebab-case.
 pub fn read(root: &Path, module: &str) -> Result<String, Problem> {

@@ -7,9 +7,9 @@ use pulldown_cmark::{Event, Tag};
 
 use super::links::PAGES;
 use super::markdown::events;
+use crate::diagnostics::problem::{Code, Problem};
+use crate::diagnostics::source::{Source, TEXT_LIMIT};
 use crate::model::Exercise;
-use crate::problem::{Code, Problem};
-use crate::source::{Source, TEXT_LIMIT};
 
 const LESSON: &str = "<details class=\"debrief\">";
 const PREDICT: &str = "**Predict";

@@ -5,9 +5,9 @@ use std::ops::Range;
 
 use super::map::{PARTS, Part};
 use super::play::Board;
-use super::reference::{FORM, Misfit, Reference, Run, Word, words};
-use crate::id::is_kebab_case;
-use crate::problem::did_you_mean;
+use crate::diagnostics::problem::did_you_mean;
+use crate::manifest::id::is_kebab_case;
+use crate::recordings::reference::{DirectiveError, FORM, Reference, Run, Word, words};
 
 /// A directive on a page.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -57,34 +57,34 @@ const MDBOOKS: [&str; 5] = [
 ///
 /// # Errors
 /// The first problem.
-pub fn parse(text: &str) -> Result<Option<Directive>, Misfit> {
+pub fn parse(text: &str) -> Result<Option<Directive>, DirectiveError> {
     let Some(inside) = text
         .strip_prefix(OPEN)
         .and_then(|text| text.strip_suffix(CLOSE))
     else {
-        return Err(misfit(
+        return Err(error(
             0..text.len(),
             "this directive has no end",
             "end it with `}}`",
         ));
     };
-    let shift = |mut misfit: Misfit| {
-        misfit.span = misfit.span.start + OPEN.len()..misfit.span.end + OPEN.len();
-        misfit
+    let shift = |mut error: DirectiveError| {
+        error.span = error.span.start + OPEN.len()..error.span.end + OPEN.len();
+        error
     };
     self::inside(inside).map_err(shift)
 }
 
-fn inside(text: &str) -> Result<Option<Directive>, Misfit> {
+fn inside(text: &str) -> Result<Option<Directive>, DirectiveError> {
     let (caption, rest) = caption(text)?;
     let all = words(&rest);
     let end = text.trim_end().len();
     let Some(((name, span), arguments)) = all.split_first() else {
-        return Err(misfit(0..end, "this directive is empty", WHICH));
+        return Err(error(0..end, "this directive is empty", WHICH));
     };
     if let (Some((_, place)), false) = (&caption, matches!(*name, "trace" | "play")) {
         let message = format!("`{{{{#{name}}}}}` cannot have a caption");
-        return Err(misfit(place.clone(), &message, "remove it"));
+        return Err(error(place.clone(), &message, "remove it"));
     }
     match *name {
         "exercise" => {
@@ -103,7 +103,7 @@ fn inside(text: &str) -> Result<Option<Directive>, Misfit> {
                 let start = arguments.first().map_or(end, |(_, span)| span.start);
                 let names = PARTS.map(|(name, _)| format!("`{name}`")).join(", ");
                 let help = format!("write one of {names}");
-                return Err(misfit(
+                return Err(error(
                     start..end,
                     "this directive does not name a part of the map",
                     &help,
@@ -118,11 +118,11 @@ fn inside(text: &str) -> Result<Option<Directive>, Misfit> {
         "trace" | "play" => {
             let mut arguments = arguments.to_vec();
             let board = (*name == "play").then(|| Board::take(&mut arguments));
-            let run = Reference::of_words(&arguments, end).map_err(|mut misfit| {
-                if misfit.help == FORM {
-                    misfit.help.push_str(", then optionally `caption=\"…\"`");
+            let run = Reference::of_words(&arguments, end).map_err(|mut error| {
+                if error.help == FORM {
+                    error.help.push_str(", then optionally `caption=\"…\"`");
                 }
-                misfit
+                error
             })?;
             let caption = caption.map(|(caption, _)| caption);
             let needs_failure = board
@@ -130,7 +130,7 @@ fn inside(text: &str) -> Result<Option<Directive>, Misfit> {
                 .is_some_and(|board| board.recording.is_none());
             if needs_failure && !matches!(run.run, Run::Wrong { .. }) {
                 let help = "name one with `wrong=slug`, or add `recording=scenario/slug` to play the solution";
-                return Err(misfit(
+                return Err(error(
                     span.clone(),
                     "there is no wrong implementation to play",
                     help,
@@ -146,7 +146,7 @@ fn inside(text: &str) -> Result<Option<Directive>, Misfit> {
         name => {
             let help = did_you_mean(name, OURS.into_iter().chain(MDBOOKS));
             let message = format!("there is no directive `{}`", name.escape_debug());
-            Err(misfit(
+            Err(error(
                 span.clone(),
                 &message,
                 &help.unwrap_or_else(|| WHICH.to_owned()),
@@ -162,7 +162,7 @@ const WHICH: &str =
 type Quoted = (String, Range<usize>);
 
 /// Removes the caption from a directive. Replaces it with spaces, so that all other words keep their positions.
-fn caption(text: &str) -> Result<(Option<Quoted>, String), Misfit> {
+fn caption(text: &str) -> Result<(Option<Quoted>, String), DirectiveError> {
     const KEY: &str = "caption=";
     // After a letter, it would be part of another word.
     let starts = |&(place, _): &(usize, &str)| text[..place].ends_with(char::is_whitespace);
@@ -173,7 +173,7 @@ fn caption(text: &str) -> Result<(Option<Quoted>, String), Misfit> {
     let Some(quoted) = after.strip_prefix('"') else {
         let word = after.split_whitespace().next().unwrap_or("").len();
         let span = start..start + KEY.len() + word;
-        return Err(misfit(
+        return Err(error(
             span,
             "the caption is not in quotes",
             "write `caption=\"…\"`",
@@ -181,12 +181,12 @@ fn caption(text: &str) -> Result<(Option<Quoted>, String), Misfit> {
     };
     let Some(length) = quoted.find('"') else {
         let span = start..text.trim_end().len();
-        return Err(misfit(span, "the caption has no end", "end it with `\"`"));
+        return Err(error(span, "the caption has no end", "end it with `\"`"));
     };
     let span = start..start + KEY.len() + length + 2;
     let words = quoted[..length].trim();
     if words.is_empty() {
-        return Err(misfit(
+        return Err(error(
             span,
             "the caption is empty",
             "write what the picture shows, or remove the caption",
@@ -196,7 +196,7 @@ fn caption(text: &str) -> Result<(Option<Quoted>, String), Misfit> {
     let rest = format!("{}{blank}{}", &text[..span.start], &text[span.end..]);
     if rest[span.end..].contains(KEY) {
         let second = span.end + rest[span.end..].find(KEY).unwrap_or(0);
-        return Err(misfit(
+        return Err(error(
             second..second + KEY.len(),
             "this is a second caption",
             "remove one",
@@ -206,21 +206,26 @@ fn caption(text: &str) -> Result<(Option<Quoted>, String), Misfit> {
 }
 
 /// The only argument of a directive, which must be an id.
-fn only(arguments: &[Word], end: usize, name: &str, example: &str) -> Result<String, Misfit> {
+fn only(
+    arguments: &[Word],
+    end: usize,
+    name: &str,
+    example: &str,
+) -> Result<String, DirectiveError> {
     let help = format!("write `{{{{#{name} {example}}}}}`");
     match arguments {
-        [] => Err(misfit(
+        [] => Err(error(
             end..end,
             &format!("this directive does not name {}", noun_with_article(name)),
             &help,
         )),
         [(id, _)] if is_kebab_case(id) => Ok((*id).to_owned()),
-        [(_, span)] => Err(misfit(
+        [(_, span)] => Err(error(
             span.clone(),
             &format!("this is not a valid id for {}", noun_with_article(name)),
             &help,
         )),
-        [_, (_, second), ..] => Err(misfit(
+        [_, (_, second), ..] => Err(error(
             second.clone(),
             "this directive takes only one argument",
             &help,
@@ -236,8 +241,8 @@ fn noun_with_article(name: &str) -> &'static str {
     }
 }
 
-fn misfit(span: Range<usize>, message: &str, help: &str) -> Misfit {
-    Misfit {
+fn error(span: Range<usize>, message: &str, help: &str) -> DirectiveError {
+    DirectiveError {
         span,
         message: message.to_owned(),
         help: help.to_owned(),

@@ -10,12 +10,13 @@ use super::directive::Directive;
 use super::map::{self, Outline};
 use super::pages::{Placed, directives};
 use super::play;
-use super::reference::Reference;
 use super::shelf::{Missing, Shelf};
 use super::{api, exercise};
-use crate::problem::{Code, Problem};
+use crate::diagnostics::problem::{Code, Problem};
+use crate::diagnostics::source::Source;
 use crate::quiz;
-use crate::source::Source;
+use crate::recordings::read_trace;
+use crate::recordings::reference::Reference;
 
 /// Expands the pages of one book.
 pub struct Expansion<'c> {
@@ -148,7 +149,7 @@ impl<'c> Expansion<'c> {
 
     fn trace(&self, run: &Reference, caption: Option<&str>, id: &str) -> Result<String, Missing> {
         let file = self.shelf.recording(run)?;
-        let trace = quiz::read_trace(&file).map_err(|problem| Missing::There(vec![problem]))?;
+        let trace = read_trace(&file).map_err(|problem| Missing::There(vec![problem]))?;
         let title = caption.map_or_else(|| run.title(), str::to_owned);
         let id = id.trim_start_matches("book/src/");
         let caption = Caption { id, title: &title };

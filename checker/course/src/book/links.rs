@@ -1,87 +1,20 @@
-//! Checks that everything that pages link to exists: pages, anchors (headings, glossary terms, questions) and files. Also
-//! finds problems that mdBook and the compiler would not report: pages missing from the table of contents, code without a
-//! language, and anything loaded from the network.
+//! Finds the pages of the book, and the links on each.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fs;
 use std::ops::Range;
 use std::path::Path;
 
-use formats::order::OrderBy;
-use pulldown_cmark::{CodeBlockKind, Event, Tag, TagEnd};
+use pulldown_cmark::{CodeBlockKind, Event, Tag};
 
-use super::expand::Expansion;
-use super::markdown::events;
-use crate::problem::{Code, Problem, did_you_mean};
-use crate::source::{Source, TEXT_LIMIT};
+use super::markdown::{events, paragraphs_and_code};
+use crate::diagnostics::problem::{Code, Problem};
+use crate::diagnostics::source::{Source, TEXT_LIMIT};
 
 /// The folder of the book's pages, relative to the course's folder.
 pub const PAGES: &str = "book/src";
 /// The table of contents, relative to that folder.
 pub const SUMMARY: &str = "SUMMARY.md";
-
-/// Checks all pages of the book of the course in `root`.
-///
-/// # Errors
-/// All problems, ordered by file and place.
-pub fn check(root: &Path) -> Result<(), Vec<Problem>> {
-    let mut problems = Vec::new();
-    let pages = read_pages(root, &mut problems);
-    let mut expansion = Expansion::without_drawings(root);
-    let mut anchors = BTreeMap::new();
-    for (path, page) in &pages {
-        match expansion.page(page) {
-            Ok(expanded) => {
-                anchors.insert(path.as_str(), self::anchors(&expanded));
-            }
-            Err(found) => {
-                // The anchors of its directives are unknown, but those of its own text are known.
-                anchors.insert(path.as_str(), self::anchors(&page.text));
-                problems.extend(found);
-            }
-        }
-    }
-    let mut listed = BTreeSet::new();
-    for (path, page) in &pages {
-        for reference in references(page, &mut problems) {
-            match target(&reference.to, path) {
-                Target::Elsewhere if reference.kind != Kind::Followed => {
-                    let message = "this is loaded from the network";
-                    let help = "the book must work offline: put the file in `book/src`";
-                    problems.push(reference.problem(page, message).help(help));
-                }
-                Target::Elsewhere => {}
-                Target::Outside => {
-                    let message = "this link leaves the book";
-                    let help = "readers only have the files in `book/src`: write the file's name as code instead";
-                    problems.push(reference.problem(page, message).help(help));
-                }
-                Target::Inside { path: to, anchor } => {
-                    if path == SUMMARY || reference.kind == Kind::Included {
-                        listed.insert(to.clone());
-                    }
-                    let found = inside(root, page, &reference, &to, anchor.as_deref(), &anchors);
-                    problems.extend(found);
-                }
-            }
-        }
-    }
-    for (path, page) in &pages {
-        if path != SUMMARY && !listed.contains(path) {
-            let problem = Problem::new(Code::Unlisted, "readers cannot reach this page");
-            let title = page.text.lines().find_map(|line| line.strip_prefix("# "));
-            let title = title.unwrap_or("…").trim();
-            let help =
-                format!("add `- [{title}]({path})` to `{PAGES}/{SUMMARY}`, or remove the page");
-            problems.push(problem.in_file(&*page.name).help(help));
-        }
-    }
-    if problems.is_empty() {
-        return Ok(());
-    }
-    problems.order_by_key(Problem::key);
-    Err(problems)
-}
 
 /// Reads the pages, by their paths in the book.
 pub fn read_pages(root: &Path, problems: &mut Vec<Problem>) -> BTreeMap<String, Source> {
@@ -147,14 +80,14 @@ pub fn of_page(path: &str, page: &Source) -> Vec<Link> {
 }
 
 /// A reference from a page to a file or an anchor.
-struct Reference {
-    to: String,
+pub(super) struct Reference {
+    pub(super) to: String,
     span: Range<usize>,
-    kind: Kind,
+    pub(super) kind: Kind,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Kind {
+pub(super) enum Kind {
     /// A link that the reader can follow.
     Followed,
     /// A file that is loaded with the page.
@@ -164,14 +97,14 @@ enum Kind {
 }
 
 impl Reference {
-    fn problem(&self, page: &Source, message: impl Into<String>) -> Problem {
+    pub(super) fn problem(&self, page: &Source, message: impl Into<String>) -> Problem {
         Problem::new(Code::Link, message).at(page, self.span.clone(), "")
     }
 }
 
 /// The references of a page. Also reports code without a language: the compiler treats it as Rust, and readers cannot tell
 /// what it is.
-fn references(page: &Source, problems: &mut Vec<Problem>) -> Vec<Reference> {
+pub(super) fn references(page: &Source, problems: &mut Vec<Problem>) -> Vec<Reference> {
     let mut found = Vec::new();
     for (event, span) in events(&page.text) {
         match event {
@@ -200,7 +133,7 @@ fn references(page: &Source, problems: &mut Vec<Problem>) -> Vec<Reference> {
             _ => {}
         }
     }
-    let included = super::pages::included(page).into_iter();
+    let included = included(page).into_iter();
     found.extend(included.map(|(to, span)| Reference {
         to: to.to_owned(),
         span,
@@ -241,7 +174,10 @@ fn html_references(html: &str, start: usize) -> Vec<Reference> {
 }
 
 /// The positions of an attribute's values.
-fn attributes<'t>(html: &'t str, name: &'static str) -> impl Iterator<Item = Range<usize>> + 't {
+pub(super) fn attributes<'t>(
+    html: &'t str,
+    name: &'static str,
+) -> impl Iterator<Item = Range<usize>> + 't {
     html.match_indices(name).filter_map(move |(at, _)| {
         let before = html[..at].ends_with(char::is_whitespace);
         let rest = html[at + name.len()..].strip_prefix("=\"")?;
@@ -251,7 +187,7 @@ fn attributes<'t>(html: &'t str, name: &'static str) -> impl Iterator<Item = Ran
 }
 
 /// The target of a reference.
-enum Target {
+pub(super) enum Target {
     /// Another site.
     Elsewhere,
     /// A file that readers do not have.
@@ -263,7 +199,7 @@ enum Target {
     },
 }
 
-fn target(to: &str, from: &str) -> Target {
+pub(super) fn target(to: &str, from: &str) -> Target {
     let scheme = to.split_once(':').map(|(scheme, _)| scheme);
     if scheme.is_some_and(|scheme| scheme.chars().all(char::is_alphanumeric)) {
         return Target::Elsewhere;
@@ -299,88 +235,24 @@ fn target(to: &str, from: &str) -> Target {
     }
 }
 
-fn inside(
-    root: &Path,
-    page: &Source,
-    reference: &Reference,
-    to: &str,
-    anchor: Option<&str>,
-    anchors: &BTreeMap<&str, BTreeSet<String>>,
-) -> Option<Problem> {
-    let Some(known) = anchors.get(to) else {
-        if !to.ends_with(".html") && root.join(PAGES).join(to).is_file() {
-            return None;
-        }
-        let problem = reference.problem(page, format!("`{PAGES}/{to}` does not exist"));
-        let source = to.strip_suffix(".html").map(|page| format!("{page}.md"));
-        let help = source
-            .filter(|source| anchors.contains_key(source.as_str()))
-            .map(|_| "link to the page's source file, which ends in `.md`".to_owned())
-            .or_else(|| did_you_mean(to, anchors.keys().copied()))
-            .unwrap_or_else(|| "write the path relative to this page's folder".to_owned());
-        return Some(problem.help(help));
-    };
-    let anchor = anchor?;
-    if known.contains(anchor) {
-        return None;
-    }
-    let message = format!("`{PAGES}/{to}` has no anchor `#{anchor}`");
-    let names = known.iter().map(String::as_str);
-    let help = did_you_mean(anchor, names.clone()).unwrap_or_else(|| match names.clone().count() {
-        0 => "it has no anchors: remove the `#…`".to_owned(),
-        1..=12 => format!("it has {}", names.collect::<Vec<_>>().join(", ")),
-        _ => "use the heading in lowercase, with hyphens instead of spaces".to_owned(),
-    });
-    Some(reference.problem(page, message).help(help))
-}
-
-/// The anchors of a page: headings, glossary terms, and HTML elements with an `id`. They are named as in mdBook 0.5.
-pub fn anchors(text: &str) -> BTreeSet<String> {
-    let (mut found, mut titles) = (BTreeSet::new(), BTreeSet::new());
-    // The text of the current heading or term, and its explicit id, if any.
-    let mut open: Option<(String, Option<String>)> = None;
-    for (event, _) in events(text) {
-        match event {
-            Event::Start(Tag::Heading { id, .. }) => {
-                open = Some((String::new(), id.map(|id| id.into_string())));
-            }
-            Event::Start(Tag::DefinitionListTitle) => open = Some((String::new(), None)),
-            Event::End(TagEnd::Heading(_) | TagEnd::DefinitionListTitle) => {
-                if let Some((title, given)) = open.take() {
-                    found.insert(given.unwrap_or_else(|| unique(&title, &mut titles)));
-                }
-            }
-            Event::Text(part) | Event::Code(part) => {
-                if let Some((title, _)) = &mut open {
-                    title.push_str(&part);
-                }
-            }
-            Event::Html(html) | Event::InlineHtml(html) => {
-                found.extend(attributes(&html, "id").map(|span| html[span].to_owned()));
-            }
-            _ => {}
-        }
-    }
-    found
-}
-
-fn unique(title: &str, taken: &mut BTreeSet<String>) -> String {
-    let id: String = title
-        .trim()
-        .to_lowercase()
-        .chars()
-        .filter_map(|char| match char {
-            char if char.is_alphanumeric() || char == '_' || char == '-' => Some(char),
-            char if char.is_whitespace() => Some('-'),
-            _ => None,
+/// The files that mdBook includes in a page, each with the position of its directive.
+pub fn included(page: &Source) -> Vec<(&str, Range<usize>)> {
+    let (_, code) = paragraphs_and_code(&page.text);
+    let starts = page.text.match_indices("{{#include ");
+    starts
+        .filter(|(start, _)| !page.text[..*start].ends_with('\\'))
+        .filter(|(start, _)| code.iter().all(|code| !code.contains(start)))
+        .filter_map(|(start, open)| {
+            let rest = &page.text[start + open.len()..];
+            let inside = &rest[..rest.find("}}")?];
+            let span = start..start + open.len() + inside.len() + 2;
+            // After a colon comes the part of the file to include.
+            let file = inside.split(':').next().unwrap_or(inside).trim();
+            Some((file, span))
         })
-        .collect();
-    let numbered = |number: usize| match number {
-        0 => id.clone(),
-        number => format!("{id}-{number}"),
-    };
-    let free = (0..).map(numbered).find(|id| !taken.contains(id));
-    let id = free.unwrap_or_default();
-    taken.insert(id.clone());
-    id
+        .collect()
 }
+
+// Released paths.
+#[doc(hidden)]
+pub use super::check::{anchors, check};

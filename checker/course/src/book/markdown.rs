@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use pulldown_cmark::{Event, Options, Parser};
+use pulldown_cmark::{Event, Options, Parser, Tag};
 
 /// The events of a page, each with its position.
 pub fn events(text: &str) -> impl Iterator<Item = (Event<'_>, Range<usize>)> {
@@ -15,4 +15,27 @@ pub fn events(text: &str) -> impl Iterator<Item = (Event<'_>, Range<usize>)> {
         | Options::ENABLE_DEFINITION_LIST
         | Options::ENABLE_GFM;
     Parser::new_ext(text, options).into_offset_iter()
+}
+
+/// The top-level paragraphs, and all code and comments.
+pub fn paragraphs_and_code(text: &str) -> (Vec<Range<usize>>, Vec<Range<usize>>) {
+    let (mut paragraphs, mut code, mut depth) = (Vec::new(), Vec::new(), 0usize);
+    for (event, span) in events(text) {
+        match event {
+            Event::Start(tag) => {
+                match tag {
+                    Tag::Paragraph if depth == 0 => paragraphs.push(span),
+                    Tag::CodeBlock(_) => code.push(span),
+                    Tag::HtmlBlock if text[span.clone()].starts_with("<!--") => code.push(span),
+                    _ => {}
+                }
+                depth += 1;
+            }
+            Event::End(_) => depth = depth.saturating_sub(1),
+            Event::Code(_) => code.push(span),
+            Event::InlineHtml(html) if html.starts_with("<!--") => code.push(span),
+            _ => {}
+        }
+    }
+    (paragraphs, code)
 }

@@ -1,11 +1,12 @@
 //! The book: its directives and their expansion.
 //!
 //! A page is Markdown with directives, each on its own line. [`pages`] finds them, [`expand`] replaces them on one page,
-//! [`preprocess()`] replaces them on all pages that mdBook sends, and [`links`] checks that everything that pages link to
+//! [`preprocess()`] replaces them on all pages that mdBook sends, and [`check`] verifies that everything that pages link to
 //! exists. A directive reads only the files that it names, so a broken exercise breaks only the pages that show it.
 //! The [`map`] needs `course.toml`, too.
 
 mod api;
+pub mod check;
 pub mod debrief;
 pub mod directive;
 mod exercise;
@@ -16,7 +17,6 @@ mod markdown;
 pub mod pages;
 pub mod play;
 mod preprocess;
-pub mod reference;
 pub mod shelf;
 pub mod sidebar;
 pub mod uses;
@@ -36,3 +36,7 @@ pub const ASSETS: [(&str, &str); 4] = [
     ("book/theme/quiz.css", quiz::STYLE),
     ("book/theme/quiz.js", quiz::SCRIPT),
 ];
+
+// A released path.
+#[doc(hidden)]
+pub use crate::recordings::reference;

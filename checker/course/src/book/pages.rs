@@ -2,12 +2,10 @@
 
 use std::ops::Range;
 
-use pulldown_cmark::{Event, Tag};
-
 use super::directive::{self, Directive, OPEN};
-use super::markdown::events;
-use crate::problem::{Code, Problem};
-use crate::source::Source;
+use super::markdown::paragraphs_and_code;
+use crate::diagnostics::problem::{Code, Problem};
+use crate::diagnostics::source::Source;
 
 /// A directive and its position on the page.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -51,32 +49,14 @@ pub fn directives(page: &Source) -> (Vec<Placed>, Vec<Problem>) {
                     Problem::new(Code::Directive, "this directive is inside something else");
                 problems.push(problem.at(page, span, "").help(ALONE));
             }
-            Err(misfit) => {
-                let place = start + misfit.span.start..start + misfit.span.end;
-                let problem = Problem::new(Code::Directive, misfit.message);
-                problems.push(problem.at(page, place, "").help(misfit.help));
+            Err(error) => {
+                let place = start + error.span.start..start + error.span.end;
+                let problem = Problem::new(Code::Directive, error.message);
+                problems.push(problem.at(page, place, "").help(error.help));
             }
         }
     }
     (found, problems)
-}
-
-/// The files that mdBook includes in a page, each with the position of its directive.
-pub fn included(page: &Source) -> Vec<(&str, Range<usize>)> {
-    let (_, code) = paragraphs_and_code(&page.text);
-    let starts = page.text.match_indices("{{#include ");
-    starts
-        .filter(|(start, _)| !page.text[..*start].ends_with('\\'))
-        .filter(|(start, _)| code.iter().all(|code| !code.contains(start)))
-        .filter_map(|(start, open)| {
-            let rest = &page.text[start + open.len()..];
-            let inside = &rest[..rest.find("}}")?];
-            let span = start..start + open.len() + inside.len() + 2;
-            // After a colon comes the part of the file to include.
-            let file = inside.split(':').next().unwrap_or(inside).trim();
-            Some((file, span))
-        })
-        .collect()
 }
 
 const ALONE: &str =
@@ -106,25 +86,6 @@ fn only_directives(paragraph: &str) -> bool {
     lines.all(|line| line.starts_with(OPEN) && line.ends_with("}}"))
 }
 
-/// The top-level paragraphs, and all code and comments.
-fn paragraphs_and_code(text: &str) -> (Vec<Range<usize>>, Vec<Range<usize>>) {
-    let (mut paragraphs, mut code, mut depth) = (Vec::new(), Vec::new(), 0usize);
-    for (event, span) in events(text) {
-        match event {
-            Event::Start(tag) => {
-                match tag {
-                    Tag::Paragraph if depth == 0 => paragraphs.push(span),
-                    Tag::CodeBlock(_) => code.push(span),
-                    Tag::HtmlBlock if text[span.clone()].starts_with("<!--") => code.push(span),
-                    _ => {}
-                }
-                depth += 1;
-            }
-            Event::End(_) => depth = depth.saturating_sub(1),
-            Event::Code(_) => code.push(span),
-            Event::InlineHtml(html) if html.starts_with("<!--") => code.push(span),
-            _ => {}
-        }
-    }
-    (paragraphs, code)
-}
+// A released path.
+#[doc(hidden)]
+pub use super::links::included;

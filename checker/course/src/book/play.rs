@@ -3,7 +3,7 @@
 use story::escape::html;
 
 use super::links::PAGES;
-use super::reference::{Reference, Run, Word};
+use crate::recordings::reference::{Reference, Run, Word};
 
 /// The folder of the WebAssembly modules, in the folder of the pages.
 const MODULES: &str = "designs";

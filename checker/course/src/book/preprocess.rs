@@ -12,8 +12,8 @@ use super::ASSETS;
 use super::expand::Expansion;
 use super::sidebar::Marks;
 use crate::COURSE_FILE;
+use crate::diagnostics::source::Source;
 use crate::error::{Error, Result};
-use crate::source::Source;
 
 /// Expands every page of a book. The input and the output are in mdBook's format. Also adds the sidebar's marks, and puts the
 /// [`ASSETS`] in place.

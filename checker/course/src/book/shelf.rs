@@ -4,12 +4,12 @@ use std::fs;
 use std::path::Path;
 
 use super::directive::Directive;
-use super::reference::{Reference, TRACE_LIMIT};
-use crate::hunt;
+use crate::diagnostics::problem::{Code, Problem, did_you_mean};
+use crate::diagnostics::source::Source;
+use crate::manifest::read::{chapter_of, current_name, subfolders};
 use crate::model::{Chapter, Edition, Exercise};
-use crate::problem::{Code, Problem, did_you_mean};
-use crate::quiz::{self, Quiz};
-use crate::source::Source;
+use crate::quiz::{self, Quiz, hunt};
+use crate::recordings::reference::{Reference, TRACE_LIMIT};
 
 /// The files of a course.
 pub struct Shelf<'c> {
@@ -61,7 +61,7 @@ impl<'c> Shelf<'c> {
             Some(quiz) => Ok(quiz),
             None => {
                 let message = format!("`{}` does not exist", quiz::model::file(&chapter.id));
-                let known = folders(&self.root.join("exercises"));
+                let known = subfolders(&self.root.join("exercises"));
                 let has_quiz = |known: &&String| self.root.join(quiz::model::file(known)).exists();
                 let known: Vec<&str> = known.iter().filter(has_quiz).map(String::as_str).collect();
                 Err(dangling(
@@ -77,17 +77,10 @@ impl<'c> Shelf<'c> {
     /// Replaces the former names of scenarios in a directive, because recordings are stored under the current ones.
     pub fn update(&self, directive: &mut Directive) {
         if let Directive::Trace { run, board, .. } = directive {
-            run.scenario = self.current_name(&run.exercise, &run.scenario);
+            run.scenario = current_name(self.root, &run.exercise, &run.scenario);
             if let Some((scenario, _)) = board.as_mut().and_then(|board| board.recording.as_mut()) {
-                *scenario = self.current_name(&run.exercise, scenario);
+                *scenario = current_name(self.root, &run.exercise, scenario);
             }
-        }
-    }
-
-    pub(crate) fn current_name(&self, exercise: &str, scenario: &str) -> String {
-        match self.exercise(exercise) {
-            Ok(exercise) => exercise.current_name(scenario),
-            Err(_) => scenario.to_owned(),
         }
     }
 
@@ -161,15 +154,13 @@ impl<'c> Shelf<'c> {
     }
 
     fn chapter_of(&self, id: &str) -> Result<String, Missing> {
-        let exercises = self.root.join("exercises");
-        let chapters = folders(&exercises);
-        let here = |chapter: &&String| exercises.join(chapter).join(id).is_dir();
-        if let Some(chapter) = chapters.iter().find(here) {
-            return Ok(chapter.clone());
+        if let Some(chapter) = chapter_of(self.root, id) {
+            return Ok(chapter);
         }
-        let known: Vec<String> = chapters
+        let exercises = self.root.join("exercises");
+        let known: Vec<String> = subfolders(&exercises)
             .iter()
-            .flat_map(|chapter| folders(&exercises.join(chapter)))
+            .flat_map(|chapter| subfolders(&exercises.join(chapter)))
             .collect();
         let known: Vec<&str> = known.iter().map(String::as_str).collect();
         let message = format!("there is no exercise `{id}`");
@@ -183,21 +174,6 @@ fn dangling(message: String, name: &str, there_are: &str, known: &[&str]) -> Mis
         known => format!("{there_are}: {}", known.join(", ")),
     });
     Missing::Here(Problem::new(Code::DanglingId, message).help(advice))
-}
-
-/// The names of the folders in a folder, sorted; empty if it cannot be read.
-fn folders(folder: &Path) -> Vec<String> {
-    let Ok(entries) = fs::read_dir(folder) else {
-        return Vec::new();
-    };
-    let mut names: Vec<String> = entries
-        .flatten()
-        .filter(|entry| entry.path().is_dir())
-        .filter_map(|entry| entry.file_name().into_string().ok())
-        .filter(|name| !name.starts_with('.'))
-        .collect();
-    names.sort();
-    names
 }
 
 /// The names of the patches in a folder, without their extension, sorted.

@@ -6,10 +6,10 @@ use super::directive::Directive;
 use super::links::{PAGES, read_pages};
 use super::pages::directives;
 use super::shelf::Shelf;
+use crate::diagnostics::problem::{Code, Problem};
+use crate::diagnostics::source::{Source, TEXT_LIMIT};
 use crate::model::Course;
-use crate::problem::{Code, Problem};
 use crate::quiz;
-use crate::source::{Source, TEXT_LIMIT};
 
 /// A place that shows something.
 #[derive(Clone, Debug)]

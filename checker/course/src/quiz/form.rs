@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use crate::form::{Form, ID, Value, optional, required};
+use crate::manifest::form::{Form, ID, Value, optional, required};
 
 /// The type of a question with choices.
 pub const CHOICE: &str = "MultipleChoice";

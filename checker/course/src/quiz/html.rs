@@ -196,8 +196,8 @@ fn listed(items: String) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::diagnostics::source::Source;
     use crate::quiz::parse;
-    use crate::source::Source;
 
     fn quiz(text: &str) -> Quiz {
         let draft = parse(&Source::new("quiz.toml", text)).unwrap();

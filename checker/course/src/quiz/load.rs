@@ -9,12 +9,12 @@ use formats::order::OrderBy;
 
 use super::model::{Quiz, file};
 use super::read::{Draft, Drafted, UNIQUE, parse};
-use super::trace;
-use crate::book::reference::TRACE_LIMIT;
-use crate::book::shelf::Shelf;
+use crate::diagnostics::problem::{Code, Problem};
+use crate::diagnostics::source::{Source, TEXT_LIMIT};
+use crate::manifest::read::current_name;
 use crate::model::{Chapter, Course};
-use crate::problem::{Code, Problem};
-use crate::source::{Source, TEXT_LIMIT};
+use crate::recordings::read_trace;
+use crate::recordings::reference::TRACE_LIMIT;
 
 /// The quizzes of a course.
 #[derive(Clone, Debug, Default)]
@@ -117,10 +117,10 @@ fn assemble(
         let mut question = drafted.question;
         if let (Some(recording), Some(place)) = (&mut question.recording, drafted.trace) {
             let run = &mut recording.reference;
-            run.scenario = Shelf::new(root).current_name(&run.exercise, &run.scenario);
+            run.scenario = current_name(root, &run.exercise, &run.scenario);
             recording.file = run.file();
             let file = Source::read(&root.join(&recording.file), &recording.file, TRACE_LIMIT);
-            match file.and_then(|file| trace::read_trace(&file)) {
+            match file.and_then(|file| read_trace(&file)) {
                 Ok(trace) => {
                     recording.diagram = diagram::draw(&trace);
                     recording.trace = Some(trace);

@@ -7,21 +7,21 @@ pub mod anki;
 pub mod form;
 pub mod grade;
 mod html;
+pub mod hunt;
 mod load;
 pub mod markdown;
 pub mod markup;
 pub mod model;
 mod read;
+mod recording;
 mod shuffle;
 pub mod stamp;
-mod trace;
 pub mod width;
 
 pub use html::{SCRIPT, STYLE, html};
 pub use load::{Loaded, load, of_chapter};
 pub use model::{Question, Quiz};
 pub use read::parse;
-pub use trace::read_trace;
 
 /// A text as inline HTML for a Markdown page.
 pub fn inline(markdown: &str) -> String {
@@ -29,3 +29,7 @@ pub fn inline(markdown: &str) -> String {
 }
 
 pub use markup::escape;
+
+// A released path.
+#[doc(hidden)]
+pub use crate::recordings::read_trace;

@@ -3,7 +3,7 @@
 use formats::trace::Trace;
 
 use super::shuffle;
-use crate::book::reference::Reference;
+use crate::recordings::reference::Reference;
 
 /// The quiz of a chapter.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -154,19 +154,6 @@ impl Quiz {
 /// The quiz file of the chapter with this id, relative to the course's folder.
 pub fn file(chapter: &str) -> String {
     format!("exercises/{chapter}/quiz.toml")
-}
-
-impl Question {
-    /// A hash of the question and its right answers, in hexadecimal digits. It does not change when only spaces, line breaks
-    /// or the texts after the answer change.
-    pub fn stamp(&self) -> String {
-        super::stamp::of(self)
-    }
-
-    /// Whether an answer that was saved with this stamp is an answer to this question.
-    pub fn accepts(&self, stamp: &str) -> bool {
-        self.formerly.iter().any(|former| former == stamp) || self.stamp() == stamp
-    }
 }
 
 impl Choices {

@@ -14,13 +14,13 @@ use super::grade::{clean, is_command};
 use super::model::{
     Choice, Choices, Kind, Order, Program, ProgramResult, Question, Recording, Right, Short, Truth,
 };
-use super::trace;
+use super::recording;
 use super::width::{check_code, check_widths};
-use crate::id::check_id;
-use crate::problem::{Code, Problem, did_you_mean};
-use crate::source::Source;
-use crate::table::{At, Keys, OneOrSeveral, Reader, Table};
-use crate::unique::check_unique;
+use crate::diagnostics::problem::{Code, Problem, did_you_mean};
+use crate::diagnostics::source::Source;
+use crate::manifest::id::check_id;
+use crate::manifest::table::{At, Keys, OneOrSeveral, Reader, Table};
+use crate::manifest::unique::check_unique;
 
 /// The contents of a quiz file. The files that it names have not been read yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -185,7 +185,7 @@ fn recording(table: &Table) -> Option<Option<(Recording, Range<usize>)>> {
         return Some(None);
     }
     let (name, span) = table.text("trace")?;
-    let recording = trace::recording(&name);
+    let recording = recording::recording(&name);
     if recording.is_none() {
         let message = format!("`{}` does not name a recorded run", name.escape_debug());
         let advice = "write `exercise/scenario wrong=slug`, or omit `wrong=` for the solution";

@@ -5,8 +5,8 @@ use std::ops::Range;
 use unicode_width::UnicodeWidthStr;
 
 use super::markdown::{self, Block};
-use crate::problem::{Code, Problem};
-use crate::table::{At, Table};
+use crate::diagnostics::problem::{Code, Problem};
+use crate::manifest::table::{At, Table};
 
 /// The indentation of code, in columns.
 pub const INDENT: usize = 4;

@@ -11,7 +11,7 @@ use crate::timeline::{ROWS, Row, Timeline};
 
 /// How much a figure gives away.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Telling {
+pub enum Disclosure {
     /// The rows are folded away, and no cause is named: the figure is part of a question.
     Question,
     /// The rows and the cause are folded away.
@@ -21,11 +21,11 @@ pub enum Telling {
 }
 
 /// Appends the table, without an empty line.
-pub fn callbacks(text: &mut String, trace: &Trace, telling: Telling) {
+pub fn callbacks(text: &mut String, trace: &Trace, disclosure: Disclosure) {
     let Some(timeline) = Timeline::of(trace) else {
         return;
     };
-    let open = if telling == Telling::Open {
+    let open = if disclosure == Disclosure::Open {
         " open"
     } else {
         ""
@@ -38,7 +38,7 @@ pub fn callbacks(text: &mut String, trace: &Trace, telling: Telling) {
     if let Some(cause) = timeline
         .cause
         .as_ref()
-        .filter(|_| telling != Telling::Question)
+        .filter(|_| disclosure != Disclosure::Question)
     {
         let _ = writeln!(
             text,

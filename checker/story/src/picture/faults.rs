@@ -3,15 +3,13 @@
 use formats::Time;
 use formats::trace::{Trace, TraceEventKind, TraceSpan, TraceSpanKind};
 
-use super::layout::{Sign, Voice};
-use super::moments::What;
-use super::states::Status;
-use super::words::name;
+use super::label::node_name;
+use super::style::{LabelStyle, Sign, Status};
 
 /// How a picture shows one fault.
-pub struct Look {
+pub struct FaultStyle {
     /// Where its beginning and its end appear.
-    pub shown: Shown,
+    pub shown: FaultPlacement,
     /// What is drawn on the life line of its node.
     pub mark: Option<Mark>,
     /// The status of its node between its rows.
@@ -24,7 +22,7 @@ pub struct Look {
 
 /// Where the beginning and the end of a fault appear.
 #[derive(Clone, Copy)]
-pub enum Shown {
+pub enum FaultPlacement {
     /// In rows of their own.
     InRows,
     /// Only its beginning has a row, because it ends when the next of its kind begins.
@@ -51,78 +49,69 @@ pub struct Edge {
     /// The label of its row.
     pub label: String,
     /// The style of the label.
-    pub voice: Voice,
+    pub style: LabelStyle,
     /// What happens, as a sentence.
     pub sentence: String,
 }
 
 impl Edge {
-    fn new(sign: Option<Sign>, label: &str, voice: Voice, sentence: String) -> Edge {
+    fn new(sign: Option<Sign>, label: &str, style: LabelStyle, sentence: String) -> Edge {
         let label = label.to_owned();
         Edge {
             sign,
             label,
-            voice,
+            style,
             sentence,
         }
     }
 }
 
-/// The edge of a span, by its index, that `row` shows.
-pub fn edge(trace: &Trace, span: usize, row: What) -> Edge {
-    let look = look(trace, &trace.spans[span]);
-    match row == What::Begins(span) {
-        true => look.begins,
-        false => look.ends,
-    }
-}
-
 /// How a picture shows this span.
-pub fn look(trace: &Trace, span: &TraceSpan) -> Look {
+pub fn fault_style(trace: &Trace, span: &TraceSpan) -> FaultStyle {
     let node = span
         .what
         .node()
-        .map_or_else(String::new, |node| name(trace, node));
+        .map_or_else(String::new, |node| node_name(trace, node));
     match &span.what {
-        TraceSpanKind::Down { .. } => Look {
-            shown: Shown::AsEvents([
+        TraceSpanKind::Down { .. } => FaultStyle {
+            shown: FaultPlacement::AsEvents([
                 |event| matches!(event, TraceEventKind::Crash { .. }),
                 |event| matches!(event, TraceEventKind::Restart),
             ]),
             mark: Some(Mark::Band("down")),
             status: None,
-            begins: Edge::new(None, "", Voice::Note, format!("{node} is down")),
-            ends: Edge::new(None, "", Voice::Note, format!("{node} is up again")),
+            begins: Edge::new(None, "", LabelStyle::Note, format!("{node} is down")),
+            ends: Edge::new(None, "", LabelStyle::Note, format!("{node} is up again")),
         },
-        TraceSpanKind::Paused { .. } => Look {
-            shown: Shown::InRows,
+        TraceSpanKind::Paused { .. } => FaultStyle {
+            shown: FaultPlacement::InRows,
             mark: Some(Mark::Band("paused")),
             status: Some(Status::Paused),
             begins: Edge::new(
                 Some(Sign::Pause),
                 "paused",
-                Voice::Fault,
+                LabelStyle::Fault,
                 format!("{node} is paused"),
             ),
             ends: Edge::new(
                 Some(Sign::Resume),
                 "resumes",
-                Voice::Note,
+                LabelStyle::Note,
                 format!("{node} resumes"),
             ),
         },
         TraceSpanKind::Skewed { offset, drift, .. } => {
             let (sign, clock) = (Some(Sign::Clock), clock(*offset, *drift));
             let right = format!("the clock of {node} is correct again");
-            Look {
+            FaultStyle {
                 shown: match span.from {
-                    Time::ZERO => Shown::InHeading,
-                    _ => Shown::InRows,
+                    Time::ZERO => FaultPlacement::InHeading,
+                    _ => FaultPlacement::InRows,
                 },
                 mark: Some(Mark::Line("skewed")),
                 status: None,
-                begins: Edge::new(sign, &clock, Voice::Fault, format!("{node}: {clock}")),
-                ends: Edge::new(sign, "clock right again", Voice::Note, right),
+                begins: Edge::new(sign, &clock, LabelStyle::Fault, format!("{node}: {clock}")),
+                ends: Edge::new(sign, "clock right again", LabelStyle::Note, right),
             }
         }
         TraceSpanKind::Lying {
@@ -136,14 +125,14 @@ pub fn look(trace: &Trace, span: &TraceSpan) -> Look {
             };
             let sentence = match copy == id {
                 true => format!("{node} lies, and {does}"),
-                false => format!("{node}, a second copy of {}, {does}", name(trace, *id)),
+                false => format!("{node}, a second copy of {}, {does}", node_name(trace, *id)),
             };
-            Look {
-                shown: Shown::InOneRow,
+            FaultStyle {
+                shown: FaultPlacement::InOneRow,
                 mark: Some(Mark::Line("lying")),
                 status: None,
-                begins: Edge::new(None, &format!("{node} {does}"), Voice::Fault, sentence),
-                ends: Edge::new(None, "", Voice::Note, String::new()),
+                begins: Edge::new(None, &format!("{node} {does}"), LabelStyle::Fault, sentence),
+                ends: Edge::new(None, "", LabelStyle::Note, String::new()),
             }
         }
         TraceSpanKind::Cut {
@@ -166,15 +155,15 @@ pub fn look(trace: &Trace, span: &TraceSpan) -> Look {
                 (1, _) => format!("{from} is cut off from {to}"),
                 _ => format!("{from} are cut off from {to}"),
             };
-            Look {
-                shown: Shown::InRows,
+            FaultStyle {
+                shown: FaultPlacement::InRows,
                 mark: None,
                 status: None,
-                begins: Edge::new(None, &label, Voice::Divider, sentence),
+                begins: Edge::new(None, &label, LabelStyle::Divider, sentence),
                 ends: Edge::new(
                     None,
                     &format!("reconnected: {from} – {to}"),
-                    Voice::Divider,
+                    LabelStyle::Divider,
                     format!("{from} and {to} are connected again"),
                 ),
             }

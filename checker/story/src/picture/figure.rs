@@ -5,16 +5,17 @@ use std::fmt::Write;
 use formats::trace::{Trace, TraceEventKind};
 use serde::Serialize;
 
-use super::callbacks::{Telling, callbacks};
+use super::callbacks::{Disclosure, callbacks};
 use super::chart::chart;
 use super::label::one_line;
 use super::lanes;
 use super::layout::{Layout, layout, milliseconds};
 use super::moments::{Moments, Place, is_violation, moments};
 use super::pretty::pretty;
-use super::states::{Entry, States, Status, shortened, states};
+use super::sentences::sentence;
+use super::states::{DiskEntry, States, shortened, states};
+use super::style::Status;
 use super::svg;
-use super::words::sentence;
 use crate::escape::{html, json, visible};
 use crate::validate::flaw;
 
@@ -36,12 +37,12 @@ const BOOK: f64 = 744.0;
 /// It contains no style and no script: the page must include [`PLAYER_CSS`](super::PLAYER_CSS) and the player, once. It
 /// contains no empty lines, so it can be part of a Markdown page.
 pub fn figure(trace: &Trace, caption: &Caption<'_>) -> String {
-    figure_within(trace, caption, BOOK, Telling::Folded)
+    figure_within(trace, caption, BOOK, Disclosure::Folded)
 }
 
 /// A [`figure`] that does not name the cause of its failure.
 pub fn question(trace: &Trace, caption: &Caption<'_>) -> String {
-    figure_within(trace, caption, BOOK, Telling::Question)
+    figure_within(trace, caption, BOOK, Disclosure::Question)
 }
 
 /// The `id` of a figure's element.
@@ -51,7 +52,12 @@ pub fn anchor(caption: &Caption<'_>) -> String {
 }
 
 /// A figure that is at most `room` pixels wide, if possible.
-pub fn figure_within(trace: &Trace, caption: &Caption<'_>, room: f64, telling: Telling) -> String {
+pub fn figure_within(
+    trace: &Trace,
+    caption: &Caption<'_>,
+    room: f64,
+    disclosure: Disclosure,
+) -> String {
     let id = anchor(caption);
     let title = html(caption.title);
     if let Some(flaw) = flaw(trace) {
@@ -92,7 +98,7 @@ pub fn figure_within(trace: &Trace, caption: &Caption<'_>, room: f64, telling: T
     );
     calls(&mut text, trace);
     text.push_str("</div>\n<div class=\"fl-side\"></div>\n</div>\n");
-    callbacks(&mut text, trace, telling);
+    callbacks(&mut text, trace, disclosure);
     text.push_str("<details class=\"fl-last\"><summary>");
     text.push_str(match trace.violation {
         Some(_) => "Every node when the broken promise was found",
@@ -226,7 +232,7 @@ fn last_states(text: &mut String, trace: &Trace, moments: &Moments, states: &Sta
     text.push_str("</div>\n");
 }
 
-fn disk_line(Entry(key, value, safe): &Entry) -> String {
+fn disk_line(DiskEntry(key, value, safe): &DiskEntry) -> String {
     let unsynced = if *safe { "" } else { "  (not synced)" };
     match value {
         Some(value) => format!("{key} = {value}{unsynced}"),
@@ -236,7 +242,7 @@ fn disk_line(Entry(key, value, safe): &Entry) -> String {
 
 /// The data for the player. Rows are numbered from 0; -1 is before the first.
 #[derive(Serialize)]
-struct Data {
+struct PlayerData {
     format: u32,
     /// The middle of each row, and the message that the row shows, if any.
     rows: Vec<(f64, Option<usize>)>,
@@ -258,7 +264,7 @@ struct NodeData {
     /// Whether nothing ever happens there.
     idle: bool,
     /// Row, status, state, disk.
-    steps: Vec<(i64, Status, Option<usize>, Vec<Entry>)>,
+    steps: Vec<(i64, Status, Option<usize>, Vec<DiskEntry>)>,
 }
 
 /// The format of the data for the player.
@@ -268,7 +274,7 @@ const CONTENTS: usize = 16 * 1024;
 /// The maximum size of all contents together.
 const ALL_CONTENTS: usize = 1024 * 1024;
 
-fn data(trace: &Trace, moments: &Moments, layout: &Layout, states: States) -> Data {
+fn data(trace: &Trace, moments: &Moments, layout: &Layout, states: States) -> PlayerData {
     let mut messages: Vec<usize> = layout.rows.iter().filter_map(|row| row.message).collect();
     messages.sort_unstable();
     messages.dedup();
@@ -279,7 +285,7 @@ fn data(trace: &Trace, moments: &Moments, layout: &Layout, states: States) -> Da
             .get(node)
             .map_or(String::new(), |name| one_line(name))
     };
-    Data {
+    PlayerData {
         format: DATA_FORMAT,
         rows: layout.rows.iter().map(|row| (row.y, row.message)).collect(),
         times: moments.rows.iter().map(|moment| moment.at).collect(),

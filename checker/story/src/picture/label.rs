@@ -1,6 +1,7 @@
 //! Measures texts, and shortens them to fit.
 
 use formats::diagram::condense;
+use formats::trace::Trace;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use crate::escape::visible;
@@ -58,6 +59,14 @@ pub fn cut(text: &str, room: usize) -> String {
 pub fn one_line(text: &str) -> String {
     let shown = visible(text);
     shown.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// The name of a node, on one line.
+pub fn node_name(trace: &Trace, node: usize) -> String {
+    trace
+        .nodes
+        .get(node)
+        .map_or("?".to_owned(), |name| one_line(name))
 }
 
 #[cfg(test)]

@@ -16,11 +16,12 @@ mod layout;
 mod moments;
 mod page;
 mod pretty;
+mod sentences;
 mod states;
+mod style;
 mod svg;
 #[cfg(test)]
 mod tests;
-mod words;
 
 pub use about::{About, Titled};
 pub use figure::{Caption, anchor, figure, question};

@@ -4,7 +4,7 @@ use formats::Time;
 use formats::order::OrderBy;
 use formats::trace::{Fate, Trace, TraceEventKind, TraceMessage, TraceSpanKind};
 
-use super::faults::{Shown, look};
+use super::faults::{Edge, FaultPlacement, fault_style};
 
 /// The maximum number of rows in a picture.
 pub const ROWS: usize = 400;
@@ -13,13 +13,13 @@ const AFTERWARDS: usize = 40;
 
 /// An event in a row. Numbers are indices into the lists of the trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum What {
+pub enum MomentKind {
     /// A single event.
     Event(usize),
     /// Writes and syncs by one node in one callback: the first and the last event.
     Disk(usize, usize),
     /// A message that did not arrive.
-    Astray(usize),
+    Undelivered(usize),
     /// A call that never reached its node.
     Unreached(usize),
     /// A fault begins.
@@ -28,13 +28,13 @@ pub enum What {
     Ends(usize),
 }
 
-impl What {
+impl MomentKind {
     /// The node where it happened, if it happened at a single node.
     pub fn node(self, trace: &Trace) -> Option<usize> {
         match self {
-            What::Event(event) | What::Disk(event, _) => trace.events[event].node,
-            What::Begins(span) | What::Ends(span) => trace.spans[span].what.node(),
-            What::Astray(_) | What::Unreached(_) => None,
+            MomentKind::Event(event) | MomentKind::Disk(event, _) => trace.events[event].node,
+            MomentKind::Begins(span) | MomentKind::Ends(span) => trace.spans[span].what.node(),
+            MomentKind::Undelivered(_) | MomentKind::Unreached(_) => None,
         }
     }
 }
@@ -45,7 +45,7 @@ pub struct Moment {
     /// The time.
     pub at: Time,
     /// The event.
-    pub what: What,
+    pub what: MomentKind,
 }
 
 /// The rows of a picture.
@@ -78,8 +78,8 @@ pub fn moments(trace: &Trace) -> Moments {
     let mut places = vec![None; trace.events.len()];
     for (row, moment) in all.iter().enumerate() {
         match moment.what {
-            What::Event(event) => places[event] = Some(row),
-            What::Disk(first, last) => places[first..=last].fill(Some(row)),
+            MomentKind::Event(event) => places[event] = Some(row),
+            MomentKind::Disk(first, last) => places[first..=last].fill(Some(row)),
             _ => {}
         }
     }
@@ -118,7 +118,7 @@ fn window(trace: &Trace, all: &[Moment]) -> (usize, usize) {
 
 /// Whether this row shows the violation of the promise.
 pub fn is_violation(trace: &Trace, moment: &Moment) -> bool {
-    matches!(moment.what, What::Event(event) if matches!(trace.events[event].what, TraceEventKind::Violation { .. }))
+    matches!(moment.what, MomentKind::Event(event) if matches!(trace.events[event].what, TraceEventKind::Violation { .. }))
 }
 
 /// All rows in order. At the same time, rows are in the order of the events; a row without an event comes right after its
@@ -133,10 +133,10 @@ fn ordered(trace: &Trace) -> Vec<Moment> {
             TraceEventKind::Start => {}
             TraceEventKind::Write { .. } | TraceEventKind::Sync => {
                 let last = last_of_callback(trace, index);
-                add(event.at, index, 1, What::Disk(index, last));
+                add(event.at, index, 1, MomentKind::Disk(index, last));
                 index = last;
             }
-            _ => add(event.at, index, 1, What::Event(index)),
+            _ => add(event.at, index, 1, MomentKind::Event(index)),
         }
         index += 1;
     }
@@ -152,7 +152,7 @@ fn ordered(trace: &Trace) -> Vec<Moment> {
             }
             _ => usize::MAX,
         };
-        add(at, after, 2 + index, What::Astray(index));
+        add(at, after, 2 + index, MomentKind::Undelivered(index));
     }
     for (index, call) in trace.calls.iter().enumerate() {
         let reached = trace
@@ -160,15 +160,15 @@ fn ordered(trace: &Trace) -> Vec<Moment> {
             .iter()
             .any(|event| matches!(event.what, TraceEventKind::Request { call } if call == index));
         if !reached {
-            add(call.called, usize::MAX, index, What::Unreached(index));
+            add(call.called, usize::MAX, index, MomentKind::Unreached(index));
         }
     }
     for (index, span) in trace.spans.iter().enumerate() {
-        let shown = look(trace, span).shown;
-        if matches!(shown, Shown::InRows | Shown::InOneRow) {
-            add(span.from, span.events_before, 0, What::Begins(index));
-            if span.until < trace.end && matches!(shown, Shown::InRows) {
-                add(span.until, span.events_until, 0, What::Ends(index));
+        let shown = fault_style(trace, span).shown;
+        if matches!(shown, FaultPlacement::InRows | FaultPlacement::InOneRow) {
+            add(span.from, span.events_before, 0, MomentKind::Begins(index));
+            if span.until < trace.end && matches!(shown, FaultPlacement::InRows) {
+                add(span.until, span.events_until, 0, MomentKind::Ends(index));
             }
         }
     }
@@ -225,5 +225,15 @@ pub fn cuts_off(trouble: &TraceSpanKind, message: &TraceMessage) -> bool {
             both_ways,
         } => crosses(from, to) || *both_ways && crosses(to, from),
         _ => false,
+    }
+}
+
+/// The edge of a span, by its index, that `row` shows.
+pub fn edge(trace: &Trace, span: usize, row: MomentKind) -> Edge {
+    let fault_style = fault_style(trace, &trace.spans[span]);
+    if row == MomentKind::Begins(span) {
+        fault_style.begins
+    } else {
+        fault_style.ends
     }
 }

@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use formats::trace::Trace;
 
-use super::callbacks::Telling;
+use super::callbacks::Disclosure;
 use super::figure::{Caption, figure_within};
 use super::{About, PLAYER_CSS, PLAYER_JS};
 use crate::escape::{html, marked};
@@ -60,7 +60,7 @@ pub fn page(trace: &Trace, about: &About) -> String {
             },
         },
         ROOM,
-        Telling::Open,
+        Disclosure::Open,
     ));
     text.push_str("<footer><dl>\n");
     for (label, command) in &about.commands {

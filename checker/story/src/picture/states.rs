@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 use formats::trace::{Trace, TraceEventKind};
 use serde::Serialize;
 
-use super::faults::look;
-use super::moments::{Moments, Place, What};
+use super::faults::fault_style;
+use super::moments::{MomentKind, Moments, Place};
 use super::pretty::pretty;
+use super::style::Status;
 use crate::escape::visible;
 
 /// The maximum size of one state, in bytes. The rest is replaced by a remark.
@@ -15,21 +16,9 @@ const STATE_LIMIT: usize = 24 * 1024;
 /// The maximum size of all states together.
 const LIMIT: usize = 2 * 1024 * 1024;
 
-/// The status of a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Status {
-    /// Running.
-    Up,
-    /// Crashed.
-    Down,
-    /// Paused.
-    Paused,
-}
-
 /// A key on disk, its value if it has one, and whether it is synced.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Entry(pub String, pub Option<String>, pub bool);
+pub struct DiskEntry(pub String, pub Option<String>, pub bool);
 
 /// The state of a node from one row on.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,7 +30,7 @@ pub struct Step {
     /// Its state in memory, as an index into [`States::texts`]. While it is down, this is the state before the crash.
     pub state: Option<usize>,
     /// Its disk.
-    pub disk: Vec<Entry>,
+    pub disk: Vec<DiskEntry>,
 }
 
 /// The states of all nodes.
@@ -78,7 +67,7 @@ impl Disk {
         }
     }
 
-    fn entries(&self) -> Vec<Entry> {
+    fn entries(&self) -> Vec<DiskEntry> {
         let mut all: BTreeMap<&String, (Option<&String>, bool)> = self
             .safe
             .iter()
@@ -89,7 +78,7 @@ impl Disk {
         }
         all.into_iter()
             .map(|(key, (value, safe))| {
-                Entry(
+                DiskEntry(
                     visible(key),
                     value.map(|value| shortened(&visible(value), 4_000)),
                     safe,
@@ -101,7 +90,7 @@ impl Disk {
 
 /// Tracks every node through the run.
 pub fn states(trace: &Trace, moments: &Moments) -> States {
-    let mut follower = Follower {
+    let mut tracker = StateTracker {
         texts: Vec::new(),
         known: BTreeMap::new(),
         left: LIMIT,
@@ -115,34 +104,34 @@ pub fn states(trace: &Trace, moments: &Moments) -> States {
         .filter(|event| moments.of_event[*event] == Place::Before)
         .collect::<Vec<_>>();
     for event in before {
-        follower.event(trace, event, &mut current, &mut disks);
+        tracker.event(trace, event, &mut current, &mut disks);
     }
     for node in 0..count {
         steps[node].push(step(-1, current[node], &disks[node]));
     }
     for (row, moment) in moments.rows.iter().enumerate() {
         let node = moment.what.node(trace);
-        if let What::Begins(span) | What::Ends(span) = moment.what
+        if let MomentKind::Begins(span) | MomentKind::Ends(span) = moment.what
             && let Some(node) = node
-            && let Some(status) = look(trace, &trace.spans[span]).status
+            && let Some(status) = fault_style(trace, &trace.spans[span]).status
             && current[node].0 != Status::Down
         {
-            let begins = matches!(moment.what, What::Begins(_));
+            let begins = matches!(moment.what, MomentKind::Begins(_));
             current[node].0 = if begins { status } else { Status::Up };
         }
         let (first, last) = match moment.what {
-            What::Event(event) => (event, event),
-            What::Disk(first, last) => (first, last),
+            MomentKind::Event(event) => (event, event),
+            MomentKind::Disk(first, last) => (first, last),
             _ => (1, 0),
         };
         for event in first..=last {
-            follower.event(trace, event, &mut current, &mut disks);
+            tracker.event(trace, event, &mut current, &mut disks);
         }
         // A callback is one step. Its disk events have later rows, but its final state is shown immediately.
-        if let (What::Event(event), Some(node)) = (moment.what, node)
+        if let (MomentKind::Event(event), Some(node)) = (moment.what, node)
             && let Some(state) = settled_in(trace, event)
         {
-            current[node].1 = follower.text(state);
+            current[node].1 = tracker.text(state);
         }
         if let Some(node) = node.filter(|node| *node < count) {
             let next = step(row as i64, current[node], &disks[node]);
@@ -156,7 +145,7 @@ pub fn states(trace: &Trace, moments: &Moments) -> States {
     }
     States {
         steps,
-        texts: follower.texts,
+        texts: tracker.texts,
     }
 }
 
@@ -195,13 +184,13 @@ fn settled_in(trace: &Trace, event: usize) -> Option<&str> {
         .find_map(|next| next.state.as_deref())
 }
 
-struct Follower {
+struct StateTracker {
     texts: Vec<String>,
     known: BTreeMap<String, usize>,
     left: usize,
 }
 
-impl Follower {
+impl StateTracker {
     fn event(
         &mut self,
         trace: &Trace,

@@ -6,9 +6,8 @@ use formats::trace::Trace;
 
 use super::faults::Mark;
 use super::label::width;
-use super::layout::{
-    Anchor, Answered, Arrow, Kind, LABEL, Label, Layout, ROW, Sign, Tip, Voice, Wall,
-};
+use super::layout::{Anchor, Answered, Arrow, Kind, LABEL, Label, Layout, ROW, Tip, Wall};
+use super::style::{LabelStyle, Sign};
 use crate::escape::html;
 
 /// The head of an arrow: its length and half its width.
@@ -64,8 +63,8 @@ pub fn body(layout: &Layout, trace: &Trace, id: &str, sentences: &[String]) -> S
         number(ROW)
     );
     for (index, (row, sentence)) in layout.rows.iter().zip(sentences).enumerate() {
-        let class = match row.label.voice {
-            Voice::Violation => "fl-hit fl-broken",
+        let class = match row.label.style {
+            LabelStyle::Violation => "fl-hit fl-broken",
             _ => "fl-hit",
         };
         let _ = write!(
@@ -107,7 +106,7 @@ pub fn body(layout: &Layout, trace: &Trace, id: &str, sentences: &[String]) -> S
     }
     for (index, row) in layout.rows.iter().enumerate() {
         let _ = write!(svg, "<g class=\"fl-mark\" data-row=\"{index}\">");
-        if row.label.voice == Voice::Divider {
+        if row.label.style == LabelStyle::Divider {
             draw_divider(&mut svg, &row.label, layout);
         }
         if let Some((sign, x)) = row.sign {
@@ -481,23 +480,23 @@ fn text(svg: &mut String, label: &Label) {
         Anchor::Middle => "middle",
         Anchor::End => "end",
     };
-    let voice = match label.voice {
-        Voice::Time => "time",
-        Voice::Silence => "quiet",
-        Voice::Name => "name",
-        Voice::Under => "under",
-        Voice::Message => "message",
-        Voice::Call => "call",
-        Voice::Fault => "fault",
-        Voice::Timer => "timer",
-        Voice::Disk => "disk",
-        Voice::Note => "note",
-        Voice::Violation => "violation",
-        Voice::Divider => "across",
+    let style = match label.style {
+        LabelStyle::Time => "time",
+        LabelStyle::Silence => "quiet",
+        LabelStyle::Name => "name",
+        LabelStyle::Under => "under",
+        LabelStyle::Message => "message",
+        LabelStyle::Call => "call",
+        LabelStyle::Fault => "fault",
+        LabelStyle::Timer => "timer",
+        LabelStyle::Disk => "disk",
+        LabelStyle::Note => "note",
+        LabelStyle::Violation => "violation",
+        LabelStyle::Divider => "across",
     };
     if !matches!(
-        label.voice,
-        Voice::Violation | Voice::Divider | Voice::Name | Voice::Under
+        label.style,
+        LabelStyle::Violation | LabelStyle::Divider | LabelStyle::Name | LabelStyle::Under
     ) {
         let [left, top, right, bottom] = label.edges();
         rect(
@@ -509,7 +508,7 @@ fn text(svg: &mut String, label: &Label) {
     }
     let _ = write!(
         svg,
-        "<text class=\"fl-t fl-t-{voice}\" x=\"{}\" y=\"{}\" text-anchor=\"{anchor}\" textLength=\"{}\" \
+        "<text class=\"fl-t fl-t-{style}\" x=\"{}\" y=\"{}\" text-anchor=\"{anchor}\" textLength=\"{}\" \
          lengthAdjust=\"spacingAndGlyphs\">{}</text>",
         number(label.x),
         number(label.y + LABEL / 2.0 - 3.5),

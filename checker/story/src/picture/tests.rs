@@ -15,7 +15,8 @@ use serde::de::DeserializeOwned;
 use super::figure::figure;
 use super::layout::{Label, Layout, layout};
 use super::moments::{ROWS, moments};
-use super::states::{Status, states};
+use super::states::states;
+use super::style::Status;
 use super::{About, Caption, PLAYER_CSS, PLAYER_JS, page};
 
 #[derive(Deserialize)]

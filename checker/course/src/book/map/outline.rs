@@ -8,9 +8,9 @@ use pulldown_cmark::{Event, Tag};
 
 use crate::book::links::{self, SUMMARY, read_pages};
 use crate::book::markdown::events;
+use crate::diagnostics::problem::Problem;
+use crate::diagnostics::source::Source;
 use crate::model::{Course, Exercise, Route};
-use crate::problem::Problem;
-use crate::source::Source;
 
 /// The start of the paragraph in which an exercise's page links to what it builds on.
 const PREREQUISITES: &str = "**Prerequisites.**";
@@ -64,7 +64,7 @@ impl Outline {
     /// # Errors
     /// The problems of `course.toml`.
     pub fn read(root: &Path) -> Result<Outline, Vec<Problem>> {
-        let course = crate::read::listed(root)?;
+        let course = crate::manifest::read::listed(root)?;
         let sources = read_pages(root, &mut Vec::new());
         let pages = pages(&course, &sources);
         Ok(Outline { course, pages })

@@ -2,7 +2,7 @@
 
 use formats::trace::{Fate, TraceEventKind, TraceMessage};
 
-use super::super::moments::{Moment, What};
+use super::super::moments::{Moment, MomentKind};
 use super::axis::EDGE;
 use super::places::Places;
 use super::spans::{Wall, stopped};
@@ -95,7 +95,7 @@ fn arrow(places: &Places<'_>, walls: &[Wall], moment: &Moment, y: f64) -> Option
     let client = |call| (places.client(call), y);
     let asked = |call: usize| (columns.node(trace.calls[call].node), y);
     let arrow = match moment.what {
-        What::Event(event) => match trace.events[event].what {
+        MomentKind::Event(event) => match trace.events[event].what {
             TraceEventKind::Deliver { message } => {
                 let message = &trace.messages[message];
                 if message.from == message.to {
@@ -124,7 +124,7 @@ fn arrow(places: &Places<'_>, walls: &[Wall], moment: &Moment, y: f64) -> Option
             }
             _ => return None,
         },
-        What::Astray(message) => {
+        MomentKind::Undelivered(message) => {
             let message = &trace.messages[message];
             let from = places.sent(message);
             let end = columns.node(message.to);
@@ -138,8 +138,10 @@ fn arrow(places: &Places<'_>, walls: &[Wall], moment: &Moment, y: f64) -> Option
             };
             Arrow::straight(from, (x, y), tip, kind(message))
         }
-        What::Unreached(call) => Arrow::straight(client(call), asked(call), Tip::Down, Kind::Call),
-        What::Disk(..) | What::Begins(_) | What::Ends(_) => return None,
+        MomentKind::Unreached(call) => {
+            Arrow::straight(client(call), asked(call), Tip::Down, Kind::Call)
+        }
+        MomentKind::Disk(..) | MomentKind::Begins(_) | MomentKind::Ends(_) => return None,
     };
     Some(arrow)
 }

@@ -4,8 +4,10 @@ use formats::Time;
 
 use super::super::label::{columns, cut};
 use super::super::moments::Moments;
+use super::super::style::LabelStyle;
 use super::columns::AXIS;
-use super::labels::{Anchor, Label, Voice};
+use super::labels::{Anchor, Label};
+use super::phrases::short_duration;
 
 /// The distance from one row to the next, in pixels.
 pub const ROW: f64 = 36.0;
@@ -30,12 +32,12 @@ pub(super) struct Axis {
 
 /// Places the rows from top to bottom. A time that several rows share is written once.
 pub(super) fn axis(moments: &Moments) -> Axis {
-    let label = |y, text, voice| Label {
+    let label = |y, text, style| Label {
         x: AXIS - 20.0,
         y,
         anchor: Anchor::End,
         text,
-        voice,
+        style,
     };
     let mut rows = Vec::new();
     let mut labels = Vec::new();
@@ -58,13 +60,13 @@ pub(super) fn axis(moments: &Moments) -> Axis {
             silences.push(middle);
             labels.push(label(
                 middle,
-                format!("⋮ {}", short(silence)),
-                Voice::Silence,
+                format!("⋮ {}", short_duration(silence)),
+                LabelStyle::Silence,
             ));
         }
         let time = cut(&milliseconds(moment.at), columns(AXIS - 20.0));
         if time != written {
-            labels.push(label(y, time.clone(), Voice::Time));
+            labels.push(label(y, time.clone(), LabelStyle::Time));
             written = time;
         }
         rows.push(y);
@@ -89,19 +91,5 @@ pub fn milliseconds(at: Time) -> String {
         )
     } else {
         format!("{}.{} ms", micros / 1_000, micros % 1_000 / 100)
-    }
-}
-
-/// A duration in a short form.
-pub(super) fn short(micros: u128) -> String {
-    let tenths = |unit: u128, name: &str| match micros % unit / (unit / 10) {
-        0 => format!("{} {name}", micros / unit),
-        rest => format!("{}.{rest} {name}", micros / unit),
-    };
-    match micros {
-        0..10_000 => tenths(1_000, "ms"),
-        10_000..1_000_000 => format!("{} ms", micros / 1_000),
-        1_000_000..100_000_000 => tenths(1_000_000, "s"),
-        _ => format!("{} s", micros / 1_000_000),
     }
 }

@@ -2,11 +2,12 @@
 
 use formats::trace::{Trace, TraceEventKind};
 
-use super::super::faults::{Shown, look};
+use super::super::faults::{FaultPlacement, fault_style};
 use super::super::label::{self, cut, one_line, width};
 use super::super::lanes::Lanes;
-use super::super::moments::{Moments, What};
-use super::labels::{Anchor, BESIDE, Label, Voice};
+use super::super::moments::{MomentKind, Moments};
+use super::super::style::LabelStyle;
+use super::labels::{Anchor, BESIDE, Label};
 use super::phrases::phrase;
 
 /// The width of the time axis, including its labels. It is to the left of all columns.
@@ -147,9 +148,9 @@ fn active(trace: &Trace) -> Vec<bool> {
 }
 
 /// The node to the left of a label. Returns `None` for labels of arrows, which are between two columns.
-fn beside(trace: &Trace, what: What) -> Option<usize> {
+fn beside(trace: &Trace, what: MomentKind) -> Option<usize> {
     let has_arrow = match what {
-        What::Event(event) => match trace.events[event].what {
+        MomentKind::Event(event) => match trace.events[event].what {
             TraceEventKind::Deliver { message } => {
                 trace.messages[message].from != trace.messages[message].to
             }
@@ -157,7 +158,11 @@ fn beside(trace: &Trace, what: What) -> Option<usize> {
             _ => false,
         },
         // Without a sign, the label is in the middle of its row.
-        What::Begins(span) if look(trace, &trace.spans[span]).begins.sign.is_none() => return None,
+        MomentKind::Begins(span)
+            if fault_style(trace, &trace.spans[span]).begins.sign.is_none() =>
+        {
+            return None;
+        }
         _ => false,
     };
     what.node(trace).filter(|_| !has_arrow)
@@ -165,15 +170,15 @@ fn beside(trace: &Trace, what: What) -> Option<usize> {
 
 /// The names above the columns, and their height.
 pub(super) fn heads(trace: &Trace, lanes: &Lanes, columns: &Columns) -> (Vec<Label>, f64) {
-    let label = |x, y, text, voice| Label {
+    let label = |x, y, text, style| Label {
         x,
         y,
         anchor: Anchor::Middle,
         text,
-        voice,
+        style,
     };
-    let name = |x, text| label(x, 18.0, text, Voice::Name);
-    let remark = |x, text| label(x, 37.0, text, Voice::Under);
+    let name = |x, text| label(x, 18.0, text, LabelStyle::Name);
+    let remark = |x, text| label(x, 37.0, text, LabelStyle::Under);
     let mut names = Vec::new();
     if let (Some(first), Some(last)) = (columns.lanes.first(), columns.lanes.last()) {
         let clients = if first == last { "client" } else { "clients" };
@@ -189,8 +194,9 @@ pub(super) fn heads(trace: &Trace, lanes: &Lanes, columns: &Columns) -> (Vec<Lab
         .spans
         .iter()
         .filter_map(|span| {
-            let look = look(trace, span);
-            matches!(look.shown, Shown::InHeading).then_some((span.what.node()?, look.begins.label))
+            let fault_style = fault_style(trace, span);
+            matches!(fault_style.shown, FaultPlacement::InHeading)
+                .then_some((span.what.node()?, fault_style.begins.label))
         })
         .collect();
     let room = label::columns(columns.pitch - 14.0);

@@ -1,12 +1,7 @@
-//! Places labels where there is room and where the fewest arrows cross them.
+//! A text at a position in the picture.
 
-use unicode_width::UnicodeWidthStr;
-
-use super::super::label::{self, cut, fit, one_line, width};
-use super::arrows::{Arrow, Tip};
-use super::columns::{AXIS, Columns};
-use super::phrases::Phrase;
-use super::rows::Sign;
+use super::super::label::width;
+use super::super::style::LabelStyle;
 
 /// The height of a label.
 pub const LABEL: f64 = 15.0;
@@ -24,35 +19,6 @@ pub enum Anchor {
     End,
 }
 
-/// The kind of a label, which determines its style.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Voice {
-    /// A time on the axis.
-    Time,
-    /// A silence on the axis.
-    Silence,
-    /// The name of a node.
-    Name,
-    /// A remark below a name, or the number of a client.
-    Under,
-    /// A message that arrived.
-    Message,
-    /// A request or a response.
-    Call,
-    /// A fault.
-    Fault,
-    /// A timer.
-    Timer,
-    /// An event of a disk.
-    Disk,
-    /// A note of a node.
-    Note,
-    /// The broken promise.
-    Violation,
-    /// A label across the whole picture.
-    Divider,
-}
-
 /// A text and its position.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Label {
@@ -65,7 +31,7 @@ pub struct Label {
     /// Its text.
     pub text: String,
     /// Its kind.
-    pub voice: Voice,
+    pub style: LabelStyle,
 }
 
 impl Label {
@@ -84,121 +50,4 @@ impl Label {
             self.y + LABEL / 2.0,
         ]
     }
-}
-
-/// The possible positions for the label of the row at height `y`: the usual one, then others.
-///
-/// By default, a request or a response is above its arrow, a message is below the end of its arrow, and an event of a node
-/// is to the right of the node. If fewer arrows pass on the other side, the label can be there.
-pub(super) fn candidates(
-    columns: &Columns,
-    y: f64,
-    arrow: Option<Arrow>,
-    sign: Option<(Sign, f64)>,
-    phrase: &Phrase,
-) -> (Label, Vec<Label>) {
-    const ABOVE: f64 = -9.5;
-    const BELOW: f64 = 10.5;
-    let Phrase {
-        text,
-        ending,
-        voice,
-    } = phrase;
-    let label = |x, y, anchor, text| Label {
-        x,
-        y,
-        anchor,
-        text,
-        voice: *voice,
-    };
-    let beside = |x: f64, side: f64, down: f64, room: usize| {
-        let anchor = if side < 0.0 {
-            Anchor::End
-        } else {
-            Anchor::Start
-        };
-        let text = match voice {
-            // These contain no names of fields.
-            Voice::Disk | Voice::Note => cut(&format!("{}{ending}", one_line(text)), room),
-            _ => fit(text, ending, room),
-        };
-        label(x + side * BESIDE, y + down, anchor, text)
-    };
-    // Times are to the left of all columns.
-    let is_clear_of_times = |label: &Label| label.edges()[0] >= AXIS;
-    if let Some(arrow) = arrow {
-        let side = if arrow.to.0 > arrow.from.0 { -1.0 } else { 1.0 };
-        let room = columns.between();
-        let x = match arrow.tip {
-            // If the message does not arrive, the label is where it would have arrived.
-            Tip::Lost | Tip::Cut => columns.beyond(arrow.to.0, -side),
-            _ => arrow.to.0,
-        };
-        let (usual, other) = if arrow.from.1 == arrow.to.1 {
-            (ABOVE, BELOW)
-        } else {
-            (BELOW, ABOVE)
-        };
-        let mut others = vec![beside(x, side, other, room)];
-        if arrow.tip == Tip::Arrives {
-            let room = if side < 0.0 { columns.beside(x) } else { room };
-            let across = beside(x, -side, 0.0, room);
-            others.extend(Some(across).filter(is_clear_of_times));
-        }
-        return (beside(x, side, usual, room), others);
-    }
-    match (voice, sign) {
-        (Voice::Violation, _) => {
-            let x = AXIS + 22.0;
-            let room = label::columns(columns.width - x - 8.0);
-            let text = cut(&format!("✗ {}", one_line(text)), room);
-            (label(x, y, Anchor::Start, text), Vec::new())
-        }
-        (_, Some((_, x))) => {
-            let other = beside(x, -1.0, 0.0, columns.between());
-            let others = Some(other).filter(is_clear_of_times).into_iter().collect();
-            (beside(x, 1.0, 0.0, columns.beside(x)), others)
-        }
-        (_, None) => {
-            let left = AXIS - 4.0;
-            let room = label::columns(columns.width - left - 44.0);
-            let x = (left + columns.width) / 2.0;
-            let text = cut(&one_line(text), room);
-            (label(x, y, Anchor::Middle, text), Vec::new())
-        }
-    }
-}
-
-/// The candidate that the fewest arrows cross. Positions where the text would be cut shorter than at the usual one are
-/// excluded.
-pub(super) fn clearest((usual, others): (Label, Vec<Label>), arrows: &[Option<Arrow>]) -> Label {
-    let crossings = |label: &Label| {
-        let arrows = arrows.iter().flatten();
-        arrows.filter(|arrow| crosses(arrow, label)).count()
-    };
-    let least = usual.text.width();
-    let mut best = (crossings(&usual), usual);
-    for other in others {
-        let crossings = crossings(&other);
-        if other.text.width() >= least && crossings < best.0 {
-            best = (crossings, other);
-        }
-    }
-    best.1
-}
-
-/// Whether an arrow passes through a label.
-fn crosses(arrow: &Arrow, label: &Label) -> bool {
-    const SAMPLES: u32 = 24;
-    let [left, top, right, bottom] = label.edges();
-    let (low, high) = (arrow.from.1.min(arrow.to.1), arrow.from.1.max(arrow.to.1));
-    if high + 30.0 < top || low - 30.0 > bottom {
-        return false;
-    }
-    (0..=SAMPLES).any(|sample| {
-        // Only the part under the text counts: an arrow can touch its own label at the ends.
-        let share = f64::from(sample) / f64::from(SAMPLES);
-        let (x, y) = arrow.at(share);
-        x > left && x < right && y > top + 1.0 && y < bottom - 1.0
-    })
 }

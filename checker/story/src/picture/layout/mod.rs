@@ -2,8 +2,8 @@
 //!
 //! `columns` places the columns from left to right, and `axis` places the rows from top to bottom. `places` uses both to
 //! find the position of any event. `spans` then places everything with a duration, `arrows` places everything that goes from
-//! one column to another, and `rows` adds a sign and a label to each row: `phrases` provides the words, and `labels` finds
-//! room for them.
+//! one column to another, and `rows` adds a sign and a label to each row: `phrases` provides the words, and
+//! `label_placement` finds room for them.
 //!
 //! No two labels can overlap: every row has at most two, one at the event and one on the axis. Each fits in its own room and
 //! does not reach into the rows above and below.
@@ -11,6 +11,7 @@
 mod arrows;
 mod axis;
 mod columns;
+mod label_placement;
 mod labels;
 mod phrases;
 mod places;
@@ -27,9 +28,9 @@ use places::Places;
 
 pub use arrows::{Arrow, Kind, Tip};
 pub use axis::{ROW, milliseconds};
-pub use labels::{Anchor, LABEL, Label, Voice};
+pub use labels::{Anchor, LABEL, Label};
 pub use phrases::disk_words;
-pub use rows::{Row, Sign};
+pub use rows::Row;
 pub use spans::{Answered, Wall};
 
 /// The layout of a picture.

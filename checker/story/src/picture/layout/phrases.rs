@@ -2,73 +2,76 @@
 
 use formats::trace::{Fate, Trace, TraceEventKind};
 
-use super::super::faults::edge;
-use super::super::moments::What;
-use super::axis::short;
-use super::labels::Voice;
+use super::super::moments::{MomentKind, edge};
+use super::super::style::LabelStyle;
 
 /// The words of a label.
 pub(super) struct Phrase {
     pub(super) text: String,
     /// Follows the text, and stays when that is cut.
     pub(super) ending: String,
-    pub(super) voice: Voice,
+    pub(super) style: LabelStyle,
 }
 
 /// What the row of this moment says.
-pub(super) fn phrase(trace: &Trace, what: What) -> Phrase {
-    let ended = |text: &str, ending: &str, voice| Phrase {
+pub(super) fn phrase(trace: &Trace, what: MomentKind) -> Phrase {
+    let ended = |text: &str, ending: &str, style| Phrase {
         text: text.to_owned(),
         ending: ending.to_owned(),
-        voice,
+        style,
     };
-    let said = |text: &str, voice| ended(text, "", voice);
+    let said = |text: &str, style| ended(text, "", style);
     match what {
-        What::Event(index) => match &trace.events[index].what {
-            TraceEventKind::Request { call } => said(&trace.calls[*call].request, Voice::Call),
+        MomentKind::Event(index) => match &trace.events[index].what {
+            TraceEventKind::Request { call } => said(&trace.calls[*call].request, LabelStyle::Call),
             TraceEventKind::Reply { call } => {
                 let response = trace.calls[*call].response.as_deref();
-                said(response.unwrap_or_default(), Voice::Call)
+                said(response.unwrap_or_default(), LabelStyle::Call)
             }
             TraceEventKind::Deliver { message } => {
                 let message = &trace.messages[*message];
                 match (message.copy_of, message.delayed) {
-                    (Some(_), _) => ended(&message.label, " · again", Voice::Fault),
+                    (Some(_), _) => ended(&message.label, " · again", LabelStyle::Fault),
                     (None, Some(late)) => {
-                        let ending = format!(" · {} late", short(u128::from(late)));
-                        ended(&message.label, &ending, Voice::Fault)
+                        let ending = format!(" · {} late", short_duration(u128::from(late)));
+                        ended(&message.label, &ending, LabelStyle::Fault)
                     }
-                    (None, None) => said(&message.label, Voice::Message),
+                    (None, None) => said(&message.label, LabelStyle::Message),
                 }
             }
-            TraceEventKind::Timer { timer } => said(&compact(timer), Voice::Timer),
-            TraceEventKind::Note { text } => said(text, Voice::Note),
-            TraceEventKind::Crash { lost } if lost.is_empty() => said("crash", Voice::Fault),
-            TraceEventKind::Crash { lost } => {
-                said(&format!("crash, loses {}", lost.join(", ")), Voice::Fault)
-            }
-            TraceEventKind::Restart => said("restart", Voice::Note),
-            TraceEventKind::Heal => said("all faults end", Voice::Divider),
-            TraceEventKind::Violation { text } => said(&headline(text), Voice::Violation),
+            TraceEventKind::Timer { timer } => said(&compact(timer), LabelStyle::Timer),
+            TraceEventKind::Note { text } => said(text, LabelStyle::Note),
+            TraceEventKind::Crash { lost } if lost.is_empty() => said("crash", LabelStyle::Fault),
+            TraceEventKind::Crash { lost } => said(
+                &format!("crash, loses {}", lost.join(", ")),
+                LabelStyle::Fault,
+            ),
+            TraceEventKind::Restart => said("restart", LabelStyle::Note),
+            TraceEventKind::Heal => said("all faults end", LabelStyle::Divider),
+            TraceEventKind::Violation { text } => said(&headline(text), LabelStyle::Violation),
             // These have no row of their own.
             TraceEventKind::Start | TraceEventKind::Write { .. } | TraceEventKind::Sync => {
-                said("", Voice::Note)
+                said("", LabelStyle::Note)
             }
         },
-        What::Disk(first, last) => said(&disk_words(trace, first, last), Voice::Disk),
-        What::Astray(index) => {
+        MomentKind::Disk(first, last) => said(&disk_words(trace, first, last), LabelStyle::Disk),
+        MomentKind::Undelivered(index) => {
             let message = &trace.messages[index];
             let ending = match message.fate {
                 Fate::Cut(_) => " · cut",
                 Fate::NodeDown(_) => " · down",
                 _ => " · lost",
             };
-            ended(&message.label, ending, Voice::Fault)
+            ended(&message.label, ending, LabelStyle::Fault)
         }
-        What::Unreached(index) => ended(&trace.calls[index].request, " · no answer", Voice::Fault),
-        What::Begins(span) | What::Ends(span) => {
+        MomentKind::Unreached(index) => ended(
+            &trace.calls[index].request,
+            " · no answer",
+            LabelStyle::Fault,
+        ),
+        MomentKind::Begins(span) | MomentKind::Ends(span) => {
             let edge = edge(trace, span, what);
-            said(&edge.label, edge.voice)
+            said(&edge.label, edge.style)
         }
     }
 }
@@ -108,5 +111,19 @@ fn headline(text: &str) -> String {
     match first.strip_suffix(':') {
         Some(sentence) => format!("{sentence}."),
         None => first.to_owned(),
+    }
+}
+
+/// A duration in a short form.
+pub(super) fn short_duration(micros: u128) -> String {
+    let tenths = |unit: u128, name: &str| match micros % unit / (unit / 10) {
+        0 => format!("{} {name}", micros / unit),
+        rest => format!("{}.{rest} {name}", micros / unit),
+    };
+    match micros {
+        0..10_000 => tenths(1_000, "ms"),
+        10_000..1_000_000 => format!("{} ms", micros / 1_000),
+        1_000_000..100_000_000 => tenths(1_000_000, "s"),
+        _ => format!("{} s", micros / 1_000_000),
     }
 }

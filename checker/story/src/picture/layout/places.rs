@@ -4,7 +4,7 @@ use formats::Time;
 use formats::trace::{Trace, TraceMessage};
 
 use super::super::lanes::Lanes;
-use super::super::moments::{Moment, Moments, Place, What};
+use super::super::moments::{Moment, MomentKind, Moments, Place};
 use super::columns::Columns;
 
 /// The height of events before the first row.
@@ -35,7 +35,7 @@ impl Places<'_> {
     }
 
     /// The height of the row that shows this, if there is one.
-    pub(super) fn of_row(&self, what: What) -> Option<f64> {
+    pub(super) fn of_row(&self, what: MomentKind) -> Option<f64> {
         self.rows()
             .find(|(moment, _)| moment.what == what)
             .map(|(_, y)| y)

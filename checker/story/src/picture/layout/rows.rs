@@ -2,10 +2,11 @@
 
 use formats::trace::{Trace, TraceEventKind};
 
-use super::super::faults::edge;
-use super::super::moments::What;
+use super::super::moments::{MomentKind, edge};
+use super::super::style::Sign;
 use super::arrows::Arrow;
-use super::labels::{Label, candidates, clearest};
+use super::label_placement::{candidates, clearest};
+use super::labels::Label;
 use super::phrases::phrase;
 use super::places::Places;
 
@@ -22,33 +23,6 @@ pub struct Row {
     pub sign: Option<(Sign, f64)>,
     /// Its label.
     pub label: Label,
-}
-
-/// A sign on a life line.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Sign {
-    /// Something was received.
-    Dot,
-    /// A timer fired, or a clock is wrong.
-    Clock,
-    /// Written and synced.
-    Synced,
-    /// Written, not synced.
-    Unsynced,
-    /// A note of a node.
-    Note,
-    /// The node crashed.
-    Crash,
-    /// The node restarted.
-    Restart,
-    /// The node is paused.
-    Pause,
-    /// The node resumes.
-    Resume,
-    /// The node sent itself a message.
-    Loop,
-    /// The promise was broken here.
-    Violation,
 }
 
 /// All rows, given the arrow of each.
@@ -73,20 +47,20 @@ pub(super) fn rows(places: &Places<'_>, arrows: &[Option<Arrow>]) -> Vec<Row> {
         .collect()
 }
 
-fn message(trace: &Trace, what: What) -> Option<usize> {
+fn message(trace: &Trace, what: MomentKind) -> Option<usize> {
     match what {
-        What::Event(event) => match trace.events[event].what {
+        MomentKind::Event(event) => match trace.events[event].what {
             TraceEventKind::Deliver { message } => Some(message),
             _ => None,
         },
-        What::Astray(message) => Some(message),
+        MomentKind::Undelivered(message) => Some(message),
         _ => None,
     }
 }
 
-fn sign(trace: &Trace, what: What) -> Option<Sign> {
+fn sign(trace: &Trace, what: MomentKind) -> Option<Sign> {
     match what {
-        What::Event(event) => match trace.events[event].what {
+        MomentKind::Event(event) => match trace.events[event].what {
             TraceEventKind::Deliver { message } => {
                 let message = &trace.messages[message];
                 let is_to_itself = message.from == message.to;
@@ -100,11 +74,11 @@ fn sign(trace: &Trace, what: What) -> Option<Sign> {
             TraceEventKind::Violation { .. } => Some(Sign::Violation),
             _ => None,
         },
-        What::Disk(_, last) => match trace.events[last].what {
+        MomentKind::Disk(_, last) => match trace.events[last].what {
             TraceEventKind::Sync => Some(Sign::Synced),
             _ => Some(Sign::Unsynced),
         },
-        What::Begins(span) | What::Ends(span) => edge(trace, span, what).sign,
-        What::Astray(_) | What::Unreached(_) => None,
+        MomentKind::Begins(span) | MomentKind::Ends(span) => edge(trace, span, what).sign,
+        MomentKind::Undelivered(_) | MomentKind::Unreached(_) => None,
     }
 }

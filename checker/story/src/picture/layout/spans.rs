@@ -3,8 +3,8 @@
 use formats::Time;
 use formats::trace::{TraceEventKind, TraceMessage, TraceSpan, TraceSpanKind};
 
-use super::super::faults::{Mark, Shown, look};
-use super::super::moments::{What, cuts_off};
+use super::super::faults::{FaultPlacement, Mark, fault_style};
+use super::super::moments::{MomentKind, cuts_off};
 use super::places::Places;
 
 /// Whether a call was answered.
@@ -52,7 +52,7 @@ pub(super) fn calls(places: &Places<'_>) -> Vec<(f64, f64, f64, Answered)> {
             let from = match requested[index] {
                 Some(event) if trace.events[event].at == call.called => places.of_event(event),
                 _ => places
-                    .of_row(What::Unreached(index))
+                    .of_row(MomentKind::Unreached(index))
                     .unwrap_or_else(|| places.of_time(call.called)),
             };
             let (to, answered) = match replied[index] {
@@ -68,7 +68,7 @@ pub(super) fn calls(places: &Places<'_>) -> Vec<(f64, f64, f64, Answered)> {
 pub(super) fn conditions(places: &Places<'_>) -> Vec<(Mark, f64, f64, f64)> {
     shown(places)
         .filter_map(|(index, span)| {
-            let (mark, node) = (look(places.trace, span).mark?, span.what.node()?);
+            let (mark, node) = (fault_style(places.trace, span).mark?, span.what.node()?);
             let (from, until) = extent(places, index);
             Some((mark, places.columns.node(node), from, until))
         })
@@ -142,8 +142,8 @@ fn shown<'a>(places: &'a Places<'_>) -> impl Iterator<Item = (usize, &'a TraceSp
 /// The top and bottom of a span.
 fn extent(places: &Places<'_>, span: usize) -> (f64, f64) {
     let fault = &places.trace.spans[span];
-    let (from, until) = match look(places.trace, fault).shown {
-        Shown::AsEvents([begins, ends]) => {
+    let (from, until) = match fault_style(places.trace, fault).shown {
+        FaultPlacement::AsEvents([begins, ends]) => {
             let find = |at: Time, is: fn(&TraceEventKind) -> bool| {
                 let event = places.trace.events.iter().position(|event| {
                     event.node == fault.what.node() && event.at == at && is(&event.what)
@@ -152,9 +152,9 @@ fn extent(places: &Places<'_>, span: usize) -> (f64, f64) {
             };
             (find(fault.from, begins), find(fault.until, ends))
         }
-        Shown::InRows | Shown::InOneRow | Shown::InHeading => (
-            places.of_row(What::Begins(span)),
-            places.of_row(What::Ends(span)),
+        FaultPlacement::InRows | FaultPlacement::InOneRow | FaultPlacement::InHeading => (
+            places.of_row(MomentKind::Begins(span)),
+            places.of_row(MomentKind::Ends(span)),
         ),
     };
     (from.unwrap_or(0.0), until.unwrap_or(places.bottom))

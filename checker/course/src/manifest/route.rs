@@ -4,11 +4,10 @@ use std::ops::Range;
 
 use super::form::{Form, ID, Value, optional, required};
 use super::id::check_id;
-use super::manifest::ChapterManifest;
-use super::model::{Chapter, Route};
 use super::table::{At, Keys, Table};
 use super::unique::check_unique;
-use crate::problem::{Code, Problem, did_you_mean};
+use crate::diagnostics::problem::{Code, Problem, did_you_mean};
+use crate::model::{Chapter, Route};
 
 /// What a reader types in place of a route's id, to follow none.
 pub const ALL: &str = "all";
@@ -46,12 +45,10 @@ pub struct RouteManifest {
     pub span: Range<usize>,
 }
 
-/// Reads all routes, and reports those that do not fit `chapters`.
-pub(crate) fn parse(top: &Table, chapters: &[ChapterManifest]) -> Vec<RouteManifest> {
-    let known = chapters.iter().flat_map(|chapter| &chapter.exercises);
-    let known: Vec<&str> = known.map(|(id, _)| id.as_str()).collect();
-    // The exercises of a malformed chapter are missing from `chapters`, but the routes are not to blame for that.
-    let known = (!top.has_problems()).then_some(&known[..]);
+/// Reads all routes, and reports those that list an exercise that is not `known`.
+pub(crate) fn parse(top: &Table, known: &[&str]) -> Vec<RouteManifest> {
+    // The exercises of a malformed chapter are missing from `known`, but the routes are not to blame for that.
+    let known = (!top.has_problems()).then_some(known);
     let routes = top.tables("route", "[[route]]", Keys::Of(&ROUTE), |table| {
         route(table, known)
     });

@@ -8,8 +8,8 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
 use super::form::{Form, Value};
-use crate::problem::{Code, Problem, did_you_mean};
-use crate::source::Source;
+use crate::diagnostics::problem::{Code, Problem, did_you_mean};
+use crate::diagnostics::source::Source;
 
 /// The maximum number of syntax errors to show per file. Later errors are usually consequences of the first.
 const SYNTAX_ERRORS: usize = 5;

@@ -17,8 +17,8 @@
 
 use std::ops::Range;
 
-use crate::problem::{Code, Problem};
-use crate::source::Source;
+use crate::diagnostics::problem::{Code, Problem};
+use crate::diagnostics::source::Source;
 
 const BEGIN: &str = "// BEGIN SOLUTION";
 const END: &str = "// END SOLUTION";

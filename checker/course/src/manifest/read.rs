@@ -6,15 +6,15 @@ use std::path::Path;
 
 use formats::order::OrderBy;
 
+use super::course::{self, ChapterManifest, CourseManifest};
 use super::exercise::{self, ExerciseManifest};
-use super::manifest::{self, ChapterManifest, CourseManifest};
-use super::model::{Chapter, Course, Edition, Exercise, STUB_FILE, Scenario};
 use super::root::COURSE_FILE;
-use super::suite;
 use super::table::At;
+use crate::diagnostics::problem::{Code, Problem, closest, did_you_mean};
+use crate::diagnostics::source::{Source, TEXT_LIMIT};
 use crate::error::Result;
-use crate::problem::{Code, Problem, closest, did_you_mean};
-use crate::source::{Source, TEXT_LIMIT};
+use crate::model::{Chapter, Course, Edition, Exercise, STUB_FILE, Scenario};
+use crate::rust_source::suite;
 
 /// Reads the course in `root`.
 ///
@@ -63,6 +63,21 @@ pub fn read_exercise(root: &Path, chapter: &str, id: &str) -> Result<Exercise, V
     Ok(exercise(root, chapter, id, exercise::parse(&source)?))
 }
 
+/// The chapter whose folder contains the exercise with this id.
+pub(crate) fn chapter_of(root: &Path, id: &str) -> Option<String> {
+    let exercises = root.join("exercises");
+    let has_exercise = |chapter: &String| exercises.join(chapter).join(id).is_dir();
+    subfolders(&exercises).into_iter().find(has_exercise)
+}
+
+/// The current name of a scenario of the exercise `id`, or the given name if that exercise cannot be read.
+pub(crate) fn current_name(root: &Path, id: &str, scenario: &str) -> String {
+    match chapter_of(root, id).map(|chapter| read_exercise(root, &chapter, id)) {
+        Some(Ok(exercise)) => exercise.current_name(scenario),
+        _ => scenario.to_owned(),
+    }
+}
+
 /// Who the course in `root` is for: authors, if its `course.toml` does not say or cannot be read.
 pub fn edition(root: &Path) -> Edition {
     let manifest = read_manifest(root, &mut Vec::new());
@@ -80,7 +95,7 @@ fn read_manifest(root: &Path, problems: &mut Vec<Problem>) -> Option<(Source, Co
         Source::read(&root.join(COURSE_FILE), COURSE_FILE, TEXT_LIMIT),
         problems,
     )?;
-    match manifest::parse(&source) {
+    match course::parse(&source) {
         Ok(manifest) => Some((source, manifest)),
         Err(found) => {
             problems.extend(found);
@@ -103,10 +118,12 @@ fn folders(root: &Path) -> BTreeSet<Folder> {
     found
 }
 
-/// The names of the folders in `folder`, except hidden ones. Empty if `folder` cannot be read; the exercises that are then
-/// missing will be reported.
+/// The names of the folders in `folder`, sorted, except hidden ones. Empty if `folder` cannot be read; the exercises that
+/// are then missing will be reported.
 pub fn subfolders(folder: &Path) -> Vec<String> {
-    entries(folder, Path::is_dir)
+    let mut names = entries(folder, Path::is_dir);
+    names.sort();
+    names
 }
 
 /// The names of the files in `folder`, except hidden ones. Empty if `folder` cannot be read.

@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use super::form::{Form, ID, Value, optional, required};
 use super::id::check_id;
-use super::model::{Edition, Grading};
 use super::route::{self, ROUTE, RouteManifest};
 use super::table::{At, Keys, Reader, Table};
 use super::unique::check_unique;
-use crate::problem::{Code, Problem, did_you_mean};
-use crate::source::Source;
+use crate::diagnostics::problem::{Code, Problem, did_you_mean};
+use crate::diagnostics::source::Source;
+use crate::model::{Edition, Grading};
 
 /// The format of `course.toml` that this version reads.
 pub const COURSE_FORMAT: u64 = 1;
@@ -157,7 +157,9 @@ pub fn parse(source: &Source) -> Result<CourseManifest, Vec<Problem>> {
             );
         }
         check_duplicates(top, &chapters);
-        let routes = route::parse(top, &chapters);
+        let exercises = chapters.iter().flat_map(|chapter| &chapter.exercises);
+        let exercises: Vec<&str> = exercises.map(|(id, _)| id.as_str()).collect();
+        let routes = route::parse(top, &exercises);
         Some(CourseManifest {
             title: title?.0,
             grading: grading?,

@@ -7,7 +7,7 @@ use annotate_snippets::renderer::DecorStyle;
 use annotate_snippets::{AnnotationKind, Level, Origin, Renderer, Snippet};
 use story::text::wrap;
 
-use crate::source::Source;
+use super::source::Source;
 
 /// The kinds of problem. Each has a name that can be looked up and that stays the same when the message changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

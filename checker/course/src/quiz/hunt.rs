@@ -12,13 +12,13 @@ use story::can_be_drawn;
 use story::text::fit;
 use story::words::capitalized;
 
-use crate::book::reference::{Reference, Run, TRACE_LIMIT};
+use super::model::{Choice, Choices, Kind, Order, Recording, Right, Truth};
+use super::width::CODE;
+use super::{Question, Quiz};
+use crate::diagnostics::problem::{Code, Problem};
+use crate::diagnostics::source::Source;
 use crate::model::Exercise;
-use crate::problem::{Code, Problem};
-use crate::quiz::model::{Choice, Choices, Kind, Order, Recording, Right, Truth};
-use crate::quiz::width::CODE;
-use crate::quiz::{Question, Quiz};
-use crate::source::Source;
+use crate::recordings::reference::{Reference, Run, TRACE_LIMIT};
 
 /// The name of the file in the exercise's folder.
 pub const FILE: &str = "hunt.json";

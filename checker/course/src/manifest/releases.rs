@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use crate::manifest::check_format;
-use crate::problem::Problem;
-use crate::source::{Source, TEXT_LIMIT};
-use crate::table::{Keys, Reader, Table};
+use super::course::check_format;
+use super::table::{Keys, Reader, Table};
+use crate::diagnostics::problem::Problem;
+use crate::diagnostics::source::{Source, TEXT_LIMIT};
 
 /// The name of the file in the course's folder.
 pub const FILE: &str = "releases.toml";

@@ -3,8 +3,8 @@
 use std::fmt;
 use std::ops::Range;
 
-use crate::id::is_kebab_case;
-use crate::problem::did_you_mean;
+use crate::diagnostics::problem::did_you_mean;
+use crate::manifest::id::is_kebab_case;
 
 /// A reference to a recorded run.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -44,7 +44,7 @@ pub type Word<'t> = (&'t str, Range<usize>);
 
 /// A problem with a directive or a reference: where it is, what is wrong, and what to do.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Misfit {
+pub struct DirectiveError {
     /// The position in the text.
     pub span: Range<usize>,
     /// What is wrong.
@@ -63,7 +63,7 @@ impl Reference {
     ///
     /// # Errors
     /// The first word that is wrong.
-    pub fn parse(text: &str) -> Result<Reference, Misfit> {
+    pub fn parse(text: &str) -> Result<Reference, DirectiveError> {
         Reference::of_words(&words(text), text.len())
     }
 
@@ -71,20 +71,20 @@ impl Reference {
     ///
     /// # Errors
     /// The first word that is wrong.
-    pub fn of_words(words: &[Word], end: usize) -> Result<Reference, Misfit> {
-        let misfit = |span: &Range<usize>, message: &str, help: &str| Misfit {
+    pub fn of_words(words: &[Word], end: usize) -> Result<Reference, DirectiveError> {
+        let error = |span: &Range<usize>, message: &str, help: &str| DirectiveError {
             span: span.clone(),
             message: message.to_owned(),
             help: help.to_owned(),
         };
         let Some(((first, span), rest)) = words.split_first() else {
-            return Err(misfit(&(end..end), "this does not name a run", FORM));
+            return Err(error(&(end..end), "this does not name a run", FORM));
         };
         let named = first
             .split_once('/')
             .filter(|(exercise, scenario)| is_kebab_case(exercise) && is_test(scenario));
         let Some((exercise, scenario)) = named else {
-            return Err(misfit(
+            return Err(error(
                 span,
                 "this does not name an exercise and a scenario",
                 FORM,
@@ -97,26 +97,26 @@ impl Reference {
             match (key, slug) {
                 ("right" | "wrong" | "plan", _) if whose.is_some() => {
                     let message = "a run can have only one of `right`, `wrong=…` and `plan=…`";
-                    return Err(misfit(span, message, "remove one"));
+                    return Err(error(span, message, "remove one"));
                 }
                 ("right", _) if *word == "right" => whose = Some(Run::Right { seed: None }),
                 ("wrong", Some(slug)) => whose = Some(Run::Wrong { slug, seed: None }),
                 ("plan", Some(slug)) => whose = Some(Run::RightUnder { slug }),
                 ("wrong" | "plan", None) => {
                     let help = format!("write `{key}=` and the name of a patch, without `.patch`");
-                    return Err(misfit(
+                    return Err(error(
                         span,
                         "this does not name a wrong implementation",
                         &help,
                     ));
                 }
                 ("seed", _) if seed.is_some() => {
-                    return Err(misfit(span, "this is a second seed", "remove one"));
+                    return Err(error(span, "this is a second seed", "remove one"));
                 }
                 ("seed", _) => match value.parse() {
                     Ok(number @ 1..) => seed = Some(number),
                     _ => {
-                        return Err(misfit(
+                        return Err(error(
                             span,
                             "this is not a valid seed",
                             "write a number, at least 1",
@@ -126,7 +126,7 @@ impl Reference {
                 _ => {
                     let help = did_you_mean(word.split_inclusive('=').next().unwrap_or(word), KEYS)
                         .unwrap_or_else(|| FORM.to_owned());
-                    return Err(misfit(span, "this has no meaning here", &help));
+                    return Err(error(span, "this has no meaning here", &help));
                 }
             }
         }
@@ -137,7 +137,7 @@ impl Reference {
             (Some(Run::RightUnder { .. }), Some(_)) => {
                 let span = &rest[rest.len() - 1].1;
                 let message = "a run with `plan=…` cannot have a seed";
-                return Err(misfit(span, message, "remove `seed=…`, or `plan=…`"));
+                return Err(error(span, message, "remove `seed=…`, or `plan=…`"));
             }
         };
         Ok(Reference {
@@ -229,6 +229,9 @@ pub fn words(text: &str) -> Vec<Word<'_>> {
         .collect()
 }
 
+// A released path.
+#[doc(hidden)]
+pub use DirectiveError as Misfit;
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -273,9 +276,9 @@ mod tests {
         ]
         .into_iter()
         .map(|text| {
-            let misfit = Reference::parse(text).unwrap_err();
-            let word = &text[misfit.span];
-            format!("{text:20} {word:10} {}; {}", misfit.message, misfit.help)
+            let error = Reference::parse(text).unwrap_err();
+            let word = &text[error.span];
+            format!("{text:20} {word:10} {}; {}", error.message, error.help)
         })
         .collect();
         insta::assert_snapshot!("references", told.join("\n"));

@@ -1,7 +1,7 @@
 //! Ids: names of folders and packages, in kebab-case.
 
 use super::table::{At, Table};
-use crate::problem::{Code, Problem};
+use crate::diagnostics::problem::{Code, Problem};
 
 /// Returns `id` if it is a valid name for a folder and a package; otherwise reports a problem.
 pub fn check_id(table: &Table, whose: &str, id: At<String>) -> Option<At<String>> {

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use crate::lexer::{self, Kind};
+use super::lexer::{self, Kind};
 
 /// A module with its own file.
 #[derive(Debug, PartialEq, Eq)]

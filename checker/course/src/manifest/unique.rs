@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::table::{At, PROBLEMS, Table};
-use crate::problem::{Code, Problem};
+use crate::diagnostics::problem::{Code, Problem};
 
 /// Reports every repeated id in `ids`; `message` returns the error message for an id.
 pub fn check_unique<'i>(

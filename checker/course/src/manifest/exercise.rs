@@ -6,11 +6,11 @@ use std::path::PathBuf;
 
 use super::form::{Form, ID, Value, optional, required};
 use super::id::check_id;
-use super::model::{Kind, Mistake, Scenario};
 use super::table::{At, Keys, Reader, Table};
 use super::unique::check_unique;
-use crate::problem::{Code, Problem, did_you_mean};
-use crate::source::Source;
+use crate::diagnostics::problem::{Code, Problem, did_you_mean};
+use crate::diagnostics::source::Source;
+use crate::model::{Kind, Mistake, Scenario};
 
 /// The minimum number of hints in a ladder: a nudge, an idea, a sketch.
 pub const HINTS: usize = 3;

@@ -6,9 +6,9 @@ use formats::plan::{Fault, PLAN_FORMAT, Plan, UNFIT};
 use serde::Deserialize;
 use serde_json::error::Category;
 
+use crate::diagnostics::problem::{Code, Problem, did_you_mean};
+use crate::diagnostics::source::Source;
 use crate::model::{Exercise, Scenario};
-use crate::problem::{Code, Problem, did_you_mean};
-use crate::source::Source;
 
 /// The maximum size of a saved plan, in bytes.
 const PLAN_LIMIT: u64 = 16 * 1024 * 1024;

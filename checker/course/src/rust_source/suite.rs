@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::lexer::{Kind, Token, tokens};
+use super::lexer::{Kind, Token, tokens};
 
 /// The names of the `#[test]` functions in `source` with their positions, in order.
 ///

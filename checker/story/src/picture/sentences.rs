@@ -3,11 +3,10 @@
 use formats::Time;
 use formats::trace::{Fate, Trace, TraceEventKind};
 
-use super::faults::edge;
-use super::label::{cut, one_line};
+use super::label::{cut, node_name, one_line};
 use super::lanes;
 use super::layout::disk_words;
-use super::moments::{Moment, What};
+use super::moments::{Moment, MomentKind, edge};
 
 /// The longest quotation, in columns.
 const QUOTED: usize = 160;
@@ -15,14 +14,14 @@ const QUOTED: usize = 160;
 /// The sentence for a row, without its time.
 pub fn sentence(trace: &Trace, moment: &Moment) -> String {
     match moment.what {
-        What::Event(index) => event(trace, index),
-        What::Disk(first, last) => {
+        MomentKind::Event(index) => event(trace, index),
+        MomentKind::Disk(first, last) => {
             let words = cut(&one_line(&disk_words(trace, first, last)), QUOTED);
             format!("{}: disk: {words}", node(trace, trace.events[first].node))
         }
-        What::Astray(index) => {
+        MomentKind::Undelivered(index) => {
             let message = &trace.messages[index];
-            let (from, to) = (name(trace, message.from), name(trace, message.to));
+            let (from, to) = (node_name(trace, message.from), node_name(trace, message.to));
             let said = quoted(&message.label);
             match message.fate {
                 Fate::Cut(_) => format!("{from} → {to}: {said} is stopped by a partition"),
@@ -30,16 +29,18 @@ pub fn sentence(trace: &Trace, moment: &Moment) -> String {
                 _ => format!("{from} → {to}: {said} is lost"),
             }
         }
-        What::Unreached(index) => {
+        MomentKind::Unreached(index) => {
             let call = &trace.calls[index];
             let client = lanes::name(call.client);
             format!(
                 "{client} sends {} to {}, which does not receive it",
                 quoted(&call.request),
-                name(trace, call.node)
+                node_name(trace, call.node)
             )
         }
-        What::Begins(span) | What::Ends(span) => edge(trace, span, moment.what).sentence,
+        MomentKind::Begins(span) | MomentKind::Ends(span) => {
+            edge(trace, span, moment.what).sentence
+        }
     }
 }
 
@@ -63,7 +64,7 @@ fn event(trace: &Trace, index: usize) -> String {
         }
         TraceEventKind::Deliver { message } => {
             let message = &trace.messages[*message];
-            let from = name(trace, message.from);
+            let from = node_name(trace, message.from);
             let said = quoted(&message.label);
             match (message.copy_of, message.delayed) {
                 (Some(_), _) => format!(
@@ -105,15 +106,7 @@ fn event(trace: &Trace, index: usize) -> String {
 }
 
 fn node(trace: &Trace, node: Option<usize>) -> String {
-    node.map_or_else(String::new, |node| name(trace, node))
-}
-
-/// The name of a node, on one line.
-pub fn name(trace: &Trace, node: usize) -> String {
-    trace
-        .nodes
-        .get(node)
-        .map_or("?".to_owned(), |name| one_line(name))
+    node.map_or_else(String::new, |node| node_name(trace, node))
 }
 
 fn quoted(text: &str) -> String {

@@ -1,0 +1,5 @@
+//! Text files, and problems that point to a place in them.
+
+pub mod problem;
+mod read_file;
+pub mod source;

@@ -1,0 +1,18 @@
+//! Reads and validates `course.toml`, each `exercise.toml`, and `releases.toml`.
+//!
+//! [`form`] describes the keys of a TOML file, and [`table`] reads them. Quizzes use both, too.
+
+mod course;
+pub mod exercise;
+pub mod form;
+pub mod id;
+pub(crate) mod read;
+pub mod releases;
+pub(crate) mod root;
+pub mod route;
+pub mod table;
+pub mod unique;
+
+pub use course::{
+    COURSE, COURSE_FORMAT, ChapterManifest, CourseManifest, STUDENTS, check_format, parse,
+};

@@ -1,0 +1,8 @@
+//! Reads the files that runs leave behind: plans, records and traces.
+
+pub mod plan;
+pub mod record;
+pub mod reference;
+mod trace;
+
+pub use trace::read_trace;

@@ -1,0 +1,6 @@
+//! Reads Rust files without compiling them.
+
+pub mod lexer;
+pub mod markers;
+pub mod modules;
+pub mod suite;
