@@ -58,9 +58,9 @@ fn sabotage_shares_the_builds_and_the_settings() {
     let course = course::read(scratch.root()).unwrap();
     let victim =
         checker::sabotage::Victim::new(&course, course::select(&course, "answer").unwrap());
-    let settings = checker::grading::Settings::new(&course.grading);
+    let settings = runner::grading::Settings::new(&course.grading);
     let graded = victim.unwrap().grade(&settings, &|_| {}).unwrap();
-    assert!(matches!(graded, checker::grading::Graded::Ran(_)));
+    assert!(matches!(graded, runner::grading::Graded::Ran(_)));
     assert_shared(&scratch, &outside);
 }
 

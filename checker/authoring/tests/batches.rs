@@ -7,9 +7,9 @@ use std::time::Duration;
 
 use authoring::variants::{self, Kind, Sharing, Variant, side_by_side};
 use authoring::verify;
-use checker::grading::outcome::Crash;
-use checker::grading::{Outcome, ScenarioResult};
 use course::model::Course;
+use runner::grading::outcome::Crash;
+use runner::grading::{Outcome, ScenarioResult};
 
 const SEND: &str = "ctx.send(SERVER, Message::Ask { number, request });";
 

@@ -7,7 +7,7 @@ mod libraries;
 use std::io::{BufRead, BufReader};
 use std::process::Stdio;
 
-use course::hunt::Hunt;
+use course::quiz::hunt::Hunt;
 use testkit::Course;
 
 /// A course without exercises around the real simulator. Its folder stays, so that a second run compiles less.

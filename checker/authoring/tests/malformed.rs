@@ -1,8 +1,8 @@
 //! Patches that are not what they should be: each is told with its place and with what to do.
 
 use authoring::variants::patch;
+use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::render_all;
-use course::source::{Source, TEXT_LIMIT};
 use testkit::Course;
 
 const PATCH: &str = "solutions/basics/doubling/wrong/adds.patch";

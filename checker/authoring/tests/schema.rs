@@ -5,8 +5,9 @@ mod judge;
 use std::fs;
 
 use authoring::schema::{FOLDER, Schema, schemas};
-use course::source::Source;
-use course::{exercise, manifest, quiz};
+use course::diagnostics::source::Source;
+use course::manifest::exercise;
+use course::{manifest, quiz};
 use serde_json::Value;
 use testkit::{Course, root};
 use toml_edit::{DocumentMut, Item, TableLike};

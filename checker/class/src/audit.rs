@@ -4,9 +4,9 @@ use super::judge::Grader;
 use super::line::{Finding, Line};
 use super::seal::{Secret, digest};
 use super::submission::{Finder, Submission, TOO_LATE, Taken};
-use checker::grading::fresh_secret;
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
+use runner::grading::fresh_secret;
 
 /// The result of an audit.
 pub struct Audit {

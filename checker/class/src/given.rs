@@ -10,7 +10,7 @@ use walkdir::WalkDir;
 use checker::stub::stub_of;
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
-use course::modules;
+use course::rust_source::modules;
 
 #[derive(Deserialize)]
 struct Given {

@@ -16,9 +16,9 @@ use crate::line::{Basis, LINE_FORMAT, Line};
 use crate::seal::Secret;
 use crate::submission::Work;
 use crate::write::GRADES;
-use checker::files;
+use course::diagnostics::source::Source;
 use course::error::{Error, Result};
-use course::source::Source;
+use runner::files;
 
 const REPLACED: &str = "replaced.jsonl";
 const WITHDRAWN: &str = "withdrawn.jsonl";

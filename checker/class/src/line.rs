@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 pub use crate::confine::Level;
 use crate::identity::Identity;
 use crate::sender::sender_of;
-use checker::grading::outcome::Kind;
+use runner::grading::outcome::Kind;
 
 // Released paths.
 #[doc(hidden)]
@@ -149,7 +149,7 @@ pub struct Scenario {
     pub points: u32,
     /// The points it is worth.
     pub possible: u32,
-    /// The outcome, as named by [`checker::grading::outcome::Kind::id`]: `passed`, `broken`, `not-implemented`, …
+    /// The outcome, as named by [`runner::grading::outcome::Kind::id`]: `passed`, `broken`, `not-implemented`, …
     pub outcome: String,
     /// The full story, in lines of at most 80 columns; empty if it passed.
     pub told: String,

@@ -4,7 +4,7 @@ use std::env;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-use checker::cargo::Folders;
+use runner::cargo::Folders;
 
 const USUAL: [&str; 2] = ["/usr/bin", "/bin"];
 

@@ -6,8 +6,8 @@ use std::io;
 use std::path::Path;
 
 use crate::seal::digest;
-use checker::files;
 use course::error::{Error, Result};
+use runner::files;
 
 /// Writes these files into a folder, and removes all others with this ending, which belong to no student.
 pub fn mirror(folder: &Path, ending: &str, texts: &BTreeMap<String, String>) -> Result<()> {

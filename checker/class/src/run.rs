@@ -3,17 +3,15 @@
 use std::collections::BTreeSet;
 use std::num::NonZero;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::thread;
 
 use super::gradebook::{self, Gradebook, Offer};
 use super::judge::{Grader, Task};
 use super::ledger::{Ledger, as_text};
 use super::line::{Finding, Line};
 use super::submission::{Finder, Found, Submission, Taken};
-use checker::files;
 use course::error::{Error, Result};
-use course::text::count;
+use runner::{files, pool};
+use story::text::count;
 
 /// One run of `grade`.
 pub struct Run<'r, 'c> {
@@ -92,7 +90,7 @@ impl<'c> Run<'_, 'c> {
         finder: &Finder<'_>,
         regrade: bool,
     ) -> Result<Vec<Offer>> {
-        let lines = side_by_side(self.jobs, submissions, |submission| {
+        let lines = pool::map_on(self.jobs, submissions, |submission| {
             let found = self.tasks.iter().zip(submission.take(finder));
             let lines = found.map(|(task, mut found)| {
                 let remarks = std::mem::take(&mut found.remarks);
@@ -139,7 +137,7 @@ impl<'c> Run<'_, 'c> {
             .filter_map(|line| Some((self.task(&line.exercise)?, line)));
         let old = old.filter(|(task, line)| is_retried(line) || self.is_outdated(book, task, line));
         let old: Vec<(&Task, Line)> = old.map(|(task, line)| (task, line.clone())).collect();
-        let again = side_by_side(self.jobs, &old, |(task, line)| {
+        let again = pool::map_on(self.jobs, &old, |(task, line)| {
             self.line(task, &line.student, self.found_before(line))
         })?;
         for (line, (_, old)) in again.into_iter().zip(&old) {
@@ -287,36 +285,4 @@ fn assignment(ids: &[&str]) -> String {
         [_, _] | [_, _, _] => ids.join("+"),
         [first, others @ ..] => format!("{first}+{}-more", others.len()),
     }
-}
-
-/// Does `work` on each item, `jobs` at a time, until the first error. The results are in the order of the items.
-fn side_by_side<'t, T: Sync, R: Send>(
-    jobs: NonZero<usize>,
-    items: &'t [T],
-    work: impl Fn(&'t T) -> Result<R> + Sync,
-) -> Result<Vec<R>> {
-    let next = AtomicUsize::new(0);
-    let worker = || -> Result<Vec<(usize, R)>> {
-        let mut done = Vec::new();
-        loop {
-            let index = next.fetch_add(1, Ordering::Relaxed);
-            let Some(item) = items.get(index) else {
-                return Ok(done);
-            };
-            let result = work(item).inspect_err(|_| next.store(items.len(), Ordering::Relaxed));
-            done.push((index, result?));
-        }
-    };
-    let mut all = Vec::new();
-    thread::scope(|scope| {
-        let workers: Vec<_> = (0..jobs.get()).map(|_| scope.spawn(worker)).collect();
-        workers
-            .into_iter()
-            .try_for_each(|worker| match worker.join() {
-                Ok(done) => done.map(|done| all.extend(done)),
-                Err(panic) => std::panic::resume_unwind(panic),
-            })
-    })?;
-    all.sort_by_key(|(index, _)| *index);
-    Ok(all.into_iter().map(|(_, result)| result).collect())
 }

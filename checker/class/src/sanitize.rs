@@ -1,8 +1,8 @@
 //! Makes text from submissions safe to show.
 
-use course::picture::escape::visible;
-use course::text::count;
-use course::words::uncolored;
+use story::escape::visible;
+use story::text::count;
+use story::words::uncolored;
 
 /// The maximum length of a text in a report about one scenario, in bytes of the original. Texts of the checker itself
 /// are much shorter, so a longer one contains a learner's own message.

@@ -9,8 +9,8 @@ use hmac::{Hmac, KeyInit, Mac};
 use sha2::{Digest, Sha256};
 
 use super::line::Line;
+use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
-use course::source::{Source, TEXT_LIMIT};
 
 /// The course's secret. It is never printed.
 pub struct Secret(Vec<u8>);

@@ -223,7 +223,7 @@ impl<'a> Cells<'a> {
 pub fn refusal(place: &str, problem: &str) -> Error {
     Error::Usage(format!(
         "cannot use {place}:\n{}",
-        course::picture::escape::visible(problem)
+        story::escape::visible(problem)
     ))
 }
 

@@ -44,3 +44,23 @@ fn decode(bytes: &[u8], guess_utf16: bool) -> Cow<'_, str> {
     // A byte order mark overrides the encoding, and is removed.
     encoding.decode(bytes).0
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn tables_and_submissions_differ_in_marks_and_in_doubtful_utf16() {
+        for (bytes, table, submitted) in [
+            (&b"Zo\xeb"[..], "Zoë", Some("Zoë")),
+            (b"\xff\xfea\0", "a", Some("a")),
+            (b"\0a\0b", "ab", Some("ab")),
+            (b"\xc9\0a\0", "Éa", None),
+            (b"\xef\xbb\xbfa", "a", Some("\u{feff}a")),
+            (b"\xef\xbb\xbf\xeb", "\u{fffd}", Some("ë")),
+        ] {
+            assert_eq!(decode_table(bytes), table);
+            assert_eq!(decode_submitted(bytes).as_deref(), submitted);
+        }
+    }
+}

@@ -14,14 +14,15 @@ use super::given::contract;
 use super::linker::{Linker, on_path};
 use super::machine;
 use super::seal::digest;
-use checker::cargo::{BuildTarget, tool};
 use checker::program::meanwhile;
-use checker::scratch::{Package, Workspace};
+use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
-use course::modules;
-use course::source::{Source, TEXT_LIMIT};
-use course::suite::without_test_attributes;
+use course::rust_source::modules;
+use course::rust_source::suite::without_test_attributes;
+use runner::cargo::tool;
+use runner::rustc::{BuildTarget, Libraries, dependencies};
+use runner::scratch::{Package, Workspace};
 
 /// The compiler and the libraries.
 pub struct Toolchain {
@@ -39,8 +40,8 @@ pub struct Toolchain {
     pub libraries: Vec<PathBuf>,
     /// The SHA-256 hash of the sources of the course's own libraries.
     sources: String,
-    /// The files of each library that an exercise can depend on, by name.
-    files: BTreeMap<String, Vec<PathBuf>>,
+    /// The libraries that an exercise can depend on.
+    built: Libraries,
 }
 
 /// An exercise, ready to be graded.
@@ -102,8 +103,7 @@ impl Toolchain {
         workspace.write(course, &packages.collect::<Vec<_>>())?;
         meanwhile("Building the dependencies of the exercises. The first time takes longest.");
         let output = workspace.cargo(&["build", "--lib"])?;
-        let mut files = BTreeMap::new();
-        let mut libraries = Vec::new();
+        let built = Libraries::of(&output);
         let mut sources = BTreeMap::new();
         for package in output.packages.values() {
             for artifact in &package.artifacts {
@@ -113,22 +113,6 @@ impl Toolchain {
                 {
                     sources.insert(artifact.target.clone(), folder.to_owned());
                 }
-                let file = artifact.files.iter().find(|file| {
-                    let extension = file.extension().unwrap_or_default();
-                    extension == "rlib" || extension == env::consts::DLL_EXTENSION
-                });
-                let Some(file) = file else { continue };
-                if let Some(folder) = file.parent()
-                    && !libraries.iter().any(|known| known == folder)
-                {
-                    libraries.push(folder.to_owned());
-                }
-                // Newer versions of cargo leave a library's metadata out of it.
-                let is_metadata = |file: &&PathBuf| file.extension() == Some("rmeta".as_ref());
-                let both = [file]
-                    .into_iter()
-                    .chain(artifact.files.iter().filter(is_metadata));
-                files.insert(artifact.target.replace('-', "_"), both.cloned().collect());
             }
         }
         let blame = |error| match error {
@@ -154,9 +138,9 @@ impl Toolchain {
             version,
             linker: Linker::find(&course.root, platform.linker.as_deref()),
             platform,
-            libraries,
+            libraries: built.folders.clone(),
             sources: own_sources(&sources)?,
-            files,
+            built,
         })
     }
 
@@ -173,20 +157,15 @@ impl Toolchain {
             ))
         })?;
         let mut externs = Vec::new();
-        for table in ["dependencies", "dev-dependencies"] {
-            let Some(table) = manifest.get(table).and_then(|item| item.as_table_like()) else {
-                continue;
-            };
-            for (name, _) in table.iter() {
-                let name = name.replace('-', "_");
-                let Some(files) = self.files.get(&name) else {
-                    return Err(Error::Usage(format!(
-                        "{} depends on `{name}`, which is not a library\nGrade only exercises that depend on nothing but libraries.",
-                        exercise.id
-                    )));
-                };
-                externs.extend(files.iter().map(|file| (name.clone(), file.clone())));
+        for name in dependencies(&manifest) {
+            let files = self.built.externs(&name);
+            if files.is_empty() {
+                return Err(Error::Usage(format!(
+                    "{} depends on `{name}`, which is not a library\nGrade only exercises that depend on nothing but libraries.",
+                    exercise.id
+                )));
             }
+            externs.extend(files);
         }
         let suite = text(course, &exercise.folder.join("tests/grade.rs"))?;
         let home = exercise.relative(&course.root, &exercise.folder);

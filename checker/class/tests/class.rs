@@ -14,8 +14,8 @@ use std::time::Duration;
 use assert_cmd::cargo::cargo_bin;
 use authoring::variants::patch;
 use class::line::{Finding, Line};
+use course::diagnostics::source::Source;
 use course::model::Exercise;
-use course::source::Source;
 use tempfile::TempDir;
 use testkit::root;
 

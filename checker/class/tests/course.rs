@@ -11,11 +11,11 @@ use std::process::Command;
 use assert_cmd::cargo::cargo_bin;
 use authoring::variants::{self, Kind, Sharing, Variant, side_by_side};
 use authoring::verify;
-use checker::grading::ScenarioResult;
-use checker::grading::outcome::Outcome;
 use class::judge::{FURTHER_ON, ON_HIDDEN_SEEDS, STOPPED_EARLY};
 use class::line::{Finding, Line};
 use course::model::Course;
+use runner::grading::ScenarioResult;
+use runner::grading::outcome::Outcome;
 
 /// The quickest exercise.
 const USUAL: &str = "between-models";

@@ -6,9 +6,10 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::process::Command;
 
-use checker::cargo::{BuildTarget, tool};
-use checker::scratch::Workspace;
 use class::toolchain::Toolchain;
+use runner::cargo::tool;
+use runner::rustc::BuildTarget;
+use runner::scratch::Workspace;
 use testkit::Course;
 
 const CODE: &str = "exercises/basics/doubling/src/lib.rs";

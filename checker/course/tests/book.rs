@@ -3,9 +3,9 @@
 use std::fs;
 
 use course::book::expand::Expansion;
-use course::book::{ASSETS, links, preprocess};
+use course::book::{ASSETS, preprocess};
+use course::diagnostics::source::Source;
 use course::error::render_all;
-use course::source::Source;
 use serde_json::json;
 use testkit::{Course, root};
 
@@ -321,13 +321,13 @@ no language
         )
         .write("book/src/picture.svg", "<svg/>")
         .write("book/src/part.md", "Part of a page.");
-    let problems = links::check(&course.path("")).unwrap_err();
+    let problems = course::book::check::check(&course.path("")).unwrap_err();
     insta::assert_snapshot!("links", render_all(&problems, false));
 }
 
 #[test]
 fn all_that_pages_of_this_course_point_to_is_there() {
-    if let Err(problems) = links::check(&root()) {
+    if let Err(problems) = course::book::check::check(&root()) {
         panic!("{}", render_all(&problems, false));
     }
 }

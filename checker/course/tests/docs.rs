@@ -3,8 +3,8 @@
 use std::fs;
 use std::path::Path;
 
-use course::book::links::anchors;
-use course::modules::joined;
+use course::book::check::anchors;
+use course::rust_source::modules::joined;
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 use testkit::{Course, root};
 

@@ -3,8 +3,8 @@
 use course::book::expand::Expansion;
 use course::book::links::{self, read_pages};
 use course::book::map::Outline;
+use course::diagnostics::source::Source;
 use course::error::render_all;
-use course::source::Source;
 use testkit::{Course, root};
 
 fn route(id: &str, exercises: &str) -> String {

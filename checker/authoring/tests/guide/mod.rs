@@ -3,8 +3,8 @@
 use std::fs;
 
 use authoring::variants::{self, Variant};
-use checker::grading::Graded;
 use checker::report::{self, Next, Report};
+use runner::grading::Graded;
 
 use testkit::{Course, root};
 

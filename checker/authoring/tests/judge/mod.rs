@@ -3,8 +3,8 @@
 //! A validator for all of JSON Schema brings forty crates, and with other features of `serde_json` a second build of the
 //! simulator, to everybody who runs `cargo test`.
 
-use course::form::ID;
-use course::id::is_kebab_case;
+use course::manifest::form::ID;
+use course::manifest::id::is_kebab_case;
 use serde_json::Value;
 
 /// What is wrong with `value` by `schema`, each with its place.

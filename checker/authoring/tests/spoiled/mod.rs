@@ -3,11 +3,14 @@
 use std::panic::{self, AssertUnwindSafe};
 
 use authoring::variants::patch;
+use checker::progress;
 use checker::stub::markers;
-use checker::{plan, progress};
-use course::problem::Problem;
-use course::source::Source;
-use course::{exercise, manifest, quiz, suite};
+use course::diagnostics::problem::Problem;
+use course::diagnostics::source::Source;
+use course::manifest::exercise;
+use course::recordings::plan;
+use course::rust_source::suite;
+use course::{manifest, quiz};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::fs;
 
 use authoring::export::{self, Withheld};
-use course::book::links;
 
 use crate::{Export, files};
 use testkit::{Course, root};
@@ -55,7 +54,11 @@ fn are_whole<'c>(
         before = edition;
 
         let case = format!("{through:?} {chapters:?}");
-        assert_eq!(links::check(&students.path("")), Ok(()), "{case}");
+        assert_eq!(
+            course::book::check::check(&students.path("")),
+            Ok(()),
+            "{case}"
+        );
         let read = course::read(&students.path("")).expect(&case);
         let ids: Vec<&str> = read.exercises().map(|it| &*it.id).collect();
         match through {

@@ -12,8 +12,8 @@ use crate::sender::{Platform, Sender};
 use crate::submission::{Finder, Found, Submission, Submissions, Taken};
 use course::error::Result;
 use course::exit::Exit;
-use course::picture::escape::visible;
-use course::text::{count, wrap};
+use story::escape::visible;
+use story::text::{count, wrap};
 
 /// `table` is the file of `--owners`, with the number of rows that were added to it.
 pub fn dry_run(

@@ -2,8 +2,6 @@
 
 use std::collections::BTreeSet;
 use std::io::{self, IsTerminal, Write};
-use std::num::NonZero;
-use std::thread;
 
 use indicatif::{ProgressBar, ProgressStyle};
 
@@ -31,7 +29,8 @@ use checker::submission::chosen;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
-use course::text::count;
+use runner::pool;
+use story::text::count;
 
 /// Grades a class, merges the results of several machines, grades a sample again, or records a decision.
 ///
@@ -135,7 +134,6 @@ fn everybody(course: &Course, args: &GradeArgs, out: &mut dyn Write) -> Result<E
     withdraw(&mut book, &discovered, &finder.ids(), &secret, &mut said)?;
     let grader = Grader::new(course, &exercises, secret, args.isolation)?;
     let tasks = exercises.iter().map(|exercise| grader.task(exercise));
-    let jobs = args.jobs.or_else(|| thread::available_parallelism().ok());
     let bar = bar(submissions.len() * exercises.len());
     let run = Run {
         grader: &grader,
@@ -146,7 +144,7 @@ fn everybody(course: &Course, args: &GradeArgs, out: &mut dyn Write) -> Result<E
         } else {
             Cache::Used
         },
-        jobs: jobs.unwrap_or(NonZero::<usize>::MIN),
+        jobs: args.jobs.unwrap_or_else(pool::processors),
         folder: &args.out,
         on_line: &|| bar.inc(1),
     };

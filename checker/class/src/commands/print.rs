@@ -2,8 +2,8 @@
 
 use std::io::{self, Write};
 
-use course::picture::escape::visible;
-use course::text::wrap;
+use story::escape::visible;
+use story::text::wrap;
 
 /// Prints a text that may come from a student, on lines that fit a terminal.
 pub fn say(out: &mut dyn Write, text: &str) -> io::Result<()> {

@@ -15,7 +15,7 @@ use checker::submission::{Submission, main_file, unchecked};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
-use course::text::count;
+use story::text::count;
 
 /// Checks the file to hand in.
 ///
@@ -129,7 +129,7 @@ fn check(
             writeln!(
                 out,
                 "{}\n✗ {id} would not compile in a class",
-                checker::outdated::with_advice(messages).trim_end()
+                runner::outdated::with_advice(messages).trim_end()
             )?;
             Exit::DoesNotCompile
         }

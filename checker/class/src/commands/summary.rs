@@ -1,7 +1,7 @@
 //! What `grade` prints at the end: the numbers, and the name of everyone who needs a look.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::{self, Write};
+use std::io::Write;
 
 use super::print::say;
 use super::term::Term;
@@ -11,9 +11,8 @@ use crate::line::{Finding, Line};
 use crate::sanitize::name;
 use course::error::Result;
 use course::exit::Exit;
-use course::picture::escape::visible;
-use course::text::{count, wrap};
-use course::words::capitalized;
+use story::text::count;
+use story::words::capitalized;
 
 const KINDS: [&str; 7] = [
     "all points",

@@ -22,7 +22,7 @@ use crate::submission::Work;
 use crate::toolchain::{Material, Toolchain};
 use course::error::Error;
 use course::model::Exercise;
-use course::modules::joined;
+use course::rust_source::modules::joined;
 
 /// Why there is no program.
 pub enum Stop {

@@ -11,10 +11,8 @@ use super::Stop;
 use crate::confine::{Confinement, Level, Limits, Purpose, runtime};
 use crate::machine;
 use crate::toolchain::Toolchain;
-use checker::cargo::{OPTIONS, QUICK};
-use checker::processes::{Capture, Group, block_on};
 use course::error::Error;
-use tokio::time::timeout;
+use runner::rustc::{self, Extern, Invocation, OPTIMIZED, QUICK};
 
 /// The limit on processor time for a quick build of one file, in seconds: twenty times what an honest file needs.
 const PROCESSOR: u64 = 20;
@@ -31,9 +29,6 @@ const WALL: Duration = Duration::from_secs(600);
 /// How much of its messages to keep, in bytes.
 const MESSAGES: usize = 16 * 1024;
 
-/// The options of an optimized build, as learners make it.
-const OPTIMIZED: &[&str] = &["-Copt-level=1"];
-
 /// How many times longer an optimized build takes.
 const SLOWER: u64 = 3;
 
@@ -41,7 +36,7 @@ const SLOWER: u64 = 3;
 pub struct Rustc<'a> {
     pub toolchain: &'a Toolchain,
     /// The names and files of the libraries that the code can use.
-    pub externs: Vec<(String, PathBuf)>,
+    pub externs: Vec<Extern>,
     /// The name that cargo would give the code.
     pub package: &'a str,
     pub tree: &'a Path,
@@ -53,36 +48,25 @@ pub struct Rustc<'a> {
 impl Rustc<'_> {
     /// Compiles `file` as the crate `name`. Paths are relative to the tree. Returns the warnings.
     pub fn run(&self, file: &str, name: &str, options: &[&str]) -> Result<String, Stop> {
-        let words = [
-            &[file, "--crate-name", name][..],
-            &OPTIONS,
-            if self.is_optimized { OPTIMIZED } else { QUICK },
-            options,
-        ]
-        .concat();
-        let mut arguments: Vec<OsString> = words.iter().map(OsString::from).collect();
-        arguments.extend(self.toolchain.platform.options());
-        let joined =
-            |start: &str, path: &Path| OsString::from_iter([start.as_ref(), path.as_os_str()]);
-        for (name, library) in &self.externs {
-            arguments.push(joined(&format!("--extern={name}="), library));
-        }
-        for folder in &self.toolchain.libraries {
-            arguments.push(joined("-Ldependency=", folder));
-        }
+        let invocation = Invocation {
+            file,
+            optimization: if self.is_optimized { OPTIMIZED } else { QUICK },
+            options: &[&["--crate-name", name], options].concat(),
+            target: &self.toolchain.platform,
+            externs: &self.externs,
+            folders: &self.toolchain.libraries,
+        };
         let failed = |error| Error::system("start the compiler", error, "Run the command again.");
-        let mut command = self.command(&arguments).map_err(failed)?;
+        let mut command = self.command(&invocation.arguments()).map_err(failed)?;
         command
-            .current_dir(self.tree)
             .env("CARGO_PKG_NAME", self.package)
             .env("CARGO_CRATE_NAME", name)
-            .env("RUSTC_BOOTSTRAP", "1")
             .env("TMPDIR", self.tree);
-        let (status, said) = block_on(run_to_end(command))?.map_err(failed)?;
+        let ended = rustc::run(command, self.tree, WALL)?.map_err(failed)?;
         // Remove the path of the tree. It is private, and differs from run to run.
-        let messages = said.text().replace(&*self.tree.to_string_lossy(), "");
+        let messages = ended.stderr.replace(&*self.tree.to_string_lossy(), "");
         let messages = crate::line::cut(messages, MESSAGES);
-        match status {
+        match ended.status {
             None => Err(Stop::Unknown(format!(
                 "the compiler did not finish within {} s",
                 WALL.as_secs()
@@ -209,18 +193,4 @@ fn killed_by(status: ExitStatus) -> Option<i32> {
 #[cfg(not(unix))]
 fn killed_by(_status: ExitStatus) -> Option<i32> {
     None
-}
-
-/// Runs a command to its end, with everything that it starts, and captures its standard error. The status is `None` if
-/// it took too long.
-async fn run_to_end(command: Command) -> io::Result<(Option<ExitStatus>, Capture)> {
-    let mut group = Group::spawn(command.into(), None).await?;
-    let (mut stdout, mut stderr) = group.outputs();
-    let (mut printed, mut said) = (Capture::default(), Capture::default());
-    let ended = timeout(WALL, async {
-        let outputs = async { tokio::join!(printed.drain(&mut stdout), said.drain(&mut stderr)) };
-        tokio::join!(group.wait(), outputs).0
-    });
-    let status = ended.await.ok().transpose()?;
-    Ok((status, said))
 }

@@ -22,7 +22,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use checker::grading::Confine;
+use runner::grading::Confine;
 use serde::{Deserialize, Serialize};
 
 pub use checker::cli::Level;

@@ -53,7 +53,7 @@ pub struct Id {
 #[serde(default)]
 pub struct Identity {
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
-    names: BTreeSet<String>,
+    pub(crate) names: BTreeSet<String>,
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     ids: BTreeSet<Id>,
 }

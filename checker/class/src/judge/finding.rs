@@ -3,12 +3,11 @@
 use formats::plan::Fault;
 
 use crate::line::{Finding, Scenario, cut};
-use checker::grading::Graded;
-use checker::grading::is_regression;
-use checker::grading::outcome::{Crash, Kind, Outcome, ScenarioResult};
 use checker::report::{Next, Report, in_full};
 use course::model::{Course, Exercise};
-use course::text::count;
+use runner::grading::outcome::{Crash, Kind, Outcome, ScenarioResult};
+use runner::grading::{Graded, is_regression};
+use story::text::count;
 
 /// The maximum length of a story, in bytes.
 const STORY: usize = 32 * 1024;

@@ -26,12 +26,12 @@ use super::similar;
 use super::submission::{Taken, Work};
 use super::toolchain::{Material, Toolchain};
 use crate::confine::{Confinement, Level, Limits, Purpose, runtime, starters};
-use checker::grading::outcome::{Kind, Outcome, ScenarioResult};
-use checker::grading::{self, Launch, Settings};
 use checker::stub::{stub_of, without_api_path};
+use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
 use course::model::{self, Course, Exercise};
-use course::source::{Source, TEXT_LIMIT};
+use runner::grading::outcome::{Kind, Outcome, ScenarioResult};
+use runner::grading::{self, Launch, Settings};
 
 // Released paths.
 #[doc(hidden)]
@@ -224,7 +224,7 @@ impl<'c> Grader<'c> {
         match built {
             Ok(program) => self.run(task, student, &program),
             Err(Stop::Failed(messages) | Stop::Exhausted(messages)) => {
-                let messages = checker::outdated::with_advice(messages);
+                let messages = runner::outdated::with_advice(messages);
                 Ok(Finding::DoesNotCompile { messages })
             }
             Err(Stop::Refused(reason)) => Ok(Finding::Refused { reason }),
@@ -385,7 +385,7 @@ pub fn course_fault(stop: Stop) -> Error {
     match stop {
         Stop::System(error) => error,
         Stop::Failed(messages) if machine::is_cleared(&messages) => {
-            let messages = checker::outdated::with_advice(messages);
+            let messages = runner::outdated::with_advice(messages);
             Error::DoesNotBuild { messages }
         }
         Stop::Refused(messages) => Error::DoesNotBuild { messages },

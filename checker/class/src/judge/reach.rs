@@ -2,7 +2,7 @@
 
 use formats::record::{Explored, Extent};
 
-use checker::grading::outcome::{Outcome, ScenarioResult};
+use runner::grading::outcome::{Outcome, ScenarioResult};
 
 /// How far a scenario's exploration got.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -14,7 +14,7 @@ use super::students;
 use crate::line::{Finding, Line};
 use crate::points::Points;
 use crate::table::{is_formula, to_csv};
-use course::picture::escape::visible;
+use story::escape::visible;
 
 /// The gradebook of a class. The first row contains the names of the columns, and the second the points for full
 /// solutions. The students follow, sorted, including those on the roster who have no line.

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use super::about::About;
 use crate::line::{Finding, Line, lacks_verdict};
 use crate::sanitize::shown;
-use checker::grading::outcome::Kind;
+use runner::grading::outcome::Kind;
 
 /// The verdicts that reports distinguish.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -2,7 +2,6 @@
 
 use super::headers::Role;
 use super::people::Person;
-use crate::identity::{self, folded};
 use crate::sanitize::name;
 use crate::sender::Platform;
 use crate::table::Row;

@@ -7,7 +7,7 @@ use super::Roster;
 use super::import::{Filled, Note};
 use super::sheet::Kind;
 use crate::sanitize::name;
-use course::text::{count, wrap};
+use story::text::{count, wrap};
 
 const WIDTH: usize = 80;
 

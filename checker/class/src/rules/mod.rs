@@ -10,7 +10,7 @@ mod types;
 use std::collections::{BTreeSet, HashSet};
 
 pub use code::Code;
-use course::modules::joined;
+use course::rust_source::modules::joined;
 use types::Types;
 
 /// The result of a rule: fine, or the reason to refuse the file.

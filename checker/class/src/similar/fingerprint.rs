@@ -55,6 +55,8 @@ fn hashes(source: &str) -> Vec<u32> {
 /// The 64-bit FNV-1a hash of the tokens (<http://www.isthe.com/chongo/tech/comp/fnv/>), reduced to its upper half after
 /// a multiplication through which every token affects it. It does not have to resist attacks: anyone who can choose
 /// their own tokens does not need to copy.
+///
+/// Each step takes a whole token. `formats::hash` takes a byte, and would give other fingerprints than those stored.
 fn hash(gram: &[u32]) -> u32 {
     let hash = gram.iter().fold(0xcbf2_9ce4_8422_2325_u64, |hash, token| {
         (hash ^ u64::from(*token)).wrapping_mul(0x0100_0000_01b3)

@@ -3,7 +3,7 @@
 //! All names are the same token, and so are all numbers, all texts and all lifetimes. Comments and spaces are no
 //! tokens. Commas that formatting adds or removes are left out. What remains is keywords and punctuation.
 
-use course::lexer::{self, Kind};
+use course::rust_source::lexer::{self, Kind};
 
 /// Larger than any character. Characters stand for themselves.
 const NAME: u32 = 0x11_0000;

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use super::file_kind::is_root;
+use super::file_kind::{is_root, is_rust};
 use super::unpack::{Contents, Entry};
-use crate::file_names::{join, last, stem};
+use crate::file_names::{join, stem};
 use checker::stub::{bare, stubs_of};
 use course::model::{Course, Exercise};
 

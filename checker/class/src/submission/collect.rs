@@ -13,8 +13,8 @@ use super::shape::{Shape, is_download, is_piece, may_have_code, shape};
 use super::unpack::Contents;
 use super::{folders, gradescope};
 use crate::file_names::{is_clutter, join, shown, stem};
-use crate::identity::{Identity, Kind};
-use crate::sender::{Platform, Sender, patterns};
+use crate::identity::Kind;
+use crate::sender::{Platform, patterns};
 use course::error::{Error, Result};
 
 /// What the command line says about the paths.

@@ -4,9 +4,9 @@
 //! So no link is followed, no name becomes a path on disk, and all reading has limits.
 //!
 //! `collect` turns paths into hand-ins: `shape` tells a class from a student, and `platform`, `folders` and `gradescope` read
-//! who sent them. `ownership` decides whose each is, as far as the instructor's table (`owners`) does not, and `discover` joins
-//! those of each student. `attempts` chooses
-//! among a student's attempts, `unpack` reads the texts of one, and `find` chooses among those. The result is a [`Work`].
+//! who sent them. `ownership` decides whose each is, as far as the instructor's table (`owners`) does not, and `discover`
+//! joins those of each student. `attempts` chooses among a student's attempts, `unpack` reads the texts of one, and `find`
+//! chooses among those. The result is a [`Work`].
 
 mod attempts;
 mod claims;

@@ -8,9 +8,8 @@ use serde::{Deserialize, Serialize};
 
 use super::hand_in::HandIn;
 use super::ownership::{NOBODY, OwnerRow};
-use super::shape::places;
 use super::{Contents, Ownership};
-use crate::file_names::{join, last};
+use crate::file_names::join;
 use crate::identity::{Fit, key};
 use crate::stored;
 use crate::table::{Cells, Table, damage, refusal};

@@ -8,7 +8,7 @@ use super::unpack::{Contents, Entry};
 use crate::file_names::{last, uncopied};
 use crate::rules::without_preamble;
 use crate::seal::digest;
-use course::modules::{joined, named, relative};
+use course::rust_source::modules::{joined, named, relative};
 
 /// The maximum number of other files.
 const FILES: usize = 64;

@@ -9,7 +9,7 @@ use super::numbers::counted;
 use super::{commas, head, name, percent};
 use crate::report::about::{Asked, Check};
 use crate::report::verdict::Verdict;
-use course::text::count;
+use story::text::count;
 
 /// How many of the most common counterexamples to show per scenario.
 const COMMONEST: usize = 3;

@@ -19,7 +19,7 @@ use super::about::About;
 use crate::line::Line;
 use crate::sanitize::name;
 use crate::similar::{LEAST, pairs};
-use course::picture::PLAYER_CSS;
+use story::picture::PLAYER_CSS;
 
 /// The style of the page, in addition to what it shares with the pictures of runs.
 const STYLE: &str = include_str!("class.css");

@@ -6,7 +6,7 @@ use super::class::{Class, Grade};
 use super::{name, percent};
 use crate::line::Level;
 use crate::report::verdict::Verdict;
-use course::text::count;
+use story::text::count;
 
 /// The number of bars in the distribution of points.
 const BARS: usize = 10;
