@@ -209,8 +209,8 @@ pub fn read(path: &Path, secret: &Secret) -> Result<Vec<Line>> {
 #[cfg(test)]
 mod tests {
     use super::super::ledger::as_text;
-    use super::super::line::Finding;
     use super::super::line::tests::line;
+    use super::super::line::{Finding, LINE_FORMAT};
     use super::super::seal::tests::{sealed, secret};
     use super::*;
 

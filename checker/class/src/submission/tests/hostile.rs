@@ -118,7 +118,7 @@ fn no_file_of_the_course_can_be_replaced() {
 #[test]
 fn names_are_shown_as_what_they_are() {
     assert_eq!(
-        names::shown(b"a\x1b[31m\xe2\x80\xaeb\xff"),
+        crate::file_names::shown(b"a\x1b[31m\xe2\x80\xaeb\xff"),
         "a\\u{1b}[31m\\u{202e}b\\xff"
     );
 }
