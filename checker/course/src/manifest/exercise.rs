@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use super::form::{Form, ID, Value, optional, required};
 use super::id::check_id;
+use super::stages::{self, STAGES, Stages};
 use super::table::{At, Keys, Reader, Table};
 use super::unique::check_unique;
 use crate::diagnostics::problem::{Code, Problem, did_you_mean};
@@ -92,6 +93,12 @@ static SCENARIO: Form = Form {
             "The names that its test had before. Saved plans, results, flags, patches and pages can still use them.",
         ),
         required("title", Value::Text, "What it checks, in words."),
+        optional(
+            "stage",
+            Value::Number(STAGES),
+            "Its stage, if the exercise is solved in stages. Failures of the earliest stage are shown first. Default: the \
+             number in a title that begins like `stage 2:`.",
+        ),
         required(
             "points",
             Value::Number(POINTS),
@@ -151,6 +158,12 @@ pub struct ExerciseManifest {
 /// # Errors
 /// All problems that can be found without reading other files.
 pub fn parse(source: &Source) -> Result<ExerciseManifest, Vec<Problem>> {
+    parse_with_stages(source).map(|(manifest, _)| manifest)
+}
+
+pub(super) fn parse_with_stages(
+    source: &Source,
+) -> Result<(ExerciseManifest, Stages), Vec<Problem>> {
     Reader::parse(source, Keys::Of(&EXERCISE), |top| {
         let title = top.text("title");
         let summary = top.text("summary");
@@ -160,7 +173,12 @@ pub fn parse(source: &Source) -> Result<ExerciseManifest, Vec<Problem>> {
             .has("continues")
             .then(|| check_id(top, "an exercise", top.optional_text("continues")?));
         let page = page(top);
-        let scenarios = top.tables("scenario", "[[scenario]]", Keys::Of(&SCENARIO), scenario);
+        let scenarios = top.tables("scenario", "[[scenario]]", Keys::Of(&SCENARIO), |table| {
+            let stage = table.optional_number("stage", STAGES);
+            Some((scenario(table)?, stage))
+        });
+        let stages = stages::validate(top, &scenarios);
+        let scenarios = Vec::from_iter(scenarios.into_iter().map(|(scenario, _)| scenario));
         if !top.has("scenario") {
             let problem = Problem::new(Code::MissingKey, "the exercise has no scenarios");
             let advice = "add a [[scenario]] with `test`, `title`, `points` and `hint`";
@@ -179,7 +197,7 @@ pub fn parse(source: &Source) -> Result<ExerciseManifest, Vec<Problem>> {
         let message = |id: &str| format!("a second mistake has the id `{id}`");
         check_unique(top, ids, message, "remove or rename one of them");
         let hints = hints(top);
-        Some(ExerciseManifest {
+        let manifest = ExerciseManifest {
             title: title?.0,
             summary: summary?.0,
             kind: kind?,
@@ -189,7 +207,8 @@ pub fn parse(source: &Source) -> Result<ExerciseManifest, Vec<Problem>> {
             scenarios,
             mistakes: mistakes.into_iter().map(|(mistake, _)| mistake).collect(),
             hints: hints?,
-        })
+        };
+        Some((manifest, stages))
     })
 }
 

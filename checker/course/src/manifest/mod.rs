@@ -10,9 +10,12 @@ pub(crate) mod read;
 pub mod releases;
 pub(crate) mod root;
 pub mod route;
+mod stages;
 pub mod table;
 pub mod unique;
 
 pub use course::{
     COURSE, COURSE_FORMAT, ChapterManifest, CourseManifest, STUDENTS, check_format, parse,
 };
+pub use read::read_stages;
+pub use stages::Stages;

@@ -9,6 +9,7 @@ use formats::order::OrderBy;
 use super::course::{self, ChapterManifest, CourseManifest};
 use super::exercise::{self, ExerciseManifest};
 use super::root::COURSE_FILE;
+use super::stages::Stages;
 use super::table::At;
 use crate::diagnostics::problem::{Code, Problem, closest, did_you_mean};
 use crate::diagnostics::source::{Source, TEXT_LIMIT};
@@ -61,6 +62,16 @@ pub fn read_exercise(root: &Path, chapter: &str, id: &str) -> Result<Exercise, V
     let source =
         Source::read(&root.join(&name), &name, TEXT_LIMIT).map_err(|problem| vec![problem])?;
     Ok(exercise(root, chapter, id, exercise::parse(&source)?))
+}
+
+/// Reads the stages of an exercise. If its manifest has become unreadable since the course was read, titles alone count.
+pub fn read_stages(exercise: &Exercise) -> Stages {
+    let name = "exercise.toml";
+    let source = Source::read(&exercise.folder.join(name), name, TEXT_LIMIT);
+    match source.as_ref().map(exercise::parse_with_stages) {
+        Ok(Ok((_, stages))) => stages,
+        _ => Stages::default(),
+    }
 }
 
 /// The chapter whose folder contains the exercise with this id.
