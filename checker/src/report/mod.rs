@@ -14,14 +14,15 @@ mod outcome;
 mod reading;
 mod sabotage;
 pub mod story;
+mod story_parts;
 #[cfg(test)]
 mod tests;
 mod text;
 
 use std::path::Path;
 
-use crate::grading::Graded;
 use course::model::{Edition, Exercise};
+use runner::grading::Graded;
 
 pub use bar::Bar;
 pub use brief::Brief;

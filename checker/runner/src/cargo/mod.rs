@@ -1,0 +1,9 @@
+//! Runs cargo and reads the messages of cargo and the compiler.
+
+mod call;
+mod folders;
+mod messages;
+
+pub use call::{Call, call, tool};
+pub use folders::Folders;
+pub use messages::{Artifact, Diagnostic, Output, Package, Severity};

@@ -1,0 +1,71 @@
+//! Decides whether a silent process is stuck or just waiting to run.
+//!
+//! On an overloaded machine, a process can be silent for a long time because it does not get to run. Its processor time
+//! tells this apart from an endless loop.
+
+use std::time::Duration;
+
+/// The processor time that the process `id` has used, if the system provides it.
+#[cfg(target_os = "linux")]
+pub fn used(id: Option<u32>) -> Option<Duration> {
+    let text = std::fs::read_to_string(format!("/proc/{}/stat", id?)).ok()?;
+    // The second field is the name in parentheses, which can contain anything. Of the fields after it, the 12th and 13th are
+    // the ticks in user mode and in kernel mode: proc(5).
+    let (_, rest) = text.rsplit_once(')')?;
+    let mut fields = rest.split_ascii_whitespace().skip(11);
+    let own: u64 = fields.next()?.parse().ok()?;
+    let system: u64 = fields.next()?.parse().ok()?;
+    let milliseconds = (own + system) * 1000 / rustix::param::clock_ticks_per_second().max(1);
+    Some(Duration::from_millis(milliseconds))
+}
+
+/// On other systems, only wall time is available.
+#[cfg(not(target_os = "linux"))]
+pub fn used(_id: Option<u32>) -> Option<Duration> {
+    None
+}
+
+/// Whether a process has had enough time, after being silent for `silence` and using `used` processor time meanwhile. See
+/// [`Settings::idle`](super::Settings::idle).
+pub fn is_timed_out(
+    silence: Duration,
+    used: Option<Duration>,
+    patience: Duration,
+    idle: u32,
+) -> bool {
+    match used {
+        None => silence >= patience,
+        // Up to one tick can be missing at either end.
+        Some(used) => {
+            silence >= patience
+                && (used + Duration::from_millis(30) >= patience || silence >= patience * idle)
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_loop_is_told_from_a_wait() {
+        let (second, patience) = (Duration::from_secs(1), Duration::from_secs(3));
+        assert!(is_timed_out(3 * second, Some(3 * second), patience, 4));
+        assert!(!is_timed_out(4 * second, Some(second), patience, 4));
+        assert!(!is_timed_out(2 * second, Some(3 * second), patience, 4));
+        assert!(is_timed_out(30 * second, Some(Duration::ZERO), patience, 4));
+        assert!(!is_timed_out(30 * second, Some(second), patience, 40));
+        assert!(is_timed_out(3 * second, None, patience, 4));
+    }
+
+    #[cfg(target_os = "linux")]
+    #[test]
+    fn the_system_tells_how_much_was_used() {
+        let before = used(Some(std::process::id())).unwrap();
+        let mut sum = 0_u64;
+        while used(Some(std::process::id())).unwrap() < before + Duration::from_millis(20) {
+            sum = std::hint::black_box(sum.wrapping_add(1));
+        }
+        assert_eq!(used(Some(u32::MAX)), None);
+    }
+}

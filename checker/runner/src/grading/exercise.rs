@@ -1,0 +1,127 @@
+//! Grades an exercise.
+
+use std::path::Path;
+use std::slice;
+use std::time::Duration;
+
+use formats::order::OrderBy;
+use tokio::sync::Notify;
+use tokio::time::timeout;
+
+use super::build::{Build, build};
+use super::event::Event;
+use super::mistakes::give_hints;
+use super::outcome::{Graded, ScenarioResult, story};
+use super::scenario::run_all;
+use super::{Scan, Settings, artifact};
+use course::error::{Error, Result};
+use course::model::{Exercise, Scenario};
+
+/// How long the scenarios wait for the plan that failed last, so that it has the processors to itself.
+const HEAD_START: Duration = Duration::from_millis(300);
+
+/// Builds and runs all scenarios of an exercise. See [`super::grade`].
+///
+/// # Errors
+/// If cargo cannot be started, or if the course does not build.
+pub async fn grade(
+    root: &Path,
+    exercise: &Exercise,
+    settings: &Settings,
+    on_event: &dyn Fn(Event),
+) -> Result<Graded> {
+    grade_scenarios(
+        root,
+        exercise,
+        &exercise.scenarios,
+        None,
+        settings,
+        on_event,
+    )
+    .await
+}
+
+/// Like [`grade`], but only some of the scenarios.
+///
+/// `last` is one of them that failed before. It runs first, after its saved plan. If that plan still fails, only an
+/// [`Event::Failed`] says so: the result does not depend on it.
+///
+/// # Errors
+/// If cargo cannot be started, or if the course does not build.
+pub async fn grade_scenarios(
+    root: &Path,
+    exercise: &Exercise,
+    scenarios: &[Scenario],
+    last: Option<&Scenario>,
+    settings: &Settings,
+    on_event: &dyn Fn(Event),
+) -> Result<Graded> {
+    let suite = match build(root, &exercise.id, settings.color, on_event).await? {
+        Build::Ready { suite } => suite,
+        Build::DoesNotCompile { messages } => return Ok(Graded::DoesNotCompile { messages }),
+        Build::Broken { messages } => return Err(Error::DoesNotBuild { messages }),
+    };
+    on_event(Event::Built {
+        scenarios: scenarios.len(),
+    });
+    let scan = Scan::of(root, exercise);
+    let settings = &Settings {
+        keeps_prints: scan.prints,
+        ..settings.clone()
+    };
+    let mut in_order = scenarios.to_vec();
+    in_order.order_by_key(|scenario| Some(scenario) != last);
+    let replayed = Notify::new();
+    let ((), runs) = tokio::join!(
+        async {
+            if let Some(last) = last {
+                replay(root, exercise, &suite, last, settings, on_event).await;
+            }
+            replayed.notify_one();
+        },
+        async {
+            let _ = timeout(HEAD_START, replayed.notified()).await;
+            run_all(&suite, &exercise.folder, &in_order, settings, on_event).await
+        }
+    );
+    let mut results: Vec<ScenarioResult> = runs.into_iter().map(|run| run.result).collect();
+    results.order_by_key(|result| scenarios.iter().position(|it| it.test == result.test));
+    give_hints(exercise, &scan, &mut results);
+    for result in &mut results {
+        // Ignore errors: the verdict is valid without its files, and `replay` says if they are missing.
+        let _ = artifact::save(root, exercise, result);
+    }
+    Ok(Graded::Ran(results))
+}
+
+/// Runs the saved plan of a scenario, and reports it if it still has a story.
+async fn replay(
+    root: &Path,
+    exercise: &Exercise,
+    suite: &Path,
+    scenario: &Scenario,
+    settings: &Settings,
+    on_event: &dyn Fn(Event),
+) {
+    let plan = artifact::saved_plan(root, &exercise.id, &scenario.test);
+    if !plan.exists() || !exercise.kind.is_replayed() {
+        return;
+    }
+    let settings = Settings {
+        plan: Some(plan),
+        ..settings.clone()
+    };
+    let on_event = |event| {
+        if matches!(&event, Event::Failed(result) if story(&result.outcome).is_some()) {
+            on_event(event);
+        }
+    };
+    run_all(
+        suite,
+        &exercise.folder,
+        slice::from_ref(scenario),
+        &settings,
+        &on_event,
+    )
+    .await;
+}

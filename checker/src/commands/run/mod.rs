@@ -1,0 +1,134 @@
+//! `run`: grades an exercise once.
+
+mod all;
+mod deep;
+
+use std::io::Write;
+
+use self::all::run_all;
+use self::deep::search_on;
+use super::{chosen, destination, offer, switch_to, warn};
+use crate::cli::{Format, RunArgs};
+use crate::color::Color;
+use crate::progress::{self, Progress};
+use crate::report::layout::{WIDTH, verbatim};
+use crate::report::{self, Bar, Next, Report};
+use course::error::Result;
+use course::exit::Exit;
+use course::model::{Course, Exercise};
+use course::text::wrap;
+use runner::grading::outcome::Kind;
+use runner::grading::{self, Graded, Settings};
+
+/// Grades an exercise and prints the result in the chosen format.
+///
+/// # Errors
+/// If the exercise does not exist, the course does not build, or progress cannot be read or written.
+pub fn run(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Write) -> Result<Exit> {
+    if args.all {
+        return run_all(course, args, color, out);
+    }
+    // Read progress first, so that a malformed file is reported before the reader waits for a build.
+    let before = progress::read(&course.root)?;
+    let exercise = match &args.exercise {
+        Some(name) => destination(course, name)?,
+        None => chosen(course, None, &before)?,
+    };
+    let settings = settings(course, args, color)?;
+    warn(course, exercise);
+    let (stamp, bar) = (progress::stamp(course, exercise), Bar::new());
+    let graded = grading::grade(&course.root, exercise, &settings, &|event| {
+        bar.take_in(&event)
+    })?;
+    drop(bar);
+    // Runs with `--seeds` or `--deep` prove less or more than the course asks for.
+    if args.seeds.is_none() && args.deep.is_none() {
+        remember(course, exercise, &graded, stamp)?;
+        switch_to(course, &exercise.id)?;
+    }
+    let report = Report {
+        root: &course.root,
+        exercise,
+        graded: &graded,
+        edition: course.edition,
+        next: Next::Done,
+    };
+    if let (Some(seconds), Graded::Ran(results)) = (args.deep, &graded)
+        && grading::exit(&graded) == Exit::AllPassed
+    {
+        return search_on(&report, results, settings, seconds, out);
+    }
+    let text = match args.format {
+        Format::Text => report::text(&report) + &bearings(course, &report, &before)?,
+        Format::Json => report::json(&report),
+        Format::Junit => report::junit(&report),
+    };
+    out.write_all(text.as_bytes())?;
+    Ok(grading::exit(&graded))
+}
+
+/// What follows the report: what to read for a stub, whether the current exercise has changed, and the last screen.
+fn bearings(course: &Course, report: &Report<'_>, before: &Progress) -> Result<String> {
+    let (exercise, now) = (report.exercise, progress::read(&course.root)?);
+    let id = &exercise.id;
+    let mut parts = Vec::new();
+    let is_unwritten = matches!(report.graded, Graded::Ran(results)
+        if grading::primary_failure(results).is_some_and(|told| told.outcome.kind() == Kind::NotImplemented));
+    if is_unwritten || progress::is_untouched(course, exercise) {
+        let mut lines = report::reading(course, exercise, &now);
+        if exercise.page.is_some() {
+            lines.extend(verbatim("Open", &format!("cargo checker book {id}")));
+        }
+        parts.push(lines);
+    }
+    if now.current.as_ref() == Some(id)
+        && let Some(earlier) = before.current(course).filter(|it| it.id != *id)
+    {
+        let switched = format!(
+            "The current exercise is now `{id}`, instead of `{}`.",
+            earlier.id
+        );
+        parts.push(wrap(&switched, WIDTH));
+    }
+    if !before.record(id).passed() && now.after(course, exercise).is_none() {
+        parts.push(report::finish(course, &now));
+    }
+    let parts = parts.iter().map(|part| format!("\n{}\n", part.join("\n")));
+    Ok(offer(course, exercise, report.graded) + &String::from_iter(parts))
+}
+
+fn settings(course: &Course, args: &RunArgs, color: Color) -> Result<Settings> {
+    Ok(Settings {
+        seeds: args.seeds.or(course.grading.seeds),
+        secret: args.fresh.then(grading::fresh_secret).transpose()?,
+        color: color.stdout && args.format == Format::Text,
+        ..Settings::new(&course.grading)
+    })
+}
+
+/// Saves a result. Take the [`progress::stamp`] before grading, so that an edit in the meantime does not count as graded.
+///
+/// # Errors
+/// If progress cannot be read or written.
+pub fn remember(
+    course: &Course,
+    exercise: &Exercise,
+    graded: &Graded,
+    stamp: String,
+) -> Result<()> {
+    progress::update(&course.root, |progress| {
+        // Code that does not compile is not an attempt.
+        if let Graded::Ran(results) = graded {
+            progress.attempted(exercise, grading::points(results).0);
+        }
+        let record = progress.exercises.get_mut(&exercise.id);
+        match (record.filter(|it| it.passed()), grading::exit(graded)) {
+            (Some(record), Exit::AllPassed) => {
+                (record.passed_with, record.failed_with) = (Some(stamp), None);
+            }
+            (Some(record), Exit::Broken | Exit::DoesNotCompile) => record.failed_with = Some(stamp),
+            _ => {}
+        }
+    })?;
+    Ok(())
+}
