@@ -23,8 +23,7 @@ pub fn share_with(course: &Course) {
 #[cfg(unix)]
 fn simulator(course: &Course) -> String {
     // These are copies, because `verify` rejects links among the files that students get.
-    for name in ["course", "formats", "simulator", "story", "testkit"] {
-        let package = &format!("checker/{name}");
+    for package in ["checker/formats", "checker/simulator", "checker/story"] {
         fs::create_dir_all(course.path(package)).unwrap();
         let parts = ["Cargo.toml", "src"].map(|part| root().join(package).join(part));
         let mut copy = std::process::Command::new("cp");
