@@ -2,25 +2,39 @@
 //!
 //! It uses threads: tokio's sockets, or a library, would add to every reader's first build.
 
+use std::fs;
 use std::io::{self, BufRead, BufReader, ErrorKind, Read, Write};
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
+use std::path::Path;
 use std::sync::Arc;
 use std::thread;
 use std::time::Duration;
 
 use course::error::{Error, Result};
+use runner::grading::artifact_folder;
 
 /// The maximum size of a request without its body, in bytes.
 const HEAD_LIMIT: u64 = 64 * 1024;
 /// How long a client may stall in the middle of a request or a response.
 const PATIENCE: Duration = Duration::from_secs(30);
 
-/// Opens the port that the reader has chosen with `--port`, for this machine only.
+/// What to do if no port can be opened.
+pub const LISTEN_ADVICE: &str = "Allow programs to listen on 127.0.0.1, then try again.";
+
+/// Opens a port for this machine only. With 0, the system chooses a free one.
+///
+/// # Errors
+/// If the system refuses.
+pub fn bind(port: u16) -> io::Result<TcpListener> {
+    TcpListener::bind((Ipv4Addr::LOCALHOST, port))
+}
+
+/// Like [`bind`], for the port that the reader has chosen with `--port`.
 ///
 /// # Errors
 /// If the port is in use, or needs privileges.
 pub fn listen_on(port: u16) -> Result<TcpListener> {
-    TcpListener::bind((Ipv4Addr::LOCALHOST, port)).map_err(|error| {
+    bind(port).map_err(|error| {
         let advice = "Choose another port, or leave out `--port` to take a free one.";
         match error.kind() {
             ErrorKind::AddrInUse => Error::Usage(format!("port {port} is in use\n{advice}")),
@@ -129,4 +143,16 @@ pub fn respond(
          X-Content-Type-Options: nosniff\r\n{headers}\r\n"
     );
     stream.write_all(&[head.as_bytes(), body].concat())
+}
+
+/// Leaves an address beside the pictures of failures, for as long as the result lives. It is a script because a page from
+/// a file can load nothing else. Only the reader can read it.
+pub fn publish_address(root: &Path, name: &str, url: &str) -> Option<tempfile::TempPath> {
+    let folder = artifact_folder(root);
+    let file = folder.join(format!("{name}.js"));
+    fs::create_dir_all(&folder).ok()?;
+    let draft = tempfile::NamedTempFile::new_in(&folder).ok()?;
+    fs::write(&draft, format!("window.faultlineAddress = {url:?};\n")).ok()?;
+    draft.persist(&file).ok()?;
+    tempfile::TempPath::try_from_path(file).ok()
 }

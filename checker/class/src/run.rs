@@ -3,22 +3,20 @@
 use std::collections::BTreeSet;
 use std::num::NonZero;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::thread;
 
 use super::gradebook::{self, Gradebook, Offer};
-use super::judge::{Desk, Task};
+use super::judge::{Grader, Task};
 use super::ledger::{Ledger, as_text};
 use super::line::{Finding, Line};
 use super::submission::{Finder, Found, Submission, Taken};
-use checker::files;
 use course::error::{Error, Result};
-use course::text::count;
+use runner::{files, pool};
+use story::text::count;
 
 /// One run of `grade`.
 pub struct Run<'r, 'c> {
     /// What all submissions have in common.
-    pub desk: &'r Desk<'c>,
+    pub grader: &'r Grader<'c>,
     /// The exercises, in the course's order.
     pub tasks: &'r [Task<'c>],
     /// The results so far.
@@ -92,7 +90,7 @@ impl<'c> Run<'_, 'c> {
         finder: &Finder<'_>,
         regrade: bool,
     ) -> Result<Vec<Offer>> {
-        let lines = side_by_side(self.jobs, submissions, |submission| {
+        let lines = pool::map_on(self.jobs, submissions, |submission| {
             let found = self.tasks.iter().zip(submission.take(finder));
             let lines = found.map(|(task, mut found)| {
                 let remarks = std::mem::take(&mut found.remarks);
@@ -114,7 +112,7 @@ impl<'c> Run<'_, 'c> {
                 && let Some(own) = line.origin.as_mut().filter(|own| own.uploader.is_none())
             {
                 (own.feedback, own.shared) = (origin.feedback.clone(), origin.shared || own.shared);
-                line.seal = self.desk.secret.seal(&line);
+                line.seal = self.grader.secret.seal(&line);
             }
             let deadline = submission.deadline(&line.exercise);
             let mut offer = Offer {
@@ -139,7 +137,7 @@ impl<'c> Run<'_, 'c> {
             .filter_map(|line| Some((self.task(&line.exercise)?, line)));
         let old = old.filter(|(task, line)| is_retried(line) || self.is_outdated(book, task, line));
         let old: Vec<(&Task, Line)> = old.map(|(task, line)| (task, line.clone())).collect();
-        let again = side_by_side(self.jobs, &old, |(task, line)| {
+        let again = pool::map_on(self.jobs, &old, |(task, line)| {
             self.line(task, &line.student, self.found_before(line))
         })?;
         for (line, (_, old)) in again.into_iter().zip(&old) {
@@ -160,7 +158,10 @@ impl<'c> Run<'_, 'c> {
     }
 
     fn is_outdated(&self, book: &Gradebook, task: &Task<'_>, line: &Line) -> bool {
-        !book.is_current(line, &self.desk.basis(task, &line.student, &Taken::Missing))
+        !book.is_current(
+            line,
+            &self.grader.basis(task, &line.student, &Taken::Missing),
+        )
     }
 
     fn outdated<'a>(
@@ -214,7 +215,7 @@ impl<'c> Run<'_, 'c> {
         {
             let (points, possible) = (line.points, line.possible);
             let reason = format!("`{path}` gets {points} of {possible} points, but {doubt}");
-            line = self.desk.grade(task, student, &Taken::Unclear(reason))?;
+            line = self.grader.grade(task, student, &Taken::Unclear(reason))?;
         } else {
             line.path = found.path;
         }
@@ -228,7 +229,7 @@ impl<'c> Run<'_, 'c> {
         {
             line.identify(&identity);
         }
-        line.seal = self.desk.secret.seal(&line);
+        line.seal = self.grader.secret.seal(&line);
         (self.on_line)();
         Ok(line)
     }
@@ -236,10 +237,10 @@ impl<'c> Run<'_, 'c> {
     /// Grades, unless the result is known from the ledger, or from an earlier run with another ledger.
     fn verdict(&self, task: &Task<'_>, student: &str, taken: &Taken) -> Result<Line> {
         let Taken::Work(work) = taken else {
-            return self.desk.grade(task, student, taken);
+            return self.grader.grade(task, student, taken);
         };
         gradebook::keep(self.folder, work)?;
-        let basis = self.desk.basis(task, student, taken);
+        let basis = self.grader.basis(task, student, taken);
         let known = self.ledger.known(student, &task.exercise.id);
         if let Some(line) = known.filter(|line| line.basis == basis) {
             return Ok(line.clone());
@@ -247,7 +248,7 @@ impl<'c> Run<'_, 'c> {
         let cached = self.cached(student, &task.exercise.id);
         let line = match cached.filter(|line| line.basis == basis) {
             Some(line) => line,
-            None => self.desk.grade(task, student, taken)?,
+            None => self.grader.grade(task, student, taken)?,
         };
         self.ledger.add(&line)?;
         if line.is_judged() {
@@ -263,13 +264,13 @@ impl<'c> Run<'_, 'c> {
         let text = std::fs::read(self.cache_file(student, exercise)).ok()?;
         let line: Line = serde_json::from_slice(&text).ok()?;
         let same = line.student == student && line.exercise == exercise;
-        (self.cache == Cache::Used && same && self.desk.secret.has_sealed(&line)).then_some(line)
+        (self.cache == Cache::Used && same && self.grader.secret.has_sealed(&line)).then_some(line)
     }
 
     fn cache_file(&self, student: &str, exercise: &str) -> PathBuf {
         let key = super::seal::digest(format!("{exercise}\0{student}").as_bytes());
         let folder = self
-            .desk
+            .grader
             .course
             .root
             .join("target/faultline/class/verdicts");
@@ -284,36 +285,4 @@ fn assignment(ids: &[&str]) -> String {
         [_, _] | [_, _, _] => ids.join("+"),
         [first, others @ ..] => format!("{first}+{}-more", others.len()),
     }
-}
-
-/// Does `work` on each item, `jobs` at a time, until the first error. The results are in the order of the items.
-fn side_by_side<'t, T: Sync, R: Send>(
-    jobs: NonZero<usize>,
-    items: &'t [T],
-    work: impl Fn(&'t T) -> Result<R> + Sync,
-) -> Result<Vec<R>> {
-    let next = AtomicUsize::new(0);
-    let worker = || -> Result<Vec<(usize, R)>> {
-        let mut done = Vec::new();
-        loop {
-            let index = next.fetch_add(1, Ordering::Relaxed);
-            let Some(item) = items.get(index) else {
-                return Ok(done);
-            };
-            let result = work(item).inspect_err(|_| next.store(items.len(), Ordering::Relaxed));
-            done.push((index, result?));
-        }
-    };
-    let mut all = Vec::new();
-    thread::scope(|scope| {
-        let workers: Vec<_> = (0..jobs.get()).map(|_| scope.spawn(worker)).collect();
-        workers
-            .into_iter()
-            .try_for_each(|worker| match worker.join() {
-                Ok(done) => done.map(|done| all.extend(done)),
-                Err(panic) => std::panic::resume_unwind(panic),
-            })
-    })?;
-    all.sort_by_key(|(index, _)| *index);
-    Ok(all.into_iter().map(|(_, result)| result).collect())
 }

@@ -3,9 +3,6 @@
 //! `FAULTLINE_CLASS` says how many there are.
 #![cfg(target_os = "linux")]
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::Write;
@@ -17,10 +14,10 @@ use std::time::Duration;
 use assert_cmd::cargo::cargo_bin;
 use authoring::variants::patch;
 use class::line::{Finding, Line};
+use course::diagnostics::source::Source;
 use course::model::Exercise;
-use course::source::Source;
-use support::root;
 use tempfile::TempDir;
+use testkit::root;
 
 const EXERCISE: &str = "request-reply";
 

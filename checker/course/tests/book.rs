@@ -1,16 +1,13 @@
 //! The book: what directives become, everything that can be wrong with a page, and the pages of this course.
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
 use std::fs;
 
 use course::book::expand::Expansion;
-use course::book::{ASSETS, links, preprocess};
+use course::book::{ASSETS, preprocess};
+use course::diagnostics::source::Source;
 use course::error::render_all;
-use course::source::Source;
 use serde_json::json;
-use support::{Course, root};
+use testkit::{Course, root};
 
 const QUIZ: &str = include_str!("../../tests/fixtures/quiz/every-kind.toml");
 const TRACE: &str = r#"{"format":2,"nodes":["n0","n1"],"calls":[],"spans":[],"violation":null,"end":2000,
@@ -324,13 +321,13 @@ no language
         )
         .write("book/src/picture.svg", "<svg/>")
         .write("book/src/part.md", "Part of a page.");
-    let problems = links::check(&course.path("")).unwrap_err();
+    let problems = course::book::check::check(&course.path("")).unwrap_err();
     insta::assert_snapshot!("links", render_all(&problems, false));
 }
 
 #[test]
 fn all_that_pages_of_this_course_point_to_is_there() {
-    if let Err(problems) = links::check(&root()) {
+    if let Err(problems) = course::book::check::check(&root()) {
         panic!("{}", render_all(&problems, false));
     }
 }

@@ -4,14 +4,14 @@ use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
-use checker::grading::{self, Build};
 use course::model::Exercise;
 use course::picture::PLAYER_CSS;
 use formats::plan::Plan;
 use formats::record::PLAN_VARIABLE;
+use runner::grading::{self, Build};
 use serde_json::{Value, json};
 
-use crate::http::{Request, Response};
+use crate::server::{Request, Response};
 use crate::suite;
 
 const PAGE: &str = include_str!("page.html");

@@ -6,8 +6,8 @@ use std::path::Path;
 use super::Roster;
 use super::import::{Filled, Note};
 use super::sheet::Kind;
-use crate::report::name;
-use course::text::{count, wrap};
+use crate::sanitize::name;
+use story::text::{count, wrap};
 
 const WIDTH: usize = 80;
 

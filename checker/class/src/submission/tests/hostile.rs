@@ -99,10 +99,11 @@ fn bombs_meet_a_limit() {
 #[test]
 fn a_submission_that_vanishes_is_not_a_missing_one() {
     let folder = written(&files!["ada/lib.rs" => solved(ID)]);
-    let roll = Roll::call(&each(folder.path()), &FINDER, Reading::default()).unwrap();
+    let discovered =
+        Submissions::discover(&each(folder.path()), &FINDER, Reading::default()).unwrap();
     drop(folder);
     assert!(matches!(
-        roll.submissions[0].take(&FINDER)[0].taken,
+        discovered.submissions[0].take(&FINDER)[0].taken,
         Taken::Unreadable(_)
     ));
 }
@@ -117,7 +118,7 @@ fn no_file_of_the_course_can_be_replaced() {
 #[test]
 fn names_are_shown_as_what_they_are() {
     assert_eq!(
-        names::shown(b"a\x1b[31m\xe2\x80\xaeb\xff"),
+        crate::file_names::shown(b"a\x1b[31m\xe2\x80\xaeb\xff"),
         "a\\u{1b}[31m\\u{202e}b\\xff"
     );
 }

@@ -1,0 +1,270 @@
+//! Runs one test, up to twice, and determines its outcome.
+
+use std::io;
+use std::path::Path;
+use std::time::Duration;
+
+use formats::record::{Effort, Verdict};
+use tokio::sync::Semaphore;
+
+use super::Settings;
+use super::attempt::{Attempt, Call, End, JobPermit, Mode, attempt};
+use super::classify::{Cause, Ending, classify, output_tail};
+use super::enclosing_function;
+use super::event::Event;
+use super::outcome::{Crash, Outcome, ScenarioResult};
+use super::prints::{self, Prints};
+use crate::processes::join_all;
+use course::model::Scenario;
+use course::record::Finished;
+
+/// The time limit for a suite that writes a journal.
+const JOURNAL_LIMIT: Duration = Duration::from_secs(60);
+
+/// The result of one scenario, and the bytes it was read from.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ScenarioRun {
+    /// The result.
+    pub result: ScenarioResult,
+    /// The last line of the record without its token; empty if there was no verdict. The same code and settings always give
+    /// the same bytes.
+    pub record: Vec<u8>,
+}
+
+/// Runs all `scenarios` of a suite, several at the same time. The results are in the same order.
+pub async fn run_all(
+    suite: &Path,
+    cwd: &Path,
+    scenarios: &[Scenario],
+    settings: &Settings,
+    on_event: &dyn Fn(Event),
+) -> Vec<ScenarioRun> {
+    let permits = Semaphore::new(settings.jobs.max(1));
+    let runs = scenarios.iter().enumerate().map(async |(index, scenario)| {
+        // The semaphore is never closed, so this always succeeds.
+        let mut permit = permits.acquire().await.ok();
+        let call = Call {
+            suite,
+            cwd,
+            test: &scenario.test,
+            settings,
+        };
+        let run = run(call, scenario, index, JOURNAL_LIMIT, &mut permit, on_event).await;
+        if run.result.outcome != Outcome::Passed {
+            on_event(Event::Failed(Box::new(run.result.clone())));
+        }
+        on_event(Event::Finished { scenario: index });
+        run
+    });
+    join_all(runs).await
+}
+
+/// Runs one scenario, and a second time if that is needed to find out what went wrong.
+pub async fn run(
+    call: Call<'_>,
+    scenario: &Scenario,
+    index: usize,
+    journal_limit: Duration,
+    permit: &mut JobPermit<'_>,
+    on_event: &dyn Fn(Event),
+) -> ScenarioRun {
+    let on_reached = |reached| {
+        on_event(Event::Reached {
+            scenario: index,
+            reached,
+        })
+    };
+    let conclusion = match attempt(call, Mode::Plain, permit, &on_reached).await {
+        Err(error) => Conclusion::no_verdict(format!(
+            "the suite could not be started or monitored: {error}"
+        )),
+        Ok(first) => match recorded_verdict(call, &first) {
+            Some(conclusion) => conclusion,
+            None => {
+                let again = async || {
+                    on_event(Event::LookingInto { scenario: index });
+                    let mode = Mode::Journal {
+                        after: first.record.reached.done,
+                        limit: journal_limit,
+                    };
+                    attempt(call, mode, permit, &on_reached).await
+                };
+                explain(call, &first, journal_limit, again).await
+            }
+        },
+    };
+    ScenarioRun {
+        result: ScenarioResult {
+            test: scenario.test.clone(),
+            title: scenario.title.clone(),
+            points: scenario.points,
+            hint: scenario.hint.clone(),
+            outcome: conclusion.outcome,
+            effort: conclusion.effort,
+            picture: None,
+        },
+        record: conclusion.bytes,
+    }
+}
+
+struct Conclusion {
+    outcome: Outcome,
+    effort: Effort,
+    bytes: Vec<u8>,
+}
+
+impl Conclusion {
+    fn outcome(outcome: Outcome) -> Conclusion {
+        Conclusion {
+            outcome,
+            effort: Effort::default(),
+            bytes: Vec::new(),
+        }
+    }
+
+    fn no_verdict(reason: String) -> Conclusion {
+        Conclusion::outcome(Outcome::NoVerdict { reason })
+    }
+}
+
+/// The verdict, if the record is valid. How the process ended afterwards does not matter.
+fn recorded_verdict(call: Call<'_>, attempt: &Attempt) -> Option<Conclusion> {
+    match (&attempt.record.flaw, &attempt.record.finished) {
+        (None, Some(finished)) => Some(Conclusion {
+            outcome: outcome(call, finished, &attempt.prints),
+            effort: finished.effort,
+            bytes: finished.bytes.clone(),
+        }),
+        _ => None,
+    }
+}
+
+fn outcome(call: Call<'_>, finished: &Finished, prints: &[Prints]) -> Outcome {
+    let with_prints = |mut story| {
+        if call.settings.keeps_prints {
+            prints::add(&mut story, prints);
+        }
+        Box::new(story)
+    };
+    match finished.verdict.clone() {
+        Verdict::Passed => Outcome::Passed,
+        Verdict::Broken(story) => Outcome::Broken(with_prints(story)),
+        Verdict::Crashed(story) => Outcome::Crashed(Crash::Panicked(with_prints(story))),
+        Verdict::Storm(story) => Outcome::Storm(with_prints(story)),
+        Verdict::NotImplemented(place) => {
+            let function = enclosing_function::in_file(call.cwd, &place.file, place.line);
+            Outcome::NotImplemented { place, function }
+        }
+        Verdict::NotDeterministic(difference) => Outcome::NotDeterministic(difference),
+        Verdict::SuiteFault(reason) => Outcome::CourseFault { reason },
+    }
+}
+
+/// Finds out why the first run gave no verdict.
+async fn explain(
+    call: Call<'_>,
+    first: &Attempt,
+    journal_limit: Duration,
+    again: impl AsyncFnOnce() -> io::Result<Attempt>,
+) -> Conclusion {
+    match first.end {
+        End::Exited(status) => match classify(call.test, status, first) {
+            Ending::Course(reason) => Conclusion::outcome(Outcome::CourseFault { reason }),
+            Ending::Unknown(reason) => Conclusion::no_verdict(reason),
+            Ending::Outside(by) => killed(call, &by, again().await.ok()),
+            Ending::Crash(cause) => crashed(call, cause, again().await.ok()),
+        },
+        End::Silent => match (&first.record.flaw, again().await) {
+            (Some(flaw), _) => {
+                Conclusion::no_verdict(format!("the suite was killed after a long silence: {flaw}"))
+            }
+            (None, Ok(second)) => silent(call, &second, journal_limit),
+            (None, Err(error)) => {
+                Conclusion::no_verdict(format!("the suite could not be monitored: {error}"))
+            }
+        },
+        End::Overslept(limit) => overslept(call, limit),
+        End::InvalidRecord | End::TooLong => Conclusion::no_verdict(match &first.record.flaw {
+            Some(flaw) => format!("the suite was killed: {flaw}"),
+            None => "the suite was killed: it took too long".to_owned(),
+        }),
+    }
+}
+
+/// The process crashed. A second run can show in which callback.
+fn crashed(call: Call<'_>, cause: Cause, second: Option<Attempt>) -> Conclusion {
+    let Some(second) = second else {
+        return crash_at(call, cause, None);
+    };
+    // A signal can have another cause, so a valid second run counts. An exit of the process itself has only one cause.
+    if let (Cause::Signal(_), Some(conclusion)) = (&cause, recorded_verdict(call, &second)) {
+        return conclusion;
+    }
+    let same = match second.end {
+        End::Exited(status) => classify(call.test, status, &second) == Ending::Crash(cause.clone()),
+        _ => false,
+    };
+    crash_at(call, cause, second.record.entering().filter(|_| same))
+}
+
+/// The process was killed from outside. That says nothing about the learner's code, but a second run might.
+fn killed(call: Call<'_>, by: &str, second: Option<Attempt>) -> Conclusion {
+    second
+        .and_then(|second| recorded_verdict(call, &second))
+        .unwrap_or_else(|| Conclusion::no_verdict(killed_from_outside(by)))
+}
+
+fn overslept(call: Call<'_>, limit: Duration) -> Conclusion {
+    let by = format!(
+        "the checker, because your code slept for more than {} s in all",
+        limit.as_secs()
+    );
+    crash_at(call, Cause::Signal(by), None)
+}
+
+fn killed_from_outside(by: &str) -> String {
+    format!(
+        "the suite was killed from outside, by {by}; the system does this when it runs out of memory: close other programs"
+    )
+}
+
+fn crash_at(call: Call<'_>, cause: Cause, at: Option<super::outcome::Stuck>) -> Conclusion {
+    Conclusion::outcome(Outcome::Crashed(cause.at(at, call.settings.memory)))
+}
+
+/// The first run fell silent; `second` is the same run with a journal.
+fn silent(call: Call<'_>, second: &Attempt, journal_limit: Duration) -> Conclusion {
+    if let Some(conclusion) = recorded_verdict(call, second) {
+        return conclusion;
+    }
+    let seconds = call.settings.patience.as_secs_f64();
+    match (second.end, second.record.entering()) {
+        (End::Silent, Some(stuck)) => Conclusion::outcome(Outcome::NeverReturns(stuck)),
+        (End::Silent, None) => Conclusion::no_verdict(format!(
+            "the suite made no progress for {seconds} s, twice, outside any callback{}",
+            output_suffix(second)
+        )),
+        (End::Exited(status), at) => match classify(call.test, status, second) {
+            Ending::Crash(cause) => crash_at(call, cause, at),
+            Ending::Course(reason) => Conclusion::outcome(Outcome::CourseFault { reason }),
+            Ending::Outside(by) => Conclusion::no_verdict(killed_from_outside(&by)),
+            Ending::Unknown(reason) => Conclusion::no_verdict(reason),
+        },
+        (End::Overslept(limit), _) => overslept(call, limit),
+        (End::TooLong, _) => Conclusion::no_verdict(format!(
+            "the suite made no progress for {seconds} s; a second, slower run made progress but did not finish within {} s",
+            journal_limit.as_secs_f64()
+        )),
+        (End::InvalidRecord, _) => Conclusion::no_verdict(match &second.record.flaw {
+            Some(flaw) => format!("the suite was killed: {flaw}"),
+            None => "the suite was killed".to_owned(),
+        }),
+    }
+}
+
+fn output_suffix(attempt: &Attempt) -> String {
+    match output_tail(&attempt.stderr.text(), &attempt.stdout.text()) {
+        words if words.is_empty() => words,
+        words => format!(":\n{words}"),
+    }
+}

@@ -1,0 +1,95 @@
+//! The time axis: the position of each row, with the times and silences beside the rows.
+
+use formats::Time;
+
+use super::super::label::{columns, cut};
+use super::super::moments::Moments;
+use super::super::style::LabelStyle;
+use super::columns::AXIS;
+use super::labels::{Anchor, Label};
+use super::phrases::short_duration;
+
+/// The distance from one row to the next, in pixels.
+pub const ROW: f64 = 36.0;
+/// The extra distance for a period without events, however long it is.
+const GAP: f64 = 24.0;
+/// The shortest silence that is marked, in microseconds.
+const SILENCE: u128 = 5_000;
+/// The distance from the top to the first row, and from the last row to the bottom.
+pub(super) const EDGE: f64 = 26.0;
+
+/// The rows from top to bottom.
+pub(super) struct Axis {
+    /// The middle of each row.
+    pub(super) rows: Vec<f64>,
+    /// The labels for times and silences.
+    pub(super) labels: Vec<Label>,
+    /// The middle of each silence.
+    pub(super) silences: Vec<f64>,
+    /// The height of the whole picture.
+    pub(super) height: f64,
+}
+
+/// Places the rows from top to bottom. A time that several rows share is written once.
+pub(super) fn axis(moments: &Moments) -> Axis {
+    let label = |y, text, style| Label {
+        x: AXIS - 20.0,
+        y,
+        anchor: Anchor::End,
+        text,
+        style,
+    };
+    let mut rows = Vec::new();
+    let mut labels = Vec::new();
+    let mut silences = Vec::new();
+    let mut y = EDGE;
+    let mut earlier = Time::ZERO;
+    let mut written = String::new();
+    for moment in &moments.rows {
+        let is_first = rows.is_empty();
+        let silence = moment.at.since(earlier).as_micros();
+        earlier = moment.at;
+        // If rows before the first one were left out, there was no silence.
+        if silence >= SILENCE && !(is_first && moments.before > 0) {
+            y += GAP;
+            let middle = if is_first {
+                EDGE / 2.0 + 4.0
+            } else {
+                y - (ROW + GAP) / 2.0
+            };
+            silences.push(middle);
+            labels.push(label(
+                middle,
+                format!("⋮ {}", short_duration(silence)),
+                LabelStyle::Silence,
+            ));
+        }
+        let time = cut(&milliseconds(moment.at), columns(AXIS - 20.0));
+        if time != written {
+            labels.push(label(y, time.clone(), LabelStyle::Time));
+            written = time;
+        }
+        rows.push(y);
+        y += ROW;
+    }
+    Axis {
+        height: rows.last().unwrap_or(&EDGE) + EDGE,
+        rows,
+        labels,
+        silences,
+    }
+}
+
+/// A time on the axis. It has at most ten characters for times below ten hours.
+pub fn milliseconds(at: Time) -> String {
+    let micros = at.as_micros();
+    if micros >= 10_000_000 {
+        format!(
+            "{}.{:02} s",
+            micros / 1_000_000,
+            micros % 1_000_000 / 10_000
+        )
+    } else {
+        format!("{}.{} ms", micros / 1_000, micros % 1_000 / 100)
+    }
+}

@@ -1,0 +1,84 @@
+//! The rows, one per moment, each with its arrow or sign and its label.
+
+use formats::trace::{Trace, TraceEventKind};
+
+use super::super::moments::{MomentKind, edge};
+use super::super::style::Sign;
+use super::arrows::Arrow;
+use super::label_placement::{candidates, clearest};
+use super::labels::Label;
+use super::phrases::phrase;
+use super::places::Places;
+
+/// A row of the picture.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Row {
+    /// The middle of its height.
+    pub y: f64,
+    /// The message that it shows, as an index into the trace.
+    pub message: Option<usize>,
+    /// Its arrow, if it has one.
+    pub arrow: Option<Arrow>,
+    /// Its sign, and the life line of the sign.
+    pub sign: Option<(Sign, f64)>,
+    /// Its label.
+    pub label: Label,
+}
+
+/// All rows, given the arrow of each.
+pub(super) fn rows(places: &Places<'_>, arrows: &[Option<Arrow>]) -> Vec<Row> {
+    let (trace, columns) = (places.trace, places.columns);
+    places
+        .rows()
+        .zip(arrows)
+        .map(|((moment, y), arrow)| {
+            let what = moment.what;
+            let node = what.node(trace).map(|node| columns.node(node));
+            let sign = sign(trace, what).zip(node);
+            let labels = candidates(columns, y, *arrow, sign, &phrase(trace, what));
+            Row {
+                y,
+                message: message(trace, what),
+                arrow: *arrow,
+                sign,
+                label: clearest(labels, arrows),
+            }
+        })
+        .collect()
+}
+
+fn message(trace: &Trace, what: MomentKind) -> Option<usize> {
+    match what {
+        MomentKind::Event(event) => match trace.events[event].what {
+            TraceEventKind::Deliver { message } => Some(message),
+            _ => None,
+        },
+        MomentKind::Undelivered(message) => Some(message),
+        _ => None,
+    }
+}
+
+fn sign(trace: &Trace, what: MomentKind) -> Option<Sign> {
+    match what {
+        MomentKind::Event(event) => match trace.events[event].what {
+            TraceEventKind::Deliver { message } => {
+                let message = &trace.messages[message];
+                let is_to_itself = message.from == message.to;
+                Some(if is_to_itself { Sign::Loop } else { Sign::Dot })
+            }
+            TraceEventKind::Request { .. } => Some(Sign::Dot),
+            TraceEventKind::Timer { .. } => Some(Sign::Clock),
+            TraceEventKind::Note { .. } => Some(Sign::Note),
+            TraceEventKind::Crash { .. } => Some(Sign::Crash),
+            TraceEventKind::Restart => Some(Sign::Restart),
+            TraceEventKind::Violation { .. } => Some(Sign::Violation),
+            _ => None,
+        },
+        MomentKind::Disk(_, last) => match trace.events[last].what {
+            TraceEventKind::Sync => Some(Sign::Synced),
+            _ => Some(Sign::Unsynced),
+        },
+        MomentKind::Begins(span) | MomentKind::Ends(span) => edge(trace, span, what).sign,
+        MomentKind::Undelivered(_) | MomentKind::Unreached(_) => None,
+    }
+}

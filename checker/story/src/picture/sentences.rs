@@ -1,0 +1,114 @@
+//! What a row shows, as a sentence: for the list of events, for screen readers, and where the pointer rests.
+
+use formats::Time;
+use formats::trace::{Fate, Trace, TraceEventKind};
+
+use super::label::{cut, node_name, one_line};
+use super::lanes;
+use super::layout::disk_words;
+use super::moments::{Moment, MomentKind, edge};
+
+/// The longest quotation, in columns.
+const QUOTED: usize = 160;
+
+/// The sentence for a row, without its time.
+pub fn sentence(trace: &Trace, moment: &Moment) -> String {
+    match moment.what {
+        MomentKind::Event(index) => event(trace, index),
+        MomentKind::Disk(first, last) => {
+            let words = cut(&one_line(&disk_words(trace, first, last)), QUOTED);
+            format!("{}: disk: {words}", node(trace, trace.events[first].node))
+        }
+        MomentKind::Undelivered(index) => {
+            let message = &trace.messages[index];
+            let (from, to) = (node_name(trace, message.from), node_name(trace, message.to));
+            let said = quoted(&message.label);
+            match message.fate {
+                Fate::Cut(_) => format!("{from} → {to}: {said} is stopped by a partition"),
+                Fate::NodeDown(_) => format!("{from} → {to}: {said} arrives, but {to} is down"),
+                _ => format!("{from} → {to}: {said} is lost"),
+            }
+        }
+        MomentKind::Unreached(index) => {
+            let call = &trace.calls[index];
+            let client = lanes::name(call.client);
+            format!(
+                "{client} sends {} to {}, which does not receive it",
+                quoted(&call.request),
+                node_name(trace, call.node)
+            )
+        }
+        MomentKind::Begins(span) | MomentKind::Ends(span) => {
+            edge(trace, span, moment.what).sentence
+        }
+    }
+}
+
+fn event(trace: &Trace, index: usize) -> String {
+    let event = &trace.events[index];
+    let node = node(trace, event.node);
+    match &event.what {
+        TraceEventKind::Start => format!("{node} starts"),
+        TraceEventKind::Request { call } => {
+            let call = &trace.calls[*call];
+            format!(
+                "{} sends {} to {node}",
+                lanes::name(call.client),
+                quoted(&call.request)
+            )
+        }
+        TraceEventKind::Reply { call } => {
+            let call = &trace.calls[*call];
+            let response = quoted(call.response.as_deref().unwrap_or_default());
+            format!("{node} answers {}: {response}", lanes::name(call.client))
+        }
+        TraceEventKind::Deliver { message } => {
+            let message = &trace.messages[*message];
+            let from = node_name(trace, message.from);
+            let said = quoted(&message.label);
+            match (message.copy_of, message.delayed) {
+                (Some(_), _) => format!(
+                    "{node} receives {said} from {from} again, sent at {}",
+                    message.sent
+                ),
+                (None, Some(late)) => {
+                    let late = Time::from_micros(late);
+                    format!(
+                        "{node} receives {said} from {from}, {late} late: sent at {}",
+                        message.sent
+                    )
+                }
+                (None, None) => format!(
+                    "{node} receives {said} from {from}, sent at {}",
+                    message.sent
+                ),
+            }
+        }
+        TraceEventKind::Timer { timer } => format!("{node}: timer {}", quoted(timer)),
+        TraceEventKind::Write { .. } | TraceEventKind::Sync => format!("{node}: disk"),
+        TraceEventKind::Note { text } => format!("{node}: {}", cut(&one_line(text), QUOTED)),
+        TraceEventKind::Crash { lost } if lost.is_empty() => {
+            format!("{node} crashes and loses its memory")
+        }
+        TraceEventKind::Crash { lost } => {
+            let lost = cut(&one_line(&lost.join(", ")), QUOTED);
+            format!("{node} crashes and loses its memory and its unsynced writes: {lost}")
+        }
+        TraceEventKind::Restart => format!("{node} restarts from its disk"),
+        TraceEventKind::Heal => "all faults end".to_owned(),
+        TraceEventKind::Violation { text } => {
+            format!(
+                "the promise is broken: {}",
+                cut(&one_line(text), 2 * QUOTED)
+            )
+        }
+    }
+}
+
+fn node(trace: &Trace, node: Option<usize>) -> String {
+    node.map_or_else(String::new, |node| node_name(trace, node))
+}
+
+fn quoted(text: &str) -> String {
+    format!("“{}”", cut(&one_line(text), QUOTED))
+}
