@@ -1,6 +1,6 @@
 //! The paths under which earlier releases offered items that are now elsewhere.
 
-pub use course::plan;
+pub use course::recordings::plan;
 pub use runner::{files, outdated, scratch};
 
 #[doc(hidden)]

@@ -8,7 +8,7 @@ use std::path::Path;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
-use course::modules::named;
+use course::rust_source::modules::named;
 
 use crate::stub::{bare, stubs_of};
 

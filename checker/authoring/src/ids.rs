@@ -3,7 +3,7 @@
 use std::fs;
 
 use course::error::{Error, Result};
-use course::id::is_kebab_case;
+use course::manifest::id::is_kebab_case;
 use course::model::Course;
 
 /// Checks that `id` is valid; `whose` is `a chapter` or `an exercise`.

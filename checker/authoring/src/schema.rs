@@ -1,13 +1,13 @@
 //! JSON Schemas of the manifests. They let editors complete and explain every key.
 //!
-//! They are generated from the [forms](course::form) that the parser uses, too. They check less than the parser: only
+//! They are generated from the [forms](course::manifest::form) that the parser uses, too. They check less than the parser: only
 //! the parser compares keys and files with each other, and it reports all problems at once, in plain words.
 
 use serde_json::{Map, Value as Json, json};
 
-use course::exercise::EXERCISE;
-use course::form::{Form, ID, Key, Need, Value};
 use course::manifest::COURSE;
+use course::manifest::exercise::EXERCISE;
+use course::manifest::form::{Form, ID, Key, Need, Value};
 use course::quiz::form::QUIZ;
 
 /// The folder of the schemas, relative to the course's folder.

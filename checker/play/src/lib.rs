@@ -19,7 +19,7 @@ use checker::{commands, http, progress};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
-use course::plan;
+use course::recordings::plan;
 use runner::grading::{self, Build};
 use runner::processes::block_on;
 use serde_json::{Value, json};

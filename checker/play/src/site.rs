@@ -5,11 +5,11 @@ use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
 use course::model::Exercise;
-use course::picture::PLAYER_CSS;
 use formats::plan::Plan;
 use formats::record::PLAN_VARIABLE;
 use runner::grading::{self, Build};
 use serde_json::{Value, json};
+use story::picture::PLAYER_CSS;
 
 use crate::server::{Request, Response};
 use crate::suite;

@@ -2,7 +2,7 @@
 //!
 //! This is the last resort. Old code should compile as it is, with a deprecated item if necessary.
 
-use course::words::uncolored;
+use story::words::uncolored;
 
 use crate::conflict_markers;
 

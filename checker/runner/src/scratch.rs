@@ -17,11 +17,11 @@ use std::os::unix::fs::symlink;
 use std::os::windows::fs::symlink_dir as symlink;
 use std::path::{Path, PathBuf};
 
+use course::diagnostics::problem::{Code, Problem};
+use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
-use course::modules::{self, relative};
-use course::problem::{Code, Problem};
-use course::source::{Source, TEXT_LIMIT};
+use course::rust_source::modules::{self, relative};
 use toml_edit::{Array, DocumentMut, Item, Table, TableLike, value};
 use walkdir::WalkDir;
 

@@ -7,7 +7,7 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{CommandFactory, Parser};
 
 use super::Cli;
-use course::problem::closest;
+use course::diagnostics::problem::closest;
 
 /// A word that is not a command, and so may name an exercise or a chapter.
 #[derive(Debug)]

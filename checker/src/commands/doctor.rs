@@ -13,8 +13,8 @@ use crate::progress;
 use crate::update::{Journal, conflicts};
 use course::error::{Error, Result, render_all};
 use course::exit::Exit;
-use course::text::count;
 use runner::cargo::{Folders, tool};
+use story::text::count;
 
 /// Prints versions and folders, and any problems with them. Works without a course.
 ///

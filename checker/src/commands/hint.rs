@@ -10,8 +10,8 @@ use crate::{progress, report};
 use course::error::Result;
 use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
-use course::text::{reflow, wrap};
 use runner::grading::ScenarioResult;
+use story::text::{reflow, wrap};
 
 const WIDTH: usize = 76;
 

@@ -12,10 +12,10 @@ use crate::quiz::select::Asked;
 use crate::report;
 use course::error::{Error, Result};
 use course::exit::Exit;
-use course::hunt::{self, Case};
 use course::model::{Course, Exercise};
 use course::quiz::Question;
-use course::text::count;
+use course::quiz::hunt::{self, Case};
+use story::text::count;
 
 /// Asks about the bugs that the reader has not found yet. If all are found, asks about all of them again.
 ///

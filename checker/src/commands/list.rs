@@ -13,8 +13,8 @@ use course::exit::Exit;
 use course::leftovers::{Leftover, leftovers};
 use course::model::{Course, Edition, Route};
 use course::quiz::{Quiz, load};
-use course::text::{count, wrap};
-use course::words::capitalized;
+use story::text::{count, wrap};
+use story::words::capitalized;
 
 /// What `--route` takes to follow no route.
 const ALL: &str = "all";

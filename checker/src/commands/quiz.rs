@@ -13,14 +13,14 @@ use crate::quiz::select::{Wanted, comes_back, select};
 use crate::quiz::summary::{Closing, words};
 use crate::quiz::{anki, schedule};
 use crate::terminal::markdown;
+use course::diagnostics::problem::did_you_mean;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::Course;
-use course::problem::did_you_mean;
 use course::quiz::model::file;
 use course::quiz::{Loaded, Quiz, load};
-use course::text::{count, wrap};
 use runner::files;
+use story::text::{count, wrap};
 
 /// Asks questions. With `--lint`, checks them instead; with `--export`, exports them.
 ///

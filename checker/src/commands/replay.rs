@@ -14,9 +14,9 @@ use crate::report::{self, Bar, Detail, Next, Report};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
-use course::picture::About;
-use course::plan;
+use course::recordings::plan;
 use runner::grading::{self, Build, Event, Graded, Outcome, ScenarioResult, Settings};
+use story::picture::About;
 
 /// Runs one scenario and shows the story of its failure. It runs with the given seed or with a saved plan; if the
 /// scenario has never failed, it runs as with `run`. Without the name of a scenario, runs every saved plan and shows the

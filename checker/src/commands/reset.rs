@@ -9,7 +9,7 @@ use crate::stub::{Written, has_code, stub_of, write_stub};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
-use course::text::count;
+use story::text::count;
 
 /// Replaces the reader's file with the stub, in one exercise or in all, after asking for confirmation.
 ///

@@ -12,8 +12,8 @@ use crate::sabotage::{Editor, Prediction, Victim};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
-use course::text::count;
 use runner::grading::{self, Graded, Settings};
+use story::text::count;
 
 /// Plays rounds until the reader quits.
 ///

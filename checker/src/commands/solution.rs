@@ -5,10 +5,10 @@ use std::io::Write;
 use super::chosen;
 use crate::cli::SolutionArgs;
 use crate::progress;
+use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Edition};
-use course::source::{Source, TEXT_LIMIT};
 
 /// Prints the path of the annotated solution and the solution itself.
 ///

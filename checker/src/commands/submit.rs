@@ -11,7 +11,7 @@ use crate::zip;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::Course;
-use course::text::{count, wrap};
+use story::text::{count, wrap};
 
 /// Writes the file to hand in before anything is built or downloaded: a deadline does not wait for the compiler or the network.
 ///

@@ -122,7 +122,7 @@ fn table_in<'t>(
 mod tests {
     use super::*;
     use crate::progress::parse;
-    use course::source::Source;
+    use course::diagnostics::source::Source;
 
     fn progress() -> Progress {
         let record = Record {

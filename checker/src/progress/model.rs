@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use course::hunt::Case;
 use course::model::{Exercise, Scenario};
+use course::quiz::hunt::Case;
 
 use super::date::{self, Day};
 

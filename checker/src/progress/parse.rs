@@ -6,10 +6,10 @@ use toml_edit::{DocumentMut, TomlError};
 
 use super::date::Day;
 use super::model::{Card, Progress, Record};
+use course::diagnostics::problem::{Code, Problem};
+use course::diagnostics::source::Source;
 use course::manifest::check_format;
-use course::problem::{Code, Problem};
-use course::source::Source;
-use course::table::{Keys, Reader, Table};
+use course::manifest::table::{Keys, Reader, Table};
 
 /// The format of the progress file that this version reads and writes.
 pub const PROGRESS_FORMAT: u64 = 1;

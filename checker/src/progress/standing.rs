@@ -11,7 +11,7 @@ use walkdir::WalkDir;
 use super::model::Record;
 use crate::stub;
 use course::model::{Course, Exercise};
-use course::modules;
+use course::rust_source::modules;
 
 /// Where the reader stands in an exercise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

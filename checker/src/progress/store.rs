@@ -8,9 +8,9 @@ use super::document::edit;
 use super::lock::lock;
 use super::model::Progress;
 use super::parse::parse;
+use course::diagnostics::problem::{Code, Problem};
+use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
-use course::problem::{Code, Problem};
-use course::source::{Source, TEXT_LIMIT};
 use runner::files;
 
 /// The path of the progress file, relative to the course's folder.

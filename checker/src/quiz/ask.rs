@@ -161,7 +161,7 @@ enum Step {
 impl Desk<'_> {
     fn heading(&mut self, number: usize, of: usize, title: &str) -> Result<()> {
         let text = format!("── Question {number} of {of} · {title} ");
-        let text = course::text::fit(&text, self.width);
+        let text = story::text::fit(&text, self.width);
         let text = text.trim_end();
         let rest = self.width.saturating_sub(text.chars().count() + 1);
         writeln!(

@@ -2,7 +2,7 @@
 
 use course::model::{Chapter, Course};
 use course::quiz::Quiz;
-use course::text::count;
+use story::text::count;
 
 use super::schedule::Standing;
 use super::select::{Wanted, due, select};

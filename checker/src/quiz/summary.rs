@@ -9,7 +9,7 @@ use super::ask::{End, Outcome, Session};
 use super::schedule::Verdict;
 use super::terminal;
 use crate::progress::Day;
-use course::text::count;
+use story::text::count;
 
 /// The data for the end of a session.
 pub struct Closing<'c> {

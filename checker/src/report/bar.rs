@@ -11,8 +11,8 @@ use crossterm::execute;
 use crossterm::style::Print;
 use crossterm::terminal::{Clear, ClearType, size};
 
-use course::text::fit;
 use runner::grading::{Event, Reached};
+use story::text::fit;
 
 /// How long to wait before showing the bar.
 const PATIENCE: Duration = Duration::from_millis(500);

@@ -5,7 +5,7 @@ use formats::trace::Trace;
 
 use super::layout::labeled;
 use super::story_parts::{chart_lines, colored_lines, fold_similar_faults};
-use course::timeline::{Density, Timeline};
+use story::timeline::{Density, Timeline};
 
 /// The parts of a failure. Any of them can be empty.
 #[derive(Default)]
@@ -163,11 +163,8 @@ impl Brief<'_> {
             let line = |line| formats::label::shorten(&format!("  {line}"), width);
             return header.iter().chain(rows).map(line).collect();
         };
-        let roomy = course::timeline::lines(
-            &timeline.rows(course::timeline::ROWS),
-            width,
-            Density::Roomy,
-        );
+        let roomy =
+            story::timeline::lines(&timeline.rows(story::timeline::ROWS), width, Density::Roomy);
         colored_lines(match roomy.len() <= room {
             true => roomy,
             false => timeline.within(width, room),

@@ -34,7 +34,7 @@ pub fn debrief(root: &Path, edition: Edition, exercise: &Exercise, page: &Debrie
 fn games(exercise: &Exercise) -> Vec<String> {
     let id = &exercise.id;
     let mut lines = Vec::new();
-    if exercise.folder.join(course::hunt::FILE).exists() {
+    if exercise.folder.join(course::quiz::hunt::FILE).exists() {
         lines.extend(verbatim("Hunt", &format!("cargo checker hunt {id}")));
         lines.extend(field("", "Read the story of a failure, and name its bug."));
     }

@@ -5,7 +5,7 @@ use colored::Colorize;
 use super::layout::{WIDTH, field, verbatim};
 use crate::progress::Progress;
 use course::model::{Course, Edition, Exercise, Route};
-use course::text::{count, wrap};
+use story::text::{count, wrap};
 
 /// The book's closing page, relative to `book/src`, if the course has one.
 pub fn closing_page(course: &Course) -> Option<&'static str> {

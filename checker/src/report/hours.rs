@@ -3,7 +3,7 @@
 use crate::progress::Progress;
 use course::book::map::Outline;
 use course::model::Route;
-use course::text::count;
+use story::text::count;
 
 /// The time for the reader's path, the time that is left, and the routes with their times.
 pub fn hours(outline: &Outline, progress: &Progress) -> String {

@@ -1,9 +1,9 @@
 //! The story of a hunt, in the lines that its question leaves free.
 
 use super::Brief;
-use course::hunt::{Case, Picture};
 use course::model::Kind;
-use course::timeline::Timeline;
+use course::quiz::hunt::{Case, Picture};
+use story::timeline::Timeline;
 
 /// The story in at most `height` lines. It names no cause, because that is the question.
 pub fn hunted(kind: Kind, case: &Case, width: usize, height: usize) -> Vec<String> {

@@ -5,10 +5,10 @@ use serde::Serialize;
 
 use super::Report;
 use course::exit::Exit;
-use course::timeline::{ROWS, Row, Timeline};
-use course::words::uncolored;
 use runner::grading::outcome::{Crash, Graded, Outcome, ScenarioResult, Stuck};
 use runner::grading::{Scan, earned, exit, points, primary_failure, story};
+use story::timeline::{ROWS, Row, Timeline};
+use story::words::uncolored;
 
 /// The format of [`json`]. It increases when a field is renamed, removed or given another meaning, but not when one is
 /// added.

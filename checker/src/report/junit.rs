@@ -6,10 +6,10 @@ use std::fmt::Write;
 
 use super::Report;
 use super::outcome::{headline, in_full};
-use course::words::uncolored;
 use runner::grading::outcome::Kind;
 use runner::grading::outcome::{Graded, ScenarioResult};
 use runner::grading::{self, points};
+use story::words::uncolored;
 
 /// The whole result of an exercise as a JUnit document.
 pub fn junit(report: &Report<'_>) -> String {

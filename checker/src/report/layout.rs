@@ -3,7 +3,7 @@
 use unicode_width::UnicodeWidthStr;
 
 use crate::terminal::markdown;
-use course::text::wrap;
+use story::text::wrap;
 
 /// The width of the report, in columns.
 pub const WIDTH: usize = 80;

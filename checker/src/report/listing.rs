@@ -4,9 +4,9 @@ use colored::Colorize;
 
 use super::layout::WIDTH;
 use crate::progress::{Progress, Standing};
-use course::hunt;
 use course::model::{Course, Exercise};
-use course::text::{count, fit};
+use course::quiz::hunt;
+use story::text::{count, fit};
 
 /// The columns around an exercise's id and title: `→ ✓ passed once `, ` 10/10 points`, ` 145 min`.
 const BESIDE: usize = 16 + 2 + 13 + 8;

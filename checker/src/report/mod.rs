@@ -24,6 +24,7 @@ use std::path::Path;
 use course::model::{Edition, Exercise};
 use runner::grading::Graded;
 
+pub use self::story::Detail;
 pub use bar::Bar;
 pub use brief::Brief;
 pub use debrief::debrief;
@@ -36,7 +37,6 @@ pub use listing::Listing;
 pub use outcome::{headline, hint, in_full};
 pub use reading::reading;
 pub use sabotage::sabotage;
-pub use story::Detail;
 pub use text::{failure, others, pass, replay, score, styled, text, warnings};
 
 /// The contents of a report.

@@ -9,11 +9,11 @@ use super::layout::{WIDTH, field, item, labeled, paragraph, verbatim};
 use super::story_parts::{INDENT, chart_lines, colored_lines, fold_similar_faults};
 use super::{Brief, Next};
 use course::model::{Exercise, Kind};
-use course::picture;
-use course::timeline::{self, Density, ROWS, Timeline};
-use course::words::lead_in;
 use runner::grading::Outcome;
 use runner::grading::outcome::Crash;
+use story::picture;
+use story::timeline::{self, Density, ROWS, Timeline};
+use story::words::lead_in;
 
 #[doc(hidden)]
 pub use super::story_parts::{

@@ -5,7 +5,7 @@ use formats::chart;
 use formats::record::READABLE_FAULTS;
 use formats::trace::Trace;
 
-use course::timeline::{Line, Tone};
+use story::timeline::{Line, Tone};
 
 /// The indentation of a diagram.
 pub const INDENT: &str = "  ";

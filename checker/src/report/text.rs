@@ -7,10 +7,10 @@ use super::layout::{field, row};
 use super::outcome::{has_plan, headline, in_detail, replay_command};
 use super::{Detail, Next, Report, debrief};
 use course::book;
-use course::text::count;
 use runner::grading::outcome::Kind;
 use runner::grading::outcome::{Graded, Outcome, ScenarioResult};
 use runner::grading::{Scan, earned, is_regression, points, primary_failure};
+use story::text::count;
 
 /// The whole result of an exercise: one line per passed scenario, one line per other failure, one failure in full, the
 /// score, and finally what to do next. At most 80 columns wide, except for commands and compiler messages.

@@ -1,15 +1,15 @@
 //! Writes a stub or other code to the reader's file, without ever losing its contents.
 
-pub use course::markers;
+pub use course::rust_source::markers;
 
 use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
 use crate::progress;
+use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
 use course::model::{Course, Edition, Exercise};
-use course::source::{Source, TEXT_LIMIT};
 use markers::Earlier;
 use runner::files;
 

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use course::source::Source;
+use course::diagnostics::source::Source;
 
 use super::git::Git;
 use super::tree::{Links, names};

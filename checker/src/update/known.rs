@@ -222,7 +222,7 @@ fn taken(git: &Git, offered: &str) -> Option<String> {
 
 /// The latest release that the new course lists and that is in the reader's history.
 fn last_release(git: &Git, new: &Tree) -> Option<String> {
-    let list = new.toml(course::releases::FILE);
+    let list = new.toml(course::manifest::releases::FILE);
     let releases = list.get("release")?.as_array_of_tables()?.iter();
     let commits = releases.filter_map(|release| release.get("commit")?.as_str());
     let commits: Vec<&str> = commits.collect();

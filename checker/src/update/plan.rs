@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::{fs, io};
 
-use course::source::Source;
+use course::diagnostics::source::Source;
 
 use super::carry;
 use super::finish::stamp;
@@ -35,7 +35,7 @@ impl Plan {
         let (before, after) = (own.packages(), new.packages());
         let mut added = &new.exercises() - &own.exercises();
         added.retain(|folder| !known.deleted.contains(&code(folder)));
-        let released = course::releases::read(&new.root).unwrap_or_default();
+        let released = course::manifest::releases::read(&new.root).unwrap_or_default();
         let is_named = |folder: &str| {
             let mut releases = released.iter();
             releases.any(|release| release.exercises.contains_key(&id(folder)))

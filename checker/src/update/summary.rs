@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use course::text::{count, wrap};
 use formats::order::OrderBy;
 use serde::{Deserialize, Serialize};
+use story::text::{count, wrap};
 
 use super::tree::{Links, id, names};
 

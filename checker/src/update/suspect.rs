@@ -57,7 +57,9 @@ pub fn objection(
             .collect()
     };
     let releases = |tree: &Tree| {
-        let text = tree.text(course::releases::FILE).unwrap_or_default();
+        let text = tree
+            .text(course::manifest::releases::FILE)
+            .unwrap_or_default();
         text.matches("[[release]]").count()
     };
     let can_update = |tree: &Tree| tree.stamps.contains_key("checker/src/update/mod.rs");

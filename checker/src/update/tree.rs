@@ -6,7 +6,7 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use course::source::Source;
+use course::diagnostics::source::Source;
 use toml_edit::DocumentMut;
 use walkdir::WalkDir;
 

@@ -8,7 +8,7 @@ use super::verdict::Verdict;
 use crate::progress::{self, Progress};
 use crate::report::{self, layout::field};
 use course::model::{Course, Exercise, Kind};
-use course::text::{count, fit};
+use story::text::{count, fit};
 
 /// With this many lines, a whole story fits below the introduction.
 const TALL: usize = 36;

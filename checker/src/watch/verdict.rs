@@ -8,11 +8,11 @@ use crate::commands;
 use crate::report::story::{Told, WIDEST};
 use crate::report::{self, Brief, Detail, Next, Report};
 use course::model::{Course, Exercise};
-use course::text::{count, fit};
-use course::timeline::Timeline;
-use course::words::uncolored;
 use runner::grading::outcome::Kind;
 use runner::grading::{self, Graded, Outcome, Scan, ScenarioResult};
+use story::text::{count, fit};
+use story::timeline::Timeline;
+use story::words::uncolored;
 
 /// The verdict on the saved code, as far as it is known.
 pub struct Verdict<'c> {

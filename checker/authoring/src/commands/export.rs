@@ -9,7 +9,7 @@ use checker::cli::ExportArgs;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
-use course::text::count;
+use story::text::count;
 
 /// Writes the students' edition of the course into a folder.
 ///

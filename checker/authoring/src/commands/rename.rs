@@ -10,7 +10,7 @@ use course::COURSE_FILE;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::Course;
-use course::text::{count, wrap};
+use story::text::{count, wrap};
 
 const WIDTH: usize = 80;
 /// The maximum number of files to list in a message.

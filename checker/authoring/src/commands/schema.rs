@@ -8,8 +8,8 @@ use checker::cli::SchemaArgs;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::Course;
-use course::text::count;
 use runner::files;
+use story::text::count;
 
 /// Writes the schemas of the manifests. With `--check`, only reports which would change.
 ///

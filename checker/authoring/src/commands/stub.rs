@@ -7,7 +7,7 @@ use checker::stub::{Written, has_code, stub_of, write_stub};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
-use course::text::count;
+use story::text::count;
 
 /// Writes the stub of one exercise or of all. With `--check`, only reports which would change.
 ///

@@ -16,7 +16,7 @@ use checker::watch::Changes;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
-use course::text::count;
+use story::text::count;
 
 /// Checks that one exercise, or every one, is sound, and prints one line per check. With `--watch`, checks again at
 /// every save. With `--mutants`, lists the changes that the suites do not notice; with `--secrets`, how soon they find

@@ -13,7 +13,7 @@ use checker::cli::{WrongAddArgs, WrongCommand};
 use course::error::Result;
 use course::exit::Exit;
 use course::model::{Course, Exercise};
-use course::text::count;
+use story::text::count;
 
 /// Runs `wrong add`, `wrong edit`, `wrong refresh` or `wrong record`.
 ///

@@ -9,8 +9,8 @@ use course::book::directive::Directive;
 use course::book::expand::Expansion;
 use course::book::links::{self, Link, PAGES};
 use course::book::pages::directives;
+use course::diagnostics::source::Source;
 use course::model::{Course, Exercise};
-use course::source::Source;
 
 const SUMMARY: &str = "SUMMARY.md";
 
@@ -74,7 +74,7 @@ fn paths(files: &Files) -> impl Iterator<Item = &str> {
 fn gone(course: &Course, withheld: &Withheld, files: &Files, pages: &Pages) -> BTreeSet<String> {
     let page = |exercise: &Exercise| {
         let page = exercise.page.as_ref()?.to_string_lossy().replace('\\', "/");
-        course::modules::joined("", &page)
+        course::rust_source::modules::joined("", &page)
     };
     let in_chapter = |path: &&str| {
         path.split_once('/')
@@ -120,7 +120,7 @@ fn withheld_directives(withheld: &Withheld, page: &Source) -> Vec<Edit> {
 fn anchors(course: &Course, page: &Source, directive: Range<usize>) -> BTreeSet<String> {
     let alone = Source::new(&page.name, &page.text[directive]);
     let expanded = Expansion::without_drawings(&course.root).page(&alone);
-    links::anchors(&expanded.unwrap_or_default())
+    course::book::check::anchors(&expanded.unwrap_or_default())
 }
 
 /// Turns a link into its words.

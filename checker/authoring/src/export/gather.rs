@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::Files;
-use course::problem::{Code, Problem};
+use course::diagnostics::problem::{Code, Problem};
 
 /// The packages that learners need. Their manifests and sources are exported. `class` has `submit`.
 pub const PACKAGES: [&str; 10] = [
@@ -34,7 +34,7 @@ pub const FILES: [&str; 14] = [
     "book/preprocessor/Cargo.lock",
     "book/preprocessor/Cargo.toml",
     "course.toml",
-    course::releases::FILE,
+    course::manifest::releases::FILE,
     "rust-analyzer.toml",
 ];
 

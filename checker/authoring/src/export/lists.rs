@@ -4,9 +4,10 @@ use toml_edit::{Array, DocumentMut, Item, TableLike, Value, value};
 
 use super::workspace::rewrite_file;
 use super::{Files, Withheld, folder};
+use course::COURSE_FILE;
+use course::diagnostics::problem::Problem;
+use course::manifest::releases;
 use course::model::Course;
-use course::problem::Problem;
-use course::{COURSE_FILE, releases};
 
 /// Rewrites `course.toml`, `releases.toml`, `Cargo.toml`, and the manifests of exercises that continue a withheld one.
 ///

@@ -22,10 +22,10 @@ use checker::commands::LIVE_FILE;
 use checker::stub::generated;
 use checker::stub::markers::Earlier;
 use course::book::ASSETS;
+use course::diagnostics::problem::{Code, Problem};
 use course::error::{Error, Result};
 use course::leftovers::leftovers;
 use course::model::{Course, Exercise, STUB_FILE};
-use course::problem::{Code, Problem};
 use gather::Gatherer;
 use runner::grading::mistakes;
 
@@ -90,7 +90,7 @@ pub fn gathered(course: &Course, withheld: &Withheld, revealed: &[&Exercise]) ->
             gatherer.required(&format!("{folder}/Cargo.toml"));
             gatherer.required(&format!("{folder}/exercise.toml"));
             gatherer.optional(&format!("{folder}/{}", mistakes::FILE));
-            gatherer.optional(&format!("{folder}/{}", course::hunt::FILE));
+            gatherer.optional(&format!("{folder}/{}", course::quiz::hunt::FILE));
             gatherer.optional(&format!("{folder}/{LIVE_FILE}"));
             gatherer.required(&format!("{folder}/tests/grade.rs"));
             let library = format!("{folder}/src/lib.rs");

@@ -3,8 +3,8 @@
 //! The folder can contain more, such as a module that someone wrote while solving the exercise. Such files are private.
 
 use super::gather::Gatherer;
-use course::modules::{candidates, declared};
-use course::problem::{Code, Problem};
+use course::diagnostics::problem::{Code, Problem};
+use course::rust_source::modules::{candidates, declared};
 
 /// Collects the modules below `file`, which was already collected. All of them must be in one of these folders: the first is the
 /// exercise's own, the others belong to the exercises that it continues.

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use super::{Files, Withheld};
 use course::book::directive::Directive;
 use course::book::play::{module_file, plan_file, recorded};
-use course::book::reference::FOLDER;
 use course::book::uses::uses;
 use course::model::Course;
+use course::recordings::reference::FOLDER;
 
 /// Call it when the pages and quizzes that are withheld are no longer among `files`.
 pub fn cut(course: &Course, withheld: &Withheld, files: &mut Files) {

@@ -7,10 +7,10 @@ use toml_edit::{DocumentMut, Item, Table, value};
 use super::gather::PACKAGES;
 use super::{Files, lock};
 use course::COURSE_FILE;
+use course::diagnostics::problem::{Code, Problem};
+use course::diagnostics::source::Source;
 use course::error::Result;
 use course::manifest::STUDENTS;
-use course::problem::{Code, Problem};
-use course::source::Source;
 
 const README: &str = include_str!("../../templates/students.md");
 

@@ -15,10 +15,10 @@ use super::lines::lines;
 use crate::variants::patch::WrongPatch;
 use crate::variants::replay::{failure, survives};
 use crate::variants::{Program, all_patches};
+use course::diagnostics::problem::{Code, Problem};
 use course::error::Result;
-use course::hunt::{self, Bug, Case, FILE, FORMAT, Hunt, Picture};
 use course::model::{Course, Exercise};
-use course::problem::{Code, Problem};
+use course::quiz::hunt::{self, Bug, Case, FILE, FORMAT, Hunt, Picture};
 use runner::grading;
 
 /// The number of wrong answers to a question.

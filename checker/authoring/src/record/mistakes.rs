@@ -10,10 +10,10 @@ use checker::program::meanwhile;
 use course::error::Result;
 use course::exit::Exit;
 use course::model::{Course, Exercise};
-use course::text::count;
 use runner::grading;
 use runner::grading::mistakes::{self, FILE, Mistake};
 use runner::pool;
+use story::text::count;
 
 /// Whether an exercise has such a record. `wrong record` begins one.
 pub fn are_kept(exercise: &Exercise) -> bool {

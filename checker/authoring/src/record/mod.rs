@@ -21,11 +21,11 @@ use self::files::Texts;
 use self::wanted::Runs;
 use crate::variants::{self, Program, Rejected, Sharing, Variant};
 use course::book::play::{module_file, plan_file};
-use course::book::reference::{FOLDER, Run};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
-use course::text::count;
+use course::recordings::reference::{FOLDER, Run};
+use story::text::count;
 
 /// What to do with the recordings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

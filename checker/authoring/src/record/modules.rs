@@ -14,14 +14,14 @@ use std::{env, fs};
 
 use checker::program::meanwhile;
 use course::book::play::{export, module_file};
-use course::book::reference::{FOLDER, Reference};
 use course::error::{Error, Result};
-use course::lexer::tokens;
 use course::model::{Course, Exercise};
-use course::suite;
-use course::text::count;
+use course::recordings::reference::{FOLDER, Reference};
+use course::rust_source::lexer::tokens;
+use course::rust_source::suite;
 use flate2::{Compression, Crc, read::GzEncoder};
 use runner::scratch::{Workspace, write_if_changed};
+use story::text::count;
 use toml_edit::{Array, Value};
 
 use super::Mode;

@@ -12,10 +12,10 @@ use super::wanted::{Runs, Wanted};
 use crate::variants::Program;
 use crate::variants::replay::traced;
 use course::book::play::plan_file;
-use course::book::reference::{Reference, Run};
+use course::diagnostics::problem::{Code, Problem};
 use course::error::{Error, Result};
 use course::model::Scenario;
-use course::problem::{Code, Problem};
+use course::recordings::reference::{Reference, Run};
 use runner::grading::{Outcome, story};
 use runner::pool;
 

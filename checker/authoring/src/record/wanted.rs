@@ -5,13 +5,13 @@ use std::ops::Range;
 
 use course::book::directive::Directive;
 use course::book::play::recorded;
-use course::book::reference::Reference;
 use course::book::shelf::{Missing, Shelf};
 use course::book::uses::uses;
+use course::diagnostics::problem::{Code, Problem};
+use course::diagnostics::source::Source;
 use course::error::Result;
 use course::model::{Course, Exercise, Kind};
-use course::problem::{Code, Problem};
-use course::source::Source;
+use course::recordings::reference::Reference;
 
 /// The runs that are shown, each with the first place that shows it.
 pub type Runs = BTreeMap<Reference, Wanted>;

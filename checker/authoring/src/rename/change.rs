@@ -118,5 +118,5 @@ pub fn of_chapter(id: &str) -> [String; 3] {
 }
 
 fn traces(exercise: &str) -> String {
-    format!("{}/{exercise}", course::book::reference::FOLDER)
+    format!("{}/{exercise}", course::recordings::reference::FOLDER)
 }

@@ -1,9 +1,9 @@
 //! Renames, moves and removes ids in `course.toml`. All else in the file stays as it is.
 
 use course::COURSE_FILE;
+use course::diagnostics::source::Source;
 use course::error::Result;
 use course::manifest::{self, ChapterManifest};
-use course::source::Source;
 
 use super::change::{Place, Subject};
 use super::edits::{Edit, apply};

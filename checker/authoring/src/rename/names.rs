@@ -1,8 +1,8 @@
 //! Finds out what the command line names, and refuses names that cannot be.
 
+use course::diagnostics::problem::closest;
 use course::error::{Error, Result};
 use course::model::Course;
-use course::problem::closest;
 
 use super::change::{Change, Place, Subject, of_chapter, of_exercise};
 use crate::ids;

@@ -6,8 +6,8 @@ use std::path::Path;
 
 use checker::progress;
 use course::COURSE_FILE;
+use course::diagnostics::source::TEXT_LIMIT;
 use course::error::{Error, Result};
-use course::source::TEXT_LIMIT;
 use walkdir::{DirEntry, WalkDir};
 
 use super::change::{Change, Subject};
@@ -194,7 +194,7 @@ fn is_ours(entry: &DirEntry) -> bool {
     let name = entry.file_name().to_string_lossy();
     match entry.depth() {
         0 => true,
-        1 => !SKIPPED.contains(&&*name) && name != course::releases::FILE,
+        1 => !SKIPPED.contains(&&*name) && name != course::manifest::releases::FILE,
         _ => !entry.file_type().is_dir() || !matches!(&*name, "target" | "node_modules"),
     }
 }

@@ -8,7 +8,7 @@ use std::path::Path;
 
 use super::change::{Change, Name};
 use super::edits::line_around;
-use course::modules::{joined, relative};
+use course::rust_source::modules::{joined, relative};
 
 /// A place that names something that changes.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,11 +1,11 @@
 //! Renames and removes exercises in the routes of `course.toml`.
 
 use course::COURSE_FILE;
+use course::diagnostics::source::Source;
 use course::error::Result;
 use course::manifest;
-use course::route::RouteManifest;
-use course::source::Source;
-use course::table::At;
+use course::manifest::route::RouteManifest;
+use course::manifest::table::At;
 
 use super::change::Subject;
 use super::edits::{Edit, apply};

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use course::table::At;
+use course::manifest::table::At;
 
 /// The piece of a list that has to go with one of its items. A comment between two items stays.
 pub fn item_span(text: &str, list: &[At<String>], index: usize) -> Range<usize> {

@@ -6,9 +6,9 @@ use toml_edit::{Array, ArrayOfTables, DocumentMut, Item, Table, value};
 
 use super::template::File;
 use course::COURSE_FILE;
+use course::diagnostics::problem::{Code, Problem};
+use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::Result;
-use course::problem::{Code, Problem};
-use course::source::{Source, TEXT_LIMIT};
 
 /// `course.toml` with the exercise at the end of its chapter. A new chapter is added at the end of the course.
 ///

@@ -1,7 +1,7 @@
 //! Turns the template of a node into that of an incident, so that the example stands once.
 
 use crate::variants::patch::{self, diff_of};
-use course::source::Source;
+use course::diagnostics::source::Source;
 
 /// A file of the node's template, as an incident has it. `solution` is the node's, with its markers.
 pub fn from_node(name: &str, text: &str, solution: &str) -> String {

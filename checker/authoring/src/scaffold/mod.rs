@@ -17,9 +17,9 @@ use std::process::{Command, Stdio};
 
 use crate::ids;
 use checker::stub;
+use course::diagnostics::problem::closest;
 use course::error::{Error, Result};
 use course::model::Course;
-use course::problem::closest;
 use names::Names;
 use runner::cargo::tool;
 use runner::files;

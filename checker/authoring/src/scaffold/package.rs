@@ -6,9 +6,9 @@ use std::path::Path;
 use toml_edit::{DocumentMut, Item};
 
 use super::names::Names;
+use course::diagnostics::problem::{Code, Problem};
+use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::Result;
-use course::problem::{Code, Problem};
-use course::source::{Source, TEXT_LIMIT};
 
 /// The package keys that a workspace can set for all its members.
 const KEYS: [&str; 5] = ["version", "edition", "rust-version", "license", "publish"];

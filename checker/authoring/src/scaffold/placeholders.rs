@@ -6,7 +6,7 @@ use super::names::Names;
 use super::template::{self, Kind};
 use course::book::links::PAGES;
 use course::model::{Course, Exercise};
-use course::text::count;
+use story::text::count;
 
 /// A line with fewer words is a key, a label or code, which a finished exercise has, too.
 const WORDS: usize = 5;

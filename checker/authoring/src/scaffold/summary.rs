@@ -5,8 +5,8 @@ use std::path::Path;
 use super::names::Names;
 use super::template::File;
 use crate::rename::end_of_chapter;
+use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::Result;
-use course::source::{Source, TEXT_LIMIT};
 
 const SUMMARY: &str = "book/src/SUMMARY.md";
 

@@ -12,9 +12,10 @@ use walkdir::{DirEntry, WalkDir};
 use super::variant::{Kind, Variant};
 use super::weave::{Cut, Lines};
 use course::error::{Error, Result};
-use course::lexer::tokens;
 use course::model::{Course, Exercise};
-use course::{modules, suite};
+use course::rust_source::lexer::tokens;
+use course::rust_source::modules;
+use course::rust_source::suite;
 use runner::grading::SWITCH_VARIABLE;
 
 /// The contents of files, by their relative paths.

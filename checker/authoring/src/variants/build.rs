@@ -10,11 +10,11 @@ use super::variant::{Kind, Variant};
 use checker::program::meanwhile;
 use course::error::{Error, Result};
 use course::model::Course;
-use course::text::count;
 use runner::cargo::{Folders, Output, Severity};
 use runner::pool;
 use runner::rustc::{BuildTarget, OPTIMIZED, QUICK};
 use runner::scratch::Workspace;
+use story::text::count;
 
 /// Whether implementations can share an executable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

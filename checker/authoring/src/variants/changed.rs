@@ -6,11 +6,11 @@ use crate::git;
 use course::book::directive::Directive;
 use course::book::links::PAGES;
 use course::book::play::module_file;
-use course::book::reference::FOLDER;
 use course::book::uses::uses;
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 use course::quiz;
+use course::recordings::reference::FOLDER;
 
 /// The beginnings of paths that no verdict of an exercise depends on. Any other path that belongs to no exercise affects all.
 const HARMLESS: &[&str] = &[

@@ -2,10 +2,10 @@
 
 use std::ops::Range;
 
+use course::diagnostics::problem::{Code, Problem, did_you_mean};
+use course::diagnostics::source::Source;
+use course::manifest::table::At;
 use course::model::{Exercise, Scenario};
-use course::problem::{Code, Problem, did_you_mean};
-use course::source::Source;
-use course::table::At;
 
 const HEADERS: [&str; 5] = ["Bug", "Caught-by", "Breaks", "Hint", "Hunt"];
 

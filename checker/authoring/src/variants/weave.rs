@@ -6,7 +6,7 @@
 
 use std::ops::Range;
 
-use course::lexer::{Kind, Token, tokens};
+use course::rust_source::lexer::{Kind, Token, tokens};
 
 /// A source, cut into its skeleton and the bodies of its functions.
 pub struct Cut<'s> {

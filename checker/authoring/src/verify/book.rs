@@ -4,10 +4,10 @@ use super::check::{Line, failed, holds, line, reasons};
 use crate::record::{self, Found};
 use crate::variants::Program;
 use course::book::debrief;
-use course::book::links::{self, PAGES};
+use course::book::links::PAGES;
+use course::diagnostics::problem::Problem;
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
-use course::problem::Problem;
 
 /// The check that readers can reach every page, everything that pages point to, and the answers to what exercises ask them
 /// to predict. `None` if the course has no book.
@@ -15,7 +15,9 @@ pub fn pages(course: &Course) -> Option<Line> {
     if !course.root.join(PAGES).exists() {
         return None;
     }
-    let mut problems = links::check(&course.root).err().unwrap_or_default();
+    let mut problems = course::book::check::check(&course.root)
+        .err()
+        .unwrap_or_default();
     // Otherwise, a page that cannot be read would be reported twice.
     if problems.is_empty() {
         let debriefs = course

@@ -6,7 +6,7 @@ use colored::Colorize;
 
 use course::error::{Error, Result};
 use course::model::Exercise;
-use course::text::wrap;
+use story::text::wrap;
 
 /// The checks of one exercise.
 pub struct Checks<'c> {

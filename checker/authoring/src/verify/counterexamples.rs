@@ -1,7 +1,7 @@
 //! The size of the counterexamples that readers see: the smaller they are, the more they teach.
 
-use course::text::count;
 use runner::grading::story_size;
+use story::text::count;
 
 use super::judge::{Caught, caught};
 use super::runs::Observed;

@@ -11,11 +11,11 @@ use crate::variants::{Kind, Variant};
 use checker::stub::generated;
 use checker::stub::markers::Earlier;
 use course::book::links::PAGES;
+use course::diagnostics::problem::Code;
+use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::Error;
 use course::model::{Course, Exercise};
-use course::problem::Code;
-use course::source::{Source, TEXT_LIMIT};
-use course::text::count;
+use story::text::count;
 
 /// The minimum number of wrong implementations, to show that a suite can tell right from wrong.
 const WRONG: usize = 5;
@@ -315,7 +315,7 @@ fn listed<'c>(
             }
             continue;
         }
-        if !course::id::is_kebab_case(&slug) {
+        if !course::manifest::id::is_kebab_case(&slug) {
             checks.lines.push(failed(
                 check,
                 "its name is not in kebab-case; use only lowercase letters, digits and single hyphens",

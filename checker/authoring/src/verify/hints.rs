@@ -5,8 +5,8 @@ use crate::record;
 use crate::variants::Program;
 use course::error::Result;
 use course::model::Exercise;
-use course::text::count;
 use runner::grading::mistakes::{self, FILE};
+use story::text::count;
 
 /// `None` if the exercise has no such file.
 ///

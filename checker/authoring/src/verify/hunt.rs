@@ -4,9 +4,9 @@ use super::check::{Line, failed, line};
 use crate::variants::Program;
 use crate::variants::replay::{failure, survives};
 use course::error::Result;
-use course::hunt::{self, Bug, FILE};
 use course::model::{Course, Exercise};
-use course::text::count;
+use course::quiz::hunt::{self, Bug, FILE};
+use story::text::count;
 
 /// Replays the plan of each question once per answer. `None` if the exercise has no hunt.
 ///

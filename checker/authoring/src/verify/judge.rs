@@ -7,9 +7,9 @@ use super::lint::is_deprecation;
 use super::runs::{Fresh, Observed};
 use super::stories;
 use crate::variants::{Built, Kind, Rejected, Variant, variant_of};
-use course::text::count;
 use runner::grading::outcome::{Crash, Outcome};
 use runner::grading::{ScenarioResult, ScenarioRun, earned};
+use story::text::count;
 
 /// The maximum number of operations in a counterexample from which a reader can still learn.
 const OPERATIONS: usize = 6;

@@ -11,9 +11,9 @@ use std::collections::BTreeMap;
 
 use super::check::{Line, line};
 use crate::export::Files;
+use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::model::{Course, Exercise, STUB_FILE};
-use course::source::{Source, TEXT_LIMIT};
-use course::text::count;
+use story::text::count;
 
 /// How many lines of code in a row are a step of the answer.
 const STEP: usize = 3;

@@ -40,8 +40,8 @@ use course::error::Result;
 use course::exit::Exit;
 use course::leftovers::leftovers;
 use course::model::{Course, Exercise};
-use course::text::count;
 use runner::pool;
+use story::text::count;
 
 const OUTDATED: &str = "Some generated files are out of date (!), which is normal after an upgrade.\n\
     Run `cargo checker record`. To make this a failure, add `--strict`.";

@@ -5,8 +5,8 @@ use std::path::Path;
 use toml_edit::{DocumentMut, Item};
 
 use super::check::{Checks, line};
+use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::model::{Course, Exercise};
-use course::source::{Source, TEXT_LIMIT};
 
 /// Checks the manifests of both packages.
 pub fn check<'c>(course: &Course, exercise: &'c Exercise, checks: &mut Checks<'c>) {

@@ -5,11 +5,11 @@
 
 use super::check::{Line, line};
 use crate::variants::patch::WrongPatch;
+use course::diagnostics::problem::{Code, Problem};
+use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
-use course::problem::{Code, Problem};
-use course::source::{Source, TEXT_LIMIT};
-use course::text::{count, fit};
+use story::text::{count, fit};
 
 /// How many characters of a promise to show in a message.
 const SHOWN: usize = 100;

@@ -1,10 +1,10 @@
 //! Checks the quizzes of the chapters that contain the exercises.
 
 use super::check::{Line, holds, line};
+use course::diagnostics::problem::Problem;
 use course::model::{Course, Exercise};
-use course::problem::Problem;
 use course::quiz;
-use course::text::count;
+use story::text::count;
 
 /// One line per chapter that has a quiz.
 pub fn check(course: &Course, exercises: &[&Exercise]) -> Vec<Line> {

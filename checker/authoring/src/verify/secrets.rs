@@ -15,9 +15,9 @@ use checker::program::meanwhile;
 use course::error::Result;
 use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
-use course::text::count;
 use runner::grading::{Outcome, ScenarioResult};
 use runner::pool;
+use story::text::count;
 
 /// The percentage of secrets with which a bug must be found soon.
 const MOST: usize = 95;

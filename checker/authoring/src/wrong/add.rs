@@ -11,13 +11,13 @@ use crate::verify::judge::{self, Caught};
 use crate::verify::promises::{self, plain};
 use crate::verify::runs::{self, Observed};
 use checker::program::meanwhile;
+use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
-use course::id::is_kebab_case;
+use course::manifest::id::is_kebab_case;
 use course::model::{Course, Exercise};
-use course::source::{Source, TEXT_LIMIT};
-use course::text::count;
 use runner::files;
 use runner::grading::ScenarioRun;
+use story::text::count;
 
 /// The wrong implementation to add.
 #[derive(Clone, Debug)]

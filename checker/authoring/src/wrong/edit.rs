@@ -13,9 +13,9 @@ use super::merge::{carry, distance, first_marker};
 use super::refresh::{Version, carried_over, patches, read};
 use crate::variants::given::is_as_given;
 use crate::variants::patch::{self, WrongPatch};
+use course::diagnostics::source::Source;
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
-use course::source::Source;
 
 /// What `wrong edit` did.
 pub enum Edited {

@@ -7,10 +7,10 @@ use super::history;
 use super::merge::{Carried, Names, Unclear, carry, distance};
 use crate::variants::given::is_as_given;
 use crate::variants::patch::{self, WrongPatch, diff_of};
+use course::diagnostics::problem::Problem;
+use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::Result;
 use course::model::{Course, Exercise};
-use course::problem::Problem;
-use course::source::{Source, TEXT_LIMIT};
 
 /// The solution of an exercise, and its wrong implementations.
 pub struct Patches<'c> {

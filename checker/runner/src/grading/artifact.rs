@@ -9,9 +9,9 @@ use formats::trace::Trace;
 
 use super::outcome::{Outcome, ScenarioResult, story};
 use crate::files;
+use ::story::picture::{self, About};
+use ::story::words::lead_in;
 use course::model::{Exercise, Scenario};
-use course::picture::{self, About};
-use course::words::lead_in;
 
 /// The prefix of the names of a scenario's files.
 pub fn slug(exercise: &str, test: &str) -> String {
@@ -106,7 +106,8 @@ pub fn about(root: &Path, exercise: &Exercise, result: &ScenarioResult) -> Optio
 
 /// Whether the file has the plan of this story. A replay can draw other runs than the last failure.
 fn is_saved(file: &Path, story: &Story) -> bool {
-    course::plan::read(file, "").is_ok_and(|plan| plan.for_file() == story.plan.for_file())
+    course::recordings::plan::read(file, "")
+        .is_ok_and(|plan| plan.for_file() == story.plan.for_file())
 }
 
 /// Draws a run of a scenario and returns the path of the picture.

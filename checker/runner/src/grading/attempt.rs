@@ -26,7 +26,7 @@ use super::secret::token;
 use super::sleep::Sleep;
 use super::{Launch, SWITCH_VARIABLE, Settings};
 use crate::processes::{Capture, Group, PIECE, drain, read_some};
-use course::record::{Flaw, Record};
+use course::recordings::record::{Flaw, Record};
 
 /// How often to read the record.
 const TICK: Duration = Duration::from_millis(5);

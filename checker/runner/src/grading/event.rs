@@ -1,7 +1,7 @@
 //! Events during the grading of an exercise.
 
 use super::outcome::ScenarioResult;
-pub use course::record::Reached;
+pub use course::recordings::record::Reached;
 
 /// An event to show until there is a result.
 #[derive(Clone, Debug, PartialEq)]

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-pub use course::record::Stuck;
+pub use course::recordings::record::Stuck;
 use formats::record::{Difference, Effort, Place, Story};
 
 /// The result for an exercise: whether it compiled and, if so, the result of each scenario.

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use formats::record::{MARK, Story, signature};
 use formats::trace::{Trace, TraceEvent, TraceEventKind};
 
-use course::picture::escape::visible;
-use course::timeline::PRINTED;
+use story::escape::visible;
+use story::timeline::PRINTED;
 
 /// How many bytes are kept of one callback's output, and of one run's.
 const CALLBACK: usize = 2 * 1024;

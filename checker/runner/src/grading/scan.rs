@@ -5,8 +5,8 @@ use std::path::Path;
 
 use walkdir::WalkDir;
 
-use course::lexer::tokens;
 use course::model::{Exercise, Kind};
+use course::rust_source::lexer::tokens;
 
 /// What the code does outside the simulator.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -16,7 +16,7 @@ use super::outcome::{Crash, Outcome, ScenarioResult};
 use super::prints::{self, Prints};
 use crate::processes::join_all;
 use course::model::Scenario;
-use course::record::Finished;
+use course::recordings::record::Finished;
 
 /// The time limit for a suite that writes a journal.
 const JOURNAL_LIMIT: Duration = Duration::from_secs(60);

@@ -11,9 +11,9 @@ use crate::report::{self, Bar, Next, Report};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
-use course::text::{count, wrap};
 use runner::grading::outcome::Kind;
 use runner::grading::{self, Graded};
+use story::text::{count, wrap};
 
 /// Grades every exercise that has progress or whose code is not the stub, and saves the results. The current exercise stays.
 ///

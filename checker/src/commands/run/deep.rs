@@ -8,9 +8,9 @@ use std::time::Duration;
 use crate::report::{self, Bar, Detail, Report};
 use course::error::{Error, Result};
 use course::exit::Exit;
-use course::text::count;
 use runner::grading::deep::{self, DeepFailure, Depth};
 use runner::grading::{self, Build, Graded, Scan, ScenarioResult, Settings};
+use story::text::count;
 
 /// Prints the scenarios that have `passed`, and searches until one fails, until `seconds` have passed, or until Ctrl-C.
 ///

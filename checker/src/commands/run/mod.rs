@@ -16,9 +16,9 @@ use crate::report::{self, Bar, Next, Report};
 use course::error::Result;
 use course::exit::Exit;
 use course::model::{Course, Exercise};
-use course::text::wrap;
 use runner::grading::outcome::Kind;
 use runner::grading::{self, Graded, Settings};
+use story::text::wrap;
 
 /// Grades an exercise and prints the result in the chosen format.
 ///

@@ -6,9 +6,9 @@ use std::path::PathBuf;
 use super::operators::{Change, changes};
 use super::probe::Probe;
 use crate::variants::{Kind, Variant};
+use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
-use course::source::{Source, TEXT_LIMIT};
 use runner::cargo::Folders;
 
 /// A right design, and what can be made of it.
@@ -63,7 +63,7 @@ pub fn all<'c>(course: &Course, exercise: &'c Exercise) -> Result<Vec<Design<'c>
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         // `verify` reports the other files.
         let slug = name.strip_suffix(".rs");
-        if let Some(slug) = slug.filter(|slug| course::id::is_kebab_case(slug)) {
+        if let Some(slug) = slug.filter(|slug| course::manifest::id::is_kebab_case(slug)) {
             let source = Source::read(&path, &exercise.relative(&course.root, &path), TEXT_LIMIT)?;
             let variant = Variant::new(exercise, Kind::Right, slug, &source.text);
             designs.push(Design::new(course, variant)?);

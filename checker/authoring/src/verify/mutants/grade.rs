@@ -14,12 +14,12 @@ use crate::variants::Program;
 use checker::program::meanwhile;
 use course::error::Result;
 use course::model::Course;
-use course::text::count;
 use runner::grading::Outcome;
 use runner::grading::deep::{self, DeepFailure, Depth};
 use runner::pool;
 use runner::processes::failed;
 use runner::scratch::write_if_changed;
+use story::text::count;
 
 /// How many times longer than its design a mutant may take. Some multiply their messages, and would run for minutes.
 const SLOWER: u32 = 5;

@@ -7,8 +7,8 @@ use syn::visit::{self, Visit};
 use syn::{BinOp, Block, Expr, FnArg, Item, Lit, ReturnType, Signature, Stmt, UnOp};
 
 use super::syntax::{Edit, bytes, functions, insert, is_note};
-use course::lexer::tokens;
-use course::text::fit;
+use course::rust_source::lexer::tokens;
+use story::text::fit;
 
 /// The number of entries that a capped table keeps.
 const CAP: usize = 16;

@@ -10,8 +10,8 @@ use super::grade::{Fate, Probed};
 use checker::report::layout::WIDTH;
 use course::error::Result;
 use course::model::Course;
-use course::text::{count, wrap};
 use runner::grading::story;
+use story::text::{count, wrap};
 
 /// The numbers in a row of the table.
 pub struct Counts {

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::lines::{edits, lines};
 use crate::rustfmt::formatted;
-use course::lexer::{Kind, tokens};
+use course::rust_source::lexer::{Kind, tokens};
 
 /// Names and their new names. String literals count as names, because a key on a disk is often renamed with its field.
 #[derive(Clone, Debug)]
