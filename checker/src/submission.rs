@@ -10,7 +10,7 @@ use course::exit::Exit;
 use course::model::{Course, Exercise};
 use course::rust_source::modules::named;
 
-use crate::stub::{bare, stubs_of};
+use runner::stub::{bare, stubs_of};
 
 /// The contents of files, by their paths in the course.
 pub type Files = BTreeMap<String, Vec<u8>>;

@@ -14,3 +14,4 @@ pub mod pool;
 pub mod processes;
 pub mod rustc;
 pub mod scratch;
+pub mod stub;

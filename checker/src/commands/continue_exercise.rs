@@ -6,11 +6,12 @@ use super::chosen;
 use super::reset::confirmed;
 use crate::cli::ContinueArgs;
 use crate::progress::{self, Progress};
-use crate::stub::{Written, has_code, read, stub_of, without_api_path, write};
+use crate::stub::{Written, write};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
 use runner::grading::{self, Graded};
+use runner::stub::{has_code, read, stub_of, without_api_path};
 
 /// Replaces the reader's file with the one from the exercise before, after asking for confirmation.
 ///

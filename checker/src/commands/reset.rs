@@ -5,10 +5,11 @@ use std::io::{self, BufRead, IsTerminal, Write};
 use super::chosen;
 use crate::cli::ResetArgs;
 use crate::progress;
-use crate::stub::{Written, has_code, stub_of, write_stub};
+use crate::stub::{Written, write_stub};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
+use runner::stub::{has_code, stub_of};
 use story::text::count;
 
 /// Replaces the reader's file with the stub, in one exercise or in all, after asking for confirmation.

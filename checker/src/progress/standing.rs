@@ -9,9 +9,9 @@ use formats::hash::Fnv;
 use walkdir::WalkDir;
 
 use super::model::Record;
-use crate::stub;
 use course::model::{Course, Exercise};
 use course::rust_source::modules;
+use runner::stub;
 
 /// Where the reader stands in an exercise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -5,7 +5,6 @@ use std::path::{MAIN_SEPARATOR_STR, Path, PathBuf};
 
 use super::diff;
 use crate::progress;
-use crate::stub::without_api_path;
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 use runner::files;
@@ -13,6 +12,7 @@ use runner::grading::cancellable::build_with;
 use runner::grading::{self, Build, Event, Graded, ScenarioResult, Settings};
 use runner::processes::block_on;
 use runner::scratch::{Package, Workspace};
+use runner::stub::without_api_path;
 
 /// The copy of a solution that the reader sabotages.
 #[derive(Debug)]

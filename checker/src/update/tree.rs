@@ -11,8 +11,8 @@ use toml_edit::DocumentMut;
 use walkdir::WalkDir;
 
 use super::finish::stamp;
-use crate::stub::markers::{self, Earlier};
 use course::model::GIVEN_FILE;
+use course::rust_source::markers::{self, Earlier};
 
 /// Stamps, by the paths of their files.
 pub type Stamps = BTreeMap<String, String>;

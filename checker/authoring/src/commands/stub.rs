@@ -3,10 +3,11 @@
 use std::io::Write;
 
 use checker::cli::StubArgs;
-use checker::stub::{Written, has_code, stub_of, write_stub};
+use checker::stub::{Written, write_stub};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
+use runner::stub::{has_code, stub_of};
 use story::text::count;
 
 /// Writes the stub of one exercise or of all. With `--check`, only reports which would change.

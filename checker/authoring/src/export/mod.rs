@@ -19,15 +19,15 @@ use std::collections::BTreeMap;
 use std::iter::successors;
 
 use checker::commands::LIVE_FILE;
-use checker::stub::generated;
-use checker::stub::markers::Earlier;
 use course::book::ASSETS;
 use course::diagnostics::problem::{Code, Problem};
 use course::error::{Error, Result};
 use course::leftovers::leftovers;
 use course::model::{Course, Exercise, STUB_FILE};
+use course::rust_source::markers::Earlier;
 use gather::Gatherer;
 use runner::grading::mistakes;
+use runner::stub::generated;
 
 pub use place::put;
 pub use withheld::Withheld;

@@ -16,13 +16,14 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use crate::ids;
-use checker::stub;
+use checker::stub::write_stub;
 use course::diagnostics::problem::closest;
 use course::error::{Error, Result};
 use course::model::Course;
 use names::Names;
 use runner::cargo::tool;
 use runner::files;
+use runner::stub::stub_of;
 
 pub use placeholders::placeholders;
 pub use template::Kind;
@@ -196,8 +197,8 @@ fn tidy(root: &Path, created: &[(String, String)]) {
 /// Writes the stub, generated from the solution on disk.
 fn stub(course: &Course, chapter: &str, id: &str) -> Result<String> {
     let exercise = course::read_exercise(&course.root, chapter, id)?;
-    let stub = stub::stub_of(course, &exercise)?;
-    stub::write_stub(course, &exercise, &stub)?;
+    let stub = stub_of(course, &exercise)?;
+    write_stub(course, &exercise, &stub)?;
     Ok(exercise.relative(&course.root, &exercise.learner_file()))
 }
 

@@ -3,11 +3,11 @@
 use std::path::Path;
 
 use super::patch::diff_of;
-use checker::stub::read;
 use course::diagnostics::problem::{Code, Problem};
 use course::diagnostics::source::Source;
 use course::error::Result;
 use course::model::{Course, Exercise};
+use runner::stub::read;
 
 /// The name of that wrong implementation. Its file has only a header, so that the code stands once, in `given.rs`.
 pub const AS_GIVEN: &str = "as-given";

@@ -4,13 +4,13 @@ use std::path::Path;
 
 use super::given::{is_as_given, with_diff};
 use super::patch::{self, WrongPatch};
-use checker::stub::without_api_path;
 use course::book::shelf::patches;
 use course::diagnostics::problem::Problem;
 use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::Result;
 use course::model::{Course, Exercise, GIVEN_FILE, Scenario};
 use runner::scratch::Package;
+use runner::stub::without_api_path;
 
 /// The kind of an implementation, which decides the result that it must have.
 #[derive(Clone, Debug)]

@@ -8,13 +8,13 @@ use super::promises;
 use crate::variants::given::{AS_GIVEN, with_diff};
 use crate::variants::patch::{self, WrongPatch};
 use crate::variants::{Kind, Variant};
-use checker::stub::generated;
-use checker::stub::markers::Earlier;
 use course::book::links::PAGES;
 use course::diagnostics::problem::Code;
 use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::Error;
 use course::model::{Course, Exercise};
+use course::rust_source::markers::Earlier;
+use runner::stub::generated;
 use story::text::count;
 
 /// The minimum number of wrong implementations, to show that a suite can tell right from wrong.

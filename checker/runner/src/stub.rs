@@ -1,31 +1,13 @@
-//! Writes a stub or other code to the reader's file, without ever losing its contents.
-
-pub use course::rust_source::markers;
+//! Generates the stub of an exercise, compares code with it, and prepares a solution to be built in its place.
 
 use std::fs;
-use std::io::{self, ErrorKind};
-use std::path::{Path, PathBuf};
+use std::io::ErrorKind;
+use std::path::Path;
 
-use crate::progress;
 use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
 use course::model::{Course, Edition, Exercise};
-use markers::Earlier;
-use runner::files;
-
-/// What happened to the reader's file.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Written {
-    /// It already had this code.
-    Unchanged,
-    /// It did not exist, or nobody had changed the stub.
-    Created,
-    /// It was replaced, after a backup.
-    Replaced {
-        /// The backup.
-        backup: PathBuf,
-    },
-}
+use course::rust_source::markers::{self, Earlier};
 
 /// The stub of an exercise, generated from its solution. In the students' edition, the stub that is included.
 ///
@@ -102,46 +84,14 @@ pub fn without_api_path(code: &str) -> String {
 /// # Errors
 /// If the file exists but cannot be read.
 pub fn has_code(exercise: &Exercise, code: &str) -> Result<bool> {
-    Ok(current(&exercise.learner_file())?.is_some_and(|text| same(&text, code)))
+    Ok(read_if_exists(&exercise.learner_file())?.is_some_and(|text| is_same_code(&text, code)))
 }
 
-/// Writes `stub` to the reader's file, after copying its old contents byte for byte to a new backup file.
+/// The bytes of a file, or `None` if it does not exist.
 ///
 /// # Errors
-/// I/O errors; the reader's file is then unchanged.
-pub fn write_stub(course: &Course, exercise: &Exercise, stub: &str) -> Result<Written> {
-    write(course, exercise, stub, stub)
-}
-
-/// Writes `code` to the reader's file, after copying its old contents to a new backup file, unless they are the `stub`.
-///
-/// # Errors
-/// I/O errors; the reader's file is then unchanged.
-pub fn write(course: &Course, exercise: &Exercise, code: &str, stub: &str) -> Result<Written> {
-    let path = exercise.learner_file();
-    let name = exercise.relative(&course.root, &path);
-    let written = match current(&path)? {
-        Some(text) if same(&text, code) => return Ok(Written::Unchanged),
-        Some(text) if !same(&text, stub) => {
-            let failed = |error| Error::system(format!("back up `{name}`"), error, WRITABLE);
-            Written::Replaced {
-                backup: back_up(&course.root, &exercise.id, "rs", &text).map_err(failed)?,
-            }
-        }
-        _ => Written::Created,
-    };
-    let write = || {
-        fs::create_dir_all(exercise.folder.join("src"))?;
-        files::replace(&path, code)
-    };
-    write().map_err(|error| Error::system(format!("write `{name}`"), error, WRITABLE))?;
-    Ok(written)
-}
-
-const WRITABLE: &str =
-    "Nothing was changed. Check that you can write to the folder and that the disk is not full.";
-
-fn current(path: &Path) -> Result<Option<Vec<u8>>> {
+/// If it cannot be read.
+pub fn read_if_exists(path: &Path) -> Result<Option<Vec<u8>>> {
     match fs::read(path) {
         Ok(text) => Ok(Some(text)),
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
@@ -156,32 +106,7 @@ fn current(path: &Path) -> Result<Option<Vec<u8>>> {
     }
 }
 
-fn same(text: &[u8], code: &str) -> bool {
+/// Whether `text` is this code, ignoring the kind of line breaks.
+pub fn is_same_code(text: &[u8], code: &str) -> bool {
     text == code.as_bytes() || String::from_utf8_lossy(text).replace("\r\n", "\n") == code
-}
-
-/// Writes a new backup file. Never overwrites one, even if two processes write at the same time.
-///
-/// # Errors
-/// I/O errors.
-pub fn back_up(root: &Path, name: &str, extension: &str, text: &[u8]) -> io::Result<PathBuf> {
-    let folder = progress::folder(root).join("backups");
-    fs::create_dir_all(&folder)?;
-    let mut number = 1;
-    loop {
-        let path = folder.join(format!("{name}-{number}.{extension}"));
-        match fs::OpenOptions::new()
-            .write(true)
-            .create_new(true)
-            .open(&path)
-        {
-            Ok(mut file) => {
-                io::Write::write_all(&mut file, text)?;
-                file.sync_all()?;
-                return Ok(path);
-            }
-            Err(error) if error.kind() == ErrorKind::AlreadyExists => number += 1,
-            Err(error) => return Err(error),
-        }
-    }
 }

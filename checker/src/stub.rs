@@ -1,0 +1,93 @@
+//! Writes a stub or other code to the reader's file, without ever losing its contents.
+
+use std::fs;
+use std::io::{self, ErrorKind};
+use std::path::{Path, PathBuf};
+
+use crate::progress;
+use course::error::{Error, Result};
+use course::model::{Course, Exercise};
+use runner::files;
+use runner::stub::{is_same_code, read_if_exists};
+
+#[doc(hidden)]
+pub use {
+    course::rust_source::markers,
+    runner::stub::{bare, generated, has_code, read, stub_of, stubs_of, without_api_path},
+};
+
+/// What happened to the reader's file.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Written {
+    /// It already had this code.
+    Unchanged,
+    /// It did not exist, or nobody had changed the stub.
+    Created,
+    /// It was replaced, after a backup.
+    Replaced {
+        /// The backup.
+        backup: PathBuf,
+    },
+}
+
+/// Writes `stub` to the reader's file, after copying its old contents byte for byte to a new backup file.
+///
+/// # Errors
+/// I/O errors; the reader's file is then unchanged.
+pub fn write_stub(course: &Course, exercise: &Exercise, stub: &str) -> Result<Written> {
+    write(course, exercise, stub, stub)
+}
+
+/// Writes `code` to the reader's file, after copying its old contents to a new backup file, unless they are the `stub`.
+///
+/// # Errors
+/// I/O errors; the reader's file is then unchanged.
+pub fn write(course: &Course, exercise: &Exercise, code: &str, stub: &str) -> Result<Written> {
+    let path = exercise.learner_file();
+    let name = exercise.relative(&course.root, &path);
+    let written = match read_if_exists(&path)? {
+        Some(text) if is_same_code(&text, code) => return Ok(Written::Unchanged),
+        Some(text) if !is_same_code(&text, stub) => {
+            let failed = |error| Error::system(format!("back up `{name}`"), error, WRITABLE);
+            Written::Replaced {
+                backup: back_up(&course.root, &exercise.id, "rs", &text).map_err(failed)?,
+            }
+        }
+        _ => Written::Created,
+    };
+    let write = || {
+        fs::create_dir_all(exercise.folder.join("src"))?;
+        files::replace(&path, code)
+    };
+    write().map_err(|error| Error::system(format!("write `{name}`"), error, WRITABLE))?;
+    Ok(written)
+}
+
+const WRITABLE: &str =
+    "Nothing was changed. Check that you can write to the folder and that the disk is not full.";
+
+/// Writes a new backup file. Never overwrites one, even if two processes write at the same time.
+///
+/// # Errors
+/// I/O errors.
+pub fn back_up(root: &Path, name: &str, extension: &str, text: &[u8]) -> io::Result<PathBuf> {
+    let folder = progress::folder(root).join("backups");
+    fs::create_dir_all(&folder)?;
+    let mut number = 1;
+    loop {
+        let path = folder.join(format!("{name}-{number}.{extension}"));
+        match fs::OpenOptions::new()
+            .write(true)
+            .create_new(true)
+            .open(&path)
+        {
+            Ok(mut file) => {
+                io::Write::write_all(&mut file, text)?;
+                file.sync_all()?;
+                return Ok(path);
+            }
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => number += 1,
+            Err(error) => return Err(error),
+        }
+    }
+}
