@@ -12,7 +12,16 @@ pub mod cargo {
 #[doc(hidden)]
 pub mod grading {
     pub use crate::http::publish_address as signpost;
-    pub use runner::grading::{primary_failure as told, *};
+    pub use runner::grading::*;
+
+    /// Only titles count as stages here.
+    pub fn failures(results: &[ScenarioResult]) -> Vec<&ScenarioResult> {
+        rank_failures(&Default::default(), results)
+    }
+
+    pub fn told(results: &[ScenarioResult]) -> Option<&ScenarioResult> {
+        failures(results).first().copied()
+    }
 
     pub mod deep {
         pub use runner::grading::deep::{DeepFailure as Found, *};
@@ -32,4 +41,12 @@ pub mod processes {
 #[doc(hidden)]
 pub mod rooms {
     pub use crate::subcommand::{Package as Room, exec as enter};
+}
+
+impl crate::sabotage::Prediction {
+    #[doc(hidden)]
+    pub fn told(self, results: &[grading::ScenarioResult]) -> Option<&grading::ScenarioResult> {
+        self.named_failure(results)
+            .or_else(|| grading::told(results))
+    }
 }

@@ -93,7 +93,7 @@ pub fn replay(
         writeln!(out, "\n{PERHAPS_ROUNDED}")?;
     }
     if let (true, Graded::Ran(results)) = (args.open, &graded) {
-        let shown = grading::primary_failure(results).or(results.first());
+        let shown = grading::primary_failure(exercise, results).or(results.first());
         let picture = shown.and_then(|result| result.picture.as_ref());
         let told = match picture {
             Some(picture) => {

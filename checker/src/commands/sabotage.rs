@@ -144,7 +144,7 @@ impl Game<'_, '_> {
         let mut picture = None;
         if let Graded::Ran(results) = &graded {
             picture = prediction
-                .told(results)
+                .primary_failure(self.exercise, results)
                 .and_then(|told| self.victim.draw(told));
             if let Some(hit) = prediction.hit(results) {
                 progress::update(&self.course.root, |progress| {

@@ -46,7 +46,9 @@ fn document<'a>(report: &Report<'a>) -> Document<'a> {
     };
     let told = match report.graded {
         Graded::DoesNotCompile { .. } => None,
-        Graded::Ran(results) => primary_failure(results).map(|result| result.test.as_str()),
+        Graded::Ran(results) => {
+            primary_failure(report.exercise, results).map(|result| result.test.as_str())
+        }
     };
     Document {
         format: FORMAT,

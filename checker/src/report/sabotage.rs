@@ -18,7 +18,7 @@ pub fn sabotage(report: &Report<'_>, prediction: Prediction, picture: Option<&Pa
         Graded::Ran(results) => results,
     };
     let mut lines = Vec::new();
-    if let Some(told) = prediction.told(results) {
+    if let Some(told) = prediction.primary_failure(report.exercise, results) {
         lines.extend(failure(report, told, Detail::Rows));
         lines.push(String::new());
     }
@@ -34,14 +34,19 @@ pub fn sabotage(report: &Report<'_>, prediction: Prediction, picture: Option<&Pa
         let title = format!("{} {number}. {}", kind.mark(), result.title);
         lines.extend(styled(row(&title, kind.words()), kind));
     }
-    lines.extend([String::new(), verdict(prediction, results)]);
+    lines.extend([String::new(), verdict(report, prediction, results)]);
     joined(lines)
 }
 
-fn verdict(prediction: Prediction, results: &[ScenarioResult]) -> String {
+fn verdict(report: &Report<'_>, prediction: Prediction, results: &[ScenarioResult]) -> String {
     let kind = |result: &ScenarioResult| result.outcome.kind();
     let named = prediction.named(results).map(kind);
-    match (named, prediction.told(results).map(kind)) {
+    match (
+        named,
+        prediction
+            .primary_failure(report.exercise, results)
+            .map(kind),
+    ) {
         _ if prediction.hit(results).is_some() => "You called it.".to_owned(),
         (None, None) => format!("You called it: nothing broke.\n{SURVIVED}"),
         (Some(_), None) => format!("Not what you predicted: nothing broke.\n{SURVIVED}"),

@@ -379,7 +379,7 @@ fn an_overload_is_told_as_its_chart() {
 fn a_chart_comes_after_a_story_with_rows() {
     let stories = [overload(), usual_story(), overload()];
     let results = results(stories.map(Outcome::Broken));
-    let failures = runner::grading::failures(&results).into_iter();
+    let failures = runner::grading::failures(&exercise(Kind::Node), &results).into_iter();
     let order = Vec::from_iter(failures.map(|result| &*result.test));
     assert_eq!(order, [1, 0, 2].map(|index| TESTS[index].0));
 }
@@ -394,9 +394,31 @@ fn an_earlier_stage_comes_first() {
     results[0].title = "stage 2: large".to_owned();
     results[1].title = "stage 10: not written".to_owned();
     assert_eq!(
-        runner::grading::primary_failure(&results).unwrap().test,
+        runner::grading::primary_failure(&exercise(Kind::Node), &results)
+            .unwrap()
+            .test,
         TESTS[0].0
     );
+}
+
+#[test]
+fn the_stages_in_the_manifest_decide_which_failure_comes_first() {
+    let folder = tempfile::tempdir().unwrap();
+    let exercise = Exercise {
+        folder: folder.path().to_owned(),
+        ..exercise(Kind::Node)
+    };
+    let mut manifest = "title = 't'\nsummary = 's'\nkind = 'node'\nminutes = 1\n".to_owned();
+    for ((test, ..), stage) in TESTS.iter().zip([2, 3, 1]) {
+        manifest += &format!("[[scenario]]\ntest = '{test}'\ntitle = '{test}'\n");
+        manifest += &format!("stage = {stage}\npoints = 1\nhint = 'h'\n");
+    }
+    manifest += &"[[hint]]\ntext = 'h'\n".repeat(3);
+    std::fs::write(folder.path().join("exercise.toml"), manifest).unwrap();
+    let results = results([not_implemented(), not_implemented(), not_implemented()]);
+    let failures = runner::grading::failures(&exercise, &results).into_iter();
+    let order = Vec::from_iter(failures.map(|result| &*result.test));
+    assert_eq!(order, [2, 0, 1].map(|index| TESTS[index].0));
 }
 
 #[test]
@@ -405,7 +427,9 @@ fn what_worked_before_comes_first() {
     let mut results = results(stories.map(Outcome::Broken));
     results[2].points = 0;
     assert_eq!(
-        runner::grading::primary_failure(&results).unwrap().test,
+        runner::grading::primary_failure(&exercise(Kind::Node), &results)
+            .unwrap()
+            .test,
         TESTS[2].0
     );
 }
@@ -487,7 +511,8 @@ fn the_smallest_story_is_told() {
     };
     let told = |outcomes: [&Outcome; 3]| {
         let results = results(outcomes.map(Outcome::clone));
-        runner::grading::primary_failure(&results).map(|told| told.outcome.clone())
+        runner::grading::primary_failure(&exercise(Kind::Node), &results)
+            .map(|told| told.outcome.clone())
     };
     let first = |outcomes| told(outcomes).unwrap();
     assert_eq!(first([&two_faults, &many_operations, &smallest]), smallest);

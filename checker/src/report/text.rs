@@ -33,7 +33,7 @@ pub fn replay(report: &Report<'_>, detail: Detail) -> String {
         Graded::Ran(results) => results,
     };
     let id = &report.exercise.id;
-    let told = primary_failure(results);
+    let told = primary_failure(report.exercise, results);
     let mut lines = match told {
         Some(told) => failure(report, told, detail),
         None => results
@@ -64,7 +64,7 @@ pub fn replay(report: &Report<'_>, detail: Detail) -> String {
 }
 
 fn ran(report: &Report<'_>, results: &[ScenarioResult]) -> Vec<String> {
-    let told = primary_failure(results);
+    let told = primary_failure(report.exercise, results);
     let mut lines = others(report, results, told);
     if let Some(told) = told {
         if !lines.is_empty() {

@@ -1,5 +1,6 @@
 //! What the reader expects of a change.
 
+use course::model::Exercise;
 use runner::grading::{self, Outcome, ScenarioResult};
 
 /// What the reader expects of a change.
@@ -27,9 +28,17 @@ impl Prediction {
     }
 
     /// The failure to show in full: the predicted one, if it happened.
-    pub fn told(self, results: &[ScenarioResult]) -> Option<&ScenarioResult> {
+    pub fn primary_failure<'r>(
+        self,
+        exercise: &Exercise,
+        results: &'r [ScenarioResult],
+    ) -> Option<&'r ScenarioResult> {
+        self.named_failure(results)
+            .or_else(|| grading::primary_failure(exercise, results))
+    }
+
+    pub(crate) fn named_failure(self, results: &[ScenarioResult]) -> Option<&ScenarioResult> {
         self.named(results)
             .filter(|result| result.outcome != Outcome::Passed)
-            .or_else(|| grading::primary_failure(results))
     }
 }

@@ -84,7 +84,7 @@ impl<'c> Verdict<'c> {
     }
 
     fn failures(&self) -> Vec<&ScenarioResult> {
-        let mut failures = grading::failures(self.results());
+        let mut failures = grading::failures(self.exercise, self.results());
         failures.extend(&self.early);
         failures
     }
@@ -325,6 +325,7 @@ impl<'c> Verdict<'c> {
 
     /// Whether every scenario has passed.
     pub fn is_pass(&self) -> bool {
-        !self.results().is_empty() && grading::primary_failure(self.results()).is_none()
+        !self.results().is_empty()
+            && grading::primary_failure(self.exercise, self.results()).is_none()
     }
 }

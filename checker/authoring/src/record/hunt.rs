@@ -126,7 +126,9 @@ fn new_case(culprit: &Suspect, mut others: Vec<&Suspect>) -> Result<Case> {
 /// The story that a learner with this bug would see, as its plan replays it.
 fn smallest_story(program: &Program) -> Result<Option<Story>> {
     let results = program.results()?;
-    match grading::primary_failure(&results).and_then(|told| grading::story(&told.outcome)) {
+    match grading::primary_failure(program.variant.exercise, &results)
+        .and_then(|told| grading::story(&told.outcome))
+    {
         Some(story) => failure(program, &story.plan),
         None => Ok(None),
     }

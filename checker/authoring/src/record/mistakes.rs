@@ -113,7 +113,7 @@ impl Fit {
             let results = program.results()?;
             let mut others = known.clone();
             let own = others.remove(index);
-            let Some((test, signs)) = grading::primary_failure(&results)
+            let Some((test, signs)) = grading::primary_failure(exercise, &results)
                 .and_then(|it| own.failures.get_key_value(&it.test))
             else {
                 continue;

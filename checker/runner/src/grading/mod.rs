@@ -40,7 +40,7 @@ pub use build::{Build, CONTRACT_ADVICE};
 pub use event::{Event, Reached};
 pub use mistakes::give_hints;
 pub use outcome::{Graded, Outcome, ScenarioResult, story};
-pub use ranking::{failures, primary_failure, story_size};
+pub use ranking::{failures, primary_failure, rank_failures, story_size};
 pub use scan::Scan;
 pub use scenario::ScenarioRun;
 pub use score::{earned, exit, is_regression, points};

@@ -1,5 +1,7 @@
 //! Chooses which of several failures to show in full.
 
+use course::manifest::{Stages, read_stages};
+use course::model::Exercise;
 use formats::Family;
 use formats::order::OrderBy;
 use formats::record::{Run, Story};
@@ -15,30 +17,47 @@ const PLAINEST_FIRST: [Family; 8] = {
 };
 
 /// The failure that the reader should fix first, if anything failed.
-pub fn primary_failure(results: &[ScenarioResult]) -> Option<&ScenarioResult> {
-    failures(results).first().copied()
+pub fn primary_failure<'r>(
+    exercise: &Exercise,
+    results: &'r [ScenarioResult],
+) -> Option<&'r ScenarioResult> {
+    failures(exercise, results).first().copied()
+}
+
+/// Like [`rank_failures`], with the stages in the exercise's manifest.
+pub fn failures<'r>(exercise: &Exercise, results: &'r [ScenarioResult]) -> Vec<&'r ScenarioResult> {
+    // A pass need not wait for the manifest to be read.
+    if results
+        .iter()
+        .all(|result| result.outcome == Outcome::Passed)
+    {
+        return Vec::new();
+    }
+    rank_failures(&read_stages(exercise), results)
 }
 
 /// All failures: code that is not implemented yet, then those that put all other verdicts in doubt, then stories from the
 /// smallest. Of two equally small stories, that with the plainer faults comes first. Charts come after other stories,
 /// in the order of their scenarios. But what worked before a repair comes first, because it withholds all points. In an
 /// exercise with stages, that is the order within each stage.
-pub fn failures(results: &[ScenarioResult]) -> Vec<&ScenarioResult> {
+pub fn rank_failures<'r>(
+    stages: &Stages,
+    results: &'r [ScenarioResult],
+) -> Vec<&'r ScenarioResult> {
     let failed = results
         .iter()
         .filter(|result| result.outcome != Outcome::Passed);
     let mut failed: Vec<&ScenarioResult> = failed.collect();
     failed.order_by_key(|result| {
         let (group, size) = rank(&result.outcome);
-        (stage(result), group, !is_regression(result), size)
+        (
+            stages.of(&result.test, &result.title),
+            group,
+            !is_regression(result),
+            size,
+        )
     });
     failed
-}
-
-/// The number in a title like `stage 2: …`.
-fn stage(result: &ScenarioResult) -> Option<u32> {
-    let (number, _) = result.title.strip_prefix("stage ")?.split_once(':')?;
-    number.parse().ok()
 }
 
 fn rank(outcome: &Outcome) -> (u8, [usize; 4]) {

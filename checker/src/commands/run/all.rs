@@ -38,7 +38,7 @@ pub fn run_all(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Writ
                 if args.seeds.is_none() {
                     remember(course, exercise, &graded, stamp)?;
                 }
-                let result = result(&graded, before.record(&exercise.id).passed());
+                let result = result(exercise, &graded, before.record(&exercise.id).passed());
                 all.push((exercise, graded));
                 result
             }
@@ -82,13 +82,13 @@ fn is_failure(exit: Exit) -> bool {
 }
 
 /// The mark and the words in an exercise's line.
-fn result(graded: &Graded, has_passed: bool) -> (Kind, String) {
+fn result(exercise: &Exercise, graded: &Graded, has_passed: bool) -> (Kind, String) {
     let (kind, words) = match graded {
         Graded::DoesNotCompile { .. } => (Kind::Broken, "does not compile".to_owned()),
         Graded::Ran(results) => {
             let (earned, possible) = grading::points(results);
             let points = format!("{earned}/{}", count(possible, "point"));
-            match grading::primary_failure(results).map(|told| told.outcome.kind()) {
+            match grading::primary_failure(exercise, results).map(|told| told.outcome.kind()) {
                 None => (Kind::Passed, points),
                 Some(kind) => (kind, format!("{} · {points}", kind.words())),
             }

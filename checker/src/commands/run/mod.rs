@@ -73,7 +73,7 @@ fn bearings(course: &Course, report: &Report<'_>, before: &Progress) -> Result<S
     let id = &exercise.id;
     let mut parts = Vec::new();
     let is_unwritten = matches!(report.graded, Graded::Ran(results)
-        if grading::primary_failure(results).is_some_and(|told| told.outcome.kind() == Kind::NotImplemented));
+        if grading::primary_failure(exercise, results).is_some_and(|told| told.outcome.kind() == Kind::NotImplemented));
     if is_unwritten || progress::is_untouched(course, exercise) {
         let mut lines = report::reading(course, exercise, &now);
         if exercise.page.is_some() {
