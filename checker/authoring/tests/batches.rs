@@ -2,17 +2,14 @@
 //!
 //! `FAULTLINE_EXERCISES` names exercises whose implementations are all compared, with spaces between them.
 
-#[path = "../../tests/support/mod.rs"]
-mod support;
-
 use std::fs;
 use std::time::Duration;
 
 use authoring::variants::{self, Kind, Sharing, Variant, side_by_side};
 use authoring::verify;
-use checker::grading::outcome::Crash;
-use checker::grading::{Outcome, ScenarioResult};
 use course::model::Course;
+use runner::grading::outcome::Crash;
+use runner::grading::{Outcome, ScenarioResult};
 
 const SEND: &str = "ctx.send(SERVER, Message::Ask { number, request });";
 
@@ -37,7 +34,7 @@ const EDITS: [(&str, &str, &str); 6] = [
 ];
 
 fn course() -> Course {
-    course::read(&fs::canonicalize(support::root()).unwrap()).unwrap()
+    course::read(&fs::canonicalize(testkit::root()).unwrap()).unwrap()
 }
 
 /// The results of both kinds of build, which must be the same.

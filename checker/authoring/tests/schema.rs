@@ -1,16 +1,15 @@
 //! The schemas for editors: up to date, accepting every manifest, refusing every misspelt key, and known to the editor.
 
 mod judge;
-#[path = "../../tests/support/mod.rs"]
-mod support;
 
 use std::fs;
 
 use authoring::schema::{FOLDER, Schema, schemas};
-use course::source::Source;
-use course::{exercise, manifest, quiz};
+use course::diagnostics::source::Source;
+use course::manifest::exercise;
+use course::{manifest, quiz};
 use serde_json::Value;
-use support::{Course, root};
+use testkit::{Course, root};
 use toml_edit::{DocumentMut, Item, TableLike};
 
 fn schema(file: &str) -> Value {

@@ -3,10 +3,10 @@
 use std::fs;
 
 use authoring::variants::{self, Variant};
-use checker::grading::Graded;
 use checker::report::{self, Next, Report};
+use runner::grading::Graded;
 
-use crate::support::{Course, root};
+use testkit::{Course, root};
 
 const ID: &str = "lamport-clock";
 const EXERCISE: &str = "exercises/consistency/lamport-clock";

@@ -1,18 +1,18 @@
 //! What `grade` prints at the end: the numbers, and the name of everyone who needs a look.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::{self, Write};
+use std::io::Write;
 
+use super::print::say;
 use super::term::Term;
 use crate::feedback;
 use crate::gradebook::Offer;
 use crate::line::{Finding, Line};
-use crate::report::name;
+use crate::sanitize::name;
 use course::error::Result;
 use course::exit::Exit;
-use course::picture::escape::visible;
-use course::text::{count, wrap};
-use course::words::capitalized;
+use story::text::count;
+use story::words::capitalized;
 
 const KINDS: [&str; 7] = [
     "all points",
@@ -42,14 +42,6 @@ fn kind(line: &Line) -> &'static str {
         Finding::Unclear { .. } => 5,
         Finding::NoVerdict { .. } => 6,
     }]
-}
-
-/// Prints a text that may come from a student, on lines that fit a terminal.
-pub fn say(out: &mut dyn Write, text: &str) -> io::Result<()> {
-    for (index, line) in wrap(&visible(text), 78).iter().enumerate() {
-        writeln!(out, "{}{line}", if index == 0 { "" } else { "  " })?;
-    }
-    Ok(())
 }
 
 /// Prints what a run has found. `book` is the whole gradebook.

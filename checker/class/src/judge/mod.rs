@@ -26,12 +26,16 @@ use super::similar;
 use super::submission::{Taken, Work};
 use super::toolchain::{Material, Toolchain};
 use crate::confine::{Confinement, Level, Limits, Purpose, runtime, starters};
-use checker::grading::outcome::{Kind, Outcome, ScenarioResult};
-use checker::grading::{self, Launch, Settings};
 use checker::stub::{stub_of, without_api_path};
+use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
 use course::model::{self, Course, Exercise};
-use course::source::{Source, TEXT_LIMIT};
+use runner::grading::outcome::{Kind, Outcome, ScenarioResult};
+use runner::grading::{self, Launch, Settings};
+
+// Released paths.
+#[doc(hidden)]
+pub use Grader as Desk;
 
 /// The limit on processor time for one scenario, in seconds.
 const PROCESSOR: u64 = 300;
@@ -41,7 +45,7 @@ const PROCESSOR: u64 = 300;
 const SLEEP: u32 = 5;
 
 /// What all submissions have in common.
-pub struct Desk<'c> {
+pub struct Grader<'c> {
     /// The course.
     pub course: &'c Course,
     /// The compiler and the libraries for submissions.
@@ -77,7 +81,7 @@ struct Search {
     is_thorough: bool,
 }
 
-impl<'c> Desk<'c> {
+impl<'c> Grader<'c> {
     /// Builds the libraries that these exercises need.
     ///
     /// # Errors
@@ -87,9 +91,9 @@ impl<'c> Desk<'c> {
         exercises: &[&Exercise],
         secret: Secret,
         level: Level,
-    ) -> Result<Desk<'c>> {
+    ) -> Result<Grader<'c>> {
         scratch::sweep(course);
-        Ok(Desk {
+        Ok(Grader {
             course,
             toolchain: Toolchain::prepare(course, exercises)?,
             secret,
@@ -220,7 +224,7 @@ impl<'c> Desk<'c> {
         match built {
             Ok(program) => self.run(task, student, &program),
             Err(Stop::Failed(messages) | Stop::Exhausted(messages)) => {
-                let messages = checker::outdated::with_advice(messages);
+                let messages = runner::outdated::with_advice(messages);
                 Ok(Finding::DoesNotCompile { messages })
             }
             Err(Stop::Refused(reason)) => Ok(Finding::Refused { reason }),
@@ -381,7 +385,7 @@ pub fn course_fault(stop: Stop) -> Error {
     match stop {
         Stop::System(error) => error,
         Stop::Failed(messages) if machine::is_cleared(&messages) => {
-            let messages = checker::outdated::with_advice(messages);
+            let messages = runner::outdated::with_advice(messages);
             Error::DoesNotBuild { messages }
         }
         Stop::Refused(messages) => Error::DoesNotBuild { messages },
