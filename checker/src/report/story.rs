@@ -11,7 +11,7 @@ use super::{Brief, Next};
 use course::model::{Exercise, Kind};
 use runner::grading::Outcome;
 use runner::grading::outcome::Crash;
-use story::picture;
+use story::can_be_drawn;
 use story::timeline::{self, Density, ROWS, Timeline};
 use story::words::lead_in;
 
@@ -194,7 +194,7 @@ pub const WIDEST: usize = 120;
 fn diagram(story: &Story, width: Option<usize>) -> Vec<String> {
     let room = width.map_or(0, |width| width.min(WIDEST) - INDENT.len());
     match &story.trace {
-        Some(trace) if room > diagram::WIDTH && picture::can_be_drawn(trace) => {
+        Some(trace) if room > diagram::WIDTH && can_be_drawn(trace) => {
             diagram::draw_within(trace, room)
         }
         _ => story.diagram.clone(),

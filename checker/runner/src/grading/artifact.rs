@@ -9,9 +9,9 @@ use formats::trace::Trace;
 
 use super::outcome::{Outcome, ScenarioResult, story};
 use crate::files;
-use ::story::picture::{self, About};
-use ::story::words::lead_in;
 use course::model::{Exercise, Scenario};
+use story::picture::{self, About};
+use story::words::lead_in;
 
 /// The prefix of the names of a scenario's files.
 pub fn slug(exercise: &str, test: &str) -> String {

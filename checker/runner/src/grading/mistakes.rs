@@ -13,8 +13,8 @@ use serde::{Deserialize, Serialize};
 
 use super::Scan;
 use super::outcome::{Outcome, ScenarioResult, story};
-use ::story::timeline::Timeline;
 use course::model::{Exercise, Kind};
+use story::timeline::Timeline;
 
 /// The name of the file in the exercise's folder; `cargo checker wrong record` writes it.
 pub const FILE: &str = "mistakes.json";
