@@ -47,7 +47,7 @@ fn the_recipe_keeps_every_byte_and_the_progress() {
     for (index, folder) in solved.into_iter().enumerate() {
         let name = format!("exercises/{folder}/src/lib.rs");
         let solution = reader.read(&format!("solutions/{folder}/src/lib.rs"));
-        reader.write(&name, &checker::stub::without_api_path(&solution));
+        reader.write(&name, &runner::stub::without_api_path(&solution));
         match index {
             0 => reader.commit(),
             1 => drop(reader.git(&["add", &name])),

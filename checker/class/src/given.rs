@@ -7,10 +7,10 @@ use std::path::PathBuf;
 use serde::Deserialize;
 use walkdir::WalkDir;
 
-use checker::stub::stub_of;
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 use course::rust_source::modules;
+use runner::stub::stub_of;
 
 #[derive(Deserialize)]
 struct Given {

@@ -18,9 +18,9 @@ use std::path::{Path, PathBuf};
 use std::process::Output;
 use std::sync::{LazyLock, Mutex, MutexGuard};
 
-use checker::stub::without_api_path;
 use class::similar;
 use list::{ATTACKS, Attack, Danger};
+use runner::stub::without_api_path;
 use serde_json::Value;
 use testkit::{Course, root};
 

@@ -4,11 +4,11 @@ use std::panic::{self, AssertUnwindSafe};
 
 use authoring::variants::patch;
 use checker::progress;
-use checker::stub::markers;
 use course::diagnostics::problem::Problem;
 use course::diagnostics::source::Source;
 use course::manifest::exercise;
 use course::recordings::plan;
+use course::rust_source::markers;
 use course::rust_source::suite;
 use course::{manifest, quiz};
 use rand::{RngExt, SeedableRng};

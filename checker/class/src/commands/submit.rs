@@ -10,11 +10,11 @@ use crate::submission::{Contents, Finder, Taken, Work};
 use crate::toolchain::Toolchain;
 use crate::{given, machine};
 use checker::cli::SubmitArgs;
-use checker::stub::stub_of;
 use checker::submission::{Submission, main_file, unchecked};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
+use runner::stub::stub_of;
 use story::text::count;
 
 /// Checks the file to hand in.

@@ -9,10 +9,10 @@ use super::scratch::scratch;
 use super::{Grader, Search, Task};
 use crate::compile::{Program, Stop};
 use crate::machine;
-use checker::stub::{read, stub_of, without_api_path};
 use course::error::Result;
 use course::model::Scenario;
 use runner::grading::outcome::{Kind, Outcome};
+use runner::stub::{read, stub_of, without_api_path};
 
 /// A program that is known to work.
 pub struct Control {

@@ -26,12 +26,12 @@ use super::similar;
 use super::submission::{Taken, Work};
 use super::toolchain::{Material, Toolchain};
 use crate::confine::{Confinement, Level, Limits, Purpose, runtime, starters};
-use checker::stub::{stub_of, without_api_path};
 use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
 use course::model::{self, Course, Exercise};
 use runner::grading::outcome::{Kind, Outcome, ScenarioResult};
 use runner::grading::{self, Launch, Settings};
+use runner::stub::{stub_of, without_api_path};
 
 // Released paths.
 #[doc(hidden)]

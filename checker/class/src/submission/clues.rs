@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, HashMap};
 use super::file_kind::{is_root, is_rust};
 use super::unpack::{Contents, Entry};
 use crate::file_names::{join, stem};
-use checker::stub::{bare, stubs_of};
 use course::model::{Course, Exercise};
+use runner::stub::{bare, stubs_of};
 
 /// What tells the exercises of a course apart.
 pub struct Clues<'c> {

@@ -13,9 +13,9 @@ use crate::file_names::{last, stem};
 use crate::given::contract;
 use crate::line::IGNORED_LIMIT;
 use crate::seal::digest;
-use checker::stub::bare;
 use course::error::Result;
 use course::model::{Course, Exercise};
+use runner::stub::bare;
 
 /// The maximum number of files to compare for one exercise.
 const CANDIDATES: usize = 50;

@@ -10,8 +10,8 @@ use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
 use super::*;
-use checker::stub::{stub_of, without_api_path};
 use course::model::{Course, Exercise};
+use runner::stub::{stub_of, without_api_path};
 
 const ID: &str = "request-reply";
 const FILE: &str = "exercises/why-distribute/request-reply/src/lib.rs";

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::process::{Command, Stdio};
 
 use assert_cmd::cargo::cargo_bin;
-use checker::stub::without_api_path;
+use runner::stub::without_api_path;
 use tempfile::TempDir;
 
 pub fn root() -> PathBuf {
