@@ -8,9 +8,9 @@ use std::path::Path;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
-use course::modules::named;
+use course::rust_source::modules::named;
 
-use crate::stub::{bare, stubs_of};
+use runner::stub::{bare, stubs_of};
 
 /// The contents of files, by their paths in the course.
 pub type Files = BTreeMap<String, Vec<u8>>;

@@ -9,11 +9,11 @@ use super::layout::{WIDTH, field, item, labeled, paragraph, verbatim};
 use super::story_parts::{INDENT, chart_lines, colored_lines, fold_similar_faults};
 use super::{Brief, Next};
 use course::model::{Exercise, Kind};
-use course::picture;
-use course::timeline::{self, Density, ROWS, Timeline};
-use course::words::lead_in;
 use runner::grading::Outcome;
 use runner::grading::outcome::Crash;
+use story::can_be_drawn;
+use story::timeline::{self, Density, ROWS, Timeline};
+use story::words::lead_in;
 
 #[doc(hidden)]
 pub use super::story_parts::{
@@ -194,7 +194,7 @@ pub const WIDEST: usize = 120;
 fn diagram(story: &Story, width: Option<usize>) -> Vec<String> {
     let room = width.map_or(0, |width| width.min(WIDEST) - INDENT.len());
     match &story.trace {
-        Some(trace) if room > diagram::WIDTH && picture::can_be_drawn(trace) => {
+        Some(trace) if room > diagram::WIDTH && can_be_drawn(trace) => {
             diagram::draw_within(trace, room)
         }
         _ => story.diagram.clone(),

@@ -7,10 +7,10 @@ use super::layout::{field, row};
 use super::outcome::{has_plan, headline, in_detail, replay_command};
 use super::{Detail, Next, Report, debrief};
 use course::book;
-use course::text::count;
 use runner::grading::outcome::Kind;
 use runner::grading::outcome::{Graded, Outcome, ScenarioResult};
 use runner::grading::{Scan, earned, is_regression, points, primary_failure};
+use story::text::count;
 
 /// The whole result of an exercise: one line per passed scenario, one line per other failure, one failure in full, the
 /// score, and finally what to do next. At most 80 columns wide, except for commands and compiler messages.
@@ -33,7 +33,7 @@ pub fn replay(report: &Report<'_>, detail: Detail) -> String {
         Graded::Ran(results) => results,
     };
     let id = &report.exercise.id;
-    let told = primary_failure(results);
+    let told = primary_failure(report.exercise, results);
     let mut lines = match told {
         Some(told) => failure(report, told, detail),
         None => results
@@ -64,7 +64,7 @@ pub fn replay(report: &Report<'_>, detail: Detail) -> String {
 }
 
 fn ran(report: &Report<'_>, results: &[ScenarioResult]) -> Vec<String> {
-    let told = primary_failure(results);
+    let told = primary_failure(report.exercise, results);
     let mut lines = others(report, results, told);
     if let Some(told) = told {
         if !lines.is_empty() {

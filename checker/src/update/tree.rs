@@ -6,13 +6,13 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use course::source::Source;
+use course::diagnostics::source::Source;
 use toml_edit::DocumentMut;
 use walkdir::WalkDir;
 
 use super::finish::stamp;
-use crate::stub::markers::{self, Earlier};
 use course::model::GIVEN_FILE;
+use course::rust_source::markers::{self, Earlier};
 
 /// Stamps, by the paths of their files.
 pub type Stamps = BTreeMap<String, String>;

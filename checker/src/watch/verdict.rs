@@ -8,11 +8,11 @@ use crate::commands;
 use crate::report::story::{Told, WIDEST};
 use crate::report::{self, Brief, Detail, Next, Report};
 use course::model::{Course, Exercise};
-use course::text::{count, fit};
-use course::timeline::Timeline;
-use course::words::uncolored;
 use runner::grading::outcome::Kind;
 use runner::grading::{self, Graded, Outcome, Scan, ScenarioResult};
+use story::text::{count, fit};
+use story::timeline::Timeline;
+use story::words::uncolored;
 
 /// The verdict on the saved code, as far as it is known.
 pub struct Verdict<'c> {
@@ -84,7 +84,7 @@ impl<'c> Verdict<'c> {
     }
 
     fn failures(&self) -> Vec<&ScenarioResult> {
-        let mut failures = grading::failures(self.results());
+        let mut failures = grading::failures(self.exercise, self.results());
         failures.extend(&self.early);
         failures
     }
@@ -325,6 +325,7 @@ impl<'c> Verdict<'c> {
 
     /// Whether every scenario has passed.
     pub fn is_pass(&self) -> bool {
-        !self.results().is_empty() && grading::primary_failure(self.results()).is_none()
+        !self.results().is_empty()
+            && grading::primary_failure(self.exercise, self.results()).is_none()
     }
 }

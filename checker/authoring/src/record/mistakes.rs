@@ -10,10 +10,10 @@ use checker::program::meanwhile;
 use course::error::Result;
 use course::exit::Exit;
 use course::model::{Course, Exercise};
-use course::text::count;
 use runner::grading;
 use runner::grading::mistakes::{self, FILE, Mistake};
 use runner::pool;
+use story::text::count;
 
 /// Whether an exercise has such a record. `wrong record` begins one.
 pub fn are_kept(exercise: &Exercise) -> bool {
@@ -113,7 +113,7 @@ impl Fit {
             let results = program.results()?;
             let mut others = known.clone();
             let own = others.remove(index);
-            let Some((test, signs)) = grading::primary_failure(&results)
+            let Some((test, signs)) = grading::primary_failure(exercise, &results)
                 .and_then(|it| own.failures.get_key_value(&it.test))
             else {
                 continue;

@@ -11,9 +11,9 @@ use crate::report::{self, Bar, Next, Report};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
-use course::text::{count, wrap};
 use runner::grading::outcome::Kind;
 use runner::grading::{self, Graded};
+use story::text::{count, wrap};
 
 /// Grades every exercise that has progress or whose code is not the stub, and saves the results. The current exercise stays.
 ///
@@ -38,7 +38,7 @@ pub fn run_all(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Writ
                 if args.seeds.is_none() {
                     remember(course, exercise, &graded, stamp)?;
                 }
-                let result = result(&graded, before.record(&exercise.id).passed());
+                let result = result(exercise, &graded, before.record(&exercise.id).passed());
                 all.push((exercise, graded));
                 result
             }
@@ -82,13 +82,13 @@ fn is_failure(exit: Exit) -> bool {
 }
 
 /// The mark and the words in an exercise's line.
-fn result(graded: &Graded, has_passed: bool) -> (Kind, String) {
+fn result(exercise: &Exercise, graded: &Graded, has_passed: bool) -> (Kind, String) {
     let (kind, words) = match graded {
         Graded::DoesNotCompile { .. } => (Kind::Broken, "does not compile".to_owned()),
         Graded::Ran(results) => {
             let (earned, possible) = grading::points(results);
             let points = format!("{earned}/{}", count(possible, "point"));
-            match grading::primary_failure(results).map(|told| told.outcome.kind()) {
+            match grading::primary_failure(exercise, results).map(|told| told.outcome.kind()) {
                 None => (Kind::Passed, points),
                 Some(kind) => (kind, format!("{} · {points}", kind.words())),
             }
