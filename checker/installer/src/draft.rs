@@ -7,12 +7,10 @@ use std::time::UNIX_EPOCH;
 use std::{env, process, thread};
 
 use crate::pack::File;
-use crate::place::Place;
+use crate::place::{DRAFT_PREFIX, Place};
 use crate::record;
 
-/// How the names of the hidden folders begin.
-pub const PREFIX: &str = ".faultline-init-";
-/// In such a folder: a file that stays locked while its process lives.
+/// In a hidden folder: a file that stays locked while its process lives.
 const LOCK: &str = "lock";
 /// The course, while it is being written.
 const PARTIAL: &str = "partial";
@@ -30,7 +28,7 @@ struct Draft {
 impl Draft {
     fn new(parent: &Path) -> io::Result<Draft> {
         let now = UNIX_EPOCH.elapsed().unwrap_or_default().subsec_nanos();
-        let folder = parent.join(format!("{PREFIX}{}-{now}", process::id()));
+        let folder = parent.join(format!("{DRAFT_PREFIX}{}-{now}", process::id()));
         fs::create_dir(&folder)?;
         let mut draft = Draft { folder, lock: None };
         let lock = fs::File::create(draft.folder.join(LOCK))?;
@@ -88,7 +86,10 @@ pub fn recover(place: &Place) -> io::Result<bool> {
         .flatten()
         .flatten()
     {
-        let is_draft = entry.file_name().to_string_lossy().starts_with(PREFIX);
+        let is_draft = entry
+            .file_name()
+            .to_string_lossy()
+            .starts_with(DRAFT_PREFIX);
         if !is_draft || !entry.file_type()?.is_dir() {
             continue;
         }

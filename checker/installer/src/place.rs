@@ -4,11 +4,13 @@ use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::{self, Component, Path, PathBuf};
 
-use crate::draft;
 use crate::error::Error;
 
 /// A folder with only these counts as empty: a new repository, and what file managers leave behind.
 const HARMLESS: [&str; 4] = [".git", ".DS_Store", "Thumbs.db", "desktop.ini"];
+
+/// Begins the name of a hidden folder that a course is being written into. Such a folder is harmless, too.
+pub const DRAFT_PREFIX: &str = ".faultline-init-";
 
 const ELSEWHERE: &str = "Name a new folder: `faultline init FOLDER`.";
 
@@ -60,7 +62,7 @@ impl Place {
         let entries = fs::read_dir(&self.existing).map_err(|it| Error::writing(folder, &it))?;
         let names = entries.flatten().map(|entry| entry.file_name());
         let names = names.map(|name| name.to_string_lossy().into_owned());
-        let taken = names.filter(|it| !HARMLESS.contains(&&**it) && !it.starts_with(draft::PREFIX));
+        let taken = names.filter(|it| !HARMLESS.contains(&&**it) && !it.starts_with(DRAFT_PREFIX));
         let folder = folder.display();
         match taken.min() {
             None => Ok(()),
