@@ -247,9 +247,13 @@ fn a_missing_or_late_sync_comes_back_as_a_short_story() {
             text
         });
         let is_short = |text: &String| {
-            let plan = checker::grading::saved_plan(root(), "replicated-kv", "storm");
+            let plan = runner::grading::saved_plan(root(), "replicated-kv", "storm");
             text.contains("with all the same answers")
-                && checker::plan::read(&plan, "").unwrap().faults.len() <= 3
+                && course::recordings::plan::read(&plan, "")
+                    .unwrap()
+                    .faults
+                    .len()
+                    <= 3
         };
         let text = stories
             .find(is_short)

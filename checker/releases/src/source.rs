@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use checker::cargo::{Output, tool};
+use runner::cargo::{Output, tool};
 
 /// What exercises can use.
 const LIBRARIES: [&str; 5] = ["consistency", "live", "serde", "serde_json", "simulator"];

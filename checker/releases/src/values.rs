@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use checker::cargo::tool;
+use runner::cargo::tool;
 
 use crate::run;
 use crate::source::with_contracts;

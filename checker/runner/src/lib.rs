@@ -5,6 +5,7 @@
 //!
 //! This crate prints nothing, and knows neither the command line nor the reader's progress.
 
+pub mod cache;
 pub mod cargo;
 pub mod conflict_markers;
 pub mod files;

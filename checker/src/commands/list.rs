@@ -13,6 +13,7 @@ use course::exit::Exit;
 use course::leftovers::{Leftover, leftovers};
 use course::model::{Course, Edition, Route};
 use course::quiz::{Quiz, load};
+use runner::cache::{Entry, Key};
 use story::text::{count, wrap};
 use story::words::capitalized;
 
@@ -49,8 +50,9 @@ pub fn list(course: &Course, args: &ListArgs, out: &mut dyn Write) -> Result<Exi
         writeln!(out, "{line}")?;
     }
     writeln!(out)?;
+    let key = book_key(course);
     if current.is_some() {
-        let hours = hours(&Outline::read(&course.root)?, &progress);
+        let hours = hours(&outline(course, &key), &progress);
         writeln!(out, "{}\n", wrap(&hours, WIDTH).join("\n"))?;
     }
     if let (Some(id), None) = (&progress.route, progress.route(course)) {
@@ -93,18 +95,50 @@ pub fn list(course: &Course, args: &ListArgs, out: &mut dyn Write) -> Result<Exi
             "Due for review: {questions}. Run `cargo checker quiz --review`."
         )?;
     }
-    let leftovers = leftovers(course);
-    if !leftovers.is_empty() {
-        writeln!(
-            out,
-            "\nLeft over from exercises that were renamed or removed by hand:"
-        )?;
-    }
-    for Leftover { path, why, remedy } in leftovers {
-        let why = wrap(&format!("{path} {why}."), WIDTH - 4).join("\n    ");
-        writeln!(out, "  {why}\n    {}.", capitalized(&remedy))?;
-    }
+    let leftovers =
+        Entry::new(&course.root, "leftovers").read_or_write(&key, &|| leftovers_text(course));
+    write!(out, "{leftovers}")?;
     Ok(Exit::AllPassed)
+}
+
+/// Covers all that the outline and the leftovers depend on. For both, the whole book has to be parsed.
+fn book_key(course: &Course) -> Key {
+    let (mut key, root) = (Key::default(), &course.root);
+    key.file(&root.join(course::COURSE_FILE))
+        .folder(&root.join("book/src"), usize::MAX)
+        .folder(&root.join("book/traces"), 2)
+        .folder(&root.join("solutions"), 2)
+        .folder(&root.join("exercises"), 2);
+    for exercise in course.exercises() {
+        key.file(&exercise.folder.join("exercise.toml"));
+    }
+    key
+}
+
+fn outline(course: &Course, key: &Key) -> Outline {
+    let read = || Outline::of(course.clone());
+    let pages = Entry::new(&course.root, "outline").read_or_write(key, &|| {
+        serde_json::to_string(&read().pages).unwrap_or_default()
+    });
+    match serde_json::from_str(&pages) {
+        Ok(pages) => Outline {
+            course: course.clone(),
+            pages,
+        },
+        Err(_) => read(),
+    }
+}
+
+fn leftovers_text(course: &Course) -> String {
+    let mut text = String::new();
+    for Leftover { path, why, remedy } in leftovers(course) {
+        if text.is_empty() {
+            text += "\nLeft over from exercises that were renamed or removed by hand:\n";
+        }
+        let why = wrap(&format!("{path} {why}."), WIDTH - 4).join("\n    ");
+        text += &format!("  {why}\n    {}.\n", capitalized(&remedy));
+    }
+    text
 }
 
 /// How many questions are due. Malformed quizzes count as empty.

@@ -24,6 +24,16 @@ pub enum Missing {
     There(Vec<Problem>),
 }
 
+/// Replaces each scenario in a directive by what `name` returns for its exercise and its name.
+pub(super) fn rename_scenarios(directive: &mut Directive, name: &dyn Fn(&str, &str) -> String) {
+    if let Directive::Trace { run, board, .. } = directive {
+        run.scenario = name(&run.exercise, &run.scenario);
+        if let Some((scenario, _)) = board.as_mut().and_then(|board| board.recording.as_mut()) {
+            *scenario = name(&run.exercise, scenario);
+        }
+    }
+}
+
 impl<'c> Shelf<'c> {
     /// The files of the course in `root`.
     pub fn new(root: &'c Path) -> Shelf<'c> {
@@ -76,12 +86,9 @@ impl<'c> Shelf<'c> {
 
     /// Replaces the former names of scenarios in a directive, because recordings are stored under the current ones.
     pub fn update(&self, directive: &mut Directive) {
-        if let Directive::Trace { run, board, .. } = directive {
-            run.scenario = current_name(self.root, &run.exercise, &run.scenario);
-            if let Some((scenario, _)) = board.as_mut().and_then(|board| board.recording.as_mut()) {
-                *scenario = current_name(self.root, &run.exercise, scenario);
-            }
-        }
+        rename_scenarios(directive, &|exercise, scenario| {
+            current_name(self.root, exercise, scenario)
+        });
     }
 
     /// The recording of a run.

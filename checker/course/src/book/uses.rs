@@ -5,7 +5,7 @@ use std::ops::Range;
 use super::directive::Directive;
 use super::links::{PAGES, read_pages};
 use super::pages::directives;
-use super::shelf::Shelf;
+use super::shelf::rename_scenarios;
 use crate::diagnostics::problem::{Code, Problem};
 use crate::diagnostics::source::{Source, TEXT_LIMIT};
 use crate::model::Course;
@@ -58,9 +58,12 @@ pub fn uses(course: &Course) -> (Vec<Use>, Vec<Problem>) {
             Err(found) => problems.extend(found),
         }
     }
-    let shelf = Shelf::new(&course.root);
+    let current_name = |id: &str, scenario: &str| match course.exercises().find(|it| it.id == id) {
+        Some(exercise) => exercise.current_name(scenario),
+        None => scenario.to_owned(),
+    };
     for used in &mut uses {
-        shelf.update(&mut used.directive);
+        rename_scenarios(&mut used.directive, &current_name);
     }
     (uses, problems)
 }

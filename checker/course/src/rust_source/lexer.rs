@@ -33,25 +33,59 @@ pub enum Kind {
 
 /// The tokens of `source`, in order.
 pub fn tokens(source: &str) -> impl Iterator<Item = Token> {
-    let mut lexer = Lexer { source, at: 0 };
-    std::iter::from_fn(move || {
-        lexer.skip_spaces_and_comments();
-        let start = lexer.at;
-        let kind = lexer.next()?;
-        let span = start..lexer.at;
+    Lexer::new(source)
+}
+
+impl Iterator for Lexer<'_> {
+    type Item = Token;
+
+    fn next(&mut self) -> Option<Token> {
+        self.skip_spaces_and_comments();
+        let start = self.at;
+        let kind = self.token()?;
+        let span = start..self.at;
         Some(Token { kind, span })
-    })
+    }
 }
 
 /// Reads byte by byte for speed: every command reads all suites of the course, and the checker is compiled without
 /// optimization.
-struct Lexer<'s> {
+pub(super) struct Lexer<'s> {
     source: &'s str,
     /// The current position, always on a character boundary.
     at: usize,
 }
 
 impl Lexer<'_> {
+    pub fn new(source: &str) -> Lexer<'_> {
+        Lexer { source, at: 0 }
+    }
+
+    /// Moves past the next token `#`. This is several times faster than reading all tokens before it.
+    pub fn next_hash_sign(&mut self) -> Option<Token> {
+        let bytes = self.source.as_bytes();
+        let length = bytes.len();
+        loop {
+            // Only a comment or a literal can hide it.
+            let mut at = self.at;
+            while at < length {
+                match bytes[at] {
+                    b'#' | b'/' | b'"' | b'\'' => break,
+                    _ => at += 1,
+                }
+            }
+            // A literal can have a prefix.
+            while at > self.at && goes_on(bytes[at - 1]) {
+                at -= 1;
+            }
+            self.at = at;
+            let token = self.next()?;
+            if token.kind == Kind::Sign('#') {
+                return Some(token);
+            }
+        }
+    }
+
     /// The byte at this distance after the current position; zero at the end.
     fn peek(&self, behind: usize) -> u8 {
         let (bytes, at) = (self.source.as_bytes(), self.at + behind);
@@ -101,7 +135,7 @@ impl Lexer<'_> {
         }
     }
 
-    fn next(&mut self) -> Option<Kind> {
+    fn token(&mut self) -> Option<Kind> {
         let first = *self.source.as_bytes().get(self.at)?;
         Some(match first {
             b'"' => self.text(),
@@ -220,6 +254,21 @@ fn goes_on(byte: u8) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn skipping_finds_the_same_hash_signs_as_reading_every_token() {
+        let pieces = ["#", "r", "b", "é", "\"", "'", "\\", "/", "*", "\n"];
+        for number in 0..100_000 {
+            let piece = |place| pieces[number / 10_usize.pow(place) % 10];
+            let source = String::from_iter((0..5).map(piece)) + "#";
+            let mut lexer = Lexer::new(&source);
+            let all = tokens(&source).filter(|token| token.kind == Kind::Sign('#'));
+            assert!(
+                all.eq(std::iter::from_fn(|| lexer.next_hash_sign())),
+                "{source}"
+            );
+        }
+    }
 
     #[track_caller]
     fn assert_count(source: &str, count: usize) {

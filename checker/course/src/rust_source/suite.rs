@@ -2,13 +2,13 @@
 
 use std::ops::Range;
 
-use super::lexer::{Kind, Token, tokens};
+use super::lexer::{Kind, Lexer, Token};
 
 /// The names of the `#[test]` functions in `source` with their positions, in order.
 ///
 /// Macros are not expanded, so tests that a macro generates are not found.
 pub fn tests(source: &str) -> Vec<(String, Range<usize>)> {
-    let mut tokens = tokens(source);
+    let mut tokens = Lexer::new(source);
     let mut found = Vec::new();
     while next_test(source, &mut tokens).is_some() {
         if let Some(name) = next_function(source, &mut tokens) {
@@ -20,7 +20,7 @@ pub fn tests(source: &str) -> Vec<(String, Range<usize>)> {
 
 /// Replaces every `#[test]` in `source` with spaces. Tests become ordinary functions, and lines keep their numbers.
 pub fn without_test_attributes(source: &str) -> String {
-    let mut tokens = tokens(source);
+    let mut tokens = Lexer::new(source);
     let mut plain = source.to_owned();
     while let Some(attribute) = next_test(source, &mut tokens) {
         plain.replace_range(attribute.clone(), &" ".repeat(attribute.len()));
@@ -29,14 +29,12 @@ pub fn without_test_attributes(source: &str) -> String {
 }
 
 /// Moves past the next `#[test]` and returns its position.
-fn next_test(source: &str, tokens: &mut impl Iterator<Item = Token>) -> Option<Range<usize>> {
-    while let Some(token) = tokens.next() {
-        if token.kind == Kind::Sign('#') {
-            let [open, word, close] = [tokens.next()?, tokens.next()?, tokens.next()?];
-            let kinds = (open.kind, close.kind);
-            if kinds == (Kind::Sign('['), Kind::Sign(']')) && &source[word.span] == "test" {
-                return Some(token.span.start..close.span.end);
-            }
+fn next_test(source: &str, tokens: &mut Lexer) -> Option<Range<usize>> {
+    while let Some(token) = tokens.next_hash_sign() {
+        let [open, word, close] = [tokens.next()?, tokens.next()?, tokens.next()?];
+        let kinds = (open.kind, close.kind);
+        if kinds == (Kind::Sign('['), Kind::Sign(']')) && &source[word.span] == "test" {
+            return Some(token.span.start..close.span.end);
         }
     }
     None

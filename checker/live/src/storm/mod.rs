@@ -17,9 +17,9 @@ use checker::report::layout::{field, paragraph, row};
 use colored::Colorize;
 use course::error::Result;
 use course::exit::Exit;
-use course::words::counted;
 use simulator::history::History;
 use simulator::{Time, ms, secs};
+use story::words::counted;
 
 use self::clients::{CLIENTS, Call, Clients};
 use self::nemesis::{Abort, Nemesis, Outage};

@@ -55,7 +55,7 @@ fn a_full_store_refuses_to_grow_until_something_is_deleted() {
         .replace("../../../..", root().to_str().unwrap())
         .replace("Response::Store(self.machine.store.clone())", padded);
     let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("almost-full.rs");
-    checker::scratch::write_if_changed(&file, code.as_bytes()).unwrap();
+    runner::scratch::write_if_changed(&file, code.as_bytes()).unwrap();
     let run = Run::start(&mut with_code(STORE, &file));
     let mut ask = run.client();
     let value = "v".repeat(16 << 10);

@@ -53,7 +53,8 @@ fn ask(root: &Path) -> Option<Folders> {
         "--manifest-path=Cargo.toml",
     ]);
     let output = cargo.current_dir(root).output().ok()?;
-    let Folders { target, build } = serde_json::from_slice(&output.stdout).ok()?;
+    let Folders { target, build } =
+        serde_json::from_str(str::from_utf8(&output.stdout).ok()?).ok()?;
     // Cargo may have resolved links in `root`, but reports show paths relative to it.
     let real = root.canonicalize().ok()?;
     let spelled = |folder: PathBuf| match folder.strip_prefix(&real) {

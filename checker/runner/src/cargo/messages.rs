@@ -138,6 +138,28 @@ impl Output {
     }
 }
 
+/// The errors in the compiler's own JSON output. `None` unless all of them point into the code.
+pub(crate) fn compiler_errors(stderr: &str) -> Option<String> {
+    let mut errors: Vec<String> = Vec::new();
+    for line in stderr.lines() {
+        let message: Message = serde_json::from_str(line).ok()?;
+        let has_place = !message.spans.is_empty();
+        match message.read(Target::default()) {
+            Some(Diagnostic {
+                severity: Severity::Error,
+                ..
+            }) if !has_place => return None,
+            Some(Diagnostic {
+                severity: Severity::Error,
+                text,
+                ..
+            }) => errors.push(text),
+            _ => {}
+        }
+    }
+    (!errors.is_empty()).then(|| errors.concat())
+}
+
 /// Cargo's own error in its standard error, for when no compiler reported one.
 fn complaint(said: &str) -> String {
     let start = said.lines().position(|line| line.starts_with("error"));
@@ -160,7 +182,7 @@ struct Line {
     executable: Option<PathBuf>,
 }
 
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 struct Target {
     kind: Vec<String>,
     name: String,

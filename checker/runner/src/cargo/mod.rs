@@ -6,4 +6,5 @@ mod messages;
 
 pub use call::{Call, call, tool};
 pub use folders::Folders;
+pub(crate) use messages::compiler_errors;
 pub use messages::{Artifact, Diagnostic, Output, Package, Severity};

@@ -54,11 +54,11 @@ pub fn save(root: &Path, exercise: &Exercise, result: &mut ScenarioResult) -> io
     let (id, test) = (&exercise.id, &result.test);
     fs::write(
         saved_plan(root, id, test),
-        serde_json::to_vec_pretty(&story.plan.for_file())?,
+        formats::json::write_plan(&story.plan)?,
     )?;
     let trace_file = saved_trace(root, id, test);
     match &story.trace {
-        Some(trace) => fs::write(trace_file, serde_json::to_vec(trace)?)?,
+        Some(trace) => fs::write(trace_file, formats::json::write_trace(trace)?)?,
         None => remove(&trace_file)?,
     }
     draw(root, exercise, result)

@@ -12,7 +12,8 @@ use super::build::{Build, build};
 use super::event::Event;
 use super::mistakes::give_hints;
 use super::outcome::{Graded, ScenarioResult, story};
-use super::scenario::run_all;
+use super::reuse::VerdictCache;
+use super::scenario::{announce, run_all};
 use super::{Scan, Settings, artifact};
 use course::error::{Error, Result};
 use course::model::{Exercise, Scenario};
@@ -69,29 +70,58 @@ pub async fn grade_scenarios(
         keeps_prints: scan.prints,
         ..settings.clone()
     };
-    let mut in_order = scenarios.to_vec();
-    in_order.order_by_key(|scenario| Some(scenario) != last);
-    let replayed = Notify::new();
-    let ((), runs) = tokio::join!(
-        async {
-            if let Some(last) = last {
-                replay(root, exercise, &suite, last, settings, on_event).await;
+    let cache = VerdictCache::new(root, exercise, &suite, settings).filter(|_| !scan.reads_clock);
+    let mut results = match cache.as_ref().and_then(|cache| cache.read(scenarios)) {
+        Some(results) => {
+            for (index, result) in results.iter().enumerate() {
+                announce(result, index, on_event);
             }
-            replayed.notify_one();
-        },
-        async {
-            let _ = timeout(HEAD_START, replayed.notified()).await;
-            run_all(&suite, &exercise.folder, &in_order, settings, on_event).await
+            results
         }
-    );
-    let mut results: Vec<ScenarioResult> = runs.into_iter().map(|run| run.result).collect();
-    results.order_by_key(|result| scenarios.iter().position(|it| it.test == result.test));
+        None => {
+            let results = run(root, exercise, &suite, scenarios, last, settings, on_event).await;
+            if let Some(cache) = &cache {
+                cache.write(&results);
+            }
+            results
+        }
+    };
     give_hints(exercise, &scan, &mut results);
     for result in &mut results {
         // Ignore errors: the verdict is valid without its files, and `replay` says if they are missing.
         let _ = artifact::save(root, exercise, result);
     }
     Ok(Graded::Ran(results))
+}
+
+/// Runs the scenarios, beginning with `last`. The results are in the order of `scenarios`.
+async fn run(
+    root: &Path,
+    exercise: &Exercise,
+    suite: &Path,
+    scenarios: &[Scenario],
+    last: Option<&Scenario>,
+    settings: &Settings,
+    on_event: &dyn Fn(Event),
+) -> Vec<ScenarioResult> {
+    let mut in_order = scenarios.to_vec();
+    in_order.order_by_key(|scenario| Some(scenario) != last);
+    let replayed = Notify::new();
+    let ((), runs) = tokio::join!(
+        async {
+            if let Some(last) = last {
+                replay(root, exercise, suite, last, settings, on_event).await;
+            }
+            replayed.notify_one();
+        },
+        async {
+            let _ = timeout(HEAD_START, replayed.notified()).await;
+            run_all(suite, &exercise.folder, &in_order, settings, on_event).await
+        }
+    );
+    let mut results: Vec<ScenarioResult> = runs.into_iter().map(|run| run.result).collect();
+    results.order_by_key(|result| scenarios.iter().position(|it| it.test == result.test));
+    results
 }
 
 /// Runs the saved plan of a scenario, and reports it if it still has a story.

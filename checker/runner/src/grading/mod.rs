@@ -1,4 +1,4 @@
-//! Builds an exercise's suite with one cargo call and runs it, with one supervised process per scenario.
+//! Builds an exercise's suite and runs it, with one supervised process per scenario.
 //!
 //! The functions here block. Ctrl-C interrupts them and kills every child process. Watch mode uses their `async` versions in
 //! [`cancellable`]: dropping the future kills the child processes immediately.
@@ -16,6 +16,7 @@ pub mod mistakes;
 pub mod outcome;
 mod prints;
 mod ranking;
+mod reuse;
 mod scan;
 mod scenario;
 mod score;

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use course::model::Scenario;
 pub use course::recordings::record::Stuck;
 use formats::record::{Difference, Effort, Place, Story};
 
@@ -34,6 +35,20 @@ pub struct ScenarioResult {
     pub effort: Effort,
     /// The picture of its failure, an HTML file, if one was drawn.
     pub picture: Option<PathBuf>,
+}
+
+impl ScenarioResult {
+    pub(super) fn new(scenario: &Scenario, outcome: Outcome, effort: Effort) -> ScenarioResult {
+        ScenarioResult {
+            test: scenario.test.clone(),
+            title: scenario.title.clone(),
+            points: scenario.points,
+            hint: scenario.hint.clone(),
+            outcome,
+            effort,
+            picture: None,
+        }
+    }
 }
 
 /// The outcome of a scenario.

@@ -50,13 +50,18 @@ pub async fn run_all(
             settings,
         };
         let run = run(call, scenario, index, JOURNAL_LIMIT, &mut permit, on_event).await;
-        if run.result.outcome != Outcome::Passed {
-            on_event(Event::Failed(Box::new(run.result.clone())));
-        }
-        on_event(Event::Finished { scenario: index });
+        announce(&run.result, index, on_event);
         run
     });
     join_all(runs).await
+}
+
+/// Reports the end of the scenario with this index.
+pub fn announce(result: &ScenarioResult, index: usize, on_event: &dyn Fn(Event)) {
+    if result.outcome != Outcome::Passed {
+        on_event(Event::Failed(Box::new(result.clone())));
+    }
+    on_event(Event::Finished { scenario: index });
 }
 
 /// Runs one scenario, and a second time if that is needed to find out what went wrong.
@@ -94,15 +99,7 @@ pub async fn run(
         },
     };
     ScenarioRun {
-        result: ScenarioResult {
-            test: scenario.test.clone(),
-            title: scenario.title.clone(),
-            points: scenario.points,
-            hint: scenario.hint.clone(),
-            outcome: conclusion.outcome,
-            effort: conclusion.effort,
-            picture: None,
-        },
+        result: ScenarioResult::new(scenario, conclusion.outcome, conclusion.effort),
         record: conclusion.bytes,
     }
 }

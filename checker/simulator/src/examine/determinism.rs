@@ -4,6 +4,7 @@ use super::experiment::{Input, Outcome, Watch};
 use super::inquiry::{Inquiry, in_words};
 use crate::record::{Difference, Run, Verdict};
 use crate::story::events::{Line, lines};
+use formats::label::next_delimiter;
 use formats::label::shorten;
 use formats::order::OrderBy;
 
@@ -61,14 +62,13 @@ fn in_order(text: &str, is_json: bool) -> String {
     // For each open bracket: the text up to it, whether its parts are to be sorted, and the parts so far.
     let mut open: Vec<(String, bool, Vec<String>)> = Vec::new();
     let mut part = String::new();
-    let (mut is_quoted, mut is_escaped) = (false, false);
-    for letter in text.chars() {
+    let mut at = 0;
+    while let Some(end) = next_delimiter(text.as_bytes(), at)
+        && let Some(letter) = text[end..].chars().next()
+    {
+        part += &text[at..end];
+        at = end + 1;
         match (letter, open.last_mut()) {
-            _ if is_quoted => {
-                is_quoted = is_escaped || letter != '"';
-                is_escaped = !is_escaped && letter == '\\';
-                part.push(letter);
-            }
             ('(' | '[' | '{', _) => {
                 let is_struct = part.trim_end().ends_with(char::is_alphanumeric);
                 let is_sorted = is_json || letter == '{' && !is_struct;
@@ -86,14 +86,11 @@ fn in_order(text: &str, is_json: bool) -> String {
                 part = format!("{before}{}{letter}", parts.join(", "));
                 open.pop();
             }
-            _ => {
-                is_quoted = letter == '"';
-                part.push(letter);
-            }
+            _ => part.push(letter),
         }
     }
     match open.is_empty() {
-        true => part,
+        true => part + &text[at..],
         false => text.to_owned(),
     }
 }

@@ -5,6 +5,7 @@ use std::ops::Range;
 use std::path::Path;
 
 use pulldown_cmark::{Event, Tag};
+use serde::{Deserialize, Serialize};
 
 use crate::book::links::{self, SUMMARY, read_pages};
 use crate::book::markdown::events;
@@ -28,6 +29,7 @@ pub struct Outline {
 }
 
 /// A page of a chapter.
+#[derive(Serialize, Deserialize)]
 pub struct Page {
     /// Its path in the book.
     pub path: String,
@@ -64,10 +66,13 @@ impl Outline {
     /// # Errors
     /// The problems of `course.toml`.
     pub fn read(root: &Path) -> Result<Outline, Vec<Problem>> {
-        let course = crate::manifest::read::listed(root)?;
-        let sources = read_pages(root, &mut Vec::new());
-        let pages = pages(&course, &sources);
-        Ok(Outline { course, pages })
+        Ok(Outline::of(crate::manifest::read::listed(root)?))
+    }
+
+    /// Reads the pages of a course.
+    pub fn of(course: Course) -> Outline {
+        let pages = pages(&course, &read_pages(&course.root, &mut Vec::new()));
+        Outline { course, pages }
     }
 
     /// The page of an exercise.

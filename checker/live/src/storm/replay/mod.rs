@@ -6,18 +6,18 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::time::Duration;
 
-use checker::grading::{draw_run, saved_plan};
 use checker::program::meanwhile;
 use checker::report::layout::{paragraph, row, verbatim};
 use checker::report::story::{Told, told};
 use checker::report::{Detail, Next};
 use course::error::{Error, Result};
 use course::exit::Exit;
-use course::picture::About;
+use runner::grading::{draw_run, saved_plan};
 use serde_json::json;
 use simulator::plan::{Fault, PLAN_FORMAT, Plan, PlannedOperation};
 use simulator::record::{Story, Verdict};
 use simulator::{Random, Replayer, Simulation, ms, scenario, secs};
+use story::picture::About;
 
 use self::sketch::{Search, Sketch};
 use crate::cluster::cannot_write;
@@ -89,7 +89,7 @@ pub fn replay<C: Contract>(job: Job) -> Result<Exit> {
             command(job, "--storm")
         )));
     }
-    let plan = checker::plan::read(&path, &job.exercise.relative(root, &path))?;
+    let plan = course::recordings::plan::read(&path, &job.exercise.relative(root, &path))?;
     tell(job, simulator::<C>(true).replay(plan))
 }
 

@@ -5,11 +5,11 @@ use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use checker::cargo::tool;
 use releases::source::library_options;
 use releases::{
     ALL_FIXTURES_SINCE, RELEASES, commands, fixture, program_in, root, run, term, values, write,
 };
+use runner::cargo::tool;
 use tempfile::TempDir;
 use walkdir::WalkDir;
 

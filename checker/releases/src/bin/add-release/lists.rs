@@ -21,7 +21,7 @@ pub fn extended(
     let version = version
         .or(manifest["workspace"]["package"]["version"].as_str())
         .unwrap_or_default();
-    let listed = fs::read_to_string(root().join(course::releases::FILE))?;
+    let listed = fs::read_to_string(root().join(course::manifest::releases::FILE))?;
     let is_valid = version
         .split('.')
         .map(|it| it.parse::<u32>().is_ok())
@@ -39,7 +39,10 @@ pub fn extended(
     )?;
     let [old, new] = [count, count + 1].map(|count| format!("RELEASES: [&str; {count}]"));
     Ok(vec![
-        (course::releases::FILE, listed + &entry + &names(clone)?),
+        (
+            course::manifest::releases::FILE,
+            listed + &entry + &names(clone)?,
+        ),
         (library, code.replace(&old, &new)),
         inserted(
             "CHANGELOG.md",

@@ -1,9 +1,14 @@
-//! Builds a suite with a single cargo call.
+//! Builds a suite, with at most one call of cargo.
+
+mod command;
+mod inputs;
+mod last_build;
 
 use std::path::{Path, PathBuf};
 
+use self::last_build::LastBuild;
 use super::event::Event;
-use crate::cargo::{Call, Severity, call};
+use crate::cargo::{Call, Output, Severity, call};
 use crate::outdated;
 use course::error::Result;
 
@@ -37,10 +42,21 @@ pub async fn build(
     color: bool,
     on_event: &dyn Fn(Event),
 ) -> Result<Build> {
-    build_with(root, package, &[], color, on_event).await
+    let Some(last) = LastBuild::lock(root, package) else {
+        return build_with(root, package, &[], color, on_event).await;
+    };
+    if let Some(build) = last.update(color, on_event).await {
+        return Ok(build);
+    }
+    let output = cargo(root, package, &["--verbose"], color, on_event).await?;
+    let build = result(&output, package);
+    if let Build::Ready { suite } = &build {
+        last.record(&output, suite);
+    }
+    Ok(build)
 }
 
-/// Like [`build`], with more options for cargo.
+/// Like [`build`], but always with cargo, which gets more options.
 ///
 /// # Errors
 /// If cargo cannot be started.
@@ -51,6 +67,17 @@ pub async fn build_with(
     color: bool,
     on_event: &dyn Fn(Event),
 ) -> Result<Build> {
+    let output = cargo(root, package, options, color, on_event).await?;
+    Ok(result(&output, package))
+}
+
+async fn cargo(
+    root: &Path,
+    package: &str,
+    options: &[&str],
+    color: bool,
+    on_event: &dyn Fn(Event),
+) -> Result<Output> {
     let arguments = [
         &["test", "--no-run", "-p", package, "--test", "grade"],
         options,
@@ -60,12 +87,15 @@ pub async fn build_with(
         color,
         ..Call::new(root, &arguments)
     };
-    let mut output = call(wanted, &|doing| on_event(Event::Cargo(doing))).await?;
-    let built = output.packages.remove(package).unwrap_or_default();
+    call(wanted, &|doing| on_event(Event::Cargo(doing))).await
+}
+
+fn result(output: &Output, package: &str) -> Build {
+    let built = output.packages.get(package).cloned().unwrap_or_default();
     if let Some(suite) = built.program("test", "grade")
         && output.succeeded
     {
-        return Ok(Build::Ready { suite });
+        return Build::Ready { suite };
     }
     // If there are errors, leave out the warnings.
     let errors = built.diagnostics.iter();
@@ -75,7 +105,7 @@ pub async fn build_with(
     let texts = |errors: &[&crate::cargo::Diagnostic]| -> String {
         errors.iter().map(|error| error.text.as_str()).collect()
     };
-    Ok(if !own.is_empty() {
+    if !own.is_empty() {
         Build::DoesNotCompile {
             messages: texts(&own),
         }
@@ -90,7 +120,7 @@ pub async fn build_with(
         Build::Broken {
             messages: output.complaints(),
         }
-    })
+    }
 }
 
 /// What follows the compiler's messages if only the suite does not compile.

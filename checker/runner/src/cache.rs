@@ -1,0 +1,163 @@
+//! Results that are kept between commands, each with a key that covers all that it was computed from.
+//!
+//! An entry that is missing, damaged or cannot be written only costs time. Every key covers this program's own file, so no
+//! other version reads an entry, and entries need no format number.
+
+use std::hash::{Hash, Hasher};
+use std::path::{Path, PathBuf};
+use std::time::SystemTime;
+use std::{env, fs};
+
+use formats::hash::{Fnv, fnv};
+use walkdir::WalkDir;
+
+use crate::files;
+
+/// Variables that a shell or a benchmark tool changes from one command to the next.
+const VOLATILE: [&str; 4] = [
+    "_",
+    "OLDPWD",
+    "SHLVL",
+    "HYPERFINE_RANDOMIZED_ENVIRONMENT_OFFSET",
+];
+
+/// A hash of the inputs of a result.
+#[derive(Clone, Debug)]
+pub struct Key {
+    hasher: Fnv,
+    latest_change: SystemTime,
+}
+
+impl Default for Key {
+    fn default() -> Key {
+        let mut key = Key {
+            hasher: Fnv::default(),
+            latest_change: SystemTime::UNIX_EPOCH,
+        };
+        key.file(&env::current_exe().unwrap_or_default());
+        key
+    }
+}
+
+impl Key {
+    /// Adds a text.
+    pub fn text(&mut self, text: &str) -> &mut Key {
+        text.hash(&mut self.hasher);
+        self
+    }
+
+    /// Adds a file's path, size and time of change, or that it does not exist.
+    pub fn file(&mut self, path: &Path) -> &mut Key {
+        path.as_os_str().hash(&mut self.hasher);
+        if let Ok(metadata) = fs::metadata(path) {
+            let changed = changed(&metadata);
+            (metadata.len(), changed).hash(&mut self.hasher);
+            self.latest_change = self.latest_change.max(changed);
+        }
+        self
+    }
+
+    /// Adds a folder, and what is in it, down to this depth.
+    pub fn folder(&mut self, path: &Path, depth: usize) -> &mut Key {
+        for entry in WalkDir::new(path)
+            .follow_links(true)
+            .max_depth(depth)
+            .into_iter()
+            .flatten()
+        {
+            self.file(entry.path());
+        }
+        self
+    }
+
+    /// Adds the environment variables, in any order.
+    pub fn environment(&mut self) -> &mut Key {
+        let mut sum = 0_u64;
+        for (mut name, value) in env::vars_os() {
+            if !VOLATILE.contains(&&*name.to_string_lossy()) {
+                name.push("=");
+                name.push(value);
+                // FNV's sums can be equal if two variables swap their last bytes, so hash twice.
+                sum = sum.wrapping_add(fnv(&fnv(name.as_encoded_bytes()).to_le_bytes()));
+            }
+        }
+        self.hasher.write_u64(sum);
+        self
+    }
+
+    /// Whether all its files were last changed before this time.
+    pub fn predates(&self, time: SystemTime) -> bool {
+        self.latest_change < time
+    }
+
+    /// The hash.
+    pub fn value(&self) -> u64 {
+        self.hasher.finish()
+    }
+}
+
+/// When a file last changed. Unlike the time of modification, this is not preserved by `mv` or `cp -p`.
+#[cfg(unix)]
+fn changed(metadata: &fs::Metadata) -> SystemTime {
+    use std::os::unix::fs::MetadataExt;
+    SystemTime::UNIX_EPOCH
+        + std::time::Duration::new(metadata.ctime().max(0) as u64, metadata.ctime_nsec() as u32)
+}
+
+#[cfg(not(unix))]
+fn changed(metadata: &fs::Metadata) -> SystemTime {
+    metadata.modified().unwrap_or_else(|_| SystemTime::now())
+}
+
+/// The place for one result.
+#[derive(Clone, Debug)]
+pub struct Entry(PathBuf);
+
+impl Entry {
+    /// The entry `name` of the course in `root`.
+    pub fn new(root: &Path, name: &str) -> Entry {
+        Entry(root.join("target/faultline/cache").join(name))
+    }
+
+    /// Its text, if that was written with this key and is undamaged.
+    pub fn read(&self, key: &Key) -> Option<String> {
+        let stored = fs::read_to_string(&self.0).ok()?;
+        let (first, text) = stored.split_once('\n')?;
+        (first == checksum(key, text)).then(|| text.to_owned())
+    }
+
+    /// Replaces its text.
+    pub fn write(&self, key: &Key, text: &str) {
+        self.create_folder();
+        let _ = files::swap(&self.0, &format!("{}\n{text}", checksum(key, text)));
+    }
+
+    /// Its text for this key, which is computed and written if necessary.
+    pub fn read_or_write(&self, key: &Key, compute: &dyn Fn() -> String) -> String {
+        self.read(key).unwrap_or_else(|| {
+            let text = compute();
+            self.write(key, &text);
+            text
+        })
+    }
+
+    /// Locks the entry until the file is dropped, and returns the time by the file system's clock. `None` if it is locked
+    /// already, or cannot be locked.
+    pub fn try_lock(&self) -> Option<(fs::File, SystemTime)> {
+        self.create_folder();
+        let path = self.0.with_extension("lock");
+        fs::write(&path, "\n").ok()?;
+        let file = fs::File::options().write(true).open(path).ok()?;
+        file.try_lock().ok()?;
+        let now = changed(&file.metadata().ok()?);
+        Some((file, now))
+    }
+
+    fn create_folder(&self) {
+        let _ = self.0.parent().map(fs::create_dir_all);
+    }
+}
+
+fn checksum(key: &Key, text: &str) -> String {
+    format!("{:016x}", key.clone().text(text).value())
+}

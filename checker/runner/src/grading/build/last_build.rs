@@ -1,0 +1,191 @@
+//! Builds a suite without cargo, which reads the whole workspace before it compiles anything.
+//!
+//! If nothing has changed since the last build, its suite is ready. If only the exercise's own code has changed, cargo's two
+//! calls of the compiler are repeated. In every other case, and in any doubt, the caller asks cargo.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::time::SystemTime;
+
+use serde::{Deserialize, Serialize};
+
+use super::inputs::{DepInfo, configuration, dep_info_file, manifests};
+use super::{Build, command};
+use crate::cache::{Entry, Key};
+use crate::cargo::{Output, compiler_errors};
+use crate::grading::event::Event;
+use crate::processes::{Group, drain};
+
+/// The last build of a package, locked against other checkers.
+pub struct LastBuild<'a> {
+    root: &'a Path,
+    package: &'a str,
+    entry: Entry,
+    key: Key,
+    /// The compiler may or may not have seen a change after this time, so such a build is not recorded.
+    began: SystemTime,
+    _lock: fs::File,
+}
+
+#[derive(Default, Serialize, Deserialize)]
+struct BuildRecord {
+    /// Manifests, configuration, and the sources and libraries of other packages.
+    dependencies: Snapshot,
+    /// The package's own sources, and the suite.
+    own: Snapshot,
+    suite: PathBuf,
+    /// The dep-info file and the command of the library, then of the suite, as far as cargo has shown them.
+    commands: Vec<(PathBuf, Vec<String>)>,
+}
+
+/// Files, and their state at the end of a build.
+#[derive(Default, Serialize, Deserialize)]
+struct Snapshot(Vec<PathBuf>, u64);
+
+impl Snapshot {
+    /// `None` if one of the `inputs` has changed since the build `began`.
+    fn take(inputs: Vec<PathBuf>, outputs: Vec<PathBuf>, began: SystemTime) -> Option<Snapshot> {
+        let key = Some(with_files(Key::default(), &inputs)).filter(|key| key.predates(began))?;
+        let value = with_files(key, &outputs).value();
+        Some(Snapshot([inputs, outputs].concat(), value))
+    }
+
+    fn is_current(&self) -> bool {
+        with_files(Key::default(), &self.0).value() == self.1
+    }
+}
+
+fn with_files(mut key: Key, files: &[PathBuf]) -> Key {
+    for file in files {
+        key.file(file);
+    }
+    key
+}
+
+impl<'a> LastBuild<'a> {
+    /// `None` if another checker is building the package.
+    pub fn lock(root: &'a Path, package: &'a str) -> Option<LastBuild<'a>> {
+        let entry = Entry::new(root, &format!("{package}.build"));
+        let (_lock, began) = entry.try_lock()?;
+        let mut key = Key::default();
+        // In a copy of the course, the record would still describe the original.
+        key.environment().text(root.canonicalize().ok()?.to_str()?);
+        Some(LastBuild {
+            root,
+            package,
+            entry,
+            key,
+            began,
+            _lock,
+        })
+    }
+
+    /// Records a successful build by `cargo --verbose`, if all its inputs are known.
+    pub fn record(&self, output: &Output, suite: &Path) -> Option<()> {
+        let (mut inputs, mut libraries) = (configuration(self.root)?, Vec::new());
+        let (mut sources, mut commands) = (Vec::new(), Vec::new());
+        let mut has_other_macros = false;
+        for (name, package) in &output.packages {
+            for artifact in &package.artifacts {
+                has_other_macros |= artifact.kinds == ["proc-macro"] && name != "serde_derive";
+                if name != self.package {
+                    libraries.extend_from_slice(&artifact.files);
+                }
+                if !package.is_local {
+                    continue;
+                }
+                inputs.append(&mut manifests(artifact));
+                let file = dep_info_file(artifact)?;
+                let mut info = DepInfo::read(self.root, &file)?;
+                if name == self.package {
+                    sources.append(&mut info.files);
+                    if let Some(words) =
+                        command::find(&output.said, &file).filter(|_| !info.reads_environment)
+                    {
+                        commands.push((file, words));
+                    }
+                } else {
+                    inputs.append(&mut info.files);
+                }
+            }
+        }
+        // A macro can read cargo's variables without a trace in the dep-info file. Serde's does not.
+        if has_other_macros {
+            commands.clear();
+        }
+        let dependencies = Snapshot::take(inputs, libraries, self.began)?;
+        let record = BuildRecord {
+            dependencies,
+            commands,
+            ..BuildRecord::default()
+        };
+        self.write(record, sources, suite)
+    }
+
+    /// Brings the suite up to date, or returns `None` if that needs cargo.
+    pub async fn update(&self, color: bool, on_event: &dyn Fn(Event)) -> Option<Build> {
+        let record: BuildRecord = serde_json::from_str(&self.entry.read(&self.key)?).ok()?;
+        if !record.dependencies.is_current() {
+            return None;
+        }
+        if record.own.is_current() {
+            return Some(Build::Ready {
+                suite: record.suite,
+            });
+        }
+        let [library, test] = &record.commands[..] else {
+            return None;
+        };
+        on_event(Event::Cargo(format!("Compiling {}", self.package)));
+        let folder = test.0.with_extension("direct");
+        fs::create_dir_all(&folder).ok()?;
+        let mut sources = Vec::new();
+        for step in [library, test] {
+            let dep_info = folder.join(step.0.file_name()?);
+            // An old one must not pass for that of this build.
+            fs::write(&dep_info, "").ok()?;
+            let (succeeded, stderr) = self.compile(&step.1, &folder, color).await?;
+            // Cargo gives the compiler variables that it does not print.
+            let mut info =
+                DepInfo::read(self.root, &dep_info).filter(|info| !info.reads_environment)?;
+            if !succeeded {
+                let messages = compiler_errors(&stderr).filter(|_| step == library)?;
+                return Some(Build::DoesNotCompile { messages });
+            }
+            sources.append(&mut info.files);
+        }
+        let suite = folder.join(record.suite.file_name()?);
+        self.write(record, sources, &suite);
+        Some(Build::Ready { suite })
+    }
+
+    /// Returns whether the compiler succeeded, and its messages.
+    async fn compile(
+        &self,
+        words: &[String],
+        folder: &Path,
+        color: bool,
+    ) -> Option<(bool, String)> {
+        let mut command = command::redirected(words, folder, color)?;
+        command.current_dir(self.root);
+        let mut group = Group::spawn(command.into(), None).await.ok()?;
+        let (mut stdout, mut stderr) = group.outputs();
+        let mut messages = Vec::new();
+        let (status, (), ()) = tokio::join!(
+            group.wait(),
+            drain(&mut stdout, |_| {}),
+            drain(&mut stderr, |bytes| messages.extend_from_slice(bytes)),
+        );
+        Some((status.ok()?.success(), String::from_utf8(messages).ok()?))
+    }
+
+    fn write(&self, mut record: BuildRecord, sources: Vec<PathBuf>, suite: &Path) -> Option<()> {
+        record.suite = suite.to_owned();
+        // An empty snapshot is never current, so the next build repeats the commands.
+        record.own =
+            Snapshot::take(sources, vec![suite.to_owned()], self.began).unwrap_or_default();
+        self.entry
+            .write(&self.key, &serde_json::to_string(&record).ok()?);
+        Some(())
+    }
+}
