@@ -142,6 +142,9 @@ impl Output {
 pub(crate) fn compiler_errors(stderr: &str) -> Option<String> {
     let mut errors: Vec<String> = Vec::new();
     for line in stderr.lines() {
+        if line.starts_with(r#"{"$message_type":"artifact""#) {
+            continue;
+        }
         let message: Message = serde_json::from_str(line).ok()?;
         let has_place = !message.spans.is_empty();
         match message.read(Target::default()) {

@@ -29,7 +29,7 @@ use crate::processes::{Capture, Group, PIECE, drain, read_some};
 use course::recordings::record::{Flaw, Record};
 
 /// How often to read the record.
-const TICK: Duration = Duration::from_millis(5);
+const TICK: Duration = Duration::from_millis(25);
 
 /// The same in a class, where nobody watches the progress of a scenario.
 const UNWATCHED_TICK: Duration = Duration::from_millis(60);

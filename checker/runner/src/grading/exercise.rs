@@ -15,6 +15,7 @@ use super::outcome::{Graded, ScenarioResult, story};
 use super::reuse::VerdictCache;
 use super::scenario::{announce, run_all};
 use super::{Scan, Settings, artifact};
+use crate::cache::{Entry, Key};
 use course::error::{Error, Result};
 use course::model::{Exercise, Scenario};
 
@@ -105,7 +106,13 @@ async fn run(
     on_event: &dyn Fn(Event),
 ) -> Vec<ScenarioResult> {
     let mut in_order = scenarios.to_vec();
-    in_order.order_by_key(|scenario| Some(scenario) != last);
+    // If the longest scenario started last, the other processors would be idle until it ends.
+    let (entry, key) = (
+        Entry::new(root, &format!("{}.longest", exercise.id)),
+        Key::default(),
+    );
+    let longest = entry.read(&key).filter(|_| settings.jobs > 1);
+    in_order.order_by_key(|it| (Some(it) != last, Some(&it.test) != longest.as_ref()));
     let replayed = Notify::new();
     let ((), runs) = tokio::join!(
         async {
@@ -121,6 +128,8 @@ async fn run(
     );
     let mut results: Vec<ScenarioResult> = runs.into_iter().map(|run| run.result).collect();
     results.order_by_key(|result| scenarios.iter().position(|it| it.test == result.test));
+    let longest = results.iter().rev().max_by_key(|it| it.effort.events);
+    entry.write(&key, longest.map_or("", |it| &it.test));
     results
 }
 

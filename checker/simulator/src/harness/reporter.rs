@@ -41,7 +41,7 @@ impl Reporter {
         Some((self.journal_after?, self.record.clone().journal()))
     }
 
-    /// Reports progress, but no more often than the checker reads it. This is the only real clock here, and no verdict
+    /// Reports progress, but not after every short run. This is the only real clock here, and no verdict
     /// depends on it.
     pub fn progress(&self) -> impl FnMut(Line) + use<> {
         const PAUSE: Duration = Duration::from_millis(2);

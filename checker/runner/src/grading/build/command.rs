@@ -3,6 +3,8 @@
 use std::path::Path;
 use std::process::Command;
 
+use crate::processes::{Group, drain};
+
 /// The words of the command with which `cargo --verbose` compiled the crate that has this dep-info file. `None` if that
 /// crate was up to date, and on Windows, where cargo quotes differently.
 pub fn find(cargo_stderr: &str, dep_info: &Path) -> Option<Vec<String>> {
@@ -32,29 +34,26 @@ fn split(line: &str) -> Vec<String> {
     words
 }
 
-/// The same command, but it writes to `folder`, and prefers the libraries there. Cargo's own files stay as cargo left them.
-pub fn redirected(words: &[String], folder: &Path, color: bool) -> Option<Command> {
+/// Runs the command in `root`. Returns whether it succeeded, and its messages.
+pub async fn run(words: &[String], root: &Path, color: bool) -> Option<(bool, String)> {
     let mut command = Command::new(words.first()?);
-    for pair in words.windows(2) {
-        let word = &pair[1];
-        match (pair[0].as_str(), word.split_once('=')) {
-            ("--out-dir", _) => command.arg(folder),
-            ("--extern", Some((name, file))) => {
-                let rebuilt = folder.join(Path::new(file).file_name()?);
-                let file = if rebuilt.exists() {
-                    rebuilt.to_str()?
-                } else {
-                    file
-                };
-                command.arg(format!("{name}={file}"))
-            }
-            (_, Some(("--json", _))) => {
-                command.args(color.then_some("--json=diagnostic-rendered-ansi"))
-            }
+    command.current_dir(root);
+    for word in &words[1..] {
+        // Almost any other change, even of the output folder, would discard the incremental cache that cargo's builds share.
+        match word.strip_prefix("--json=diagnostic-rendered-ansi,") {
+            Some(rest) if !color => command.arg(format!("--json={rest}")),
             _ => command.arg(word),
         };
     }
-    Some(command)
+    let mut group = Group::spawn(command.into(), None).await.ok()?;
+    let (mut stdout, mut stderr) = group.outputs();
+    let mut messages = Vec::new();
+    let (status, (), ()) = tokio::join!(
+        group.wait(),
+        drain(&mut stdout, |_| {}),
+        drain(&mut stderr, |bytes| messages.extend_from_slice(bytes)),
+    );
+    Some((status.ok()?.success(), String::from_utf8(messages).ok()?))
 }
 
 #[cfg(test)]

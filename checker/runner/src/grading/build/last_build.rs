@@ -14,7 +14,6 @@ use super::{Build, command};
 use crate::cache::{Entry, Key};
 use crate::cargo::{Output, compiler_errors};
 use crate::grading::event::Event;
-use crate::processes::{Group, drain};
 
 /// The last build of a package, locked against other checkers.
 pub struct LastBuild<'a> {
@@ -27,15 +26,25 @@ pub struct LastBuild<'a> {
     _lock: fs::File,
 }
 
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Serialize, Deserialize)]
 struct BuildRecord {
     /// Manifests, configuration, and the sources and libraries of other packages.
     dependencies: Snapshot,
     /// The package's own sources, and the suite.
     own: Snapshot,
     suite: PathBuf,
+    /// The files of the package's library.
+    library: Vec<PathBuf>,
     /// The dep-info file and the command of the library, then of the suite, as far as cargo has shown them.
     commands: Vec<(PathBuf, Vec<String>)>,
+}
+
+impl BuildRecord {
+    fn remove_library(&self) {
+        for file in &self.library {
+            let _ = fs::remove_file(file);
+        }
+    }
 }
 
 /// Files, and their state at the end of a build.
@@ -83,13 +92,15 @@ impl<'a> LastBuild<'a> {
     /// Records a successful build by `cargo --verbose`, if all its inputs are known.
     pub fn record(&self, output: &Output, suite: &Path) -> Option<()> {
         let (mut inputs, mut libraries) = (configuration(self.root)?, Vec::new());
-        let (mut sources, mut commands) = (Vec::new(), Vec::new());
+        let (mut sources, mut commands, mut library) = (Vec::new(), Vec::new(), Vec::new());
         let mut has_other_macros = false;
         for (name, package) in &output.packages {
             for artifact in &package.artifacts {
                 has_other_macros |= artifact.kinds == ["proc-macro"] && name != "serde_derive";
                 if name != self.package {
                     libraries.extend_from_slice(&artifact.files);
+                } else if artifact.program.is_none() {
+                    library.extend_from_slice(&artifact.files);
                 }
                 if !package.is_local {
                     continue;
@@ -114,17 +125,20 @@ impl<'a> LastBuild<'a> {
             commands.clear();
         }
         let dependencies = Snapshot::take(inputs, libraries, self.began)?;
-        let record = BuildRecord {
+        let mut record = BuildRecord {
+            library,
+            suite: suite.to_owned(),
             dependencies,
             commands,
-            ..BuildRecord::default()
+            own: Snapshot::default(),
         };
-        self.write(record, sources, suite)
+        self.write(&mut record, sources);
+        Some(())
     }
 
     /// Brings the suite up to date, or returns `None` if that needs cargo.
     pub async fn update(&self, color: bool, on_event: &dyn Fn(Event)) -> Option<Build> {
-        let record: BuildRecord = serde_json::from_str(&self.entry.read(&self.key)?).ok()?;
+        let mut record: BuildRecord = serde_json::from_str(&self.entry.read(&self.key)?).ok()?;
         if !record.dependencies.is_current() {
             return None;
         }
@@ -133,59 +147,57 @@ impl<'a> LastBuild<'a> {
                 suite: record.suite,
             });
         }
-        let [library, test] = &record.commands[..] else {
+        if record.commands.len() != 2 {
             return None;
-        };
+        }
+        let _cargo_lock = lock_build_folder(&record.suite)?;
         on_event(Event::Cargo(format!("Compiling {}", self.package)));
-        let folder = test.0.with_extension("direct");
-        fs::create_dir_all(&folder).ok()?;
+        // Without the library, cargo builds the package again, whatever a canceled or abandoned build has left.
+        record.remove_library();
+        let build = self.compile(&mut record, color).await;
+        if build.is_none() {
+            record.remove_library();
+        }
+        build
+    }
+
+    async fn compile(&self, record: &mut BuildRecord, color: bool) -> Option<Build> {
         let mut sources = Vec::new();
-        for step in [library, test] {
-            let dep_info = folder.join(step.0.file_name()?);
+        for (index, (dep_info, words)) in record.commands.iter().enumerate() {
             // An old one must not pass for that of this build.
-            fs::write(&dep_info, "").ok()?;
-            let (succeeded, stderr) = self.compile(&step.1, &folder, color).await?;
+            fs::write(dep_info, "").ok()?;
+            let (succeeded, stderr) = command::run(words, self.root, color).await?;
             // Cargo gives the compiler variables that it does not print.
             let mut info =
-                DepInfo::read(self.root, &dep_info).filter(|info| !info.reads_environment)?;
+                DepInfo::read(self.root, dep_info).filter(|info| !info.reads_environment)?;
             if !succeeded {
-                let messages = compiler_errors(&stderr).filter(|_| step == library)?;
+                let is_library = index == 0;
+                let messages = compiler_errors(&stderr).filter(|_| is_library)?;
                 return Some(Build::DoesNotCompile { messages });
             }
             sources.append(&mut info.files);
         }
-        let suite = folder.join(record.suite.file_name()?);
-        self.write(record, sources, &suite);
-        Some(Build::Ready { suite })
+        self.write(record, sources);
+        Some(Build::Ready {
+            suite: record.suite.clone(),
+        })
     }
 
-    /// Returns whether the compiler succeeded, and its messages.
-    async fn compile(
-        &self,
-        words: &[String],
-        folder: &Path,
-        color: bool,
-    ) -> Option<(bool, String)> {
-        let mut command = command::redirected(words, folder, color)?;
-        command.current_dir(self.root);
-        let mut group = Group::spawn(command.into(), None).await.ok()?;
-        let (mut stdout, mut stderr) = group.outputs();
-        let mut messages = Vec::new();
-        let (status, (), ()) = tokio::join!(
-            group.wait(),
-            drain(&mut stdout, |_| {}),
-            drain(&mut stderr, |bytes| messages.extend_from_slice(bytes)),
-        );
-        Some((status.ok()?.success(), String::from_utf8(messages).ok()?))
-    }
-
-    fn write(&self, mut record: BuildRecord, sources: Vec<PathBuf>, suite: &Path) -> Option<()> {
-        record.suite = suite.to_owned();
+    fn write(&self, record: &mut BuildRecord, sources: Vec<PathBuf>) {
         // An empty snapshot is never current, so the next build repeats the commands.
         record.own =
-            Snapshot::take(sources, vec![suite.to_owned()], self.began).unwrap_or_default();
-        self.entry
-            .write(&self.key, &serde_json::to_string(&record).ok()?);
-        Some(())
+            Snapshot::take(sources, vec![record.suite.clone()], self.began).unwrap_or_default();
+        if let Ok(text) = serde_json::to_string(record) {
+            self.entry.write(&self.key, &text);
+        }
     }
+}
+
+/// Takes the lock that cargo holds while it builds. `None` if cargo has it.
+fn lock_build_folder(suite: &Path) -> Option<fs::File> {
+    let open = |folder: &Path| fs::File::open(folder.join(".cargo-lock")).ok();
+    suite
+        .ancestors()
+        .find_map(open)
+        .filter(|file| file.try_lock().is_ok())
 }
