@@ -1,5 +1,13 @@
 //! A deterministic simulator of distributed systems, built for teaching.
 //!
+//! | to | start with |
+//! |---|---|
+//! | write a node | [`Node`], [`Context`], [`Disk`] |
+//! | test it under faults | [`scenario()`], [`Workload`], [`Faults`] |
+//! | script a run, or inspect it | [`Simulation`] |
+//! | check that responses are linearizable | [`history`] |
+//! | test a protocol outside the course | [In your own crate](#in-your-own-crate) |
+//!
 //! Everything runs on one thread, with one event queue and virtual time, and every choice comes from a seed: the same
 //! code under the same [`plan`] always behaves the same. A suite describes a [`scenario()`]: its nodes, the requests
 //! that clients send, the faults that may occur ([`Faults`]), and the promise that must hold anyway. The simulator then
@@ -104,12 +112,7 @@ pub use basics::promise::break_promise;
 pub use basics::random::Random;
 pub use examine::scope::Scope;
 pub use faults::Faults;
-pub use formats::{
-    Chart, FaultKind, NodeId, Time, chart, diagram, in_words, ms, plan, record, secs, trace,
-};
-#[cfg(unix)]
-pub use harness::graded::graded;
-pub use harness::{driver, or_five};
+pub use formats::{Chart, FaultKind, NodeId, Time, chart, in_words, ms, plan, secs, trace};
 pub use node::Node;
 pub use node::call::Call;
 pub use node::context::Context;
@@ -122,8 +125,18 @@ pub use suite::detours::Detours;
 #[allow(deprecated)]
 pub use suite::example;
 pub use suite::referee::{Design, Referee, Runs, referee};
-pub use suite::replayer::Replayer;
 pub use suite::scenario::{Scenario, scenario};
 pub use suite::simulation::{Pending, Simulation, TimedOut};
 pub use suite::task::{Miss, Task, task};
 pub use suite::workload::Workload;
+
+// For the checker, `grade`, `play` and `live`.
+#[doc(hidden)]
+pub use formats::{diagram, record};
+#[cfg(unix)]
+#[doc(hidden)]
+pub use harness::graded::graded;
+#[doc(hidden)]
+pub use harness::{driver, or_five};
+#[doc(hidden)]
+pub use suite::replayer::Replayer;

@@ -258,7 +258,7 @@ fn most_telling(trace: &Trace, moments: &[Moment<'_>]) -> BTreeSet<usize> {
     // Some nodes add many notes. The last ones are the most useful.
     let remarks = (0..moments.len()).rev().filter(is_remark);
     needed.extend(remarks.take(MOST.saturating_sub(needed.len())));
-    needed.sort_unstable();
+    needed.order_by(Ord::cmp);
     if needed.len() > MOST {
         let tail = needed.len() + HEAD - MOST;
         return [&needed[..HEAD], &needed[tail..]]

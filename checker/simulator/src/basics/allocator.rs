@@ -33,6 +33,7 @@ fn give_back(bytes: usize) {
 // SAFETY: a block's layout alone decides whether the free lists or the system serve it. A call can get null, which the
 // contract of `GlobalAlloc` allows. The counting neither allocates nor unwinds.
 unsafe impl GlobalAlloc for Limited {
+    #[inline(always)]
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         if !take(layout.size()) {
             return std::ptr::null_mut();
@@ -60,6 +61,7 @@ unsafe impl GlobalAlloc for Limited {
         block
     }
 
+    #[inline(always)]
     unsafe fn dealloc(&self, pointer: *mut u8, layout: Layout) {
         give_back(layout.size());
         // SAFETY: the caller keeps the contract of `dealloc`.

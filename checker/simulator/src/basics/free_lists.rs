@@ -44,10 +44,17 @@ impl SizeClass {
         unsafe { Layout::from_size_align_unchecked((self.0 + 1) * STEP, STEP) }
     }
 
+    /// Unlike `with`, `try_with` is inlined across codegen units. It cannot fail, because the lists have no destructor.
+    #[inline]
+    fn with_list<T: Default>(self, action: impl FnOnce(&FreeList) -> T) -> T {
+        LISTS
+            .try_with(|lists| action(&lists[self.0]))
+            .unwrap_or_default()
+    }
+
     #[inline]
     fn pop(self) -> Option<*mut u8> {
-        LISTS.with(|lists| {
-            let list = &lists[self.0];
+        self.with_list(|list| {
             let block = Some(list.first.get()).filter(|block| !block.is_null())?;
             // SAFETY: the list owns the block, and `free` wrote this pointer into it.
             list.first.set(unsafe { block.cast::<*mut u8>().read() });
@@ -70,8 +77,7 @@ impl SizeClass {
     /// It must come from [`SizeClass::allocate`] of this class, on any thread, and must not be used again.
     #[inline]
     pub unsafe fn free(self, block: *mut u8) {
-        LISTS.with(|lists| {
-            let list = &lists[self.0];
+        self.with_list(|list| {
             if let Some(room) = list.room.get().checked_sub(1) {
                 list.room.set(room);
                 // SAFETY: the block is ours now, and its size and alignment fit a pointer.
@@ -107,7 +113,7 @@ fn reset(capacity: usize) {
             // SAFETY: the system allocated the block with this layout, and nothing uses it.
             unsafe { System.dealloc(block, class.layout()) }
         }
-        LISTS.with(|lists| lists[class.0].room.set(capacity / class.layout().size()));
+        class.with_list(|list| list.room.set(capacity / class.layout().size()));
     }
 }
 

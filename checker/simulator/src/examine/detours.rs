@@ -4,7 +4,7 @@
 //! to that callback, and goes on with new faults. What happens then gives more examples, so a series of unlikely events is
 //! reached one step at a time.
 
-use std::collections::BTreeMap;
+use std::collections::HashMap;
 use std::rc::Rc;
 
 use super::experiment::{Cause, FaultChoice, Input, Operation, Watch};
@@ -12,6 +12,7 @@ use super::inquiry::{Ending, Found, Inquiry, Stop};
 use crate::Time;
 use crate::basics::random::{Random, combine};
 use crate::faults::{Episode, Faults, Turn};
+use crate::history::FixedState;
 use crate::plan::Detour;
 use crate::record::Run;
 use crate::trace::SCRIPT;
@@ -53,7 +54,7 @@ struct Kind {
 #[derive(Default)]
 struct Kinds {
     all: Vec<Kind>,
-    by_signature: BTreeMap<u64, usize>,
+    by_signature: HashMap<u64, usize, FixedState>,
 }
 
 /// What the search has seen so far.

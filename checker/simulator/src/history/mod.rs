@@ -89,6 +89,7 @@ mod record;
 mod register_model;
 mod search;
 mod sequential;
+#[doc(hidden)]
 pub mod telling;
 mod translate;
 mod turns;

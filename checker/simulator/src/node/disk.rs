@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use formats::order::OrderBy;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -218,18 +219,12 @@ impl Disk {
 
     /// Returns all keys that have a value, in order.
     pub fn keys(&self) -> Vec<String> {
-        let mut present: BTreeMap<&String, bool> =
-            self.safe.keys().map(|key| (key, true)).collect();
-        present.extend(
-            self.cached
-                .iter()
-                .map(|(key, change)| (key, *change != Unsynced::Removed)),
-        );
-        present
-            .into_iter()
-            .filter(|(_, present)| *present)
-            .map(|(key, _)| key.clone())
-            .collect()
+        let all = self.safe.keys().chain(self.cached.keys());
+        let is_present = |key: &&String| !matches!(self.cached.get(*key), Some(Unsynced::Removed));
+        let mut keys: Vec<String> = all.filter(is_present).cloned().collect();
+        keys.order_by(Ord::cmp);
+        keys.dedup();
+        keys
     }
 
     /// Makes all writes so far durable: they survive a crash.

@@ -1,6 +1,6 @@
 //! Timers that a plan makes fire late. Their `Debug` text identifies them.
 
-use std::collections::BTreeMap;
+use std::collections::HashMap;
 
 use crate::NodeId;
 use crate::basics::fingerprint::{fingerprint, rounded};
@@ -10,16 +10,16 @@ use crate::plan::{Fault, TimerKey};
 /// looking at a timer costs as much as formatting it.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Lateness {
-    planned: BTreeMap<TimerKey, u64>,
-    copies: BTreeMap<(NodeId, u64), u32>,
+    planned: HashMap<TimerKey, u64>,
+    copies: HashMap<(NodeId, u64), u32>,
     /// The key of every timer that was set, by its id.
-    pub keys: BTreeMap<u32, TimerKey>,
+    pub keys: HashMap<u32, TimerKey>,
 }
 
 impl Lateness {
     /// Returns the late timers among `faults`, if there are any.
     pub fn of(faults: &[Fault]) -> Option<Lateness> {
-        let mut planned = BTreeMap::new();
+        let mut planned = HashMap::new();
         for fault in faults {
             if let Fault::Late { timer, extra } = fault {
                 planned.insert(coarse(*timer), *extra);

@@ -1,6 +1,6 @@
 //! The network: which messages are lost, duplicated, delayed or stopped by a partition.
 
-use std::collections::BTreeMap;
+use formats::order::OrderBy;
 
 use super::copies::Copies;
 use crate::NodeId;
@@ -184,22 +184,29 @@ pub(crate) struct Treatments(Vec<(MessageKey, Treatment)>);
 
 impl Treatments {
     pub fn new(faults: &[Fault]) -> Treatments {
-        let mut treatments = BTreeMap::<MessageKey, Treatment>::new();
+        let mut by_key = Vec::new();
         for fault in faults {
-            match *fault {
-                Fault::Lose { message } => {
-                    treatments.entry(coarse(message)).or_default().lost = true
-                }
-                Fault::Duplicate { message, extra } => {
-                    treatments.entry(coarse(message)).or_default().copy_after = Some(extra);
-                }
-                Fault::Delay { message, extra } => {
-                    treatments.entry(coarse(message)).or_default().delay = extra;
-                }
-                _ => {}
+            if let Fault::Lose { message }
+            | Fault::Duplicate { message, .. }
+            | Fault::Delay { message, .. } = fault
+            {
+                by_key.push((coarse(*message), fault));
             }
         }
-        Treatments(treatments.into_iter().collect())
+        by_key.order_by(|one, other| one.0.cmp(&other.0));
+        let mut treatments = Vec::new();
+        for faults in by_key.chunk_by(|one, other| one.0 == other.0) {
+            let mut treatment = Treatment::default();
+            for (_, fault) in faults {
+                match fault {
+                    Fault::Duplicate { extra, .. } => treatment.copy_after = Some(*extra),
+                    Fault::Delay { extra, .. } => treatment.delay = *extra,
+                    _ => treatment.lost = true,
+                }
+            }
+            treatments.push((faults[0].0, treatment));
+        }
+        Treatments(treatments)
     }
 
     fn of(&self, key: MessageKey) -> Treatment {

@@ -42,6 +42,8 @@ pub async fn run(words: &[String], root: &Path, color: bool) -> Option<(bool, St
         // Almost any other change, even of the output folder, would discard the incremental cache that cargo's builds share.
         match word.strip_prefix("--json=diagnostic-rendered-ansi,") {
             Some(rest) if !color => command.arg(format!("--json={rest}")),
+            // The checker shows no backtraces, and linking is faster without symbols.
+            _ if word == "strip=debuginfo" => command.arg("strip=symbols"),
             _ => command.arg(word),
         };
     }
