@@ -68,7 +68,7 @@ fn supervise<C: Contract>(args: &LiveArgs) -> Result<Exit> {
     };
     match args.storm {
         Some(seconds) => storm::run::<C>(job, secs(seconds)),
-        None if args.replay => story::replay::<C>(job),
+        None if args.replay => storm::replay::<C>(job),
         None => console::run::<C>(job),
     }
 }

@@ -45,6 +45,8 @@ impl Reply {
 pub(crate) fn encode(words: &[impl AsRef<str>]) -> Vec<u8> {
     let mut bytes = format!("*{}\r\n", words.len()).into_bytes();
     for word in words.iter().map(AsRef::as_ref) {
+        // With room for the length and the line breaks, a long word is copied only once.
+        bytes.reserve(word.len() + 32);
         // Writing to memory does not fail.
         let _ = write!(bytes, "${}\r\n{word}\r\n", word.len());
     }

@@ -89,7 +89,8 @@ impl Workspace {
             root_manifest(self, course, packages.iter().map(|package| package.name))?;
         for package in packages {
             if !package.is_optimized {
-                set_opt_level(&mut manifest, package.name, 0);
+                // With the default number of units for incremental builds, they take a third longer.
+                set_profile(&mut manifest, package.name, 0, 4);
             }
             write_package(self, course, package)?;
         }
@@ -135,7 +136,8 @@ impl Workspace {
         write_if_changed(&folder.join("src").join("main.rs"), main.as_bytes())?;
         let mut root = root_manifest(self, course, [name].into_iter())?;
         // Below level 2, it would use the checker's unoptimized copies of generic code, and run at half the speed.
-        set_opt_level(&mut root, name, 2);
+        // Without LTO, nothing is inlined across codegen units.
+        set_profile(&mut root, name, 2, 1);
         self.write_root(course, &root)
     }
 
@@ -275,11 +277,10 @@ fn root_manifest<'a>(
     Ok(manifest)
 }
 
-fn set_opt_level(top: &mut Table, package: &str, opt_level: i64) {
+fn set_profile(top: &mut Table, package: &str, opt_level: i64, codegen_units: i64) {
     let mut level = Table::new();
     level.insert("opt-level", value(opt_level));
-    // With the default for incremental builds, they take a third longer.
-    level.insert("codegen-units", value(4));
+    level.insert("codegen-units", value(codegen_units));
     let mut place: &mut dyn TableLike = top;
     for key in ["profile", "dev", "package"] {
         let entry = place.entry(key).or_insert_with(|| {

@@ -54,6 +54,8 @@ struct Runtime<'a, C: Contract> {
     revision: u64,
     /// The number of effects so far.
     effects: u64,
+    /// The last message. Its memory is reused.
+    json: Vec<u8>,
     timers: Vec<(Time, Origin, Timer<C>)>,
     to_itself: VecDeque<(Time, Message<C>)>,
     calls: BTreeMap<u32, Waiting>,
@@ -75,6 +77,7 @@ impl<'a, C: Contract> Runtime<'a, C> {
             now: Time::ZERO,
             revision: host.log.state.revision,
             effects: 0,
+            json: Vec::new(),
             timers: Vec::new(),
             to_itself: VecDeque::new(),
             calls: BTreeMap::new(),
@@ -246,10 +249,13 @@ impl<'a, C: Contract> Runtime<'a, C> {
     }
 
     fn send(&mut self, origin: Origin, to: NodeId, message: &Message<C>) -> Result<(), Stop> {
-        let json = serde_json::to_string(&(origin, message)).map_err(not_json)?;
+        self.json.clear();
+        serde_json::to_writer(&mut self.json, &(origin, message)).map_err(not_json)?;
+        // JSON is always UTF-8.
+        let json = str::from_utf8(&self.json).unwrap_or_default();
         self.host
             .outbox
-            .output(Output::Message(to, resp::encode(&[MESSAGE, &json])));
+            .output(Output::Message(to, resp::encode(&[MESSAGE, json])));
         Ok(())
     }
 }

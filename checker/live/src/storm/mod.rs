@@ -23,6 +23,7 @@ use story::words::counted;
 
 use self::clients::{CLIENTS, Call, Clients};
 use self::nemesis::{Abort, Nemesis, Outage};
+pub use self::replay::replay;
 use self::timeline::Timeline;
 use crate::cluster::{Cluster, Site, fresh_seed};
 use crate::contract::{is_success, recovered};

@@ -3,27 +3,37 @@
 
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::cell::Cell;
+use std::mem::ManuallyDrop;
 use std::ptr;
 
-/// The alignment of small blocks, and the step between their sizes. A free block has room for a pointer to the next.
+/// The alignment of small blocks, and the step between their sizes.
 const STEP: usize = 8;
 /// The size of the largest small block.
 const LARGEST: usize = 1024;
 /// How many bytes each list keeps at most.
 const CAPACITY: usize = 256 << 10;
 
-/// The free blocks of one size.
+/// The free blocks of one size, as a stack. A linked list would have to read each block, which often misses the cache.
 struct FreeList {
-    first: Cell<*mut u8>,
-    /// How many more blocks it takes.
-    room: Cell<usize>,
+    /// An array with room for `capacity` pointers, of which the first `length` are set.
+    blocks: Cell<*mut *mut u8>,
+    length: Cell<usize>,
+    capacity: Cell<usize>,
+}
+
+impl FreeList {
+    const fn new() -> FreeList {
+        FreeList {
+            blocks: Cell::new(ptr::dangling_mut()),
+            length: Cell::new(0),
+            capacity: Cell::new(0),
+        }
+    }
 }
 
 thread_local! {
     // Without a destructor, because registering one can allocate.
-    static LISTS: [FreeList; LARGEST / STEP] = const {
-        [const { FreeList { first: Cell::new(ptr::null_mut()), room: Cell::new(0) } }; LARGEST / STEP]
-    };
+    static LISTS: [FreeList; LARGEST / STEP] = const { [const { FreeList::new() }; LARGEST / STEP] };
 }
 
 /// The size of a small block, as the index of its list.
@@ -55,11 +65,10 @@ impl SizeClass {
     #[inline]
     fn pop(self) -> Option<*mut u8> {
         self.with_list(|list| {
-            let block = Some(list.first.get()).filter(|block| !block.is_null())?;
-            // SAFETY: the list owns the block, and `free` wrote this pointer into it.
-            list.first.set(unsafe { block.cast::<*mut u8>().read() });
-            list.room.set(list.room.get() + 1);
-            Some(block)
+            let last = list.length.get().checked_sub(1)?;
+            list.length.set(last);
+            // SAFETY: this element is set.
+            Some(unsafe { list.blocks.get().add(last).read() })
         })
     }
 
@@ -78,10 +87,11 @@ impl SizeClass {
     #[inline]
     pub unsafe fn free(self, block: *mut u8) {
         self.with_list(|list| {
-            if let Some(room) = list.room.get().checked_sub(1) {
-                list.room.set(room);
-                // SAFETY: the block is ours now, and its size and alignment fit a pointer.
-                unsafe { block.cast::<*mut u8>().write(list.first.replace(block)) }
+            let length = list.length.get();
+            if length < list.capacity.get() {
+                list.length.set(length + 1);
+                // SAFETY: the array has room for this element.
+                unsafe { list.blocks.get().add(length).write(block) }
             } else {
                 // SAFETY: the system allocated the block with this layout.
                 unsafe { System.dealloc(block, self.layout()) }
@@ -107,13 +117,21 @@ impl Drop for BlockReuse {
 }
 
 /// Empties every list, and gives it room for this many bytes.
-fn reset(capacity: usize) {
+fn reset(bytes: usize) {
     for class in (0..LARGEST / STEP).map(SizeClass) {
-        while let Some(block) = class.pop() {
+        let mut array = ManuallyDrop::new(Vec::with_capacity(bytes / class.layout().size()));
+        // SAFETY: these are the parts of an empty vector, or of the one that the last call left here.
+        let blocks = class.with_list(|list| unsafe {
+            Vec::from_raw_parts(
+                list.blocks.replace(array.as_mut_ptr()),
+                list.length.take(),
+                list.capacity.replace(array.capacity()),
+            )
+        });
+        for block in blocks {
             // SAFETY: the system allocated the block with this layout, and nothing uses it.
             unsafe { System.dealloc(block, class.layout()) }
         }
-        class.with_list(|list| list.room.set(capacity / class.layout().size()));
     }
 }
 

@@ -89,15 +89,15 @@ impl Unsynced {
             Unsynced::Removed => {
                 values.remove(&key);
             }
-            Unsynced::Changed { kept, added } => {
-                let mut items = match values.remove(&key) {
-                    Some(Value::Array(items)) => items,
-                    _ => Vec::new(),
-                };
-                items.truncate(kept);
-                items.extend(added);
-                values.insert(key, items.into());
-            }
+            Unsynced::Changed { kept, added } => match values.get_mut(&key) {
+                Some(Value::Array(items)) => {
+                    items.truncate(kept);
+                    items.extend(added);
+                }
+                _ => {
+                    values.insert(key, Value::Array(added));
+                }
+            },
         }
     }
 }
