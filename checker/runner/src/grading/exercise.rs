@@ -14,8 +14,7 @@ use super::mistakes::give_hints;
 use super::outcome::{Graded, ScenarioResult, story};
 use super::reuse::VerdictCache;
 use super::scenario::{announce, run_all};
-use super::{Scan, Settings, artifact};
-use crate::cache::{Entry, Key};
+use super::{Scan, Settings, artifact, start_order};
 use course::error::{Error, Result};
 use course::model::{Exercise, Scenario};
 
@@ -105,14 +104,7 @@ async fn run(
     settings: &Settings,
     on_event: &dyn Fn(Event),
 ) -> Vec<ScenarioResult> {
-    let mut in_order = scenarios.to_vec();
-    // If the longest scenario started last, the other processors would be idle until it ends.
-    let (entry, key) = (
-        Entry::new(root, &format!("{}.longest", exercise.id)),
-        Key::default(),
-    );
-    let longest = entry.read(&key).filter(|_| settings.jobs > 1);
-    in_order.order_by_key(|it| (Some(it) != last, Some(&it.test) != longest.as_ref()));
+    let in_order = start_order::arrange(root, exercise, scenarios, last);
     let replayed = Notify::new();
     let ((), runs) = tokio::join!(
         async {
@@ -128,8 +120,7 @@ async fn run(
     );
     let mut results: Vec<ScenarioResult> = runs.into_iter().map(|run| run.result).collect();
     results.order_by_key(|result| scenarios.iter().position(|it| it.test == result.test));
-    let longest = results.iter().rev().max_by_key(|it| it.effort.events);
-    entry.write(&key, longest.map_or("", |it| &it.test));
+    start_order::remember(root, exercise, &results);
     results
 }
 

@@ -23,6 +23,7 @@ mod score;
 mod secret;
 mod settings;
 mod sleep;
+mod start_order;
 #[cfg(test)]
 mod tests;
 

@@ -1,0 +1,278 @@
+//! Builds, verdicts and the book's outline are reused, but never after a change that could affect them.
+#![cfg(unix)]
+
+use std::fs::{self, File};
+use std::os::unix::fs::PermissionsExt;
+use std::time::SystemTime;
+
+use testkit::Scratch;
+
+const PASSED: i32 = 0;
+const BROKEN: i32 = 1;
+const EXERCISE: &str = "exercises/basics/answer";
+
+/// A course that logs which programs start. The reader's answer comes from a module.
+struct Observed(Scratch);
+
+impl Observed {
+    fn new() -> Observed {
+        let course = Observed(Scratch::new(60));
+        let log = course.0.root().join("log");
+        let script = format!(
+            "#!/bin/sh\necho cargo >> {log:?}\nexec {:?} \"$@\"\n",
+            env!("CARGO")
+        );
+        course.0.write("cargo", &script);
+        fs::set_permissions(
+            course.0.root().join("cargo"),
+            fs::Permissions::from_mode(0o755),
+        )
+        .unwrap();
+        let note = format!(
+            r#"std::io::Write::write_all(&mut std::fs::File::options().append(true).open({log:?}).unwrap(), b"suite\n").unwrap()"#
+        );
+        course.write(
+            "src/lib.rs",
+            &format!("mod value;\npub fn answer() -> u32 {{ {note}; value::get() }}\n"),
+        );
+        // The first build writes the lock file, and so is not recorded.
+        for _ in 0..2 {
+            course.answer("42");
+            course.expect(PASSED, "cargo suite");
+        }
+        course.expect(PASSED, "");
+        course
+    }
+
+    fn write(&self, file: &str, text: &str) {
+        self.0.write(&format!("{EXERCISE}/{file}"), text);
+    }
+
+    fn replace(&self, file: &str, old: &str, new: &str) {
+        let text = fs::read_to_string(self.0.root().join(EXERCISE).join(file)).unwrap();
+        assert!(text.contains(old), "{text}");
+        self.write(file, &text.replace(old, new));
+    }
+
+    fn answer(&self, body: &str) {
+        self.write(
+            "src/value.rs",
+            &format!("pub fn get() -> u32 {{ {body} }}\n"),
+        );
+    }
+
+    /// The exit code, the programs that started, and the report.
+    fn run(&self, options: &[&str], variables: &[(&str, &str)]) -> (i32, String, String) {
+        // A file that changes in the tick of the clock in which a build begins counts as changed during the build.
+        let changed = || {
+            self.0.write("log", "\n");
+            self.0
+                .root()
+                .join("log")
+                .metadata()
+                .unwrap()
+                .modified()
+                .unwrap()
+        };
+        let before = changed();
+        while changed() == before {}
+        let mut command = self.0.checker(&["run", "answer"]);
+        command
+            .args(options)
+            .env("CARGO", self.0.root().join("cargo"));
+        let output = command.envs(variables.iter().copied()).output().unwrap();
+        let log = fs::read_to_string(self.0.root().join("log")).unwrap();
+        let mut started = Vec::from_iter(log.split_whitespace());
+        started.dedup();
+        (
+            output.status.code().unwrap(),
+            started.join(" "),
+            String::from_utf8(output.stdout).unwrap(),
+        )
+    }
+
+    #[track_caller]
+    fn expect(&self, code: i32, started: &str) -> String {
+        let seen = self.run(&[], &[]);
+        assert_eq!((seen.0, &*seen.1), (code, started), "{}", seen.2);
+        seen.2
+    }
+
+    fn clear_cache(&self) {
+        fs::remove_dir_all(self.0.root().join("target/faultline/cache")).unwrap();
+    }
+}
+
+#[test]
+fn a_changed_module_or_suite_is_compiled_without_cargo() {
+    let course = Observed::new();
+    course.answer("41");
+    let report = course.expect(BROKEN, "suite");
+    let plan = course
+        .0
+        .root()
+        .join("target/faultline/answer-it_stays_right.plan.json");
+    fs::remove_file(&plan).unwrap();
+    assert_eq!(course.expect(BROKEN, ""), report);
+    assert!(plan.exists());
+    course.replace("tests/grade.rs", ", 42)", ", 41)");
+    course.expect(PASSED, "suite");
+}
+
+#[test]
+#[ignore = "slow: builds a course"]
+fn new_files_and_files_with_old_times_count() {
+    let course = Observed::new();
+    course.answer(r#"include!("../../../../a number")"#);
+    for (number, code) in [("41", BROKEN), ("42", PASSED), ("43", BROKEN)] {
+        course.0.write("a number", number);
+        let file = File::open(course.0.root().join("a number")).unwrap();
+        file.set_modified(SystemTime::UNIX_EPOCH).unwrap();
+        course.expect(code, "suite");
+    }
+    course.answer(r#"std::fs::read_to_string("data").map_or(42, |_| 41)"#);
+    course.expect(PASSED, "suite");
+    course.write("data", "");
+    course.expect(BROKEN, "suite");
+}
+
+#[test]
+#[ignore = "slow: builds a course"]
+fn the_secret_the_seeds_and_the_manifests_count() {
+    let course = Observed::new();
+    course.answer(
+        r#"42 - std::env::vars().filter(|it| it.0.starts_with("FAULTLINE_SE")).count() as u32"#,
+    );
+    for option in ["--fresh", "--seeds=7"] {
+        course.expect(PASSED, "suite");
+        assert_eq!(course.run(&[option], &[]).0, BROKEN);
+    }
+    course.expect(PASSED, "suite");
+    course.replace("exercise.toml", "points = 3", "points = 7");
+    assert!(course.expect(PASSED, "suite").contains("9/9 points"));
+    course.replace("../../../course.toml", "[grading]", "[grading]\nseeds = 7");
+    course.expect(BROKEN, "suite");
+}
+
+#[test]
+#[ignore = "slow: builds a course"]
+fn the_environment_and_cargos_settings_count() {
+    let course = Observed::new();
+    course.answer(
+        r#"if cfg!(debug_assertions) && std::env::var("SPOIL").is_err() { 42 } else { 41 }"#,
+    );
+    course.expect(PASSED, "suite");
+    for variable in [
+        ("SPOIL", "1"),
+        ("RUSTFLAGS", "-Cdebug-assertions=off"),
+        ("CARGO_PROFILE_DEV_DEBUG_ASSERTIONS", "false"),
+    ] {
+        assert_eq!(course.run(&[], &[variable]).0, BROKEN, "{variable:?}");
+        course.expect(PASSED, "cargo suite");
+    }
+    for file in [".cargo/config.toml", "Cargo.toml"] {
+        let before = fs::read_to_string(course.0.root().join(file)).unwrap_or_default();
+        course.0.write(
+            file,
+            &format!("{before}[profile.dev]\ndebug-assertions = false\n"),
+        );
+        course.expect(BROKEN, "cargo suite");
+        course.0.write(file, &before);
+        course.expect(PASSED, "cargo suite");
+    }
+}
+
+#[test]
+#[ignore = "slow: builds a course"]
+fn libraries_build_scripts_and_cargos_variables_are_left_to_cargo() {
+    let course = Observed::new();
+    course.answer(r#"if option_env!("CARGO_PKG_NAME") == Some("answer") { 42 } else { 41 }"#);
+    course.expect(PASSED, "cargo suite");
+
+    course
+        .0
+        .write("library/Cargo.toml", "[package]\nname = \"library\"\n");
+    course.replace(
+        "Cargo.toml",
+        "[lib]",
+        "[dependencies]\nlibrary.path = \"../../../library\"\n[lib]",
+    );
+    course.answer("library::ANSWER");
+    for (number, code) in [(41, BROKEN), (42, PASSED), (43, BROKEN)] {
+        course.0.write(
+            "library/src/lib.rs",
+            &format!("pub const ANSWER: u32 = {number};"),
+        );
+        course.expect(code, "cargo suite");
+    }
+    course.expect(BROKEN, "");
+    course.write("build.rs", "fn main() {}");
+    course.expect(BROKEN, "cargo suite");
+    course.expect(BROKEN, "cargo");
+}
+
+#[test]
+#[ignore = "slow: builds a course"]
+fn compile_errors_are_the_same_as_with_cargo() {
+    let course = Observed::new();
+    for color in ["--color=never", "--color=always"] {
+        course.answer("let unused = 1; true");
+        let direct = course.run(&[color], &[]);
+        course.clear_cache();
+        let usual = course.run(&[color], &[]);
+        assert_eq!([direct.1, usual.1], ["", "cargo"]);
+        assert!(usual.2.contains("mismatched types"), "{}", usual.2);
+        assert_eq!((direct.0, direct.2), (usual.0, usual.2));
+        course.answer("42");
+        course.expect(PASSED, "cargo suite");
+    }
+}
+
+#[test]
+#[ignore = "slow: builds a course"]
+fn damaged_entries_and_results_that_may_not_repeat_are_not_used() {
+    let course = Observed::new();
+    course.replace(
+        "../../../target/faultline/cache/answer.verdicts",
+        "500",
+        "501",
+    );
+    course.expect(PASSED, "suite");
+    for (body, code) in [
+        ("std::process::exit(3)", BROKEN),
+        ("std::time::Instant::now(); 42", PASSED),
+    ] {
+        course.answer(body);
+        course.expect(code, "suite");
+        course.expect(code, "suite");
+    }
+}
+
+#[test]
+fn the_list_follows_the_book() {
+    let course = Scratch::new(60);
+    course.write("book/src/SUMMARY.md", "- [Lesson](basics/lesson.md)\n");
+    for (file, text, expected) in [
+        (
+            "book/src/basics/lesson.md",
+            "**5 minutes.**\n",
+            "about 15 minutes",
+        ),
+        (
+            "book/src/basics/lesson.md",
+            "**20 minutes.**\n",
+            "about 30 minutes",
+        ),
+        ("book/traces/answer/old.json", "{}", "old.json is not shown"),
+        (
+            "solutions/basics/gone/Cargo.toml",
+            "",
+            "gone has no exercise",
+        ),
+    ] {
+        course.write(file, text);
+        let listed = course.run(&["list"]).stdout;
+        assert!(listed.contains(expected), "{listed}");
+        assert_eq!(course.run(&["list"]).stdout, listed);
+    }
+}
