@@ -315,9 +315,9 @@ pub fn kept(folder: &Path, digest: &str) -> Option<Work> {
 /// # Errors
 /// If it cannot be read, or if a line is malformed.
 pub fn read_lines(path: &Path) -> Result<Vec<Line>> {
-    const MAX_BYTES: u64 = 1 << 30;
+    const LIMIT: u64 = 1 << 30;
     let name = path.to_string_lossy();
-    let source = Source::read(path, &name, MAX_BYTES)?;
+    let source = Source::read(path, &name, LIMIT)?;
     let mut lines = Vec::new();
     for (index, text) in source.text.trim_end().lines().enumerate() {
         let number = index + 1;

@@ -194,7 +194,15 @@ fn right_work_gets_all_points_and_wrong_work_gets_fewer() {
     let office = Office::new();
     office.write("1/ada/lib.rs", solved("request-reply"));
     office.write("1/bo/lib.rs", wrong.code);
+    let readers_cache = || {
+        ["build", "lock", "verdicts"].map(|kind| {
+            let file = root().join(format!("target/faultline/cache/request-reply.{kind}"));
+            file.metadata().and_then(|it| it.modified()).ok()
+        })
+    };
+    let before = readers_cache();
     office.grade("@1 --exercise request-reply --no-cache --out @grades", 0);
+    assert_eq!(readers_cache(), before);
     // That bug fails one scenario, which is worth 1 of the 11 points.
     assert_eq!(cells(&office), ["ada,+", "bo,10"]);
 }

@@ -6,7 +6,7 @@ use super::attempt::Attempt;
 use super::outcome::{Crash, Stuck};
 
 /// How many of the last lines of output to show.
-const DRAIN_TIMEOUT: usize = 8;
+const TAIL_LINES: usize = 8;
 
 /// How many characters of each line to show.
 const LINE: usize = 200;
@@ -164,7 +164,7 @@ pub fn output_tail(stderr: &str, stdout: &str) -> String {
             .filter(|line| !line.is_empty() && !NOISE.iter().any(|noise| line.starts_with(noise)))
             .map(|line| line.chars().take(LINE).collect())
             .collect();
-        lines[lines.len().saturating_sub(DRAIN_TIMEOUT)..].join("\n")
+        lines[lines.len().saturating_sub(TAIL_LINES)..].join("\n")
     };
     let complaint = telling(stderr);
     if complaint.is_empty() {

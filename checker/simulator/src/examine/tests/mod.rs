@@ -16,8 +16,8 @@ mod time_and_faults;
 mod written;
 
 use super::experiment::{FaultChoice, Input, Watch};
-use super::inquiry::{Order, Which, examine};
 use super::{Experiment, Outcome};
+use super::{Order, Which, examine};
 use crate::basics::salt::Salt;
 use crate::plan::Plan;
 use crate::record::{Effort, Story, Verdict};
