@@ -124,6 +124,7 @@ fn samples() -> [Sample; 3] {
             text: read("checker/authoring/templates/node/exercise/exercise.toml")
                 .replace("kind =", "continues = \"counter\"\nkind =")
                 .replacen("\ntest =", "\nformerly = [\"an_old_name\"]\ntest =", 1)
+                .replace("\ntest =", "\nstage = 1\ntest =")
                 + "\n[[mistake]]\nid = \"counts-twice\"\nhint = \"Who has answered?\"\n",
             accepts: |source| exercise::parse(source).is_ok(),
             bound: &[],

@@ -83,10 +83,16 @@ pub fn clippy(course: &Course, programs: &[&Program]) -> Result<BTreeMap<String,
         "grade",
         "--keep-going",
     ];
+    let mut packages = Vec::new();
     for (variant, _) in ready.values().flatten() {
         arguments.extend(["--package", &variant.package]);
+        packages.push(variant.package());
     }
-    let output = workspace(course).cargo(&arguments)?;
+    // Since the build, another `verify` may have given the workspace other members.
+    let workspace = workspace(course);
+    let _lock = workspace.lock()?;
+    workspace.write(course, &packages)?;
+    let output = workspace.cargo(&arguments)?;
     let complaints =
         |(variant, known): &(&Variant, &[String])| match output.packages.get(&variant.package) {
             Some(package) => {
