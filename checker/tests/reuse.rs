@@ -130,6 +130,14 @@ fn new_files_and_files_with_old_times_count() {
         file.set_modified(SystemTime::UNIX_EPOCH).unwrap();
         course.expect(code, "suite");
     }
+    // The same holds if cargo has to do the build.
+    for (number, code) in [("42", PASSED), ("43", BROKEN)] {
+        course.replace("Cargo.toml", "[lib]", "\n[lib]");
+        course.0.write("a number", number);
+        let file = File::open(course.0.root().join("a number")).unwrap();
+        file.set_modified(SystemTime::UNIX_EPOCH).unwrap();
+        course.expect(code, "cargo suite");
+    }
     course.answer(r#"std::fs::read_to_string("data").map_or(42, |_| 41)"#);
     course.expect(PASSED, "suite");
     course.write("data", "");

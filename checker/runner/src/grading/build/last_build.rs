@@ -139,21 +139,19 @@ impl<'a> LastBuild<'a> {
     /// Brings the suite up to date, or returns `None` if that needs cargo.
     pub async fn update(&self, color: bool, on_event: &dyn Fn(Event)) -> Option<Build> {
         let mut record: BuildRecord = serde_json::from_str(&self.entry.read(&self.key)?).ok()?;
-        if !record.dependencies.is_current() {
-            return None;
-        }
+        let has_same_dependencies = record.dependencies.is_current();
         if record.own.is_current() {
-            return Some(Build::Ready {
+            return has_same_dependencies.then_some(Build::Ready {
                 suite: record.suite,
             });
         }
-        if record.commands.len() != 2 {
+        let _cargo_lock = lock_build_folder(&record.suite)?;
+        // Without the library, cargo builds the package again: after a canceled build, and for a changed file with an old date.
+        record.remove_library();
+        if !has_same_dependencies || record.commands.len() != 2 {
             return None;
         }
-        let _cargo_lock = lock_build_folder(&record.suite)?;
         on_event(Event::Cargo(format!("Compiling {}", self.package)));
-        // Without the library, cargo builds the package again, whatever a canceled or abandoned build has left.
-        record.remove_library();
         let build = self.compile(&mut record, color).await;
         if build.is_none() {
             record.remove_library();
