@@ -3,7 +3,8 @@
 //! | to | start with |
 //! |---|---|
 //! | write a node | [`Node`], [`Context`], [`Disk`] |
-//! | test it under faults | [`scenario()`], [`Workload`], [`Faults`] |
+//! | state its contract, and test it with standard runs | [`Specification`], [`Deadline`] |
+//! | write a scenario of your own | [`scenario()`], [`Workload`], [`Faults`] |
 //! | script a run, or inspect it | [`Simulation`] |
 //! | check that responses are linearizable | [`history`] |
 //! | test a protocol outside the course | [In your own crate](#in-your-own-crate) |
@@ -127,8 +128,10 @@ pub use suite::example;
 pub use suite::referee::{Design, Referee, Runs, referee};
 pub use suite::scenario::{Scenario, scenario};
 pub use suite::simulation::{Pending, Simulation, TimedOut};
+pub use suite::specification::{Deadline, Generator, Specification, specification};
 pub use suite::task::{Miss, Task, task};
 pub use suite::workload::Workload;
+pub use world::FaultState;
 
 // For the checker, `grade`, `play` and `live`.
 #[doc(hidden)]

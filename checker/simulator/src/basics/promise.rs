@@ -1,6 +1,6 @@
 //! Assertions that name the promise which they test. One check often tests several.
 
-use std::panic::panic_any;
+use std::panic::{Location, panic_any};
 
 use super::panics::is_catching;
 
@@ -8,13 +8,28 @@ use super::panics::is_catching;
 pub(crate) struct Broken {
     pub promise: &'static str,
     pub text: String,
+    pub place: &'static Location<'static>,
 }
 
 #[doc(hidden)]
 #[track_caller]
 pub fn break_promise(promise: &'static str, text: String) -> ! {
+    break_promise_at(Location::caller(), promise, text)
+}
+
+/// Fails a check of the library. `place` is where the suite made the promise.
+#[track_caller]
+pub(crate) fn break_promise_at(
+    place: &'static Location<'static>,
+    promise: &'static str,
+    text: String,
+) -> ! {
     if is_catching() {
-        panic_any(Broken { promise, text });
+        panic_any(Broken {
+            promise,
+            text,
+            place,
+        });
     }
     panic!("{text}");
 }

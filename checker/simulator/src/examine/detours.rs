@@ -205,7 +205,7 @@ fn turn(
     let mut operations = trail.input.operations.clone();
     operations.retain(|operation| operation.at.as_micros() <= sighting.at);
     for (at, node) in calls {
-        if let Some(request) = experiment.request(random, node, operations.len()) {
+        if let Some(request) = experiment.request(random, node, &operations) {
             operations.push(Operation {
                 client: SCRIPT,
                 node,

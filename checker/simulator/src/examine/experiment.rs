@@ -6,7 +6,7 @@ use std::rc::Rc;
 use serde_json::Value;
 
 use super::scope::Scope;
-use crate::basics::panics::{AlwaysBroken, Caught, SuiteAtFault};
+use crate::basics::panics::{AlwaysBroken, Caught, SuiteAtFault, tidy};
 use crate::basics::promise::Broken;
 use crate::faults::Faults;
 use crate::node::payload::Payload;
@@ -25,9 +25,18 @@ pub(crate) trait Experiment {
     /// Decodes a request from a saved plan.
     fn decode(&self, request: &Value) -> Result<Rc<dyn Payload>, String>;
     fn run(&self, input: &Input, watch: Watch) -> Outcome;
-    /// Draws the request with this number for a detour, unless the node takes none.
-    fn request(&self, _: &mut Random, _: NodeId, _number: usize) -> Option<Rc<dyn Payload>> {
+    /// Draws the next request of a detour, unless the node takes none.
+    fn request(
+        &self,
+        _: &mut Random,
+        _: NodeId,
+        _earlier: &[Operation],
+    ) -> Option<Rc<dyn Payload>> {
         None
+    }
+    /// Returns whether the scenario has the standard runs of a specification.
+    fn is_standard(&self) -> bool {
+        false
     }
     /// Returns the faults of the only run if learners write the plan that is judged.
     fn written_plan(&self) -> Option<Vec<Fault>> {
@@ -141,6 +150,8 @@ pub(crate) struct Input {
 pub(crate) enum FaultChoice {
     /// Faults drawn from this seed, as declared.
     Seeded(u64),
+    /// The calls and faults that the nemesis chooses in its run with this number.
+    Nemesis { seed: u64, number: u64 },
     /// Exactly these faults.
     Given(Vec<Fault>),
 }
@@ -175,6 +186,8 @@ pub(crate) enum Journaling {
 #[derive(Default)]
 pub(crate) struct Outcome {
     pub failure: Option<Failure>,
+    /// The plan of a failed run of the nemesis.
+    pub replay: Option<Box<Input>>,
     /// The faults that a plan must list to repeat the run.
     pub happened: Vec<Fault>,
     /// The faults that the check itself causes.
@@ -268,12 +281,13 @@ pub(crate) fn classify_payload(
     let named = payload.downcast_ref::<Broken>();
     if let Some(named) = named {
         place.text.clone_from(&named.text);
+        (place.file, place.line) = (tidy(named.place.file()), named.place.line());
     }
     let text = place.text.clone();
     let (file, line) = (place.file.clone(), place.line);
     let cause = if text.starts_with("not yet implemented") || text.starts_with("not implemented") {
         Cause::NotImplemented
-    } else if !inside && is_in_suite(&file, suite) {
+    } else if !inside && (named.is_some() || is_in_suite(&file, suite)) {
         Cause::Assertion(file.into(), line, named.map(|named| named.promise))
     } else {
         Cause::Panic(file, line)

@@ -227,6 +227,15 @@ impl<'a> Inquiry<'a> {
 
     /// Decides what a run means for the search.
     pub fn ending(&mut self, run: Run, input: Input, outcome: Outcome) -> Ending {
+        if let Some(plan) = outcome.replay {
+            // Only a plan can be shrunk and saved.
+            let outcome = self.run(&plan, run, Watch::default());
+            return match outcome.failure.as_ref().map(|failure| &failure.cause) {
+                // The load may be too much for the simulator or the check. The other runs find real storms.
+                Some(Cause::Storm | Cause::Suite) => Ok(()),
+                _ => self.ending(run, *plan, outcome),
+            };
+        }
         self.looked_at += 1;
         let Some(failure) = outcome.failure else {
             self.note_clean(run, &input, &outcome);
@@ -257,6 +266,10 @@ impl<'a> Inquiry<'a> {
     fn note_clean(&mut self, run: Run, input: &Input, outcome: &Outcome) {
         self.kinds.add(outcome.kinds);
         let settings = self.experiment.settings();
+        if let FaultChoice::Nemesis { .. } = input.faults {
+            // Its long faults and idle periods say nothing about the usual cost or progress.
+            return;
+        }
         self.costs.add(settings, run, input, outcome);
         if settings.seeds > 0 && matches!(run, Run::Schedule { .. }) && settings.has_workload {
             // Hundreds of these runs share a workload, so a witness that is missing from one of them means little.
@@ -350,6 +363,23 @@ pub(crate) fn in_words(run: Run) -> String {
 
 /// Returns the input of the run with this seed.
 pub(super) fn seeded(experiment: &dyn Experiment, salt: Salt, seed: u64) -> Input {
+    if experiment.is_standard() && seed.is_multiple_of(2) {
+        return Input {
+            random: salt.part(seed, 30),
+            operations: Vec::new(),
+            faults: FaultChoice::Nemesis {
+                seed: salt.part(seed, 31),
+                number: seed / 2,
+            },
+            check_at: None,
+            detour: None,
+        };
+    }
+    let seed = if experiment.is_standard() {
+        seed.div_ceil(2)
+    } else {
+        seed
+    };
     let size = experiment.settings().size(seed);
     Input {
         random: salt.part(seed, 10),

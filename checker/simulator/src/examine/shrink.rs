@@ -19,6 +19,9 @@ const BUDGET: u64 = 4_000;
 /// A planned fault costs about as much as an event, so it counts as one.
 const EVENTS: u64 = 30_000_000;
 
+/// In a standard run, an operation counts as this many events. A failure that needs thousands cannot shrink much anyway.
+const EVENTS_PER_OPERATION: u64 = 200;
+
 /// With this many faults or fewer, it is not worth moving operations to remove more.
 const FEW: usize = 2;
 /// The times to which operations are moved, in milliseconds.
@@ -58,7 +61,7 @@ pub(crate) fn shrink(inquiry: &mut Inquiry<'_>, run: Run, input: Input, goal: Go
     };
     let planned = match &input.faults {
         FaultChoice::Given(faults) => faults.clone(),
-        FaultChoice::Seeded(_) => {
+        FaultChoice::Seeded(_) | FaultChoice::Nemesis { .. } => {
             let watch = Watch {
                 faults: true,
                 ..Watch::default()
@@ -70,7 +73,10 @@ pub(crate) fn shrink(inquiry: &mut Inquiry<'_>, run: Run, input: Input, goal: Go
         random: input.random,
         operations: input.operations.clone(),
         faults: planned,
-        detour: input.detour.map(|detour| (detour, input.check_at)),
+        detour: input.detour,
+        check_at: input
+            .check_at
+            .filter(|_| input.detour.is_some() || shrinker.inquiry.experiment.is_standard()),
     };
     if !shrinker.reaches(&best) {
         // The random faults cannot be repeated as a plan, so the nodes are not deterministic. The caller notices.
@@ -94,6 +100,7 @@ pub(crate) fn shrink(inquiry: &mut Inquiry<'_>, run: Run, input: Input, goal: Go
         best = shrinker.milder(best);
         best = shrinker.shorter_detour(best);
     } else {
+        best = shrinker.earlier_check(best);
         best = shrinker.at_other_times(best);
         best = shrinker.milder(best);
         best = shrinker.earlier(best);
@@ -109,8 +116,8 @@ struct Candidate {
     random: u64,
     operations: Vec<Operation>,
     faults: Vec<Fault>,
-    /// With the time until which it holds back the check.
-    detour: Option<(Detour, Option<Time>)>,
+    detour: Option<Detour>,
+    check_at: Option<Time>,
 }
 
 impl Candidate {
@@ -124,8 +131,8 @@ impl Candidate {
             random,
             operations,
             faults: FaultChoice::Given(self.faults.clone()),
-            check_at: self.detour.and_then(|(_, check_at)| check_at),
-            detour: self.detour.map(|(detour, _)| detour),
+            check_at: self.check_at,
+            detour: self.detour,
         }
     }
 }
@@ -151,6 +158,10 @@ impl Shrinker<'_, '_> {
         self.last_event = self
             .last_event
             .saturating_sub(candidate.faults.len() as u64);
+        if self.inquiry.experiment.is_standard() {
+            let cost = EVENTS_PER_OPERATION * candidate.operations.len() as u64;
+            self.last_event = self.last_event.saturating_sub(cost);
+        }
         self.inquiry.effort.shrinks += 1;
         let outcome = self
             .inquiry
@@ -215,12 +226,12 @@ impl Shrinker<'_, '_> {
 
     /// Leaves the scenario's check out, and ends the detour as early as it can.
     fn shorter_detour(&mut self, mut best: Candidate) -> Candidate {
-        let Some((detour, _)) = best.detour else {
+        let Some(detour) = best.detour else {
             return best;
         };
         let after = |time: Time, micros| Time::from_micros(time.as_micros() + micros);
         let mut unchecked = best.clone();
-        unchecked.detour = Some((detour, Some(after(detour.at, 1))));
+        unchecked.check_at = Some(after(detour.at, 1));
         if self.reaches(&unchecked) {
             best = unchecked;
         }
@@ -232,10 +243,34 @@ impl Shrinker<'_, '_> {
             .filter(|until| *until < detour.until)
             .find_map(|until| {
                 let mut candidate = best.clone();
-                candidate.detour.as_mut()?.0.until = until;
+                candidate.detour.as_mut()?.until = until;
                 self.reaches(&candidate).then_some(candidate)
             });
         shorter.unwrap_or(best)
+    }
+
+    /// Begins the check as early as it can.
+    fn earlier_check(&mut self, best: Candidate) -> Candidate {
+        let Some(latest) = best.check_at else {
+            return best;
+        };
+        let last = best
+            .faults
+            .iter()
+            .filter_map(Fault::begins)
+            .max()
+            .map_or(0, Time::as_micros);
+        let times = (0..17).map(|power| Time::from_micros(last + (1_000 << power)));
+        let times = [None]
+            .into_iter()
+            .chain(times.filter(|at| *at < latest).map(Some));
+        let earlier = times
+            .map(|check_at| Candidate {
+                check_at,
+                ..best.clone()
+            })
+            .find(|it| self.reaches(it));
+        earlier.unwrap_or(best)
     }
 
     /// Makes late events much later if the run still reaches the goal, to get them out of the way.

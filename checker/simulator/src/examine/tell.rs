@@ -39,7 +39,7 @@ pub(crate) fn tell(finding: Finding<'_>) -> Story {
     let trace = take_trace(&mut traced);
     let planned = match &input.faults {
         FaultChoice::Given(faults) => faults,
-        FaultChoice::Seeded(_) => &traced.happened,
+        FaultChoice::Seeded(_) | FaultChoice::Nemesis { .. } => &traced.happened,
     };
     let (faults, operations) = match trace.as_ref().and_then(|trace| trace.chart.as_ref()) {
         Some(chart) => (chart.faults(), Vec::new()),

@@ -72,7 +72,7 @@ impl Faults {
     }
 
     /// Returns the longest that this fault may last.
-    fn longest(&self, fault: &Fault) -> u64 {
+    pub(super) fn longest(&self, fault: &Fault) -> u64 {
         match fault.kind() {
             _ if !self.are_short => u64::MAX,
             Some(FaultKind::Crash) => self.down.end,

@@ -1,12 +1,14 @@
 //! The faults that may occur in a scenario, and how often. `drawn` chooses those of a random run, `placed` those of
-//! the systematic runs, and `episode` those of a detour. `lies` chooses liars.
+//! the systematic runs, `episode` those of a detour, and `nemesis` those of a standard run. `lies` chooses liars.
 
 mod drawn;
 mod episode;
 mod lies;
+mod nemesis;
 mod placed;
 
 pub(crate) use episode::{Episode, Turn};
+pub(crate) use nemesis::{LoadLimits, Nemesis, Target};
 
 use std::ops::Range;
 use std::time::Duration;

@@ -58,7 +58,7 @@ use crate::{Faults, Node, NodeId, Random, Simulation};
 /// ```
 pub struct Detours<N: Node> {
     pub(super) settings: DetourSettings,
-    pub(super) requests: Requests<N>,
+    pub(super) requests: Option<Requests<N>>,
     always: Vec<(String, Begin<N>)>,
     check: Check<N>,
 }
@@ -82,7 +82,7 @@ impl<N: Node> Detours<N> {
                 many_operations: None,
                 promise: None,
             },
-            requests: Box::new(|_, _, _| None),
+            requests: None,
             always: Vec::new(),
             check: Box::new(check),
         }
@@ -109,12 +109,12 @@ impl<N: Node> Detours<N> {
 
     /// Sets the requests that clients send during a detour. `request` gets a node and a number that no other request of the
     /// detour has, and returns `None` if that node takes no requests. Each call has a client of its own, which never gives
-    /// up. Default: no requests.
+    /// up. Default: those of the specification in its standard scenario, and otherwise none.
     pub fn requests(
         mut self,
         request: impl Fn(&mut Random, NodeId, usize) -> Option<N::Request> + 'static,
     ) -> Self {
-        self.requests = Box::new(request);
+        self.requests = Some(Box::new(request));
         self
     }
 

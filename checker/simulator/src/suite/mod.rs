@@ -11,5 +11,6 @@ pub(crate) mod replayer;
 pub(crate) mod run;
 pub(crate) mod scenario;
 pub(crate) mod simulation;
+pub(crate) mod specification;
 pub(crate) mod task;
 pub(crate) mod workload;

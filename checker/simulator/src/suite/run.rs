@@ -3,17 +3,21 @@
 use std::rc::Rc;
 use std::time::Duration;
 
+use formats::micros::micros;
 use serde::Deserialize;
 use serde_json::Value;
 
 use super::simulation::{Always, Check};
+use super::specification::Contract;
 use crate::basics::panics::catch;
 use crate::examine::{
     Cause, Experiment, Explorable, Failure, FaultChoice, Input, Journaling, Operation, Outcome,
     Settings, Watch, classify,
 };
+use crate::faults::Nemesis;
 use crate::node::payload::Payload;
 use crate::node::store::{Store, Typed};
+use crate::plan::Fault;
 use crate::trace::SCRIPT;
 use crate::world::{Copying, Eventful, Lies, Limits, Make, Setup, Treatments, Weather, World};
 use crate::{Detours, Node, NodeId, Random, Scope, Simulation, Time, Workload, secs};
@@ -24,6 +28,9 @@ const AFTERMATH: u64 = 100_000;
 const AFTERWARDS: Duration = secs(2);
 /// The time before which faults begin in a scenario without operations, in microseconds.
 const NO_WORKLOAD: u64 = 200_000;
+
+/// How many more events a standard run may have for each request that it may have.
+const EVENTS_PER_REQUEST: u64 = 50;
 
 pub(super) type Draw<N> = Box<dyn Fn(&mut Workload<<N as Node>::Request>)>;
 pub(super) type Witness<N> = Box<dyn Fn(&Simulation<N>) -> bool>;
@@ -40,16 +47,40 @@ pub(crate) struct Ready<N: Node> {
     pub(super) witnesses: Vec<Witness<N>>,
     pub(super) explored: Option<(Scope, Copying)>,
     pub(super) detours: Option<Detours<N>>,
+    pub(super) contract: Option<Rc<Contract<N>>>,
     pub(super) check: Check<N>,
 }
 
 impl<N: Node> Ready<N> {
+    /// Returns the contract, if the scenario has its standard runs.
+    fn standard(&self) -> Option<&Contract<N>> {
+        self.contract.as_deref().filter(|it| it.is_standard)
+    }
+
     fn play(&self, sim: &mut Simulation<N>, input: &Input) {
         self.start(&mut sim.world, input);
         if let Some(before) = self.settings.warm_up.checked_sub(1) {
             let eventful = sim.world.eventful.take();
             sim.pass_until(before);
             sim.world.eventful = eventful.map(|_| Eventful::default());
+        }
+        // A board only replays plans, so this keeps the nemesis out of the book's modules.
+        if !cfg!(target_family = "wasm")
+            && let FaultChoice::Nemesis { seed, number } = input.faults
+            && let Some(Contract { clients, .. }) = self.standard()
+        {
+            let target = &mut (&mut *sim, clients);
+            Nemesis::new(
+                target,
+                &self.settings.faults,
+                clients.limits,
+                self.patience,
+                seed,
+            )
+            .run(number);
+            sim.world.sightings = None;
+            sim.world.nemesis_ended = Some(sim.world.now);
+            sim.pass_until(sim.world.now);
         }
         if let Some(at) = input.check_at {
             sim.pass_until(at.as_micros());
@@ -88,6 +119,9 @@ impl<N: Node> Ready<N> {
             sightings.is_checking = true;
         }
         (self.check)(sim);
+        if self.contract.is_some() {
+            sim.check_promises();
+        }
         if (sim.world.now, sim.world.calls().len()) != at {
             sim.world.inspected.set(true);
         }
@@ -101,7 +135,11 @@ impl<N: Node> Experiment for Ready<N> {
 
     fn draw(&self, size: usize, seed: u64) -> Vec<Operation> {
         let Some(workload) = &self.workload else {
-            return Vec::new();
+            let draw = |it: &Contract<N>| {
+                it.clients
+                    .workload(&self.settings, size, seed, micros(self.spacing))
+            };
+            return self.standard().map(draw).unwrap_or_default();
         };
         let mut drawn = Workload::new(size, seed, self.spacing);
         drawn.wait(Duration::from_micros(self.settings.warm_up));
@@ -125,9 +163,23 @@ impl<N: Node> Experiment for Ready<N> {
         }
     }
 
-    fn request(&self, random: &mut Random, node: NodeId, number: usize) -> Option<Rc<dyn Payload>> {
-        let request = (self.detours.as_ref()?.requests)(random, node, number)?;
-        Some(Rc::new(request))
+    fn request(
+        &self,
+        random: &mut Random,
+        node: NodeId,
+        earlier: &[Operation],
+    ) -> Option<Rc<dyn Payload>> {
+        match &self.detours.as_ref()?.requests {
+            Some(draw) => Some(Rc::new(draw(random, node, earlier.len())?)),
+            None => self
+                .standard()?
+                .clients
+                .detour_request(earlier, random, node),
+        }
+    }
+
+    fn is_standard(&self) -> bool {
+        self.standard().is_some()
     }
 
     #[cfg(feature = "play")]
@@ -176,6 +228,14 @@ impl<N: Node> Experiment for Ready<N> {
             always,
         );
         sim.world.lies.clone_from(&self.lies);
+        sim.contract.clone_from(&self.contract);
+        if self.contract.is_some() {
+            sim.world.start_fault_log();
+        }
+        if let Some(contract) = self.standard() {
+            sim.world
+                .allow_events(EVENTS_PER_REQUEST * contract.clients.limits.requests as u64);
+        }
         if watch.verbatim {
             sim.world.record_verbatim();
         }
@@ -187,6 +247,9 @@ impl<N: Node> Experiment for Ready<N> {
                 detours.take(&mut sim, detour, &input.operations, &|sim| {
                     self.play(sim, input)
                 });
+                if self.contract.is_some() {
+                    sim.check_promises();
+                }
                 return (0, Vec::new());
             }
             if watch.state {
@@ -209,11 +272,20 @@ impl<N: Node> Experiment for Ready<N> {
                 chart: sim.chart,
                 ..finish(sim.world, None)
             },
+            Err(_)
+                if self
+                    .contract
+                    .as_ref()
+                    .is_some_and(|it| !(it.assumption)(&sim)) =>
+            {
+                finish(sim.world, None)
+            }
             Err(caught) => {
                 let failure = classify(caught, sim.world.inside.is_some(), &self.settings.suite);
                 // A chart would hide the callback that panicked, or that broke an invariant.
                 let is_asserted = matches!(failure.cause, Cause::Assertion(..));
                 Outcome {
+                    replay: nemesis_plan(&mut sim.world, input),
                     chart: sim.chart.filter(|_| is_asserted),
                     ..finish(sim.world, Some(failure))
                 }
@@ -273,6 +345,7 @@ impl<N: Node> Explorable for Exploration<'_, N> {
     fn conclude(&self, world: Box<World>) -> (Box<World>, Option<Failure>) {
         let scenario = self.scenario;
         let mut sim = Simulation::new(*world, Rc::clone(&scenario.always));
+        sim.contract.clone_from(&scenario.contract);
         let failure = catch(|| scenario.finish(&mut sim)).err().map(|caught| {
             let inside = sim.world.inside.is_some();
             classify(caught, inside, &scenario.settings.suite)
@@ -291,6 +364,13 @@ pub(crate) fn world(
 ) -> World {
     let (weather, timed) = match &input.faults {
         FaultChoice::Given(faults) => (Weather::Planned(Treatments::new(faults)), faults.clone()),
+        FaultChoice::Nemesis { seed, .. } => {
+            let mut clocks = settings
+                .faults
+                .timed(*seed, settings.names.len(), NO_WORKLOAD);
+            clocks.retain(|fault| matches!(fault, Fault::Skew { .. }));
+            (Weather::Planned(Treatments::new(&[])), clocks)
+        }
         FaultChoice::Seeded(seed) => {
             let last = input
                 .operations
@@ -319,13 +399,37 @@ pub(crate) fn world(
             ..settings.limits
         },
         trace: watch.trace,
-        list_faults: watch.faults || watch.trace,
+        list_faults: watch.faults
+            || watch.trace
+            || matches!(input.faults, FaultChoice::Nemesis { .. }),
         eventful: watch.eventful,
         journal: match &watch.journal {
             Journaling::Silent => None,
             Journaling::To(journal) => Some(Rc::clone(journal)),
         },
     })
+}
+
+/// Returns the input that repeats what the nemesis did, if the run had one.
+fn nemesis_plan(world: &mut World, input: &Input) -> Option<Box<Input>> {
+    let FaultChoice::Nemesis { .. } = input.faults else {
+        return None;
+    };
+    world.close_unplanned();
+    let calls = world.calls().iter().filter(|call| call.client < SCRIPT);
+    let operations = calls.map(|call| Operation {
+        client: call.client,
+        node: call.node,
+        at: Time::from_micros(call.earliest),
+        request: Rc::clone(&call.request),
+    });
+    Some(Box::new(Input {
+        random: input.random,
+        operations: operations.collect(),
+        faults: FaultChoice::Given(world.standing().happened.clone()),
+        check_at: Some(Time::from_micros(world.nemesis_ended.unwrap_or(world.now))),
+        detour: None,
+    }))
 }
 
 /// Returns the outcome of the run in `world`.
@@ -345,6 +449,7 @@ pub(crate) fn finish(mut world: World, failure: Option<Failure>) -> Outcome {
         sightings: world.sightings.take(),
         table: Vec::new(),
         chart: None,
+        replay: None,
         trace: world.into_trace(failure.as_ref().map(|failure| failure.text.clone())),
         failure,
     }

@@ -11,6 +11,7 @@ use formats::micros::micros;
 
 use super::run::{Draw, Ready, Witness};
 use super::simulation::{Always, Check};
+use super::specification::Contract;
 use crate::basics::panics::tidy;
 use crate::examine::Settings;
 use crate::history::FixedHasher;
@@ -35,6 +36,7 @@ pub fn scenario<N: Node>(make: impl Fn(NodeId) -> N + 'static) -> Scenario<N> {
         explored: None,
         detours: None,
         after_check: None,
+        contract: None,
     }
 }
 
@@ -115,7 +117,8 @@ fn default_settings() -> Settings {
 /// ```
 pub struct Scenario<N: Node> {
     make: Make,
-    settings: Settings,
+    pub(super) settings: Settings,
+    pub(super) contract: Option<Rc<Contract<N>>>,
     spacing: Duration,
     patience: Duration,
     workload: Option<Draw<N>>,
@@ -302,7 +305,8 @@ impl<N: Node> Scenario<N> {
     /// This is compiled once per suite, not once per check.
     fn ready_boxed(self, check: Check<N>) -> Ready<N> {
         assert!(
-            self.lies.is_none() || self.explored.is_none() && self.detours.is_none(),
+            self.lies.is_none()
+                || self.explored.is_none() && self.detours.iter().all(|it| it.settings.runs == 0),
             "a scenario with `lies` can have neither `explore` nor `detours`"
         );
         Ready {
@@ -316,6 +320,7 @@ impl<N: Node> Scenario<N> {
             witnesses: self.witnesses,
             explored: self.explored,
             detours: self.detours,
+            contract: self.contract,
             check: match self.after_check {
                 None => check,
                 Some(after) => Box::new(move |sim| {

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 use std::time::Duration;
 
+use super::specification::Contract;
 use crate::basics::panics::AlwaysBroken;
 use crate::basics::random::combine;
 use crate::history::{CallOutcome, CallRecord, History};
@@ -70,6 +71,7 @@ pub struct Simulation<N: Node> {
     pub(crate) world: World,
     always: Rc<[Always<N>]>,
     pub(crate) chart: Option<Chart>,
+    pub(super) contract: Option<Rc<Contract<N>>>,
 }
 
 /// Judges a run, and panics if it broke a promise.
@@ -122,6 +124,7 @@ impl<N: Node> Simulation<N> {
             world,
             always,
             chart: None,
+            contract: None,
         }
     }
 
@@ -165,6 +168,13 @@ impl<N: Node> Simulation<N> {
     /// Returns all nodes, in order.
     pub fn nodes(&self) -> Vec<NodeId> {
         (0..self.world.node_count()).map(NodeId::new).collect()
+    }
+
+    /// Returns all nodes but this one, in order.
+    pub fn others(&self, node: NodeId) -> Vec<NodeId> {
+        let mut nodes = self.nodes();
+        nodes.retain(|other| *other != node);
+        nodes
     }
 
     /// Returns the node's name in diagrams: `n0`, or the name that the scenario gave it.
@@ -284,6 +294,11 @@ impl<N: Node> Simulation<N> {
         self.world.script_partition(one, other, false);
     }
 
+    /// Partitions the network between this node and all others.
+    pub fn isolate(&mut self, node: NodeId) {
+        self.partition(&[node], &self.others(node));
+    }
+
     /// Starts a one-way partition: no message from `from` reaches `to`.
     pub fn cut(&mut self, from: &[NodeId], to: &[NodeId]) {
         self.world.script_partition(from, to, true);
@@ -307,6 +322,12 @@ impl<N: Node> Simulation<N> {
     /// Restarts a crashed node from its disk.
     pub fn restart(&mut self, node: NodeId) {
         self.world.restart(node);
+    }
+
+    /// Crashes a node so that it loses its unsynced writes, and restarts it at once.
+    pub fn reboot(&mut self, node: NodeId) {
+        self.crash_losing_unsynced(node);
+        self.restart(node);
     }
 
     /// Pauses a node. Its messages, calls and timers wait until [`Simulation::resume`].
@@ -369,6 +390,24 @@ impl<N: Node> Simulation<N> {
     /// unknown: it may have taken effect, may still do so, or may never.
     pub fn history(&self) -> History<N::Request, N::Response> {
         self.history_of(|_| true)
+    }
+
+    /// Returns the calls of the history without copying or sorting them: the node, the request, and the response if there is one.
+    /// Use it in a promise that is checked after every event.
+    pub fn calls(
+        &self,
+    ) -> impl DoubleEndedIterator<Item = (NodeId, &N::Request, Option<&N::Response>)> {
+        self.world.calls().iter().filter_map(|call| {
+            let response = match &call.status {
+                Status::Unreachable => return None,
+                Status::Answered { response, .. } => Some(view(&**response)),
+                Status::Pending | Status::Unknown => None,
+            };
+            let is_seen = call.called.is_some()
+                && call.client != UNSEEN
+                && call.node.index() < self.world.node_count();
+            is_seen.then(|| (call.node, view(&*call.request), response))
+        })
     }
 
     /// Returns the calls that nodes still owe an answer: the node has not crashed since, and the client has not given up.

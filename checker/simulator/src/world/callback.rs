@@ -230,6 +230,11 @@ impl World {
                 let slot = &mut self.slots[node.index()];
                 slot.timers.push(Running { id, timer, after });
                 let at = self.now.saturating_add(slot.clock.real(after) + late);
+                if late > 0
+                    && let Some(log) = &mut self.fault_log
+                {
+                    log.add_unreliable(self.now..at);
+                }
                 self.queue
                     .push_in_line(Line::Timers, at, Event::Timer { node, id });
             }

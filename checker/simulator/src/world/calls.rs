@@ -21,6 +21,8 @@ pub(crate) struct CallState {
     pub request: Rc<dyn Payload>,
     pub called: Option<Time>,
     pub status: Status,
+    /// When the node answered or was down, in microseconds, even if the client had given up before.
+    pub ended: Option<u64>,
     traced: usize,
     /// When the client gave up, until the node answers after all.
     given_up: Option<Time>,
@@ -154,6 +156,7 @@ impl World {
             request,
             called: None,
             status,
+            ended: None,
             traced: usize::MAX,
             given_up: None,
         };
@@ -181,6 +184,7 @@ impl World {
             call.traced = recorder.call(call.client, node, now, &*call.request);
         }
         if self.slots[node.index()].actor.is_none() {
+            call.ended = Some(self.now);
             self.finish(index, Status::Unreachable);
             return;
         }
@@ -216,13 +220,14 @@ impl World {
 
     pub(super) fn reply(&mut self, node: NodeId, call: Call, response: Rc<dyn Payload>) {
         let now = Time::from_micros(self.now);
-        let Some(state) = self.clients.calls.get(call.index()) else {
+        let Some(state) = self.clients.calls.get_mut(call.index()) else {
             return;
         };
         let mine = state.node == node && state.called.is_some();
         if !mine {
             return;
         }
+        state.ended.get_or_insert(self.now);
         if !matches!(state.status, Status::Pending) {
             self.note_late_answer(call.index(), &*response);
             return;
@@ -284,10 +289,12 @@ impl World {
     /// Ends every call that was waiting for `node`, which has crashed.
     pub(super) fn hang_up(&mut self, node: NodeId) {
         for index in 0..self.clients.calls.len() {
-            let call = &self.clients.calls[index];
-            if call.node == node && call.called.is_some() && matches!(call.status, Status::Pending)
-            {
-                self.finish(index, Status::Unknown);
+            let call = &mut self.clients.calls[index];
+            if call.node == node && call.called.is_some() {
+                call.ended.get_or_insert(self.now);
+                if matches!(call.status, Status::Pending) {
+                    self.finish(index, Status::Unknown);
+                }
             }
         }
     }

@@ -84,6 +84,7 @@ impl World {
     /// Ends the faults that the check has caused, and no others.
     pub fn end_script(&mut self) {
         self.network.mend(SCRIPTED);
+        self.log_fault_state();
         for fault in self.standing.scripted.clone() {
             match fault {
                 Fault::Partition { from, to, end, .. } if end == Time::MAX => {

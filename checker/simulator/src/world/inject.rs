@@ -231,6 +231,7 @@ impl World {
         match self.timed[index].clone() {
             Fault::Partition { from, to, .. } => {
                 self.network.mend(index);
+                self.log_fault_state();
                 self.close_cut(&from, &to);
             }
             Fault::Pause {
@@ -305,6 +306,7 @@ impl World {
 
     fn cut(&mut self, id: usize, from: &[NodeId], to: &[NodeId], one_way: bool) {
         self.network.cut(id, bits(from), bits(to), one_way);
+        self.log_fault_state();
         if let Some(recorder) = &mut self.recorder {
             let what = TraceSpanKind::Cut {
                 from: indices(from),
@@ -415,6 +417,7 @@ impl World {
             recorder.open(now, TraceSpanKind::Down { node: node.index() });
         }
         self.hang_up(node);
+        self.log_fault_state();
     }
 
     pub fn restart(&mut self, node: NodeId) {
@@ -431,6 +434,7 @@ impl World {
             );
         }
         self.boot(node, TraceEventKind::Restart);
+        self.log_fault_state();
     }
 
     pub fn pause(&mut self, node: NodeId) {
@@ -440,6 +444,7 @@ impl World {
         }
         slot.paused = Some(Vec::new());
         self.paused += 1;
+        self.log_fault_state();
         if let Some(recorder) = &mut self.recorder {
             recorder.open(
                 Time::from_micros(self.now),
@@ -461,6 +466,7 @@ impl World {
             return;
         };
         self.paused -= 1;
+        self.log_fault_state();
         for event in deferred {
             self.queue.push(self.now, event);
         }
@@ -493,6 +499,7 @@ impl World {
     /// Heals all partitions.
     pub fn mend(&mut self) {
         self.network.mend_all();
+        self.log_fault_state();
         self.end_scripted(|fault| matches!(fault, Fault::Partition { .. }));
         if let Some(recorder) = &mut self.recorder {
             recorder.close(Time::from_micros(self.now), |what| {

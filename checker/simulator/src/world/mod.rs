@@ -11,6 +11,7 @@ mod copies;
 mod cost;
 mod detour;
 mod eventful;
+mod fault_log;
 mod fork;
 mod inject;
 mod lateness;
@@ -24,6 +25,7 @@ mod sightings;
 pub(crate) mod snapshot;
 #[cfg(test)]
 mod tests;
+mod unplanned;
 
 use std::any::Any;
 use std::cell::Cell;
@@ -31,10 +33,12 @@ use std::rc::Rc;
 
 pub(crate) use actor::{Actor, Shell};
 pub(crate) use callback::Callback;
-pub(crate) use calls::{Caller, Status, UNSEEN};
+pub(crate) use calls::{CallState, Caller, Status, UNSEEN};
 pub(crate) use cost::Spent;
 pub(crate) use detour::Leaving;
 pub(crate) use eventful::{Eventful, SyncPoint};
+pub(crate) use fault_log::FaultLog;
+pub use fault_log::FaultState;
 pub(crate) use fork::{Copying, Pending, State};
 pub(crate) use inject::Kinds;
 pub(crate) use liars::Lies;
@@ -135,6 +139,10 @@ pub(crate) struct World {
     pub eventful: Option<Eventful>,
     /// The kinds of callbacks, if they are recorded.
     pub sightings: Option<Box<Sightings>>,
+    /// When faults began and ended, if the scenario has a specification.
+    pub fault_log: Option<FaultLog>,
+    /// When the nemesis handed the run over to the check.
+    pub nemesis_ended: Option<u64>,
     away: Option<Away>,
     /// The time at which the run leaves its scenario, or `u64::MAX`.
     horizon: u64,
@@ -306,6 +314,8 @@ impl World {
             keys: Vec::new(),
             eventful: setup.eventful.then(Eventful::default),
             sightings: None,
+            fault_log: None,
+            nemesis_ended: None,
             away: None,
             horizon: u64::MAX,
             syncs: Vec::new(),
@@ -542,6 +552,14 @@ impl World {
             self.keys.push((key, traced));
         }
         self.standing.hit_message(key, treatment);
+        if let Some(log) = &mut self.fault_log
+            && treatment != Treatment::default()
+        {
+            let extra = treatment.delay.max(treatment.copy_after.unwrap_or(0));
+            // A plan does not list the delay of a lost message.
+            let extra = if treatment.lost { 0 } else { extra };
+            log.add_unreliable(self.now..self.now + LATENCY + extra);
+        }
         if treatment.lost {
             self.set_fate(traced, Fate::Lost);
             self.store.drop_message(message);

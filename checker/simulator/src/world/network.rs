@@ -144,6 +144,12 @@ impl Network {
         self.cuts.clear();
     }
 
+    /// Returns the nodes that this node's messages do not reach, as bits.
+    pub fn cut_from(&self, from: NodeId) -> u64 {
+        let cuts = self.cuts.iter().filter(|cut| cut.from & bit(from) != 0);
+        cuts.fold(0, |to, cut| to | cut.to)
+    }
+
     pub fn is_cut(&self, from: NodeId, to: NodeId) -> bool {
         !self.cuts.is_empty() && {
             let (from, to) = (bit(from), bit(to));

@@ -213,7 +213,6 @@ impl Queue {
     }
 
     /// Returns the next event and its time, and leaves it in the queue.
-    #[cfg(feature = "play")]
     pub fn peek(&self) -> Option<(u64, Event)> {
         let firsts = [self.messages.front(), self.timers.front(), self.heap.peek()];
         let next = firsts.into_iter().flatten().min_by_key(|entry| entry.key)?;

@@ -1,0 +1,360 @@
+//! Chooses the calls and faults of a run while it is in progress, so that they follow the timing of the code under test.
+//!
+//! This file has the kinds of runs. `clients` makes calls and lets time pass, and `outages` begins and ends faults. Each
+//! action gets a microsecond without any other event, so an ordinary plan repeats the run. All times are in microseconds.
+
+mod clients;
+mod outages;
+
+use std::collections::HashMap;
+use std::rc::Rc;
+
+use self::clients::Stream;
+use self::outages::Outage;
+use super::Faults;
+use crate::node::payload::Payload;
+use crate::world::{LATENCY, World};
+use crate::{NodeId, Random};
+
+const MS: u64 = 1_000;
+const SECOND: u64 = 1_000 * MS;
+/// The size that the generator of requests is told in a short run.
+const SMALL: usize = 8;
+
+/// A run in progress, without its types.
+pub(crate) trait Target {
+    fn world(&mut self) -> &mut World;
+    /// Handles the next event if it happens no later than `until`, and checks the invariants.
+    fn step(&mut self, until: u64) -> bool;
+    /// Draws a request for a run of this size, unless the node takes none.
+    fn request(
+        &mut self,
+        random: &mut Random,
+        node: NodeId,
+        size: usize,
+        is_read: bool,
+    ) -> Option<Rc<dyn Payload>>;
+    fn is_success(&self, response: &dyn Payload) -> bool;
+}
+
+/// What a contract allows clients to do.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct LoadLimits {
+    /// The most calls that can wait at once. `None` is one per node.
+    pub clients: Option<usize>,
+    /// The most calls in a run.
+    pub requests: usize,
+    /// The longest time that the contract gives the nodes for anything.
+    pub longest_deadline: u64,
+}
+
+/// The adversary of one run.
+pub(crate) struct Nemesis<'a> {
+    target: &'a mut dyn Target,
+    faults: &'a Faults,
+    limits: LoadLimits,
+    patience: u64,
+    random: Random,
+    nodes: Vec<NodeId>,
+    size: usize,
+    streams: Vec<Stream>,
+    /// The calls that nodes may still answer.
+    waiting: Vec<usize>,
+    /// The node that last answered a call with success, such as a leader.
+    server: Option<NodeId>,
+    outages: Vec<Outage>,
+    /// How often each kind of callback has occurred. It is never iterated.
+    seen: HashMap<u64, u64>,
+    /// How many more rare callbacks are followed by a read at every node.
+    probes: u32,
+}
+
+impl<'a> Nemesis<'a> {
+    pub fn new(
+        target: &'a mut dyn Target,
+        faults: &'a Faults,
+        limits: LoadLimits,
+        patience: u64,
+        seed: u64,
+    ) -> Self {
+        Nemesis {
+            nodes: (0..target.world().node_count()).map(NodeId::new).collect(),
+            target,
+            faults,
+            limits,
+            patience,
+            random: Random::from_seed(seed),
+            size: SMALL,
+            streams: Vec::new(),
+            waiting: Vec::new(),
+            server: None,
+            outages: Vec::new(),
+            seen: HashMap::new(),
+            probes: 0,
+        }
+    }
+
+    /// Makes the run with this number, and ends its faults. Short runs come first, because they have the best stories.
+    pub fn run(mut self, number: u64) {
+        match number % 32 {
+            9 | 13 | 17 | 21 | 25 => self.sustained_load(),
+            11 | 22 | 27 => self.long_outage(),
+            15 | 31 => self.burst(),
+            19 => self.large_run(),
+            2 | 7 | 12 | 23 | 28 => self.old_messages(),
+            4 | 8 | 14 | 18 | 24 | 30 => self.fault_during_recovery(),
+            _ => self.faults_at_rare_callbacks(),
+        }
+        self.streams.clear();
+        self.end_outages();
+    }
+
+    /// Begins a short run: at once, after a quiet period, or after some ordinary calls.
+    fn begin(&mut self) {
+        let now = self.now();
+        self.target.world().sight_from(now);
+        if self.random.chance(0.5) {
+            self.wait_up_to(&[50 * MS, 500 * MS]);
+        }
+        for _ in 0..*self.random.pick(&[0, 0, 1, 3, 6]) {
+            self.call_any();
+            self.wait_up_to(&[MS, 10 * MS, 30 * MS]);
+        }
+    }
+
+    /// Each fault hits the node that has just done something rare, often in response to the fault before.
+    fn faults_at_rare_callbacks(&mut self) {
+        self.begin();
+        let probes = *self.random.pick(&[0, 2, 6]);
+        for _ in 0..self.random.within(1..6) {
+            let node = self.await_rare_callback();
+            if self.random.chance(0.5) {
+                self.end_outages();
+            }
+            self.strike(node);
+            self.probes = probes;
+            if self.random.chance(0.5) {
+                self.call(node);
+            }
+            if self.random.chance(0.5) {
+                self.observe();
+            }
+            match self.random.below(6) {
+                0 | 1 => self.end_outages(),
+                2 => self.interrupt_outages(),
+                _ => {}
+            }
+        }
+        match self.random.below(3) {
+            0 => _ = self.keep_bare_majority(None),
+            1 => self.lose_the_server(),
+            _ => {}
+        }
+        self.observe();
+        if self.random.chance(0.25) {
+            self.wait(self.limits.longest_deadline + MS);
+            self.call_all();
+            self.observe();
+        }
+    }
+
+    /// The others move on without a node. A second fault interrupts its return, and then it is needed.
+    fn fault_during_recovery(&mut self) {
+        self.begin();
+        let (away, long) = (self.call_any(), self.limits.longest_deadline / 2);
+        self.wait_up_to(&[5 * MS, 50 * MS]);
+        self.lose(away);
+        self.wait(long);
+        self.call_all();
+        self.wait_up_to(&[20 * MS]);
+        self.end_outages();
+        // What was common before the fault has a new meaning now.
+        self.seen.clear();
+        let node = self.run_for(long, 0.25).unwrap_or(away);
+        if self.random.chance(0.5) {
+            // What it has just sent arrives, but it gets no answer.
+            self.cut(self.others(node), vec![node], true);
+            self.wait(LATENCY);
+            self.cut(vec![node], self.others(node), true);
+        } else {
+            self.strike(node);
+        }
+        if self.random.chance(0.3) {
+            self.restart(node);
+        }
+        self.wait_up_to(&[MS, long]);
+        self.lose_the_server();
+        self.wait(long);
+        self.read_all();
+    }
+
+    /// Replaces all faults with the loss of the next node to serve a call, before it can tell the others.
+    fn lose_the_server(&mut self) {
+        self.collect_answers();
+        let earlier = self.server.take();
+        self.call_all();
+        for _ in 0..20 {
+            self.collect_answers();
+            if self.server.is_none() {
+                self.wait(LATENCY / 2);
+            }
+        }
+        if let Some(server) = self.server.or(earlier) {
+            self.end_outages();
+            self.lose(server);
+        }
+    }
+
+    /// Lets the nodes react to the faults, and asks them what they know.
+    fn observe(&mut self) {
+        self.wait_up_to(&[5 * MS, 100 * MS, self.limits.longest_deadline / 2]);
+        if self.random.chance(0.5) {
+            self.call_all();
+            self.wait(8 * LATENCY);
+        }
+        self.read_all();
+        self.wait(5 * LATENCY);
+    }
+
+    /// The messages of some calls arrive much later, when a node has restarted or been replaced, and handles similar calls.
+    fn old_messages(&mut self) {
+        self.begin();
+        let age = *self
+            .random
+            .pick(&[20 * MS, 100 * MS, self.limits.longest_deadline]);
+        let arrival = self.now() + age;
+        self.hold_messages(age);
+        let node = self.call_any();
+        self.wait_up_to(&[3 * LATENCY, 8 * LATENCY, age / 2]);
+        self.end_outages();
+        let victim = self.mostly(node);
+        self.lose(victim);
+        self.wait(age / 3);
+        self.call_all();
+        self.wait(5 * LATENCY);
+        if self.random.chance(0.5) {
+            self.end_outages();
+        }
+        if self.random.chance(0.5) {
+            self.restart(node);
+        }
+        let left = arrival.saturating_sub(self.now());
+        self.wait(left + LATENCY / 2);
+        self.end_outages();
+        if self.random.chance(0.5) {
+            // It hears the old answers, but cannot ask for new ones.
+            self.cut(vec![node], self.others(node), true);
+        }
+        self.call(node);
+        self.read_all();
+        self.probes = 3;
+        self.observe();
+    }
+
+    /// Clients compete for longer than every deadline: without a fault, after one, or during one.
+    fn sustained_load(&mut self) {
+        let length = self.limits.longest_deadline * 5 / 4;
+        self.size = self
+            .limits
+            .requests
+            .min(*self.random.pick(&[100, 300, 600]));
+        self.start_streams(length * 3 / 2);
+        self.wait_up_to(&[length / 8]);
+        if self.random.chance(0.2) {
+            // A slow node gets one round trip at a time.
+            let node = self.call_any();
+            for _ in 0..20 {
+                self.wait(3 * LATENCY / 2);
+                self.pause(node);
+                self.wait(length / 50);
+                self.end_outages();
+            }
+        } else if self.random.chance(0.75) {
+            self.strike_any();
+            self.wait_up_to(&[length / 20, length / 3]);
+            if self.random.chance(0.7) {
+                self.end_outages();
+            }
+        }
+        self.call_all();
+        self.wait(length);
+        self.read_all();
+    }
+
+    /// A fault interrupts some work, and outlasts the limits that nodes may have on retries and backoff.
+    fn long_outage(&mut self) {
+        self.begin();
+        let node = self.await_rare_callback();
+        self.lose(node);
+        if self.random.chance(0.3) {
+            self.call_any();
+        }
+        self.wait(5 * SECOND);
+        self.wait_up_to(&[2 * SECOND, 10 * SECOND, 10 * SECOND, 100 * SECOND]);
+        if self.random.chance(0.5) {
+            self.read_all();
+        }
+    }
+
+    /// As many calls as the contract allows arrive together, often while a fault makes them wait.
+    fn burst(&mut self) {
+        self.begin();
+        let clients = self.limits.clients.unwrap_or(self.nodes.len());
+        self.size = self.limits.requests.min(clients);
+        if self.random.chance(0.6) {
+            self.strike_any();
+        }
+        for _ in 0..2 {
+            let node = self.call_any();
+            for _ in 0..self.size {
+                self.call(node);
+            }
+            self.wait_up_to(&[5 * MS, 50 * MS]);
+        }
+    }
+
+    /// The most requests that the contract allows, with a node that misses many of them, and restarts near the end.
+    fn large_run(&mut self) {
+        self.size = self.limits.requests;
+        let length = self.size as u64 * 2 * MS;
+        self.start_streams(length);
+        for percent in [self.random.below(60), 80, 85, 90, 95, 100] {
+            // The time is bounded, because a fault may block all clients.
+            for _ in 0..if self.outages.is_empty() { 500 } else { 75 } {
+                if self.target.world().calls().len() as u64 * 100 < self.size as u64 * percent {
+                    self.wait(length / 100);
+                }
+            }
+            if !self.outages.is_empty() {
+                self.end_outages();
+            } else if self.random.chance(0.6) {
+                self.strike_any();
+            }
+        }
+    }
+
+    fn now(&mut self) -> u64 {
+        self.target.world().now
+    }
+
+    fn any_node(&mut self) -> NodeId {
+        *self.random.pick(&self.nodes)
+    }
+
+    /// Returns this node, or sometimes any node.
+    fn mostly(&mut self, node: NodeId) -> NodeId {
+        if self.random.chance(0.6) {
+            node
+        } else {
+            self.any_node()
+        }
+    }
+
+    fn others(&self, node: NodeId) -> Vec<NodeId> {
+        self.nodes
+            .iter()
+            .copied()
+            .filter(|it| *it != node)
+            .collect()
+    }
+}

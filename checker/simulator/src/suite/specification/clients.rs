@@ -1,0 +1,184 @@
+//! The part of a specification that concerns calls. It has no types, so it is not compiled again with every suite.
+
+use std::rc::Rc;
+
+use super::deadline::Rule;
+use super::generator::{DrawRequest, Earlier, RequestContext};
+use crate::examine::{Operation, Settings};
+use crate::faults::LoadLimits;
+use crate::node::payload::Payload;
+use crate::trace::SCRIPT;
+use crate::world::{Status, World};
+use crate::{NodeId, Random, Time};
+
+type IsSuccess = Box<dyn Fn(&dyn Payload) -> bool>;
+
+/// What clients may request, and which answers they are owed.
+pub(crate) struct ClientRules {
+    pub(super) requests: DrawRequest,
+    pub(super) reads: DrawRequest,
+    pub(super) is_success: IsSuccess,
+    pub(super) deadlines: Vec<Rule>,
+    pub limits: LoadLimits,
+}
+
+impl Default for ClientRules {
+    fn default() -> ClientRules {
+        ClientRules {
+            requests: Box::new(|_| None),
+            reads: Box::new(|_| None),
+            is_success: Box::new(|_| true),
+            deadlines: Vec::new(),
+            limits: LoadLimits {
+                clients: Some(32),
+                requests: 1_000,
+                longest_deadline: 1_000_000,
+            },
+        }
+    }
+}
+
+impl ClientRules {
+    /// Draws a read, or any request. That can be a read, too.
+    fn request(&self, context: RequestContext, is_read: bool) -> Option<Rc<dyn Payload>> {
+        if is_read {
+            return (self.reads)(context);
+        }
+        let RequestContext {
+            random,
+            node,
+            size,
+            run_seed,
+            earlier,
+        } = context;
+        let order = if random.chance(0.25) {
+            [&self.reads, &self.requests]
+        } else {
+            [&self.requests, &self.reads]
+        };
+        order.iter().find_map(|draw| {
+            draw(RequestContext {
+                random,
+                node,
+                size,
+                run_seed,
+                earlier,
+            })
+        })
+    }
+
+    /// Draws a request for a run in progress.
+    pub(super) fn next_request(
+        &self,
+        world: &World,
+        random: &mut Random,
+        node: NodeId,
+        size: usize,
+        is_read: bool,
+    ) -> Option<Rc<dyn Payload>> {
+        let earlier = Earlier::Sent(world.calls());
+        self.request(
+            RequestContext {
+                random,
+                node,
+                size,
+                run_seed: world.random,
+                earlier,
+            },
+            is_read,
+        )
+    }
+
+    /// Draws the request that follows these operations.
+    fn request_after(
+        &self,
+        operations: &[Operation],
+        random: &mut Random,
+        node: NodeId,
+        size: usize,
+        run_seed: u64,
+    ) -> Option<Rc<dyn Payload>> {
+        let earlier = Earlier::Planned(operations);
+        self.request(
+            RequestContext {
+                random,
+                node,
+                size,
+                run_seed,
+                earlier,
+            },
+            false,
+        )
+    }
+
+    /// Draws a request for a detour. Its client waits for no other, so the detour has no more calls than may wait at once.
+    pub fn detour_request(
+        &self,
+        operations: &[Operation],
+        random: &mut Random,
+        node: NodeId,
+    ) -> Option<Rc<dyn Payload>> {
+        let most = self.limits.clients?.min(self.limits.requests);
+        let run_seed = random.below(u64::MAX);
+        (operations.len() < most)
+            .then(|| self.request_after(operations, random, node, operations.len(), run_seed))?
+    }
+
+    /// Draws all operations of a run in advance.
+    pub fn workload(
+        &self,
+        settings: &Settings,
+        size: usize,
+        seed: u64,
+        spacing: u64,
+    ) -> Vec<Operation> {
+        let mut random = Random::from_seed(seed);
+        let mut nodes = Vec::from_iter((0..settings.names.len()).map(NodeId::new));
+        let clients = self
+            .limits
+            .clients
+            .map(|most| most.min(*random.pick(&[1, 2, 3, 8])));
+        let spacing = *random.pick(&[0, spacing / 4, spacing, spacing, 4 * spacing]);
+        let (mut operations, mut at) = (Vec::new(), settings.warm_up);
+        for number in 0..size.min(self.limits.requests) {
+            random.shuffle(&mut nodes);
+            let draw = |node: &NodeId| {
+                Some((
+                    *node,
+                    self.request_after(&operations, &mut random, *node, size, seed)?,
+                ))
+            };
+            if let Some((node, request)) = nodes.iter().find_map(draw) {
+                let client = clients.map_or(node.index(), |count| number % count);
+                operations.push(Operation {
+                    client,
+                    node,
+                    at: Time::from_micros(at),
+                    request,
+                });
+                at += random.below(spacing + 1);
+            }
+        }
+        operations
+    }
+
+    /// Fails if a call has missed a deadline. Otherwise, returns the earliest time at which a waiting call could.
+    pub(super) fn check_deadlines(&self, world: &World) -> Option<u64> {
+        // An exploration has no log, because its messages can take any time.
+        let log = world.fault_log.as_ref()?;
+        self.deadlines
+            .iter()
+            .filter_map(|rule| rule.check(world, log))
+            .min()
+    }
+
+    /// Returns whether a call of the workload has succeeded. The check's own calls count only in a run without a workload.
+    pub(super) fn has_success(&self, world: &World) -> bool {
+        let has_workload = world.calls().iter().any(|call| call.client < SCRIPT);
+        let mut calls = world
+            .calls()
+            .iter()
+            .filter(|call| call.client < SCRIPT || !has_workload);
+        calls.any(|call| matches!(&call.status, Status::Answered { response, .. } if (self.is_success)(&**response)))
+    }
+}

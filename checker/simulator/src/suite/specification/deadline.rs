@@ -1,0 +1,228 @@
+//! When calls must be answered, given the faults that really occurred.
+
+use std::marker::PhantomData;
+use std::ops::Range;
+use std::panic::Location;
+use std::time::Duration;
+
+use formats::micros::{micros, micros_in_words};
+
+use crate::basics::promise::break_promise_at;
+use crate::node::payload::{Payload, view};
+use crate::world::{CallState, FaultLog, FaultState, Status, UNSEEN, World};
+use crate::{Node, NodeId, Time};
+
+/// The promise that calls are answered in time. Pass it to [`Specification::deadline`](crate::Specification::deadline).
+///
+/// By default, the time counts from the call or from the end of the last fault, whichever is later. A late or duplicated
+/// message is a fault until it arrives; a wrong clock is none. A node owes no answer after it has crashed, but it still
+/// does after the client has given up.
+pub struct Deadline<N> {
+    pub(super) rule: Rule,
+    node: PhantomData<N>,
+}
+
+type Predicate = Box<dyn Fn(&dyn Payload) -> bool>;
+
+/// A deadline without its types. Times are in microseconds.
+pub(super) struct Rule {
+    promise: &'static str,
+    place: &'static Location<'static>,
+    within: u64,
+    applies_to: Predicate,
+    /// `None` if no fault is an excuse.
+    condition: Option<fn(&FaultState, NodeId) -> bool>,
+    recovery: u64,
+    expected: Option<Predicate>,
+    allows_starvation: bool,
+}
+
+impl<N: Node> Deadline<N> {
+    /// Creates a deadline for all requests. A reader who misses it sees `promise`.
+    #[track_caller]
+    pub fn new(promise: &'static str, within: Duration) -> Self {
+        let rule = Rule {
+            promise,
+            place: Location::caller(),
+            within: micros(within),
+            applies_to: Box::new(|_| true),
+            condition: Some(|faults, _| faults.is_healthy()),
+            recovery: 0,
+            expected: None,
+            allows_starvation: false,
+        };
+        Deadline {
+            rule,
+            node: PhantomData,
+        }
+    }
+
+    /// Limits the deadline to these requests.
+    pub fn only(mut self, applies: fn(&N::Request) -> bool) -> Self {
+        self.rule.applies_to = Box::new(move |request| applies(view(request)));
+        self
+    }
+
+    /// Lets the time run while this holds for the node that has the call, such as [`FaultState::is_in_majority`]. It starts
+    /// over whenever any fault begins or ends.
+    pub fn when(mut self, condition: fn(&FaultState, NodeId) -> bool) -> Self {
+        self.rule.condition = Some(condition);
+        self
+    }
+
+    /// Counts the time from the call, whatever goes wrong. Only a pause of the node itself is an excuse.
+    pub fn despite_faults(mut self) -> Self {
+        self.rule.condition = None;
+        self
+    }
+
+    /// Limits the deadline to calls that begin at least this long after the start, and after a fault last began or ended.
+    pub fn after_recovery(mut self, recovery: Duration) -> Self {
+        self.rule.recovery = micros(recovery);
+        self
+    }
+
+    /// Also requires such a response, unless a fault begins or ends during the call.
+    pub fn expecting(mut self, is_expected: fn(&N::Response) -> bool) -> Self {
+        self.rule.expected = Some(Box::new(move |response| is_expected(view(response))));
+        self
+    }
+
+    /// Starts the time over whenever another node answers such a request. The system must make progress, but a node may
+    /// keep losing to others.
+    pub fn allow_starvation(mut self) -> Self {
+        self.rule.allows_starvation = true;
+        self
+    }
+}
+
+impl Rule {
+    /// Returns how long a period without faults must be to test this deadline.
+    pub fn length(&self) -> u64 {
+        self.recovery + self.within
+    }
+
+    fn calls<'w>(&self, world: &'w World) -> impl Iterator<Item = (u64, &'w CallState)> {
+        let is_meant = |call: &&CallState| {
+            call.client != UNSEEN
+                && call.node.index() < world.node_count()
+                && !world.is_liar(call.node)
+                && (self.applies_to)(&*call.request)
+        };
+        world
+            .calls()
+            .iter()
+            .filter(is_meant)
+            .filter_map(|call| Some((call.called?.as_micros(), call)))
+    }
+
+    /// Returns when the time for this call began to count, if that was no earlier than `start`.
+    fn start(&self, world: &World, call: &CallState, mut start: u64) -> u64 {
+        while self.allows_starvation && start + self.within < call.ended.unwrap_or(u64::MAX) {
+            let rivals = self
+                .calls(world)
+                .filter(|(_, other)| other.node != call.node);
+            let ends = rivals.filter_map(|(_, other)| other.ended);
+            match ends
+                .filter(|at| (start + 1..=start + self.within).contains(at))
+                .max()
+            {
+                Some(at) => start = at,
+                None => break,
+            }
+        }
+        start
+    }
+
+    /// Fails if a call has missed the deadline. Otherwise, returns the earliest time at which a waiting call could.
+    pub fn check(&self, world: &World, log: &FaultLog) -> Option<u64> {
+        let stable = log.stable_periods();
+        let mut next = None;
+        for (called, call) in self.calls(world) {
+            let ended = call.ended.unwrap_or(u64::MAX);
+            if ended - called <= self.within && self.expected.is_none() {
+                continue;
+            }
+            for period in self.periods(log, &stable, call.node, called..ended) {
+                let start = self.start(world, call, called.max(period.start));
+                let due = start + self.within;
+                if due < period.end.min(ended) {
+                    if due < world.now {
+                        self.fail_late(world, call, called, start);
+                    }
+                    next = next.into_iter().chain([due + 1]).min();
+                }
+                if let (Some(is_expected), Status::Answered { response, .. }) =
+                    (&self.expected, &call.status)
+                    && period.start <= called
+                    && ended < period.end
+                    && !is_expected(&**response)
+                {
+                    self.fail(
+                        world,
+                        call,
+                        called,
+                        &format!("successfully; it answered {}", response.label(60)),
+                    );
+                }
+            }
+        }
+        next
+    }
+
+    /// Returns the periods during a call in which the time runs.
+    fn periods(
+        &self,
+        log: &FaultLog,
+        stable: &[(Range<u64>, &FaultState)],
+        node: NodeId,
+        call: Range<u64>,
+    ) -> Vec<Range<u64>> {
+        let mut periods = Vec::new();
+        let Some(condition) = self.condition else {
+            let stop = log
+                .periods()
+                .find(|(period, state)| period.end > call.start && !state.is_running(node));
+            periods.push(call.start..stop.map_or(u64::MAX, |(period, _)| period.start));
+            return periods;
+        };
+        let first = stable.partition_point(|(period, _)| period.end <= call.start);
+        for (period, state) in stable[first..]
+            .iter()
+            .take_while(|(period, _)| period.start <= call.end)
+        {
+            let has_recovered = self.recovery == 0 || period.start + self.recovery <= call.start;
+            if has_recovered && state.is_running(node) && condition(state, node) {
+                periods.push(period.clone());
+            }
+        }
+        periods
+    }
+
+    fn fail_late(&self, world: &World, call: &CallState, called: u64, start: u64) -> ! {
+        let within = micros_in_words(self.within);
+        let limit = match (self.within, start == called) {
+            (0, true) => "at once".to_owned(),
+            (_, true) => format!("within {within}"),
+            (_, false) => format!("within {within}, counted from {}", Time::from_micros(start)),
+        };
+        let outcome = match call.status {
+            Status::Answered { at, .. } => format!("answered at {at}"),
+            _ => "did not".to_owned(),
+        };
+        self.fail(world, call, called, &format!("{limit}; it {outcome}"))
+    }
+
+    fn fail(&self, world: &World, call: &CallState, called: u64, rest: &str) -> ! {
+        let (node, request, called) = (
+            world.name(call.node),
+            call.request.label(60),
+            Time::from_micros(called),
+        );
+        break_promise_at(
+            self.place,
+            self.promise,
+            format!("Expected {node} to answer {request}, sent at {called}, {rest}."),
+        )
+    }
+}

@@ -1,0 +1,317 @@
+//! A contract, stated once. Scenarios are derived from it.
+
+mod clients;
+mod deadline;
+mod generator;
+mod recovery;
+
+use std::panic::Location;
+use std::rc::Rc;
+use std::time::Duration;
+
+use formats::micros::micros;
+
+use self::clients::ClientRules;
+pub use self::deadline::Deadline;
+use self::generator::DrawRequest;
+pub use self::generator::Generator;
+use super::simulation::Check;
+use crate::basics::promise::break_promise_at;
+use crate::faults::Target;
+use crate::node::payload::{Payload, view};
+use crate::trace::SCRIPT;
+use crate::world::World;
+use crate::{
+    Detours, Faults, Node, NodeId, Random, Scenario, Simulation, in_words, scenario, secs,
+};
+
+/// Begins the specification of nodes that are built by `make`. See [`Specification`] for an example.
+#[track_caller]
+pub fn specification<N: Node>(make: impl Fn(NodeId) -> N + 'static) -> Specification<N> {
+    Specification {
+        scenario: scenario(make),
+        faults: Faults::none(),
+        contract: Contract {
+            clients: ClientRules::default(),
+            safety: Vec::new(),
+            eventually: Vec::new(),
+            assumption: |_| true,
+            is_standard: false,
+        },
+    }
+}
+
+/// A contract: what clients may request, what may go wrong, and what the nodes promise anyway.
+///
+/// [`Specification::standard`] derives a search from it that fits any design. [`Specification::scenario`] begins a scenario
+/// of your own. Both check safety and deadlines in every run.
+///
+/// ```
+/// use simulator::{Call, Context, Deadline, Faults, Node, NodeId, Simulation, ms, specification};
+///
+/// /// Hands out numbers, none of them twice.
+/// #[derive(Debug)]
+/// struct Tickets;
+///
+/// impl Node for Tickets {
+///     type Message = ();
+///     type Timer = ();
+///     type Request = ();
+///     type Response = u64;
+///
+///     fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, (): ()) {
+///         let next: u64 = ctx.disk().read("next").unwrap_or(0);
+///         ctx.disk().write("next", &(next + 1));
+///         ctx.disk().sync();
+///         ctx.reply(call, next);
+///     }
+///
+///     fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, (): ()) {}
+/// }
+///
+/// specification(|_| Tickets)
+///     .nodes(1)
+///     .requests(|_| Some(()))
+///     .faults(Faults::none().crashes(1).lose_unsynced())
+///     .safety(|sim| {
+///         let mut seen = std::collections::BTreeSet::new();
+///         for (_, number, _) in sim.history().answered() {
+///             assert!(seen.insert(*number), "Expected a new number; got {number} again.");
+///         }
+///     })
+///     .deadline(Deadline::new("every call is answered in time", ms(100)))
+///     .standard()
+///     .check(Simulation::recover);
+/// ```
+#[must_use = "nothing is tested before `check`"]
+pub struct Specification<N: Node> {
+    scenario: Scenario<N>,
+    faults: Faults,
+    contract: Contract<N>,
+}
+
+/// What a run needs to know of its specification.
+pub(crate) struct Contract<N: Node> {
+    pub clients: ClientRules,
+    safety: Vec<fn(&Simulation<N>)>,
+    /// The shortest time comes first.
+    eventually: Vec<(Duration, Check<N>)>,
+    pub assumption: fn(&Simulation<N>) -> bool,
+    /// Whether the scenario has the standard runs.
+    pub is_standard: bool,
+}
+
+type Requests<N> = fn(&mut Generator<N>) -> Option<<N as Node>::Request>;
+
+impl<N: Node> Specification<N> {
+    /// Sets the number of nodes. Default: 3.
+    pub fn nodes(mut self, count: usize) -> Self {
+        self.scenario = self.scenario.nodes(count);
+        self
+    }
+
+    /// Sets the names of the nodes, and with them their number.
+    pub fn names(mut self, names: &[&str]) -> Self {
+        self.scenario = self.scenario.names(names);
+        self
+    }
+
+    /// Sets every fault that the contract allows. In standard runs, as in [detours](Detours::new), the number of crashes says
+    /// how many nodes may be down at once, and lengths count only with [`Faults::never_longer`]. Default: none.
+    pub fn faults(mut self, faults: Faults) -> Self {
+        self.faults = faults;
+        self
+    }
+
+    /// Sets how a request is drawn. `draw` returns `None` if [`Generator::node`] takes none.
+    pub fn requests(mut self, draw: Requests<N>) -> Self {
+        self.contract.clients.requests = erase(draw);
+        self
+    }
+
+    /// Sets how a request is drawn that only shows what a node knows. Reads are mixed with the other requests. They also go to
+    /// every node during faults, after rare callbacks, and at the end. Default: none.
+    pub fn reads(mut self, draw: Requests<N>) -> Self {
+        self.contract.clients.reads = erase(draw);
+        self
+    }
+
+    /// Sets which responses mean that the work was done. After any other, a client tries another node. A scenario passes only
+    /// if at least half of its runs have a success. Default: all responses.
+    pub fn success(mut self, is_success: fn(&N::Response) -> bool) -> Self {
+        self.contract.clients.is_success = Box::new(move |response| is_success(view(response)));
+        self
+    }
+
+    /// Sets how many calls can wait at once. Default: 32.
+    ///
+    /// # Panics
+    /// Unless the number is between 1 and 1,000.
+    #[track_caller]
+    pub fn clients(mut self, most: usize) -> Self {
+        assert!(
+            (1..=SCRIPT).contains(&most),
+            "`clients` takes 1 to {SCRIPT}, not {most}"
+        );
+        self.contract.clients.limits.clients = Some(most);
+        self
+    }
+
+    /// Gives each node one client, which waits for an answer before it calls again.
+    pub fn one_client_per_node(mut self) -> Self {
+        self.contract.clients.limits.clients = None;
+        self
+    }
+
+    /// Sets the number of requests in the largest runs. Default: 1,000.
+    ///
+    /// # Panics
+    /// Unless the number is between 1 and 40,000.
+    #[track_caller]
+    pub fn max_requests(mut self, most: usize) -> Self {
+        assert!(
+            (1..=40_000).contains(&most),
+            "`max_requests` takes 1 to 40000, not {most}"
+        );
+        self.contract.clients.limits.requests = most;
+        self
+    }
+
+    /// Sets a rule that clients follow, such as asking only about earlier writes. Shrinking removes requests, which can break
+    /// such a rule. A run that breaks it does not fail. `holds` must not panic.
+    pub fn assuming(mut self, holds: fn(&Simulation<N>) -> bool) -> Self {
+        self.contract.assumption = holds;
+        self
+    }
+
+    /// Adds a promise about the state of the nodes, which is checked after every event. See [`Scenario::always`].
+    pub fn always(mut self, title: &str, holds: fn(&Simulation<N>) -> Result<(), String>) -> Self {
+        self.scenario = self.scenario.always(title, holds);
+        self
+    }
+
+    /// Adds a check of the answers so far, which panics if one is wrong. It can be called at any point of any run.
+    pub fn safety(mut self, check: fn(&Simulation<N>)) -> Self {
+        self.contract.safety.push(check);
+        self
+    }
+
+    /// Adds a promise that calls are answered in time.
+    pub fn deadline(mut self, deadline: Deadline<N>) -> Self {
+        self.outlast(deadline.rule.length());
+        self.contract.clients.deadlines.push(deadline.rule);
+        self
+    }
+
+    /// Adds a check that must pass once there has been no fault and no new call for this long. [`Simulation::recover`] runs
+    /// these checks, shortest time first. Their own calls do not start the time over.
+    pub fn eventually(
+        mut self,
+        within: Duration,
+        check: impl Fn(&mut Simulation<N>) + 'static,
+    ) -> Self {
+        self.outlast(micros(within));
+        let checks = &mut self.contract.eventually;
+        checks.insert(
+            checks.partition_point(|(other, _)| *other <= within),
+            (within, Box::new(check)),
+        );
+        self
+    }
+
+    /// Adds the promise that nodes send nothing once there has been no fault and no new call for this long.
+    #[track_caller]
+    pub fn quiet_after(self, within: Duration) -> Self {
+        let place = Location::caller();
+        self.eventually(within, move |sim| {
+            let before = sim.messages();
+            if sim
+                .run_until(|sim| sim.messages() > before, secs(60))
+                .is_ok()
+            {
+                let text = format!(
+                    "Expected no messages after {} without a fault or a call; one was sent at {}.",
+                    in_words(within),
+                    sim.now()
+                );
+                break_promise_at(place, "idle nodes send no messages", text);
+            }
+        })
+    }
+
+    fn outlast(&mut self, deadline: u64) {
+        let longest = &mut self.contract.clients.limits.longest_deadline;
+        *longest = deadline.max(*longest);
+    }
+
+    /// Begins a scenario with these nodes and promises, but without requests or faults. Use it to teach one idea, or to
+    /// script a situation that the standard runs do not reach.
+    pub fn scenario(mut self) -> Scenario<N> {
+        let contract = Rc::new(self.contract);
+        self.scenario.contract = Some(Rc::clone(&contract));
+        // It takes no detours, but replays saved ones from before the suite had a specification.
+        let detours = Detours::new(self.faults, Simulation::recover).runs(0);
+        self.scenario
+            .detours(detours)
+            .witness("a request succeeded", move |sim| {
+                contract.clients.has_success(&sim.world)
+            })
+    }
+
+    /// Returns the scenario with the standard runs. Besides the usual search and detours on generated requests, every second
+    /// seed is one of these:
+    ///
+    /// | run | finds, for example |
+    /// |---|---|
+    /// | faults right after rare callbacks, which may end and return, with reads at every node | a stale read during a failover |
+    /// | messages that are held across a restart or a change of role | a request number that is used twice |
+    /// | periodic or closed-loop load for longer than every deadline | a timer that every request resets |
+    /// | a burst from all [`clients`](Self::clients) | a table of waiting calls that overflows |
+    /// | [`max_requests`](Self::max_requests) requests, with faults | a counter that wraps |
+    /// | a long outage | backoff without a limit |
+    ///
+    /// You can change any setting, such as [`Scenario::seeds`] (default: 640). End it with `.check(Simulation::recover)`.
+    pub fn standard(mut self) -> Scenario<N> {
+        self.contract.is_standard = true;
+        let faults = self.faults.clone();
+        let patience = 2 * Duration::from_micros(self.contract.clients.limits.longest_deadline);
+        let mut scenario = self.scenario();
+        scenario.settings.has_workload = true;
+        let detours = Detours::new(faults.clone(), Simulation::recover).runs(300);
+        scenario
+            .faults(faults)
+            .client_patience(patience)
+            .seeds(640)
+            .schedules(400)
+            .detours(detours)
+    }
+}
+
+fn erase<N: Node>(draw: Requests<N>) -> DrawRequest {
+    Box::new(move |context| Some(Rc::new(draw(&mut Generator::new(context))?)))
+}
+
+impl<N: Node> Target for (&mut Simulation<N>, &ClientRules) {
+    fn world(&mut self) -> &mut World {
+        &mut self.0.world
+    }
+
+    fn step(&mut self, until: u64) -> bool {
+        self.0.step(until)
+    }
+
+    fn request(
+        &mut self,
+        random: &mut Random,
+        node: NodeId,
+        size: usize,
+        is_read: bool,
+    ) -> Option<Rc<dyn Payload>> {
+        self.1
+            .next_request(&self.0.world, random, node, size, is_read)
+    }
+
+    fn is_success(&self, response: &dyn Payload) -> bool {
+        (self.1.is_success)(response)
+    }
+}

@@ -1,0 +1,120 @@
+//! Checks a run against its specification.
+
+use std::rc::Rc;
+use std::time::Duration;
+
+use formats::micros::micros;
+
+use super::Contract;
+use crate::basics::panics::suite_is_at_fault;
+use crate::world::{Caller, FaultLog, FaultState, LATENCY, UNSEEN, World};
+use crate::{Node, Simulation, Time};
+
+/// These methods need a scenario that was made from a [`Specification`](crate::Specification).
+impl<N: Node> Simulation<N> {
+    /// Ends all faults, and checks every promise of the specification: it waits for the answers that are due, runs the
+    /// checks of `eventually`, and reads at every node. Most scenarios end with `.check(Simulation::recover)`.
+    pub fn recover(&mut self) {
+        let contract = self.contract();
+        // A story is shortest if it ends with the wrong answer.
+        self.check_promises();
+        self.heal();
+        self.await_answers();
+        let idle_since = last_activity(&self.world);
+        for (within, check) in &contract.eventually {
+            self.pass_until((idle_since + micros(*within)).max(self.world.now));
+            check(self);
+        }
+        let mut random = self.random();
+        for node in self.nodes() {
+            if let Some(read) =
+                contract
+                    .clients
+                    .next_request(&self.world, &mut random, node, 1, true)
+            {
+                // Calls at the same moment count as concurrent, which would excuse an old answer.
+                self.pass_until(self.world.now + LATENCY);
+                self.world.call_now(node, read, Caller::Own);
+                self.await_answers();
+            }
+        }
+        self.check_promises();
+    }
+
+    /// Lets time pass until every call has its answer, unless the current faults excuse it. Fails if a deadline is missed.
+    pub fn await_answers(&mut self) {
+        let contract = self.contract();
+        self.pass_until(self.world.now);
+        while let Some(due) = contract.clients.check_deadlines(&self.world) {
+            let before = self.world.calls_changed;
+            while self.world.calls_changed == before && self.step(due) {}
+            self.pass_until(if self.world.calls_changed == before {
+                due
+            } else {
+                self.world.now
+            });
+        }
+    }
+
+    /// Checks the run so far for safety and deadlines. This happens at the end of every run; call it earlier to end a story
+    /// at the wrong answer.
+    pub fn check_promises(&self) {
+        let contract = self.contract();
+        for check in &contract.safety {
+            check(self);
+        }
+        contract.clients.check_deadlines(&self.world);
+    }
+
+    /// Returns the periods so far in which no fault began or ended, and no message was lost, late or duplicated. Each has
+    /// its start, its end, and the faults that lasted throughout.
+    pub fn stable_periods(&self) -> Vec<(Time, Time, FaultState)> {
+        self.contract();
+        stable_periods(&self.world)
+    }
+
+    /// Returns the longest time without any fault between two moments.
+    pub fn healthy_time(&self, from: Time, to: Time) -> Duration {
+        let healthy = self
+            .stable_periods()
+            .into_iter()
+            .filter(|(.., faults)| faults.is_healthy());
+        healthy
+            .map(|(start, end, _)| end.min(to).since(start.max(from)))
+            .max()
+            .unwrap_or_default()
+    }
+
+    fn contract(&self) -> Rc<Contract<N>> {
+        self.contract.clone().unwrap_or_else(|| {
+            suite_is_at_fault(&"this check needs a specification; begin the scenario with `specification(..).scenario()`")
+        })
+    }
+}
+
+fn stable_periods(world: &World) -> Vec<(Time, Time, FaultState)> {
+    let mut periods = Vec::new();
+    for (period, faults) in world.fault_log.iter().flat_map(FaultLog::stable_periods) {
+        if period.start <= world.now {
+            periods.push((
+                Time::from_micros(period.start),
+                Time::from_micros(period.end.min(world.now)),
+                faults.clone(),
+            ));
+        }
+    }
+    periods
+}
+
+/// Returns when the last fault ends or the last call began, whichever is later.
+fn last_activity(world: &World) -> u64 {
+    let calls = world.calls().iter().filter(|call| call.client != UNSEEN);
+    let fault = world
+        .fault_log
+        .as_ref()
+        .map_or(world.now, FaultLog::last_change);
+    calls
+        .filter_map(|call| call.called)
+        .map(Time::as_micros)
+        .fold(fault, u64::max)
+}

@@ -1,0 +1,154 @@
+//! Records when faults really began and ended. Deadlines are computed from this.
+
+use std::ops::Range;
+
+use super::World;
+use super::network::bit;
+use crate::NodeId;
+
+/// The crashes, pauses and partitions that are in effect at some moment.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FaultState {
+    down: u64,
+    paused: u64,
+    /// For each node, the nodes that its messages do not reach, as bits.
+    cut: Vec<u64>,
+}
+
+impl FaultState {
+    /// Returns whether all nodes are running, and all links work.
+    pub fn is_healthy(&self) -> bool {
+        self.down | self.paused == 0 && self.cut.iter().all(|to| *to == 0)
+    }
+
+    /// Returns whether a node is neither down nor paused.
+    pub fn is_running(&self, node: NodeId) -> bool {
+        (self.down | self.paused) & bit(node) == 0
+    }
+
+    /// Returns whether both nodes are running, and messages get through in this direction.
+    pub fn can_reach(&self, from: NodeId, to: NodeId) -> bool {
+        self.is_running(from) && self.is_running(to) && self.cut[from.index()] & bit(to) == 0
+    }
+
+    /// Returns whether both nodes are running, and messages get through in both directions.
+    pub fn are_connected(&self, one: NodeId, other: NodeId) -> bool {
+        self.can_reach(one, other) && self.can_reach(other, one)
+    }
+
+    /// Returns the nodes that are connected to this one, including itself.
+    pub fn connected_to(&self, node: NodeId) -> Vec<NodeId> {
+        self.nodes()
+            .filter(|other| self.are_connected(node, *other))
+            .collect()
+    }
+
+    /// Returns whether more than half of the nodes, including this one, are all connected to each other, while no message
+    /// gets to or from any other node.
+    pub fn is_in_majority(&self, node: NodeId) -> bool {
+        let group = self.connected_to(node);
+        let is_closed = |member: &NodeId| {
+            self.nodes().all(|other| {
+                [
+                    self.can_reach(*member, other),
+                    self.can_reach(other, *member),
+                ] == [group.contains(&other); 2]
+            })
+        };
+        2 * group.len() > self.cut.len() && group.iter().all(is_closed)
+    }
+
+    fn nodes(&self) -> impl Iterator<Item = NodeId> {
+        (0..self.cut.len()).map(NodeId::new)
+    }
+}
+
+/// The faults of a run so far. Times are in microseconds.
+#[derive(Default)]
+pub(crate) struct FaultLog {
+    /// Each state, with the time at which it began.
+    states: Vec<(u64, FaultState)>,
+    /// When a lost, late or duplicated message was under way, or a timer was late. They are in order, and do not overlap.
+    unreliable: Vec<Range<u64>>,
+}
+
+impl FaultLog {
+    /// Adds the fault of a message or a timer.
+    pub fn add_unreliable(&mut self, during: Range<u64>) {
+        match self.unreliable.last_mut() {
+            Some(last) if during.start <= last.end => last.end = last.end.max(during.end),
+            _ => self.unreliable.push(during),
+        }
+    }
+
+    /// Returns when the last fault began or ended. That is in the future while a late message is under way.
+    pub fn last_change(&self) -> u64 {
+        let state = self.states.last().map_or(0, |(since, _)| *since);
+        state.max(self.unreliable.last().map_or(0, |last| last.end))
+    }
+
+    /// Returns each state, and how long it lasted. The last one has no end.
+    pub fn periods(&self) -> impl Iterator<Item = (Range<u64>, &FaultState)> {
+        self.states
+            .iter()
+            .enumerate()
+            .map(|(index, (start, state))| {
+                (
+                    *start..self.states.get(index + 1).map_or(u64::MAX, |next| next.0),
+                    state,
+                )
+            })
+    }
+
+    /// Returns the parts of those periods in which messages and timers had no faults.
+    pub fn stable_periods(&self) -> Vec<(Range<u64>, &FaultState)> {
+        let mut stable = Vec::new();
+        for (Range { mut start, end }, state) in self.periods() {
+            for gap in self.unreliable.iter().take_while(|gap| gap.start < end) {
+                if start < gap.start {
+                    stable.push((start..gap.start, state));
+                }
+                start = start.max(gap.end);
+            }
+            if start < end {
+                stable.push((start..end, state));
+            }
+        }
+        stable
+    }
+}
+
+impl World {
+    /// Keeps a log of faults from now on. All nodes count as running.
+    pub fn start_fault_log(&mut self) {
+        let healthy = FaultState {
+            down: 0,
+            paused: 0,
+            cut: vec![0; self.cluster],
+        };
+        self.fault_log = Some(FaultLog {
+            states: vec![(self.now, healthy)],
+            unreliable: Vec::new(),
+        });
+    }
+
+    /// Call this after a crash, a pause or a partition may have begun or ended.
+    pub(super) fn log_fault_state(&mut self) {
+        let Some(log) = &mut self.fault_log else {
+            return;
+        };
+        let mut state = FaultState {
+            down: 0,
+            paused: 0,
+            cut: Vec::new(),
+        };
+        for (index, slot) in self.slots[..self.cluster].iter().enumerate() {
+            state.down |= u64::from(slot.actor.is_none()) << index;
+            state.paused |= u64::from(slot.paused.is_some()) << index;
+            state.cut.push(self.network.cut_from(NodeId::new(index)));
+        }
+        if log.states.last().is_none_or(|(_, last)| *last != state) {
+            log.states.push((self.now, state));
+        }
+    }
+}
