@@ -240,6 +240,9 @@ pub struct VerifyArgs {
     /// Search for every wrong implementation with N other secrets, and list the run that finds it
     #[arg(long, value_name = "N", conflicts_with_all = ["mutants", "watch"])]
     pub secrets: Option<u32>,
+    /// Run only the standard scenarios, and list how many wrong implementations they catch
+    #[arg(long, conflicts_with_all = ["mutants", "watch", "separately", "only", "strict"])]
+    pub standard: bool,
     /// Verify only the exercises that the changes since a commit can affect [default: the branch's upstream, or HEAD]
     #[arg(
         long,

@@ -9,7 +9,7 @@ use tokio::runtime::Builder;
 use super::selected;
 use crate::variants::{self, Sharing};
 use crate::verify::mutants::{self, Options};
-use crate::verify::{self, secrets};
+use crate::verify::{self, secrets, standard};
 use checker::cli::VerifyArgs;
 use checker::program::meanwhile;
 use checker::watch::Changes;
@@ -42,6 +42,9 @@ pub fn verify(course: &Course, args: &VerifyArgs, out: &mut dyn Write) -> Result
         only: args.only,
         strict: args.strict,
     };
+    if args.standard {
+        return standard::run(course, &exercises, args.secrets.unwrap_or(0), out);
+    }
     if let Some(secrets) = args.secrets {
         return secrets::run(course, &exercises, secrets.max(1), out);
     }

@@ -7,7 +7,7 @@ use course::diagnostics::source::Source;
 use course::manifest::table::At;
 use course::model::{Exercise, Scenario};
 
-const HEADERS: [&str; 5] = ["Bug", "Caught-by", "Breaks", "Hint", "Hunt"];
+const HEADERS: [&str; 6] = ["Bug", "Caught-by", "Breaks", "Hint", "Hunt", "Long-story"];
 
 /// The maximum number of lines in a hunk. No file of a course is longer.
 const LINES: usize = 1_000_000;
@@ -25,6 +25,8 @@ pub struct WrongPatch {
     pub breaks: Option<At<String>>,
     /// How its story points to this bug. If this is present, the bug is a question in the hunt.
     pub hunt: Option<String>,
+    /// Whether the bug shows only in a run that is too long to read, such as a counter that wraps.
+    pub has_long_story: bool,
     hint: Option<At<String>>,
     body: usize,
     hunks: Vec<Range<usize>>,
@@ -60,6 +62,7 @@ pub fn parse(source: &Source) -> Result<WrongPatch, Vec<Problem>> {
             breaks: head.breaks,
             hint: head.hint,
             hunt: head.hunt,
+            has_long_story: head.has_long_story,
             body: lines[body].1.start,
             hunks,
         }),
@@ -226,11 +229,12 @@ struct Head {
     breaks: Option<At<String>>,
     hint: Option<At<String>>,
     hunt: Option<String>,
+    has_long_story: bool,
 }
 
 fn head(source: &Source, lines: &Lines, problems: &mut Vec<Problem>) -> Option<Head> {
     let (mut bug, mut caught_by, mut breaks, mut hint) = (None, None, None, None);
-    let mut hunt = None;
+    let (mut hunt, mut has_long_story) = (None, false);
     for (line, span) in lines {
         // Lines that git writes above a diff.
         if line.trim().is_empty() || line.starts_with("diff ") || line.starts_with("index ") {
@@ -262,11 +266,12 @@ fn head(source: &Source, lines: &Lines, problems: &mut Vec<Problem>) -> Option<H
             ("Breaks", Some((promise, _))) => breaks = Some((promise.to_owned(), span.clone())),
             ("Hint", Some((name, _))) => hint = Some((name.to_owned(), span.clone())),
             ("Hunt", Some((explanation, _))) => hunt = Some(explanation.to_owned()),
+            ("Long-story", Some(_)) => has_long_story = true,
             ("Bug", value @ Some(_)) => bug = value,
             ("Caught-by", value @ Some(_)) => caught_by = value,
             _ => {
                 let advice = did_you_mean(key, HEADERS).unwrap_or_else(|| {
-                    "above the diff, write only `Bug: …`, `Caught-by: …`, `Breaks: …`, `Hint: …` and `Hunt: …`".to_owned()
+                    "above the diff, write only `Bug: …`, `Caught-by: …`, `Breaks: …`, `Hint: …`, `Hunt: …` and `Long-story: …`".to_owned()
                 });
                 problems.push(
                     header("unknown line in the header of the patch".to_owned()).help(advice),
@@ -288,6 +293,7 @@ fn head(source: &Source, lines: &Lines, problems: &mut Vec<Problem>) -> Option<H
         breaks,
         hint,
         hunt,
+        has_long_story,
     })
 }
 

@@ -77,7 +77,10 @@ pub fn judge(variant: &Variant, warnings: &[String], observed: &Observed) -> Lin
                 .to_owned(),
         ),
         Kind::Solution => solution(observed),
-        Kind::Wrong(_) | Kind::Mutant(_) => wrong(observed),
+        Kind::Wrong(_) | Kind::Mutant(_) => wrong(
+            observed,
+            variant.patch().is_some_and(|it| it.has_long_story),
+        ),
         Kind::Right => (
             all_pass(&observed.first),
             "passes every scenario".to_owned(),
@@ -227,7 +230,7 @@ fn not_caught(result: &ScenarioResult) -> String {
     format!("`{}` should catch it, but {}", result.test, words(result))
 }
 
-fn wrong(observed: &Observed) -> (Vec<String>, String) {
+fn wrong(observed: &Observed, has_long_story: bool) -> (Vec<String>, String) {
     let mut reasons = Vec::new();
     let mut sizes = Vec::new();
     let mut others: Vec<&str> = Vec::new();
@@ -235,9 +238,14 @@ fn wrong(observed: &Observed) -> (Vec<String>, String) {
         match caught(&run.result.outcome) {
             Caught::With(story) => {
                 let (faults, operations) = (story.faults.len(), story.operations.len());
+                sizes.push((faults as u64, operations as u64));
+                if has_long_story {
+                    continue;
+                }
                 if faults > READABLE_FAULTS || operations > OPERATIONS {
                     reasons.push(format!(
-                        "the counterexample of `{}` has {} and {}, but readers can follow at most {READABLE_FAULTS} and {OPERATIONS}",
+                        "the counterexample of `{}` has {} and {}, but readers can follow at most {READABLE_FAULTS} and {OPERATIONS}; \
+                         if the bug needs a long run, add `Long-story: REASON` to its header",
                         run.result.test,
                         count(faults as u64, "fault"),
                         count(operations as u64, "operation")
@@ -249,7 +257,6 @@ fn wrong(observed: &Observed) -> (Vec<String>, String) {
                         run.result.test
                     )
                 }));
-                sizes.push((faults as u64, operations as u64));
             }
             Caught::Without(how) if others.contains(&how) => {}
             Caught::Without(how) => others.push(how),
@@ -328,7 +335,7 @@ fn same_twice(first: &[ScenarioRun], again: &[ScenarioRun]) -> Vec<String> {
 }
 
 /// The outcome of a scenario, in words that follow "but".
-fn words(result: &ScenarioResult) -> String {
+pub(super) fn words(result: &ScenarioResult) -> String {
     match &result.outcome {
         Outcome::Passed => "it passes".to_owned(),
         Outcome::Broken(story) => format!("it is broken: {} ({})", story.broken, story.promise),

@@ -20,6 +20,7 @@ pub mod promises;
 mod quizzes;
 pub mod runs;
 pub mod secrets;
+pub mod standard;
 mod stories;
 
 use std::collections::BTreeMap;

@@ -1,0 +1,168 @@
+//! `verify --standard`: what the standard scenarios catch without the help of scripted ones.
+
+use std::io::Write;
+
+use super::judge::{Caught, caught, words};
+use crate::variants::{self, Kind, Program};
+use course::error::{Error, Result};
+use course::exit::Exit;
+use course::model::{Course, Exercise, Scenario};
+use course::rust_source::lexer::tokens;
+use course::rust_source::suite;
+use runner::grading::Outcome;
+use runner::pool;
+
+/// The tests of a suite that call `.standard()` themselves.
+fn standard_tests(source: &str) -> Vec<String> {
+    let is_standard = |rest: &str| {
+        let (mut words, mut depth) = (Vec::new(), 0);
+        for word in tokens(rest).map(|token| &rest[token.span]) {
+            depth += i32::from(word == "{") - i32::from(word == "}");
+            if word == "}" && depth == 0 {
+                break;
+            }
+            words.push(word);
+        }
+        words.windows(3).any(|it| it == [".", "standard", "("])
+    };
+    let tests = suite::tests(source).into_iter();
+    tests
+        .filter(|(_, name)| is_standard(&source[name.end..]))
+        .map(|(test, _)| test)
+        .collect()
+}
+
+fn standard_scenarios(exercise: &Exercise) -> Result<Vec<Scenario>> {
+    let source =
+        std::fs::read_to_string(exercise.folder.join("tests/grade.rs")).map_err(|error| {
+            Error::system(
+                "read the suite",
+                error,
+                "Run `cargo checker verify` to see why.",
+            )
+        })?;
+    Ok(standard_tests(&source)
+        .iter()
+        .filter_map(|test| exercise.scenario(test))
+        .cloned()
+        .collect())
+}
+
+/// Describes the first wrong verdict on a program, with the usual seeds or one of this many secrets.
+fn wrong_verdict(
+    program: &Program,
+    scenarios: &[Scenario],
+    secrets: u32,
+) -> Result<Option<String>> {
+    let (name, is_wrong) = (program.variant.name(), program.variant.patch().is_some());
+    'secrets: for number in 0..=secrets {
+        let secret = (number > 0).then(|| format!("secret-{number}"));
+        let with = secret
+            .as_ref()
+            .map_or_else(String::new, |it| format!(" with {it}"));
+        for scenario in scenarios {
+            let result = program.run_one(scenario, |settings| {
+                settings.shrinks = false;
+                settings.secret.clone_from(&secret);
+            })?;
+            if !is_wrong && result.outcome != Outcome::Passed {
+                return Ok(Some(format!(
+                    "✗ {name} should pass `{}`{with}, but {}",
+                    result.test,
+                    words(&result)
+                )));
+            }
+            if !matches!(caught(&result.outcome), Caught::Not) {
+                continue 'secrets;
+            }
+        }
+        if is_wrong {
+            return Ok(Some(format!("missed{with}: {name}")));
+        }
+    }
+    Ok(None)
+}
+
+fn row(name: &str, caught: usize, bugs: usize) -> String {
+    format!(
+        "{name:24} {caught:6} {bugs:6} {:5}%",
+        100 * caught / bugs.max(1)
+    )
+}
+
+/// Prints one row per exercise that has standard scenarios. Only a right design that fails is a failure.
+///
+/// # Errors
+/// If none has, if cargo cannot be used, or if the output cannot be written.
+pub fn run(
+    course: &Course,
+    exercises: &[&Exercise],
+    secrets: u32,
+    out: &mut dyn Write,
+) -> Result<Exit> {
+    let (mut rows, mut all_caught, mut all_bugs, mut exit) = (Vec::new(), 0, 0, Exit::AllPassed);
+    let mut without = Vec::new();
+    for exercise in exercises {
+        let scenarios = standard_scenarios(exercise)?;
+        if scenarios.is_empty() {
+            without.push(exercise.id.as_str());
+            continue;
+        }
+        let (_, mut variants) = super::variants(course, &[exercise]);
+        // These are the batches that `verify` builds, too.
+        variants.retain(|it| !matches!(it.kind, Kind::Stub));
+        let mut programs = variants::programs(course, variants)?;
+        programs.retain(|it| {
+            matches!(
+                it.variant.kind,
+                Kind::Solution | Kind::Right | Kind::Wrong(_)
+            )
+        });
+        let problems = pool::map(&programs, |program| {
+            wrong_verdict(program, &scenarios, secrets)
+        })?;
+        let (mut caught, mut bugs) = (0, 0);
+        for (program, problem) in programs.iter().zip(&problems) {
+            if program.variant.patch().is_some() {
+                bugs += 1;
+                caught += usize::from(problem.is_none());
+            } else if problem.is_some() {
+                exit = Exit::CourseBroken;
+            }
+        }
+        rows.push(row(&exercise.id, caught, bugs));
+        rows.extend(problems.iter().flatten().map(|it| format!("  {it}")));
+        (all_caught, all_bugs) = (all_caught + caught, all_bugs + bugs);
+    }
+    if rows.is_empty() {
+        return Err(Error::Usage(
+            "there is no standard scenario to run\nAdd a test that calls `.standard()` on a specification; see \"Writing suites\".".to_owned(),
+        ));
+    }
+    writeln!(
+        out,
+        "{:24} caught   bugs  share\n{}",
+        "exercise",
+        rows.join("\n")
+    )?;
+    writeln!(out, "{}", row("total", all_caught, all_bugs))?;
+    if !without.is_empty() {
+        writeln!(
+            out,
+            "\nNot counted, because they have no standard scenario:\n  {}",
+            without.join("\n  ")
+        )?;
+    }
+    Ok(exit)
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn only_a_call_in_the_test_itself_counts() {
+        let source = "#[test] fn script() { /* .standard() */ }
+            fn helper() { contract().standard() }
+            #[test] fn derived() { if true {} contract()\n.standard() }";
+        assert_eq!(super::standard_tests(source), ["derived"]);
+    }
+}
