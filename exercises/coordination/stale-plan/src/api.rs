@@ -19,9 +19,8 @@
 //! until it has arrived.
 //!
 //! - Every `Apply` is answered within [`ANSWER_WITHIN`], counted from the request or from the end of the last fault,
-//!   whichever is later.
-//! - A worker that is paused or cut off blocks no other worker. If nothing else goes wrong, the others still answer within
-//!   [`ANSWER_WITHIN`] of each request.
+//!   whichever is later. A worker may keep losing to others, so the time starts over whenever another worker answers.
+//! - A worker that is paused or cut off blocks no other worker. If nothing else goes wrong, the others still answer in time.
 //! - After [`CLEAN_WITHIN`] without a fault or a new `Apply`, the store holds only the active plan.
 
 use std::collections::BTreeSet;

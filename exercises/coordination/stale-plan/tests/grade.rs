@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use simulator::{
-    Detours, Faults, NodeId, Random, Scenario, Simulation, Time, Workload, assert_kept, in_words,
-    ms, scenario, secs,
+    Deadline, FaultState, Faults, NodeId, Random, Scenario, Simulation, Specification, Workload,
+    assert_kept, in_words, ms, secs, specification,
 };
 use stale_plan::Worker;
 use stale_plan::api::{ANSWER_WITHIN, CLEAN_WITHIN, Machine, Request, Response, STORE, Store};
@@ -20,28 +20,51 @@ const CLIENTS: u64 = 8;
 /// No message of a random run is delayed for longer.
 const LATEST: Duration = ms(400);
 
-/// The store and three workers, with only the first promise. The record becomes empty only after an old plan has returned,
-/// so the other promises would end a run before it shows that symptom.
-fn service() -> Scenario<Machine<Worker>> {
-    scenario(Machine::new)
+/// A client that gave up would send more requests than may wait.
+const PATIENCE: Duration = secs(60);
+
+/// The contract, with only the first promise about the name. The record becomes empty only after an old plan has returned,
+/// so the others would end a run before it shows that symptom.
+fn lenient_contract() -> Specification<Machine<Worker>> {
+    let network = Faults::none()
+        .loss(0.1)
+        .duplication(0.2)
+        .delay(ms(1)..LATEST);
+    let in_time = Deadline::new("every request is answered in time", ANSWER_WITHIN);
+    specification(Machine::new)
         .names(&["store", "w1", "w2", "w3"])
-        // Longer than any detour: a client that gave up would not see the answer.
-        .client_patience(secs(60))
+        .requests(|g| (g.node() != STORE).then(|| Request::Apply(g.value())))
+        .clients(CLIENTS as usize)
+        .max_requests(300)
+        .faults(network.partitions(1).one_way_partitions(1).pauses(2))
         .always("the record never becomes empty", is_not_empty)
-        .witness("the name resolved to a plan", |sim| {
-            store(sim).newest().is_some()
-        })
+        .deadline(in_time.when(only_other_workers_stall).allow_starvation())
 }
 
-/// The same, with every promise that holds at every moment.
-fn strict_service() -> Scenario<Machine<Worker>> {
-    service()
+fn contract() -> Specification<Machine<Worker>> {
+    lenient_contract()
         .always("the name never goes back to an older plan", is_not_older)
         .always("the name resolves only to requested plans", is_requested)
         .always(
             "`Applied` means that the plan took effect",
             answers_are_true,
         )
+        .eventually(CLEAN_WITHIN, old_plans_are_gone)
+}
+
+fn service() -> Scenario<Machine<Worker>> {
+    contract().scenario().client_patience(PATIENCE)
+}
+
+/// Whether this worker is connected to the store, and every worker that is not hears from nobody who is.
+fn only_other_workers_stall(faults: &FaultState, worker: NodeId) -> bool {
+    let working = faults.connected_to(STORE);
+    let is_clear = |to| {
+        working
+            .iter()
+            .all(|from| faults.can_reach(*from, to) == working.contains(&to))
+    };
+    working.contains(&worker) && WORKERS.into_iter().all(is_clear)
 }
 
 fn store(sim: &Sim) -> &Store {
@@ -75,9 +98,11 @@ fn is_requested(sim: &Sim) -> Result<(), String> {
     let Some(plan) = store(sim).resolve() else {
         return Ok(());
     };
-    let history = sim.history();
-    let mut requests = history.calls().map(|call| call.request);
-    match requests.any(|request| request == Request::Apply(plan)) {
+    match sim
+        .calls()
+        .rev()
+        .any(|(_, request, _)| *request == Request::Apply(plan))
+    {
         true => Ok(()),
         false => Err(format!(
             "Expected the store to serve a requested plan; it serves plan {plan}, which no client has requested."
@@ -87,11 +112,11 @@ fn is_requested(sim: &Sim) -> Result<(), String> {
 
 fn answers_are_true(sim: &Sim) -> Result<(), String> {
     let resolved = store(sim).resolve();
-    for (call, response, _) in sim.history().answered() {
-        let Request::Apply(plan) = call.request else {
+    for (node, request, response) in sim.calls() {
+        let (&Request::Apply(plan), Some(response)) = (request, response) else {
             continue;
         };
-        let worker = sim.name(call.node);
+        let worker = sim.name(node);
         if *response != Response::Applied {
             return Err(format!(
                 "Expected {worker} to answer Apply({plan}) with Applied; it answered {response:?}."
@@ -108,37 +133,7 @@ fn answers_are_true(sim: &Sim) -> Result<(), String> {
     Ok(())
 }
 
-/// Every `Apply` so far was answered in time. There has been no fault since `calm`.
-fn all_are_answered(sim: &Sim, calm: Time) {
-    for call in sim.history().calls().filter(|call| call.node != STORE) {
-        let deadline = call.called.max(calm) + ANSWER_WITHIN;
-        let answered = call.outcome.answered_at();
-        assert_kept!(
-            "every request is answered in time",
-            answered.is_some_and(|at| at <= deadline),
-            "Expected {} to answer {:?} within {} without a fault; {}.",
-            sim.name(call.node),
-            call.request,
-            in_words(ANSWER_WITHIN),
-            answered.map_or("it did not".to_owned(), |at| format!("it answered at {at}")),
-        );
-    }
-}
-
-/// The workers answer and clean up in time. There has been no fault since `calm`.
-fn work_gets_done(sim: &mut Sim, calm: Time) {
-    // After a detour, clients may still have requests to send.
-    let mut since = calm;
-    loop {
-        let history = sim.history();
-        let applies = history.calls().filter(|call| call.node != STORE);
-        since = applies.map(|call| call.called).fold(since, Time::max);
-        if sim.now() >= since + CLEAN_WITHIN {
-            break;
-        }
-        sim.run_for(since + CLEAN_WITHIN - sim.now());
-    }
-    all_are_answered(sim, calm);
+fn old_plans_are_gone(sim: &mut Sim) {
     let Some(active) = store(sim).resolve() else {
         return;
     };
@@ -150,14 +145,6 @@ fn work_gets_done(sim: &mut Sim, calm: Time) {
             in_words(CLEAN_WITHIN)
         );
     }
-}
-
-/// Ends all faults, lets late messages arrive, and checks that the work gets done.
-fn recovers(sim: &mut Sim) {
-    sim.heal();
-    // A duplicate can be as much later than its original.
-    sim.run_for(2 * LATEST);
-    work_gets_done(sim, sim.now());
 }
 
 /// Plans that mostly come in order. Some runs shuffle them, repeat some, or use the ends of `u64`.
@@ -194,7 +181,7 @@ fn plans_in_turn(w: &mut Workload<Request>) {
 
 #[test]
 fn plans_take_effect_on_a_quiet_day() {
-    strict_service()
+    service()
         .promise("plans that come one at a time take effect, and old plans are deleted")
         .workload(|w| {
             // Plan 0 is easily mistaken for no plan, but only while the store is empty.
@@ -207,12 +194,14 @@ fn plans_take_effect_on_a_quiet_day() {
         .many_operations(300)
         .spacing(ms(40))
         .seeds(150)
-        .check(|sim| work_gets_done(sim, Time::ZERO));
+        .check(Sim::recover);
 }
 
 #[test]
 fn the_record_is_never_empty() {
-    service()
+    lenient_contract()
+        .scenario()
+        .client_patience(PATIENCE)
         .promise("the record never becomes empty, and paused workers answer when they return")
         .workload(plans_in_turn)
         .faults(
@@ -224,43 +213,39 @@ fn the_record_is_never_empty() {
         .schedules(400)
         .seeds(400)
         .check(|sim| {
-            sim.heal();
-            let calm = sim.now();
+            sim.recover();
             sim.run_for(CLEAN_WITHIN);
-            all_are_answered(sim, calm);
         });
 }
 
 #[test]
 fn an_old_plan_never_returns() {
-    strict_service()
+    service()
         .promise("plans take effect in order, even if messages are late or duplicated")
         .workload(plans(CLIENTS))
         .faults(Faults::none().duplication(0.2).delay(ms(1)..LATEST))
         .operations(2, 6)
         .schedules(600)
-        .check(recovers);
+        .check(Sim::recover);
 }
 
 #[test]
 fn lost_messages_leave_no_work_undone() {
-    strict_service()
+    service()
         .promise("every request is answered and old plans are deleted, even if messages are lost")
         .workload(plans(CLIENTS))
         .faults(Faults::none().loss(0.15))
         .operations(1, 6)
         .spacing(ms(20))
         .schedules(600)
-        .check(recovers);
+        .check(Sim::recover);
 }
 
 /// Pauses this node, cuts it off, or lets no message reach it.
 fn stall(sim: &mut Sim, random: &mut Random, node: NodeId) {
-    let mut others = sim.nodes();
-    others.retain(|other| *other != node);
     match random.below(4) {
-        0 => sim.partition(&[node], &others),
-        1 => sim.cut(&others, &[node]),
+        0 => sim.isolate(node),
+        1 => sim.cut(&sim.others(node), &[node]),
         _ => sim.pause(node),
     }
 }
@@ -272,7 +257,7 @@ fn others_take_over(sim: &mut Sim, random: &mut Random) {
     if random.chance(0.5) {
         sim.request(*random.pick(&WORKERS), Request::Apply(1));
         sim.run_for(ANSWER_WITHIN);
-        all_are_answered(sim, Time::ZERO);
+        sim.await_answers();
     }
     for worker in running.split_off(*random.pick(&[1, 2, 2])) {
         sim.request(worker, Request::Apply(2 + random.below(6)));
@@ -281,23 +266,15 @@ fn others_take_over(sim: &mut Sim, random: &mut Random) {
         sim.run_for(Duration::from_micros(random.below(longest)));
         stall(sim, random, worker);
     }
-    let mut calls = Vec::new();
     // If each plan is newer than the one before, none of them can be answered without work.
     let spread = *random.pick(&[0, 8]);
     for index in 0..*random.pick(&[1, 1, 2, CLIENTS - sim.waiting().len() as u64]) {
         let plan = 2 + index * spread + random.below(8);
         let worker = *random.pick(&running);
-        calls.push((worker, plan, sim.request(worker, Request::Apply(plan))));
+        sim.request(worker, Request::Apply(plan));
     }
     sim.run_for(ANSWER_WITHIN);
-    for (worker, plan, call) in calls {
-        assert!(
-            sim.response(call).is_some(),
-            "Expected {} to answer Apply({plan}) within {} while another worker is stalled; it did not.",
-            sim.name(worker),
-            in_words(ANSWER_WITHIN)
-        );
-    }
+    sim.await_answers();
     if random.chance(0.2) {
         sim.run_for(ms(random.below(30_000)));
     }
@@ -307,7 +284,7 @@ fn others_take_over(sim: &mut Sim, random: &mut Random) {
 fn nobody_takes_over(sim: &mut Sim, random: &mut Random) {
     sim.request(*random.pick(&WORKERS), Request::Apply(1));
     sim.run_for(ANSWER_WITHIN);
-    all_are_answered(sim, Time::ZERO);
+    sim.await_answers();
     let worker = *random.pick(&WORKERS);
     // Counting messages finds each step of a design, however short it is.
     let messages = sim.messages() + 1 + random.below(8);
@@ -373,12 +350,12 @@ fn one_worker_does_it_all(sim: &mut Sim, random: &mut Random) {
         calls.push(sim.request(worker, Request::Apply(plan)));
     }
     sim.run_for(ANSWER_WITHIN);
-    all_are_answered(sim, Time::ZERO);
+    sim.await_answers();
 }
 
 #[test]
 fn a_stalled_worker_does_no_harm() {
-    strict_service()
+    service()
         .promise("a stalled worker blocks no other worker, and catches up when it returns")
         .workload(|_| {})
         .seeds(840)
@@ -391,30 +368,15 @@ fn a_stalled_worker_does_no_harm() {
                 27 => one_worker_does_it_all(sim, &mut random),
                 _ => others_take_over(sim, &mut random),
             }
-            sim.heal();
-            work_gets_done(sim, sim.now());
+            sim.recover();
         });
 }
 
 #[test]
 fn the_name_stays_right_whatever_goes_wrong() {
-    let faults = || {
-        Faults::none()
-            .loss(0.1)
-            .duplication(0.2)
-            .delay(ms(1)..LATEST)
-            .partitions(1)
-            .one_way_partitions(1)
-            .pauses(2)
-    };
-    let last_check = |sim: &mut Sim| work_gets_done(sim, sim.now());
-    strict_service()
+    contract()
+        .standard()
         .promise("whatever goes wrong, the name stays right and the work gets done")
-        .workload(plans(CLIENTS))
-        .faults(faults())
-        .operations(1, 10)
-        .spacing(ms(30))
-        .schedules(600)
-        .detours(Detours::new(faults(), last_check).many_operations(70))
-        .check(recovers);
+        .client_patience(PATIENCE)
+        .check(Sim::recover);
 }

@@ -8,8 +8,8 @@ use std::time::Duration;
 use failover::Server;
 use failover::api::{CALM, EAST, FAILOVER, Machine, PROMPTLY, REGISTER, Request, Response, WEST};
 use simulator::{
-    Detours, Faults, NodeId, Pending, Random, Scenario, Simulation, Workload, broken, in_words, ms,
-    scenario, secs,
+    Deadline, Faults, NodeId, Pending, Random, Scenario, Simulation, Specification, Workload,
+    broken, in_words, ms, secs, specification,
 };
 
 type Sim = Simulation<Machine<Server>>;
@@ -19,26 +19,52 @@ const BOTH: [NodeId; 2] = [EAST, WEST];
 /// The longest delay of a message in a random run.
 const LATEST: Duration = ms(400);
 
-/// Workloads number their entries from 1, checks from here, and detours from [`IN_DETOURS`].
+/// Workloads number their entries from 1, checks from here, and the contract from [`IN_STANDARD_RUNS`].
 const IN_CHECKS: u64 = 101;
-const IN_DETOURS: u64 = 1001;
+const IN_STANDARD_RUNS: u64 = 1001;
 
 const WHILE_CALM: &str = "while the system is calm";
 
+/// A check without a workload begins a microsecond before the warm-up ends.
+const WARM_UP: Duration = CALM.saturating_add(Duration::from_micros(1));
+
+fn contract() -> Specification<Machine<Server>> {
+    let faults = Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..LATEST)
+        .partitions(2)
+        .one_way_partitions(2)
+        .partition_for(ms(100)..ms(1500))
+        .crashes(3)
+        .down_for(ms(1)..ms(900))
+        .lose_unsynced()
+        .pauses(1)
+        .pause_for(ms(100)..ms(1200));
+    specification(Machine::new)
+        .names(&["east", "west", "register"])
+        .requests(|g| {
+            (g.node() != REGISTER).then(|| Request::Append(IN_STANDARD_RUNS + g.number() as u64))
+        })
+        .reads(|g| (g.node() != REGISTER).then_some(Request::Read))
+        .success(|response| matches!(response, Response::Done | Response::Log(_)))
+        .max_requests(200)
+        .faults(faults.skew(secs(5)).drift(10_000))
+        .safety(answers::are_those_of_one_log)
+        .deadline(Deadline::new(
+            "every call is answered soon after the last fault",
+            CALM,
+        ))
+        .eventually(CALM, survives_the_loss_of_any_node)
+}
+
 /// A calm system.
 fn service(promise: &str) -> Scenario<Machine<Server>> {
-    scenario(Machine::new)
-        .names(&["east", "west", "register"])
+    contract()
+        .scenario()
         .promise(promise)
-        // A check without a workload begins a microsecond before the warm-up ends.
-        .warm_up(CALM + Duration::from_micros(1))
+        .warm_up(WARM_UP)
         .client_patience(CALM)
-        .witness("an entry was appended", |sim| {
-            let history = sim.history();
-            history
-                .answered()
-                .any(|(_, response, _)| *response == Response::Done)
-        })
 }
 
 /// A calm system whose check causes the faults, differently in each run.
@@ -94,9 +120,8 @@ fn read(sim: &mut Sim, server: NodeId) -> Pending {
 /// Sends an `Append` of a new entry. The server must not be paused: the history would lack the call until it resumes, and
 /// the entry would be used again.
 fn append(sim: &mut Sim, server: NodeId) -> Pending {
-    let history = sim.history();
-    let next = history.calls().filter_map(|call| match call.request {
-        Request::Append(entry @ IN_CHECKS..IN_DETOURS) => Some(entry + 1),
+    let next = sim.calls().filter_map(|(_, request, _)| match request {
+        Request::Append(entry @ IN_CHECKS..IN_STANDARD_RUNS) => Some(entry + 1),
         _ => None,
     });
     send(
@@ -171,16 +196,10 @@ fn roles(sim: &mut Sim, random: &mut Random) -> (NodeId, NodeId) {
     (primary, other(primary))
 }
 
-fn cut_off(sim: &mut Sim, node: NodeId) {
-    let mut others = sim.nodes();
-    others.retain(|other| *other != node);
-    sim.partition(&[node], &others);
-}
-
 /// Loses a node, in one of the three ways that the contract names.
 fn lose(sim: &mut Sim, random: &mut Random, node: NodeId) {
     match random.below(3) {
-        0 => cut_off(sim, node),
+        0 => sim.isolate(node),
         1 => sim.pause(node),
         _ => sim.crash_losing_unsynced(node),
     }
@@ -216,32 +235,19 @@ fn recovers(sim: &mut Sim) {
     is_up_while_calm(sim);
 }
 
-/// The faults have just ended, and the servers answer all open calls in time.
-fn open_calls_are_answered(sim: &mut Sim) {
-    sim.run_for(CALM);
-    if let Some(call) = sim.waiting().calls().next() {
-        broken!(
-            "every call is answered soon after the last fault",
-            "Expected {} to answer {:?} from {} within {} after the last fault; the client is still waiting.",
-            sim.name(call.node),
-            call.request,
-            call.called,
-            in_words(CALM)
-        );
-    }
-}
-
-/// The faults have just ended. The servers recover so fully that either can be lost.
-fn recovers_fully(sim: &mut Sim) {
-    open_calls_are_answered(sim);
+fn survives_the_loss_of_any_node(sim: &mut Sim) {
     let mut random = sim.random();
     let lost = *random.pick(&BOTH);
     if random.chance(0.5) {
         is_up_while_calm(sim);
     }
+    if random.chance(0.1) {
+        lose(sim, &mut random, REGISTER);
+        wait_up_to(sim, &mut random, secs(5));
+        return is_up(sim, &BOTH, "while only the register is lost");
+    }
     sim.crash_losing_unsynced(lost);
     carries_on(sim, other(lost));
-    look(sim, &[other(lost)]);
 }
 
 #[test]
@@ -259,16 +265,7 @@ fn entries_are_read_in_order() {
         .spacing(ms(2))
         .seeds(60)
         .check(|sim| {
-            for call in sim.history().calls() {
-                assert!(
-                    call.outcome.response().is_some(),
-                    "Expected {} to answer {:?} from {} within {}; it did not.",
-                    sim.name(call.node),
-                    call.request,
-                    call.called,
-                    in_words(CALM)
-                );
-            }
+            sim.await_answers();
             // Only long runs have a large burst, so that other stories stay short.
             let pairs = if sim.history().len() < 20 { 2 } else { 40 };
             is_up_while_calm(sim);
@@ -322,7 +319,7 @@ fn no_entry_vanishes_when_the_primary_is_cut_off() {
         let primary = if look(sim, &[EAST]) { EAST } else { WEST };
         let backup = other(primary);
         wait_up_to(sim, &mut random, ms(200));
-        cut_off(sim, primary);
+        sim.isolate(primary);
         append(sim, primary);
         carries_on(sim, backup);
         // By now, the old primary may have given up on its backup.
@@ -379,17 +376,16 @@ fn no_read_shows_an_old_or_doomed_log() {
             append(sim, primary);
             sim.pause(primary);
             sim.run_for(ms(5));
-            cut_off(sim, primary);
+            sim.isolate(primary);
         } else {
-            cut_off(sim, primary);
+            sim.isolate(primary);
             if random.chance(0.4) {
                 append(sim, primary);
                 read(sim, primary);
             }
         }
         if random.chance(0.3) {
-            sim.crash_losing_unsynced(backup);
-            sim.restart(backup);
+            sim.reboot(backup);
         }
         // The old primary is asked as soon as the new one has confirmed an entry.
         let deadline = sim.now() + FAILOVER;
@@ -405,8 +401,7 @@ fn no_read_shows_an_old_or_doomed_log() {
             read(sim, primary);
             sim.resume(primary);
         } else if random.chance(0.3) {
-            sim.crash_losing_unsynced(primary);
-            sim.restart(primary);
+            sim.reboot(primary);
         }
         look(sim, &[primary, backup]);
         sim.run_for(FAILOVER);
@@ -450,7 +445,8 @@ fn calls_during_a_failover_get_true_answers() {
             }
         }
         sim.heal();
-        open_calls_are_answered(sim);
+        sim.run_for(CALM);
+        sim.await_answers();
         is_up_while_calm(sim);
     });
 }
@@ -475,7 +471,7 @@ fn one_failover_follows_another() {
         for round in 0..3 {
             let lost = *random.pick(&BOTH);
             if random.chance(0.5) {
-                cut_off(sim, lost);
+                sim.isolate(lost);
                 keep_busy(sim, &mut random, &[lost]);
             } else {
                 lose(sim, &mut random, lost);
@@ -533,8 +529,7 @@ fn no_entry_vanishes_while_a_server_returns() {
             wait_up_to(sim, &mut random, ms(600));
             sim.partition(&[primary], &[backup]);
             if random.chance(0.5) {
-                sim.crash_losing_unsynced(primary);
-                sim.restart(primary);
+                sim.reboot(primary);
             }
             wait_up_to(sim, &mut random, ms(800));
             keep_busy(sim, &mut random, &[primary]);
@@ -569,8 +564,7 @@ fn no_entry_vanishes_after_late_messages_and_crashes() {
                     read(sim, EAST);
                 }
                 wait_up_to(sim, &mut random, ms(40));
-                sim.crash_losing_unsynced(EAST);
-                sim.restart(EAST);
+                sim.reboot(EAST);
                 append(sim, EAST);
             }
             wait_up_to(sim, &mut random, ms(40));
@@ -608,8 +602,7 @@ fn old_messages_change_no_answer() {
                 append(sim, other(mute));
                 sim.run_for(ms(10));
                 if random.chance(0.25) {
-                    sim.crash_losing_unsynced(mute);
-                    sim.restart(mute);
+                    sim.reboot(mute);
                 }
                 read(sim, mute);
                 keep_busy(sim, &mut random, &BOTH);
@@ -638,7 +631,7 @@ fn no_entry_vanishes_when_a_swap_arrives_late() {
             let mut random = sim.random();
             let away = *random.pick(&BOTH);
             let alone = other(away);
-            cut_off(sim, away);
+            sim.isolate(away);
             sim.run_for(FAILOVER);
             // The server that was away learns the new view.
             sim.mend();
@@ -654,8 +647,7 @@ fn no_entry_vanishes_when_a_swap_arrives_late() {
             wait_up_to(sim, &mut random, secs(1));
             sim.partition(&[alone], &[away]);
             if random.chance(0.7) {
-                sim.crash_losing_unsynced(alone);
-                sim.restart(alone);
+                sim.reboot(alone);
             }
             sim.restart(REGISTER);
             sim.run_for(FAILOVER);
@@ -702,44 +694,18 @@ fn the_service_recovers_after_losing_touch_with_the_register() {
             sim.cut(&BOTH, &[REGISTER]);
             wait_up_to(sim, &mut random, secs(2));
         }
-        sim.heal();
-        recovers_fully(sim);
+        sim.recover();
     });
 }
 
 #[test]
 fn every_answer_is_true_whatever_goes_wrong() {
-    let faults = Faults::none()
-        .loss(0.1)
-        .duplication(0.1)
-        .delay(ms(1)..LATEST)
-        .partitions(2)
-        .one_way_partitions(2)
-        .partition_for(ms(100)..ms(1500))
-        .crashes(3)
-        .down_for(ms(1)..ms(900))
-        .lose_unsynced()
-        .pauses(1)
-        .pause_for(ms(100)..ms(1200));
-    let request = |random: &mut Random, node, number| {
-        let requests = [Request::Append(IN_DETOURS + number as u64), Request::Read];
-        (node != REGISTER).then(|| *random.pick(&requests))
-    };
-    service("whatever goes wrong, the servers answer like one log, and recover fully")
-        .workload(|w| in_bursts(w, ms(700)))
-        .faults(faults.clone().skew(secs(5)).drift(10_000))
+    contract()
+        .standard()
+        .promise("whatever goes wrong, the servers answer like one log, and recover fully")
+        .warm_up(WARM_UP)
         .operations(2, 24)
-        .seeds(250)
+        .workload(|w| in_bursts(w, ms(700)))
         .schedules(100)
-        .detours(
-            Detours::new(faults, recovers_fully)
-                .requests(request)
-                .runs(400),
-        )
-        .check(|sim| {
-            sim.heal();
-            // A duplicate of a delayed message can still be in flight.
-            sim.run_for(2 * LATEST);
-            recovers_fully(sim);
-        });
+        .check(Sim::recover);
 }

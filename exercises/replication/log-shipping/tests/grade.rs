@@ -6,7 +6,8 @@ use std::time::Duration;
 use log_shipping::api::{Change, Request, Response};
 use log_shipping::{LEADER, Replica};
 use simulator::{
-    Detours, Faults, NodeId, Scenario, Simulation, Time, Workload, in_words, ms, scenario, secs,
+    Deadline, Faults, Generator, NodeId, Scenario, Simulation, Specification, Time, Workload, ms,
+    secs, specification,
 };
 
 const FOLLOWERS: [NodeId; 2] = [NodeId::new(1), NodeId::new(2)];
@@ -18,9 +19,65 @@ const MOST_CHANGES: u64 = 2_000;
 /// allows a design that needs its whole second per attempt to fail dozens of times in a row.
 const READ_PATIENCE: Duration = secs(60);
 
-fn replicas() -> Scenario<Replica> {
+type Sim = Simulation<Replica>;
+
+fn contract() -> Specification<Replica> {
     assert_eq!(LEADER, NodeId::new(0));
-    scenario(Replica::new)
+    let network = Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60));
+    let at_once = Deadline::new("only a read for a position may wait", Duration::ZERO);
+    specification(Replica::new)
+        .requests(request)
+        .reads(|_| Some(Request::Read { at_least: 0 }))
+        // Checks write, too.
+        .max_requests(MOST_CHANGES as usize - 200)
+        .clients(64)
+        .assuming(reads_are_valid)
+        .faults(
+            network
+                .partitions(1)
+                .one_way_partitions(1)
+                .crashes_of(2, FOLLOWERS)
+                .lose_unsynced(),
+        )
+        .safety(reads_match_the_log)
+        .safety(no_read_was_answered_too_early)
+        .safety(no_read_was_answered_too_late)
+        .deadline(
+            at_once
+                .despite_faults()
+                .only(|it| !matches!(it, Request::Read { at_least: 1.. })),
+        )
+        .deadline(Deadline::new(
+            "without faults, followers catch up within a second",
+            secs(1),
+        ))
+        .eventually(Duration::ZERO, no_lag_is_too_small)
+        .eventually(secs(1), followers_have_the_log)
+        .eventually(secs(1), |sim| no_lag_is_left(sim, &FOLLOWERS))
+}
+
+/// A write at the leader, or a read of a recent write at a follower.
+fn request(g: &mut Generator<Replica>) -> Option<Request> {
+    if g.node() == LEADER {
+        let change = *g
+            .random()
+            .pick(&[Change::Set, Change::Add, Change::Add, Change::Add]);
+        return Some(Request::Write(change(g.value())));
+    }
+    let written = g
+        .earlier()
+        .filter(|it| matches!(it, Request::Write(_)))
+        .count();
+    let at_least = written.saturating_sub(*g.random().pick(&[0, 0, 1, 2])) as u64;
+    Some(Request::Read { at_least })
+}
+
+fn replicas() -> Scenario<Replica> {
+    contract()
+        .scenario()
         .client_patience(secs(2))
         // The workload says how far apart operations are.
         .spacing(Duration::ZERO)
@@ -73,7 +130,7 @@ fn writes_and_reads(apart: Duration) -> impl Fn(&mut Workload<Request>) {
 }
 
 /// The log, according to the leader's answers. Every write must have been answered at once.
-fn log(sim: &Simulation<Replica>) -> Vec<(Time, Change)> {
+fn log(sim: &Sim) -> Vec<(Time, Change)> {
     let mut log = Vec::new();
     for call in sim.history().calls() {
         let Request::Write(change) = call.request else {
@@ -121,7 +178,7 @@ struct Answer {
 }
 
 /// All answers to reads, in the order in which they were given.
-fn reads(sim: &Simulation<Replica>) -> Vec<Answer> {
+fn reads(sim: &Sim) -> Vec<Answer> {
     let history = sim.history();
     let mut reads = Vec::new();
     for (call, response, at) in history.answered() {
@@ -149,9 +206,13 @@ fn reads(sim: &Simulation<Replica>) -> Vec<Answer> {
 }
 
 /// Nodes showed only states that the leader had, and never went back.
-fn reads_match_the_log(sim: &mut Simulation<Replica>) {
+fn reads_match_the_log(sim: &Sim) {
     let log = log(sim);
     let reads = reads(sim);
+    let mut numbers = vec![0];
+    for (position, (_, change)) in log.iter().enumerate() {
+        numbers.push(change.apply(numbers[position]));
+    }
     for Answer {
         node,
         at,
@@ -160,15 +221,13 @@ fn reads_match_the_log(sim: &mut Simulation<Replica>) {
         ..
     } in &reads
     {
-        let known = log.iter().filter(|(called, _)| called <= at).count() as u64;
+        let known = log.partition_point(|(called, _)| called <= at) as u64;
         assert!(
             *position <= known,
             "Expected {node} to show at most position {known} at {at}, because the log ended there; it shows \
              position {position}."
         );
-        let right = log[..*position as usize]
-            .iter()
-            .fold(0, |number, (_, change)| change.apply(number));
+        let right = numbers[*position as usize];
         assert!(
             *number == right,
             "Expected {node} to show {right} at {at}, because the leader had {right} at position {position}; it shows \
@@ -195,27 +254,18 @@ fn reads_match_the_log(sim: &mut Simulation<Replica>) {
     }
 }
 
-/// Judges only runs in which every read asks for a position that its client can know of. Workloads do, but shrinking
-/// removes writes.
-fn if_reads_are_valid(
-    check: impl Fn(&mut Simulation<Replica>),
-) -> impl Fn(&mut Simulation<Replica>) {
-    move |sim| {
-        let log = log(sim);
-        let is_valid = sim.history().calls().all(|call| match call.request {
-            Request::Read { at_least } => {
-                at_least <= log.partition_point(|(written, _)| *written < call.called) as u64
-            }
-            _ => true,
-        });
-        if is_valid {
-            check(sim);
-        }
-    }
+/// Whether every read asks for a position that its client can know of.
+fn reads_are_valid(sim: &Sim) -> bool {
+    let mut writes = Vec::new();
+    sim.history().calls().all(|call| {
+        writes.extend(matches!(call.request, Request::Write(_)).then_some(call.called));
+        let known = writes.partition_point(|at| *at < call.called) as u64;
+        !matches!(call.request, Request::Read { at_least } if at_least > known)
+    })
 }
 
 /// No read was answered from an earlier position than it asked for.
-fn no_read_was_answered_too_early(sim: &mut Simulation<Replica>) {
+fn no_read_was_answered_too_early(sim: &Sim) {
     for read in reads(sim) {
         assert!(
             read.position >= read.at_least,
@@ -230,13 +280,16 @@ fn no_read_was_answered_too_early(sim: &mut Simulation<Replica>) {
 }
 
 /// Every read was answered as soon as its node had applied enough: no later than when another read showed that it had.
-fn no_read_was_answered_too_late(sim: &mut Simulation<Replica>) {
+fn no_read_was_answered_too_late(sim: &Sim) {
     let history = sim.history();
     let reads = reads(sim);
     for call in history.calls() {
         let Request::Read { at_least } = call.request else {
             continue;
         };
+        if call.outcome.answered_at() == Some(call.called) {
+            continue;
+        }
         let shows_enough = |read: &&Answer| read.node == call.node && read.position >= at_least;
         let shown = match at_least {
             0 => Some(Time::ZERO),
@@ -254,24 +307,8 @@ fn no_read_was_answered_too_late(sim: &mut Simulation<Replica>) {
     }
 }
 
-/// Every read has been answered.
-fn no_read_still_waits(sim: &mut Simulation<Replica>) {
-    for call in sim.history().calls() {
-        if let Request::Read { at_least } = call.request {
-            assert!(
-                call.outcome.response().is_some(),
-                "Expected {} to answer the read at {} for position {at_least}, which is in the log; it did not answer \
-                 within {}.",
-                call.node,
-                call.called,
-                in_words(READ_PATIENCE.min(sim.now() - call.called))
-            );
-        }
-    }
-}
-
 /// On a network that works, a read for a new position is answered as soon as its follower shows that position.
-fn a_waiting_read_is_answered_promptly(sim: &mut Simulation<Replica>) {
+fn a_waiting_read_is_answered_promptly(sim: &mut Sim) {
     let mut random = sim.random();
     let follower = *random.pick(&FOLLOWERS);
     let _ = sim.ask(LEADER, Request::Write(Change::Add(1)), Duration::ZERO);
@@ -302,7 +339,7 @@ fn a_waiting_read_is_answered_promptly(sim: &mut Simulation<Replica>) {
 }
 
 /// The position of this follower now, unless it is down or crashes before it answers.
-fn position(sim: &mut Simulation<Replica>, follower: NodeId) -> Option<u64> {
+fn position(sim: &mut Sim, follower: NodeId) -> Option<u64> {
     let read = Request::Read { at_least: 0 };
     match sim
         .is_up(follower)
@@ -322,7 +359,7 @@ fn position(sim: &mut Simulation<Replica>, follower: NodeId) -> Option<u64> {
 }
 
 /// Reads from every follower now, and checks all reads so far.
-fn look(sim: &mut Simulation<Replica>) {
+fn look(sim: &mut Sim) {
     for follower in FOLLOWERS {
         position(sim, follower);
     }
@@ -330,10 +367,10 @@ fn look(sim: &mut Simulation<Replica>) {
 }
 
 /// For this long, looks at the followers whenever one has just restarted.
-fn look_after_restarts(sim: &mut Simulation<Replica>, within: Duration) {
+fn look_after_restarts(sim: &mut Sim, within: Duration) {
     let end = sim.now() + within;
-    let left = |sim: &Simulation<Replica>| end.since(sim.now());
-    let is_down = |sim: &Simulation<Replica>| FOLLOWERS.iter().any(|node| !sim.is_up(*node));
+    let left = |sim: &Sim| end.since(sim.now());
+    let is_down = |sim: &Sim| FOLLOWERS.iter().any(|node| !sim.is_up(*node));
     loop {
         look(sim);
         if sim.run_until(is_down, left(sim)).is_err()
@@ -345,9 +382,13 @@ fn look_after_restarts(sim: &mut Simulation<Replica>, within: Duration) {
 }
 
 /// Once all faults are over, followers soon have the whole log.
-fn followers_catch_up(sim: &mut Simulation<Replica>) {
+fn followers_catch_up(sim: &mut Sim) {
     sim.heal();
     sim.run_for(secs(1));
+    followers_have_the_log(sim);
+}
+
+fn followers_have_the_log(sim: &mut Sim) {
     let length = log(sim).len() as u64;
     for follower in sim.nodes().split_off(1) {
         let position = position(sim, follower).unwrap_or_default();
@@ -360,7 +401,7 @@ fn followers_catch_up(sim: &mut Simulation<Replica>) {
 }
 
 /// The lag that the leader reports for a follower now.
-fn lag(sim: &mut Simulation<Replica>, follower: NodeId) -> u64 {
+fn lag(sim: &mut Sim, follower: NodeId) -> u64 {
     match sim.ask(LEADER, Request::Lag { follower }, Duration::ZERO) {
         Ok(Response::Lag(lag)) => lag,
         Ok(other) => {
@@ -371,7 +412,7 @@ fn lag(sim: &mut Simulation<Replica>, follower: NodeId) -> u64 {
 }
 
 /// The leader must not believe that a follower is further along than it is, even if the follower is down.
-fn no_lag_is_too_small(sim: &mut Simulation<Replica>) {
+fn no_lag_is_too_small(sim: &mut Sim) {
     let length = log(sim).len() as u64;
     for follower in FOLLOWERS {
         let lag = lag(sim, follower);
@@ -396,7 +437,7 @@ fn no_lag_is_too_small(sim: &mut Simulation<Replica>) {
 }
 
 /// These followers have the whole log, and the leader knows it.
-fn no_lag_is_left(sim: &mut Simulation<Replica>, followers: &[NodeId]) {
+fn no_lag_is_left(sim: &mut Sim, followers: &[NodeId]) {
     for &follower in followers {
         let lag = lag(sim, follower);
         assert!(
@@ -407,7 +448,7 @@ fn no_lag_is_left(sim: &mut Simulation<Replica>, followers: &[NodeId]) {
 }
 
 /// Writes changes to these positions, and leaves them out of the story: there are too many to read.
-fn write_unseen(sim: &mut Simulation<Replica>, positions: std::ops::Range<u64>) {
+fn write_unseen(sim: &mut Sim, positions: std::ops::Range<u64>) {
     for position in positions {
         let answer = sim.peek(LEADER, Request::Write(Change::Add(1)));
         assert!(
@@ -419,7 +460,7 @@ fn write_unseen(sim: &mut Simulation<Replica>, positions: std::ops::Range<u64>) 
 }
 
 /// In a few runs, a follower misses so many changes that some designs catch up in another way. Reads wait for the last one.
-fn sometimes_a_follower_falls_far_behind(sim: &mut Simulation<Replica>) {
+fn sometimes_a_follower_falls_far_behind(sim: &mut Sim) {
     let (mut random, [follower, other]) = (sim.random(), FOLLOWERS);
     if !random.chance(0.04) {
         return;
@@ -445,7 +486,7 @@ fn sometimes_a_follower_falls_far_behind(sim: &mut Simulation<Replica>) {
 }
 
 /// Nodes send no more messages than the contract allows for each follower.
-fn no_message_is_wasted(sim: &mut Simulation<Replica>) {
+fn no_message_is_wasted(sim: &mut Sim) {
     let followers = sim.nodes().len() as f64 - 1.0;
     let seconds = sim.now().since(Time::ZERO).as_secs_f64();
     let enough = (followers * (4.0 * log(sim).len() as f64 + 200.0 * seconds)).ceil() as u64;
@@ -464,7 +505,7 @@ fn followers_apply_the_log() {
         .workload(writes_and_reads(ms(10)))
         .operations(1, 8)
         .seeds(100)
-        .check(if_reads_are_valid(|sim| {
+        .check(|sim| {
             no_message_is_wasted(sim);
             reads_match_the_log(sim);
             followers_catch_up(sim);
@@ -473,7 +514,7 @@ fn followers_apply_the_log() {
             let _ = sim.ask(LEADER, Request::Write(Change::Add(1)), Duration::ZERO);
             sim.run_for(secs(1));
             no_message_is_wasted(sim);
-        }));
+        });
 }
 
 #[test]
@@ -489,7 +530,7 @@ fn a_write_does_not_wait_yet_reaches_every_follower() {
                 .crashes_of(1, FOLLOWERS),
         )
         .operations(1, 8)
-        .check(if_reads_are_valid(followers_catch_up));
+        .check(followers_catch_up);
 }
 
 #[test]
@@ -506,13 +547,13 @@ fn followers_show_only_states_the_leader_had() {
                 .delay(ms(2)..ms(80)),
         )
         .operations(2, 8)
-        .check(if_reads_are_valid(|sim| {
+        .check(|sim| {
             sometimes_a_follower_falls_far_behind(sim);
             for _ in 0..4 {
                 look(sim);
                 sim.run_for(ms(20));
             }
-        }));
+        });
 }
 
 #[test]
@@ -532,10 +573,10 @@ fn a_restarted_follower_resumes_where_it_stopped() {
         .operations(2, 8)
         .many_operations(300)
         .seeds(3_000)
-        .check(if_reads_are_valid(|sim| {
+        .check(|sim| {
             look_after_restarts(sim, ms(500));
             followers_catch_up(sim);
-        }));
+        });
 }
 
 #[test]
@@ -546,14 +587,13 @@ fn a_read_waits_for_its_position() {
         .faults(Faults::none().loss(0.2).delay(ms(2)..ms(60)))
         .operations(2, 8)
         .client_patience(READ_PATIENCE)
-        .check(if_reads_are_valid(|sim| {
-            no_read_was_answered_too_late(sim);
+        .check(|sim| {
+sim.check_promises();
             sometimes_a_follower_falls_far_behind(sim);
             followers_catch_up(sim);
-            no_read_was_answered_too_early(sim);
-            no_read_still_waits(sim);
+sim.await_answers();
             a_waiting_read_is_answered_promptly(sim);
-        }));
+        });
 }
 
 #[test]
@@ -573,8 +613,7 @@ fn the_lag_is_never_too_small() {
                 .lose_unsynced(),
         )
         .operations(1, 8)
-        .detours(detours())
-        .check(if_reads_are_valid(|sim| {
+        .check(|sim| {
             sometimes_a_follower_falls_far_behind(sim);
             for _ in 0..5 {
                 no_lag_is_too_small(sim);
@@ -582,16 +621,17 @@ fn the_lag_is_never_too_small() {
             }
             followers_catch_up(sim);
             no_lag_is_left(sim, &FOLLOWERS);
-        }));
+        });
 }
 
 #[test]
 fn followers_catch_up_after_a_long_partition() {
-    replicas()
+    // The contract's checks would miss the writes, which are not in the history.
+    scenario(Replica::new)
         .nodes(MOST_NODES)
         .promise("followers cut off for ten minutes get every change they missed, and the leader knows how many that is")
         .check(|sim| {
-            sim.partition(&[LEADER], &sim.nodes()[1..]);
+        sim.isolate(LEADER);
             // Only the first and the last, because every question to a follower is a row in the story.
             let followers = [FOLLOWERS[0], NodeId::new(MOST_NODES - 1)];
             write_unseen(sim, 1..3);
@@ -619,28 +659,10 @@ fn followers_catch_up_after_a_long_partition() {
         });
 }
 
-/// Detours with every fault that the contract allows.
-fn detours() -> Detours<Replica> {
-    let faults = Faults::none()
-        .loss(0.1)
-        .duplication(0.1)
-        .delay(ms(1)..ms(60))
-        .partitions(1)
-        .one_way_partitions(1)
-        .crashes_of(2, FOLLOWERS)
-        .lose_unsynced();
-    let last_check = |sim: &mut Simulation<Replica>| {
-        // No follower has had time to fetch again what it lost in a crash.
-        no_lag_is_too_small(sim);
-        followers_catch_up(sim);
-        no_lag_is_left(sim, &FOLLOWERS);
-    };
-    Detours::new(faults, if_reads_are_valid(last_check))
+#[test]
+fn every_promise_holds_whatever_goes_wrong() {
+    contract()
+        .standard()
         .promise("whatever goes wrong, followers never go back, the lag is never too small, and they catch up in time")
-        .requests(|random, node, number| match node {
-            LEADER => Some(Request::Write(Change::Add(1 << (number % 60)))),
-            // A design may sync only what it shows, so many followers are not asked.
-            _ => random.chance(0.5).then_some(Request::Read { at_least: 0 }),
-        })
-        .runs(600).many_operations(140)
+        .check(Sim::recover);
 }

@@ -51,7 +51,11 @@ pub fn are_those_of_one_log(sim: &Sim) {
         .collect();
     for (index, read) in reads.iter().enumerate() {
         has_every_confirmed_entry(sim, read, &appends);
-        has_only_accepted_entries(sim, read, &appends);
+        let checked = reads[..index]
+            .last()
+            .map(|it| it.log)
+            .filter(|log| read.log.starts_with(log));
+        has_only_accepted_entries(sim, read, checked.map_or(0, <[u64]>::len), &appends);
         for earlier in &reads[..index] {
             continues(read, earlier);
         }
@@ -87,11 +91,12 @@ fn has_every_confirmed_entry(sim: &Sim, read: &Shown, appends: &[(u64, &Record)]
     }
 }
 
-fn has_only_accepted_entries(sim: &Sim, read: &Shown, appends: &[(u64, &Record)]) {
+/// An earlier read has shown the first `checked` entries, too.
+fn has_only_accepted_entries(sim: &Sim, read: &Shown, checked: usize, appends: &[(u64, &Record)]) {
     let Shown {
         server, log, at, ..
     } = read;
-    for (place, entry) in log.iter().enumerate() {
+    for (place, entry) in log.iter().enumerate().skip(checked) {
         assert_kept!(
             ONE_LOG,
             !log[..place].contains(entry),
