@@ -34,7 +34,10 @@
 //!
 //! - The owner answers a `Move` with `Done`, if no other move is in progress.
 //!
-//! Nothing limits your messages or your memory. The old owner should delete its copy of a shard, but that is not graded.
+//! Nothing limits your memory. The old owner should delete its copy of a shard, but that is not graded.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use std::time::Duration;
 

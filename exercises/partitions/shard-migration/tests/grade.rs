@@ -8,29 +8,72 @@ mod scripts;
 use std::time::Duration;
 
 use promises::{
-    Sim, answers_are_true, calls_end_soon, cut_all_links, follow, ids_are_kept, new_add,
-    no_client_gave_up, nothing_was_refused_or_late, owners_serve_alone, owners_were_prompt, serves,
-    totals_are_kept, used_shards,
+    CALLS_END, Sim, answers_are_true, await_moves, cut_all_links, follow, ids_are_kept, new_add,
+    only_moves_make_owners, owners_answer, owners_serve_alone, owners_were_prompt,
+    restarts_change_no_owner, serves, shards_are_usable, totals_are_kept, used_shards,
 };
 use shard_migration::Server;
 use shard_migration::api::{Request, Response, SHARDS, SOON, first_owner};
-use simulator::{Detours, Faults, NodeId, Random, Scenario, Workload, ms, scenario, secs};
+use simulator::{
+    Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Simulation, Specification,
+    Workload, ms, secs, specification,
+};
 
 const SERVERS: [NodeId; 3] = [NodeId::new(0), NodeId::new(1), NodeId::new(2)];
 /// One key of each shard.
 const KEYS: [&str; SHARDS] = ["a", "b", "c", "d", "e", "f"];
 /// How long a client waits: long enough for any design, even while messages are being lost.
-/// No fault lasts exactly this long, so `no_client_gave_up` cannot mistake the end of one for it.
 const PATIENCE: Duration = secs(97);
 
+fn all_faults() -> Faults {
+    Faults::none()
+        .loss(0.15)
+        .duplication(0.3)
+        .delay(ms(1)..ms(120))
+        .partitions(1)
+        .one_way_partitions(1)
+        .crashes(3)
+        .lose_unsynced()
+        .pauses(1)
+}
+
+fn contract() -> Specification<Server> {
+    specification(Server::new)
+        .requests(any_request)
+        .reads(|_| Some(get(KEYS[0])))
+        .success(|response| !matches!(response, Response::TryAt(_)))
+        // A design may execute one move at a time, and write a whole shard for every `Add`.
+        .clients(24)
+        .max_requests(200)
+        .faults(all_faults().skew(secs(1)).drift(200))
+        .safety(answers_are_true)
+        .safety(owners_answer)
+        .safety(only_moves_make_owners)
+        .deadline(Deadline::new(CALLS_END, SOON))
+        .eventually(SOON, shards_are_usable)
+}
+
+/// Most requests are about shard 0. Their ids are below those of `new_add`.
+fn any_request(g: &mut Generator<Server>) -> Option<Request> {
+    let shard = if g.random().chance(0.85) {
+        0
+    } else {
+        any_shard(g.random())
+    };
+    let key = match g.size() {
+        ..100 => KEYS[shard].to_owned(),
+        _ => format!("{}{}", KEYS[shard], g.key()),
+    };
+    let to = *g.random().pick(&SERVERS);
+    Some(match (g.random().below(10), g.retry()) {
+        (0, Some(earlier)) => earlier.clone(),
+        (..6, _) => Request::Move { shard, to },
+        _ => add(&key, g.random().below(4), 100 + g.number() as u64),
+    })
+}
+
 fn servers() -> Scenario<Server> {
-    scenario(Server::new)
-        .client_patience(PATIENCE)
-        .witness("a total was read", |sim| {
-            let history = sim.history();
-            let mut responses = history.answered().map(|(_, response, _)| response);
-            responses.any(|response| matches!(response, Response::Value(_)))
-        })
+    contract().scenario().client_patience(PATIENCE)
 }
 
 fn add(key: &str, amount: u64, id: u64) -> Request {
@@ -138,34 +181,9 @@ impl Traffic {
     }
 }
 
-/// Ends all faults, and lets the delayed messages arrive. Then checks every promise.
-fn recovers(sim: &mut Sim) {
-    answers_are_true(sim);
-    no_client_gave_up(sim);
-    sim.heal();
-    sim.run_for(secs(1));
-    last_check(sim);
-}
-
-fn last_check(sim: &mut Sim) {
-    answers_are_true(sim);
-    calls_end_soon(sim);
-    totals_are_kept(sim);
-    ids_are_kept(sim);
-    owners_serve_alone(sim);
-    // A move that was left half done may show only at the next one.
-    let random = &mut sim.random();
-    for shard in used_shards(sim) {
-        let [first, to] = [(); 2].map(|()| *random.pick(&SERVERS));
-        follow(sim, first, &Request::Move { shard, to });
-        serves(sim, to, shard, "after the move");
-    }
-    answers_are_true(sim);
-}
-
-fn last_check_without_pauses(sim: &mut Sim) {
+fn recovers_without_pauses(sim: &mut Sim) {
     owners_were_prompt(sim);
-    last_check(sim);
+    sim.recover();
 }
 
 fn detours(faults: Faults, check: fn(&mut Sim)) -> Detours<Server> {
@@ -190,8 +208,7 @@ fn each_server_serves_its_own_shards() {
         .operations(1, 8)
         .seeds(60)
         .check(|sim| {
-            nothing_was_refused_or_late(sim);
-            answers_are_true(sim);
+            sim.check_promises();
             totals_are_kept(sim);
             ids_are_kept(sim);
             owners_serve_alone(sim);
@@ -211,8 +228,7 @@ fn the_new_owner_serves_the_shard_by_itself() {
         .operations(1, 8)
         .seeds(150)
         .check(|sim| {
-            nothing_was_refused_or_late(sim);
-            answers_are_true(sim);
+            sim.check_promises();
             // No time has passed since the last answer, so a server that answers Done too early cannot catch up.
             owners_serve_alone(sim);
             totals_are_kept(sim);
@@ -241,7 +257,7 @@ fn a_repeated_add_counts_once_after_a_move() {
         .operations(2, 10)
         .seeds(100)
         .check(|sim| {
-            answers_are_true(sim);
+            sim.check_promises();
             ids_are_kept(sim);
         });
 }
@@ -255,9 +271,7 @@ fn clients_can_use_a_shard_while_it_moves() {
         .spacing(ms(2))
         .seeds(400)
         .check(|sim| {
-            answers_are_true(sim);
-            nothing_was_refused_or_late(sim);
-            last_check(sim);
+            sim.recover();
             if Random::from_seed(sim.random().below(u64::MAX)).chance(0.2) {
                 scripts::crowds(sim);
             }
@@ -306,11 +320,8 @@ fn a_move_ends_despite_lost_messages() {
         .operations(1, 8)
         .seeds(250)
         .schedules(300)
-        .detours(detours(faults, last_check_without_pauses).runs(150))
-        .check(|sim| {
-            owners_were_prompt(sim);
-            recovers(sim);
-        });
+        .detours(detours(faults, recovers_without_pauses).runs(150))
+        .check(recovers_without_pauses);
 }
 
 #[test]
@@ -339,8 +350,8 @@ fn a_stuck_move_blocks_only_its_own_shard() {
                 0 => sim.crash(to),
                 1 => sim.cut(&others(to), &[to]),
                 2 => sim.cut(&others(from), &[from]),
-                3 => sim.partition(&[to], &others(to)),
-                _ => sim.partition(&[from], &others(from)),
+                3 => sim.isolate(to),
+                _ => sim.isolate(from),
             }
             match random.below(5) {
                 0 => {
@@ -372,9 +383,7 @@ fn a_stuck_move_blocks_only_its_own_shard() {
                     serves(sim, owner, bystander, &situation);
                 }
             }
-            answers_are_true(sim);
-            sim.heal();
-            last_check(sim);
+            sim.recover();
         });
 }
 
@@ -386,7 +395,8 @@ fn a_shard_can_return_before_its_move_is_answered() {
         .seeds(600)
         .check(|sim| {
             scripts::returns_early(sim);
-            last_check(sim);
+            sim.run_for(2 * SOON);
+            sim.recover();
         });
 }
 
@@ -425,7 +435,7 @@ fn other_moves_do_not_disturb_a_stuck_one() {
         .seeds(600)
         .check(|sim| {
             scripts::gets_stuck_after_other_moves(sim);
-            last_check_without_pauses(sim);
+            recovers_without_pauses(sim);
         });
 }
 
@@ -439,11 +449,8 @@ fn late_and_duplicate_messages_change_nothing() {
         .operations(2, 10)
         .seeds(500)
         .schedules(300)
-        .detours(detours(faults, last_check_without_pauses).runs(200))
-        .check(|sim| {
-            owners_were_prompt(sim);
-            recovers(sim);
-        });
+        .detours(detours(faults, recovers_without_pauses).runs(200))
+        .check(recovers_without_pauses);
 }
 
 #[test]
@@ -465,8 +472,8 @@ fn a_message_from_many_moves_ago_changes_nothing() {
             }
             follow(sim, owner, &add(KEYS[0], 1, 1));
             sim.heal();
-            sim.run_for(secs(8));
-            last_check(sim);
+            sim.run_for(secs(8) + SOON);
+            sim.recover();
         });
 }
 
@@ -504,7 +511,7 @@ fn survives_a_power_cut(sim: &mut Sim) {
 fn a_move_survives_crashes() {
     let faults = Faults::none().crashes(3).lose_unsynced();
     let check = |sim: &mut Sim| {
-        last_check_without_pauses(sim);
+        recovers_without_pauses(sim);
         survives_a_power_cut(sim);
     };
     servers()
@@ -515,11 +522,7 @@ fn a_move_survives_crashes() {
         .seeds(200)
         .schedules(300)
         .detours(detours(faults, check).runs(200))
-        .check(move |sim| {
-            no_client_gave_up(sim);
-            sim.heal();
-            check(sim);
-        });
+        .check(check);
 }
 
 #[test]
@@ -560,18 +563,10 @@ fn a_restart_repeats_no_finished_move() {
         .check(|sim| {
             sim.heal();
             sim.run_for(ms(160));
-            calls_end_soon(sim);
-            // After overlapping moves, the answers alone leave the owner open.
-            let owners = owners_serve_alone(sim);
-            for server in SERVERS {
-                sim.crash_losing_unsynced(server);
-                sim.restart(server);
-                sim.run_for(ms(500));
-                for &(shard, owner) in &owners {
-                    serves(sim, owner, shard, &format!("after a restart of {server}"));
-                }
-            }
-            last_check(sim);
+            await_moves(sim, sim.now());
+            restarts_change_no_owner(sim);
+            sim.run_for(SOON);
+            sim.recover();
         });
 }
 
@@ -595,30 +590,24 @@ fn a_message_from_a_stuck_move_creates_no_second_owner() {
             sim.crash(to);
             sim.run_for(ms(random.below(12_000)));
             sim.heal();
-            sim.run_for(secs(12));
-            last_check(sim);
+            sim.run_for(secs(12) + SOON);
+            sim.recover();
         });
 }
 
 #[test]
 fn every_promise_holds_whatever_goes_wrong() {
-    let faults = Faults::none()
-        .loss(0.15)
-        .duplication(0.3)
-        .delay(ms(1)..ms(120))
-        .partitions(1)
-        .one_way_partitions(1)
-        .crashes(3)
-        .lose_unsynced()
-        .pauses(1);
-    servers()
+    contract()
+        // The first scenarios need no disk, so this is not part of every recovery.
+        .eventually(SOON, restarts_change_no_owner)
+        .standard()
         .promise("whatever goes wrong, the servers answer like one store, and every move ends")
+        .client_patience(PATIENCE)
         .workload(|w| BUSY.draw(w))
-        .faults(faults.clone().skew(secs(1)).drift(200))
         .operations(3, 14)
         .spacing(ms(20))
-        .seeds(500)
+        .seeds(1_000)
         .schedules(100)
-        .detours(detours(faults, last_check).runs(600))
-        .check(recovers);
+        .detours(detours(all_faults(), Simulation::recover).runs(600))
+        .check(Simulation::recover);
 }

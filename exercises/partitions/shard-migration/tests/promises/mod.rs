@@ -9,13 +9,13 @@ use simulator::history::{CallRecord, History, LinearizabilityError};
 use simulator::{NodeId, Simulation, Time, assert_kept, broken, in_words, ms, suite_is_at_fault};
 
 use crate::one_store::linearizable;
-use crate::{KEYS, PATIENCE, SERVERS, add, get, others};
+use crate::{KEYS, SERVERS, add, get, others};
 
 pub type Sim = Simulation<Server>;
 type Call = CallRecord<Request, Response>;
 
 const OWNER_SERVES: &str = "the owner serves its shard by itself; after Done, that is `to`";
-const CALLS_END: &str = "once all faults have ended, every call gets a result within 2 s";
+pub const CALLS_END: &str = "once all faults have ended, every call gets a result within 2 s";
 
 /// A request as a story shows it.
 fn words(request: &Request) -> String {
@@ -51,10 +51,13 @@ fn precedes(earlier: &Call, later: &Call) -> bool {
 }
 
 /// The servers that may own a shard after these calls, when no move is in progress anymore.
-fn possible_owners(calls: &[Call], shard: usize) -> BTreeSet<NodeId> {
+fn possible_owners<'a>(
+    calls: impl DoubleEndedIterator<Item = &'a Call>,
+    shard: usize,
+) -> BTreeSet<NodeId> {
     let mut owners = BTreeSet::new();
     let mut last_done = None;
-    for call in calls.iter().rev() {
+    for call in calls.rev() {
         match (&call.request, call.outcome.response()) {
             (request, _) if shard_in(request) != shard => {}
             (Request::Move { to, .. }, None | Some(Response::Done))
@@ -75,15 +78,18 @@ fn calls_to_owners(
     history: &History<Request, Response>,
     matters: fn(&Call, &Call) -> bool,
 ) -> impl Iterator<Item = (&Call, Response, Duration)> {
-    let calls = history.calls().as_slice();
-    calls.iter().enumerate().filter_map(move |(index, call)| {
+    let moves: Vec<&Call> = history.calls().filter(|call| is_move(call)).collect();
+    let mut seen = 0;
+    history.calls().filter_map(move |call| {
+        let before = moves[..seen].iter().copied();
+        seen += usize::from(is_move(call));
         let (response, at) = call.outcome.response().zip(call.outcome.answered_at())?;
-        let (before, after) = (&calls[..index], &calls[index + 1..]);
-        let is_harmless = |other: &Call| !is_move(other) || !matters(call, other);
         let is_alone = before
-            .iter()
-            .all(|it| is_harmless(it) || precedes(it, call))
-            && after.iter().all(|it| is_harmless(it) || precedes(call, it));
+            .clone()
+            .all(|it| precedes(it, call) || !matters(call, it))
+            && moves[seen..]
+                .iter()
+                .all(|it| precedes(call, it) || !matters(call, it));
         (is_alone && possible_owners(before, shard_in(&call.request)) == [call.node].into())
             .then(|| (call, *response, at - call.called))
     })
@@ -124,7 +130,18 @@ pub fn answers_are_true(sim: &Sim) {
         ),
         Err(undecided) => suite_is_at_fault(&undecided),
     }
-    for (call, response, _) in calls_to_owners(&history, same_shard) {
+}
+
+/// An owner serves its shard promptly. Until the first fault, it also executes a `Move`.
+pub fn owners_answer(sim: &Sim) {
+    let (history, periods) = (sim.history(), sim.stable_periods());
+    for (call, response, took) in calls_to_owners(&history, same_shard) {
+        if periods
+            .iter()
+            .any(|(start, end, _)| *start <= call.called && call.called + PROMPTLY < *end)
+        {
+            was_prompt(call, took);
+        }
         assert_kept!(
             OWNER_SERVES,
             is_move(call) || matches!(response, Response::Value(_)),
@@ -137,35 +154,15 @@ pub fn answers_are_true(sim: &Sim) {
             said(response),
         );
     }
-}
-
-/// For runs without pauses.
-pub fn owners_were_prompt(sim: &Sim) {
-    for (call, _, took) in calls_to_owners(&sim.history(), same_shard) {
-        assert_kept!(
-            OWNER_SERVES,
-            is_move(call) || took <= PROMPTLY,
-            "Expected {} to answer {} within {}, because it owns shard {} and no move of it is in progress; it took {}.",
-            call.node,
-            words(&call.request),
-            in_words(PROMPTLY),
-            shard_in(&call.request),
-            in_words(took),
-        );
-    }
-}
-
-/// For runs without faults.
-pub fn nothing_was_refused_or_late(sim: &Sim) {
-    let history = sim.history();
-    history
-        .calls()
-        .for_each(|call| was_answered_soon(call, Time::ZERO));
-    owners_were_prompt(sim);
-    for (call, response, _) in calls_to_owners(&history, |_, _| true) {
+    let Some((Time::ZERO, end, faults)) = periods.first() else {
+        return;
+    };
+    let is_faultless =
+        |at| faults.is_healthy() && (at < *end || periods.len() == 1 && *end == sim.now());
+    for (call, response, took) in calls_to_owners(&history, |call, _| is_move(call)) {
         assert_kept!(
             "without faults, the owner carries out a Move",
-            !is_move(call) || response == Response::Done,
+            !is_move(call) || response == Response::Done || !is_faultless(call.called + took),
             "Expected the owner, {}, to answer {} with Done while nothing is wrong; it answered {}.",
             call.node,
             words(&call.request),
@@ -174,47 +171,94 @@ pub fn nothing_was_refused_or_late(sim: &Sim) {
     }
 }
 
-/// Call this right after the workload. A call without an answer is excused only by a crash of its server, which ends it at
-/// once. A client that has waited in vain goes on exactly when its patience runs out.
-pub fn no_client_gave_up(sim: &Sim) {
-    let history = sim.history();
-    let calls = history.calls().as_slice();
-    for (index, call) in calls.iter().enumerate() {
-        let mut later = calls[index + 1..].iter();
-        let next = later.find(|other| other.client == call.client);
-        if next.map_or(sim.now(), |next| next.called) == call.called + PATIENCE {
-            was_answered_soon(call, sim.now());
-        }
-    }
+/// For runs without pauses, in which no fault excuses an owner.
+pub fn owners_were_prompt(sim: &Sim) {
+    calls_to_owners(&sim.history(), same_shard).for_each(|(call, _, took)| was_prompt(call, took));
 }
 
-pub fn was_answered_soon(call: &Call, faults_ended: Time) {
-    let deadline = call.called.max(faults_ended) + SOON;
+fn was_prompt(call: &Call, took: Duration) {
     assert_kept!(
-        CALLS_END,
-        call.outcome.answered_at().is_some_and(|at| at <= deadline),
-        "Expected {} to answer {}, requested at {}, within {} once nothing is wrong; it did not.",
+        OWNER_SERVES,
+        is_move(call) || took <= PROMPTLY,
+        "Expected {} to answer {} within {}, because it owns shard {} and no move of it is in progress; it took {}.",
         call.node,
         words(&call.request),
-        call.called,
-        in_words(SOON),
+        in_words(PROMPTLY),
+        shard_in(&call.request),
+        in_words(took),
     );
 }
 
-/// Call this when the last fault has ended. It waits until no move is in progress, and every call has had its time.
-pub fn calls_end_soon(sim: &mut Sim) {
-    let faults_ended = sim.now();
-    let mut since = faults_ended;
-    // In a detour, the workload's clients go on with their next requests.
-    while sim.now() < since + SOON {
-        sim.run_for((since + SOON).since(sim.now()));
-        let last = sim.history().calls().last().map(|call| call.called);
-        since = since.max(last.unwrap_or(since));
+/// A server that executes a new `Add` while it is cut off is the owner, so a `Move` to it must have taken effect.
+pub fn only_moves_make_owners(sim: &Sim) {
+    let (history, periods) = (sim.history(), sim.stable_periods());
+    for (call, response, at) in history.answered() {
+        let (Request::Add { key, .. }, Response::Value(_)) = (&call.request, response) else {
+            continue;
+        };
+        let (shard, to) = (shard_of(key), call.node);
+        let is_cut_off = periods.iter().any(|(start, end, faults)| {
+            let is_linked = |it| faults.can_reach(to, it) || faults.can_reach(it, to);
+            *start <= call.called && at < *end && !others(to).into_iter().any(is_linked)
+        });
+        let earlier = || history.calls().take_while(|it| it.called <= at);
+        let may_have_moved = |it: &Call| {
+            it.request == Request::Move { shard, to }
+                && !matches!(it.outcome.response(), Some(Response::TryAt(_)))
+        };
+        assert_kept!(
+            "a Move that has changed the owner is answered with Done",
+            !is_cut_off
+                || to == first_owner(shard)
+                || earlier().any(may_have_moved)
+                || earlier().filter(|it| it.request == call.request).count() > 1,
+            "Expected a `Move shard={shard} to={to}` to get Done, because {to} served the shard by itself at {at}; none did. \
+             TryAt says that a call had no effect.",
+        );
     }
-    let (history, waiting) = (sim.history(), sim.waiting());
-    let answered = history.answered().map(|(call, ..)| call);
-    for call in waiting.calls().chain(answered) {
-        was_answered_soon(call, faults_ended);
+}
+
+/// Waits until no move can be in progress: for `SOON` after this time, and after the last call.
+pub fn await_moves(sim: &mut Sim, since: Time) {
+    // In a detour, the workload's clients go on with their next requests.
+    loop {
+        let end = sim
+            .history()
+            .calls()
+            .map(|call| call.called)
+            .fold(since, Time::max)
+            + SOON;
+        if sim.now() >= end {
+            return sim.await_answers();
+        }
+        sim.run_for(end - sim.now());
+    }
+}
+
+/// Every shard has all its data and one owner, and can move.
+pub fn shards_are_usable(sim: &mut Sim) {
+    await_moves(sim, Time::ZERO);
+    totals_are_kept(sim);
+    ids_are_kept(sim);
+    owners_serve_alone(sim);
+    // A move that was left half done may show only at the next one.
+    let random = &mut sim.random();
+    for shard in used_shards(sim) {
+        let [first, to] = [(); 2].map(|()| *random.pick(&SERVERS));
+        follow(sim, first, &Request::Move { shard, to });
+        serves(sim, to, shard, "after the move");
+    }
+}
+
+pub fn restarts_change_no_owner(sim: &mut Sim) {
+    // After overlapping moves, the answers alone leave the owner open.
+    let owners = owners_serve_alone(sim);
+    for server in SERVERS {
+        sim.reboot(server);
+        sim.run_for(ms(500));
+        for &(shard, owner) in &owners {
+            serves(sim, owner, shard, &format!("after a restart of {server}"));
+        }
     }
 }
 
@@ -252,7 +296,7 @@ pub fn follow(sim: &mut Sim, first: NodeId, request: &Request) {
 
 /// An `Add` with an id that no other request has.
 pub fn new_add(sim: &Sim, key: &str) -> Request {
-    add(key, 100, 1_000 + sim.history().len() as u64)
+    add(key, 100, 1_000 + sim.calls().count() as u64)
 }
 
 /// The owner answers a `Get` and an `Add` promptly, in this situation.
@@ -274,9 +318,9 @@ pub fn serves(sim: &mut Sim, owner: NodeId, shard: usize, situation: &str) {
 
 /// The shards that clients have used.
 pub fn used_shards(sim: &Sim) -> BTreeSet<usize> {
-    let history = sim.history();
-    let shards = history.calls().map(|call| shard_in(&call.request));
-    shards.collect()
+    sim.calls()
+        .map(|(_, request, _)| shard_in(request))
+        .collect()
 }
 
 /// Reads every key that clients have used, beginning at each server.
@@ -322,7 +366,7 @@ pub fn owners_serve_alone(sim: &mut Sim) -> Vec<(usize, NodeId)> {
     let shards = used_shards(sim);
     cut_all_links(sim);
     for shard in shards {
-        let owners = Vec::from_iter(possible_owners(sim.history().calls().as_slice(), shard));
+        let owners = Vec::from_iter(possible_owners(sim.history().calls(), shard));
         let mut has_it = |server: &&NodeId| {
             let answer = sim.ask(**server, get(KEYS[shard]), PROMPTLY);
             matches!(answer, Ok(Response::Value(_)))
@@ -344,7 +388,7 @@ pub fn owners_serve_alone(sim: &mut Sim) -> Vec<(usize, NodeId)> {
         sim.run_for(ms(1));
     }
     sim.mend();
-    calls_end_soon(sim);
+    await_moves(sim, sim.now());
     answers_are_true(sim);
     found
 }

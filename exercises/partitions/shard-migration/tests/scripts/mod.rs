@@ -1,11 +1,9 @@
 //! Moves in situations that random runs seldom bring about.
 
-use shard_migration::api::{PROMPTLY, Request, Response, SOON, first_owner, shard_of};
+use shard_migration::api::{PROMPTLY, Request, SOON, first_owner, shard_of};
 use simulator::{NodeId, Random, ms};
 
-use crate::promises::{
-    Sim, calls_end_soon, follow, ids_are_kept, new_add, serves, totals_are_kept, was_answered_soon,
-};
+use crate::promises::{Sim, await_moves, follow, ids_are_kept, new_add, serves, totals_are_kept};
 use crate::{KEYS, SERVERS, add, any_shard, get, others};
 
 /// A shard, its owner, and another server.
@@ -22,12 +20,11 @@ pub fn returns_early(sim: &mut Sim) {
     // Counting messages finds each step of a design, however short it is.
     let most = *random.pick(&[4, 12]);
     let messages = sim.messages() + 1 + random.below(most);
-    let first = sim.request(from, Request::Move { shard, to });
+    sim.request(from, Request::Move { shard, to });
     let _ = sim.run_until(|sim| sim.messages() >= messages, ms(200));
-    sim.partition(&[to], &others(to));
-    let write = sim.request(to, new_add(sim, KEYS[shard]));
+    sim.isolate(to);
+    sim.request(to, new_add(sim, KEYS[shard]));
     sim.run_for(PROMPTLY);
-    let has_moved = matches!(sim.response(write), Some(Response::Value(_)));
     // Calls that the old owner holds back, or gives up on, meet the shard again when it returns.
     if random.chance(0.5) {
         let next = Request::Move {
@@ -49,12 +46,6 @@ pub fn returns_early(sim: &mut Sim) {
         sim.request(hop[0], Request::Move { shard, to: hop[1] });
         sim.run_for(ms(random.within(2..8)));
     }
-    calls_end_soon(sim);
-    assert!(
-        !has_moved || !matches!(sim.response(first), Some(Response::TryAt(_))),
-        "Expected {from} to answer `Move shard={shard} to={to}` with Done, because {to} served the shard by itself; it \
-         answered TryAt, which says that the call had no effect."
-    );
 }
 
 /// A design may send such a shard in pieces.
@@ -74,7 +65,7 @@ pub fn moves_many_keys(sim: &mut Sim) {
     }
     sim.heal();
     sim.run_for(ms(40));
-    calls_end_soon(sim);
+    await_moves(sim, sim.now());
     totals_are_kept(sim);
     ids_are_kept(sim);
 }
@@ -88,7 +79,7 @@ pub fn resumes_under_writes(sim: &mut Sim) {
     if random.chance(0.5) {
         sim.run_for(ms(random.below(4)));
     }
-    sim.partition(&[to], &others(to));
+    sim.isolate(to);
     sim.run_for(ms(random.pick(&[200, 500, 1_000, 2_000, 3_000, 5_000]) - 5));
     sim.mend();
     for server in [from, to].repeat(5) {
@@ -96,7 +87,7 @@ pub fn resumes_under_writes(sim: &mut Sim) {
         sim.run_for(ms(random.within(1..15)));
     }
     sim.heal();
-    calls_end_soon(sim);
+    await_moves(sim, sim.now());
     totals_are_kept(sim);
 }
 
@@ -121,7 +112,7 @@ pub fn gets_stuck_after_other_moves(sim: &mut Sim) {
     match random.below(4) {
         0 => sim.cut(&others(lonely), &[lonely]),
         1 => sim.partition(&[owners[0]], &[to]),
-        _ => sim.partition(&[lonely], &others(lonely)),
+        _ => sim.isolate(lonely),
     }
     let longest = *random.pick(&[100, 3_000, 3_000, 20_000, 200_000]);
     for _ in 0..random.within(1..4) {
@@ -155,12 +146,8 @@ fn heals_while_busy(sim: &mut Sim, random: &mut Random, busy: NodeId) {
     sim.run_for(ms(3));
     let mut last = None;
     for turn in 0.. {
-        let waiting = sim.waiting();
-        let Some(call) = waiting.calls().find(|call| call.called < healed) else {
+        if sim.now() > healed + SOON || sim.waiting().calls().all(|call| call.called >= healed) {
             return;
-        };
-        if sim.now() > healed + SOON {
-            was_answered_soon(call, healed);
         }
         if last.is_none_or(|call| sim.response(call).is_some()) {
             let to = ends[1 - turn % 2];
@@ -185,13 +172,13 @@ pub fn crowds(sim: &mut Sim) {
         sim.request(server, Request::Move { shard: 0, to });
         sim.request(server, get(KEYS[0]));
     }
-    calls_end_soon(sim);
+    await_moves(sim, sim.now());
     totals_are_kept(sim);
 }
 
 /// The last `Move` that a crash has cut short is requested again, when the shard is elsewhere. It is a new move.
 pub fn repeats_an_unanswered_move(sim: &mut Sim) {
-    calls_end_soon(sim);
+    await_moves(sim, sim.now());
     let history = sim.history();
     let unanswered = history
         .calls()
