@@ -15,7 +15,7 @@
 //! - After the first attempt, the *ceiling* of the wait is [`Policy::base`]. It doubles with every further attempt of the
 //!   call. It never exceeds [`Policy::cap`].
 //! - Each wait is drawn anew. Any wait from zero to the ceiling is equally likely. The wait may be rounded down to whole
-//!   microseconds.
+//!   microseconds, or to whole billionths of the ceiling.
 
 use std::time::Duration;
 

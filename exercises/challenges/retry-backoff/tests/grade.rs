@@ -1,7 +1,7 @@
 //! How retry-backoff is graded. The suite keeps its own record of budgets and checks only decisions, so a retrier may
 //! remember its budget in any way.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use retry_backoff::Retrier;
@@ -25,6 +25,10 @@ const ROUNDING: Duration = Duration::from_micros(1);
 
 /// How many waits are drawn to see how they are distributed.
 const SAMPLE: usize = 400;
+/// Enough waits to show steps of a millionth of the ceiling.
+const LARGE_SAMPLE: usize = 16_000;
+/// A right retrier fails a statistical check with a probability of about e^-32, or one in 10^14.
+const CONFIDENCE: f64 = 32.0;
 
 /// How many clients call at the same moment.
 const FLEET: usize = 100;
@@ -112,7 +116,32 @@ fn length(random: &mut Random) -> Duration {
     }
 }
 
-/// Failed attempts of one or two clients, each of which must be followed by a retry. Most are early attempts, some are very
+/// A number up to `most`. All magnitudes are equally likely, and half of the numbers are at or next to a power of two.
+fn any_magnitude(random: &mut Random, most: u64) -> u64 {
+    let power = 1 << random.below(u64::from(most.ilog2()) + 2);
+    match random.chance(0.5) {
+        true => random.within(power - 1..power + 2).min(most),
+        false => random.within(power..2 * power).min(most),
+    }
+}
+
+/// A failure whose base, cap and attempt number are of any magnitude.
+fn any_failure(random: &mut Random) -> Failure {
+    let hour = secs(3_600);
+    let [base, cap] =
+        [(); 2].map(|()| Duration::from_nanos(any_magnitude(random, hour.as_nanos() as u64)));
+    let most = *random.pick(&[44, u64::from(u32::MAX) - 1]);
+    Failure {
+        base,
+        cap: *random.pick(&[cap, hour]),
+        attempt: Attempt {
+            number: any_magnitude(random, most).max(1) as u32,
+            ..first(Outcome::Refused)
+        },
+    }
+}
+
+/// Failed attempts of a few clients, each of which must be followed by a retry. Most are early attempts, some are very
 /// late ones.
 fn failures(random: &mut Random, size: usize) -> Vec<Failure> {
     let policies = [(); 2].map(|()| match random.chance(0.05) {
@@ -153,11 +182,21 @@ fn failures(random: &mut Random, size: usize) -> Vec<Failure> {
         };
         Failure { base, cap, attempt }
     };
-    (0..size).map(failure).collect()
+    let mut failures: Vec<Failure> = (0..size).map(failure).collect();
+    // Only in longer lists, so the simplest failures mostly have round numbers.
+    if size > 1 {
+        failures.push(any_failure(random));
+    }
+    failures
 }
 
-/// Draws many waits after each of these failures, and passes them to `check`.
-fn draw_waits(failures: &[Failure], seed: u64, check: impl Fn(&Failure, Vec<Duration>)) {
+/// Draws `count` waits after each of these failures, and passes them to `check`.
+fn draw_waits(
+    failures: &[Failure],
+    seed: u64,
+    count: usize,
+    check: impl Fn(&Failure, Vec<Duration>),
+) {
     let mut retriers = BTreeMap::new();
     let mut random = Random::from_seed(seed);
     for failure in failures {
@@ -176,7 +215,7 @@ fn draw_waits(failures: &[Failure], seed: u64, check: impl Fn(&Failure, Vec<Dura
                 told(attempt)
             ),
         };
-        check(failure, (0..SAMPLE).map(wait).collect());
+        check(failure, (0..count).map(wait).collect());
     }
 }
 
@@ -198,7 +237,7 @@ fn only_safe_and_useful_retries_are_made() {
     )
     .step_is_a("attempt")
     .check(|attempts| {
-        for most in [1, 2, 4, 100, u32::MAX, 3, 257, 65_537] {
+        for most in [1, 2, 4, 100, u32::MAX, 3, 257, 65_537, 256, 65_538] {
             let policy = Policy {
                 attempts: most,
                 ..GENEROUS
@@ -231,7 +270,7 @@ fn waits_double_up_to_the_cap() {
         .step_is_a("failure")
         .steps(1, 6)
         .check(|failures| {
-            draw_waits(failures, 2, |failure, waits| {
+            draw_waits(failures, 2, SAMPLE, |failure, waits| {
                 let ceiling = failure.ceiling();
                 let longest = waits.into_iter().max().unwrap_or_default();
                 assert!(
@@ -259,49 +298,78 @@ fn waits_are_spread_evenly() {
         .step_is_a("failure")
         .steps(1, 6)
         .check(|failures| {
-            draw_waits(failures, 3, |failure, waits| {
-                let ceiling = failure.ceiling();
-                // Rounded waits are spread over the quarters only if the ceiling is many microseconds long.
-                if ceiling < 100 * ROUNDING {
-                    return;
-                }
-                let mut quarters = [0; 4];
-                for wait in &waits {
-                    let place = 4 * wait.as_nanos() / (ceiling.as_nanos() + 1);
-                    quarters[place.min(3) as usize] += 1;
-                }
-                // About 100 in each quarter.
-                assert!(
-                    quarters.iter().all(|count| (40..=170).contains(count)),
-                    "Expected about {} of {SAMPLE} waits in each quarter of the time from zero to the ceiling of {}, \
-                     after {}; got {quarters:?}.",
-                    SAMPLE / 4,
-                    exact(ceiling),
-                    failure.told()
-                );
-                // By chance, all waits miss one end of the range in fewer than one in 10^13 samples.
-                let margin = ceiling.mul_f64(0.08) + ROUNDING;
-                let shortest = waits.iter().min().copied().unwrap_or_default();
-                let longest = waits.iter().max().copied().unwrap_or_default();
-                assert!(
-                    shortest <= margin && longest.saturating_add(margin) >= ceiling,
-                    "Expected {SAMPLE} waits to come close to both zero and the ceiling of {}, after {}; they range \
-                     from {} to {}.",
-                    exact(ceiling),
-                    failure.told(),
-                    exact(shortest),
-                    exact(longest)
-                );
-                let different = waits.into_iter().collect::<BTreeSet<Duration>>().len();
-                assert!(
-                    ceiling < 10_000 * ROUNDING || different > SAMPLE / 2,
-                    "Expected most of {SAMPLE} waits to differ, with a ceiling of {} after {}; the number of different \
-                     waits was {different}.",
-                    exact(ceiling),
-                    failure.told()
-                );
-            });
+            draw_waits(failures, 3, SAMPLE, waits_are_uniform);
+            // A large sample is too slow for every failure.
+            if failures.len() == 1 {
+                draw_waits(failures, 3, LARGE_SAMPLE, waits_are_uniform);
+            }
         });
+}
+
+/// Allows only for chance, and for the rounding that the contract permits.
+fn waits_are_uniform(failure: &Failure, mut waits: Vec<Duration>) {
+    waits.sort_unstable();
+    let (ceiling, count) = (failure.ceiling(), waits.len());
+    let context = format!(
+        "the ceiling of {}, after {}",
+        exact(ceiling),
+        failure.told()
+    );
+    // A retrier may round the ceiling down, and then draw below it.
+    let margin = |share: f64| ceiling.mul_f64(share) + 2 * ROUNDING;
+    let waits_below = |limit: Duration| waits.partition_point(|wait| *wait < limit);
+
+    let [low, middle, high] = [1, 2, 3].map(|quarter| waits_below(ceiling * quarter / 4));
+    let quarters = [low, middle - low, high - middle, count - high];
+    // Rounded waits are spread over the quarters only if the ceiling is many microseconds long.
+    assert!(
+        ceiling < 100 * ROUNDING
+            || quarters
+                .iter()
+                .all(|it| (count / 10..=count * 17 / 40).contains(it)),
+        "Expected about {} of {count} waits in each quarter of the time from zero to {context}; got {quarters:?}.",
+        count / 4
+    );
+
+    let (shortest, longest) = (waits[0], waits[count - 1]);
+    let gap = margin(CONFIDENCE / count as f64);
+    assert!(
+        shortest <= gap - ROUNDING && (ceiling.saturating_sub(gap)..=ceiling).contains(&longest),
+        "Expected {count} waits to range from about zero to {context}; they range from {} to {}.",
+        exact(shortest),
+        exact(longest)
+    );
+
+    // Hoeffding's inequality bounds the error of each percentile.
+    let error = margin((CONFIDENCE / 2.0 / count as f64).sqrt());
+    for percent in 1..100 {
+        let (expected, actual) = (
+            ceiling * percent / 100,
+            waits[count * percent as usize / 100],
+        );
+        assert!(
+            actual.abs_diff(expected) <= error,
+            "Expected the shortest {percent}% of {count} waits to reach about {}, with {context}; they reach {}.",
+            exact(expected),
+            exact(actual)
+        );
+    }
+
+    waits.dedup();
+    let fewest = fewest_different_waits(ceiling, count);
+    assert!(
+        waits.len() >= fewest,
+        "Expected at least {fewest} of {count} waits to differ, with {context}; the number of different waits was {}.",
+        waits.len()
+    );
+}
+
+/// How many of `count` waits differ even with the coarsest rounding that the contract permits, by Bernstein's inequality.
+fn fewest_different_waits(ceiling: Duration, count: usize) -> usize {
+    let choices = ceiling.as_micros().clamp(1, 1_000_000_000) as f64;
+    let expected = -choices * (-(count as f64) / choices).exp_m1();
+    let variance = choices.min(count as f64) - expected;
+    (expected - (2.0 * CONFIDENCE * variance).sqrt() - 2.0 * CONFIDENCE / 3.0) as usize
 }
 
 #[test]
@@ -332,6 +400,24 @@ fn retries_stay_within_the_budget() {
             Step::Refusals(used),
             Step::Answers(used * answers_for_one),
             Step::Refusals(full + 1),
+        ]
+    }
+    /// A budget of any magnitude is used up. It gets one answer too few for its next retry, and then that answer.
+    fn refilled(random: &mut Random) -> [Step; 6] {
+        let most = *random.pick(&[1_000, 1_000, 1_000, 1_000_000]);
+        let full = any_magnitude(random, most) as u32;
+        let answers_for_one = random.within(1..1_001) as u32;
+        let retries = random.within(1..4) as u32;
+        [
+            Step::Client {
+                full,
+                answers_for_one,
+            },
+            Step::Refusals(full + 1),
+            Step::Answers(retries * answers_for_one - 1),
+            Step::Refusals(retries),
+            Step::Answers(1),
+            Step::Refusals(2),
         ]
     }
     cases(|random, size| {
@@ -380,6 +466,9 @@ fn retries_stay_within_the_budget() {
                     },
                 );
             }
+        }
+        if size >= 6 && random.chance(0.2) {
+            steps.extend(refilled(random));
         }
         steps
     })
