@@ -23,6 +23,9 @@
 //! - **Eventually.** Every call is answered, unless the service crashes first. The answer comes at most two seconds after
 //!   everything works again, however long the faults lasted. If the only fault is that one in five messages is lost, the
 //!   answer comes within five seconds. All of this also applies to `Find` for a payment from before a crash.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use std::collections::BTreeMap;
 use std::fmt::{self, Debug};

@@ -6,16 +6,54 @@ use std::time::Duration;
 
 use idempotent_payments::Payments;
 use idempotent_payments::api::{BANK, Bank, Machine, Payment, Request, Response, SERVICE};
-use simulator::trace::SCRIPT;
 use simulator::{
-    Detours, Faults, NodeId, Random, Scenario, Simulation, Workload, in_words, ms, scenario, secs,
+    Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Simulation, Specification,
+    Time, Workload, assert_kept, broken, in_words, ms, secs, specification,
 };
 
 type Sim = Simulation<Machine<Payments>>;
 
-fn payments() -> Scenario<Machine<Payments>> {
-    scenario(Machine::new)
+const IS_ANSWERED: &str = "every call is answered within two seconds after the last fault";
+const NEEDS_NO_BANK: &str = "a known outcome is repeated within 50 ms, even without the bank";
+
+/// The size of the largest runs. A service may save all its payments at every change, so thousands would be slow.
+const MAX_REQUESTS: usize = 700;
+
+fn contract() -> Specification<Machine<Payments>> {
+    specification(Machine::new)
         .names(&["service", "bank"])
+        .requests(any_request)
+        .reads(|g| {
+            let key = key_of(g.retry()?)?.clone();
+            (g.node() == SERVICE).then_some(Request::Find { key })
+        })
+        .max_requests(MAX_REQUESTS)
+        .faults(all_faults())
+        .safety(known_outcomes_are_answered_at_once)
+        .deadline(Deadline::new(IS_ANSWERED, secs(2)))
+        .eventually(Duration::ZERO, the_books_agree)
+}
+
+/// Everything that the contract allows the network to do.
+fn bad_network() -> Faults {
+    Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(80))
+        .partitions(1)
+        .one_way_partitions(1)
+}
+
+fn all_faults() -> Faults {
+    bad_network()
+        .crashes_of(2, [SERVICE])
+        .lose_unsynced()
+        .pauses(1)
+}
+
+fn payments() -> Scenario<Machine<Payments>> {
+    contract()
+        .scenario()
         .operation_is_a("call")
         .client_patience(secs(5))
 }
@@ -103,8 +141,8 @@ fn is_paid(response: &Response) -> bool {
     matches!(response, Response::Paid(_))
 }
 
-/// Every call must have been answered. This is for scenarios in which the service does not crash.
-fn all_answered(sim: &Sim) {
+/// Clients wait for five seconds, which must be enough even while some messages are lost.
+fn no_client_gave_up(sim: &Sim) {
     for call in sim.history().calls() {
         assert!(
             call.outcome.response().is_some(),
@@ -115,23 +153,25 @@ fn all_answered(sim: &Sim) {
     }
 }
 
-/// The outcome of each payment that a client requested, after all faults have ended.
+/// The key of every `Pay` so far.
+fn pay_keys(sim: &Sim) -> impl Iterator<Item = &String> {
+    sim.calls().filter_map(|(_, request, _)| match request {
+        Request::Pay { key, .. } => Some(key),
+        _ => None,
+    })
+}
+
+/// Ends all faults, and immediately asks for the outcome of each payment that a client requested.
 fn outcomes(sim: &mut Sim) -> BTreeMap<String, Response> {
     sim.heal();
-    let history = sim.history();
-    let keys: BTreeSet<String> = history
-        .calls()
-        .filter_map(|call| match &call.request {
-            Request::Pay { key, .. } => Some(key.clone()),
-            _ => None,
-        })
-        .collect();
+    let keys: BTreeSet<String> = pay_keys(sim).cloned().collect();
     let mut outcomes = BTreeMap::new();
     for key in keys {
         let request = Request::Find { key: key.clone() };
         match sim.ask(SERVICE, request, secs(2)) {
             Ok(outcome) => outcomes.insert(key, outcome),
-            Err(_) => panic!(
+            Err(_) => broken!(
+                IS_ANSWERED,
                 "Expected the service to answer Find for {key:?} within 2 s while everything works; it did not answer."
             ),
         };
@@ -145,32 +185,29 @@ fn charges(sim: &mut Sim) -> Vec<Payment> {
     sim.run_for(ms(500));
     match sim.ask(BANK, Request::Statement, ms(1)) {
         Ok(Response::Charges(charges)) => charges,
-        Ok(other) => {
-            panic!("Expected the bank to answer Statement with its charges; it answered {other:?}.")
-        }
-        Err(_) => {
-            panic!("Expected the bank to answer Statement with its charges; it did not answer.")
-        }
+        _ => unreachable!("the bank answers every Statement"),
     }
 }
 
 /// The answers to clients, the outcomes of the payments and the charges of the bank must agree.
 fn the_books_agree(sim: &mut Sim) {
-    let outcomes = outcomes(sim);
-    let charges = charges(sim);
-    let paid = |payment: Payment| {
-        let is_paid =
-            move |(_, outcome): &(&String, &Response)| **outcome == Response::Paid(payment);
-        outcomes.iter().filter(is_paid).map(|(key, _)| key)
-    };
-    let told = outcomes.values().filter_map(|outcome| match outcome {
-        Response::Paid(payment) => Some(*payment),
-        _ => None,
-    });
-    let payments: BTreeSet<Payment> = told.chain(charges.iter().copied()).collect();
-    for payment in payments {
-        let charged = charges.iter().filter(|charge| **charge == payment).count();
-        let keys: Vec<&String> = paid(payment).collect();
+    let pays = pay_keys(sim).count();
+    let (outcomes, charges) = (outcomes(sim), charges(sim));
+    // After a detour, clients of the workload may still be at work.
+    if pay_keys(sim).count() > pays {
+        sim.await_answers();
+        return the_books_agree(sim);
+    }
+    let mut books: BTreeMap<Payment, (usize, Vec<&String>)> = BTreeMap::new();
+    for payment in charges {
+        books.entry(payment).or_default().0 += 1;
+    }
+    for (key, outcome) in &outcomes {
+        if let Response::Paid(payment) = outcome {
+            books.entry(*payment).or_default().1.push(key);
+        }
+    }
+    for (payment, (charged, keys)) in books {
         assert!(
             charged == keys.len(),
             "Expected the bank to take {} from account {} once for each key that is Paid at the end ({}); it did so {}.",
@@ -186,32 +223,38 @@ fn the_books_agree(sim: &mut Sim) {
             },
         );
     }
-    for (key, outcome) in &outcomes {
-        answers_match_the_outcome(sim, key, outcome);
-    }
+    answers_match_the_outcomes(sim, &outcomes);
 }
 
-/// All answers for this key must match the outcome of its payment.
-fn answers_match_the_outcome(sim: &Sim, key: &str, outcome: &Response) {
-    let history = sim.history();
-    // The payment that the key belongs to, if the service knows one.
-    let became = match outcome {
-        Response::Paid(payment) | Response::Declined(payment) => Some(*payment),
-        _ => None,
-    };
+/// All answers for a key must match the outcome of its payment.
+fn answers_match_the_outcomes(sim: &Sim, outcomes: &BTreeMap<String, Response>) {
     // When a client first got an answer that shows that the service had begun the payment.
-    let mut known_since = None;
-    for (call, response, at) in history.answered() {
-        let fits = match &call.request {
-            Request::Pay { key: of, payment } if of == key => match response {
-                Response::KeyTaken => became.is_some_and(|became| became != *payment),
-                _ => response == outcome && became == Some(*payment),
-            },
-            Request::Find { key: of } if of == key => match response {
-                Response::NotSeen => known_since.is_none_or(|since| call.called <= since),
-                _ => response == outcome,
-            },
-            _ => continue,
+    let mut known_since: BTreeMap<&String, Time> = BTreeMap::new();
+    for (call, response, at) in sim.history().answered() {
+        let Some((key, outcome)) =
+            key_of(&call.request).and_then(|key| outcomes.get_key_value(key))
+        else {
+            assert!(
+                call.node == BANK || *response == Response::NotSeen,
+                "Expected the service to answer {:?} with NotSeen, because no Pay has that key; at {at}, it answered {response:?}.",
+                call.request
+            );
+            continue;
+        };
+        // The payment that the key belongs to, if the service knows one.
+        let became = match outcome {
+            Response::Paid(payment) | Response::Declined(payment) => Some(*payment),
+            _ => None,
+        };
+        let fits = match (&call.request, response) {
+            (Request::Pay { payment, .. }, Response::KeyTaken) => {
+                became.is_some_and(|became| became != *payment)
+            }
+            (Request::Pay { payment, .. }, _) => response == outcome && became == Some(*payment),
+            (_, Response::NotSeen) => known_since
+                .get(key)
+                .is_none_or(|since| call.called <= *since),
+            _ => response == outcome,
         };
         let request = &call.request;
         let expected = match (request, became) {
@@ -233,7 +276,8 @@ fn answers_match_the_outcome(sim: &Sim, key: &str, outcome: &Response) {
             ),
         }
         if *response != Response::NotSeen {
-            known_since = Some(known_since.map_or(at, |since: simulator::Time| since.min(at)));
+            let since = known_since.entry(key).or_insert(at);
+            *since = at.min(*since);
         }
     }
 }
@@ -260,8 +304,9 @@ fn known_outcomes_are_answered_at_once(sim: &Sim) {
         let Some(told) = told.get(&key_of(&call.request)) else {
             continue;
         };
-        assert!(
-            call.called <= *told || at - call.called <= AT_ONCE,
+        assert_kept!(
+            NEEDS_NO_BANK,
+            call.called <= *told || at - call.called <= AT_ONCE || !was_running(sim, call.called),
             "Expected the service to answer {:?}, sent at {}, within {}, because it told a client the outcome at {told}; it \
              answered {response:?} at {at}.",
             call.request,
@@ -269,6 +314,17 @@ fn known_outcomes_are_answered_at_once(sim: &Sim) {
             in_words(AT_ONCE),
         );
     }
+}
+
+/// Whether the service is known to have run without a pause, from this time until after `AT_ONCE`.
+fn was_running(sim: &Sim, from: Time) -> bool {
+    let mut until = from;
+    for (start, end, faults) in sim.stable_periods() {
+        if start <= until && faults.is_running(SERVICE) {
+            until = until.max(end);
+        }
+    }
+    until > from + AT_ONCE
 }
 
 #[test]
@@ -280,10 +336,7 @@ fn every_payment_is_answered() {
         .many_operations(300)
         .seeds(150)
         .witness("a payment was made", |sim| was_told(sim, is_paid))
-        .check(|sim| {
-            all_answered(sim);
-            the_books_agree(sim);
-        });
+        .check(Sim::recover);
 }
 
 #[test]
@@ -302,13 +355,13 @@ fn retries_over_an_unreliable_network_never_charge_twice() {
         .operations(1, 8)
         .witness("a payment was made", |sim| was_told(sim, is_paid))
         .detours(
-            Detours::new(bad_network(), waiting_calls_are_answered)
+            Detours::new(bad_network(), Sim::recover)
                 .promise("a payment is made only once, and every call is answered within two seconds after the last fault")
-                .requests(any_request)
+                .requests(detour_request)
                 .runs(200),
         )
         .check(|sim| {
-            all_answered(sim);
+            no_client_gave_up(sim);
             the_books_agree(sim);
         });
 }
@@ -390,6 +443,7 @@ fn a_crash_neither_loses_nor_repeats_a_charge() {
         )
         .operations(1, 8)
         .witness("a payment was made", |sim| was_told(sim, is_paid))
+        .detours(Detours::new(all_faults(), the_bank_fails_next).requests(detour_request).runs(300).many_operations(140))
         .check(the_books_agree);
 }
 
@@ -425,7 +479,7 @@ fn known_outcomes_are_returned_even_if_the_bank_is_unreachable() {
             })
         })
         .check(|sim| {
-            known_outcomes_are_answered_at_once(sim);
+            sim.check_promises();
             sim.heal();
             let told: Vec<(Request, Response)> = sim
                 .history()
@@ -442,8 +496,7 @@ fn known_outcomes_are_returned_even_if_the_bank_is_unreachable() {
             sim.partition(&[SERVICE], &[BANK]);
             for crashes in 0..2 {
                 if crashes > 0 {
-                    sim.crash_losing_unsynced(SERVICE);
-                    sim.restart(SERVICE);
+                    sim.reboot(SERVICE);
                 }
                 let when = ["", ", after a restart"][crashes];
                 for (request, response) in &told {
@@ -479,7 +532,7 @@ fn known_outcomes_are_returned_even_if_the_bank_is_unreachable() {
                     }
                 }
             }
-            known_outcomes_are_answered_at_once(sim);
+            sim.check_promises();
             the_books_agree(sim);
         });
 }
@@ -487,7 +540,9 @@ fn known_outcomes_are_returned_even_if_the_bank_is_unreachable() {
 #[test]
 fn waiting_clients_are_answered_soon_after_a_bank_outage() {
     payments()
-        .promise("once the bank is reachable again, every waiting client is answered within two seconds")
+        .promise(
+            "once the bank is reachable again, every waiting client is answered within two seconds",
+        )
         .workload(few_keys(2, 3, 0.0))
         .operations(1, 4)
         .seeds(60)
@@ -518,13 +573,7 @@ fn waiting_clients_are_answered_soon_after_a_bank_outage() {
                         sim.run_for(ms(10));
                     }
                 }
-                assert!(
-                    sim.run_until(is_answered, secs(2).saturating_sub(sim.now() - over)).is_ok(),
-                    "Expected the service to answer the call for {:?} within 2 s after a bank outage of {}; it did not \
-                     answer.",
-                    name(key),
-                    in_words(ms(outage + more)),
-                );
+                sim.await_answers();
             }
             the_books_agree(sim);
         });
@@ -532,39 +581,17 @@ fn waiting_clients_are_answered_soon_after_a_bank_outage() {
 
 #[test]
 fn payments_happen_once_whatever_goes_wrong() {
-    payments()
+    contract()
+        .standard()
         .promise("whatever goes wrong, the bank charges at most once per key, and clients are told what it did")
+        .operation_is_a("call")
+        .client_patience(secs(5))
         .workload(few_keys(3, 3, 0.1))
-        .faults(
-            Faults::none()
-                .loss(0.1)
-                .duplication(0.1)
-                .delay(ms(1)..ms(80))
-                .partitions(1)
-                .one_way_partitions(1)
-                .crashes_of(2, [SERVICE])
-                .lose_unsynced()
-                .pauses(1),
-        )
         .operations(1, 10)
+        .schedules(1_500)
+        .seeds(1_000)
         .witness("a payment was made", |sim| was_told(sim, is_paid))
-        .detours(
-            Detours::new(bad_network().crashes_of(1, [SERVICE]).lose_unsynced().pauses(1), last_check)
-                .requests(any_request)
-                .runs(300)
-                .many_operations(140),
-        )
-        .check(the_books_agree);
-}
-
-/// Everything that the contract allows the network to do.
-fn bad_network() -> Faults {
-    Faults::none()
-        .loss(0.1)
-        .duplication(0.1)
-        .delay(ms(1)..ms(60))
-        .partitions(1)
-        .one_way_partitions(1)
+        .check(Sim::recover);
 }
 
 /// Pairs of keys that a service may take for one key if it derives a short reference from them.
@@ -591,12 +618,37 @@ const TWINS: [[&str; 2]; 16] = [
     ["ebfdb9a4", "fb0776c7"],
 ];
 
+/// A request of a standard run. Long runs also have keys that are easy to confuse.
+fn any_request(g: &mut Generator<Machine<Payments>>) -> Option<Request> {
+    let (node, size, number) = (g.node(), g.size(), g.number());
+    let key = match size {
+        MAX_REQUESTS => g.key() % ODD,
+        100.. => g.key() % ODD / 8,
+        _ => return detour_request(g.random(), node, number),
+    };
+    let random = g.random();
+    if node == BANK || random.chance(0.9) {
+        return request_about(random, node, key);
+    }
+    let (pair, twin) = (random.below(TWINS.len() as u64 + 1), random.below(2));
+    let key = match TWINS.get(pair as usize) {
+        Some(twins) => twins[twin as usize].to_owned(),
+        None => format!("{0}{twin}{0}", "-".repeat(70)),
+    };
+    let payment = payment(5_000 + 2 * pair, LITTLE);
+    Some(Request::Pay { key, payment })
+}
+
 /// A request of a detour: mostly about the keys of the workload, sometimes with a key of its own.
-fn any_request(random: &mut Random, node: NodeId, number: usize) -> Option<Request> {
+fn detour_request(random: &mut Random, node: NodeId, number: usize) -> Option<Request> {
     let key = match random.chance(0.3) {
         true => 100 + number as u64,
         false => random.below(3),
     };
+    request_about(random, node, key)
+}
+
+fn request_about(random: &mut Random, node: NodeId, key: u64) -> Option<Request> {
     if node == BANK {
         return random
             .chance(0.3)
@@ -610,24 +662,8 @@ fn any_request(random: &mut Random, node: NodeId, number: usize) -> Option<Reque
     })
 }
 
-/// The last check of detours without crashes, in which every call must be answered.
-fn waiting_calls_are_answered(sim: &mut Sim) {
-    let since = sim.now();
-    sim.run_for(secs(2));
-    // The clients of the workload may have given up during a long fault.
-    for call in sim.history().calls().filter(|call| call.client >= SCRIPT) {
-        assert!(
-            call.outcome.response().is_some(),
-            "Expected the service to answer {:?}, sent at {}, within 2 s after all faults ended at {since}; it did not.",
-            call.request,
-            call.called
-        );
-    }
-    wait_for_all_clients(sim);
-    the_books_agree(sim);
-}
-
-fn last_check(sim: &mut Sim) {
+/// The last check of a detour: the bank becomes unreachable while the service recovers, or soon afterward.
+fn the_bank_fails_next(sim: &mut Sim) {
     let random = &mut sim.random();
     sim.run_for(Duration::ZERO);
     if random.chance(0.6) {
@@ -642,22 +678,10 @@ fn last_check(sim: &mut Sim) {
     let finds = keys
         .into_iter()
         .map(|key| Request::Find { key: key.clone() });
-    all_are_answered_after(sim, finds.collect(), Duration::ZERO);
-    let long = |middle| format!("{0}{middle}{0}", "-".repeat(70));
-    let twins = match random.chance(0.06) {
-        true => ["1", "2"].map(long),
-        false => random.pick(&TWINS).map(str::to_owned),
-    };
-    let pay_alike = |key| Request::Pay {
-        key,
-        payment: payment(5_000, LITTLE),
-    };
+    all_are_answered_after(sim, finds, Duration::ZERO);
+    let alike = [900, 901].map(|key| pay(key, payment(key, LITTLE)));
     let longest = *random.pick(&[50, 50, 6_000]);
-    all_are_answered_after(
-        sim,
-        twins.map(pay_alike).to_vec(),
-        ms(random.below(longest)),
-    );
+    all_are_answered_after(sim, alike, ms(random.below(longest)));
     the_books_agree(sim);
     if random.chance(0.1) {
         let count = if random.chance(0.12) { 260 } else { 20 };
@@ -676,7 +700,8 @@ fn told_outcomes_need_no_bank(sim: &mut Sim) {
     for (key, response) in told.collect::<BTreeMap<_, _>>() {
         let request = Request::Find { key: key.clone() };
         let answer = sim.ask(SERVICE, request.clone(), ms(50));
-        assert!(
+        assert_kept!(
+            NEEDS_NO_BANK,
             answer.as_ref() == Ok(response),
             "Expected the service to answer {request:?} with {response:?} within 50 ms and without the bank, because a client \
              was told so before; {}.",
@@ -693,7 +718,7 @@ fn many_payments_outlast_an_outage(sim: &mut Sim, count: usize) {
     let requests = (500..)
         .take(count)
         .map(|key| pay(key, payment(key, LITTLE)));
-    all_are_answered_after(sim, requests.collect(), ms(30));
+    all_are_answered_after(sim, requests, ms(30));
     let charged = charges(sim).len() - before;
     assert!(
         charged == count,
@@ -702,34 +727,19 @@ fn many_payments_outlast_an_outage(sim: &mut Sim, count: usize) {
 }
 
 /// Sends these requests while the bank's answers are lost for this long. Each must be answered within two seconds after that.
-fn all_are_answered_after(sim: &mut Sim, requests: Vec<Request>, outage: Duration) {
+fn all_are_answered_after(
+    sim: &mut Sim,
+    requests: impl IntoIterator<Item = Request>,
+    outage: Duration,
+) {
     if !outage.is_zero() {
         sim.cut(&[BANK], &[SERVICE]);
     }
-    let calls: Vec<_> = requests
-        .iter()
-        .map(|request| sim.request(SERVICE, request.clone()))
-        .collect();
+    for request in requests {
+        sim.request(SERVICE, request);
+    }
     sim.run_for(outage);
     sim.mend();
-    let since = sim.now();
     sim.run_for(secs(2));
-    for (call, request) in calls.into_iter().zip(requests) {
-        assert!(
-            sim.response(call).is_some(),
-            "Expected the service to answer {request:?} within 2 s after all faults ended at {since}; it did not."
-        );
-    }
-    wait_for_all_clients(sim);
-}
-
-/// Lets time pass for as long as clients that got a late answer go on with their next calls.
-fn wait_for_all_clients(sim: &mut Sim) {
-    while sim
-        .history()
-        .calls()
-        .any(|call| sim.now() < call.called + secs(2))
-    {
-        sim.run_for(secs(2));
-    }
+    sim.await_answers();
 }
