@@ -1,6 +1,8 @@
 //! How heartbeat-detector is graded. The suite sees client requests and their responses, never a message between nodes, so
 //! any design that keeps the promises passes.
 
+mod promises;
+
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -9,7 +11,10 @@ use heartbeat_detector::api::{
     DETECTED, DETECTED_AT_THE_LATEST, FORGIVEN, MESSAGES_PER_SECOND, MISTAKES, PAUSE, Request,
     Response, TRUSTED,
 };
-use simulator::{Detours, Faults, NodeId, Scenario, Simulation, in_words, ms, scenario, secs};
+use simulator::{
+    Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, in_words, ms, secs,
+    specification,
+};
 
 const N0: NodeId = NodeId::new(0);
 const N1: NodeId = NodeId::new(1);
@@ -17,8 +22,43 @@ const N2: NodeId = NodeId::new(2);
 /// The time between two checks of what a node suspects.
 const LOOK: Duration = ms(50);
 
+fn all_faults() -> Faults {
+    Faults::none()
+        .loss(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1)
+        .crashes(3)
+        .lose_unsynced()
+        .pauses(1)
+}
+
+fn contract() -> Specification<Detector> {
+    // Silences come often enough to learn from, and some outlast all patience. Constantly late or lost messages would excuse
+    // any suspicion, so only detours have those.
+    let faults = Faults::none()
+        .loss(0.001)
+        .crashes(3)
+        .lose_unsynced()
+        .one_way_partitions(1)
+        .partitions(8)
+        .partition_for(DETECTED - ms(200)..PAUSE)
+        .down_for(ms(1)..PAUSE)
+        .pauses(2)
+        .pause_for(ms(100)..secs(6))
+        .never_longer();
+    specification(Detector::new)
+        .reads(|_| Some(Request::Suspects))
+        .max_requests(300)
+        .faults(faults.skew(secs(10)).drift(20_000))
+        .safety(promises::suspicions_follow_silences)
+        .safety(promises::messages_are_few)
+        .deadline(Deadline::new("a node answers at once", ms(0)).despite_faults())
+        .eventually(TRUSTED, only_a_silent_node_is_suspected)
+}
+
 fn detectors() -> Scenario<Detector> {
-    scenario(Detector::new)
+    contract().scenario()
 }
 
 /// The nodes that this node suspects now.
@@ -86,8 +126,7 @@ fn suspected(sim: &mut Simulation<Detector>, silent: &[NodeId], by: &[NodeId], w
 /// A node that does nothing, or trusts every node, keeps all promises about nodes that are up. So at the end, one crashes.
 fn a_crash_is_noticed(sim: &mut Simulation<Detector>, within: Duration) {
     sim.crash(N1);
-    let others: Vec<NodeId> = sim.nodes().into_iter().filter(|n| *n != N1).collect();
-    suspected(sim, &[N1], &others, within);
+    suspected(sim, &[N1], &sim.others(N1), within);
 }
 
 /// How many times `by` begins to suspect `peer` during this time.
@@ -419,9 +458,12 @@ fn repeated_silences_raise_at_most_two_suspicions() {
 
 #[test]
 fn a_crash_is_detected_in_time_even_after_mistakes() {
+    let detours = Detours::new(all_faults(), Simulation::recover)
+        .promise("whatever went wrong before, nodes are trusted again in time, and a silent node is suspected in time")
+        .requests(|_, _, _| Some(Request::Suspects));
     detectors()
         .promise("after mistakes about one node, a crash of any node is still detected in time")
-        .detours(detours())
+        .detours(detours.runs(200))
         .check(|sim| {
             sim.run_for(ms(500));
             for _ in 0..3 {
@@ -438,25 +480,27 @@ fn a_crash_is_detected_in_time_even_after_mistakes() {
         });
 }
 
-/// Detours with every fault that the contract allows.
-fn detours() -> Detours<Detector> {
-    let faults = Faults::none()
-        .loss(0.1)
-        .delay(ms(1)..ms(60))
-        .partitions(1)
-        .one_way_partitions(1)
-        .crashes(3)
-        .lose_unsynced()
-        .pauses(1);
-    Detours::new(faults, last_check)
-        .promise("whatever went wrong before, nodes are trusted again in time, and a silent node is suspected in time")
-        .requests(|_, _, _| Some(Request::Suspects))
-        .runs(200)
+#[test]
+fn every_promise_holds_whatever_goes_wrong() {
+    contract()
+        .standard()
+        .promise("whatever goes wrong, nodes are trusted again in time, and a silent node is suspected in time")
+        // A suspicion shows only while a client asks, so one keeps asking.
+        .workload(|w| {
+            for _ in 0..20 * w.size() {
+                w.wait(ms(100));
+                w.ask(0, N0, Request::Suspects);
+            }
+        })
+        .seeds(280)
+        .schedules(0)
+        .detours(Detours::new(all_faults(), Simulation::recover).runs(30))
+        .check(Simulation::recover);
 }
 
-fn last_check(sim: &mut Simulation<Detector>) {
+/// All nodes trust each other, and still notice when one of them falls silent.
+fn only_a_silent_node_is_suspected(sim: &mut Simulation<Detector>) {
     let (mut nodes, random) = (sim.nodes(), &mut sim.random());
-    sim.run_for(TRUSTED);
     nobody_is_suspected(sim, &nodes, ms(random.below(200)));
     random.shuffle(&mut nodes);
     let (silent, others) = (nodes[0], &nodes[1..]);
@@ -485,6 +529,10 @@ fn last_check(sim: &mut Simulation<Detector>) {
     silence(sim);
     suspected(sim, &[silent], by, within);
     sim.heal();
+    if kind == 1 {
+        // It must not blame the others for its own pause.
+        assert_suspects(sim, silent, &[], "");
+    }
     sim.run_for(TRUSTED);
     nobody_is_suspected(sim, &nodes, LOOK);
 }
