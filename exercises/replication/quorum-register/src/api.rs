@@ -3,7 +3,7 @@
 //! Two or more nodes together keep one value, the *register*. There is no primary: clients can send requests to any
 //! node, and several clients can do so at the same time. Messages between nodes can be lost, delayed or duplicated, and
 //! the network can partition. Every node can crash. A crashed node loses its memory and everything that it has not synced
-//! to its disk, forgets the calls that it was working on, and restarts.
+//! to its disk, forgets the calls that it was working on, and restarts. The nodes' clocks can disagree.
 //!
 //! - Despite all these faults, the nodes answer like a single machine that carries out one call at a time, each at some
 //!   moment between the request and the answer (the register is *linearizable*). A write that gets no answer may take
@@ -14,6 +14,9 @@
 //!   than five seconds after it can reach a majority again.
 //! - Without faults, three nodes send at most 16 messages per call on average.
 //! - A node's state does not grow with the number of calls that it has answered.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use serde::{Deserialize, Serialize};
 

@@ -6,10 +6,9 @@ use std::time::Duration;
 use quorum_register::Replica;
 use quorum_register::api::{Request, Response};
 use simulator::history::{Meaning, Register, register};
-use simulator::trace::SCRIPT;
 use simulator::{
-    Detours, Faults, NodeId, Random, Scenario, Scope, Simulation, Workload, in_words, ms, scenario,
-    secs,
+    Deadline, Detours, FaultState, Faults, NodeId, Random, Scenario, Scope, Simulation,
+    Specification, Workload, assert_kept, in_words, ms, secs, specification,
 };
 
 const N0: NodeId = NodeId::new(0);
@@ -23,17 +22,33 @@ const FIVE: [NodeId; 5] = [N0, N1, N2, N3, N4];
 /// How long a node may take to answer a call while it can reach a majority.
 const SOON: Duration = secs(5);
 
-/// The witness makes sure that there is something to judge: a run in which no write was acknowledged shows nothing about
-/// the register.
+fn contract() -> Specification<Replica> {
+    let faults = bad_network().delay(ms(5)..ms(60)).crashes(1);
+    let deadline = Deadline::new("a node that can reach a majority answers in time", SOON);
+    specification(Replica::new)
+        // Few calls are writes: they hide what earlier writes have left.
+        .requests(|g| g.random().chance(0.6).then(|| Request::Write(g.value())))
+        .reads(|_| Some(Request::Read))
+        // Each waiting call may retry throughout a long partition, which must not count as a message storm.
+        .clients(8)
+        .max_requests(60)
+        .faults(faults.lose_unsynced().skew(ms(30)))
+        .safety(together_they_are_one_register)
+        .safety(a_minority_waits)
+        .deadline(deadline.when(FaultState::is_in_majority))
+}
+
 fn replicas() -> Scenario<Replica> {
-    scenario(Replica::new)
+    contract()
+        .scenario()
         .client_patience(SOON)
-        .witness("a write was acknowledged", |sim| {
-            let history = sim.history();
-            history
-                .answered()
-                .any(|(_, response, _)| *response == Response::Written)
-        })
+        .witness("a write was acknowledged", has_written)
+}
+
+/// A run in which no write was acknowledged shows nothing about the register.
+fn has_written(sim: &Simulation<Replica>) -> bool {
+    sim.calls()
+        .any(|(.., response)| response == Some(&Response::Written))
 }
 
 /// Clients that write and read at any of these nodes. Each client waits for its own answers, but not for other clients.
@@ -64,7 +79,7 @@ fn writes_and_reads(
 }
 
 /// The answers are those of a single register, whatever happened to the calls without an answer.
-fn together_they_are_one_register(sim: &mut Simulation<Replica>) {
+fn together_they_are_one_register(sim: &Simulation<Replica>) {
     let history = sim.history();
     for (call, response, _) in history.answered() {
         let (fits, expected) = match call.request {
@@ -95,7 +110,36 @@ fn together_they_are_one_register(sim: &mut Simulation<Replica>) {
         .assert_linearizable(Register::starting_with(0));
 }
 
-/// Every call was answered. For scenarios in which no node that gets requests crashes.
+fn a_minority_waits(sim: &Simulation<Replica>) {
+    let history = sim.history();
+    for (start, end, faults) in sim.stable_periods() {
+        for (call, response, at) in history.answered() {
+            let is_affected = start < call.called && at <= end && !faults.is_healthy();
+            assert_kept!(
+                "new calls wait while their node cannot reach a majority",
+                !is_affected || 2 * side_size(sim, &faults, call.node) > sim.nodes().len(),
+                "Expected {} not to answer {:?} while it cannot reach a majority; it answered with {response:?} at {at}.",
+                call.node,
+                call.request
+            );
+        }
+    }
+}
+
+/// Counts the nodes on this node's side of a partition. One-way links count, and so do paths through other nodes.
+fn side_size(sim: &Simulation<Replica>, faults: &FaultState, node: NodeId) -> usize {
+    let (mut side, mut rest) = (vec![node], sim.others(node));
+    let is_linked = |a, b| faults.can_reach(a, b) || faults.can_reach(b, a);
+    while let Some(next) = rest
+        .iter()
+        .position(|a| side.iter().any(|b| is_linked(*a, *b)))
+    {
+        side.push(rest.swap_remove(next));
+    }
+    side.len()
+}
+
+/// Lost messages are no excuse here, unlike in the deadline. For scenarios in which no node that gets requests crashes.
 fn all_answered(sim: &mut Simulation<Replica>) {
     for call in sim.history().calls() {
         assert!(
@@ -143,7 +187,6 @@ fn a_written_value_can_be_read_at_any_node() {
         .check(|sim| {
             all_answered(sim);
             healed_nodes_can_be_read(sim, &THREE);
-            together_they_are_one_register(sim);
         });
 }
 
@@ -159,10 +202,7 @@ fn a_majority_serves_every_call() {
                 .down_for(secs(20)..secs(30)),
         )
         .operations(1, 5)
-        .check(|sim| {
-            all_answered(sim);
-            together_they_are_one_register(sim);
-        });
+        .check(all_answered);
 }
 
 #[test]
@@ -181,10 +221,7 @@ fn a_nodes_state_does_not_grow_with_answered_calls() {
         .seeds(30)
         .many_operations(100)
         .state_is_bounded_at([N0])
-        .check(|sim| {
-            all_answered(sim);
-            together_they_are_one_register(sim);
-        });
+        .check(all_answered);
 }
 
 #[test]
@@ -210,15 +247,7 @@ fn half_of_the_nodes_cannot_serve_a_call() {
                 }
             }
             sim.heal();
-            for (call, request, node) in [(write, "Write(1)", N0), (read, "Read", N3)] {
-                let answered = sim.run_until(|sim| sim.response(call).is_some(), SOON);
-                assert!(
-                    answered.is_ok(),
-                    "Expected {node} to answer {request} within {} after the partition healed; it did not answer.",
-                    in_words(SOON)
-                );
-            }
-            together_they_are_one_register(sim);
+            sim.await_answers();
         });
 }
 
@@ -233,7 +262,7 @@ fn a_later_read_never_returns_an_older_value() {
         })
         .operations(1, 1)
         .explore(Scope::new().states(30_000))
-        .check(together_they_are_one_register);
+        .check(|sim| sim.check_promises());
 }
 
 #[test]
@@ -256,7 +285,6 @@ fn a_read_is_correct_while_its_node_is_writing() {
             sim.partition(&[N0], &[N1, N2]);
             sim.run_for(ms(1));
             must_answer(sim, N1, Request::Read);
-            together_they_are_one_register(sim);
         });
 }
 
@@ -279,16 +307,8 @@ fn a_repeated_value_is_a_new_write() {
             sim.partition(&[N2], &[N0, N1]);
             must_answer(sim, N0, Request::Write(1));
             sim.run_for(ms(1));
-            match sim.ask(N1, Request::Read, SOON) {
-                Ok(Response::Value(1)) => {}
-                Ok(answer) => panic!(
-                    "Expected n1 to answer Read with Value(1), the latest value written; it answered with {answer:?}."
-                ),
-                Err(_) => panic!(
-                    "Expected n1 to answer Read with Value(1), the latest value written; it did not answer within {}.",
-                    in_words(SOON)
-                ),
-            }
+            must_answer(sim, N1, Request::Read);
+            sim.check_promises();
             sim.mend();
             sim.partition(&[N1], &[N0, N2]);
             sim.request(N0, Request::Write(0));
@@ -297,7 +317,6 @@ fn a_repeated_value_is_a_new_write() {
             sim.mend();
             sim.partition(&[N0], &[N1, N2]);
             must_answer(sim, N1, Request::Read);
-            together_they_are_one_register(sim);
         });
 }
 
@@ -315,7 +334,6 @@ fn two_writes_at_one_node_have_one_winner() {
             sim.request(N0, Request::Write(2));
             sim.run_for(SOON);
             healed_nodes_can_be_read(sim, &THREE);
-            together_they_are_one_register(sim);
         });
 }
 
@@ -337,10 +355,7 @@ fn late_and_duplicate_messages_cause_no_wrong_answers() {
         )
         .operations(2, 7)
         .detours(detours(bad_network(), waiting_calls_are_answered).runs(200))
-        .check(|sim| {
-            all_answered(sim);
-            together_they_are_one_register(sim);
-        });
+        .check(all_answered);
 }
 
 #[test]
@@ -350,11 +365,9 @@ fn a_write_survives_a_restart_of_every_node() {
         .check(|sim| {
             must_answer(sim, N0, Request::Write(1));
             for node in sim.nodes() {
-                sim.crash_losing_unsynced(node);
-                sim.restart(node);
+                sim.reboot(node);
             }
             must_answer(sim, N1, Request::Read);
-            together_they_are_one_register(sim);
         });
 }
 
@@ -386,10 +399,7 @@ fn acknowledged_writes_survive_crashes() {
                 .runs(500)
                 .many_operations(140),
         )
-        .check(|sim| {
-            healed_nodes_can_be_read(sim, &[N0, N1]);
-            together_they_are_one_register(sim);
-        });
+        .check(|sim| healed_nodes_can_be_read(sim, &[N0, N1]));
 }
 
 #[test]
@@ -421,21 +431,12 @@ fn a_restarted_node_ignores_old_answers() {
             sim.restart(N0);
             // Old answers still reach n0, but its new messages do not reach the other nodes.
             sim.cut(&[N0], &[N1, N2]);
-            let reads: Vec<_> = (0..calls.min(20))
-                .map(|_| sim.request(N0, Request::Read))
-                .collect();
+            for _ in 0..calls.min(20) {
+                sim.request(N0, Request::Read);
+            }
             sim.run_for(ms(60));
             sim.heal();
-            let answered = |sim: &Simulation<Replica>| {
-                let mut reads = reads.iter();
-                reads.all(|read| sim.response(*read).is_some())
-            };
-            assert!(
-                sim.run_until(answered, SOON).is_ok(),
-                "Expected the restarted n0 to answer every Read within {} after the partition healed; it did not.",
-                in_words(SOON)
-            );
-            together_they_are_one_register(sim);
+            sim.await_answers();
         });
 }
 
@@ -462,7 +463,6 @@ fn nodes_agree_after_a_crash_during_a_write() {
             sim.request(N0, Request::Write(2));
             sim.run_for(ms(100));
             healed_nodes_can_be_read(sim, &THREE);
-            together_they_are_one_register(sim);
         });
 }
 
@@ -479,7 +479,7 @@ fn read_among(sim: &mut Simulation<Replica>, majority: [NodeId; 3]) {
     sim.mend();
     sim.partition(&majority, &others);
     must_answer(sim, majority[0], Request::Read);
-    together_they_are_one_register(sim);
+    sim.check_promises();
     sim.run_for(ms(1));
 }
 
@@ -500,8 +500,7 @@ fn all_majorities_agree_on_an_unfinished_write() {
                 read_among(sim, majority);
             }
             sim.mend();
-            sim.run_for(SOON);
-            all_answered(sim);
+            sim.await_answers();
         });
 }
 
@@ -522,29 +521,23 @@ fn all_majorities_agree_on_concurrent_writes() {
                 read_among(sim, majority);
             }
             sim.mend();
-            sim.run_for(SOON);
-            all_answered(sim);
+            sim.await_answers();
         });
 }
 
 #[test]
 fn five_nodes_answer_like_a_single_machine() {
-    replicas()
+    contract()
+        .standard()
+        .witness("a write was acknowledged", has_written)
         .nodes(5)
         .promise("whatever goes wrong, five nodes answer like a single machine")
         .workload(writes_and_reads(3, &FIVE))
-        .faults(
-            Faults::none()
-                .loss(0.1)
-                .duplication(0.1)
-                .delay(ms(5)..ms(60))
-                .partitions(1)
-                .one_way_partitions(1)
-                .crashes(1)
-                .lose_unsynced()
-                .skew(ms(30)),
-        )
         .operations(2, 8)
+        .seeds(320)
+        .schedules(1_500)
+        .many_operations(200)
+        .state_is_bounded_at(FIVE)
         .detours(
             detours(
                 bad_network().crashes(5).lose_unsynced(),
@@ -552,10 +545,7 @@ fn five_nodes_answer_like_a_single_machine() {
             )
             .runs(150),
         )
-        .check(|sim| {
-            healed_nodes_can_be_read(sim, &[N0, N2]);
-            together_they_are_one_register(sim);
-        });
+        .check(Simulation::recover);
 }
 
 /// Everything that the contract allows the network to do.
@@ -592,50 +582,23 @@ fn any_majority_agrees(sim: &mut Simulation<Replica>) {
         must_answer(sim, *random.pick(&nodes), Request::Write(999));
     }
     healed_nodes_can_be_read(sim, &nodes[..2]);
-    together_they_are_one_register(sim);
 }
 
 /// The last check of detours without crashes, in which every call must be answered.
 fn waiting_calls_are_answered(sim: &mut Simulation<Replica>) {
     let random = &mut sim.random();
-    calls_are_answered_soon(sim);
+    sim.await_answers();
     if random.chance(0.15) {
         calls_outlast_a_partition(sim, random);
     }
     any_majority_agrees(sim);
 }
 
-/// The network has just begun to work again. Every call so far must be answered soon.
-fn calls_are_answered_soon(sim: &mut Simulation<Replica>) {
-    let since = sim.now();
-    let waiting = |sim: &Simulation<Replica>| {
-        let history = sim.history();
-        // The clients of the workload may give up before the time is over.
-        let mut calls = history.calls().filter(|call| call.client >= SCRIPT);
-        calls
-            .find(|call| call.outcome.response().is_none())
-            .cloned()
-    };
-    sim.run_for(ms(50));
-    if waiting(sim).is_some() {
-        sim.run_for(SOON - ms(50));
-    }
-    if let Some(call) = waiting(sim) {
-        panic!(
-            "Expected {} to answer {:?}, sent at {}, within {} after all faults ended at {since}; it did not.",
-            call.node,
-            call.request,
-            call.called,
-            in_words(SOON)
-        );
-    }
-}
-
 /// A node is cut off with many calls, or for long. Both at once would take too many messages.
 fn calls_outlast_a_partition(sim: &mut Simulation<Replica>, random: &mut Random) {
     let mut nodes = sim.nodes();
     random.shuffle(&mut nodes);
-    sim.partition(&nodes[..1], &nodes[1..]);
+    sim.isolate(nodes[0]);
     let count = if random.chance(0.12) {
         300
     } else {
@@ -652,5 +615,5 @@ fn calls_outlast_a_partition(sim: &mut Simulation<Replica>, random: &mut Random)
         );
     }
     sim.mend();
-    calls_are_answered_soon(sim);
+    sim.await_answers();
 }
