@@ -17,6 +17,9 @@
 //!   than one second after every node has heard every line, they stop sending.
 //!
 //! Nodes do not crash.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use std::fmt;
 

@@ -7,7 +7,10 @@ use std::time::Duration;
 
 use causal_broadcast::Member;
 use causal_broadcast::api::{Line, NODES, Request, Response};
-use simulator::{Detours, Faults, NodeId, Scenario, Simulation, Workload, ms, scenario, secs};
+use simulator::{
+    Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, Time, Workload,
+    assert_kept, broken, ms, secs, specification,
+};
 
 const EVERYONE: [NodeId; NODES] = [NodeId::new(0), NodeId::new(1), NodeId::new(2)];
 const TALKING: [NodeId; 2] = [EVERYONE[0], EVERYONE[1]];
@@ -15,19 +18,58 @@ const SILENT: NodeId = EVERYONE[2];
 /// The most messages per line on a network without faults.
 const MOST_MESSAGES: u64 = 30;
 
-fn members() -> Scenario<Member> {
-    scenario(Member::new).nodes(NODES).witness(
-        "a node heard a line that was said at another node",
-        |sim| {
-            let history = sim.history();
-            history
-                .answered()
-                .any(|(call, response, _)| match response {
-                    Response::Heard(lines) => lines.iter().any(|line| line.speaker != call.node),
-                    Response::Said => false,
-                })
-        },
-    )
+type Sim = Simulation<Member>;
+
+/// The part of the contract that every stage needs.
+fn basics() -> Specification<Member> {
+    specification(Member::new)
+        .nodes(NODES)
+        .requests(|g| {
+            Some(Request::Say(match g.value() {
+                0 => String::new(),
+                value => value.to_string(),
+            }))
+        })
+        .reads(|_| Some(Request::Heard))
+        // With a larger backlog, a timer for each line would be a message storm.
+        .max_requests(64)
+        .clients(64)
+        .faults(all_faults())
+        .safety(|sim| Seen::of(sim).assert_lists_grow())
+        .safety(assert_no_message_wasted)
+        .deadline(
+            Deadline::new("every request is answered at once", Duration::ZERO).despite_faults(),
+        )
+        .eventually(secs(1), |sim| listen_at(sim, &EVERYONE).assert_all_heard())
+        .eventually(secs(1), assert_silence)
+}
+
+fn contract() -> Specification<Member> {
+    basics().safety(|sim| {
+        let seen = Seen::of(sim);
+        seen.assert_nothing_twice();
+        seen.assert_speakers_in_order();
+        seen.assert_causal_order();
+        seen.assert_no_line_waited_too_long(sim);
+    })
+}
+
+fn all_faults() -> Faults {
+    let network = Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(5)..ms(200));
+    network.partitions(1).one_way_partitions(1).pauses(1)
+}
+
+fn members(promises: Specification<Member>) -> Scenario<Member> {
+    let title = "a node heard a line that was said at another node";
+    promises.scenario().witness(title, |sim| {
+        sim.calls().any(|(node, _, response)| match response {
+            Some(Response::Heard(lines)) => lines.iter().any(|line| line.speaker != node),
+            _ => false,
+        })
+    })
 }
 
 /// A client at each node. No text is said twice, so that each text identifies a line. Texts are in random order, so that
@@ -84,99 +126,88 @@ fn talk(w: &mut Workload<Request>, nodes: &[NodeId], texts: &[String]) {
     }
 }
 
-/// A request that was answered.
-enum Answered {
-    Said(String),
-    Heard(Vec<Line>),
+/// A list that a node has returned.
+struct List {
+    at: Time,
+    /// How many lines had been said at that node.
+    said: usize,
+    lines: Vec<Line>,
 }
 
-/// The answers that clients got, by node, in order.
-struct Seen([Vec<Answered>; NODES]);
+/// What clients said and heard, by node, in order.
+#[derive(Default)]
+struct Seen {
+    said: [Vec<(Time, String)>; NODES],
+    lists: [Vec<List>; NODES],
+}
 
 /// Asks these nodes what they have heard, and returns that with all earlier answers.
-fn listen_at(sim: &mut Simulation<Member>, nodes: &[NodeId]) -> Seen {
+fn listen_at(sim: &mut Sim, nodes: &[NodeId]) -> Seen {
     for &node in nodes {
-        // The answer is in the history, if there is one.
-        let _ = sim.ask(node, Request::Heard, Duration::ZERO);
+        let _ = sim.ask(node, Request::Heard, ms(1));
     }
-    let mut seen = Seen(Default::default());
-    for call in sim.history().calls() {
-        let node = call.node;
-        let answer = match (&call.request, call.outcome.response()) {
-            (request, _) if call.outcome.answered_at() != Some(call.called) => {
-                panic!(
-                    "Expected {node} to answer {request:?}, sent at {}, at once; it did not.",
-                    call.called
-                )
-            }
-            (Request::Say(text), Some(Response::Said)) => Answered::Said(text.clone()),
-            (Request::Heard, Some(Response::Heard(lines))) => Answered::Heard(lines.clone()),
-            (request, response) => {
-                let expected = match request {
-                    Request::Say(_) => "Said",
-                    Request::Heard => "the lines that it has heard",
-                };
-                let response = response.map(|response| format!("{response:?}"));
-                panic!(
-                    "Expected {node} to answer {request:?} with {expected}; it answered {}.",
-                    response.unwrap_or_default()
-                )
-            }
-        };
-        seen.0[node.index()].push(answer);
-    }
-    seen
+    sim.check_promises();
+    Seen::of(sim)
 }
 
-/// Ends all faults, waits a second, and asks every node what it has heard.
-fn listen_in_the_end(sim: &mut Simulation<Member>) -> Seen {
+/// Ends all faults. A second later, every node must have heard every line.
+fn everything_is_heard(sim: &mut Sim) {
     sim.heal();
     sim.run_for(secs(1));
-    listen_at(sim, &EVERYONE)
+    listen_at(sim, &EVERYONE).assert_all_heard();
 }
 
 impl Seen {
-    /// The texts that were said at `node`, in order.
-    fn said(&self, node: NodeId) -> Vec<&str> {
-        let answers = self.0[node.index()].iter();
-        let said = answers.filter_map(|answer| match answer {
-            Answered::Said(text) => Some(text.as_str()),
-            Answered::Heard(_) => None,
-        });
-        said.collect()
+    fn of(sim: &Sim) -> Seen {
+        let mut seen = Seen::default();
+        for call in sim.history().calls() {
+            let (node, at) = (call.node, call.called);
+            let said = &mut seen.said[node.index()];
+            match (&call.request, call.outcome.response()) {
+                (Request::Say(text), Some(Response::Said) | None) => said.push((at, text.clone())),
+                // The deadline reports this.
+                _ if call.outcome.answered_at() != Some(at) => {}
+                (Request::Heard, Some(Response::Heard(lines))) => {
+                    let (said, lines) = (said.len(), lines.clone());
+                    seen.lists[node.index()].push(List { at, said, lines });
+                }
+                (Request::Heard, _) => {
+                    panic!("Expected {node} to answer Heard with a list; it answered Said.")
+                }
+                (say, _) => panic!("Expected {node} to answer {say:?} with Said; it sent a list."),
+            }
+        }
+        seen
     }
 
-    /// The lines that `node` has heard by now.
+    /// The texts that were said at `node`, in order.
+    fn said(&self, node: NodeId) -> Vec<&str> {
+        Vec::from_iter(self.said[node.index()].iter().map(|(_, text)| &**text))
+    }
+
+    /// The last list that `node` has returned.
     fn heard(&self, node: NodeId) -> &[Line] {
-        let lists = self.0[node.index()].iter();
-        let mut lists = lists.filter_map(|answer| match answer {
-            Answered::Heard(lines) => Some(lines.as_slice()),
-            Answered::Said(_) => None,
-        });
-        lists.next_back().unwrap_or_default()
+        self.lists[node.index()].last().map_or(&[], |it| &it.lines)
     }
 
     /// Each list begins with the whole list before it, and contains what was said at its own node.
     fn assert_lists_grow(&self) {
         for node in EVERYONE {
-            let mut said = Vec::new();
             let mut before: &[Line] = &[];
-            for answer in &self.0[node.index()] {
-                match answer {
-                    Answered::Said(text) => said.push(text.as_str()),
-                    Answered::Heard(lines) => {
-                        assert!(
-                            lines.starts_with(before),
-                            "Expected the list of {node} to grow only at the end; it was {before:?}, and later {lines:?}."
-                        );
-                        let own = texts_of(lines, node);
-                        assert!(
-                            own.len() >= said.len(),
-                            "Expected {node} to hear its own lines {said:?} at once; it has heard only {own:?} of them."
-                        );
-                        before = lines;
-                    }
-                }
+            for List { said, lines, .. } in &self.lists[node.index()] {
+                assert_kept!(
+                    "the list of a node grows only at the end",
+                    lines.starts_with(before),
+                    "Expected the list of {node} to grow only at the end; it was {before:?}, and later {lines:?}."
+                );
+                let own = texts_of(lines, node);
+                assert_kept!(
+                    "a node immediately hears every line that is said there",
+                    own.len() >= *said,
+                    "Expected {node} to hear its own lines {:?} at once; it has heard only {own:?} of them.",
+                    &self.said(node)[..*said]
+                );
+                before = lines;
             }
         }
     }
@@ -186,7 +217,8 @@ impl Seen {
         for (node, speaker) in pairs() {
             let said = self.said(speaker);
             let heard = texts_of(self.heard(node), speaker);
-            assert!(
+            assert_kept!(
+                "every node hears each speaker's lines in the order in which they were said",
                 said.starts_with(&heard),
                 "Expected {node} to hear the lines of {speaker} in the order {said:?}; it has heard {heard:?}."
             );
@@ -196,32 +228,24 @@ impl Seen {
     /// Every node hears a line only after everything that the line comes after.
     fn assert_causal_order(&self) {
         for (node, speaker) in pairs() {
-            for (position, line) in of_speaker(self.heard(node), speaker) {
-                let there = self.heard(speaker);
-                let Some(said) = there.iter().position(|other| other == line) else {
+            // Of the speaker's list so far, the line that `node` hears last.
+            let mut last: Option<(&Line, usize)> = None;
+            for (line, position) in positions(self.heard(speaker), self.heard(node)) {
+                let position = position.unwrap_or(usize::MAX);
+                let Some((missing, later)) = last.filter(|(_, later)| *later > position) else {
+                    last = Some((line, position));
                     continue;
                 };
-                let here = &self.heard(node)[..position];
-                let lacks = |other: &&Line| !here.contains(other);
-                // The lines before the speaker's previous line were checked with that line.
-                let previous = there[..said]
-                    .iter()
-                    .rposition(|other| other.speaker == speaker);
-                if there[previous.unwrap_or(0)..said]
-                    .iter()
-                    .any(|other| lacks(&other))
-                    && let Some(missing) = there[..said].iter().find(lacks)
-                {
-                    let actual = if self.heard(node).contains(missing) {
-                        format!("{node} heard {line:?} first")
-                    } else {
-                        format!("{node} has not heard {missing:?}")
-                    };
-                    panic!(
-                        "Expected {node} to hear {missing:?} before {line:?}, because {speaker} had heard {missing:?} when \
-                         it said {line:?}; {actual}."
-                    )
-                }
+                assert_kept!(
+                    "every node hears a line only after everything that its speaker had heard when it was said",
+                    line.speaker != speaker,
+                    "Expected {node} to hear {missing:?} before {line:?}, because {speaker} had heard {missing:?} when \
+                     it said {line:?}; {}.",
+                    match later {
+                        usize::MAX => format!("{node} has not heard {missing:?}"),
+                        _ => format!("{node} heard {line:?} first"),
+                    }
+                );
             }
         }
     }
@@ -231,10 +255,14 @@ impl Seen {
         for (node, speaker) in pairs() {
             let said = self.said(speaker);
             let heard = texts_of(self.heard(node), speaker);
+            if said.starts_with(&heard) {
+                continue;
+            }
             for text in &heard {
                 let times = |texts: &[&str]| texts.iter().filter(|other| *other == text).count();
                 let (times_said, times_heard) = (times(&said), times(&heard));
-                assert!(
+                assert_kept!(
+                    "no line is heard twice",
                     times_heard <= times_said,
                     "Expected {node} to hear {text:?} from {speaker} at most {}, as often as it was said; it heard it {}.",
                     counted(times_said, "time"),
@@ -256,7 +284,8 @@ impl Seen {
             for text in earlier.said(speaker) {
                 match heard.iter().position(|other| *other == text) {
                     Some(position) => drop(heard.remove(position)),
-                    None => panic!(
+                    None => broken!(
+                        "every node hears every line within a second after the last fault",
                         "Expected {node} to have heard every line of {speaker} a second after all faults ended; {text:?} is \
                          missing."
                     ),
@@ -265,20 +294,63 @@ impl Seen {
         }
     }
 
-    /// Each of these nodes has heard every line of the other, unless it lacks something that the line comes after.
-    fn assert_no_line_waits_in_vain(&self, one: NodeId, other: NodeId) {
-        for (node, speaker) in [(one, other), (other, one)] {
-            let (here, there) = (self.heard(node), self.heard(speaker));
-            let has_all_before = |said: usize| there[..said].iter().all(|line| here.contains(line));
-            for (said, line) in of_speaker(there, speaker) {
-                assert!(
-                    here.contains(line) || !has_all_before(said),
-                    "Expected {node} to hear {line:?} within a second, because it has heard everything that this line comes \
-                     after; it has not."
-                );
+    /// Returns the line of `speaker` that this list lacks, although it has everything that the line comes after.
+    fn ready_line(&self, speaker: NodeId, list: &[Line]) -> Option<&Line> {
+        let (line, _) = positions(self.heard(speaker), list).find(|(_, it)| it.is_none())?;
+        (line.speaker == speaker).then_some(line)
+    }
+
+    /// `node` could reach `speaker` for a second, so no line may be ready for its list.
+    fn assert_nothing_ready(&self, node: NodeId, speaker: NodeId, list: &[Line]) {
+        if let Some(line) = self.ready_line(speaker, list) {
+            broken!(
+                "a line waits only for what it comes after",
+                "Expected {node} to hear {line:?} within a second, because it has heard everything that this line comes \
+                 after; it has not."
+            );
+        }
+    }
+
+    /// No line stayed ready for more than a second in which its listener could reach its speaker.
+    fn assert_no_line_waited_too_long(&self, sim: &Sim) {
+        for (node, speaker) in pairs() {
+            let lists = &self.lists[node.index()];
+            let count = |list: &List| of_speaker(&list.lines, speaker).count();
+            for lists in lists.chunk_by(|one, other| count(one) == count(other)) {
+                let last = &lists[lists.len() - 1];
+                let is_ready = |list: &&List| self.ready_line(speaker, &list.lines).is_some();
+                if let Some((said, _)) = self.said[speaker.index()].get(count(last))
+                    && let Some(first) = lists.iter().find(is_ready)
+                    && sim.stable_periods().iter().any(|(start, end, faults)| {
+                        let waited = last.at.min(*end).since(first.at.max(*said).max(*start));
+                        waited > secs(1) && faults.are_connected(node, speaker)
+                    })
+                {
+                    self.assert_nothing_ready(node, speaker, &last.lines);
+                }
             }
         }
     }
+}
+
+/// Returns each of `lines` with its position in `list`. Texts can repeat, so a speaker's lines are matched by their order.
+fn positions<'a>(
+    lines: &'a [Line],
+    list: &[Line],
+) -> impl Iterator<Item = (&'a Line, Option<usize>)> {
+    let mut rest = EVERYONE.map(|speaker| of_speaker(list, speaker).map(|(position, _)| position));
+    lines.iter().map(move |line| {
+        let of_its_speaker = rest.get_mut(line.speaker.index());
+        (line, of_its_speaker.and_then(Iterator::next))
+    })
+}
+
+/// After a second, each of these nodes has heard every line of the other, unless it lacks something that the line comes after.
+fn two_nodes_hear_each_other(sim: &mut Sim, [one, other]: [NodeId; 2]) {
+    sim.run_for(secs(1));
+    let seen = listen_at(sim, &[one, other]);
+    seen.assert_nothing_ready(one, other, seen.heard(one));
+    seen.assert_nothing_ready(other, one, seen.heard(other));
 }
 
 /// `1 time`, `2 times`.
@@ -306,11 +378,12 @@ fn texts_of(lines: &[Line], speaker: NodeId) -> Vec<&str> {
 }
 
 /// Without faults, a line takes one message to each other node and one back, or a few more if nodes pass on what they hear.
-fn assert_no_message_wasted(sim: &Simulation<Member>, seen: &Seen) {
-    let said: usize = EVERYONE.iter().map(|node| seen.said(*node).len()).sum();
-    let (messages, enough) = (sim.messages(), MOST_MESSAGES * said as u64);
-    assert!(
-        messages <= enough,
+fn assert_no_message_wasted(sim: &Sim) {
+    let said = sim.calls().filter(|it| *it.1 != Request::Heard).count();
+    let (messages, enough) = (sim.messages(), MOST_MESSAGES * said.max(1) as u64);
+    assert_kept!(
+        "without faults, nodes send at most thirty messages per line",
+        messages <= enough || Time::ZERO + sim.healthy_time(Time::ZERO, sim.now()) < sim.now(),
         "Expected at most {MOST_MESSAGES} messages per line; the nodes sent {} for {}.",
         counted(messages, "message"),
         counted(said, "line")
@@ -318,12 +391,13 @@ fn assert_no_message_wasted(sim: &Simulation<Member>, seen: &Seen) {
 }
 
 /// Every node has heard every line. Once that has been true for a second, there is nothing left to send.
-fn assert_silence(sim: &mut Simulation<Member>) {
+fn assert_silence(sim: &mut Sim) {
     sim.run_for(secs(1));
     let before = sim.messages();
     sim.run_for(ms(500));
     let more = sim.messages() - before;
-    assert!(
+    assert_kept!(
+        "nodes stop sending once every node has heard every line",
         more == 0,
         "Expected no more messages, because every node has heard every line; the nodes sent {more} in half a second."
     );
@@ -331,55 +405,42 @@ fn assert_silence(sim: &mut Simulation<Member>) {
 
 #[test]
 fn every_node_hears_every_line() {
-    members()
+    members(contract())
         .promise("on a network without faults, every node hears every line, and the speaker hears it at once")
         .workload(laughter)
         .operations(1, 6)
         .seeds(150)
         .check(|sim| {
-            listen_at(sim, &EVERYONE).assert_lists_grow();
-            let seen = listen_in_the_end(sim);
-            seen.assert_all_heard();
-            seen.assert_nothing_twice();
-            seen.assert_lists_grow();
-            assert_no_message_wasted(sim, &seen);
+            listen_at(sim, &EVERYONE);
+            everything_is_heard(sim);
         });
 }
 
 #[test]
 fn each_speakers_lines_are_heard_in_order() {
-    members()
+    members(basics().safety(|sim| Seen::of(sim).assert_speakers_in_order()))
         .promise("every node hears each speaker's lines in the order in which they were said")
         .workload(conversation)
         .faults(Faults::none().delay(ms(1)..ms(15)))
         .operations(2, 6)
-        .check(|sim| {
-            let seen = listen_in_the_end(sim);
-            seen.assert_speakers_in_order();
-            seen.assert_all_heard();
-        });
+        .check(everything_is_heard);
 }
 
 #[test]
 fn an_answer_is_heard_after_its_question() {
-    members()
+    members(contract())
         .promise(
             "every node hears a line only after everything that its speaker had heard when it was said",
         )
         .workload(conversation)
         .faults(Faults::none().delay(ms(1)..ms(15)))
         .operations(2, 7)
-        .check(|sim| {
-            let seen = listen_in_the_end(sim);
-            seen.assert_causal_order();
-            seen.assert_lists_grow();
-            seen.assert_all_heard();
-        });
+        .check(everything_is_heard);
 }
 
 #[test]
 fn a_line_reaches_every_node_despite_lost_messages() {
-    members()
+    members(basics())
         .promise(
             "in the end every node hears every line, even if messages are lost, and then nodes send nothing more",
         )
@@ -391,16 +452,12 @@ fn a_line_reaches_every_node_despite_lost_messages() {
                 .partition_for(ms(50)..secs(2)),
         )
         .operations(1, 6)
-        .check(|sim| {
-            let seen = listen_in_the_end(sim);
-            seen.assert_all_heard();
-            assert_silence(sim);
-        });
+        .check(Sim::recover);
 }
 
 #[test]
 fn no_line_is_heard_twice() {
-    members()
+    members(contract())
         .promise("no line is heard twice, however often the network delivers it")
         .workload(conversation)
         .faults(Faults::none().duplication(0.2).delay(ms(1)..ms(20)))
@@ -408,12 +465,16 @@ fn no_line_is_heard_twice() {
         // So close together that a duplicate can arrive after more than a hundred other lines.
         .spacing(Duration::from_micros(100))
         .many_operations(400)
-        .check(|sim| listen_in_the_end(sim).assert_nothing_twice());
+        .check(|sim| {
+            sim.heal();
+            sim.run_for(secs(1));
+            listen_at(sim, &EVERYONE);
+        });
 }
 
 #[test]
 fn a_paused_node_does_not_delay_the_other_two() {
-    members()
+    members(contract())
         .promise("two nodes that can reach each other hear each other's lines, even if the third node is silent")
         .workload(dialogue)
         .faults(
@@ -424,6 +485,7 @@ fn a_paused_node_does_not_delay_the_other_two() {
                 .never_longer(),
         )
         .operations(1, 6)
+        .detours(detours())
         .check(|sim| {
             // The silent node might have said something that reached only one of the other two, or neither.
             sim.heal();
@@ -431,22 +493,21 @@ fn a_paused_node_does_not_delay_the_other_two() {
             for node in TALKING {
                 let _ = sim.ask(node, Request::Say("hello?".to_owned()), Duration::ZERO);
             }
-            sim.run_for(secs(1));
-            listen_at(sim, &TALKING).assert_no_line_waits_in_vain(TALKING[0], TALKING[1]);
+            two_nodes_hear_each_other(sim, TALKING);
         });
 }
 
 #[test]
 fn causal_order_survives_a_long_partition() {
-    members()
+    members(contract())
         .promise("even after a ten-minute partition, an answer waits for its question, and no other line waits")
         .check(|sim| {
             let [asker, answerer, other] = EVERYONE;
-            let say = |sim: &mut Simulation<Member>, node, text: &str| {
+            let say = |sim: &mut Sim, node, text: &str| {
                 let _ = sim.ask(node, Request::Say(text.to_owned()), Duration::ZERO);
                 sim.run_for(ms(10));
             };
-            let hears = |sim: &mut Simulation<Member>, node, text: &str| {
+            let hears = |sim: &mut Sim, node, text: &str| {
                 let heard = sim.peek(node, Request::Heard);
                 matches!(heard, Some(Response::Heard(lines)) if lines.iter().any(|line| line.text == text))
             };
@@ -469,10 +530,7 @@ fn causal_order_survives_a_long_partition() {
                     "Expected {answerer} to hear {asker}:{text} within a second, because it can reach {asker}; it has not."
                 );
             }
-            let seen = listen_in_the_end(sim);
-            seen.assert_causal_order();
-            seen.assert_lists_grow();
-            seen.assert_all_heard();
+            everything_is_heard(sim);
             // Once more, with more lines than a byte can count: first those that a node misses, then those that must wait.
             sim.partition(&[asker], &[other]);
             for (node, mark) in [(asker, '?'), (answerer, '!')] {
@@ -481,49 +539,27 @@ fn causal_order_survives_a_long_partition() {
                 }
                 sim.run_for(ms(50));
             }
-            let seen = listen_in_the_end(sim);
-            seen.assert_speakers_in_order();
-            seen.assert_causal_order();
-            seen.assert_all_heard();
+            everything_is_heard(sim);
         });
 }
 
 #[test]
 fn every_node_hears_everything_once_in_causal_order() {
-    let faults = Faults::none()
-        .loss(0.1)
-        .duplication(0.1)
-        .delay(ms(5)..ms(200))
-        .partitions(1)
-        .pauses(1);
-    members()
+    contract()
+        .standard()
         .promise("whatever faults occur, every node hears every line once, after everything that the line comes after")
         .workload(conversation)
-        .faults(faults)
         .operations(2, 10)
         .spacing(ms(40))
-        .detours(detours())
-        .check(|sim| {
-            let seen = listen_in_the_end(sim);
-            seen.assert_causal_order();
-            seen.assert_speakers_in_order();
-            seen.assert_lists_grow();
-            seen.assert_nothing_twice();
-            seen.assert_all_heard();
-            assert_silence(sim);
-        });
+        .seeds(1_000)
+        .schedules(1_500)
+        .detours(Detours::new(all_faults(), Sim::recover).runs(400))
+        .check(Sim::recover);
 }
 
-/// Detours with every fault that the contract allows.
+/// Detours after which the nodes must catch up although one is cut off, or keeps talking.
 fn detours() -> Detours<Member> {
-    let faults = Faults::none()
-        .loss(0.1)
-        .duplication(0.1)
-        .delay(ms(1)..ms(60))
-        .partitions(1)
-        .one_way_partitions(1)
-        .pauses(1);
-    Detours::new(faults, last_check)
+    Detours::new(all_faults(), catch_up_is_not_delayed)
         .requests(|random, _, number| {
             // No workload has these texts.
             Some(match random.chance(0.7) {
@@ -531,39 +567,28 @@ fn detours() -> Detours<Member> {
                 false => Request::Heard,
             })
         })
-        .runs(600)
+        .runs(240)
 }
 
-fn last_check(sim: &mut Simulation<Member>) {
+fn catch_up_is_not_delayed(sim: &mut Sim) {
     let (mut nodes, random) = (EVERYONE, &mut sim.random());
     random.shuffle(&mut nodes);
     let [one, other, third] = nodes;
     // Calls that waited for a paused node reach it now.
     sim.run_for(Duration::ZERO);
-    match random.below(10) {
-        0..3 => {
-            sim.partition(&[one, other], &[third]);
-            let _ = sim.ask(one, Request::Say("hello?".to_owned()), Duration::ZERO);
-            sim.run_for(secs(1));
-            listen_at(sim, &EVERYONE).assert_no_line_waits_in_vain(one, other);
-            sim.run_for(ms(random.below(2_000)));
+    if random.chance(0.75) {
+        sim.isolate(third);
+        let _ = sim.ask(one, Request::Say("hello?".to_owned()), Duration::ZERO);
+        two_nodes_hear_each_other(sim, [one, other]);
+        sim.run_for(ms(random.below(2_000)));
+    } else {
+        // New lines must not keep a node from sending older ones again.
+        let before = listen_at(sim, &EVERYONE);
+        for number in 0..64 {
+            sim.request(one, Request::Say(format!("and {number}")));
+            sim.run_for(secs(1) / 64);
         }
-        3 => {
-            // New lines must not keep a node from sending older ones again.
-            let before = listen_at(sim, &EVERYONE);
-            for number in 0..64 {
-                sim.request(one, Request::Say(format!("and {number}")));
-                sim.run_for(secs(1) / 64);
-            }
-            listen_at(sim, &EVERYONE).assert_has_heard_all_of(&before);
-        }
-        _ => {}
+        listen_at(sim, &EVERYONE).assert_has_heard_all_of(&before);
     }
-    let seen = listen_in_the_end(sim);
-    seen.assert_causal_order();
-    seen.assert_speakers_in_order();
-    seen.assert_lists_grow();
-    seen.assert_nothing_twice();
-    seen.assert_all_heard();
-    assert_silence(sim);
+    sim.recover();
 }
