@@ -11,12 +11,15 @@
 //!   again.
 //! - The answer includes each line exactly once.
 //! - If at most one worker at a time is down or paused, and no message is lost or late, it answers every count within
-//!   [`LIMIT`], no matter how many counts are waiting.
+//!   [`LIMIT`], no matter how many counts are waiting. This assumes that clients ask for at most 260 lines in that time.
 //! - It spreads the work. If a count has at least as many lines as there are workers, each worker gets a part, and no worker
 //!   gets more than twice its share. A share is the number of lines divided by the number of workers.
 //! - It reassigns only missing parts, each to one other worker at a time: for one count, no line is counted by two
 //!   workers that both answer promptly.
 //! - It forgets a count that it has answered: its state does not grow with the number of counts.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use std::collections::BTreeMap;
 use std::fmt;

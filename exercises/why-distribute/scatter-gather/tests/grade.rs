@@ -1,12 +1,11 @@
 //! How scatter-gather is graded. The suite sees what clients ask, what the coordinator answers, and which lines workers have
 //! counted, never a message between nodes, so any design that keeps the promises passes.
 
-use std::time::Duration;
-
 use scatter_gather::api::{LIMIT, Lines, Request, Response, Text, Words, Worker};
 use scatter_gather::{COORDINATOR, Machine};
 use simulator::{
-    Detours, Faults, NodeId, Random, Scenario, Simulation, Workload, ms, scenario, secs,
+    Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Simulation, Specification,
+    Time, Workload, assert_kept, in_words, ms, secs, specification,
 };
 
 const WORKERS: [NodeId; 3] = [NodeId::new(1), NodeId::new(2), NodeId::new(3)];
@@ -36,25 +35,65 @@ fn text() -> Text {
     }))
 }
 
-fn machines(names: &[&str]) -> Scenario<Machine> {
-    idle_machines(names).workload(counts)
-}
+type Sim = Simulation<Machine>;
 
-/// The same without clients.
-fn idle_machines(names: &[&str]) -> Scenario<Machine> {
+/// The promises about answers. Early stages can be passed with these alone.
+fn basics() -> Specification<Machine> {
     assert_eq!(COORDINATOR, NodeId::new(0));
     let text = text();
     let machine = move |id| match id {
         COORDINATOR => Machine::coordinator(),
         _ => Machine::worker(Worker::new(text.clone())),
     };
-    scenario(machine)
-        .names(names)
-        .operation_is_a("count")
-        .client_patience(secs(20))
-        .witness("a count was answered", |sim| {
-            sim.history().answered().count() > 0
-        })
+    let answered = "every count is answered within a second after the last fault";
+    specification(machine)
+        .names(THREE_WORKERS)
+        .requests(request)
+        .clients(12)
+        .max_requests(300)
+        .faults(all_faults())
+        .safety(every_answer_is_right)
+        .safety(one_missing_worker_causes_no_delay)
+        .deadline(Deadline::new(answered, secs(1)))
+        // Results and timers that come after the last answer must not cause a panic.
+        .eventually(secs(1), |_| ())
+}
+
+fn contract() -> Specification<Machine> {
+    basics()
+        .safety(every_worker_had_its_share)
+        .safety(no_work_is_repeated)
+}
+
+/// A partition is a series of lost messages.
+fn all_faults() -> Faults {
+    Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1)
+        .crashes_of(3, WORKERS)
+        .pauses_of(1, WORKERS)
+}
+
+fn request(g: &mut Generator<Machine>) -> Option<Request> {
+    (g.node() == COORDINATOR).then(|| match g.size() {
+        ..=100 => any_count(g.random()),
+        _ => one_line(g.value()),
+    })
+}
+
+/// Many of these stay within the contract's limit on lines.
+fn one_line(number: u64) -> Request {
+    let start = number % FIRST_WORDS.len() as u64;
+    let end = start + 1;
+    Request::Count(Lines { start, end })
+}
+
+fn machines(promises: Specification<Machine>) -> Scenario<Machine> {
+    let scenario = promises.scenario().operation_is_a("count");
+    scenario.client_patience(secs(20)).workload(counts)
 }
 
 /// Clients that want some lines counted: two, or so many that no count waits for the answer to another.
@@ -87,112 +126,141 @@ fn contains(lines: Lines, line: u64) -> bool {
     (lines.start..lines.end).contains(&line)
 }
 
-/// The request in words.
-fn in_words(request: &Request) -> String {
-    format!("the count of lines {:?}", lines(request))
-}
-
 /// Every answer counts each of the lines once, and nothing else.
-fn every_answer_is_right(sim: &Simulation<Machine>) {
-    for (call, Response::Counted(words), _) in sim.history().answered() {
-        assert_counted_once(lines(&call.request), words);
+fn every_answer_is_right(sim: &Sim) {
+    let text = text();
+    for (_, request, response) in sim.calls() {
+        if let Some(Response::Counted(words)) = response {
+            assert_counted_once(lines(request), words, &text.count(lines(request)));
+        }
     }
 }
 
-fn assert_counted_once(lines: Lines, words: &Words) {
+fn assert_counted_once(lines: Lines, words: &Words, right: &Words) {
+    const PROMISE: &str = "the answer includes every line once";
+    if words == right {
+        return;
+    }
     for (line, first_word) in FIRST_WORDS.iter().enumerate() {
         if first_word.is_empty() {
             continue;
         }
         let times = words.get(*first_word).copied().unwrap_or(0);
         let is_asked_for = contains(lines, line as u64);
-        assert!(
+        assert_kept!(
+            PROMISE,
             is_asked_for || times == 0,
             "Expected the count of lines {lines:?} to leave out line {line}; it includes that line."
         );
-        assert!(
+        assert_kept!(
+            PROMISE,
             !is_asked_for || times > 0,
             "Expected the count of lines {lines:?} to include line {line}; that line is missing."
         );
-        assert!(
+        assert_kept!(
+            PROMISE,
             !is_asked_for || times == 1,
             "Expected the count of lines {lines:?} to include line {line} once; it includes that line {times} times."
         );
     }
-    let right = text().count(lines);
     for word in words.keys().chain(right.keys()) {
-        let [said, occurs] = [words, &right].map(|words| words.get(word).copied().unwrap_or(0));
-        assert!(
+        let [said, occurs] = [words, right].map(|words| words.get(word).copied().unwrap_or(0));
+        assert_kept!(
+            PROMISE,
             said == occurs,
             "Expected the count of lines {lines:?} to say {occurs} for `{word}`; it says {said}."
         );
     }
 }
 
-/// Every count must be answered, no later than one second after everything is working again.
-fn every_count_is_answered(sim: &mut Simulation<Machine>) {
-    sim.heal();
-    sim.run_for(secs(1));
-    let history = sim.history();
-    let mut waiting = history
-        .calls()
-        .filter(|call| call.outcome.response().is_none());
-    if let Some(call) = waiting.next() {
-        panic!(
-            "Expected {}, sent at {}, to be answered within 1 s after all faults ended; it was not.",
-            in_words(&call.request),
-            call.called
+/// Returns the periods from the start of the run until a message was first lost, late or duplicated, or a link was cut. Each
+/// has its start, its end, and the workers that were down or paused.
+fn while_the_network_worked(sim: &Sim) -> Vec<(Time, Time, Vec<NodeId>)> {
+    let (mut periods, mut until) = (Vec::new(), Time::ZERO);
+    for (start, end, faults) in sim.stable_periods() {
+        let (running, missing): (Vec<_>, _) =
+            sim.nodes().iter().partition(|it| faults.is_running(**it));
+        if start > until || running.iter().any(|it| faults.connected_to(*it) != running) {
+            break;
+        }
+        periods.push((start, end, missing));
+        until = end;
+    }
+    periods
+}
+
+/// `LIMIT` holds until the network fails or two workers are missing at once. A count that meets more than two outages is
+/// excused, because they could follow one part from worker to worker.
+fn one_missing_worker_causes_no_delay(sim: &Sim) {
+    counts_are_on_time(sim, |called| {
+        let mut periods = while_the_network_worked(sim);
+        periods.retain(|(start, ..)| *start <= called + LIMIT);
+        let during = periods.iter().filter(|(_, end, _)| *end >= called);
+        periods.iter().any(|(_, end, _)| *end > called + LIMIT)
+            && periods.iter().all(|(.., missing)| missing.len() <= 1)
+            && during.flat_map(|(.., missing)| missing).count() <= 2
+    });
+}
+
+/// Every count was answered within `LIMIT`, if that applies at the time of its call.
+fn counts_are_on_time(sim: &Sim, applies: impl Fn(Time) -> bool) {
+    for call in sim.history().calls() {
+        let (called, answered) = (call.called, call.outcome.answered_at());
+        assert_kept!(
+            "if at most one worker at a time is down or paused, every count is answered in time",
+            answered.is_some_and(|at| at - called <= LIMIT) || !applies(called),
+            "Expected the count of lines {:?}, sent at {called}, to be answered within {}; it {} {}.",
+            lines(&call.request),
+            in_words(LIMIT),
+            answered.map_or("has no answer after", |_| "took"),
+            in_words(answered.unwrap_or(sim.now()) - called)
         );
     }
 }
 
-/// Every count that was sent at least this long ago was answered within this time.
-fn every_count_is_answered_within(sim: &mut Simulation<Machine>, limit: Duration) {
-    counts_are_answered_within(sim, 0, limit);
-}
-
-/// The same, except for the first `skipped` counts.
-fn counts_are_answered_within(sim: &mut Simulation<Machine>, skipped: usize, limit: Duration) {
-    sim.run_for(limit);
-    for call in sim.history().calls().skip(skipped) {
-        let words = in_words(&call.request);
-        match call.outcome.answered_at() {
-            Some(at) => assert!(
-                at - call.called <= limit,
-                "Expected {words}, sent at {}, to be answered within {}; it took {}.",
-                call.called,
-                simulator::in_words(limit),
-                simulator::in_words(at - call.called)
-            ),
-            None => panic!(
-                "Expected {words}, sent at {}, to be answered within {}; it has no answer after {}.",
-                call.called,
-                simulator::in_words(limit),
-                simulator::in_words(sim.now() - call.called)
-            ),
-        }
-    }
+/// For scenarios in which no fault is an excuse.
+fn every_count_is_on_time(sim: &mut Sim) {
+    every_answer_is_right(sim);
+    sim.run_for(LIMIT);
+    counts_are_on_time(sim, |_| true);
 }
 
 /// The lines that this worker has counted since it started.
-fn counted(sim: &Simulation<Machine>, worker: NodeId) -> &[Lines] {
+fn counted(sim: &Sim, worker: NodeId) -> &[Lines] {
     let worker = sim.node(worker).and_then(Machine::as_worker);
     worker.map_or(&[], Worker::counted)
 }
 
 /// How often this worker has counted this line since it started.
-fn times(sim: &Simulation<Machine>, worker: NodeId, line: u64) -> u64 {
+fn times(sim: &Sim, worker: NodeId, line: u64) -> u64 {
     let parts = counted(sim, worker).iter();
     parts.filter(|part| contains(**part, line)).count() as u64
 }
 
-/// How often clients have asked for this line.
-fn asked(sim: &Simulation<Machine>, line: u64) -> u64 {
-    let history = sim.history();
-    let calls = history
-        .calls()
-        .filter(|call| contains(lines(&call.request), line));
-    calls.count() as u64
+/// On a network that works, the workers that were never missing count a line only as often as clients ask for it.
+fn no_work_is_repeated(sim: &Sim) {
+    let periods = while_the_network_worked(sim);
+    if periods.last().is_none_or(|(_, end, _)| *end < sim.now()) {
+        return;
+    }
+    let mut prompt = sim.others(COORDINATOR);
+    prompt.retain(|worker| {
+        periods
+            .iter()
+            .all(|(.., missing)| !missing.contains(worker))
+    });
+    for line in 0..FIRST_WORDS.len() as u64 {
+        let times: u64 = prompt.iter().map(|worker| times(sim, *worker, line)).sum();
+        let asked = sim.calls().filter(|it| contains(lines(it.1), line)).count() as u64;
+        assert_kept!(
+            "a line that one worker counts promptly is not given to any other worker",
+            times <= asked,
+            "Expected workers that answer promptly to count line {line} at most {}, as often as clients asked for it; they \
+             counted it {}.",
+            often(asked),
+            often(times)
+        );
+    }
 }
 
 /// A number of times, in words.
@@ -203,64 +271,64 @@ fn often(times: u64) -> String {
     }
 }
 
-/// If a count had at least as many lines as there are workers, each worker got some of them, and none got too many.
-fn every_worker_had_its_share(sim: &Simulation<Machine>) {
-    let workers = sim.nodes().split_off(1);
-    for call in sim.history().calls() {
-        let lines = lines(&call.request);
-        let share = lines.count() as f64 / workers.len() as f64;
-        if share < 1.0 {
-            continue;
-        }
-        for &worker in &workers {
-            let counted: u64 = counted(sim, worker).iter().map(|part| part.count()).sum();
-            let name = sim.name(worker);
-            assert!(
-                counted > 0,
-                "Expected {name} to get a part of lines {lines:?}; it got none."
-            );
-            assert!(
-                counted as f64 <= 2.0 * share,
-                "Expected {name} to count at most {} of lines {lines:?}, twice its share; it counted {counted}.",
-                (2.0 * share).floor()
-            );
-        }
+/// If a count had at least as many lines as there are workers, each worker got some of them, and none got too many. Only a run
+/// with one count and no faults shows that.
+fn every_worker_had_its_share(sim: &Sim) {
+    const PROMISE: &str =
+        "each worker counts a part of the lines, and none counts more than twice its share";
+    let [(_, Request::Count(lines), Some(_))] = Vec::from_iter(sim.calls())[..] else {
+        return;
+    };
+    let workers = sim.others(COORDINATOR);
+    let share = lines.count() as f64 / workers.len() as f64;
+    let is_calm = matches!(&while_the_network_worked(sim)[..], [(_, end, missing)] if *end == sim.now() && missing.is_empty());
+    if share < 1.0 || !is_calm {
+        return;
+    }
+    for worker in workers {
+        let counted: u64 = counted(sim, worker).iter().map(|part| part.count()).sum();
+        let name = sim.name(worker);
+        assert_kept!(
+            PROMISE,
+            counted > 0,
+            "Expected {name} to get a part of lines {lines:?}; it got none."
+        );
+        assert_kept!(
+            PROMISE,
+            counted as f64 <= 2.0 * share,
+            "Expected {name} to count at most {} of lines {lines:?}, twice its share; it counted {counted}.",
+            (2.0 * share).floor()
+        );
     }
 }
 
 #[test]
 fn every_line_is_counted_once() {
-    machines(FIVE_WORKERS)
+    machines(basics().names(FIVE_WORKERS))
         .promise("on a network that works, every count is answered, and the answer includes every line once")
         .operations(1, 8)
         .spacing(ms(2))
         .seeds(200)
         .state_is_bounded_at([COORDINATOR])
-        .check(|sim| {
-            every_answer_is_right(sim);
-            every_count_is_answered(sim);
-            every_answer_is_right(sim);
-        });
+        .check(Sim::recover);
 }
 
 #[test]
 fn the_work_is_spread_over_all_workers() {
-    machines(FIVE_WORKERS)
-        .promise(
-            "each worker counts a part of the lines, and none counts more than twice its share",
-        )
-        .operations(1, 1)
-        .seeds(100)
-        .check(|sim| {
-            every_count_is_answered(sim);
-            every_answer_is_right(sim);
-            every_worker_had_its_share(sim);
-        });
+    machines(
+        basics()
+            .names(FIVE_WORKERS)
+            .safety(every_worker_had_its_share),
+    )
+    .promise("each worker counts a part of the lines, and none counts more than twice its share")
+    .operations(1, 1)
+    .seeds(100)
+    .check(Sim::recover);
 }
 
 #[test]
 fn a_crashed_worker_does_not_delay_the_answer() {
-    machines(THREE_WORKERS)
+    machines(basics())
         .promise("if a worker crashes, others count its lines, and the answer arrives in time")
         .faults(
             Faults::none()
@@ -269,16 +337,15 @@ fn a_crashed_worker_does_not_delay_the_answer() {
         )
         .operations(1, 6)
         .spacing(ms(100))
-        .check(|sim| {
-            every_answer_is_right(sim);
-            every_count_is_answered_within(sim, LIMIT);
-        });
+        .check(every_count_is_on_time);
 }
 
 /// This is a script because random crashes seldom hit a worker and then the very worker that takes over its part.
 #[test]
 fn a_count_survives_two_crashes_in_a_row() {
-    idle_machines(THREE_WORKERS)
+    basics()
+        .scenario()
+        .operation_is_a("count")
         .promise(
             "if one worker restarts and then another crashes, the answer still arrives in time",
         )
@@ -290,8 +357,7 @@ fn a_count_survives_two_crashes_in_a_row() {
                     sim.run_for(ms(5));
                     sim.restart(first);
                     sim.crash(second);
-                    every_count_is_answered_within(sim, LIMIT);
-                    every_answer_is_right(sim);
+                    every_count_is_on_time(sim);
                     sim.restart(second);
                     sim.run_for(secs(1));
                 }
@@ -301,7 +367,7 @@ fn a_count_survives_two_crashes_in_a_row() {
 
 #[test]
 fn a_paused_worker_does_not_delay_the_answer() {
-    machines(THREE_WORKERS)
+    machines(basics())
         .promise("if a worker is paused, others count its lines, and the answer arrives in time")
         .faults(
             Faults::none()
@@ -311,15 +377,12 @@ fn a_paused_worker_does_not_delay_the_answer() {
         // So many that a new count always begins while the first is overdue.
         .operations(1, 80)
         .spacing(ms(16))
-        .check(|sim| {
-            every_answer_is_right(sim);
-            every_count_is_answered_within(sim, LIMIT);
-        });
+        .check(every_count_is_on_time);
 }
 
 #[test]
 fn late_results_change_nothing() {
-    machines(&FIVE_WORKERS[..simulator::or_five(4)])
+    machines(basics().names(&FIVE_WORKERS[..simulator::or_five(4)]))
         .promise(
             "even if messages are lost, duplicated or late, the answer includes every line once",
         )
@@ -333,17 +396,13 @@ fn late_results_change_nothing() {
         .state_is_bounded_at([COORDINATOR])
         .operations(1, 6)
         .detours(detours())
-        .check(|sim| {
-            every_answer_is_right(sim);
-            every_count_is_answered(sim);
-            every_answer_is_right(sim);
-        });
+        .check(Sim::recover);
 }
 
 #[test]
 fn only_missing_parts_are_counted_again() {
     const SLOW: NodeId = WORKERS[0];
-    machines(THREE_WORKERS)
+    machines(contract())
         .promise("a line that one worker counts promptly is not given to any other worker")
         .faults(
             Faults::none()
@@ -351,70 +410,48 @@ fn only_missing_parts_are_counted_again() {
                 .pause_for(ms(50)..secs(2)),
         )
         .operations(1, 5)
-        .check(|sim| {
-            every_count_is_answered_within(sim, LIMIT);
-            every_answer_is_right(sim);
-            for line in 0..FIRST_WORDS.len() as u64 {
-                let others = WORKERS.iter().filter(|worker| **worker != SLOW);
-                let times: u64 = others.map(|worker| times(sim, *worker, line)).sum();
-                let asked = asked(sim, line);
-                assert!(
-                    times <= asked,
-                    "Expected workers that answer promptly to count line {line} at most {}, as often as clients asked \
-                     for it; they counted it {}.",
-                    often(asked),
-                    often(times)
-                );
-            }
-        });
+        .check(every_count_is_on_time);
 }
 
-/// Detours with every fault that the contract allows. A partition is a series of lost messages.
+#[test]
+fn every_promise_holds_whatever_goes_wrong() {
+    contract()
+        .standard()
+        .names(FIVE_WORKERS)
+        .operation_is_a("count")
+        // With more, a timer for each part would be a message storm during a long partition.
+        .operations(1, 3)
+        .seeds(256)
+        .schedules(0)
+        .check(Sim::recover);
+}
+
 fn detours() -> Detours<Machine> {
-    let faults = Faults::none()
-        .loss(0.1)
-        .duplication(0.1)
-        .delay(ms(1)..ms(60))
-        .partitions(1)
-        .one_way_partitions(1)
-        .crashes_of(3, WORKERS)
-        .pauses_of(1, WORKERS);
-    Detours::new(faults, last_check)
+    Detours::new(all_faults(), faults_leave_no_trace)
         .promise("whatever went wrong, every count is answered in time, and the answer includes every line once")
         .requests(|random, node, _| (node == COORDINATOR).then(|| any_count(random)))
         .runs(500)
 }
 
-fn last_check(sim: &mut Simulation<Machine>) {
-    let (since, random) = (sim.now(), &mut sim.random());
-    sim.run_for(secs(1));
-    for call in sim.history().calls().filter(|call| call.called <= since) {
-        assert!(
-            call.outcome.response().is_some(),
-            "Expected {}, sent at {}, to be answered within 1 s after all faults ended at {since}; it was not.",
-            in_words(&call.request),
-            call.called
-        );
-    }
-    // Clients that got a late answer have gone on with their next counts.
-    every_count_is_answered(sim);
-    // Earlier faults must leave no trace: any one worker can be missing, however many counts are waiting.
-    let (skipped, worker) = (sim.history().len(), *random.pick(&WORKERS));
+/// After any faults, any one worker can be missing, however many counts are waiting.
+fn faults_leave_no_trace(sim: &mut Sim) {
+    let (since, random) = (sim.now() + secs(2), &mut sim.random());
+    sim.run_for(secs(2));
+    sim.check_promises();
+    let worker = *random.pick(&WORKERS);
     match random.chance(0.5) {
         true => sim.crash(worker),
         false => sim.pause(worker),
     }
     if random.chance(0.03) {
-        // Each has only one line, so that a design that hands out one line at a time can keep up.
-        for start in (0..FIRST_WORDS.len() as u64).cycle().take(130) {
-            let end = start + 1;
-            sim.request(COORDINATOR, Request::Count(Lines { start, end }));
+        for number in 0..130 {
+            sim.request(COORDINATOR, one_line(number));
         }
     } else {
         for _ in 0..*random.pick(&[1, 1, 1, 3, 18]) {
             sim.request(COORDINATOR, any_count(random));
         }
     }
-    counts_are_answered_within(sim, skipped, LIMIT);
-    every_answer_is_right(sim);
+    sim.run_for(LIMIT);
+    counts_are_on_time(sim, |called| called >= since);
 }
