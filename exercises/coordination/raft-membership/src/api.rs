@@ -28,6 +28,9 @@
 //!
 //! The network and the nodes can fail as before: messages are lost, delayed and duplicated, the network is partitioned, and any
 //! number of nodes can pause, or crash and lose their unsynced writes. Without faults, a message takes one millisecond.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

@@ -4,28 +4,160 @@
 use raft_membership::Server;
 use raft_membership::api::Request::{Add, Remove};
 use raft_membership::api::{self, FIRST_MEMBERS, MOST_KEPT, Request, Response, Role};
-use simulator::{Detours, Faults, NodeId, Random, Scenario, assert_kept, ms, scenario, secs};
+use simulator::{
+    Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Simulation, Specification,
+    assert_kept, ms, secs, specification,
+};
 
 #[allow(dead_code)]
 #[path = "../../raft-log/tests/cluster/mod.rs"]
 mod cluster;
 mod operator;
 
-use cluster::{SOON, WARM_UP, await_message, list, put, statuses, without};
-use operator::{ALL, FINISHES, N0, N3, N4, Operator, after, except, reign};
+use cluster::{SOON, WARM_UP, assert_one_store, await_message, list, put, statuses, without};
+use operator::{
+    ALL, FINISHES, N0, N3, N4, Operator, after, answers_fit, changes_have_one_order, except,
+    is_change, reign,
+};
 
-/// Five nodes, for a script that varies from run to run. Checks of other promises name them.
+/// Checks of other promises name them.
+const LIKE_ONE_MACHINE: &str = "the nodes answer like one store with one list of members";
+
+#[track_caller]
+fn contract() -> Specification<Server> {
+    let at_once = Deadline::new("every node shows its store at once", ms(0));
+    specification(Server::new)
+        .nodes(ALL.len())
+        .requests(command_or_change)
+        .reads(|_| Some(Request::Store))
+        .clients(12)
+        // Every fourth command leads to a snapshot of the whole store.
+        .max_requests(200)
+        .faults(all_faults())
+        .always("no term has two leaders", one_leader_per_term)
+        .safety(answers_fit)
+        .safety(changes_have_one_order)
+        .safety(assert_one_store)
+        .deadline(at_once.only(|it| *it == Request::Store).despite_faults())
+        // The other deadlines are those of a persistent client, which the operator plays.
+        .eventually(ms(0), |sim| {
+            let op = &mut Operator::new(sim);
+            majorities_decide(op);
+            last_check(op);
+        })
+}
+
+fn network() -> Faults {
+    Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(30))
+}
+
+fn all_faults() -> Faults {
+    network()
+        .partitions(1)
+        .one_way_partitions(1)
+        .crashes(5)
+        .lose_unsynced()
+        .pauses(1)
+}
+
+fn command_or_change(g: &mut Generator<Server>) -> Option<Request> {
+    let may_lead = FIRST_MEMBERS.contains(&g.node()) || g.earlier().any(|it| *it == Add(g.node()));
+    if !may_lead && g.random().chance(0.9) {
+        return None;
+    }
+    let (node, number) = (*g.random().pick(&ALL), 1_000 + g.number());
+    // Two of the first members stay, whichever changes take effect.
+    let stays = |it: &NodeId| *it != node && !g.earlier().any(|earlier| *earlier == Remove(*it));
+    let may_go = FIRST_MEMBERS.into_iter().filter(stays).count() >= 2;
+    Some(match g.random().below(6) {
+        0 | 1 if may_go => Remove(node),
+        2 => Add(node),
+        3 => Add(*g.random().pick(&[N3, N4])),
+        4 => Request::Command(put(&g.key().to_string())),
+        _ => Request::Command(cluster::command(g.random(), number)),
+    })
+}
+
+/// Compares the current leaders. The operator also remembers earlier ones.
+fn one_leader_per_term(sim: &Simulation<Server>) -> Result<(), String> {
+    let mut terms = [None; ALL.len()];
+    for (node, status) in statuses(sim).filter(|(_, it)| it.role == Role::Leader) {
+        if let Some(other) = terms.iter().position(|it| *it == Some(status.term)) {
+            return Err(format!(
+                "Expected term {} to have one leader; {} and {node} both lead in it.",
+                status.term, ALL[other]
+            ));
+        }
+        terms[node.index()] = Some(status.term);
+    }
+    Ok(())
+}
+
+/// If the answers so far show who the members are, tests one of the promises about which nodes are needed.
+fn majorities_decide(op: &mut Operator) {
+    let history = op.sim.history();
+    let changes = history.calls().filter(|it| is_change(&it.request));
+    let unanswered = Vec::from_iter(changes.filter(|it| it.outcome.response().is_none()));
+    let (mut last_answer, mut is_known) = (None, true);
+    for (call, response, at) in history.answered() {
+        if let Response::Members(members) = response {
+            // Changes that overlap can take effect in either order.
+            is_known = last_answer < Some(call.called);
+            last_answer = last_answer.max(Some(at));
+            op.members = members.iter().copied().collect();
+        }
+    }
+    if !is_known {
+        return;
+    }
+    let (members, outsiders) = (op.members.clone(), except(&ALL, &op.members));
+    match (&unanswered[..], op.random.below(16)) {
+        ([], 0) if !outsiders.is_empty() => {
+            op.keep(&members);
+            op.sim.run_for(secs(2));
+            op.newcomer_stops_nothing(outsiders[0]);
+            op.change(Add(members[0]));
+        }
+        ([], 0..4) => {
+            op.write();
+            op.half_is_not_enough();
+        }
+        ([], _) => (0..2).for_each(|_| op.a_majority_is_enough()),
+        ([change], _) => {
+            let new = after(&members, &change.request);
+            op.a_joint_majority_is_enough(&new);
+        }
+        _ => {}
+    }
+}
+
+/// A change and a command succeed. Only some runs wait for the cluster to settle, because that takes seconds.
+fn last_check(op: &mut Operator) {
+    let stays = |node: &NodeId| op.sim.calls().all(|(_, it, _)| *it != Remove(*node));
+    let member = FIRST_MEMBERS.into_iter().find(stays).unwrap_or(N0);
+    if op.random.chance(0.85) {
+        return op.recovers(member);
+    }
+    op.rest();
+    op.recovers(member);
+    match op.random.chance(0.3) {
+        true => op.settles(),
+        false => op.a_majority_is_enough(),
+    }
+}
+
+/// A scenario for a script that varies from run to run.
 #[track_caller]
 fn runs(count: u64) -> Scenario<Server> {
-    scenario(Server::new)
-        .nodes(ALL.len())
-        .promise("the nodes answer like one store with one list of members")
+    contract()
+        .scenario()
+        .promise(LIKE_ONE_MACHINE)
         .workload(|_| {})
         .schedules(0)
         .seeds(count)
-        .witness("a request was answered", |sim| {
-            sim.history().answered().count() > 0
-        })
 }
 
 fn operate(scenario: Scenario<Server>, script: fn(&mut Operator)) {
@@ -52,11 +184,7 @@ fn only_members_count() {
             op.change(change);
         }
         let leader = op.write();
-        let mut away = op.members.clone();
-        op.random.shuffle(&mut away);
-        away.truncate(away.len().div_ceil(2));
-        op.keep(&except(&ALL, &away));
-        op.is_powerless();
+        let away = op.half_is_not_enough();
         // A leader that is cut off cannot even know that a change would change nothing.
         if !away.contains(&leader) && op.members.len() == 3 {
             op.keep(&away);
@@ -117,7 +245,6 @@ fn a_change_finishes_in_a_busy_cluster() {
 
 #[test]
 fn an_unreachable_newcomer_stops_nothing() {
-    const PROMISE: &str = "an unreachable newcomer stops nothing";
     operate(runs(30), |op| {
         if op.random.chance(0.4) {
             op.change(Add(N3));
@@ -128,25 +255,7 @@ fn an_unreachable_newcomer_stops_nothing() {
         let away = &[N3, follower][..op.random.within(1..3) as usize];
         op.keep(&except(&ALL, away));
         op.sim.run_for(secs(1));
-        let leader = op.leader();
-        let add = op.sim.request(leader, Add(N3));
-        for pause in [5, *op.random.pick(&[50, 50, 3_000])] {
-            let is_added = op.wait(ms(pause), &|sim| {
-                matches!(sim.response(add), Some(Response::Members(_)))
-            });
-            assert_kept!(
-                PROMISE,
-                !is_added,
-                "Expected {leader} not to add {N3}, which has been unreachable for 1 s; it did."
-            );
-            let write = op.next_write();
-            let has_value = matches!(op.sim.ask(leader, write, SOON), Ok(Response::Value(_)));
-            assert_kept!(
-                PROMISE,
-                has_value,
-                "Expected {leader} to carry out a command within 500 ms, although {N3} is unreachable; it did not."
-            );
-        }
+        let leader = op.newcomer_stops_nothing(N3);
         if op.random.chance(0.7) {
             let change = op.random.pick(&[Add(N4), Remove(follower)]).clone();
             op.change(change);
@@ -218,9 +327,7 @@ fn remembers_the_members(op: &mut Operator) {
         }
     }
     for _ in 0..4 {
-        let group = op.majority_of(&op.members.clone(), &next);
-        op.keep(&group);
-        op.write();
+        op.a_joint_majority_is_enough(&next);
     }
     op.recovers(next[0]);
 }
@@ -272,7 +379,7 @@ fn waiting_clients_learn_of_the_next_leader() {
 
 #[test]
 fn a_member_misses_changes() {
-    operate(runs(70), |op| {
+    operate(runs(110), |op| {
         let leader = op.grow(3);
         let follower = op.others(leader)[0];
         let away = *op.random.pick(&[leader, follower]);
@@ -281,8 +388,12 @@ fn a_member_misses_changes() {
         op.change(Add(N3));
         op.change(Remove(others[0]));
         op.write_some();
-        op.sim.run_for(ms(*op.random.pick(&[0, 0, 0, 0, 0, 4_000])));
-        if op.random.chance(0.5) {
+        let (roll, catches_up) = (op.random.below(6), op.random.chance(0.5));
+        // A follower that is away for long can return with the highest term, and with a log that cannot win.
+        if roll == 5 || (roll >= 3 && away == follower && !catches_up) {
+            op.sim.run_for(secs(4));
+        }
+        if catches_up {
             // It catches up, and then has the only log that can win.
             op.keep(&[away, others[1]]);
             op.write();
@@ -492,12 +603,8 @@ fn a_change_is_interrupted() {
             .clone();
         let (old, new) = (op.members.clone(), after(&op.members, &change));
         let call = op.sim.request(leader, change.clone());
-        // Steps are counted in writes to disks, so that they fit designs of any speed.
-        for _ in 0..*op.random.pick(&[0, 1, 1, 2, 2, 2, 3, 3, 4, 5]) {
-            let writes = op.sim.disk_writes();
-            op.wait(ms(60), &|sim| sim.disk_writes() > writes);
-            op.sim.run_for(ms(1) / 2);
-        }
+        let steps = *op.random.pick(&[0, 1, 1, 2, 2, 2, 3, 3, 4, 5]);
+        op.wait_steps(steps);
         match op.random.below(11) {
             0 => op.reboot(&old),
             1 | 2 => op.reboot(&[leader]),
@@ -526,6 +633,29 @@ fn a_change_is_interrupted() {
         if op.random.chance(0.4) {
             op.change(change);
             op.a_majority_is_enough();
+        }
+    });
+}
+
+#[test]
+fn a_leader_restarts_during_a_change() {
+    operate(runs(220), |op| {
+        let size = *op.random.pick(&[3, 4, 4]);
+        let leader = op.grow(size);
+        let follower = op.others(leader)[0];
+        let changes = [Add(N4), Remove(follower), Remove(leader), Remove(leader)];
+        let change = op.random.pick(&changes).clone();
+        let new = after(&op.members, &change);
+        let call = op.sim.request(leader, change);
+        let steps = op.random.within(1..7);
+        op.wait_steps(steps);
+        // Its last messages are lost, and it is back before the others can replace it.
+        op.keep(&[leader]);
+        op.reboot(&[leader]);
+        op.sim.run_for(ms(2));
+        match op.has_succeeded(call) {
+            true => op.a_majority_is_enough(),
+            false => op.a_joint_majority_is_enough(&new),
         }
     });
 }
@@ -708,33 +838,9 @@ fn any_request(random: &mut Random, number: usize) -> Request {
     }
 }
 
-fn last_check(op: &mut Operator) {
-    if op.random.chance(0.85) {
-        return op.recovers(N0);
-    }
-    op.rest();
-    op.recovers(N0);
-    match op.random.chance(0.3) {
-        true => op.settles(),
-        false => op.a_majority_is_enough(),
-    }
-}
-
 #[test]
 fn nothing_is_lost_whatever_goes_wrong() {
-    let network = || {
-        Faults::none()
-            .loss(0.1)
-            .duplication(0.1)
-            .delay(ms(1)..ms(30))
-    };
-    let faults = network()
-        .partitions(1)
-        .one_way_partitions(1)
-        .crashes(5)
-        .lose_unsynced()
-        .pauses(1);
-    let detours = Detours::new(faults, |sim| last_check(&mut Operator::new(sim)))
+    let detours = Detours::new(all_faults(), |sim| last_check(&mut Operator::new(sim)))
         .requests(|random, _, number| Some(any_request(random, 100 + number)))
         .runs(250);
     operate(runs(300).faults(network()).detours(detours), |op| {
@@ -767,4 +873,19 @@ fn nothing_is_lost_whatever_goes_wrong() {
         }
         last_check(op);
     });
+}
+
+#[test]
+fn every_promise_holds_whatever_goes_wrong() {
+    contract()
+        .success(|response| *response != Response::Refused)
+        .standard()
+        .promise(LIKE_ONE_MACHINE)
+        .warm_up(ms(200))
+        .operations(8, 30)
+        .client_patience(SOON)
+        .schedules(0)
+        .seeds(128)
+        .detours(Detours::new(all_faults(), Simulation::recover).runs(150))
+        .check(Simulation::recover);
 }

@@ -41,7 +41,7 @@ pub fn after(members: &[NodeId], request: &Request) -> Vec<NodeId> {
     }
 }
 
-fn is_change(request: &Request) -> bool {
+pub fn is_change(request: &Request) -> bool {
     matches!(request, Request::Add(_) | Request::Remove(_))
 }
 
@@ -76,6 +76,55 @@ impl Model for OneList {
     }
 }
 
+pub fn changes_have_one_order(sim: &Simulation<Server>) {
+    let history = sim.history();
+    let changes = history.translate(
+        |request| is_change(request).then(|| request.clone()),
+        |_, response| match response {
+            Response::Members(_) => Meaning::Answered(response.clone()),
+            _ => Meaning::DidNotHappen,
+        },
+    );
+    changes.assert_linearizable(OneList);
+}
+
+/// The store at each revision, and the first node that had it.
+#[derive(Default)]
+struct Revisions(BTreeMap<u64, (NodeId, Store)>);
+
+impl Revisions {
+    fn compare(&mut self, node: NodeId, own: &Store) {
+        let (first, known) = self
+            .0
+            .entry(own.revision)
+            .or_insert_with(|| (node, own.clone()));
+        assert_kept!(
+            ONE_STORE,
+            known == own,
+            "Expected {node} to have {:?} at revision {}, like {first}; it has {:?}.",
+            known.values,
+            own.revision,
+            own.values
+        );
+    }
+}
+
+/// Checks that each answer is of the right kind, and that all stores in answers go through the same states.
+pub fn answers_fit(sim: &Simulation<Server>) {
+    let mut revisions = Revisions::default();
+    for (node, request, response) in sim.calls() {
+        match (request, response) {
+            (Request::Store, Some(Response::Store(own))) => revisions.compare(node, own),
+            (Request::Leader { after }, Some(Response::Leader { term, .. })) if term > after => {}
+            (Request::Command(_), Some(Response::Value(_) | Response::Refused)) | (_, None) => {}
+            (_, Some(Response::Members(_) | Response::Refused)) if is_change(request) => {}
+            (_, Some(answer)) => {
+                panic!("Expected {node} to give an answer that fits {request:?}; got {answer:?}.")
+            }
+        }
+    }
+}
+
 pub struct Operator<'s> {
     pub sim: &'s mut Simulation<Server>,
     pub random: Random,
@@ -85,7 +134,7 @@ pub struct Operator<'s> {
     group: Vec<NodeId>,
     writes: u64,
     leaders: BTreeMap<u64, NodeId>,
-    revisions: BTreeMap<u64, (NodeId, Store)>,
+    revisions: Revisions,
 }
 
 /// What the operator does.
@@ -98,7 +147,7 @@ impl<'s> Operator<'s> {
             group: ALL.to_vec(),
             writes: 0,
             leaders: BTreeMap::new(),
-            revisions: BTreeMap::new(),
+            revisions: Revisions::default(),
         }
     }
 
@@ -113,8 +162,7 @@ impl<'s> Operator<'s> {
 
     pub fn reboot(&mut self, nodes: &[NodeId]) {
         for node in nodes {
-            self.sim.crash_losing_unsynced(*node);
-            self.sim.restart(*node);
+            self.sim.reboot(*node);
         }
     }
 
@@ -156,6 +204,15 @@ impl<'s> Operator<'s> {
             until(sim)
         };
         self.sim.run_until(watch, within).is_ok()
+    }
+
+    /// Lets the nodes take some steps. These are counted in writes to disks, so that they fit designs of any speed.
+    pub fn wait_steps(&mut self, steps: u64) {
+        for _ in 0..steps {
+            let writes = self.sim.disk_writes();
+            self.wait(ms(60), &|sim| sim.disk_writes() > writes);
+            self.sim.run_for(ms(1) / 2);
+        }
     }
 
     /// Waits for a leader in the group. If it is new, none of its messages has arrived yet.
@@ -222,7 +279,7 @@ impl<'s> Operator<'s> {
     /// Persists within the operator's group, and checks the answer.
     pub fn attempt(&mut self, request: &Request, within: Duration) -> Result<NodeId, String> {
         let (leader, answer) = self.persist(&self.group.clone(), request, within)?;
-        self.accept(leader, request, answer);
+        self.accept(answer);
         Ok(leader)
     }
 
@@ -284,16 +341,13 @@ impl<'s> Operator<'s> {
 /// What the operator checks.
 impl Operator<'_> {
     /// Checks an answer other than a refusal against all earlier answers.
-    fn accept(&mut self, node: NodeId, request: &Request, answer: Response) {
-        match (is_change(request), answer) {
-            (false, Response::Value(_)) => assert_one_store(self.sim),
-            (true, Response::Members(members)) => {
-                self.members = members.into_iter().collect();
-                self.changes_have_one_order();
-            }
-            (_, answer) => {
-                panic!("Expected {node} to give an answer that fits {request:?}; got {answer:?}.")
-            }
+    fn accept(&mut self, answer: Response) {
+        answers_fit(self.sim);
+        if let Response::Members(members) = answer {
+            self.members = members.into_iter().collect();
+            changes_have_one_order(self.sim);
+        } else {
+            assert_one_store(self.sim);
         }
     }
 
@@ -302,46 +356,62 @@ impl Operator<'_> {
         let Some(Response::Members(members)) = self.sim.response(change) else {
             return false;
         };
-        self.changes_have_one_order();
+        changes_have_one_order(self.sim);
         self.members = members.into_iter().collect();
         true
-    }
-
-    fn changes_have_one_order(&self) {
-        let history = self.sim.history();
-        let changes = history.translate(
-            |request| is_change(request).then(|| request.clone()),
-            |_, response| match response {
-                Response::Members(_) => Meaning::Answered(response.clone()),
-                _ => Meaning::DidNotHappen,
-            },
-        );
-        changes.assert_linearizable(OneList);
     }
 
     /// Returns a node's revision, after comparing its store with those seen before.
     fn revision(&mut self, node: NodeId) -> Option<u64> {
         let own = store(self.sim, node)?;
-        let (first, known) = self
-            .revisions
-            .entry(own.revision)
-            .or_insert((node, own.clone()));
-        assert_kept!(
-            ONE_STORE,
-            *known == own,
-            "Expected {node} to have {:?} at revision {}, like {first}; it has {:?}.",
-            known.values,
-            own.revision,
-            own.values
-        );
+        self.revisions.compare(node, &own);
         Some(own.revision)
     }
 
     pub fn a_majority_is_enough(&mut self) {
-        let members = self.members.clone();
-        let group = self.majority_of(&members, &members);
+        self.a_joint_majority_is_enough(&self.members.clone());
+    }
+
+    /// The same, while a change to the members `new` may be unanswered.
+    pub fn a_joint_majority_is_enough(&mut self, new: &[NodeId]) {
+        let group = self.majority_of(&self.members.clone(), new);
         self.keep(&group);
         self.write();
+    }
+
+    /// Cuts off half of the members, rounded up, and returns them. The other nodes must achieve nothing.
+    pub fn half_is_not_enough(&mut self) -> Vec<NodeId> {
+        let mut away = self.members.clone();
+        self.random.shuffle(&mut away);
+        away.truncate(away.len().div_ceil(2));
+        self.keep(&except(&ALL, &away));
+        self.is_powerless();
+        away
+    }
+
+    /// Asks the leader to add a node that has been unreachable for a second. Returns that leader.
+    pub fn newcomer_stops_nothing(&mut self, node: NodeId) -> NodeId {
+        const PROMISE: &str = "an unreachable newcomer stops nothing";
+        let leader = self.leader();
+        let add = self.sim.request(leader, Request::Add(node));
+        for pause in [5, *self.random.pick(&[50, 50, 3_000])] {
+            let is_added = self.wait(ms(pause), &|sim| {
+                matches!(sim.response(add), Some(Response::Members(_)))
+            });
+            assert_kept!(
+                PROMISE,
+                !is_added,
+                "Expected {leader} not to add {node}, which has been unreachable for 1 s; it did."
+            );
+            let write = self.next_write();
+            let has_value = matches!(self.sim.ask(leader, write, SOON), Ok(Response::Value(_)));
+            assert_kept!(
+                PROMISE,
+                has_value,
+                "Expected {leader} to carry out a command within 500 ms, although {node} is unreachable; it did not."
+            );
+        }
+        leader
     }
 
     /// The group has at most half of the members, so it must achieve nothing.
@@ -390,8 +460,6 @@ impl Operator<'_> {
         self.write();
         // Old leaders answer their clients only once they have caught up.
         self.sim.run_for(ms(40));
-        self.changes_have_one_order();
-        assert_one_store(self.sim);
         for node in ALL {
             self.revision(node);
         }
@@ -446,7 +514,7 @@ impl Operator<'_> {
         );
         match self.sim.ask(follower, change.clone(), SOON) {
             Ok(Response::Refused) => {}
-            Ok(answer) => self.accept(follower, &change, answer),
+            Ok(answer) => self.accept(answer),
             Err(_) => broken!(
                 SETTLES,
                 "Expected {follower} to answer or refuse {change:?} within 500 ms; it did neither."
