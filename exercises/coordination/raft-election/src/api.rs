@@ -24,6 +24,9 @@
 //! partitioned for any length of time. The clocks of the nodes can run at different speeds. Any node can pause, or crash at any
 //! moment, even halfway through a callback; messages that it has already sent stay sent. A node that crashes loses its memory
 //! and its unsynced writes, forgets the calls that it has not answered, and restarts.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use serde::{Deserialize, Serialize};
 use simulator::NodeId;

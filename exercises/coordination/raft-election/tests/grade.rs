@@ -7,8 +7,8 @@ use std::time::Duration;
 use raft_election::Server;
 use raft_election::api::{Request, Response, Role, Status};
 use simulator::{
-    Detours, Faults, NodeId, Pending, Scenario, Scope, Simulation, Time, Workload, ms, scenario,
-    secs,
+    Deadline, Detours, Faults, NodeId, Pending, Scenario, Scope, Simulation, Specification, Time,
+    Workload, assert_kept, ms, scenario, secs, specification,
 };
 
 const N0: NodeId = NodeId::new(0);
@@ -29,11 +29,49 @@ const LATER: Duration = secs(5);
 /// How long a node may stay a candidate in the same term.
 const CANDIDACY: Duration = ms(400);
 
+const HAS_LEADER: &str = "there is a leader in the end";
+const WHO_LEADS: Request = Request::Leader { after: 0 };
+
+/// The promises about how roles and terms change need a memory, so a [`Record`] checks them.
+#[track_caller]
+fn contract() -> Specification<Server> {
+    specification(Server::new)
+        .requests(|g| {
+            Some(Request::Leader {
+                after: g.random().below(4),
+            })
+        })
+        .reads(|_| Some(WHO_LEADS))
+        .clients(100)
+        .max_requests(200)
+        .faults(all_faults(MOST_NODES as u32))
+        .safety(answers_agree)
+        .safety(only_a_fault_replaces_the_leader)
+        .deadline(
+            Deadline::new("clients can ask any node who leads", SOON).only(|it| *it == WHO_LEADS),
+        )
+        .eventually(ms(0), elections_go_on)
+}
+
+fn all_faults(crashes: u32) -> Faults {
+    Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(150))
+        .partitions(1)
+        .one_way_partitions(1)
+        .crashes(crashes)
+        .lose_unsynced()
+        .pauses(1)
+}
+
+#[track_caller]
 fn servers() -> Scenario<Server> {
-    scenario(Server::new)
+    contract()
+        .scenario()
         .operation_is_a("request")
         .client_patience(secs(5))
-        .witness("there is a leader in the end", somebody_leads)
+        .witness(HAS_LEADER, somebody_leads)
 }
 
 /// What each node that is up reports about itself.
@@ -106,17 +144,14 @@ impl Record {
     }
 
     /// Checks what a client was told about a leader.
-    fn hear(&mut self, sim: &Simulation<Server>, node: NodeId, after: u64, told: &Response) {
+    fn hear(&mut self, at: Time, node: NodeId, after: u64, told: &Response) {
         let Response::Leader { term, leader } = *told;
         assert!(
             term > after,
             "Expected {node} to name the leader of a term after {after}; it answered {}.",
             answer_in_words(told)
         );
-        let (known, since, _) = *self
-            .leaders
-            .entry(term)
-            .or_insert((leader, sim.now(), node));
+        let (known, since, _) = *self.leaders.entry(term).or_insert((leader, at, node));
         assert!(
             leader == known,
             "Expected {node} to answer term {term} with leader {known}, seen at {since}; it answered {}.",
@@ -127,8 +162,8 @@ impl Record {
     /// Asks every node who leads. Stories do not show these requests.
     fn ask(&mut self, sim: &mut Simulation<Server>) {
         for node in sim.nodes() {
-            if let Some(told) = sim.peek(node, Request::Leader { after: 0 }) {
-                self.hear(sim, node, 0, &told);
+            if let Some(told) = sim.peek(node, WHO_LEADS) {
+                self.hear(sim.now(), node, 0, &told);
             }
         }
     }
@@ -192,7 +227,7 @@ impl Record {
             in_words(sim)
         );
         let (leader, term) = self.await_leader(sim, &sim.nodes(), 0, SOON);
-        let others = others(sim, leader);
+        let others = sim.others(leader);
         let after = term - 1;
         for node in sim.nodes() {
             let Ok(told) = sim.ask(node, Request::Leader { after }, SOON) else {
@@ -201,7 +236,7 @@ impl Record {
                     in_words(sim)
                 );
             };
-            self.hear(sim, node, after, &told);
+            self.hear(sim.now(), node, after, &told);
         }
         let ask = |node: &NodeId| (*node, sim.request(*node, Request::Leader { after: term }));
         let waiting: Vec<(NodeId, Pending)> = others.iter().map(ask).collect();
@@ -220,7 +255,7 @@ impl Record {
                     in_words(sim)
                 );
             };
-            self.hear(sim, node, term, &told);
+            self.hear(sim.now(), node, term, &told);
         }
         assert!(
             sim.response(never).is_none(),
@@ -277,48 +312,26 @@ impl Record {
     }
 }
 
-/// Detours with every fault that the contract allows.
-fn detours() -> Detours<Server> {
-    let faults = Faults::none()
-        .loss(0.1)
-        .duplication(0.1)
-        .delay(ms(1)..ms(150))
-        .partitions(1)
-        .one_way_partitions(1)
-        .crashes(MOST_NODES as u32)
-        .lose_unsynced()
-        .pauses(1);
-    let last_check = |sim: &mut Simulation<Server>| {
-        let (mut record, mut nodes) = (Record::default(), sim.nodes());
-        let random = &mut sim.random();
-        record.ask(sim);
-        if random.chance(0.5) {
-            random.shuffle(&mut nodes);
-            let (majority, rest) = nodes.split_at_mut(sim.nodes().len() / 2 + 1);
-            majority.sort();
-            rest.sort();
-            match random.chance(0.5) {
-                true => sim.partition(rest, majority),
-                false => sim.cut(rest, majority),
-            }
-            record.await_leader(sim, majority, 0, SOON);
-        }
+/// Any majority elects a leader. Then the cluster settles, or replaces that leader.
+fn elections_go_on(sim: &mut Simulation<Server>) {
+    let (mut record, mut nodes) = (Record::default(), sim.nodes());
+    let random = &mut sim.random();
+    record.ask(sim);
+    if random.chance(0.5) {
+        random.shuffle(&mut nodes);
+        let (majority, rest) = nodes.split_at_mut(sim.nodes().len() / 2 + 1);
+        majority.sort();
+        rest.sort();
         match random.chance(0.5) {
-            true => record.settles(sim),
-            false => record.elects_another(sim),
+            true => sim.partition(rest, majority),
+            false => sim.cut(rest, majority),
         }
-    };
-    let look = |record: &mut Record, sim: &Simulation<Server>| {
-        record.look(sim);
-        Ok(())
-    };
-    Detours::new(faults, last_check)
-        .requests(|random, _, _| {
-            Some(Request::Leader {
-                after: random.below(4),
-            })
-        })
-        .always("", look)
+        record.await_leader(sim, majority, 0, SOON);
+    }
+    match random.chance(0.5) {
+        true => record.settles(sim),
+        false => record.elects_another(sim),
+    }
 }
 
 /// Whether all nodes are in the same term, one of them leads, and all others follow.
@@ -345,53 +358,62 @@ fn list(nodes: &[NodeId]) -> String {
     names.join(", ")
 }
 
-/// All nodes but this one.
-fn others(sim: &Simulation<Server>, node: NodeId) -> Vec<NodeId> {
-    let nodes = sim.nodes().into_iter();
-    nodes.filter(|other| *other != node).collect()
+fn answers_agree(sim: &Simulation<Server>) {
+    let mut record = Record::default();
+    for (call, told, at) in sim.history().answered() {
+        let Request::Leader { after } = call.request;
+        record.hear(at, call.node, after, told);
+    }
 }
 
-/// Checks that what the nodes report now does not contradict what clients were told before. The check has no memory of its
-/// own, so it works in any order of events.
+fn only_a_fault_replaces_the_leader(sim: &Simulation<Server>) {
+    let first_fault = match sim.stable_periods().first() {
+        Some((start, end, faults)) if *start == Time::ZERO && faults.is_healthy() => *end,
+        _ => return,
+    };
+    let (history, mut first) = (sim.history(), None);
+    for (_, told, _) in history.answered().filter(|(.., at)| *at <= first_fault) {
+        let first = *first.get_or_insert(told);
+        assert_kept!(
+            "without faults, the first leader remains the leader",
+            first == told,
+            "Expected all clients to get the same answer, because nothing went wrong; one got {}, another got {}.",
+            answer_in_words(first),
+            answer_in_words(told)
+        );
+    }
+}
+
+/// Checks that what the nodes report now contradicts neither one another nor the answers to the latest calls. The check has no
+/// memory of its own, so it works in any order of events.
 fn one_leader_a_term(sim: &Simulation<Server>) -> Result<(), String> {
-    let history = sim.history();
-    let told: Vec<(NodeId, u64, NodeId)> = history
-        .answered()
-        .map(|(call, Response::Leader { term, leader }, _)| (call.node, *term, *leader))
-        .collect();
-    let led = statuses(sim).filter(|(_, status)| status.role == Role::Leader);
-    let mut leaders: BTreeMap<u64, NodeId> = BTreeMap::new();
-    for (node, Status { term, .. }) in led {
-        if let Some(other) = leaders.insert(term, node) {
-            return Err(format!(
-                "Expected term {term} to have one leader; {other} and {node} both lead in it."
-            ));
+    let (mut terms, mut led) = ([None; MOST_NODES], [None; MOST_NODES]);
+    let leader_in =
+        |led: &[Option<u64>], term| led.iter().position(|it| *it == Some(term)).map(NodeId::new);
+    for (node, Status { role, term }) in statuses(sim) {
+        terms[node.index()] = Some(term);
+        if role == Role::Leader {
+            if let Some(other) = leader_in(&led, term) {
+                return Err(format!(
+                    "Expected term {term} to have one leader; {other} and {node} both lead in it."
+                ));
+            }
+            led[node.index()] = Some(term);
         }
     }
-    for (index, &(node, term, leader)) in told.iter().enumerate() {
-        match leaders.get(&term) {
-            Some(now) if *now != leader => {
-                return Err(format!(
-                    "Expected term {term} to have one leader; {node} answered that {leader} leads in it, but {now} does."
-                ));
-            }
-            _ => {}
+    for (node, _, told) in sim.calls().rev().take(8) {
+        let Some(&Response::Leader { term, leader }) = told else {
+            continue;
+        };
+        if let Some(now) = leader_in(&led, term).filter(|now| *now != leader) {
+            return Err(format!(
+                "Expected term {term} to have one leader; {node} answered that {leader} leads in it, but {now} does."
+            ));
         }
-        for (earlier, same, other) in &told[..index] {
-            if *same == term && *other != leader {
-                return Err(format!(
-                    "Expected term {term} to have one leader; {earlier} answered that {other} leads in it, and {node} that \
-                     {leader} does."
-                ));
-            }
-        }
-        if let Some(server) = sim.node(node) {
-            let now = server.status().term;
-            if now < term {
-                return Err(format!(
-                    "Expected the term of {node} never to decrease; it told a client of term {term}, and now it is in {now}."
-                ));
-            }
+        if let Some(now) = terms[node.index()].filter(|now| *now < term) {
+            return Err(format!(
+                "Expected the term of {node} never to decrease; it told a client of term {term}, and now it is in {now}."
+            ));
         }
     }
     Ok(())
@@ -406,7 +428,7 @@ fn the_first_leader_stays() {
             let nodes: Vec<NodeId> = (0..MOST_NODES).map(NodeId::new).collect();
             for client in 0..w.size() {
                 let node = *w.random().pick(&nodes);
-                w.ask(client, node, Request::Leader { after: 0 });
+                w.ask(client, node, WHO_LEADS);
             }
         })
         .operations(1, 5)
@@ -415,25 +437,8 @@ fn the_first_leader_stays() {
         .spacing(ms(100))
         .seeds(400)
         .check(|sim| {
-            let history = sim.history();
-            let mut first: Option<&Response> = None;
-            for call in history.calls() {
-                let Some(response) = call.outcome.response() else {
-                    panic!(
-                        "Expected {} to answer the request of {} within 5 s; it did not. Now {}.",
-                        call.node,
-                        call.called,
-                        in_words(sim)
-                    );
-                };
-                let first = *first.get_or_insert(response);
-                assert!(
-                    first == response,
-                    "Expected all clients to get the same answer, because nothing went wrong; one got {}, another got {}.",
-                    answer_in_words(first),
-                    answer_in_words(response)
-                );
-            }
+            sim.check_promises();
+            let first = sim.calls().find_map(|(.., told)| told);
             let Some(&Response::Leader { term, leader }) = first else {
                 return;
             };
@@ -556,7 +561,7 @@ fn a_leader_that_is_cut_off_is_replaced() {
         .check(|sim| {
             let mut record = Record::default();
             let (leader, term) = record.await_leader(sim, &sim.nodes(), 0, LATER);
-            let others = others(sim, leader);
+            let others = sim.others(leader);
             for _ in 0..*sim.random().pick(&[1, 1, 1, 20]) {
                 sim.request(leader, Request::Leader { after: term });
             }
@@ -579,7 +584,7 @@ fn a_leader_that_nobody_hears_steps_down() {
         .check(|sim| {
             let mut record = Record::default();
             let (leader, term) = record.await_leader(sim, &sim.nodes(), 0, LATER);
-            let others = others(sim, leader);
+            let others = sim.others(leader);
             sim.cut(&[leader], &others);
             let cut = sim.now();
             record.await_leader(sim, &others, term, LATER);
@@ -607,8 +612,8 @@ fn a_partitioned_node_rejoins() {
         .check(|sim| {
             let mut record = Record::default();
             let (leader, _) = record.await_leader(sim, &sim.nodes(), 0, LATER);
-            let away = others(sim, leader)[0];
-            let rest = others(sim, away);
+            let away = sim.others(leader)[0];
+            let rest = sim.others(away);
             sim.partition(&[away], &rest);
             // Long enough for some hundred terms. Meanwhile, the other nodes are down, which saves events.
             rest.iter().for_each(|node| sim.crash(*node));
@@ -626,7 +631,7 @@ fn a_partitioned_node_rejoins() {
 
 /// Two clients. The second one keeps the run going, because it waits for the leader of term 3 or later.
 fn one_and_another_term(w: &mut Workload<Request>) {
-    w.ask(0, N0, Request::Leader { after: 0 });
+    w.ask(0, N0, WHO_LEADS);
     w.ask(1, N1, Request::Leader { after: 2 });
 }
 
@@ -667,7 +672,7 @@ fn a_restarted_node_does_not_vote_twice() {
             let mut record = Record::default();
             sim.crash(N2);
             let (leader, _) = record.await_leader(sim, &[N0, N1], 0, LATER);
-            let follower = others(sim, leader)[0];
+            let follower = sim.others(leader)[0];
             // The first heartbeats must not reach n2.
             record.watch(sim, ms(2));
             sim.heal();
@@ -690,7 +695,10 @@ fn a_restarted_node_does_not_vote_twice() {
 
 #[test]
 fn votes_survive_crashes() {
-    servers()
+    // The contract's scenarios need an answer in half of the runs. Here, a crash often ends the only call that can get one.
+    scenario(Server::new)
+        .operation_is_a("request")
+        .witness(HAS_LEADER, somebody_leads)
         .promise("a restarted node does not vote for another candidate in the same term")
         .workload(one_and_another_term)
         .operations(1, 1)
@@ -705,10 +713,12 @@ fn votes_survive_crashes() {
         .always("a term has one leader", one_leader_a_term)
         .check(|sim| {
             let mut record = Record::default();
+            answers_agree(sim);
             sim.heal();
             // A node that was down when the faults ended still has a restart planned, which could cut a later crash short.
             record.watch(sim, ms(25));
             record.elects_another(sim);
+            answers_agree(sim);
         });
 }
 
@@ -727,7 +737,7 @@ fn a_stale_vote_does_not_count() {
             record.watch_until(sim, SOON, |sim| runs(sim).is_some());
             if let Some((candidate, Status { term, .. })) = runs(sim) {
                 // Its vote requests are in flight. Only the last node can answer, and soon no further request gets out.
-                let others = others(sim, candidate);
+                let others = sim.others(candidate);
                 sim.partition(&[candidate], &others[..1]);
                 record.watch(sim, Duration::from_micros(1_500));
                 sim.cut(&[candidate], &others);
@@ -802,23 +812,31 @@ fn a_stale_vote_request_gets_no_vote() {
 
 #[test]
 fn a_term_has_one_leader_whatever_goes_wrong() {
-    servers()
+    let look = |record: &mut Record, sim: &Simulation<Server>| {
+        record.look(sim);
+        Ok(())
+    };
+    let detours = Detours::new(all_faults(MOST_NODES as u32), Simulation::recover)
+        .requests(|random, _, _| {
+            Some(Request::Leader {
+                after: random.below(4),
+            })
+        })
+        .always("", look);
+    contract()
         .nodes(5)
+        .always("a term has one leader", one_leader_a_term)
+        .standard()
+        .operation_is_a("request")
+        .witness(HAS_LEADER, somebody_leads)
         .promise("whatever goes wrong, no term has two leaders, no node's term goes back, and the cluster finally settles")
-        .faults(
-            Faults::none()
-                .loss(0.1)
-                .duplication(0.1)
-                .delay(ms(1)..ms(150))
-                .partitions(1)
-                .one_way_partitions(1)
-                .crashes(2)
-                .lose_unsynced()
-                .pauses(1)
-                .drift(200),
-        )
+        // Without a workload, random faults fall into the check, where a record sees every event.
+        .workload(|_| {})
+        .client_patience(ms(300))
+        .faults(all_faults(2).drift(200))
         .schedules(800)
-        .detours(detours().runs(1_000))
+        .seeds(1_000)
+        .detours(detours.runs(1_000))
         .check(|sim| {
             let mut record = Record::default();
             for _ in 0..6 {
