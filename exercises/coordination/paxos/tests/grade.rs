@@ -6,22 +6,50 @@ use std::time::Duration;
 
 use paxos::Replica;
 use paxos::api::Request;
-use simulator::{Detours, Faults, NodeId, Scenario, Scope, Simulation, ms, scenario, secs};
+use simulator::{
+    Deadline, Detours, FaultState, Faults, NodeId, Scenario, Scope, Simulation, Specification,
+    assert_kept, ms, secs, specification,
+};
 
-use script::{AGREEMENT, HALFWAY, SOON, Script, judge, too_late};
+use script::{AGREEMENT, HALFWAY, SOON, Script, judge};
+
+const PROGRESS: &str = "a working majority answers every call within 2 s";
+
+fn contract(nodes: usize) -> Specification<Replica> {
+    specification(Replica::new)
+        .nodes(nodes)
+        .requests(|g| Some(Request::Propose(g.value())))
+        .max_requests(100)
+        .faults(all_faults(nodes))
+        .safety(judge)
+        .deadline(Deadline::new(PROGRESS, SOON).when(FaultState::is_in_majority))
+        .eventually(Duration::ZERO, |sim| {
+            let nodes = sim.nodes();
+            Script::new(sim).ask_each(&nodes);
+        })
+}
+
+fn message_faults() -> Faults {
+    Faults::none()
+        .loss(0.2)
+        .duplication(0.2)
+        .delay(HALFWAY..ms(6))
+}
+
+fn all_faults(nodes: usize) -> Faults {
+    let network = message_faults().partitions(1).one_way_partitions(1);
+    network.pauses(1).crashes(nodes as u32).lose_unsynced()
+}
 
 /// A run chooses only one value, so most scenarios are short scripts that vary with the seed.
 fn cluster(nodes: usize, seeds: u64) -> Scenario<Replica> {
-    scenario(Replica::new)
-        .nodes(nodes)
+    contract(nodes)
+        .scenario()
         .promise(AGREEMENT)
         .operation_is_a("proposal")
         .workload(|_| ())
         .schedules(0)
         .seeds(seeds)
-        .witness("a call was answered", |sim| {
-            sim.history().answered().count() > 0
-        })
 }
 
 /// Turns a script into a check, at whose end all faults stop and every call needs its answer.
@@ -66,7 +94,7 @@ fn competing_proposals_are_all_answered() {
             s.propose(node);
             s.wait_up_to(ms(2));
         }
-        s.expect_answers(&working);
+        s.expect_answers();
     }));
 }
 
@@ -87,11 +115,8 @@ fn a_busy_node_answers_every_call() {
             s.sim.mend();
         }
         // Calls keep coming faster than a ballot can finish, until one is answered.
-        let deadline = s.sim.now() + SOON;
         while !s.wait(ms(3)) {
-            if s.sim.now() > deadline {
-                s.time_is_up(&[node]);
-            }
+            s.sim.check_promises();
             s.propose(node);
         }
     }));
@@ -109,15 +134,11 @@ fn two_proposers_agree_in_every_order_of_messages() {
         // The page states these bounds. One crash or one timeout takes the solution beyond 250,000 states.
         .explore(Scope::new().states(40_000))
         .check(|sim| {
-            judge(sim);
-            if let Some(call) = sim
-                .history()
-                .calls()
-                .find(|it| it.outcome.response().is_none())
-            {
-                too_late(call.node, call.request);
-            }
-        });
+judge(sim);
+// An exploration has no deadlines, because its messages can take any time.
+for (node, request, response) in sim.calls() {
+assert_kept!(PROGRESS, response.is_some(), "Expected {node} to answer `{request:?}` within 2 s in a working majority; it did not.");
+}});
 }
 
 #[test]
@@ -237,7 +258,7 @@ fn old_promises(s: &mut Script) {
     s.wait(SOON);
     s.split_off(&[a, c, d]);
     s.sim.resume(a);
-    s.expect_answers(&[a, c, d]);
+    s.expect_answers();
 }
 
 /// `a` reaches `b` in one ballot and `d` in another. In between, `c` leaves a rival value with its own acceptor.
@@ -346,6 +367,23 @@ fn promise_after_accepting(s: &mut Script) {
 }
 
 #[test]
+fn a_value_chosen_after_a_quiet_start_survives_a_crash() {
+    cluster(3, 20)
+        // Some designs elect a leader first, and then skip the first phase.
+        .warm_up(secs(1))
+        .faults(brief_crashes())
+        .schedules(200)
+        .check(play(|s| {
+            // Either node may lead. Once it has answered and is cut off, only the other node's disk has the value.
+            let [a, b, _] = s.roles();
+            s.split_off(&[a, b]);
+            s.propose(a);
+            s.propose(b);
+            s.lose_the_winner(0);
+        }));
+}
+
+#[test]
 fn a_restarted_proposer_chooses_no_second_value() {
     let faults = brief_crashes()
         .duplication(0.3)
@@ -382,7 +420,7 @@ fn a_restarted_proposer_chooses_no_second_value() {
 
 #[test]
 fn three_nodes_agree_whatever_goes_wrong() {
-    whatever_goes_wrong(cluster(3, 2_000), 3, |s| {
+    whatever_goes_wrong(3, 2_000, |s| {
         interrupt_ballots(s);
         if s.random.chance(0.5) {
             return s.lose_the_winner(2);
@@ -402,7 +440,7 @@ fn three_nodes_agree_whatever_goes_wrong() {
 
 #[test]
 fn five_nodes_agree_whatever_goes_wrong() {
-    whatever_goes_wrong(cluster(5, 1_000), 5, |s| {
+    whatever_goes_wrong(5, 1_000, |s| {
         // This takes too many steps to survive random faults.
         s.sim.heal();
         // Only `a` promises the ballot of `e`. So its acceptor may refuse its own ballot, and have no reason to sync.
@@ -426,14 +464,7 @@ fn five_nodes_agree_whatever_goes_wrong() {
 }
 
 /// Runs races with all kinds of faults. A third of the runs follow `rare` instead, which chance would seldom bring about.
-fn whatever_goes_wrong(cluster: Scenario<Replica>, nodes: u32, rare: fn(&mut Script)) {
-    let network = || {
-        Faults::none()
-            .loss(0.2)
-            .duplication(0.2)
-            .delay(HALFWAY..ms(6))
-    };
-    let rough = network().partitions(1).one_way_partitions(1).pauses(1);
+fn whatever_goes_wrong(nodes: usize, seeds: u64, rare: fn(&mut Script)) {
     let last_check = play(|s| {
         s.finish();
         let nodes = s.shuffled_nodes();
@@ -445,11 +476,11 @@ fn whatever_goes_wrong(cluster: Scenario<Replica>, nodes: u32, rare: fn(&mut Scr
         s.split_off(majority);
         s.ask_each(majority);
     });
-    let detours = Detours::new(rough.crashes(nodes).lose_unsynced(), last_check)
+    let detours = Detours::new(all_faults(nodes), last_check)
         .requests(|_, _, number| Some(Request::Propose(100 + number as u64)))
         .runs(200);
-    cluster
-        .faults(network())
+    cluster(nodes, seeds)
+        .faults(message_faults())
         .detours(detours)
         .check(play(move |s| {
             if s.random.below(3) == 0 {
@@ -459,4 +490,17 @@ fn whatever_goes_wrong(cluster: Scenario<Replica>, nodes: u32, rare: fn(&mut Scr
             s.race(before);
             s.lose_the_winner(after);
         }));
+}
+
+#[test]
+fn every_promise_holds_whatever_goes_wrong() {
+    contract(3)
+        .standard()
+        .promise(AGREEMENT)
+        .operation_is_a("proposal")
+        // Proposals compete only until the first ballot ends.
+        .spacing(ms(2))
+        .schedules(0)
+        .seeds(500)
+        .check(Simulation::recover);
 }

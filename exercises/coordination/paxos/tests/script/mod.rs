@@ -4,13 +4,12 @@ use std::time::Duration;
 
 use paxos::Replica;
 use paxos::api::{Request, Response};
-use simulator::{NodeId, Pending, Random, Simulation, assert_kept, broken, ms, secs};
+use simulator::{NodeId, Pending, Random, Simulation, assert_kept, ms, secs};
 
 type Sim = Simulation<Replica>;
 
 pub const AGREEMENT: &str = "all answers name the same value";
 const VALIDITY: &str = "an answer names a value that a client has proposed";
-const PROGRESS: &str = "a working majority answers every call within 2 s";
 pub const SOON: Duration = secs(2);
 /// Half the time that a message takes.
 pub const HALFWAY: Duration = Duration::from_micros(500);
@@ -26,7 +25,7 @@ pub fn judge(sim: &Sim) {
         VALIDITY,
         history
             .calls()
-            .any(|it| it.request == Request::Propose(value)),
+            .any(|it| it.request == Request::Propose(value) && it.called <= then),
         "Expected {} to answer with a proposed value; got `{expected:?}`.",
         first.node
     );
@@ -39,13 +38,6 @@ pub fn judge(sim: &Sim) {
             first.node
         );
     }
-}
-
-pub fn too_late(node: NodeId, request: Request) {
-    broken!(
-        PROGRESS,
-        "Expected {node} to answer `{request:?}` within 2 s in a working majority; it did not."
-    );
 }
 
 /// The clients and the scripted faults of one run.
@@ -98,8 +90,7 @@ impl Script<'_> {
     }
 
     pub fn reboot(&mut self, node: NodeId) {
-        self.sim.crash_losing_unsynced(node);
-        self.sim.restart(node);
+        self.sim.reboot(node);
     }
 
     /// Replaces any partition with one between `group` and all other nodes.
@@ -156,31 +147,18 @@ impl Script<'_> {
         }
     }
 
-    /// Fails if a call at one of these nodes is still waiting.
-    pub fn time_is_up(&self, majority: &[NodeId]) {
-        if let Some((node, request)) = waiting_at(self.sim, majority) {
-            too_late(node, request);
-        }
-    }
-
-    pub fn expect_answers(&mut self, majority: &[NodeId]) {
-        // A call only counts as waiting once it has reached its node.
-        while self.wait(Duration::ZERO) {}
-        let deadline = self.sim.now() + SOON;
-        while waiting_at(self.sim, majority).is_some() && self.sim.now() < deadline {
-            // The calls of a detour are not in `open`, so look again now and then.
-            self.wait(ms(200).min(deadline - self.sim.now()));
-        }
-        judge(self.sim);
-        self.time_is_up(majority);
+    /// Waits for the answers that a working majority owes, and judges them.
+    pub fn expect_answers(&mut self) {
+        self.sim.await_answers();
+        self.wait(Duration::ZERO);
     }
 
     /// Asks each node of a working majority. Waiting calls come first, because a new call could revive a stuck proposer.
     pub fn ask_each(&mut self, majority: &[NodeId]) {
-        self.expect_answers(majority);
+        self.expect_answers();
         for &node in majority {
             self.propose(node);
-            self.expect_answers(majority);
+            self.expect_answers();
         }
     }
 
@@ -188,9 +166,9 @@ impl Script<'_> {
     pub fn finish(&mut self) {
         self.sim.heal();
         let nodes = self.shuffled_nodes();
-        self.expect_answers(&nodes);
+        self.expect_answers();
         self.propose(nodes[0]);
-        self.expect_answers(&nodes);
+        self.expect_answers();
     }
 
     /// Lets two or three nodes propose, then crashes nodes in mid-ballot. Ends early at the first answer.
@@ -235,10 +213,4 @@ impl Script<'_> {
         // Random faults go on, so no answer is due yet.
         self.wait(ms(600));
     }
-}
-
-fn waiting_at(sim: &Sim, nodes: &[NodeId]) -> Option<(NodeId, Request)> {
-    let waiting = sim.waiting();
-    let call = waiting.calls().find(|call| nodes.contains(&call.node));
-    call.map(|call| (call.node, call.request))
 }
