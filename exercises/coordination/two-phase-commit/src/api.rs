@@ -22,6 +22,9 @@
 //! crash at any moment, even halfway through a callback; messages that it has already sent stay sent. A node that crashes
 //! loses its memory and its unsynced writes, forgets the calls that it has not answered, and restarts. If a crash leaves the
 //! coordinator with no trace of a trip, that trip counts as aborted.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use serde::{Deserialize, Serialize};
 use simulator::NodeId;

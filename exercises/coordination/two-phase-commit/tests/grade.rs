@@ -4,28 +4,90 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use simulator::history::CallOutcome;
-use simulator::trace::SCRIPT;
+use simulator::history::{CallOutcome, History};
 use simulator::{
-    Detours, Faults, NodeId, Random, Scenario, Scope, Simulation, Time, Workload, ms, scenario,
-    secs,
+    Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Scope, Simulation,
+    Specification, Time, Workload, assert_kept, broken, ms, secs, specification,
 };
 use two_phase_commit::Site;
 use two_phase_commit::api::{COORDINATOR, PARTICIPANTS, PLACES, Request, Response, Trip};
 
+type Calls = History<Request, Response>;
+
 const NODES: [NodeId; 3] = [COORDINATOR, PARTICIPANTS[0], PARTICIPANTS[1]];
 
-/// Nodes that refuse everything keep most promises, and so does a coordinator that tells nobody. Hence the witness.
-fn sites() -> Scenario<Site> {
-    scenario(Site::new)
+const AT_ONCE: &str = "nodes answer `Outcome` and `Free` at once";
+const ANSWERED: &str = "a booking is answered within 1 s once everything works";
+const AGREED: &str = "all nodes report the same outcome of a trip, forever";
+const VOTED: &str = "a trip is committed only if both participants voted yes and hold its places";
+const DECIDED: &str = "every trip is decided at every node within 1 s once everything works";
+const FITS: &str = "if nothing goes wrong, a trip is committed exactly if there is room for it";
+
+fn contract() -> Specification<Site> {
+    // A new trip can hide that the nodes never fall silent, and a silent minute can hide that they recover slowly.
+    let books_first = |sim: &Simulation<Site>| sim.random().chance(0.75);
+    specification(Site::new)
         .names(&["agency", "hotel", "airline"])
+        .requests(|g| {
+            let number = g.unique();
+            (g.node() == COORDINATOR).then(|| booking(g.random(), number))
+        })
+        .reads(read)
+        // A coordinator may handle one trip at a time, and a participant may save all trips in every write.
+        .clients(16)
+        .max_requests(120)
+        .faults(bad_network().crashes(3).lose_unsynced())
+        .safety(answers_are_right)
+        .deadline(Deadline::new(ANSWERED, secs(1)).only(|it| matches!(it, Request::Book(_))))
+        .deadline(
+            Deadline::new(AT_ONCE, Duration::ZERO)
+                .only(|it| !matches!(it, Request::Book(_)))
+                .despite_faults(),
+        )
+        .eventually(secs(1), move |sim| {
+            all_is_decided(sim);
+            if books_first(sim) {
+                one_more_can_be_booked(sim);
+            }
+        })
+        .quiet_after(secs(1))
+        .eventually(secs(1), move |sim| {
+            if !books_first(sim) {
+                one_more_can_be_booked(sim);
+            }
+        })
+}
+
+/// Many of these trips fit at only one participant, so that the places last.
+fn booking(random: &mut Random, number: u64) -> Request {
+    let [rooms, seats] = *random.pick(&[[1, 1], [1, 1], [2, 1], [1, PLACES + 1], [PLACES + 1, 1]]);
+    Request::Book(Trip {
+        number,
+        rooms,
+        seats,
+    })
+}
+
+fn read(g: &mut Generator<Site>) -> Option<Request> {
+    match *g.retry()? {
+        Request::Book(Trip { number: trip, .. }) | Request::Outcome { trip }
+            if g.random().chance(0.8) =>
+        {
+            Some(Request::Outcome { trip })
+        }
+        _ => (g.node() != COORDINATOR).then_some(Request::Free),
+    }
+}
+
+/// Nodes that refuse everything keep most promises, and so does a coordinator that tells nobody. Hence the witness.
+fn sites(scenario: Scenario<Site>) -> Scenario<Site> {
+    scenario
         .operation_is_a("request")
         // Longer than the faults below and the second after them, by the end of which every trip must be decided.
         .client_patience(secs(3))
         .witness("a participant knows of a committed trip", |sim| {
-            sim.history().answered().any(|(call, response, _)| {
-                *response == Response::Committed && PARTICIPANTS.contains(&call.node)
-            })
+            sim.calls()
+                .any(|(node, _, it)| it == Some(&Response::Committed) && node != COORDINATOR)
         })
 }
 
@@ -104,8 +166,7 @@ struct Told {
 
 /// The trips that reached the coordinator.
 fn trips(sim: &Simulation<Site>) -> Vec<Trip> {
-    let history = sim.history();
-    let booked = history.calls().filter_map(|call| match call.request {
+    let booked = sim.calls().filter_map(|(_, request, _)| match *request {
         Request::Book(trip) => Some(trip),
         Request::Outcome { .. } | Request::Free => None,
     });
@@ -132,8 +193,7 @@ fn fitting(request: Request) -> &'static str {
 
 /// The outcomes that were reported for each trip, in order. Checks that every answer fits its request, and that no node goes
 /// back to `Undecided`.
-fn told(sim: &Simulation<Site>) -> BTreeMap<u64, Vec<Told>> {
-    let history = sim.history();
+fn told(sim: &Simulation<Site>, history: &Calls) -> BTreeMap<u64, Vec<Told>> {
     let mut told: BTreeMap<u64, Vec<Told>> = BTreeMap::new();
     let mut undecided = Vec::new();
     for call in history.calls() {
@@ -142,7 +202,8 @@ fn told(sim: &Simulation<Site>) -> BTreeMap<u64, Vec<Told>> {
             // The node has crashed, or has not answered yet.
             continue;
         };
-        assert!(
+        assert_kept!(
+            AT_ONCE,
             at == call.called || matches!(call.request, Request::Book(_)),
             "Expected the {node} to answer {} at once, at {}; it answered at {at}.",
             in_words(call.request),
@@ -179,7 +240,8 @@ fn told(sim: &Simulation<Site>) -> BTreeMap<u64, Vec<Told>> {
             .filter(|told| told.node == node)
             .find(|told| told.at < at)
         {
-            panic!(
+            broken!(
+                AGREED,
                 "Expected the {} to answer `{}` for trip {trip} at {at}, as it did at {}; it answered `Undecided`.",
                 sim.name(node),
                 words(before.committed),
@@ -198,8 +260,9 @@ fn words(committed: bool) -> &'static str {
 }
 
 /// Checks that all reported outcomes of a trip are the same, and that both participants had room for every committed trip.
-fn all_say_the_same(sim: &Simulation<Site>) {
-    let told = told(sim);
+fn answers_are_right(sim: &Simulation<Site>) {
+    let history = sim.history();
+    let told = told(sim, &history);
     for (number, answers) in &told {
         let first = answers[0];
         if let Some(other) = answers
@@ -210,7 +273,8 @@ fn all_say_the_same(sim: &Simulation<Site>) {
                 true => "it".to_owned(),
                 false => format!("the {}", sim.name(first.node)),
             };
-            panic!(
+            broken!(
+                AGREED,
                 "Expected the {} to answer `{}` for trip {number} at {}, as {earlier} did at {}; it answered `{}`.",
                 sim.name(other.node),
                 words(first.committed),
@@ -228,18 +292,20 @@ fn all_say_the_same(sim: &Simulation<Site>) {
         let name = sim.name(participant);
         let places = |trip: &Trip| trip.places_at(participant);
         if let Some(trip) = committed.iter().find(|trip| places(trip) > PLACES) {
-            panic!(
+            broken!(
+                VOTED,
                 "Expected trip {} to be aborted, because it needs {} places and the {name} has {PLACES}; it is committed.",
                 trip.number,
                 places(trip)
             );
         }
         let taken: u64 = committed.iter().map(places).sum();
-        assert!(
+        assert_kept!(
+            VOTED,
             taken <= PLACES,
             "Expected the committed trips to take at most {PLACES} places at the {name}; they take {taken}."
         );
-        for (call, response, at) in sim.history().answered() {
+        for (call, response, at) in history.answered() {
             let Response::Free(free) = *response else {
                 continue;
             };
@@ -248,7 +314,8 @@ fn all_say_the_same(sim: &Simulation<Site>) {
                 .iter()
                 .filter(|trip| told[&trip.number][0].at < at);
             let taken: u64 = known.map(places).sum();
-            assert!(
+            assert_kept!(
+                VOTED,
                 call.node != participant || free + taken <= PLACES,
                 "Expected the {name} to answer at most `Free({})` at {at}, because committed trips take {taken} of its \
                  {PLACES} places; it answered `Free({free})`.",
@@ -256,6 +323,7 @@ fn all_say_the_same(sim: &Simulation<Site>) {
             );
         }
     }
+    what_fits_is_committed(sim, &history, &told);
 }
 
 /// Asks every node that is up about every trip, and checks the answers.
@@ -264,7 +332,8 @@ fn look(sim: &mut Simulation<Site>) {
         for node in NODES {
             if sim.is_up(node) {
                 let answer = sim.ask(node, Request::Outcome { trip }, Duration::ZERO);
-                assert!(
+                assert_kept!(
+                    AT_ONCE,
                     answer.is_ok(),
                     "Expected the {} to answer `Outcome` for trip {trip} at once; it did not answer.",
                     sim.name(node)
@@ -272,39 +341,40 @@ fn look(sim: &mut Simulation<Site>) {
             }
         }
     }
-    all_say_the_same(sim);
+    answers_are_right(sim);
 }
 
 /// Asks this participant how many places are free.
 fn free(sim: &mut Simulation<Site>, participant: NodeId) -> u64 {
     match sim.ask(participant, Request::Free, Duration::ZERO) {
         Ok(Response::Free(free)) => free,
-        Ok(other) => panic!(
+        Ok(other) => broken!(
+            AT_ONCE,
             "Expected the {} to answer `Free` with {}; it answered `{other:?}`.",
             sim.name(participant),
             fitting(Request::Free)
         ),
-        Err(_) => panic!(
+        Err(_) => broken!(
+            AT_ONCE,
             "Expected the {} to answer `Free` at once; it did not answer.",
             sim.name(participant)
         ),
     }
 }
 
-/// Ends all faults. One second later, every trip must be decided, and every node must know what it has to know.
+/// Checks that every trip is decided, and that every node knows what it has to know.
 fn all_is_decided(sim: &mut Simulation<Site>) {
     let long = "a second after all faults ended";
-    sim.heal();
-    sim.run_for(secs(1));
     look(sim);
-    let told = told(sim);
+    let told = told(sim, &sim.history());
     let knows = |trip: &Trip, node: NodeId| {
         let mut answers = told.get(&trip.number).into_iter().flatten();
         answers.any(|told| told.node == node)
     };
     let trips = trips(sim);
     for trip in &trips {
-        assert!(
+        assert_kept!(
+            DECIDED,
             knows(trip, COORDINATOR),
             "Expected the {} to have decided on trip {} {long}; it answered `Undecided`.",
             sim.name(COORDINATOR),
@@ -315,7 +385,8 @@ fn all_is_decided(sim: &mut Simulation<Site>) {
     for participant in PARTICIPANTS {
         let name = sim.name(participant).to_owned();
         for trip in trips.iter().filter(is_committed) {
-            assert!(
+            assert_kept!(
+                DECIDED,
                 knows(trip, participant),
                 "Expected the {name} to know {long} that trip {} is committed; it answered `Undecided`.",
                 trip.number
@@ -324,7 +395,8 @@ fn all_is_decided(sim: &mut Simulation<Site>) {
         let committed = trips.iter().filter(is_committed);
         let taken: u64 = committed.map(|trip| trip.places_at(participant)).sum();
         let free = free(sim, participant);
-        assert!(
+        assert_kept!(
+            DECIDED,
             free + taken == PLACES,
             "Expected the {name} to answer `Free({})` {long}, because committed trips take {taken} of its {PLACES} places; \
              it answered `Free({free})`.",
@@ -333,30 +405,34 @@ fn all_is_decided(sim: &mut Simulation<Site>) {
     }
 }
 
-/// Books one more trip without faults. It must be committed if there is room for it.
-fn one_more_can_be_booked(sim: &mut Simulation<Site>) {
-    can_be_booked(sim, 1_000);
+/// Returns the smallest possible booking, with a number that no other trip has.
+fn small_booking(sim: &Simulation<Site>) -> Request {
+    let (number, rooms, seats) = (1_000 + trips(sim).len() as u64, 1, 1);
+    Request::Book(Trip {
+        number,
+        rooms,
+        seats,
+    })
 }
 
-/// The same for the trip with this number.
-fn can_be_booked(sim: &mut Simulation<Site>, number: u64) {
+fn both_have_room(sim: &mut Simulation<Site>) -> bool {
+    PARTICIPANTS.map(|participant| free(sim, participant) > 0) == [true, true]
+}
+
+/// Books one more trip without faults. It must be committed if there is room for it.
+fn one_more_can_be_booked(sim: &mut Simulation<Site>) {
     if trips(sim).is_empty() {
         // Without this, a story could consist of nothing but this last trip.
         return;
     }
-    let (rooms, seats) = (1, 1);
-    let trip = Trip {
-        number,
-        rooms,
-        seats,
-    };
-    let fits = PARTICIPANTS.map(|participant| free(sim, participant) > 0) == [true, true];
-    let answer = sim.ask(COORDINATOR, Request::Book(trip), secs(1));
+    let fits = both_have_room(sim);
+    let answer = sim.ask(COORDINATOR, small_booking(sim), secs(1));
     let (expected, because) = match fits {
         true => (Response::Committed, "both participants had room"),
         false => (Response::Aborted, "a participant was full"),
     };
-    assert!(
+    assert_kept!(
+        FITS,
         answer == Ok(expected),
         "Expected the {} to answer `{expected:?}` for one more trip after all faults had ended, because {because}; it {}.",
         sim.name(COORDINATOR),
@@ -365,37 +441,8 @@ fn can_be_booked(sim: &mut Simulation<Site>, number: u64) {
             Err(_) => "did not answer within 1 s".to_owned(),
         }
     );
+    sim.run_for(secs(1));
     all_is_decided(sim);
-}
-
-/// Checks that every booking has been answered, for scenarios in which the coordinator does not crash.
-fn all_bookings_are_answered(sim: &Simulation<Site>) {
-    bookings_are_answered(sim, 0);
-}
-
-/// The same for the clients with this number or a larger one.
-fn bookings_are_answered(sim: &Simulation<Site>, first: usize) {
-    for call in sim.history().calls().filter(|call| call.client >= first) {
-        if let Request::Book(trip) = call.request {
-            assert!(
-                call.outcome.response().is_some(),
-                "Expected the {} to answer `Committed` or `Aborted` to the client that booked trip {}; it did not answer in time.",
-                sim.name(call.node),
-                trip.number
-            );
-        }
-    }
-}
-
-/// Checks that no node sends a message for a minute.
-fn all_are_silent(sim: &mut Simulation<Site>) {
-    let before = sim.messages();
-    sim.run_for(secs(60));
-    let sent = sim.messages() - before;
-    assert!(
-        sent == 0,
-        "Expected no more messages once every trip was decided; in the next minute, the nodes sent {sent}."
-    );
 }
 
 /// Trips that are booked this far apart do not compete for places, unless the earlier one is committed.
@@ -404,10 +451,20 @@ const APART: Duration = secs(1);
 /// Two vote requests, two votes and two decisions are six messages. Some designs also send acknowledgments.
 const MESSAGES: f64 = 12.0;
 
-/// Without faults, checks that a trip is committed if there was room for it and all others booked at about the same time.
-fn what_fits_is_committed(sim: &Simulation<Site>) {
-    let told = told(sim);
-    let history = sim.history();
+/// Until the first fault, a trip is committed if there is room for it and all others booked at about the same time.
+fn what_fits_is_committed(
+    sim: &Simulation<Site>,
+    history: &Calls,
+    told: &BTreeMap<u64, Vec<Told>>,
+) {
+    let first_fault = match sim.stable_periods().first() {
+        Some((Time::ZERO, end, faults)) if faults.is_healthy() => *end,
+        _ => return,
+    };
+    let is_aborted = |trip: &Trip| {
+        let first = told.get(&trip.number).map(|answers| answers[0]);
+        first.is_some_and(|it| !it.committed && it.at < first_fault)
+    };
     let booked: Vec<(Trip, Time)> = history
         .calls()
         .filter_map(|call| match call.request {
@@ -415,26 +472,40 @@ fn what_fits_is_committed(sim: &Simulation<Site>) {
             _ => None,
         })
         .collect();
-    for (trip, at) in &booked {
+    for (trip, at) in booked.iter().filter(|(trip, _)| is_aborted(trip)) {
         let competes = |(other, when): &&(Trip, Time)| {
-            *when < *at + APART && (*at < *when + APART || told[&other.number][0].committed)
+            *when < *at + APART && (*at < *when + APART || !is_aborted(other))
         };
         let fits = PARTICIPANTS.iter().all(|participant| {
-            let wanted = booked.iter().filter(competes);
-            let wanted = wanted.map(|(other, _)| u128::from(other.places_at(*participant)));
-            wanted.sum::<u128>() <= u128::from(PLACES)
+            let mut rivals = booked.iter().filter(competes);
+            let left = rivals.try_fold(PLACES, |left, (it, _)| {
+                left.checked_sub(it.places_at(*participant))
+            });
+            left.is_some()
         });
-        assert!(
-            !fits || told[&trip.number][0].committed,
+        assert_kept!(
+            FITS,
+            !fits,
             "Expected trip {} to be committed, because nothing went wrong and both participants had room; it is aborted.",
             trip.number
         );
     }
 }
 
+/// Asks about every trip after each of these waits in milliseconds, while faults may last. Then checks every promise.
+fn look_and_recover(sim: &mut Simulation<Site>, waits: &[u64]) {
+    for &wait in waits {
+        if wait > 0 {
+            sim.run_for(ms(wait));
+        }
+        look(sim);
+    }
+    sim.recover();
+}
+
 #[test]
 fn a_trip_is_booked_at_both_participants_or_at_neither() {
-    sites()
+    sites(contract().scenario())
         .promise("without faults, a trip is booked at both participants if both have room, and otherwise at neither")
         .operation_is_a("trip")
         .workload(|w| {
@@ -450,34 +521,24 @@ fn a_trip_is_booked_at_both_participants_or_at_neither() {
         .operations(1, 6)
         .seeds(200)
         .messages_per_operation(MESSAGES)
-        .check(|sim| {
-            all_is_decided(sim);
-            all_bookings_are_answered(sim);
-            all_are_silent(sim);
-            what_fits_is_committed(sim);
-        });
+        .check(Simulation::recover);
 }
 
 #[test]
 fn a_trip_is_committed_only_if_all_voted_yes() {
-    sites()
+    sites(contract().scenario())
         .promise("a trip is committed only if both participants voted yes, even if votes are late or duplicated")
         .workload(bookings)
         .faults(Faults::none().duplication(0.2).delay(ms(1)..ms(100)))
         .operations(1, 7)
         .many_operations(300)
         .seeds(1_200)
-        .check(|sim| {
-            look(sim);
-            all_is_decided(sim);
-            one_more_can_be_booked(sim);
-            all_bookings_are_answered(sim);
-        });
+        .check(|sim| look_and_recover(sim, &[0]));
 }
 
 #[test]
 fn every_trip_is_decided_even_if_messages_are_lost() {
-    sites()
+    sites(contract().scenario())
         .promise(
             "every trip is decided, and the nodes learn the decision, even if messages are lost",
         )
@@ -489,18 +550,12 @@ fn every_trip_is_decided_even_if_messages_are_lost() {
                 .partition_for(ms(50)..ms(800)),
         )
         .operations(1, 6)
-        .check(|sim| {
-            look(sim);
-            all_is_decided(sim);
-            one_more_can_be_booked(sim);
-            all_bookings_are_answered(sim);
-            all_are_silent(sim);
-        });
+        .check(|sim| look_and_recover(sim, &[0]));
 }
 
 #[test]
 fn a_participant_in_doubt_never_decides_alone() {
-    sites()
+    sites(contract().scenario())
         .promise(
             "a participant that voted yes waits for the decision, however long it hears nothing",
         )
@@ -514,20 +569,13 @@ fn a_participant_in_doubt_never_decides_alone() {
                 .down_for(secs(1)..secs(4)),
         )
         .operations(1, 5)
-        .check(|sim| {
-            // Long enough for a participant that gives up.
-            for _ in 0..4 {
-                sim.run_for(ms(500));
-                look(sim);
-            }
-            all_is_decided(sim);
-            one_more_can_be_booked(sim);
-        });
+        // Long enough for a participant that gives up.
+        .check(|sim| look_and_recover(sim, &[500; 4]));
 }
 
 #[test]
 fn a_restarted_coordinator_remembers_its_decisions() {
-    sites()
+    sites(contract().scenario())
         .promise("what the coordinator has told anybody still holds after it crashes")
         .workload(|w| match w.size() {
             // Small enough to try every order of events, with a crash at any point.
@@ -543,18 +591,18 @@ fn a_restarted_coordinator_remembers_its_decisions() {
         )
         .operations(1, 6)
         .explore(Scope::new().faults(1).timeouts(1).states(60_000))
-        .check(|sim| {
-            look(sim);
-            sim.run_for(ms(100));
-            look(sim);
-            all_is_decided(sim);
-            one_more_can_be_booked(sim);
-        });
+        .detours(
+            detours(bad_network().crashes_of(1, [COORDINATOR]), |sim| {
+                outage_and_restart(sim, &[COORDINATOR])
+            })
+            .runs(300),
+        )
+        .check(|sim| look_and_recover(sim, &[0, 100]));
 }
 
 #[test]
 fn a_restarted_participant_remembers_its_votes() {
-    sites()
+    sites(contract().scenario())
         .promise("a participant that crashes still stands by its votes and its answers")
         .workload(|w| match w.size() {
             1 => one_trip(w, 1, 2),
@@ -571,26 +619,28 @@ fn a_restarted_participant_remembers_its_votes() {
         .explore(Scope::new().faults(1).timeouts(1).states(60_000))
         .detours(
             detours(bad_network().crashes_of(2, PARTICIPANTS), |sim| {
-                all_is_decided(sim);
-                // The clients of the workload may have given up during a long fault.
-                bookings_are_answered(sim, SCRIPT);
-                decisions_survive_a_crash(sim);
+                outage_and_restart(sim, &NODES)
             })
-            .runs(600),
+            .runs(600)
+            .many_operations(140),
         )
         .check(|sim| {
-            look(sim);
-            sim.run_for(ms(100));
-            look(sim);
-            all_is_decided(sim);
-            one_more_can_be_booked(sim);
-            all_bookings_are_answered(sim);
+            look_and_recover(sim, &[0, 100]);
+            // An exploration has no deadlines, because its messages can take any time.
+            for (_, request, response) in sim.calls().filter(|call| call.0 == COORDINATOR) {
+                assert_kept!(
+                    ANSWERED,
+                    response.is_some(),
+                    "Expected the agency to answer {}; it did not answer in time.",
+                    in_words(*request)
+                );
+            }
         });
 }
 
 #[test]
 fn all_nodes_agree_on_every_trip_whatever_goes_wrong() {
-    sites()
+    sites(contract().standard())
         .promise("whatever goes wrong, all nodes report the same outcomes forever, and every trip is decided in the end")
         .workload(bookings)
         .faults(
@@ -604,15 +654,10 @@ fn all_nodes_agree_on_every_trip_whatever_goes_wrong() {
                 .lose_unsynced(),
         )
         .operations(2, 8)
-        .detours(detours(bad_network().crashes(3), last_check).runs(1_200).many_operations(140))
-        .check(|sim| {
-            look(sim);
-            sim.run_for(ms(200));
-            look(sim);
-            all_is_decided(sim);
-            one_more_can_be_booked(sim);
-            all_are_silent(sim);
-        });
+        .seeds(1_000)
+        .schedules(1_500)
+        .detours(detours(bad_network().crashes(3), Simulation::recover).runs(1_200).many_operations(140))
+        .check(|sim| look_and_recover(sim, &[0, 200]));
 }
 
 /// Everything that the contract allows the network to do.
@@ -633,67 +678,28 @@ fn detours(faults: Faults, last_check: fn(&mut Simulation<Site>)) -> Detours<Sit
         last_check(sim);
     };
     Detours::new(faults.lose_unsynced(), last_check).requests(|random, node, number| {
-        if node != COORDINATOR {
-            return Some(Request::Free);
-        }
-        // Many trips fit at only one participant, so that the places last.
-        let [rooms, seats] =
-            *random.pick(&[[1, 1], [1, 1], [2, 1], [1, PLACES + 1], [PLACES + 1, 1]]);
-        let number = 2_000 + number as u64;
-        Some(Request::Book(Trip {
-            number,
-            rooms,
-            seats,
-        }))
+        Some(match node {
+            COORDINATOR => booking(random, 2_000 + number as u64),
+            _ => Request::Free,
+        })
     })
 }
 
-fn last_check(sim: &mut Simulation<Site>) {
+/// Cuts a node off in the middle of a booking. Then restarts these nodes, which must give the same answers as before.
+fn outage_and_restart(sim: &mut Simulation<Site>, restarted: &[NodeId]) {
     let random = &mut sim.random();
+    sim.run_for(secs(1));
     all_is_decided(sim);
-    if PARTICIPANTS
-        .iter()
-        .all(|participant| free(sim, *participant) > 0)
-        && random.chance(0.7)
-    {
-        a_trip_outlasts_an_outage(sim, random);
+    if both_have_room(sim) && random.chance(0.7) {
+        sim.request(COORDINATOR, small_booking(sim));
+        sim.run_for(Duration::from_micros(random.below(4_000)));
+        sim.isolate(*random.pick(&NODES));
+        // The length varies, so that some outages end just after a node has tried again.
+        sim.run_for(ms(random.below(6_000)));
+        sim.recover();
     }
-    all_are_silent(sim);
-    decisions_survive_a_crash(sim);
-    // The scenario's own check may have booked trip 1,000.
-    can_be_booked(sim, 1_002);
-}
-
-/// Cuts a node off in the middle of a booking. The length varies, so that some outages end just after a node has tried again.
-fn a_trip_outlasts_an_outage(sim: &mut Simulation<Site>, random: &mut Random) {
-    let (number, rooms, seats) = (1_001, 1, 1);
-    let call = sim.request(
-        COORDINATOR,
-        Request::Book(Trip {
-            number,
-            rooms,
-            seats,
-        }),
-    );
-    sim.run_for(Duration::from_micros(random.below(4_000)));
-    let mut nodes = NODES;
-    random.shuffle(&mut nodes);
-    sim.partition(&nodes[..1], &nodes[1..]);
-    sim.run_for(ms(random.below(6_000)));
-    all_is_decided(sim);
-    assert!(
-        sim.response(call).is_some(),
-        "Expected the {} to answer `Book` for trip {number} within 1 s after all faults ended; it did not.",
-        sim.name(COORDINATOR)
-    );
-}
-
-/// Restarts all nodes. They must give the same answers as before, and hold no places for aborted trips a second later.
-fn decisions_survive_a_crash(sim: &mut Simulation<Site>) {
-    for node in NODES {
-        sim.crash_losing_unsynced(node);
-        sim.restart(node);
-    }
-    look(sim);
-    all_is_decided(sim);
+    // A restart would excuse a missing answer.
+    sim.await_answers();
+    restarted.iter().for_each(|node| sim.reboot(*node));
+    look_and_recover(sim, &[0]);
 }
