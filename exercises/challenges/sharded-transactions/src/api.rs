@@ -46,6 +46,9 @@
 //! shares a key with an affected transaction, directly or through others. During the outage:
 //!
 //! - A transaction that is not affected, and competes with no other, commits within [`PROMPTLY`].
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Debug};

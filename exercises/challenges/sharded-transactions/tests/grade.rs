@@ -9,14 +9,17 @@ use std::time::Duration;
 
 use sharded_transactions::Site;
 use sharded_transactions::api::{
-    GAP, GATEWAYS, Machine, ORACLE, PROMPTLY, Response, SHARDS, Step, Transaction,
+    GAP, GATEWAYS, Machine, ORACLE, PROMPTLY, RECOVERY, SHARDS, Step, Transaction,
 };
-use simulator::{Detours, Faults, NodeId, Scenario, ms, scenario, secs};
+use simulator::{
+    Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, ms, secs, specification,
+};
 
 use clients::Reach::{self, ManyShards, OneShard};
 use promises::{
-    DELAY, PATIENCE, Sim, all_were_answered, becomes_calm, can_be_read, is_serializable, is_usable,
-    made_progress, recovers, survives_a_power_cut,
+    DELAY, IS_ANSWERED, PATIENCE, Sim, all_were_answered, becomes_calm, can_be_read,
+    commits_when_calm, commits_without_a_gateway, is_serializable, is_usable, lost_gateway,
+    made_progress, survives_a_power_cut,
 };
 
 /// The nodes that can crash in every stage.
@@ -24,23 +27,48 @@ const BACK_END: [NodeId; 4] = [SHARDS[0], SHARDS[1], SHARDS[2], ORACLE];
 /// More than any design can wait out.
 const SKEW: Duration = secs(90);
 
-/// A scenario whose check is a script, which draws its own transactions and faults.
-fn store() -> Scenario<Machine<Site>> {
-    scenario(Machine::new)
+/// The contract of stages 1 and 2.
+fn early_contract(reach: Reach) -> Specification<Machine<Site>> {
+    specification(Machine::new)
         .names(&["gate1", "gate2", "shard-a", "shard-m", "shard-x", "oracle"])
+        .safety(is_serializable)
+        .safety(commits_when_calm)
+        .deadline(Deadline::new(IS_ANSWERED, RECOVERY).only(|it| !clients::is_in_a_crowd(it)))
+        .eventually(RECOVERY, move |sim| {
+            // In a detour, a client of the workload may have sent another transaction meanwhile.
+            sim.await_answers();
+            sim.run_for(GAP);
+            let mut gateways = GATEWAYS;
+            sim.random().shuffle(&mut gateways);
+            is_usable(sim, reach, &gateways);
+        })
+}
+
+/// The whole contract. Stage 3 adds that the store goes on without a lost gateway.
+fn contract() -> Specification<Machine<Site>> {
+    let deadline = Deadline::new(IS_ANSWERED, RECOVERY);
+    early_contract(ManyShards)
+        .requests(clients::any_transaction)
+        // A design may take turns, so only a handful of transactions compete.
+        .clients(6)
+        .max_requests(60)
+        .faults(all_faults().lose_unsynced().skew(SKEW))
+        .safety(commits_without_a_gateway)
+        .deadline(deadline.when(|faults, node| lost_gateway(faults).is_some_and(|it| it != node)))
+}
+
+/// A scenario whose check is a script, which draws its own transactions and faults.
+fn store(contract: Specification<Machine<Site>>) -> Scenario<Machine<Site>> {
+    contract
+        .scenario()
         .operation_is_a("transaction")
         .client_patience(PATIENCE)
         .workload(|_| ())
-        .witness("a transaction was committed", |sim| {
-            sim.history()
-                .answered()
-                .any(|(_, response, _)| *response != Response::Aborted)
-        })
 }
 
 /// A scenario with clients that compete for a few keys.
 fn busy_store(reach: Reach, pause: Duration) -> Scenario<Machine<Site>> {
-    store()
+    store(early_contract(reach))
         .workload(move |w| clients::bursts(w, reach, pause))
         .operations(1, 7)
         .spacing(ms(5))
@@ -57,6 +85,13 @@ fn bad_network() -> Faults {
         .partition_for(ms(10)..secs(4))
 }
 
+fn all_faults() -> Faults {
+    bad_network()
+        .crashes(3)
+        .pauses(1)
+        .pause_for(ms(10)..secs(4))
+}
+
 fn detours(
     faults: Faults,
     reach: Reach,
@@ -67,7 +102,7 @@ fn detours(
 }
 
 fn without_faults(sim: &mut Sim, reach: Reach) {
-    is_serializable(sim);
+    sim.check_promises();
     made_progress(sim);
     sim.run_for(GAP);
     if sim.history().len() > 4 && sim.random().chance(0.1) {
@@ -79,14 +114,12 @@ fn without_faults(sim: &mut Sim, reach: Reach) {
         sim.run_for(PROMPTLY + GAP);
         made_progress(sim);
     } else if sim.history().len() > 4 && sim.random().chance(0.15) {
-        // A crowd that shares one read lock. A design that takes turns gets all the time that it needs.
-        for (key, value) in ('a'..='t').zip(5_000..) {
-            let mut steps = vec![Step::Read('a')];
-            steps.extend(
-                ('b'..='l')
-                    .contains(&key)
-                    .then_some(Step::Append(key, value)),
-            );
+        // A crowd that shares one read lock.
+        for (key, value) in ('a'..='t').zip(clients::CROWD_VALUES) {
+            let steps = match key {
+                'b'..='l' => vec![Step::Read('a'), Step::Append(key, value)],
+                _ => clients::CROWD_READ.to_vec(),
+            };
             sim.request(GATEWAYS[0], Transaction { steps });
         }
         sim.run_for(PATIENCE);
@@ -95,15 +128,15 @@ fn without_faults(sim: &mut Sim, reach: Reach) {
     can_be_read(sim, reach, GATEWAYS[0]);
 }
 
-fn after_faults(sim: &mut Sim, reach: Reach) {
-    is_serializable(sim);
+fn after_faults(sim: &mut Sim) {
+    sim.check_promises();
     all_were_answered(sim);
-    recovers(sim, reach);
+    sim.recover();
 }
 
 fn after_crashes(sim: &mut Sim, reach: Reach) {
-    recovers(sim, reach);
-    survives_a_power_cut(sim, reach, &GATEWAYS);
+    sim.recover();
+    survives_a_power_cut(sim, reach, GATEWAYS[0]);
 }
 
 #[test]
@@ -122,7 +155,7 @@ fn one_shard_transactions_survive_a_bad_network() {
         .faults(bad_network().skew(SKEW).never_longer())
         .seeds(500)
         .schedules(400)
-        .check(|sim| after_faults(sim, OneShard));
+        .check(after_faults);
 }
 
 #[test]
@@ -151,7 +184,7 @@ fn one_shard_transactions_survive_crashes() {
 
 #[test]
 fn one_shard_outages_stay_local() {
-    store()
+    store(early_contract(OneShard))
         .promise("an outage holds up only the transactions that need the failed node, and only while it lasts")
         .seeds(300)
         .check(|sim| outages::an_outage_stays_local(sim, OneShard));
@@ -173,7 +206,7 @@ fn many_shards_order_does_not_depend_on_timing() {
         .duplication(0.3)
         .pauses(1)
         .pause_for(ms(5)..ms(60));
-    store()
+    store(early_contract(ManyShards))
         .promise("transactions are strictly serializable, even if messages are late, nodes pause, and clocks differ")
         .workload(|w| match w.size() > 3 && w.random().chance(0.75) {
             true => clients::triangles(w),
@@ -183,7 +216,7 @@ fn many_shards_order_does_not_depend_on_timing() {
         .operations(2, 12)
         .seeds(2_500)
         .schedules(500)
-        .check(|sim| after_faults(sim, ManyShards));
+        .check(after_faults);
 }
 
 #[test]
@@ -196,14 +229,14 @@ fn many_shards_commit_all_or_nothing() {
         .schedules(600)
         .detours(detours(faults, ManyShards, |sim| after_crashes(sim, ManyShards)).runs(500))
         .check(|sim| {
-            after_faults(sim, ManyShards);
-            survives_a_power_cut(sim, ManyShards, &GATEWAYS);
+            after_faults(sim);
+            survives_a_power_cut(sim, ManyShards, GATEWAYS[0]);
         });
 }
 
 #[test]
 fn many_shards_outages_stay_local() {
-    store()
+    store(early_contract(ManyShards))
         .promise(
             "an outage neither splits nor reorders transactions, and holds up only those that need the failed node",
         )
@@ -216,7 +249,7 @@ fn many_shards_outages_stay_local() {
 
 #[test]
 fn dead_gateways_leave_no_key_blocked() {
-    store()
+    store(contract())
         .promise("the transactions of a dead gateway take effect completely or not at all, and their keys become usable")
         .faults(Faults::none().skew(SKEW))
         .seeds(800)
@@ -225,7 +258,7 @@ fn dead_gateways_leave_no_key_blocked() {
 
 #[test]
 fn dead_gateways_do_no_harm_if_they_return() {
-    store()
+    store(contract())
         .promise("the store goes on without a silent gateway, and stays correct when that gateway returns")
         .seeds(800)
         .check(outages::a_gateway_returns);
@@ -233,7 +266,7 @@ fn dead_gateways_do_no_harm_if_they_return() {
 
 #[test]
 fn dead_gateways_can_restart() {
-    store()
+    store(contract())
         .promise("a restarted gateway does not confuse new transactions with those from before its crash")
         .faults(Faults::none().duplication(0.3).duplicates_after(ms(5)..DELAY))
         .seeds(600)
@@ -243,17 +276,20 @@ fn dead_gateways_can_restart() {
 
 #[test]
 fn dead_gateways_and_all_other_faults_break_no_promise() {
-    let faults = bad_network()
-        .crashes(3)
-        .pauses(1)
-        .pause_for(ms(10)..secs(4));
-    busy_store(ManyShards, ms(30))
+    contract()
+        // The first scenarios need no disk, so this is not part of every recovery.
+        .eventually(RECOVERY, |sim| survives_a_power_cut(sim, ManyShards, GATEWAYS[0]))
+        .standard()
         .promise("whatever goes wrong, transactions are strictly serializable, and every key becomes usable again")
-        .faults(faults.clone().lose_unsynced().skew(SKEW).never_longer())
-        .seeds(500)
+        .operation_is_a("transaction")
+        .client_patience(PATIENCE)
+        .workload(|w| clients::bursts(w, ManyShards, ms(30)))
+        .operations(1, 7)
+        .spacing(ms(5))
+        .seeds(1_000)
         .schedules(200)
-        .detours(detours(faults, ManyShards, one_gateway_is_left).runs(800))
-        .check(|sim| after_crashes(sim, ManyShards));
+        .detours(detours(all_faults(), ManyShards, one_gateway_is_left).runs(800))
+        .check(Simulation::recover);
 }
 
 /// The last fault of a detour is the death of a gateway.
@@ -264,7 +300,7 @@ fn one_gateway_is_left(sim: &mut Sim) {
     let [dead, survivor] = gateways;
     sim.heal();
     sim.crash(dead);
-    becomes_calm(sim, &[survivor]);
+    becomes_calm(sim);
     is_usable(sim, ManyShards, &[survivor]);
-    survives_a_power_cut(sim, ManyShards, &[survivor]);
+    survives_a_power_cut(sim, ManyShards, survivor);
 }

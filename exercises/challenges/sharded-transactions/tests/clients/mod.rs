@@ -1,9 +1,11 @@
 //! The transactions that clients send.
 
+use std::ops::Range;
 use std::time::Duration;
 
-use sharded_transactions::api::{GATEWAYS, Key, Step, Transaction, shard_of};
-use simulator::{NodeId, Random, Workload, ms};
+use sharded_transactions::Site;
+use sharded_transactions::api::{GATEWAYS, Key, Machine, Step, Transaction, shard_of};
+use simulator::{Generator, NodeId, Random, Workload, ms};
 
 use Step::{Append, Read};
 
@@ -16,6 +18,16 @@ pub enum Reach {
 
 /// The keys that transactions compete for, by shard.
 const HOT: [[Key; 2]; 3] = [['a', 'b'], ['m', 'n'], ['x', 'y']];
+
+/// Only a crowd appends these values, or reads like this.
+pub const CROWD_VALUES: Range<u64> = 6_000..6_033;
+pub const CROWD_READ: [Step; 3] = [Read('a'); 3];
+
+/// Returns whether a transaction is one of dozens on one key. A design may take turns, so scripts give those a minute.
+pub fn is_in_a_crowd(Transaction { steps }: &Transaction) -> bool {
+    *steps == CROWD_READ
+        || matches!(steps.last(), Some(Append(_, value)) if CROWD_VALUES.contains(value))
+}
 
 /// Draws transactions on a few keys. No two of its appends have the same value.
 pub struct Source {
@@ -218,4 +230,14 @@ pub fn on_a_detour(
     };
     let mut source = Source::on(keys, reach, 2_000 + 10 * number as u64);
     GATEWAYS.contains(&node).then(|| source.any(random))
+}
+
+/// The requests of standard runs. Most compete for one key per shard, and the others use any key.
+pub fn any_transaction(g: &mut Generator<Machine<Site>>) -> Option<Transaction> {
+    let keys = match g.random().chance(0.7) {
+        true => HOT.map(|keys| keys[0]).to_vec(),
+        false => vec![Key::from(b'a' + g.random().below(26) as u8)],
+    };
+    let mut source = Source::on(keys, Reach::ManyShards, 10 * g.number() as u64);
+    GATEWAYS.contains(&g.node()).then(|| source.any(g.random()))
 }

@@ -6,10 +6,10 @@ use sharded_transactions::api::{
 };
 use simulator::{NodeId, Random, ms, secs};
 
-use super::clients::{Reach, Source};
+use super::clients::{CROWD_VALUES, Reach, Source};
 use super::promises::{
-    DELAY, PATIENCE, Sim, all_committed_since, becomes_calm, commits, is_serializable, is_usable,
-    power_cut, recovers,
+    DELAY, PATIENCE, Sim, all_committed_since, all_were_answered, becomes_calm, commits,
+    is_serializable, is_usable, power_cut,
 };
 
 /// Keys that no transaction of a [`Source::new`] uses.
@@ -47,12 +47,6 @@ fn is_rare(sim: &Sim, share: f64) -> bool {
     Random::from_seed(sim.random().below(u64::MAX)).chance(share)
 }
 
-fn all_but(sim: &Sim, node: NodeId) -> Vec<NodeId> {
-    let mut others = sim.nodes();
-    others.retain(|other| *other != node);
-    others
-}
-
 /// One shard or gateway fails for a while. Transactions that do not need it must commit meanwhile.
 pub fn an_outage_stays_local(sim: &mut Sim, reach: Reach) {
     let random = &mut sim.random();
@@ -64,7 +58,7 @@ pub fn an_outage_stays_local(sim: &mut Sim, reach: Reach) {
     let busy = shard_of(key);
     let any = *random.pick(&SHARDS);
     let failed = *random.pick(&[busy, busy, busy, any, gateway, gateway]);
-    let others = all_but(sim, failed);
+    let others = sim.others(failed);
     let state = match random.below(5) {
         0 | 1 if failed != gateway => {
             sim.crash_losing_unsynced(failed);
@@ -100,13 +94,13 @@ pub fn an_outage_stays_local(sim: &mut Sim, reach: Reach) {
             false => all.append_to_all(random),
         };
         commits(sim, gateways[0], transaction, &when);
-        return recovers(sim, reach);
+        return sim.recover();
     }
     if random.chance(0.05) {
         // A crowd that waits for the failed node fills every limit on transactions in progress, at a gateway or a shard.
         let gateway = *random.pick(&gateways);
-        for _ in 0..33 {
-            let steps = vec![source.append(key)];
+        for value in CROWD_VALUES {
+            let steps = vec![Step::Append(key, value)];
             sim.request(gateway, Transaction { steps });
         }
         sim.run_for(GAP);
@@ -114,7 +108,8 @@ pub fn an_outage_stays_local(sim: &mut Sim, reach: Reach) {
         // A design that takes turns gets all the time that it needs.
         sim.heal();
         sim.run_for(PATIENCE);
-        return recovers(sim, reach);
+        all_were_answered(sim);
+        return sim.recover();
     }
     // A long series pushes the interrupted transaction out of every table of recent ones.
     let count = if random.chance(0.04) {
@@ -146,7 +141,7 @@ pub fn an_outage_stays_local(sim: &mut Sim, reach: Reach) {
         sim.request(gateways[0], source.append_to_all(random));
         sim.run_for(GAP);
     }
-    recovers(sim, reach);
+    sim.recover();
 }
 
 /// A transaction on all three shards stalls halfway. A rival overtakes it on two of them, and shards restart before or
@@ -190,7 +185,7 @@ pub fn a_transaction_is_overtaken(sim: &mut Sim) {
         sim.run_for(ms(2));
         power_cut(sim);
     }
-    recovers(sim, Reach::ManyShards);
+    sim.recover();
 }
 
 /// Begins transactions at a gateway that is about to be lost. Returns that gateway, and the other one.
@@ -218,7 +213,7 @@ pub fn a_gateway_dies(sim: &mut Sim) {
     let shard = shard_of(*random.pick(&source.keys));
     match random.below(4) {
         0 => sim.crash_losing_unsynced(shard),
-        1 => sim.partition(&[shard], &all_but(sim, shard)),
+        1 => sim.isolate(shard),
         _ => {}
     }
     if random.chance(0.4) {
@@ -228,7 +223,7 @@ pub fn a_gateway_dies(sim: &mut Sim) {
     sim.mend();
     sim.restart(shard);
 
-    becomes_calm(sim, &[survivor]);
+    becomes_calm(sim);
     if random.chance(0.3) {
         // A writer is the first to meet the locks.
         let when = format!("long after {} died", sim.name(dead));
@@ -248,7 +243,7 @@ pub fn a_gateway_returns(sim: &mut Sim) {
     let [lost, other] = doomed(sim, random, &mut source);
     match random.chance(0.5) {
         true => sim.pause(lost),
-        false => sim.partition(&[lost], &all_but(sim, lost)),
+        false => sim.isolate(lost),
     }
     if random.chance(0.25) {
         power_cut(sim);
@@ -266,7 +261,7 @@ pub fn a_gateway_returns(sim: &mut Sim) {
         sim.run_for(GAP);
         after_messages(sim, random.within(1..4), 5_000);
     } else {
-        becomes_calm(sim, &[other]);
+        becomes_calm(sim);
         let when = format!("long after {} was lost", sim.name(lost));
         // A read overtakes the lost transaction unnoticed. An append changes what that transaction has read.
         let transaction = match random.chance(0.6) {
@@ -282,7 +277,7 @@ pub fn a_gateway_returns(sim: &mut Sim) {
         }
         is_serializable(sim);
     }
-    recovers(sim, Reach::ManyShards);
+    sim.recover();
 }
 
 /// A gateway is lost with many transactions that share no key. All of them must be cleaned up in time, and for good.
@@ -298,7 +293,7 @@ fn a_crowd_is_stranded(sim: &mut Sim, random: &mut Random) {
     }
     after_messages(sim, random.within(1..16) * pairs.len() as u64, 100);
     sim.pause(lost);
-    becomes_calm(sim, &[other]);
+    becomes_calm(sim);
 
     // Those that meet the locks all come at once, so that none of them gains time from the others.
     let first = sim.history().len();
@@ -309,7 +304,7 @@ fn a_crowd_is_stranded(sim: &mut Sim, random: &mut Random) {
     sim.run_for(PROMPTLY);
     let when = format!("long after {} was lost", sim.name(lost));
     all_committed_since(sim, first, &when);
-    recovers(sim, Reach::ManyShards);
+    sim.recover();
 }
 
 /// A gateway restarts in the middle of a transaction, and begins another. Duplicates of old answers are still in flight.
@@ -329,8 +324,8 @@ pub fn a_gateway_restarts(sim: &mut Sim) {
         sim.request(gateway, source.any(random));
     }
     if random.chance(0.8) {
-        sim.cut(&[gateway], &all_but(sim, gateway));
+        sim.cut(&[gateway], &sim.others(gateway));
     }
     sim.run_for(DELAY);
-    recovers(sim, Reach::ManyShards);
+    sim.recover();
 }

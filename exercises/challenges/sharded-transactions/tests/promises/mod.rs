@@ -1,6 +1,7 @@
 //! The promises of the contract, as checks.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::time::Duration;
 
 use consistency::transactions::{self as judged, assert_strictly_serializable};
@@ -10,7 +11,7 @@ use sharded_transactions::api::{
     shard_of,
 };
 use simulator::history::CallRecord;
-use simulator::{NodeId, Simulation, assert_kept, broken, in_words, ms, secs};
+use simulator::{FaultState, NodeId, Simulation, Time, assert_kept, broken, in_words, ms, secs};
 
 use super::clients::{Reach, Source};
 
@@ -22,7 +23,7 @@ pub const PATIENCE: Duration = secs(60);
 /// The longest delay of a message.
 pub const DELAY: Duration = ms(100);
 
-const IS_ANSWERED: &str = "a gateway that stays up answers every call in time";
+pub const IS_ANSWERED: &str = "a gateway that stays up answers every call in time";
 const COMMITS_ALONE: &str = "a transaction commits if nothing that it needs is down or in use";
 
 /// Checks that committed transactions are strictly serializable, and that the others left nothing partial behind.
@@ -77,42 +78,134 @@ pub fn all_were_answered(sim: &Sim) {
     }
 }
 
+/// Returns the gateway or shard that is down, paused, or cut off in at least one direction, if nothing else is wrong.
+fn failed_node(faults: &FaultState) -> Option<NodeId> {
+    let servers = || GATEWAYS.into_iter().chain(SHARDS);
+    servers().find(|&node| {
+        let others = || servers().chain([ORACLE]).filter(|it| *it != node);
+        (others().all(|it| !faults.can_reach(node, it))
+            || others().all(|it| !faults.can_reach(it, node)))
+            && others().all(|one| others().all(|other| faults.can_reach(one, other)))
+    })
+}
+
+/// Returns the gateway that is lost, if nothing else is wrong.
+pub fn lost_gateway(faults: &FaultState) -> Option<NodeId> {
+    let node = failed_node(faults).filter(|it| GATEWAYS.contains(it))?;
+    let mut nodes = GATEWAYS.into_iter().chain(SHARDS).chain([ORACLE]);
+    nodes
+        .all(|it| it == node || !faults.can_reach(node, it) && !faults.can_reach(it, node))
+        .then_some(node)
+}
+
 /// Checks the promises about a calm store, for a run without faults.
 pub fn made_progress(sim: &Sim) {
+    let calm = Time::ZERO..sim.now() + Duration::from_micros(1);
+    commits_during(
+        sim,
+        sim.history().calls().collect(),
+        &calm,
+        "nothing went wrong",
+    );
+}
+
+/// Checks the promises about a calm store with all of its nodes, and about an outage that begins in one.
+pub fn commits_when_calm(sim: &Sim) {
     let history = sim.history();
-    for group in groups(history.calls().collect()) {
-        let limit = if group.len() == 1 { PROMPTLY } else { RECOVERY };
-        for call in &group {
-            let took = call.outcome.answered_at().map(|at| at.since(call.called));
-            assert_kept!(
-                IS_ANSWERED,
-                took.is_some_and(|took| took <= limit),
-                "Expected {} to answer {:?} within {}, because nothing went wrong; {}.",
-                sim.name(call.node),
-                call.request,
-                in_words(limit),
-                took.map_or("it did not answer".to_owned(), |took| format!(
-                    "it took {}",
-                    in_words(took)
-                ))
-            );
-        }
-        if group
-            .iter()
-            .any(|call| call.outcome.response() != Some(&Response::Aborted))
+    // A script can begin and end a fault at time 0, which leaves no trace in the periods.
+    let begins_calm = history.calls().all(|call| call.called > Time::ZERO);
+    let mut calm_until = None;
+    for (start, end, faults) in sim.stable_periods() {
+        let from = if begins_calm && start == Time::ZERO {
+            start
+        } else {
+            start + RECOVERY + GAP
+        };
+        if faults.is_healthy() && from < end {
+            let calls = history.calls().filter(|call| matters_after(call, start));
+            commits_during(sim, calls.collect(), &(from..end), "the store was calm");
+            calm_until = Some(end);
+        } else if calm_until == Some(start)
+            && let Some(failed) = failed_node(&faults)
         {
+            let calls = unaffected(
+                history.calls().filter(|call| call.called <= end).collect(),
+                failed,
+            );
+            let why = format!("it does not need {}", sim.name(failed));
+            for alone in groups(calls).into_iter().filter(|group| group.len() == 1) {
+                commits_during(sim, alone, &(start..end), &why);
+            }
+        }
+    }
+}
+
+/// Checks the promises about a calm store that has lost a gateway.
+pub fn commits_without_a_gateway(sim: &Sim) {
+    for (start, end, faults) in sim.stable_periods() {
+        let calm = start + RECOVERY + GAP..end;
+        if !calm.is_empty()
+            && let Some(lost) = lost_gateway(&faults)
+        {
+            let (history, why) = (
+                sim.history(),
+                format!("{} was lost long before", sim.name(lost)),
+            );
+            let calls = history
+                .calls()
+                .filter(|call| call.node != lost && matters_after(call, start));
+            commits_during(sim, calls.collect(), &calm, &why);
+        }
+    }
+}
+
+/// Returns whether a call can still compete once the store has recovered from a fault that ended at this time.
+fn matters_after(call: &Record, fault: Time) -> bool {
+    call.outcome.answered_at().unwrap_or(call.called) > fault
+}
+
+/// Returns the calls that the outage of a node does not affect.
+fn unaffected(mut calls: Vec<&Record>, failed: NodeId) -> Vec<&Record> {
+    let mut keys: BTreeSet<Key> = ('a'..='z').filter(|key| shard_of(*key) == failed).collect();
+    while let Some(index) = calls
+        .iter()
+        .position(|call| call.node == failed || !call.request.keys().is_disjoint(&keys))
+    {
+        keys.extend(calls.remove(index).request.keys());
+    }
+    calls
+}
+
+/// Checks that one transaction commits in each group that lies within this time, and promptly if it is alone.
+fn commits_during(sim: &Sim, calls: Vec<&Record>, time: &Range<Time>, why: &str) {
+    for group in groups(calls) {
+        if group.iter().any(|call| call.called < time.start) {
             continue;
         }
         let (first, gateway) = (&group[0].request, sim.name(group[0].node));
+        let (due, answered) = (group[0].called + PROMPTLY, group[0].outcome.answered_at());
+        assert_kept!(
+            IS_ANSWERED,
+            group.len() > 1 || due >= time.end || answered.is_some_and(|at| at <= due),
+            "Expected {gateway} to answer {first:?} within {}: {why}, and no transaction competed with it. It {}.",
+            in_words(PROMPTLY),
+            answered.map_or("did not answer".to_owned(), |at| format!(
+                "answered at {at}"
+            ))
+        );
+        let is_aborted = |call: &&Record| {
+            call.outcome.response() == Some(&Response::Aborted)
+                && call.outcome.answered_at() < Some(time.end)
+        };
         match group.len() {
+            _ if !group.iter().all(is_aborted) => {}
             1 => broken!(
                 COMMITS_ALONE,
-                "Expected {gateway} to commit {first:?}: nothing went wrong, and no transaction competed with it. \
-                 It answered `Aborted`."
+                "Expected {gateway} to commit {first:?}: {why}, and no transaction competed with it. It answered `Aborted`."
             ),
             count => broken!(
                 "without faults, at least one of any competing transactions commits",
-                "Expected at least one of {count} competing transactions to commit, because nothing went wrong; \
+                "Expected at least one of {count} competing transactions to commit, because {why}; \
                  all were aborted. The first is {first:?}, at {gateway}."
             ),
         }
@@ -148,26 +241,11 @@ fn groups(mut calls: Vec<&Record>) -> Vec<Vec<&Record>> {
     groups
 }
 
-/// Lets the store become calm, now that the last fault has ended. Checks that these gateways answer in time.
-pub fn becomes_calm(sim: &mut Sim, gateways: &[NodeId]) {
+/// Lets the store become calm, now that the last fault has ended. A lost gateway stays lost.
+pub fn becomes_calm(sim: &mut Sim) {
     // The fault of a delayed message ends only when it arrives.
-    sim.run_for(DELAY);
-    // A client of the workload may send its next transaction only now.
-    loop {
-        sim.run_for(RECOVERY);
-        let waiting = sim.waiting();
-        let Some(call) = waiting.calls().find(|call| gateways.contains(&call.node)) else {
-            break;
-        };
-        assert_kept!(
-            IS_ANSWERED,
-            sim.now().since(call.called) < RECOVERY,
-            "Expected {} to answer {:?} within {} after the last fault; it did not answer.",
-            sim.name(call.node),
-            call.request,
-            in_words(RECOVERY)
-        );
-    }
+    sim.run_for(DELAY + RECOVERY);
+    sim.await_answers();
     sim.run_for(GAP);
     is_serializable(sim);
 }
@@ -250,27 +328,16 @@ pub fn is_usable(sim: &mut Sim, reach: Reach, gateways: &[NodeId]) {
     sim.run_for(GAP);
 }
 
-/// Ends all faults, and checks everything that must hold afterward.
-pub fn recovers(sim: &mut Sim, reach: Reach) {
-    is_serializable(sim);
-    sim.heal();
-    becomes_calm(sim, &GATEWAYS);
-    let mut gateways = GATEWAYS;
-    sim.random().shuffle(&mut gateways);
-    is_usable(sim, reach, &gateways);
-}
-
 /// Crashes and restarts the shards and the oracle, all at once.
 pub fn power_cut(sim: &mut Sim) {
     for node in SHARDS.into_iter().chain([ORACLE]) {
-        sim.crash_losing_unsynced(node);
-        sim.restart(node);
+        sim.reboot(node);
     }
 }
 
 /// Checks that every answer so far still holds after a power cut.
-pub fn survives_a_power_cut(sim: &mut Sim, reach: Reach, gateways: &[NodeId]) {
+pub fn survives_a_power_cut(sim: &mut Sim, reach: Reach, gateway: NodeId) {
     power_cut(sim);
-    becomes_calm(sim, gateways);
-    can_be_read(sim, reach, gateways[0]);
+    becomes_calm(sim);
+    can_be_read(sim, reach, gateway);
 }
