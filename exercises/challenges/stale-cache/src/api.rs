@@ -28,6 +28,9 @@
 //!   comes from a `Put` that a crash left unanswered.
 //! - **Cached.** While no `Put` is in progress, 100 `Get`s for one item, one every 5 ms, cause at most [`READS`] database
 //!   reads of that item. This holds for up to ten items at a time, and even right after a `Put`.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events. Retries that pile up during a long partition can reach this limit.
 
 use std::collections::BTreeMap;
 use std::fmt::{self, Debug};

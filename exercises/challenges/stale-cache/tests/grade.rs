@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use simulator::{
-    Detours, Faults, NodeId, Random, Scenario, Simulation, Time, Workload, assert_kept, broken,
-    in_words, ms, scenario, secs,
+    Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Simulation, Specification,
+    Time, Workload, assert_kept, broken, in_words, ms, secs, specification,
 };
 use stale_cache::Shop;
 use stale_cache::api::{
@@ -28,16 +28,51 @@ const IS_FAST: &str = "a healthy shop answers within 20 ms";
 const IS_CURRENT: &str = "a healthy shop shows the newest price";
 const IS_CACHED: &str = "in a healthy shop, 100 Gets cause at most ten database reads";
 
-fn shop() -> Scenario<Machine<Shop>> {
-    scenario(Machine::new)
+fn contract() -> Specification<Machine<Shop>> {
+    specification(Machine::new)
         .names(&["db", "cache", "web-a", "web-b"])
+        .requests(|g| {
+            let (item, price) = (any_item(g)?, g.value());
+            Some(*g.random().pick(&[get(item), put(item, price)]))
+        })
+        .reads(|g| any_item(g).map(get))
+        // A design may serve the calls for one item in turn. `a_crowd_is_served` has more clients, with different items.
+        .clients(8)
+        .max_requests(1_500)
+        .faults(all_faults().skew(secs(10)))
+        .safety(rows_come_from_puts)
+        .safety(answers_are_true_and_fresh)
+        .safety(calls_are_fast_until_the_first_fault)
+        .deadline(Deadline::new(IS_FAST, FAST).after_recovery(RECOVERY))
+        .deadline(Deadline::new(IS_ANSWERED, RECOVERY))
+        .eventually(Duration::ZERO, look_at_prices)
+        .eventually(RECOVERY, the_shop_is_healthy)
+}
+
+fn all_faults() -> Faults {
+    Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(80))
+        .partitions(1)
+        .one_way_partitions(1)
+        .crashes_of(3, [CACHE, WEB[0], WEB[1]])
+        .down_for(ms(1)..ms(60))
+        .lose_unsynced()
+        .pauses(1)
+}
+
+fn shop() -> Scenario<Machine<Shop>> {
+    contract()
+        .scenario()
         .operation_is_a("call")
         .client_patience(secs(30))
-        .witness("a client was told a price", |sim| {
-            let history = sim.history();
-            let mut responses = history.answered().map(|(_, response, _)| response);
-            responses.any(|response| matches!(response, Response::Price(_)))
-        })
+}
+
+/// Draws the item of a request to a web server. Small runs have one item, so that their calls meet.
+fn any_item(g: &mut Generator<Machine<Shop>>) -> Option<u64> {
+    let item = if g.size() < 100 { ITEM } else { g.key() };
+    WEB.contains(&g.node()).then_some(item)
 }
 
 fn get(item: u64) -> Request {
@@ -118,12 +153,24 @@ fn item_of(request: Request) -> u64 {
     item
 }
 
-/// The items that clients have asked about: at least one, and at most four.
+/// The items to check at the end: `ITEM`, the odd items that were used, and a few whose `Put` has no answer.
 fn items(sim: &Sim) -> Vec<u64> {
-    let history = sim.history();
-    let asked: BTreeSet<u64> = history.calls().map(|call| item_of(call.request)).collect();
-    let is_used = |item: &u64| *item == ITEM || asked.contains(item);
-    ODD_ITEMS.into_iter().filter(is_used).collect()
+    let is_used = |item: &u64| *item == ITEM || sim.calls().any(|(_, it, _)| item_of(*it) == *item);
+    let others = unanswered_puts(sim).filter(|item| !ODD_ITEMS.contains(item));
+    let others: BTreeSet<u64> = others.take(3).collect();
+    ODD_ITEMS
+        .into_iter()
+        .filter(is_used)
+        .chain(others)
+        .collect()
+}
+
+/// The items of the `Put`s that have no answer, latest first.
+fn unanswered_puts(sim: &Sim) -> impl Iterator<Item = u64> {
+    sim.calls()
+        .rev()
+        .filter(|(_, request, response)| is_put(**request) && response.is_none())
+        .map(|(_, request, _)| item_of(*request))
 }
 
 /// A request as the rows of a story show it.
@@ -140,9 +187,9 @@ fn is_put(request: Request) -> bool {
 
 /// The promises *True* and *Fresh*, for all calls so far.
 fn answers_are_true_and_fresh(sim: &Sim) {
-    rows_come_from_puts(sim);
     let history = sim.history();
-    let mut stored: BTreeMap<u64, Vec<(Row, Time)>> = BTreeMap::new();
+    // The answered `Put`s, by item and version.
+    let mut stored: BTreeMap<(u64, u64), (Row, Time)> = BTreeMap::new();
     for (call, &response, at) in history.answered() {
         let (request, web) = (call.request, sim.name(call.node));
         let item = item_of(request);
@@ -150,15 +197,12 @@ fn answers_are_true_and_fresh(sim: &Sim) {
             .written()
             .get(&item)
             .map_or(&[][..], Vec::as_slice);
+        let is_written = |row: Row| written.get(row.version.wrapping_sub(1) as usize) == Some(&row);
         let is_true = match (request, response) {
-            (Request::Get { .. }, Response::Price(row)) => {
-                row == Row::INITIAL || written.contains(&row)
-            }
+            (Request::Get { .. }, Response::Price(row)) => row == Row::INITIAL || is_written(row),
             (Request::Put { price, .. }, Response::Stored(row)) => {
-                let others = stored.entry(item).or_default();
-                let is_its_own = others.iter().all(|(other, _)| *other != row);
-                others.push((row, at));
-                is_its_own && row.price == price && written.contains(&row)
+                let is_its_own = stored.insert((item, row.version), (row, at)).is_none();
+                is_its_own && row.price == price && is_written(row)
             }
             _ => false,
         };
@@ -173,11 +217,21 @@ fn answers_are_true_and_fresh(sim: &Sim) {
             }
         );
     }
+    let mut stored = Vec::from_iter(stored);
+    stored.sort_by_key(|(_, (_, at))| *at);
+    let mut stored = stored.into_iter().peekable();
+    let mut newest: BTreeMap<u64, (Row, Time)> = BTreeMap::new();
     for (call, &response, at) in history.answered() {
+        while let Some(((item, version), put)) = stored.next_if(|(_, (_, at))| *at < call.called) {
+            if newest
+                .get(&item)
+                .is_none_or(|(row, _)| row.version < version)
+            {
+                newest.insert(item, put);
+            }
+        }
         let (Response::Price(row) | Response::Stored(row)) = response;
-        let puts = stored.get(&item_of(call.request)).into_iter().flatten();
-        let before = puts.filter(|(_, stored_at)| *stored_at < call.called);
-        if let Some((newest, stored_at)) = before.max_by_key(|(row, _)| row.version) {
+        if let Some((newest, stored_at)) = newest.get(&item_of(call.request)) {
             // The Put is spelled as in stories, so that even a short story has its rows.
             assert_kept!(
                 IS_FRESH,
@@ -194,15 +248,16 @@ fn answers_are_true_and_fresh(sim: &Sim) {
 
 /// The database has created at most one row per `Put`, and no other rows.
 fn rows_come_from_puts(sim: &Sim) {
-    let history = sim.history();
+    let mut counts: BTreeMap<(u64, u64), (usize, usize)> = BTreeMap::new();
+    for (_, request, _) in sim.calls() {
+        if let Request::Put { item, price } = *request {
+            counts.entry((item, price)).or_default().0 += 1;
+        }
+    }
     for (&item, rows) in database(sim).written() {
         for &Row { price, .. } in rows {
-            let request = put(item, price);
-            let puts = history
-                .calls()
-                .filter(|call| call.request == request)
-                .count();
-            let writes = rows.iter().filter(|row| row.price == price).count();
+            let (puts, writes) = counts.entry((item, price)).or_default();
+            *writes += 1;
             assert_kept!(
                 IS_TRUE,
                 writes <= puts,
@@ -213,13 +268,17 @@ fn rows_come_from_puts(sim: &Sim) {
     }
 }
 
-/// The promise *Fast*, for all calls since this time.
-fn calls_were_fast(sim: &Sim, since: Time) {
-    for call in sim.history().calls().filter(|call| call.called >= since) {
+/// The promise *Fast* also holds right from the start, without any time for recovery.
+fn calls_are_fast_until_the_first_fault(sim: &Sim) {
+    let end = match sim.stable_periods().first() {
+        Some((Time::ZERO, end, faults)) if faults.is_healthy() && *end > Time::ZERO + FAST => *end,
+        _ => return,
+    };
+    for call in sim.history().calls() {
         let answered = call.outcome.answered_at();
         assert_kept!(
             IS_FAST,
-            answered.unwrap_or(sim.now()) <= call.called + FAST,
+            answered.unwrap_or(end).min(end) <= call.called + FAST,
             "Expected {} to answer {}, sent at {}, within {} while the shop is healthy; {}.",
             sim.name(call.node),
             spelled(call.request),
@@ -253,12 +312,28 @@ fn try_to(sim: &mut Sim, web: NodeId, request: Request) {
     sim.run_for(Duration::from_micros(100));
 }
 
-/// Clients look at the prices, before an old row can expire.
+/// Random numbers for a check that follows a script. They do not repeat those of the script.
+fn new_random(sim: &Sim) -> Random {
+    Random::from_seed(sim.random().below(u64::MAX) ^ sim.now().as_micros())
+}
+
+/// Clients look at the prices after the last fault, before an old row can expire.
 fn look_at_prices(sim: &mut Sim) {
+    let random = &mut new_random(sim);
+    let ended = sim.stable_periods().last().map_or(sim.now(), |it| it.0);
+    sim.run_for(ms(*random.pick(&[0, 0, 5, 5, 60])));
     for item in items(sim) {
         for web in WEB {
             try_to(sim, web, get(item));
         }
+    }
+    // The item of an interrupted `Put` may stay popular, so that its old row is never idle.
+    let popular = unanswered_puts(sim).next().filter(|_| random.chance(0.25));
+    while let Some(item) = popular
+        && sim.now() + ms(90) < ended + RECOVERY
+    {
+        sim.run_for(ms(90));
+        sim.request(*random.pick(&WEB), get(item));
     }
 }
 
@@ -288,7 +363,7 @@ fn prices_are_current(sim: &mut Sim) {
 
 /// The promise *Cached*.
 fn items_are_cached(sim: &mut Sim, items: &[u64], random: &mut Random) {
-    let (since, calls) = (sim.now(), sim.history().len());
+    let calls = sim.history().len();
     let is_quiet = sim.waiting().is_empty();
     let before: Vec<u64> = items
         .iter()
@@ -312,7 +387,7 @@ fn items_are_cached(sim: &mut Sim, items: &[u64], random: &mut Random) {
         }
     }
     sim.run_for(FAST);
-    calls_were_fast(sim, since);
+    sim.check_promises();
 }
 
 /// Whether one more `Get` reads the database. That breaks no promise, but it makes the costly check of *Cached* worthwhile.
@@ -323,27 +398,10 @@ fn still_misses(sim: &mut Sim, web: NodeId) -> bool {
     database(sim).reads(ITEM) > before
 }
 
-/// The promise *Answered*. Lets time pass until no call from before the end of the last fault is waiting.
-fn calls_are_answered(sim: &mut Sim, ended: Time) {
-    while let Some(call) = sim.waiting().calls().find(|call| call.called <= ended) {
-        let left = (ended + RECOVERY).since(sim.now());
-        assert_kept!(
-            IS_ANSWERED,
-            !left.is_zero(),
-            "Expected {} to answer {}, sent at {}, within {} after the last fault ended at {ended}; it did not.",
-            sim.name(call.node),
-            spelled(call.request),
-            call.called,
-            in_words(RECOVERY),
-        );
-        sim.run_for(left.min(ms(20)));
-    }
-}
-
-/// Lets the time for recovery pass, and checks every promise. Call it when the last fault has ended.
-fn the_shop_recovers(sim: &mut Sim, ended: Time, random: &mut Random) {
-    calls_are_answered(sim, ended);
-    sim.run_for((ended + RECOVERY).since(sim.now()));
+/// The promises *Current* and *Cached*.
+fn the_shop_is_healthy(sim: &mut Sim) {
+    let random = &mut new_random(sim);
+    sim.check_promises();
     prices_are_current(sim);
     // A fault may have left the item stuck outside the cache, and a Put could hide that.
     if still_misses(sim, *random.pick(&WEB)) {
@@ -357,20 +415,13 @@ fn the_shop_recovers(sim: &mut Sim, ended: Time, random: &mut Random) {
         }
         prices_are_current(sim);
     }
-    answers_are_true_and_fresh(sim);
 }
 
-/// The check of a run with random faults, in which a message can be this late.
-fn prices_are_right(latest: Duration) -> impl Fn(&mut Sim) {
-    move |sim| {
-        let random = &mut sim.random();
-        answers_are_true_and_fresh(sim);
-        sim.run_for(latest);
-        sim.heal();
-        let ended = sim.now() + latest;
-        look_at_prices(sim);
-        the_shop_recovers(sim, ended, random);
-    }
+/// Lets the faults go on until the late messages of the workload have arrived, and then checks every promise.
+fn recover_after(sim: &mut Sim, latest: Duration) {
+    sim.check_promises();
+    sim.run_for(latest);
+    sim.recover();
 }
 
 /// Lets time pass until some moment of a call that has just begun. Most designs need less than 5 ms for it.
@@ -407,11 +458,7 @@ fn a_get_is_overtaken(sim: &mut Sim, meanwhile: impl Fn(&mut Sim, &mut Random, N
     sim.resume(slow);
     sim.run_for(ms(10));
     try_to(sim, slow, get(ITEM));
-    sim.heal();
-    let ended = sim.now();
-    calls_are_answered(sim, ended);
-    look_at_prices(sim);
-    the_shop_recovers(sim, ended, random);
+    sim.recover();
 }
 
 /// Hundreds of calls for different items are in progress at once.
@@ -421,8 +468,6 @@ fn a_crowd_is_served(sim: &mut Sim) {
         sim.request(WEB[1], put(item + 70, 50));
     }
     sim.run_for(FAST * 2);
-    calls_were_fast(sim, Time::ZERO);
-    answers_are_true_and_fresh(sim);
 }
 
 #[test]
@@ -436,7 +481,7 @@ fn prices_are_right_on_a_quiet_day() {
         .seeds(300)
         .check(|sim| {
             sim.run_for(FAST * 2);
-            calls_were_fast(sim, Time::ZERO);
+            sim.check_promises();
             prices_are_current(sim);
             answers_are_true_and_fresh(sim);
             if sim.random().chance(0.05) {
@@ -461,7 +506,6 @@ fn popular_items_put_little_load_on_the_database() {
             items_are_cached(sim, &popular, random);
             ask(sim, *random.pick(&WEB), put(ITEM, 1));
             items_are_cached(sim, &[ITEM], random);
-            answers_are_true_and_fresh(sim);
         });
 }
 
@@ -476,7 +520,7 @@ fn a_slow_network_brings_no_old_price_back() {
         .operations(2, 6)
         .schedules(600)
         .seeds(800)
-        .check(prices_are_right(ms(70)));
+        .check(|sim| recover_after(sim, ms(70)));
 }
 
 #[test]
@@ -552,7 +596,7 @@ fn a_crash_of_the_cache_during_a_put_brings_no_old_price_back() {
         // Seeds seldom bring a late fill and such a crash together, but schedules do.
         .schedules(5_000)
         .seeds(200)
-        .check(|sim| answers_are_true_and_fresh(sim));
+        .check(|_| {});
 }
 
 #[test]
@@ -578,7 +622,7 @@ fn lost_and_repeated_messages_bring_no_old_price_back() {
         .schedules(1_500)
         .seeds(16_000)
         .detours(detours(network()).runs(400))
-        .check(|sim| answers_are_true_and_fresh(sim));
+        .check(|_| {});
 }
 
 #[test]
@@ -597,7 +641,7 @@ fn a_crashed_web_server_leaves_no_old_price_behind() {
         .schedules(300)
         .seeds(700)
         .check(|sim| {
-            prices_are_right(ms(40))(sim);
+            recover_after(sim, ms(40));
             a_put_is_cut_short(sim);
         });
 }
@@ -610,63 +654,32 @@ fn a_put_is_cut_short(sim: &mut Sim) {
     run_into_the_call(sim, random);
     let crashing = [&[web][..], &[web], &[web, CACHE], &WEB];
     for &node in *random.pick(&crashing) {
-        sim.crash_losing_unsynced(node);
-        sim.restart(node);
+        sim.reboot(node);
     }
-    let ended = sim.now();
-    if random.chance(0.25) {
-        // The item stays popular, so its row is never idle.
-        while sim.now() + ms(90) < ended + RECOVERY {
-            sim.run_for(ms(90));
-            sim.request(*random.pick(&WEB), get(ITEM));
-        }
-    }
-    the_shop_recovers(sim, ended, random);
+    sim.recover();
 }
 
 #[test]
 fn prices_are_right_whatever_goes_wrong() {
-    let faults = || {
-        Faults::none()
-            .loss(0.1)
-            .duplication(0.1)
-            .delay(ms(1)..ms(80))
-            .partitions(1)
-            .one_way_partitions(1)
-            .crashes_of(3, [CACHE, WEB[0], WEB[1]])
-            .down_for(ms(1)..ms(60))
-            .lose_unsynced()
-            .pauses(1)
-    };
-    shop()
+    contract()
+        .standard()
+        .operation_is_a("call")
+        .client_patience(secs(30))
         .promise("whatever goes wrong, no old price comes back, and the shop recovers")
         .workload(|w| {
             shoppers(w);
             late_shoppers(w, ms(30));
             late_shoppers(w, ms(100));
         })
-        .faults(faults().skew(secs(10)))
         .operations(2, 8)
         .schedules(500)
-        .seeds(600)
-        .detours(detours(faults()).runs(600))
-        .check(|sim| {
-            sim.heal();
-            // A late duplicate of a late message may still be in flight.
-            let (random, ended) = (&mut sim.random(), sim.now() + ms(160));
-            the_shop_recovers(sim, ended, random);
-        });
+        .seeds(1_200)
+        .detours(detours(all_faults()).runs(600))
+        .check(Sim::recover);
 }
 
 fn detours(faults: Faults) -> Detours<Machine<Shop>> {
-    let last_check = |sim: &mut Sim| {
-        let (random, ended) = (&mut sim.random(), sim.now());
-        sim.run_for(ms(*random.pick(&[0, 5, 5, 60])));
-        calls_are_answered(sim, ended);
-        look_at_prices(sim);
-        the_shop_recovers(sim, ended, random);
-    };
-    Detours::new(faults, last_check).requests(|random, node, number| {
+    Detours::new(faults, Sim::recover).requests(|random, node, number| {
         let request = *random.pick(&[get(ITEM), put(ITEM, 200 + number as u64)]);
         WEB.contains(&node).then_some(request)
     })
