@@ -16,6 +16,9 @@
 //! - If a node cannot reach a majority at all between the request and the deadline, it answers `Refused`.
 //! - If the network partitions during a call, the node may give any answer that is true.
 //! - A node's state does not grow with the number of calls that it has answered.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use std::time::Duration;
 

@@ -7,7 +7,8 @@ use cp_register::Replica;
 use cp_register::api::{DEADLINE, Request, Response};
 use simulator::history::{Meaning, Register, register};
 use simulator::{
-    Detours, Faults, NodeId, Random, Scenario, Scope, Simulation, Workload, in_words, ms, scenario,
+    Deadline, Detours, FaultState, Faults, NodeId, Random, Scenario, Scope, Simulation,
+    Specification, Workload, assert_kept, in_words, ms, specification,
 };
 
 const N0: NodeId = NodeId::new(0);
@@ -18,14 +19,56 @@ const N4: NodeId = NodeId::new(4);
 const THREE: [NodeId; 3] = [N0, N1, N2];
 const FIVE: [NodeId; 5] = [N0, N1, N2, N3, N4];
 
-/// The witness makes sure that some writes succeed: a node that refuses every call would break no other promise.
+const NO_NEEDLESS_FAILURE: &str = "a call succeeds if its node can reach a majority in time";
+
+fn contract() -> Specification<Replica> {
+    specification(Replica::new)
+        // Few calls are writes: they hide what earlier writes have left.
+        .requests(|g| g.random().chance(0.6).then(|| Request::Write(g.value())))
+        .reads(|_| Some(Request::Read))
+        .clients(12)
+        .max_requests(60)
+        .faults(bad_network().partitions(2).partition_for(ms(100)..ms(800)))
+        .safety(together_they_are_one_register)
+        .safety(only_a_minority_refuses)
+        .deadline(
+            Deadline::new("every call is answered by its deadline", DEADLINE).despite_faults(),
+        )
+}
+
+/// Everything that the contract allows the network to do.
+fn bad_network() -> Faults {
+    Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1)
+}
+
 fn replicas() -> Scenario<Replica> {
-    scenario(Replica::new).witness("a write was acknowledged", |sim| {
-        let history = sim.history();
-        history
-            .answered()
-            .any(|(_, response, _)| *response == Response::Written)
-    })
+    contract()
+        .scenario()
+        .witness("a write was acknowledged", has_written)
+}
+
+/// For scenarios whose faults are too mild to excuse a failed call.
+fn available_replicas() -> Scenario<Replica> {
+    let deadline = Deadline::new(NO_NEEDLESS_FAILURE, DEADLINE).despite_faults();
+    contract()
+        .deadline(deadline.expecting(is_success))
+        .scenario()
+        .witness("a write was acknowledged", has_written)
+}
+
+fn is_success(response: &Response) -> bool {
+    matches!(response, Response::Written | Response::Value(_))
+}
+
+/// A run in which no write was acknowledged shows nothing about the register.
+fn has_written(sim: &Simulation<Replica>) -> bool {
+    sim.calls()
+        .any(|(.., response)| response == Some(&Response::Written))
 }
 
 /// Clients that write and read at any of these nodes. Each client waits for its own answers, but not for other clients.
@@ -104,41 +147,50 @@ fn together_they_are_one_register(sim: &Simulation<Replica>) {
         .assert_linearizable(Register::starting_with(0));
 }
 
-/// Every call was answered by its deadline.
-fn in_time(sim: &Simulation<Replica>) {
-    for call in sim.history().calls() {
-        let Some(at) = call.outcome.answered_at() else {
-            panic!(
-                "Expected {} to answer {:?}, sent at {}, within {}; it did not.",
-                call.node,
-                call.request,
-                call.called,
-                in_words(DEADLINE)
-            );
+/// Judges the calls during which the network either did not change, or only healed.
+fn only_a_minority_refuses(sim: &Simulation<Replica>) {
+    let (periods, half) = (sim.stable_periods(), sim.nodes().len() / 2);
+    for (call, response, at) in sim.history().answered() {
+        let (node, request, called) = (call.node, call.request, call.called);
+        let next = periods.partition_point(|(start, ..)| *start < called);
+        let Some((_, end, faults)) = periods[..next].last().filter(|it| called <= it.1) else {
+            continue;
         };
-        assert!(
-            at <= call.called + DEADLINE,
-            "Expected {} to answer {:?}, sent at {}, within {}; it answered at {at}.",
-            call.node,
-            call.request,
-            call.called,
-            in_words(DEADLINE)
-        );
+        let heals_in_time = periods.get(next).is_some_and(|(start, until, faults)| {
+            start == end
+                && faults.is_healthy()
+                && *end + ms(101) <= called + DEADLINE
+                && at <= *until
+        });
+        if heals_in_time || at <= *end && faults.connected_to(node).len() > half {
+            assert_kept!(
+                NO_NEEDLESS_FAILURE,
+                is_success(response),
+                "Expected {node} to complete {request:?}, sent at {called}, because it could reach a majority in time; it \
+                 answered {response:?} at {at}."
+            );
+        } else if at <= *end && side_size(sim, faults, node) <= half {
+            assert_kept!(
+                "a node that cannot reach a majority refuses every call",
+                *response == Response::Refused,
+                "Expected {node} to answer {request:?}, sent at {called}, with Refused, because it could not reach a \
+                 majority; it answered {response:?} at {at}."
+            );
+        }
     }
 }
 
-/// Every call succeeded. For scenarios in which the nodes that get requests can reach a majority.
-fn all_succeeded(sim: &Simulation<Replica>) {
-    for (call, response, at) in sim.history().answered() {
-        assert!(
-            matches!(response, Response::Written | Response::Value(_)),
-            "Expected {} to complete {:?}, sent at {}, because it could reach a majority in time; it answered {response:?} \
-             at {at}.",
-            call.node,
-            call.request,
-            call.called
-        );
+/// Counts the nodes on this node's side of a partition. One-way links count, and so do paths through other nodes.
+fn side_size(sim: &Simulation<Replica>, faults: &FaultState, node: NodeId) -> usize {
+    let (mut side, mut rest) = (vec![node], sim.others(node));
+    let is_linked = |a, b| faults.can_reach(a, b) || faults.can_reach(b, a);
+    while let Some(next) = rest
+        .iter()
+        .position(|a| side.iter().any(|b| is_linked(*a, *b)))
+    {
+        side.push(rest.swap_remove(next));
     }
+    side.len()
 }
 
 /// Once all faults are over, these nodes answer reads.
@@ -181,24 +233,19 @@ fn must_be_refused(sim: &mut Simulation<Replica>, node: NodeId, request: Request
 
 #[test]
 fn no_call_is_refused_on_a_healthy_network() {
-    replicas()
+    available_replicas()
         .promise("on a healthy network, every call succeeds at every node")
         .workload(writes_and_reads(2, &THREE))
         .operations(1, 24)
         .seeds(100)
         .many_operations(300)
         .state_is_bounded_at(THREE)
-        .check(|sim| {
-            in_time(sim);
-            all_succeeded(sim);
-            healed_nodes_can_be_read(sim, &THREE);
-            together_they_are_one_register(sim);
-        });
+        .check(Simulation::recover);
 }
 
 #[test]
 fn a_majority_serves_every_call() {
-    replicas()
+    available_replicas()
         .promise("while one of three nodes is down, every call to the other two succeeds, even if messages are lost")
         .workload(writes_and_reads(2, &[N0, N1]))
         .faults(
@@ -208,11 +255,7 @@ fn a_majority_serves_every_call() {
                 .down_for(ms(20_000)..ms(30_000)),
         )
         .operations(1, 5)
-        .check(|sim| {
-            in_time(sim);
-            all_succeeded(sim);
-            together_they_are_one_register(sim);
-        });
+        .check(Simulation::await_answers);
 }
 
 #[test]
@@ -232,14 +275,13 @@ fn a_partitioned_minority_refuses_every_call() {
             must_succeed(sim, N2, Request::Write(3));
             must_succeed(sim, N3, Request::Read);
             healed_nodes_can_be_read(sim, &[N0, N1]);
-            together_they_are_one_register(sim);
+            sim.check_promises();
             // Once more, but now the first call to a node that has missed a write is another write.
             sim.partition(&[N0, N1], &[N2, N3, N4]);
             must_succeed(sim, N2, Request::Write(4));
             sim.mend();
             must_succeed(sim, N0, Request::Write(5));
             must_succeed(sim, N3, Request::Read);
-            together_they_are_one_register(sim);
         });
 }
 
@@ -260,8 +302,7 @@ fn a_later_read_never_returns_an_older_value() {
             sim.partition(&[N1], &[N2, N3, N4]);
             sim.run_for(DEADLINE);
             must_succeed(sim, N3, Request::Read);
-            in_time(sim);
-            together_they_are_one_register(sim);
+            sim.await_answers();
         });
 }
 
@@ -286,7 +327,6 @@ fn a_read_is_correct_while_its_node_is_writing() {
             sim.run_for(ms(1));
             must_succeed(sim, N1, Request::Read);
             sim.run_for(DEADLINE);
-            together_they_are_one_register(sim);
         });
 }
 
@@ -309,16 +349,8 @@ fn a_repeated_value_is_a_new_write() {
             sim.partition(&[N2], &[N0, N1]);
             must_succeed(sim, N0, Request::Write(1));
             sim.run_for(ms(1));
-            match sim.ask(N1, Request::Read, DEADLINE) {
-                Ok(Response::Value(1)) => {}
-                Ok(answer) => panic!(
-                    "Expected n1 to answer Read with Value(1), the latest value written; it answered {answer:?}."
-                ),
-                Err(_) => panic!(
-                    "Expected n1 to answer Read with Value(1), the latest value written; it did not answer within {}.",
-                    in_words(DEADLINE)
-                ),
-            }
+            must_succeed(sim, N1, Request::Read);
+            sim.check_promises();
             sim.mend();
             sim.partition(&[N1], &[N0, N2]);
             sim.request(N0, Request::Write(0));
@@ -328,7 +360,6 @@ fn a_repeated_value_is_a_new_write() {
             sim.partition(&[N0], &[N1, N2]);
             must_succeed(sim, N1, Request::Read);
             sim.run_for(DEADLINE);
-            together_they_are_one_register(sim);
         });
 }
 
@@ -339,9 +370,8 @@ fn a_partition_does_not_split_the_register() {
         .workload(on_both_sides)
         .faults(Faults::none().partitions(1).partition_for(ms(700)..ms(701)))
         .check(|sim| {
-            in_time(sim);
+            sim.await_answers();
             healed_nodes_can_be_read(sim, &THREE);
-            together_they_are_one_register(sim);
         });
 }
 
@@ -359,7 +389,6 @@ fn a_late_answer_does_not_revive_a_refused_write() {
             sim.heal();
             sim.run_for(DEADLINE);
             healed_nodes_can_be_read(sim, &[N1]);
-            together_they_are_one_register(sim);
         });
 }
 
@@ -383,10 +412,7 @@ fn a_refused_write_never_happens() {
         )
         .operations(1, 7)
         .explore(Scope::new().faults(1).timeouts(2).states(30_000))
-        .check(|sim| {
-            healed_nodes_can_be_read(sim, &[N1, N2]);
-            together_they_are_one_register(sim);
-        });
+        .check(|sim| healed_nodes_can_be_read(sim, &[N1, N2]));
 }
 
 #[test]
@@ -412,8 +438,7 @@ fn an_overwritten_write_is_not_refused() {
             sim.mend();
             sim.run_for(DEADLINE);
             must_succeed(sim, N1, Request::Read);
-            in_time(sim);
-            together_they_are_one_register(sim);
+            sim.await_answers();
         });
 }
 
@@ -433,15 +458,12 @@ fn a_nodes_state_does_not_grow_with_refused_calls() {
         .seeds(500)
         .many_operations(100)
         .state_is_bounded_at([N0])
-        .check(|sim| {
-            in_time(sim);
-            together_they_are_one_register(sim);
-        });
+        .check(Simulation::await_answers);
 }
 
 #[test]
 fn a_call_succeeds_if_a_partition_heals_in_time() {
-    replicas()
+    available_replicas()
         .promise(
             "a call succeeds if the partition heals at least 100 ms before the call's deadline",
         )
@@ -456,18 +478,14 @@ fn a_call_succeeds_if_a_partition_heals_in_time() {
         .operations(1, 4)
         .schedules(0)
         .check(|sim| {
-            in_time(sim);
-            all_succeeded(sim);
+            sim.await_answers();
             // The longest partition that a call has to outlast.
             sim.heal();
             sim.partition(&[N0], &[N1, N2]);
             sim.request(N0, Request::Write(100));
             sim.run_for(DEADLINE - ms(101));
             sim.mend();
-            sim.run_for(DEADLINE);
-            in_time(sim);
-            all_succeeded(sim);
-            together_they_are_one_register(sim);
+            sim.await_answers();
         });
 }
 
@@ -485,43 +503,29 @@ fn two_writes_at_one_node_have_one_winner() {
             sim.request(N0, Request::Write(2));
             sim.run_for(DEADLINE);
             healed_nodes_can_be_read(sim, &THREE);
-            together_they_are_one_register(sim);
         });
 }
 
 #[test]
 fn every_call_is_answered_by_its_deadline() {
-    replicas()
+    contract()
+        .standard()
+        .witness("a write was acknowledged", has_written)
         .nodes(5)
         .promise("whatever happens to the network, every call gets a true answer by its deadline")
         .workload(writes_and_reads(3, &FIVE))
-        .faults(
-            Faults::none()
-                .loss(0.1)
-                .duplication(0.1)
-                .delay(ms(1)..ms(60))
-                .partitions(2)
-                .one_way_partitions(1)
-                .partition_for(ms(100)..ms(800)),
-        )
         .operations(2, 8)
+        .seeds(400)
+        .schedules(1_500)
+        .many_operations(200)
+        .state_is_bounded_at(FIVE)
         .detours(detours())
-        .check(|sim| {
-            in_time(sim);
-            healed_nodes_can_be_read(sim, &[N0, N2]);
-            together_they_are_one_register(sim);
-        });
+        .check(Simulation::recover);
 }
 
 /// Detours with every fault that the contract allows.
 fn detours() -> Detours<Replica> {
-    let faults = Faults::none()
-        .loss(0.1)
-        .duplication(0.1)
-        .delay(ms(1)..ms(60))
-        .partitions(1)
-        .one_way_partitions(1);
-    Detours::new(faults, last_check)
+    Detours::new(bad_network(), last_check)
         // Few calls are writes: they hide what earlier writes have left. The numbers differ from the values of workloads.
         .requests(|random, _, number| {
             Some(match random.chance(0.3) {
@@ -543,13 +547,12 @@ fn last_check(sim: &mut Simulation<Replica>) {
         sim.mend();
     }
     must_succeed(sim, *random.pick(&nodes), Request::Read);
-    wait_for_all_calls(sim);
+    sim.await_answers();
     if random.chance(0.3) {
         calls_outlast_a_partition(sim, random);
     }
-    in_time(sim);
+    sim.await_answers();
     healed_nodes_can_be_read(sim, &nodes[..2]);
-    together_they_are_one_register(sim);
 }
 
 /// Many calls wait at a node that is cut off, and the partition heals just in time for them.
@@ -557,7 +560,7 @@ fn calls_outlast_a_partition(sim: &mut Simulation<Replica>, random: &mut Random)
     let mut nodes = sim.nodes();
     random.shuffle(&mut nodes);
     let node = nodes[0];
-    sim.partition(&[node], &nodes[1..]);
+    sim.isolate(node);
     // A node that has failed for a while must not try any less hard.
     for number in 0..*random.pick(&[0, 1, 8]) {
         must_be_refused(sim, node, Request::Write(900 + number));
@@ -580,20 +583,5 @@ fn calls_outlast_a_partition(sim: &mut Simulation<Replica>, random: &mut Random)
             "Expected {node} to complete Read, because the partition healed {} before the deadline; it answered {answer:?}.",
             in_words(early)
         );
-    }
-}
-
-/// Lets time pass until every call is answered or overdue. Clients go on with their next calls in the meantime.
-fn wait_for_all_calls(sim: &mut Simulation<Replica>) {
-    sim.run_for(Duration::ZERO);
-    loop {
-        let history = sim.history();
-        let mut waiting = history
-            .calls()
-            .filter(|call| call.outcome.response().is_none());
-        if waiting.all(|call| call.called + DEADLINE <= sim.now()) {
-            return;
-        }
-        sim.run_for(DEADLINE);
     }
 }
