@@ -24,7 +24,8 @@
 //!   if there is a fault more than [`PATIENCE`] after that `Book`.
 //! - **Quiet.** While every trip is due, the agency sends no orders.
 //!
-//! The simulator fails a run that floods it with events. Repeating each order every 50 ms, or less often, is safe.
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events. Repeating each order every 50 ms, or less often, is safe.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Debug};

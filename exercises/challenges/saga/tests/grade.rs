@@ -7,12 +7,15 @@ use std::ops::Range;
 use std::time::Duration;
 
 use promises::{
-    IS_TRUE, Sim, answers_are_true, due_trips_are_whole, every_call_was_answered,
-    failures_have_reasons, no_call_is_overdue, the_agency_recovers,
+    IS_ANSWERED, IS_TRUE, Sim, answers_are_true, due_trips_are_whole, failures_have_reasons,
+    latest_answers_are_true, no_call_is_overdue, the_agency_recovers,
 };
 use saga::Agency;
-use saga::api::{AGENCY, LIMIT, Machine, PATIENCE, Request, Service};
-use simulator::{Detours, Faults, NodeId, Random, Scenario, Time, Workload, ms, scenario, secs};
+use saga::api::{AGENCY, LIMIT, Machine, PATIENCE, Request, Response, Service};
+use simulator::{
+    Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Specification, Time, Workload,
+    ms, secs, specification,
+};
 
 const AIRLINE: NodeId = Service::Airline.node();
 const HOTEL: NodeId = Service::Hotel.node();
@@ -29,20 +32,50 @@ const TRIP: u64 = 7;
 /// Numbers that a careless table takes for one another, or for no trip.
 const ODD_TRIPS: [u64; 4] = [TRIP, 0, TRIP + (1 << 32), u64::MAX];
 
-/// A scenario for long runs, which check the truth of answers only at the end. It needs no witness, because every run ends with
-/// a trip that must be booked.
-fn busy_agency(promise: &str) -> Scenario<Machine<Agency>> {
-    scenario(Machine::new)
+/// How many trips may be in progress at once.
+const MAX_TRIPS: usize = 100;
+
+fn contract() -> Specification<Machine<Agency>> {
+    let in_time = Deadline::new(IS_ANSWERED, LIMIT);
+    specification(Machine::new)
         .names(&["agency", "airline", "hotel", "bank"])
+        .requests(any_request)
+        .clients(MAX_TRIPS)
+        .max_requests(500)
+        .faults(all_faults().partitions(2).partition_for(ms(1)..secs(8)))
+        // Checking all answers after every event would make long runs slow.
+        .always(IS_TRUE, |sim| latest_answers_are_true(sim, 12))
+        .safety(answers_are_true)
+        .safety(due_trips_are_whole)
+        .safety(failures_have_reasons)
+        .deadline(in_time.when(|faults, _| faults.are_connected(AGENCY, BANK)))
+        .eventually(LIMIT, the_agency_recovers)
+}
+
+fn any_request(g: &mut Generator<Machine<Agency>>) -> Option<Request> {
+    let trip = g.key();
+    if g.node() != AGENCY {
+        // A new key is the number of its request, so a refusal must name the next one.
+        let trip = trip + u64::from(trip == g.number() as u64);
+        return g.random().chance(0.25).then_some(Request::Refuse(trip));
+    }
+    // Any trip that was not answered `Booked` may still be in progress.
+    let books = || g.earlier().filter(|it| matches!(it, Request::Book(_)));
+    let booked = g.responses().filter(|it| **it == Response::Booked).count();
+    match books().count() - booked < MAX_TRIPS {
+        true => Some(Request::Book(trip)),
+        false => books().next_back().copied(),
+    }
+}
+
+fn agency(promise: &str) -> Scenario<Machine<Agency>> {
+    contract()
+        .scenario()
         .promise(promise)
         .operation_is_a("call")
         .client_patience(secs(5))
         .workload(|_| {})
         .schedules(0)
-}
-
-fn agency(promise: &str) -> Scenario<Machine<Agency>> {
-    busy_agency(promise).always(IS_TRUE, answers_are_true)
 }
 
 /// Clients book trips, some of them twice. Each service refuses a trip with this probability.
@@ -60,6 +93,14 @@ fn travelers(refusal: f64) -> impl Fn(&mut Workload<Request>) {
             }
             w.ask(client, AGENCY, Request::Book(trip));
         }
+    }
+}
+
+/// Clients keep asking about each trip for longer than a call may take.
+fn impatient_travelers(w: &mut Workload<Request>) {
+    for client in 0..4 * w.size() {
+        w.ask(client, AGENCY, Request::Book(client as u64 / 7));
+        w.wait(LIMIT / 5);
     }
 }
 
@@ -119,12 +160,6 @@ fn reboot(sim: &mut Sim, random: &mut Random) {
     sim.restart(AGENCY);
 }
 
-/// Ends all faults, and checks every promise. Messages that are in flight can be this `late`.
-fn recover(sim: &mut Sim, late: Duration) {
-    sim.heal();
-    the_agency_recovers(sim, sim.now() + late, Some(sim.now()));
-}
-
 fn network() -> Faults {
     Faults::none()
         .loss(0.1)
@@ -132,7 +167,16 @@ fn network() -> Faults {
         .delay(ms(1)..ms(40))
 }
 
-/// How late the duplicate of a late message can be on that network.
+fn all_faults() -> Faults {
+    network()
+        .partitions(1)
+        .one_way_partitions(1)
+        .pauses(1)
+        .crashes_of(1, [AGENCY])
+        .lose_unsynced()
+}
+
+/// How late the duplicate of a late message can be on the `network`.
 const LATE: Duration = Duration::from_millis(82);
 
 #[test]
@@ -142,7 +186,7 @@ fn a_trip_is_booked() {
         .operations(1, 5)
         .spacing(ms(4))
         .seeds(120)
-        .check(nothing_goes_wrong);
+        .check(Sim::recover);
 }
 
 #[test]
@@ -152,12 +196,7 @@ fn a_refused_trip_leaves_nothing_behind() {
         .operations(1, 4)
         .spacing(ms(4))
         .seeds(120)
-        .check(nothing_goes_wrong);
-}
-
-fn nothing_goes_wrong(sim: &mut Sim) {
-    every_call_was_answered(sim);
-    the_agency_recovers(sim, Time::ZERO, None);
+        .check(Sim::recover);
 }
 
 #[test]
@@ -186,7 +225,7 @@ fn a_brief_fault_fails_no_trip() {
                 sim.run_for(LATE);
                 sim.mend();
             }
-            the_agency_recovers(sim, Time::ZERO + PATIENCE, None);
+            sim.recover();
         });
 }
 
@@ -209,7 +248,7 @@ fn a_silent_airline_or_hotel_keeps_no_client_waiting() {
                 sim.request(AGENCY, Request::Book(TRIP));
                 endure(sim, group, Time::ZERO);
             }
-            recover(sim, Duration::ZERO);
+            sim.recover();
         });
 }
 
@@ -230,7 +269,7 @@ fn a_silent_bank_charges_no_failed_trip() {
                 silence(sim, random, GROUPS[2]);
                 endure(sim, GROUPS[2], sim.now());
             }
-            recover(sim, Duration::ZERO);
+            sim.recover();
         });
 }
 
@@ -250,7 +289,7 @@ fn a_late_order_leaves_nothing_behind() {
             sim.request(AGENCY, Request::Book(TRIP));
             strand_an_order(sim, random);
             sim.run_for(OUTAGE);
-            recover(sim, secs(5) + ms(1));
+            sim.recover();
         });
 }
 
@@ -270,7 +309,7 @@ fn a_crash_leaves_no_trip_half_done() {
         .seeds(400)
         .check(|sim| {
             sim.run_for(ms(20));
-            recover(sim, Duration::ZERO);
+            sim.recover();
         });
 }
 
@@ -289,7 +328,7 @@ fn a_crash_reverses_no_decision() {
             if goes_down(sim) {
                 sim.partition(&[AGENCY], GROUPS[2]);
                 sim.run_for(OUTAGE);
-                return recover(sim, Duration::ZERO);
+                return sim.recover();
             }
             for (trip, group) in (2..).zip(GROUPS[..3].iter().rev()) {
                 sim.partition(&[AGENCY], group);
@@ -299,7 +338,7 @@ fn a_crash_reverses_no_decision() {
                 }
                 sim.mend();
             }
-            recover(sim, Duration::ZERO);
+            sim.recover();
         });
 }
 
@@ -335,7 +374,7 @@ fn a_crash_during_an_outage_changes_no_result() {
         .seeds(900)
         .check(|sim| {
             a_bad_day(sim, false);
-            recover(sim, Duration::ZERO);
+            sim.recover();
         });
 }
 
@@ -357,13 +396,13 @@ fn an_order_that_arrives_unnoticed_leaves_nothing_behind() {
             sim.run_for(LIMIT);
             sim.cut(&SERVICES, &[AGENCY]);
             sim.run_for(secs(8));
-            recover(sim, Duration::ZERO);
+            sim.recover();
         });
 }
 
 #[test]
 fn every_trip_ends_after_a_long_outage() {
-    busy_agency("every trip ends in time, however long a service was silent")
+    agency("every trip ends in time, however long a service was silent")
         .seeds(36)
         .check(|sim| {
             let random = &mut sim.random();
@@ -375,7 +414,7 @@ fn every_trip_ends_after_a_long_outage() {
             }
             silence(sim, random, &SERVICES);
             sim.run_for(secs(*random.pick(&[20, 70, 700])) + ms(random.below(5_000)));
-            recover(sim, Duration::ZERO);
+            sim.recover();
             trips_survive_a_brief_outage(sim, random, 4..5);
         });
 }
@@ -416,9 +455,8 @@ fn trips_survive_a_brief_outage(sim: &mut Sim, random: &mut Random, trips: Range
     }
     sim.run_for(PATIENCE);
     sim.mend();
-    let ended = sim.now();
     sim.run_for(LIMIT);
-    failures_have_reasons(sim, ended, None);
+    sim.check_promises();
 }
 
 /// An agency that has forgotten these trips cannot find their results by running them again.
@@ -429,12 +467,12 @@ fn ask_without_the_airline_and_the_hotel(sim: &mut Sim, trips: Range<u64>) {
         sim.request(AGENCY, Request::Book(trip));
     }
     endure(sim, GROUPS[2], sim.now());
-    recover(sim, Duration::ZERO);
+    sim.recover();
 }
 
 #[test]
 fn no_trip_is_lost_in_a_crowd() {
-    busy_agency("every promise holds for a hundred trips at once")
+    agency("every promise holds for a hundred trips at once")
         .seeds(12)
         .check(a_rush);
 }
@@ -457,10 +495,8 @@ fn a_rush(sim: &mut Sim) {
         reboot(sim, random);
     }
     sim.mend();
-    let ended = sim.now();
     sim.run_for(LIMIT);
-    due_trips_are_whole(sim, ended);
-    no_call_is_overdue(sim, ended);
+    sim.check_promises();
     if random.chance(0.5) {
         sim.crash_losing_unsynced(AGENCY);
     }
@@ -469,7 +505,7 @@ fn a_rush(sim: &mut Sim) {
 
 #[test]
 fn new_calls_put_off_no_earlier_call() {
-    busy_agency("every promise holds while calls keep coming")
+    agency("every promise holds while calls keep coming")
         .seeds(120)
         .check(steady_calls);
 }
@@ -478,12 +514,11 @@ fn new_calls_put_off_no_earlier_call() {
 fn steady_calls(sim: &mut Sim) {
     let random = &mut sim.random();
     let group = interrupt_a_trip(sim, random, &GROUPS[..4]);
-    let crashed = random.chance(0.5).then(|| {
+    if random.chance(0.5) {
         sim.run_for(*random.pick(&[ms(10), ms(10), OUTAGE]));
         reboot(sim, random);
         sim.request(AGENCY, Request::Book(TRIP));
-        sim.now()
-    });
+    }
     let repeats = random.chance(0.85);
     let keep_calling = |sim: &mut Sim, trips: Range<u64>| {
         for trip in trips {
@@ -496,15 +531,13 @@ fn steady_calls(sim: &mut Sim) {
         no_call_is_overdue(sim, Time::ZERO);
     }
     sim.mend();
-    let ended = sim.now();
     keep_calling(sim, 200..246);
-    due_trips_are_whole(sim, ended);
-    the_agency_recovers(sim, ended, crashed);
+    sim.recover();
 }
 
 #[test]
 fn stuck_trips_hold_up_no_other_trip() {
-    busy_agency("a trip that needs only the bank is answered while others are stuck")
+    agency("a trip that needs only the bank is answered while others are stuck")
         .seeds(12)
         .check(|sim| {
             let random = &mut sim.random();
@@ -526,23 +559,16 @@ fn stuck_trips_hold_up_no_other_trip() {
             sim.mend();
             sim.partition(&[AGENCY], group);
             endure(sim, group, sim.now());
-            recover(sim, Duration::ZERO);
+            sim.recover();
         });
 }
 
 #[test]
-fn every_promise_holds_whatever_goes_wrong() {
-    let faults = network()
-        .partitions(1)
-        .one_way_partitions(1)
-        .pauses(1)
-        .crashes_of(1, [AGENCY])
-        .lose_unsynced();
-    let last_check = |sim: &mut Sim| the_agency_recovers(sim, sim.now(), Some(sim.now()));
-    let detours = Detours::new(faults, last_check).requests(|random, node, _| {
+fn outages_on_a_bad_network_change_no_result() {
+    let detours = Detours::new(all_faults(), Sim::recover).requests(|random, node, _| {
         (node == AGENCY).then(|| Request::Book(*random.pick(&[TRIP, TRIP, 8])))
     });
-    agency("every promise holds, whatever goes wrong")
+    agency("every promise holds through outages and crashes on a bad network")
         .faults(network())
         .seeds(700)
         .detours(detours.runs(700))
@@ -551,6 +577,21 @@ fn every_promise_holds_whatever_goes_wrong() {
             // The cleanup meets a bad network, too.
             sim.mend();
             sim.run_for(secs(1));
-            recover(sim, LATE);
+            sim.recover();
         });
+}
+
+#[test]
+fn every_promise_holds_whatever_goes_wrong() {
+    contract()
+        .standard()
+        .promise("every promise holds, whatever goes wrong")
+        .operation_is_a("call")
+        .workload(|w| match w.size() > 3 {
+            true => impatient_travelers(w),
+            false => travelers(0.3)(w),
+        })
+        .operations(1, 6)
+        .seeds(320)
+        .check(Sim::recover);
 }

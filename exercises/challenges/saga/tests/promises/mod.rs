@@ -11,7 +11,7 @@ pub type Sim = Simulation<Machine<Agency>>;
 
 pub const IS_TRUE: &str = "Booked means seat, room and charge; Failed means no charge, ever";
 const IS_WHOLE: &str = "a trip ends with a seat, a room and a charge, or with none of them";
-const IS_ANSWERED: &str = "calls are answered within 2 s, even without the airline or hotel";
+pub const IS_ANSWERED: &str = "calls are answered within 2 s, even without the airline or hotel";
 const IS_PATIENT: &str = "only a refusal, a crash or a fault after 300 ms fails a trip";
 const IS_QUIET: &str = "2 s after the last call and the last fault, the orders stop";
 
@@ -30,21 +30,28 @@ fn spelled([seat, room, charge]: [Status; 3]) -> String {
     format!("its seat is {seat:?}, its room is {room:?}, and its charge is {charge:?}")
 }
 
-/// Returns every trip, with the times of its first and its latest `Book`.
-fn trips(sim: &Sim) -> BTreeMap<u64, (Time, Time)> {
+/// Returns every trip, with the time of its latest `Book`.
+fn trips(sim: &Sim) -> BTreeMap<u64, Time> {
     let mut trips = BTreeMap::new();
     for call in sim.history().calls() {
         if let Request::Book(trip) = call.request {
-            trips.entry(trip).or_insert((call.called, call.called)).1 = call.called;
+            trips.insert(trip, call.called);
         }
     }
     trips
 }
 
-/// The promise *True*.
-pub fn answers_are_true(sim: &Sim) -> Result<(), String> {
-    for (call, response, at) in sim.history().answered() {
-        let Request::Book(trip) = call.request else {
+/// Returns when the last fault ended, or `None` while one lasts.
+fn healthy_since(sim: &Sim) -> Option<Time> {
+    let (start, end, faults) = sim.stable_periods().pop()?;
+    (faults.is_healthy() && end == sim.now()).then_some(start)
+}
+
+/// The promise *True*, for this many of the latest calls to the agency.
+pub fn latest_answers_are_true(sim: &Sim, count: usize) -> Result<(), String> {
+    let calls = sim.calls().rev().filter(|(node, ..)| *node == AGENCY);
+    for (_, request, response) in calls.take(count) {
+        let (&Request::Book(trip), Some(response)) = (request, response) else {
             continue;
         };
         let expected = match response {
@@ -53,15 +60,28 @@ pub fn answers_are_true(sim: &Sim) -> Result<(), String> {
             Response::Noted => "Booked or Failed",
             _ => continue,
         };
+        let history = sim.history();
+        let first = history
+            .answered()
+            .find(|(call, it, _)| call.request == *request && *it == response);
         return Err(format!(
-            "Expected {expected} for trip {trip}, which was answered {response:?} at {at}; {}.",
+            "Expected {expected} for trip {trip}, which was answered {response:?} at {}; {}.",
+            first.map_or(sim.now(), |(.., at)| at),
             spelled(steps(sim, trip))
         ));
     }
     Ok(())
 }
 
-/// The promise *Answered*, so far. No fault has hit the agency or the bank after `since`.
+/// The promise *True*, for all calls.
+pub fn answers_are_true(sim: &Sim) {
+    if let Err(text) = latest_answers_are_true(sim, usize::MAX) {
+        broken!(IS_TRUE, "{text}");
+    }
+}
+
+/// The promise *Answered*, if no fault has hit the agency or the bank after `since`. Unlike a `Deadline`, this does not start
+/// over when a fault of the airline or the hotel begins or ends.
 pub fn no_call_is_overdue(sim: &Sim, since: Time) {
     let (history, waiting) = (sim.history(), sim.waiting());
     let answered = history.answered().map(|(call, _, at)| (call, at));
@@ -77,22 +97,12 @@ pub fn no_call_is_overdue(sim: &Sim, since: Time) {
     }
 }
 
-/// The promise *Answered*, after a workload without faults. Its clients have given up by now, so they no longer count as waiting.
-pub fn every_call_was_answered(sim: &Sim) {
-    for call in sim.history().calls() {
-        assert_kept!(
-            IS_ANSWERED,
-            call.outcome.response().is_some(),
-            "Expected agency to answer {:?}, sent at {}, within 2 s; it did not.",
-            call.request,
-            call.called
-        );
-    }
-}
-
-/// The promise *All or nothing*, for the trips that are due. The last fault `ended` at that time.
-pub fn due_trips_are_whole(sim: &Sim, ended: Time) {
-    for (trip, (_, latest)) in trips(sim) {
+/// The promise *All or nothing*, for the trips that are due.
+pub fn due_trips_are_whole(sim: &Sim) {
+    let Some(ended) = healthy_since(sim) else {
+        return;
+    };
+    for (trip, latest) in trips(sim) {
         let (steps, due) = (steps(sim, trip), latest.max(ended) + LIMIT);
         assert_kept!(
             IS_WHOLE,
@@ -103,13 +113,22 @@ pub fn due_trips_are_whole(sim: &Sim, ended: Time) {
     }
 }
 
-/// The promise *Patient*. The agency has not crashed after `crashed`.
-pub fn failures_have_reasons(sim: &Sim, ended: Time, crashed: Option<Time>) {
-    let trips = trips(sim);
-    for (call, response, at) in sim.history().answered() {
-        if let (Request::Book(trip), Response::Failed) = (call.request, response) {
-            let (first, _) = trips[&trip];
-            let is_excused = crashed >= Some(first) || ended > first + PATIENCE;
+/// The promise *Patient*.
+pub fn failures_have_reasons(sim: &Sim) {
+    let Some(ended) = healthy_since(sim) else {
+        return;
+    };
+    let mut first_calls = BTreeMap::new();
+    for call in sim.history().calls() {
+        let Request::Book(trip) = call.request else {
+            continue;
+        };
+        let answered = call.outcome.answered_at();
+        let (first, first_answered) = *first_calls.entry(trip).or_insert((call.called, answered));
+        if let (Some(Response::Failed), Some(at)) = (call.outcome.response(), answered) {
+            // A crash before the result would have ended the trip's first call.
+            let may_have_crashed = first_answered.is_none() && ended >= first;
+            let is_excused = may_have_crashed || ended > first + PATIENCE;
             assert_kept!(
                 IS_PATIENT,
                 is_excused || steps(sim, trip).contains(&Status::Refused),
@@ -121,17 +140,17 @@ pub fn failures_have_reasons(sim: &Sim, ended: Time, crashed: Option<Time>) {
     }
 }
 
-/// Lets time pass until every trip is due, and checks *Answered*, *All or nothing* and *Quiet*.
-fn trips_come_to_rest(sim: &mut Sim, ended: Time, watched: Duration) {
+/// Lets time pass until every trip is due, and checks every promise, including *Quiet*.
+fn trips_come_to_rest(sim: &mut Sim, watched: Duration) {
+    let ended = healthy_since(sim).unwrap_or(sim.now());
     // After a detour, clients of the workload may still be at work. A new call begins the wait again.
     loop {
         let history = sim.history();
         let due = history.calls().map(|it| it.called).fold(ended, Time::max) + LIMIT;
         sim.run_for(due.since(sim.now()));
-        due_trips_are_whole(sim, ended);
+        sim.check_promises();
         // Let the services answer the last orders that were allowed.
         sim.run_for(ms(1));
-        no_call_is_overdue(sim, ended);
         let messages = sim.messages();
         let noise = sim.run_until(|sim| sim.messages() > messages, watched);
         if sim.history().len() == history.len() {
@@ -149,24 +168,15 @@ fn trips_come_to_rest(sim: &mut Sim, ended: Time, watched: Duration) {
 
 /// Checks every promise after the last fault: first without the help of clients, then with one more call for every trip, and
 /// one for a new trip.
-pub fn the_agency_recovers(sim: &mut Sim, ended: Time, crashed: Option<Time>) {
-    trips_come_to_rest(sim, ended, LIMIT);
-    failures_have_reasons(sim, ended, crashed);
+pub fn the_agency_recovers(sim: &mut Sim) {
+    trips_come_to_rest(sim, LIMIT);
     for trip in trips(sim).into_keys().chain([99]) {
-        let call = sim.request(AGENCY, Request::Book(trip));
-        if sim
-            .run_until(|sim| sim.response(call).is_some(), LIMIT + ms(1))
-            .is_err()
-        {
-            no_call_is_overdue(sim, ended);
+        if sim.ask(AGENCY, Request::Book(trip), LIMIT + ms(1)).is_err() {
+            sim.check_promises();
         }
     }
-    failures_have_reasons(sim, ended, crashed);
     // Those calls must not wake a trip for good. This costs many events, and what it finds is not rare.
     if sim.random().below(1_000).is_multiple_of(8) {
-        trips_come_to_rest(sim, ended, secs(12));
-    }
-    if let Err(text) = answers_are_true(sim) {
-        broken!(IS_TRUE, "{text}");
+        trips_come_to_rest(sim, secs(12));
     }
 }
