@@ -19,6 +19,9 @@
 //!   requires, itself included, even if one message in ten is lost. It does not wait for more nodes than that.
 //! - Every call is answered within [`DEADLINE`], whatever happens to the network.
 //! - A value whose write was answered with `Refused` is never shown.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use std::time::Duration;
 

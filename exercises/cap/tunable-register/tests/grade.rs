@@ -6,7 +6,8 @@ use std::time::Duration;
 
 use simulator::history::CallRecord;
 use simulator::{
-    Detours, Faults, NodeId, Scenario, Simulation, TimedOut, Workload, in_words, ms, scenario, secs,
+    Deadline, Detours, FaultState, Faults, NodeId, Scenario, Simulation, Specification, TimedOut,
+    Workload, assert_kept, ms, secs, specification,
 };
 use tunable_register::Replica;
 use tunable_register::api::{AT_ONCE, DEADLINE, Level, Request, Response};
@@ -21,15 +22,68 @@ const FOUR: [NodeId; 4] = [N0, N1, N2, N3];
 const FIVE: [NodeId; 5] = [N0, N1, N2, N3, N4];
 const SIX: [NodeId; 6] = [N0, N1, N2, N3, N4, NodeId::new(5)];
 
-fn replicas() -> Scenario<Replica> {
+const LEVELS: [Level; 3] = [Level::One, Level::Quorum, Level::All];
+const ENOUGH_NODES: &str =
+    "a call succeeds if its node can reach as many nodes as its level requires";
+
+fn contract() -> Specification<Replica> {
+    let at_one = Deadline::new("a call at One succeeds at once", AT_ONCE)
+        .only(|request| level_of(request) == Level::One);
+    specification(Replica::new)
+        .requests(|g| Some(Request::Write(g.unique(), *g.random().pick(&LEVELS))))
+        .reads(|g| Some(Request::Read(*g.random().pick(&LEVELS))))
+        .max_requests(80)
+        .faults(bad_network().partition_for(ms(50)..ms(500)))
+        .safety(levels_keep_their_promises)
+        .safety(calls_succeed_with_enough_nodes)
+        .deadline(at_one.despite_faults().expecting(is_success))
+        .deadline(
+            Deadline::new("every call is answered by its deadline", DEADLINE).despite_faults(),
+        )
+        // Only a read at One shows what late messages have done to a single node.
+        .eventually(ms(100), |sim| {
+            for node in sim.nodes() {
+                must_succeed(sim, node, Request::Read(Level::One), 1);
+            }
+        })
+}
+
+/// Everything that the contract allows the network to do.
+fn bad_network() -> Faults {
+    Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1)
+}
+
+/// For scenarios whose faults are too mild to excuse a failed call.
+fn without_failed_calls() -> Specification<Replica> {
+    let deadline = Deadline::new(ENOUGH_NODES, DEADLINE).despite_faults();
+    contract().deadline(deadline.expecting(is_success))
+}
+
+fn replicas(contract: Specification<Replica>) -> Scenario<Replica> {
     // The workload makes its own gaps between calls.
-    let replicas = scenario(Replica::new).spacing(Duration::ZERO);
-    replicas.witness("a read returned a value that a client had written", |sim| {
-        let history = sim.history();
-        history
-            .answered()
-            .any(|(_, response, _)| matches!(response, Response::Value(1..)))
-    })
+    contract
+        .scenario()
+        .spacing(Duration::ZERO)
+        .witness("a read returned a written value", has_shown_a_write)
+}
+
+fn has_shown_a_write(sim: &Simulation<Replica>) -> bool {
+    sim.calls()
+        .any(|(.., response)| matches!(response, Some(Response::Value(1..))))
+}
+
+fn is_success(response: &Response) -> bool {
+    matches!(response, Response::Written | Response::Value(_))
+}
+
+fn level_of(request: &Request) -> Level {
+    let (Request::Read(level) | Request::Write(_, level)) = request;
+    *level
 }
 
 /// Clients write to and read from some of these nodes. Each pair in `levels` has a level for writes and one for reads. The
@@ -142,15 +196,17 @@ fn writes(calls: &[(usize, &Asked)]) -> BTreeMap<u64, Write> {
             continue;
         };
         let mut earlier = BTreeSet::from([None]);
-        let before = calls.iter().filter(|before| is_before(before, call));
+        // The newest first: it usually brings all the others with it.
+        let before = calls.iter().rev().filter(|before| is_before(before, call));
         for (_, before) in before.filter(|(_, before)| before.node == call.1.node) {
             let known = match (before.request, before.outcome.response()) {
                 (Request::Write(value, _), Some(Response::Written)) => value,
                 (Request::Read(_), Some(Response::Value(value @ 1..))) => *value,
                 _ => continue,
             };
-            earlier.insert(Some(known));
-            if let Some(write) = writes.get(&known) {
+            if earlier.insert(Some(known))
+                && let Some(write) = writes.get(&known)
+            {
                 earlier.extend(&write.earlier);
             }
         }
@@ -169,7 +225,11 @@ fn writes(calls: &[(usize, &Asked)]) -> BTreeMap<u64, Write> {
 fn levels_keep_their_promises(sim: &Simulation<Replica>) {
     let nodes = sim.nodes().len();
     let history = sim.history();
-    let calls: Vec<(usize, &Asked)> = history.calls().enumerate().collect();
+    // Values identify writes, so the check ends where a script repeats one.
+    let mut values = BTreeSet::new();
+    let is_new =
+        |call: &&Asked| !matches!(call.request, Request::Write(value, _) if !values.insert(value));
+    let calls: Vec<(usize, &Asked)> = history.calls().take_while(is_new).enumerate().collect();
     let writes = writes(&calls);
     for read in &calls {
         let (node, response) = (read.1.node, read.1.outcome.response());
@@ -225,47 +285,42 @@ fn levels_keep_their_promises(sim: &Simulation<Replica>) {
     }
 }
 
-/// Checks that every call was answered in time for its level.
-fn in_time(sim: &Simulation<Replica>) {
-    for call in sim.history().calls() {
-        let (Request::Read(level) | Request::Write(_, level)) = call.request;
-        let within = match level {
-            Level::One => AT_ONCE,
-            _ => DEADLINE,
-        };
-        let Some(at) = call.outcome.answered_at() else {
-            panic!(
-                "Expected {} to answer {:?}, which a client sent at {}, within {}; it did not.",
-                call.node,
-                call.request,
-                call.called,
-                in_words(within)
-            );
-        };
-        assert!(
-            at <= call.called + within,
-            "Expected {} to answer {:?} within {}; it got the request at {} and answered at {at}.",
-            call.node,
-            call.request,
-            in_words(within),
-            call.called
+/// Judges the calls during which the network did not change.
+fn calls_succeed_with_enough_nodes(sim: &Simulation<Replica>) {
+    let (periods, nodes) = (sim.stable_periods(), sim.nodes().len());
+    for (call, response, at) in sim.history().answered() {
+        let (node, request, called) = (call.node, call.request, call.called);
+        let period = periods
+            .iter()
+            .find(|(start, end, _)| *start < called && at <= *end);
+        let Some((.., faults)) = period else { continue };
+        let needed = count(level_of(&request), nodes);
+        assert_kept!(
+            ENOUGH_NODES,
+            is_success(response) || faults.connected_to(node).len() < needed,
+            "Expected {request:?}, sent to {node} at {called}, to succeed, because enough nodes could be reached; it got \
+             {response:?}."
+        );
+        assert_kept!(
+            "a call succeeds only if as many nodes take part as its level requires",
+            !is_success(response) || faults.is_healthy() || side_size(sim, faults, node) >= needed,
+            "Expected {request:?}, sent to {node} at {called}, to fail, because fewer than {needed} nodes could take part; it \
+             got {response:?}."
         );
     }
 }
 
-/// Checks that every call at one of these levels succeeded. This is for scenarios in which enough nodes can be reached.
-fn all_succeeded(sim: &Simulation<Replica>, levels: &[Level]) {
-    let history = sim.history();
-    for (call, response, _) in history.answered() {
-        let (Request::Read(level) | Request::Write(_, level)) = call.request;
-        assert!(
-            !levels.contains(&level) || matches!(response, Response::Written | Response::Value(_)),
-            "Expected {:?}, sent to {} at {}, to succeed, because enough nodes could be reached; it got {response:?}.",
-            call.request,
-            call.node,
-            call.called
-        );
+/// Counts the nodes on this node's side of a partition. One-way links count, and so do paths through other nodes.
+fn side_size(sim: &Simulation<Replica>, faults: &FaultState, node: NodeId) -> usize {
+    let (mut side, mut rest) = (vec![node], sim.others(node));
+    let is_linked = |a, b| faults.can_reach(a, b) || faults.can_reach(b, a);
+    while let Some(next) = rest
+        .iter()
+        .position(|a| side.iter().any(|b| is_linked(*a, *b)))
+    {
+        side.push(rest.swap_remove(next));
     }
+    side.len()
 }
 
 /// An answer, in words.
@@ -292,12 +347,11 @@ fn a_quorum_is_enough(sim: &mut Simulation<Replica>, reachable: &[NodeId], other
             told(&answer)
         );
     }
-    levels_keep_their_promises(sim);
 }
 
 #[test]
 fn a_call_at_one_needs_no_other_node() {
-    replicas()
+    replicas(contract())
         .promise("at level One, a node answers at once, even if it can reach no other node")
         .workload(writes_and_reads(&THREE, MOSTLY_ONE))
         .faults(
@@ -308,16 +362,12 @@ fn a_call_at_one_needs_no_other_node() {
         )
         .operations(2, 8)
         .seeds(300)
-        .check(|sim| {
-            in_time(sim);
-            all_succeeded(sim, &[Level::One]);
-            levels_keep_their_promises(sim);
-        });
+        .check(Simulation::await_answers);
 }
 
 #[test]
 fn a_read_at_quorum_sees_a_write_at_quorum() {
-    replicas()
+    replicas(contract())
         .nodes(5)
         .promise("a read at Quorum sees what was written at Quorum, whichever nodes each rests on; three of five suffice")
         .workload(writes_and_reads(&FIVE, QUORUMS))
@@ -332,14 +382,14 @@ fn a_read_at_quorum_sees_a_write_at_quorum() {
         .operations(2, 8)
         .seeds(1_500)
         .check(|sim| {
-            in_time(sim);
+            sim.await_answers();
             a_quorum_is_enough(sim, &[N1, N0, N2], &[N3, N4]);
         });
 }
 
 #[test]
 fn reads_at_one_see_writes_at_all_and_vice_versa() {
-    replicas()
+    replicas(contract())
         .promise(
             "a read at One sees what was written at All, and a read at All sees what was written at One",
         )
@@ -353,15 +403,12 @@ fn reads_at_one_see_writes_at_all_and_vice_versa() {
                 .partition_for(ms(20)..ms(400)),
         )
         .operations(2, 8)
-        .check(|sim| {
-            in_time(sim);
-            levels_keep_their_promises(sim);
-        });
+        .check(Simulation::await_answers);
 }
 
 #[test]
 fn half_of_the_nodes_do_not_form_a_quorum() {
-    replicas()
+    replicas(contract())
         .nodes(4)
         .promise(
             "two of four nodes do not form a Quorum; otherwise, each side of a partition could have one",
@@ -370,14 +417,14 @@ fn half_of_the_nodes_do_not_form_a_quorum() {
         .faults(Faults::none().partitions(1).partition_for(ms(300)..ms(800)))
         .operations(2, 6)
         .check(|sim| {
-            in_time(sim);
+            sim.await_answers();
             a_quorum_is_enough(sim, &[N0, N1, N2], &[N3]);
         });
 }
 
 #[test]
 fn a_quorum_does_not_shrink_when_nodes_are_unreachable() {
-    replicas()
+    replicas(contract())
         .nodes(4)
         .promise("however long half of the nodes are unreachable, the other half is not a Quorum")
         .check(|sim| {
@@ -410,7 +457,7 @@ fn a_quorum_does_not_shrink_when_nodes_are_unreachable() {
 
 #[test]
 fn calls_at_one_and_quorum_succeed_while_a_node_is_down() {
-    replicas()
+    replicas(without_failed_calls())
         .promise("while one of three nodes is down, calls at One and at Quorum succeed")
         .workload(move |w| match w.random().chance(0.5) {
             true => writes_and_reads(&[N0, N1], QUORUMS)(w),
@@ -423,39 +470,30 @@ fn calls_at_one_and_quorum_succeed_while_a_node_is_down() {
                 .down_for(ms(20_000)..ms(30_000)),
         )
         .operations(2, 6)
-        .check(|sim| {
-            in_time(sim);
-            all_succeeded(sim, &[Level::One, Level::Quorum]);
-            levels_keep_their_promises(sim);
-        });
+        .check(Simulation::await_answers);
 }
 
 #[test]
 fn calls_at_all_succeed_while_every_node_is_reachable() {
-    replicas()
+    replicas(without_failed_calls())
         .nodes(6)
         .promise("while all nodes can be reached, calls at All succeed, even if messages are lost")
         .workload(writes_and_reads(&SIX, ALL))
         .faults(Faults::none().loss(0.05))
         .operations(2, 6)
-        .check(|sim| {
-            in_time(sim);
-            all_succeeded(sim, &[Level::All]);
-            levels_keep_their_promises(sim);
-        });
+        .check(Simulation::await_answers);
 }
 
 #[test]
 fn a_later_write_is_newer() {
-    replicas()
+    replicas(without_failed_calls())
         .promise("a write is newer than every value that its node has acknowledged or shown")
         .check(|sim| {
             let ask = |sim: &mut Simulation<Replica>, node, request| {
                 // The answer is in the history, if there is one.
                 let _ = sim.ask(node, request, DEADLINE);
-                in_time(sim);
-                all_succeeded(sim, &[Level::One, Level::All]);
-                levels_keep_their_promises(sim);
+                sim.await_answers();
+                sim.check_promises();
             };
             // Two writes at the same moment.
             ask(sim, N2, Request::Write(1, Level::One));
@@ -496,43 +534,22 @@ fn a_repeated_value_is_a_new_write(sim: &mut Simulation<Replica>) {
 
 #[test]
 fn calls_at_different_levels_keep_their_promises() {
-    replicas()
+    contract()
+        .standard()
+        .spacing(Duration::ZERO)
+        .witness("a read returned a written value", has_shown_a_write)
         .promise("concurrent calls at different levels each keep what their level promises")
         .workload(writes_and_reads(&THREE, ANY))
-        .faults(
-            Faults::none()
-                .loss(0.1)
-                .duplication(0.1)
-                .delay(ms(1)..ms(60))
-                .partitions(1)
-                .one_way_partitions(1)
-                .partition_for(ms(50)..ms(500)),
-        )
         .operations(2, 8)
+        .seeds(1_000)
+        .schedules(1_500)
         .detours(detours())
-        .check(|sim| {
-            in_time(sim);
-            levels_keep_their_promises(sim);
-            // Late messages arrive. Only a read at One shows what they have done to a single node.
-            sim.run_for(ms(100));
-            for node in THREE {
-                let _ = sim.ask(node, Request::Read(Level::One), AT_ONCE);
-            }
-            levels_keep_their_promises(sim);
-        });
+        .check(Simulation::recover);
 }
-
-const LEVELS: [Level; 3] = [Level::One, Level::Quorum, Level::All];
 
 /// Detours with every fault that the contract allows.
 fn detours() -> Detours<Replica> {
-    let faults = Faults::none()
-        .loss(0.1)
-        .duplication(0.1)
-        .delay(ms(1)..ms(60))
-        .partitions(1)
-        .one_way_partitions(1);
-    Detours::new(faults, last_check)
+    Detours::new(bad_network(), last_check)
         .requests(|random, _, number| {
             let level = *random.pick(&LEVELS);
             // The numbers differ from the values of workloads.
@@ -550,7 +567,7 @@ fn last_check(sim: &mut Simulation<Replica>) {
     for &node in &nodes {
         must_succeed(sim, node, Request::Read(*random.pick(&LEVELS)), 1);
     }
-    wait_for_all_calls(sim);
+    sim.await_answers();
     // Only a read at One shows what the faults have done to a single node.
     for &node in &nodes {
         must_succeed(sim, node, Request::Read(Level::One), 1);
@@ -565,11 +582,9 @@ fn last_check(sim: &mut Simulation<Replica>) {
     sim.request(nodes[0], Request::Read(Level::All));
     must_succeed(sim, nodes[0], Request::Write(999, Level::Quorum), 1);
     sim.mend();
-    sim.partition(&nodes[..1], &nodes[1..]);
+    sim.isolate(nodes[0]);
     must_succeed(sim, nodes[2], Request::Read(Level::Quorum), count);
-    wait_for_all_calls(sim);
-    in_time(sim);
-    levels_keep_their_promises(sim);
+    sim.await_answers();
 }
 
 /// Makes `count` equal calls at once, at a node that can reach enough nodes, and checks that they all succeed.
@@ -590,19 +605,4 @@ fn must_succeed(sim: &mut Simulation<Replica>, node: NodeId, request: Request, c
     }
     // Of calls at the same moment, the history cannot tell which came first.
     sim.run_for(Duration::from_micros(1));
-}
-
-/// Lets time pass until every call is answered or overdue. Clients go on with their next calls in the meantime.
-fn wait_for_all_calls(sim: &mut Simulation<Replica>) {
-    sim.run_for(Duration::ZERO);
-    loop {
-        let history = sim.history();
-        let mut waiting = history
-            .calls()
-            .filter(|call| call.outcome.response().is_none());
-        if waiting.all(|call| call.called + DEADLINE <= sim.now()) {
-            return;
-        }
-        sim.run_for(DEADLINE);
-    }
 }
