@@ -16,7 +16,8 @@
 //!   that is requested after that answer.
 //! - If a worker answers `Lost`, its line is not in the document and never will be. If a worker crashes before it answers,
 //!   its line is in the document at most once. The document never contains a line that no client requested.
-//! - Every worker that does not crash answers eventually, no later than two seconds after the last fault has ended.
+//! - Every worker that does not crash answers eventually, no later than two seconds after the last fault has ended. The
+//!   lock need not be fair: a worker may wait longer while other workers keep getting new requests and answering them.
 //!
 //! As long as no message is lost or delayed and no node is paused (messages can still be duplicated, and nodes can crash and
 //! restart):
@@ -30,9 +31,13 @@
 //!
 //! - The lock is passed on promptly. A worker answers within [`HANDOVER`] plus the time that its work takes. This limit is
 //!   counted from the worker's request, or from the previous answer of any worker if that came later. Each crash of another
-//!   worker can add at most one lease and one [`HANDOVER`], however long that worker is down.
+//!   worker can add at most one lease and one [`HANDOVER`], however long that worker is down. The limit applies only
+//!   as long as no request's work takes more than half a lease.
 //! - A line costs at most [`MESSAGES`] messages on average, if nothing goes wrong and the workers get their requests one at
 //!   a time.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use std::time::Duration;
 

@@ -1,29 +1,79 @@
 //! How fenced-lock is graded. The suite sees only the requests of clients, the answers, and their times. It never sees a
 //! message between nodes, so any design that keeps the promises passes.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use fenced_lock::api::{HANDOVER, LEASE, MESSAGES, Request, Response};
 use fenced_lock::{LOCK, Process, STORE};
 use simulator::{
-    Detours, Faults, NodeId, Random, Scenario, Simulation, Time, Workload, in_words, ms, scenario,
-    secs,
+    Deadline, Detours, Faults, NodeId, Random, Scenario, Simulation, Specification, Time, Workload,
+    assert_kept, broken, in_words, ms, secs, specification,
 };
 
 const W1: NodeId = NodeId::new(2);
+const SOON: Duration = secs(2);
+/// Longer than any detour: a client that gave up would send its next request to a worker that is still busy.
+const LONG_PATIENCE: Duration = secs(60);
+
+const TRUE: &str = "the document has every `Done` line once and in order, and no `Lost` line";
+const ANSWERED: &str = "every request is answered within 2 s once everything works";
+const EXCLUSIVE: &str = "workers work one at a time";
+const QUICK: &str = "work that takes at most half a lease is done";
+const PROMPT: &str = "the lock is passed on promptly";
 
 /// A lock, a store, and this many workers.
-fn processes(workers: usize) -> Scenario<Process> {
+fn contract(workers: usize) -> Specification<Process> {
     assert_eq!((LOCK, STORE), (NodeId::new(0), NodeId::new(1)));
     let names = ["lock", "store", "w1", "w2", "w3", "w4", "w5", "w6", "w7"];
-    scenario(Process::new)
+    let deadline = || Deadline::new(ANSWERED, SOON);
+    specification(Process::new)
         .names(&names[..2 + workers])
+        .requests(|g| {
+            let times: &[u64] = match g.size() {
+                ..100 => &[0, 5, 50, 100, 150, 300],
+                _ => &[0, 0, 0, 5, 20],
+            };
+            let (line, takes) = (g.unique(), ms(*g.random().pick(times)));
+            (g.node() >= W1).then_some(Request::Append { line, takes })
+        })
+        .reads(|g| (g.node() == STORE).then_some(Request::Show))
+        .one_client_per_node()
+        // Every line copies the whole document.
+        .max_requests(200)
+        .faults(all_faults().skew(secs(1)))
+        .safety(answers_are_right)
+        .deadline(deadline().only(|it| *it == Request::Show))
+        .deadline(
+            deadline()
+                .only(|it| *it != Request::Show)
+                .allow_starvation(),
+        )
+        .eventually(SOON, |sim| {
+            wait_for_all_clients(sim);
+            document(sim);
+            all_workers_take_turns(sim);
+        })
+}
+
+fn all_faults() -> Faults {
+    Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1)
+        .crashes(5)
+        .lose_unsynced()
+        .pauses(1)
+}
+
+fn processes(workers: usize) -> Scenario<Process> {
+    contract(workers)
+        .scenario()
         .client_patience(secs(5))
         .witness("a line was appended", |sim| {
-            let history = sim.history();
-            history
-                .answered()
-                .any(|(_, response, _)| *response == Response::Done)
+            sim.calls().any(|(.., it)| it == Some(&Response::Done))
         })
 }
 
@@ -51,12 +101,6 @@ fn lines(workers: usize, takes: &'static [u64]) -> impl Fn(&mut Workload<Request
             );
         }
     }
-}
-
-/// Ends all faults. Then lets messages in flight arrive and leases expire.
-fn settle(sim: &mut Simulation<Process>) {
-    sim.heal();
-    sim.run_for(secs(2));
 }
 
 /// A line that a client requested.
@@ -109,125 +153,102 @@ fn appends(sim: &Simulation<Process>) -> Vec<Append> {
     appends
 }
 
-/// What the document contains, when everything works.
+/// Asks the store for the document while everything works, and checks all answers so far.
 fn document(sim: &mut Simulation<Process>) -> Vec<u64> {
-    match sim.ask(STORE, Request::Show, secs(2)) {
-        Ok(Response::Document(lines)) => lines,
-        Ok(other) => {
-            panic!("Expected the store to answer Show with a Document; it answered {other:?}.")
+    let answer = sim.ask(STORE, Request::Show, SOON);
+    sim.check_promises();
+    let Ok(Response::Document(lines)) = answer else {
+        broken!(
+            ANSWERED,
+            "Expected the store to answer Show within 2 s; it did not."
+        )
+    };
+    lines
+}
+
+fn answers_are_right(sim: &Simulation<Process>) {
+    let mut appends = appends(sim);
+    let by_line = appends.iter().map(|it| (it.line, it)).collect();
+    for (call, response, _) in sim.history().answered().filter(|it| it.0.node == STORE) {
+        let Response::Document(document) = response else {
+            panic!("Expected the store to answer Show with a Document; it answered {response:?}.")
+        };
+        no_line_is_lost(sim, &by_line, document, call.called);
+    }
+    // The other promises survive only some kinds of faults. Scenarios with just those kinds check the rest of the run.
+    if let Some((Time::ZERO, first_fault, faults)) = sim.stable_periods().first()
+        && faults.is_healthy()
+    {
+        let is_all_quick = appends.iter().all(|it| it.takes <= LEASE / 2);
+        appends.retain(|it| it.at().is_some_and(|at| at < *first_fault));
+        leases_are_kept(sim, &appends);
+        if is_all_quick {
+            the_lock_is_passed_on(sim, &appends, None);
         }
-        Err(_) => panic!(
-            "Expected the store to answer Show within 2 s while everything works; it did not answer."
-        ),
     }
 }
 
-/// The document contains every line that it must contain, once and in order, and no other line.
-fn no_line_is_lost(sim: &mut Simulation<Process>) {
-    let document = document(sim);
-    let appends = appends(sim);
-    for line in &document {
-        assert!(
-            appends.iter().any(|append| append.line == *line),
-            "Expected only requested lines in the document; it is {document:?}, and no client requested line {line}."
+/// A document that a client asked for at this time has every line that it must have, once and in order, and no other line.
+fn no_line_is_lost(
+    sim: &Simulation<Process>,
+    appends: &BTreeMap<u64, &Append>,
+    document: &[u64],
+    asked: Time,
+) {
+    let mut shown = BTreeSet::new();
+    let mut newest: Option<&Append> = None;
+    for line in document {
+        let Some(append) = appends.get(line) else {
+            broken!(
+                TRUE,
+                "Expected only requested lines in the document; it is {document:?}, and no client requested line {line}."
+            )
+        };
+        assert_kept!(
+            TRUE,
+            shown.insert(line),
+            "Expected line {line} at most once in the document; it is {document:?}."
         );
+        match newest {
+            Some(newer) if newer.called > append.called => assert_kept!(
+                TRUE,
+                !append.is(Response::Done) || append.at() >= Some(newer.called),
+                "Expected line {line} before line {}, because it was done before the other was requested; the document is \
+                 {document:?}.",
+                newer.line
+            ),
+            _ => newest = Some(append),
+        }
     }
-    let place = |append: &Append| document.iter().position(|line| *line == append.line);
-    for append in &appends {
-        let line = append.line;
+    for (line, append) in appends {
         let worker = sim.name(append.worker);
-        let times = document.iter().filter(|other| **other == line).count();
-        assert!(
-            times <= 1,
-            "Expected line {line} at most once in the document; it is there {times} times: {document:?}."
-        );
-        match &append.answered {
-            Some((Response::Done, at)) => assert!(
-                times == 1,
+        match append.answered.as_ref().filter(|(_, at)| *at <= asked) {
+            Some((Response::Done, at)) => assert_kept!(
+                TRUE,
+                shown.contains(line),
                 "Expected line {line} in the document, because {worker} answered Done at {at}; the document is {document:?}."
             ),
-            Some((_, at)) => assert!(
-                times == 0,
+            Some((_, at)) => assert_kept!(
+                TRUE,
+                !shown.contains(line),
                 "Expected {worker} to answer Done for line {line}, because the document {document:?} contains it; {worker} \
                  answered Lost at {at}."
             ),
             None => {}
         }
     }
-    let placed: Vec<(&Append, usize)> = appends
-        .iter()
-        .filter_map(|append| Some((append, place(append)?)))
-        .collect();
-    for (before, first) in &placed {
-        for (after, second) in &placed {
-            let in_order = before.at().is_none_or(|at| at >= after.called) || first < second;
-            assert!(
-                in_order,
-                "Expected line {} before line {}, because it was done before the other was requested; the document is \
-                 {document:?}.",
-                before.line, after.line
-            );
-        }
-    }
 }
 
-/// Every time the store showed the document, it contained all lines that were `Done` by then, and none that were `Lost`.
-fn shown_documents_match_the_answers(sim: &Simulation<Process>) {
-    let appends = appends(sim);
-    let history = sim.history();
-    for (call, response, at) in history.answered() {
-        let Response::Document(document) = response else {
-            continue;
-        };
-        for append in &appends {
-            let Some((answer, _)) = append.answered.as_ref().filter(|(_, at)| *at < call.called)
-            else {
-                continue;
-            };
-            assert!(
-                document.contains(&append.line) == (*answer == Response::Done),
-                "Expected the store to show a document {} line {}, because {} had answered {answer:?}; at {at}, it showed \
-                 {document:?}.",
-                match answer {
-                    Response::Done => "with",
-                    _ => "without",
-                },
-                append.line,
-                sim.name(append.worker),
-            );
-        }
-    }
-}
-
-/// Every request to these workers has been answered. This is for workers that did not crash.
-fn all_are_answered(sim: &Simulation<Process>, workers: &[NodeId]) {
-    for append in appends(sim) {
-        assert!(
-            append.answered.is_some() || !workers.contains(&append.worker),
-            "Expected {} to answer Done or Lost for line {}, requested at {}; it did not answer in time.",
-            sim.name(append.worker),
-            append.line,
-            append.called
-        );
-    }
-}
-
-/// Work on one line begins only after the work on the line before has ended.
-fn workers_work_one_at_a_time(sim: &Simulation<Process>) {
-    these_lines_were_worked_on_one_at_a_time(sim, appends(sim));
-}
-
-fn these_lines_were_worked_on_one_at_a_time(sim: &Simulation<Process>, appends: Vec<Append>) {
-    let done: Vec<Append> = appends
-        .into_iter()
-        .filter(|append| append.is(Response::Done))
-        .collect();
+/// Work on one line begins only after the work on the line before has ended, and work of at most half a lease is done.
+fn leases_are_kept(sim: &Simulation<Process>, appends: &[Append]) {
+    let done = Vec::from_iter(appends.iter().filter(|it| it.is(Response::Done)));
     for pair in done.windows(2) {
         let [first, second] = pair else { continue };
         let (Some(earlier), Some(later)) = (first.at(), second.at()) else {
             continue;
         };
-        assert!(
+        assert_kept!(
+            EXCLUSIVE,
             later - earlier >= second.takes,
             "Expected {} to answer Done for line {} no earlier than {}, because its work takes {} and {} answered Done for \
              line {} at {earlier}; it answered at {later}.",
@@ -239,12 +260,9 @@ fn these_lines_were_worked_on_one_at_a_time(sim: &Simulation<Process>, appends: 
             first.line,
         );
     }
-}
-
-/// Work that takes at most half a lease is done.
-fn quick_work_is_done(sim: &Simulation<Process>) {
-    for append in appends(sim) {
-        assert!(
+    for append in appends {
+        assert_kept!(
+            QUICK,
             !append.is(Response::Lost) || append.takes > LEASE / 2,
             "Expected {} to answer Done for line {}, because its work takes only {} of a lease of {}; it answered Lost.",
             sim.name(append.worker),
@@ -255,17 +273,28 @@ fn quick_work_is_done(sim: &Simulation<Process>) {
     }
 }
 
-/// None of these workers, which did not crash, waited too long for the lock. Other workers crashed or were paused at most
-/// `disturbances` times.
-fn the_lock_is_passed_on(sim: &Simulation<Process>, workers: &[NodeId], disturbances: u32) {
+/// No worker waited too long for the lock, except the one that may have crashed once.
+fn the_lock_is_passed_on(sim: &Simulation<Process>, appends: &[Append], crashed: Option<NodeId>) {
     let mut before = Time::ZERO;
-    for append in appends(sim) {
-        let Some(at) = append.at() else { continue };
+    for append in appends {
+        let is_excused = crashed == Some(append.worker);
+        let Some(at) = append.at() else {
+            assert_kept!(
+                PROMPT,
+                is_excused,
+                "Expected {} to answer Done or Lost for line {}, requested at {}; it did not answer in time.",
+                sim.name(append.worker),
+                append.line,
+                append.called
+            );
+            continue;
+        };
         let since = before.max(append.called);
         before = at;
-        let limit = append.takes + HANDOVER + disturbances * (LEASE + HANDOVER);
-        assert!(
-            at - since <= limit || !workers.contains(&append.worker),
+        let limit = append.takes + HANDOVER + u32::from(crashed.is_some()) * (LEASE + HANDOVER);
+        assert_kept!(
+            PROMPT,
+            at - since <= limit || is_excused,
             "Expected {} to answer for line {} by {}, at most {} after its request or the previous answer, because its work \
              takes {}; it answered at {at}.",
             sim.name(append.worker),
@@ -277,47 +306,64 @@ fn the_lock_is_passed_on(sim: &Simulation<Process>, workers: &[NodeId], disturba
     }
 }
 
-/// Once everything works, the workers take turns: all get a request at the same time, and all answer `Done`, one after
-/// another.
-fn they_take_turns_afterwards(sim: &mut Simulation<Process>) {
-    they_take_turns_from(sim, 1001);
+/// Waits until no worker has had a request for two seconds. By then, even one that kept losing to others must have answered.
+fn wait_for_all_clients(sim: &mut Simulation<Process>) {
+    let appends = appends(sim);
+    let since = appends
+        .iter()
+        .map(|it| it.called)
+        .fold(Time::ZERO, Time::max);
+    if sim.now() < since + SOON {
+        sim.run_for((since + SOON).since(sim.now()));
+        sim.await_answers();
+        return wait_for_all_clients(sim);
+    }
+    if let Some((last, at)) = appends.iter().rev().find_map(|it| Some((it, it.at()?))) {
+        assert_kept!(
+            ANSWERED,
+            sim.healthy_time(since, at) <= SOON,
+            "Expected {} to answer for line {} within 2 s after the last fault and the last request; it answered at {at}.",
+            sim.name(last.worker),
+            last.line
+        );
+    }
 }
 
-/// The same with lines from `first` on. All earlier lines must be smaller.
-fn they_take_turns_from(sim: &mut Simulation<Process>, first: u64) {
-    let takes = ms(30);
-    let workers = workers(sim);
-    for (&worker, line) in workers.iter().zip(first..) {
+/// All workers get a request at the same time. They must all answer `Done`, one after another.
+fn all_workers_take_turns(sim: &mut Simulation<Process>) {
+    // A detour can repeat this check, which then needs new lines.
+    let used = appends(sim).into_iter().map(|it| it.line);
+    let last = used.filter(|line| *line < 3_000).fold(1_000, u64::max);
+    let (begun, takes) = (sim.now(), ms(30));
+    for (worker, line) in workers(sim).into_iter().zip(last + 1..) {
         sim.request(worker, Request::Append { line, takes });
     }
-    let these = |sim: &Simulation<Process>| -> Vec<Append> {
-        let mut appends = appends(sim);
-        appends.retain(|append| append.line >= first);
-        appends
-    };
-    let all = |sim: &Simulation<Process>| {
-        let these = these(sim);
-        let answered = these.iter().filter(|append| append.answered.is_some());
-        answered.count() == workers.len()
-    };
-    // The loop below checks whether they answered in time.
-    let _ = sim.run_until(all, secs(2));
-    for append in these(sim) {
-        let worker = sim.name(append.worker);
-        match append.answered {
-            Some((Response::Done, _)) => {}
-            Some((_, at)) => panic!(
-                "Expected {worker} to answer Done while everything works, because its work takes only {}; it answered Lost \
-                 at {at}.",
-                in_words(takes)
-            ),
-            None => panic!(
-                "Expected {worker} to answer Done within 2 s while everything works; it did not answer the request from {}.",
-                append.called
-            ),
-        }
-    }
-    these_lines_were_worked_on_one_at_a_time(sim, these(sim));
+    sim.await_answers();
+    let mut these = appends(sim);
+    these.retain(|append| append.called >= begun);
+    leases_are_kept(sim, &these);
+    assert_kept!(
+        ANSWERED,
+        sim.now() <= begun + SOON,
+        "Expected all workers to answer the requests from {begun} within 2 s; the last one answered at {}.",
+        sim.now()
+    );
+}
+
+/// The check for runs in which messages may be duplicated and this worker may crash, but nothing else goes wrong.
+fn turns_were_prompt(sim: &mut Simulation<Process>, crashed: Option<NodeId>) {
+    let appends = appends(sim);
+    leases_are_kept(sim, &appends);
+    the_lock_is_passed_on(sim, &appends, crashed);
+    sim.recover();
+}
+
+/// The check for runs in which only the lock crashes.
+fn leases_were_kept(sim: &mut Simulation<Process>) {
+    leases_are_kept(sim, &appends(sim));
+    sim.recover();
+    // After a detour, clients go on with their lines during the recovery.
+    leases_are_kept(sim, &appends(sim));
 }
 
 #[test]
@@ -343,12 +389,9 @@ fn lines_are_appended_in_order() {
         .seeds(100)
         .messages_per_operation(f64::from(MESSAGES))
         .check(|sim| {
+            // `recover` would make the workers compete, which is the next scenario's subject.
             sim.run_for(ms(100));
-            all_are_answered(sim, &workers(sim));
-            quick_work_is_done(sim);
-            the_lock_is_passed_on(sim, &workers(sim), 0);
-            shown_documents_match_the_answers(sim);
-            no_line_is_lost(sim);
+            document(sim);
         });
 }
 
@@ -360,14 +403,7 @@ fn workers_take_turns() {
         .faults(Faults::none().skew(secs(1)))
         .operations(1, 6)
         .spacing(ms(30))
-        .check(|sim| {
-            settle(sim);
-            all_are_answered(sim, &workers(sim));
-            workers_work_one_at_a_time(sim);
-            quick_work_is_done(sim);
-            the_lock_is_passed_on(sim, &workers(sim), 0);
-            no_line_is_lost(sim);
-        });
+        .check(Simulation::recover);
 }
 
 #[test]
@@ -378,14 +414,7 @@ fn duplicate_messages_neither_take_nor_free_the_lock() {
         .workload(lines(2, &[0, 0, 5, 20, 100]))
         .faults(Faults::none().duplication(0.4).skew(secs(1)))
         .operations(2, 8)
-        .check(|sim| {
-            settle(sim);
-            all_are_answered(sim, &workers(sim));
-            workers_work_one_at_a_time(sim);
-            quick_work_is_done(sim);
-            the_lock_is_passed_on(sim, &workers(sim), 0);
-            no_line_is_lost(sim);
-        });
+        .check(|sim| turns_were_prompt(sim, None));
 }
 
 #[test]
@@ -402,16 +431,7 @@ fn the_lock_of_a_crashed_worker_expires() {
                 .skew(secs(1)),
         )
         .operations(1, 6)
-        .check(|sim| {
-            let others = workers(sim).split_off(1);
-            all_are_answered(sim, &others);
-            workers_work_one_at_a_time(sim);
-            quick_work_is_done(sim);
-            the_lock_is_passed_on(sim, &others, 1);
-            settle(sim);
-            no_line_is_lost(sim);
-            they_take_turns_afterwards(sim);
-        });
+        .check(|sim| turns_were_prompt(sim, Some(W1)));
 }
 
 #[test]
@@ -430,12 +450,7 @@ fn a_worker_whose_lease_expired_overwrites_nothing() {
         )
         .operations(1, 6)
         .spacing(ms(60))
-        .check(|sim| {
-            settle(sim);
-            all_are_answered(sim, &workers(sim));
-            no_line_is_lost(sim);
-            they_take_turns_afterwards(sim);
-        });
+        .check(Simulation::recover);
 }
 
 #[test]
@@ -454,14 +469,7 @@ fn leases_and_tokens_survive_a_crash_of_the_lock() {
         .operations(2, 6)
         .spacing(ms(40))
         .seeds(900)
-        .check(|sim| {
-            settle(sim);
-            all_are_answered(sim, &workers(sim));
-            workers_work_one_at_a_time(sim);
-            quick_work_is_done(sim);
-            no_line_is_lost(sim);
-            they_take_turns_afterwards(sim);
-        });
+        .check(leases_were_kept);
 }
 
 #[test]
@@ -487,15 +495,6 @@ fn an_outage_of_the_lock_does_not_use_up_a_lease() {
         .check(leases_were_kept);
 }
 
-fn leases_were_kept(sim: &mut Simulation<Process>) {
-    settle(sim);
-    wait_for_all_clients(sim);
-    all_are_answered(sim, &workers(sim));
-    workers_work_one_at_a_time(sim);
-    quick_work_is_done(sim);
-    no_line_is_lost(sim);
-}
-
 #[test]
 fn a_restarted_store_keeps_its_lines_and_refuses_stale_tokens() {
     processes(3)
@@ -515,12 +514,7 @@ fn a_restarted_store_keeps_its_lines_and_refuses_stale_tokens() {
         .spacing(ms(60))
         .seeds(1_400)
         .detours(detours_without_crashes_of_workers())
-        .check(|sim| {
-            settle(sim);
-            all_are_answered(sim, &workers(sim));
-            no_line_is_lost(sim);
-            they_take_turns_afterwards(sim);
-        });
+        .check(Simulation::recover);
 }
 
 #[test]
@@ -538,12 +532,10 @@ fn a_restarted_store_knows_what_it_has_written() {
             sim.request(first, append(1));
             // In some runs, this is the moment between the write and its answer.
             sim.run_for(Duration::from_micros(sim.random().below(10_000)));
-            sim.partition(&[first], &[LOCK, STORE, second]);
-            sim.crash_losing_unsynced(STORE);
-            sim.restart(STORE);
+            sim.isolate(first);
+            sim.reboot(STORE);
             let _ = sim.ask(second, append(2), secs(5));
-            settle(sim);
-            no_line_is_lost(sim);
+            sim.recover();
         });
 }
 
@@ -570,29 +562,31 @@ fn every_answer_is_true_whatever_goes_wrong() {
         )
         .operations(1, 6)
         .spacing(ms(40))
-        // Longer than any detour: a client that gave up would send its next request to a worker that is still busy.
-        .client_patience(secs(60))
+        .client_patience(LONG_PATIENCE)
         .detours(detours())
-        .check(|sim| {
-            settle(sim);
-            no_line_is_lost(sim);
-            they_take_turns_afterwards(sim);
-            no_line_is_lost(sim);
-        });
+        .check(Simulation::recover);
+}
+
+#[test]
+fn every_promise_holds_whatever_goes_wrong() {
+    contract(3)
+        .standard()
+        .promise("whatever goes wrong, every answer is true, and comes in time")
+        .spacing(ms(40))
+        .client_patience(LONG_PATIENCE)
+        .check(Simulation::recover);
 }
 
 /// Detours with every fault that the contract allows. They add no lines, because a worker has only one client.
 fn detours() -> Detours<Process> {
-    let faults = Faults::none()
-        .loss(0.1)
-        .duplication(0.1)
-        .delay(ms(1)..ms(60))
-        .partitions(1)
-        .one_way_partitions(1)
-        .crashes(5)
-        .lose_unsynced()
-        .pauses(1);
-    Detours::new(faults, last_check)
+    let last_check = |sim: &mut Simulation<Process>| {
+        let random = &mut sim.random();
+        sim.recover();
+        if random.chance(0.4) {
+            an_answer_outlasts_an_outage(sim, random);
+        }
+    };
+    Detours::new(all_faults(), last_check)
         .promise("whatever goes wrong, every answer is true, and comes in time")
         .requests(|_, node, _| (node == STORE).then_some(Request::Show))
         .runs(600)
@@ -611,47 +605,16 @@ fn detours_without_crashes_of_workers() -> Detours<Process> {
         .down_for(ms(1)..ms(300))
         .lose_unsynced()
         .never_longer();
-    let last_check = |sim: &mut Simulation<Process>| {
-        wait_for_all_clients(sim);
-        all_are_answered(sim, &workers(sim));
-        no_line_is_lost(sim);
-    };
-    Detours::new(faults, last_check)
+    Detours::new(faults, Simulation::recover)
         .promise("after restarts of the lock and the store, every worker answers in time, and its answer is true")
         .runs(300)
 }
 
-/// Waits for two seconds, and again for as long as clients go on with their next lines.
-fn wait_for_all_clients(sim: &mut Simulation<Process>) {
-    let mut since = sim.now();
-    while sim.now() < since + secs(2) {
-        sim.run_for((since + secs(2)).since(sim.now()));
-        since = appends(sim)
-            .iter()
-            .map(|append| append.called)
-            .fold(since, Time::max);
-    }
-}
-
-fn last_check(sim: &mut Simulation<Process>) {
-    let random = &mut sim.random();
-    wait_for_all_clients(sim);
-    shown_documents_match_the_answers(sim);
-    no_line_is_lost(sim);
-    // The scenario's own check may have used smaller numbers.
-    they_take_turns_from(sim, 2001);
-    if random.chance(0.4) {
-        an_answer_outlasts_an_outage(sim, random);
-    }
-    no_line_is_lost(sim);
-}
-
 /// Cuts a worker off in the middle of a line. If the store has written that line, another worker appends many more.
 fn an_answer_outlasts_an_outage(sim: &mut Simulation<Process>, random: &mut Random) {
-    let mut others = workers(sim);
-    random.shuffle(&mut others);
-    let (worker, busy) = (others.remove(0), others[0]);
-    others.extend([LOCK, STORE]);
+    let mut workers = workers(sim);
+    random.shuffle(&mut workers);
+    let (worker, busy) = (workers[0], workers[1]);
     let append = |line| Request::Append {
         line,
         takes: Duration::ZERO,
@@ -659,18 +622,14 @@ fn an_answer_outlasts_an_outage(sim: &mut Simulation<Process>, random: &mut Rand
     // A first line shows how long this design takes. The write comes shortly before the answer.
     sim.run_for(HANDOVER);
     let begun = sim.now();
-    if sim.ask(worker, append(3001), secs(2)).is_err() {
-        panic!(
-            "Expected {} to answer for line 3001 within 2 s while everything works; it did not.",
-            sim.name(worker)
-        );
-    }
+    sim.request(worker, append(3001));
+    sim.await_answers();
     let takes = sim.now() - begun;
     sim.run_for(HANDOVER);
     let call = sim.request(worker, append(3002));
     let longest = *random.pick(&[2_000, 2_000, 2_000, 10_000]);
     sim.run_for(takes.saturating_sub(Duration::from_micros(random.below(longest))));
-    sim.partition(&[worker], &others);
+    sim.isolate(worker);
     sim.run_for(ms(2));
     if sim.response(call).is_none() && document(sim).contains(&3002) {
         let count = if random.chance(0.08) { 270 } else { 20 };
@@ -683,10 +642,5 @@ fn an_answer_outlasts_an_outage(sim: &mut Simulation<Process>, random: &mut Rand
     } else {
         sim.run_for(ms(random.below(6_000)));
     }
-    settle(sim);
-    assert!(
-        sim.response(call).is_some(),
-        "Expected {} to answer for line 3002 within 2 s after the partition healed; it did not.",
-        sim.name(worker)
-    );
+    sim.recover();
 }
