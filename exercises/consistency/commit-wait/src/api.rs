@@ -23,6 +23,9 @@
 //!   one that is still in progress or has yet to begin. So the answer for a key and a timestamp never changes.
 //! - A timestamp differs by at most [`TOLERANCE`] from the true time at which its `Put` began.
 //! - Every call is answered within [`DEADLINE`] of true time, even by a shard that is cut off.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use std::fmt;
 use std::time::Duration;

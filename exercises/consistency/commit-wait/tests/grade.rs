@@ -1,7 +1,7 @@
 //! How commit-wait is graded. The suite sees only requests and responses, so any design that keeps the promises passes.
 //!
-//! A read needs a timestamp that a `Put` has returned, so the checks make the reads, not the workloads. They also make the
-//! partitions: a scenario that declares faults of the network fails nodes that send no messages, and shards need none.
+//! A read needs a timestamp that a `Put` has returned, so no workload that is drawn in advance has reads. Checks and detours
+//! make the partitions: a scenario that declares faults of the network fails nodes that send no messages, and shards need none.
 
 mod clients;
 mod promises;
@@ -10,9 +10,12 @@ use std::time::Duration;
 
 use commit_wait::Shard;
 use commit_wait::api::{DEADLINE, MOST_CALLS, Request, SKEW};
-use simulator::{Faults, NodeId, Scenario, Workload, ms, scenario};
+use simulator::{
+    Deadline, Faults, Generator, NodeId, Scenario, Simulation, Specification, Time, Workload, ms,
+    secs, specification,
+};
 
-use clients::Clients;
+use clients::{Clients, timestamp};
 
 const TICK: Duration = Duration::from_micros(1);
 const TWO_DAYS: Duration = Duration::from_secs(2 * 24 * 60 * 60);
@@ -27,10 +30,59 @@ fn shard_of(key: char) -> NodeId {
     NodeId::new(key as usize % 3)
 }
 
+fn contract() -> Specification<Shard> {
+    specification(Shard::new)
+        .names(&["s0", "s1", "s2"])
+        .requests(|g| Some(Request::Put(key(g), g.value())))
+        .reads(read)
+        .clients(MOST_CALLS as usize)
+        .max_requests(2_000)
+        .faults(skewed().partitions(1).one_way_partitions(1))
+        .safety(|sim| promises::judge(&sim.history()))
+        .deadline(Deadline::new("every call is answered within 25 ms", DEADLINE).despite_faults())
+        .eventually(Duration::ZERO, sometimes_return_days_later)
+}
+
+/// The promises hold however long ago a version was written. Few runs check that, because waiting is costly if shards talk.
+fn sometimes_return_days_later(sim: &mut Simulation<Shard>) {
+    Clients::run(sim, |clients| {
+        if clients.random.chance(0.05) {
+            clients.idle(TWO_DAYS);
+            for key in KEYS {
+                clients.put(key);
+            }
+            clients.rest();
+            clients.look_back(&KEYS, 4);
+        }
+    });
+}
+
+/// A key of the shard that gets the request. The first ones are letters.
+fn key(g: &mut Generator<Shard>) -> char {
+    let of_first_shard = match (g.key().saturating_sub(1) % 10_000) as u32 {
+        number @ ..8 => u32::from('x') - 3 * number,
+        number => 0xF_0000 + 3 * number,
+    };
+    char::from_u32(of_first_shard + g.node().index() as u32).expect("this is not a surrogate")
+}
+
+/// A read, often of a key that was written, and mostly as of one of the latest timestamps.
+fn read(g: &mut Generator<Shard>) -> Option<Request> {
+    let any = g.number() as u64 + 1;
+    let oldest = *g.random().pick(&[1, 1, 3, any]);
+    let age = g.random().below(oldest) as usize;
+    let known = g.responses().rev().filter_map(|it| timestamp(*it));
+    let at = known.take(age + 1).last()?;
+    match g.retry() {
+        Some(&Request::Put(key, _)) if shard_of(key) == g.node() => Some(Request::ReadAt(key, at)),
+        _ => Some(Request::ReadAt(key(g), at)),
+    }
+}
+
 /// Without a workload of its own, a scenario is a script that varies from seed to seed.
 fn shards() -> Scenario<Shard> {
-    scenario(Shard::new)
-        .names(&["s0", "s1", "s2"])
+    contract()
+        .scenario()
         .operation_is_a("write")
         .spacing(Duration::ZERO)
         .workload(|_| ())
@@ -263,4 +315,22 @@ fn every_promise_holds_during_bursts_of_calls() {
         .promise("every promise holds, even if calls are microseconds apart")
         .seeds(5_000)
         .check(move |sim| Clients::run(sim, script));
+}
+
+/// Whether clients have made a call in the last second. Shards that talk all the time reach the simulator's limit on events in
+/// a longer wait. As in [`Clients::idle`], that is not a failure.
+fn clients_are_active(sim: &Simulation<Shard>) -> bool {
+    let last = sim.history().calls().map(|call| call.called).max();
+    sim.now() <= last.unwrap_or(Time::ZERO) + secs(1)
+}
+
+#[test]
+fn every_promise_holds_whatever_goes_wrong() {
+    contract()
+        .assuming(|sim| promises::reads_are_valid(&sim.history()) && clients_are_active(sim))
+        .standard()
+        .faults(skewed())
+        .seeds(512)
+        .schedules(0)
+        .check(Simulation::recover);
 }

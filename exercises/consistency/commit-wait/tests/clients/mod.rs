@@ -7,7 +7,7 @@ use commit_wait::Shard;
 use commit_wait::api::{DEADLINE, Request, Response, SKEW, TOLERANCE};
 use simulator::{Pending, Random, Simulation, Time, ms};
 
-use super::{KEYS, MORE_KEYS, TICK, promises, shard_of};
+use super::{KEYS, MORE_KEYS, TICK, shard_of};
 
 /// The clients of a check.
 pub struct Clients<'a> {
@@ -20,7 +20,7 @@ pub struct Clients<'a> {
 }
 
 impl Clients<'_> {
-    /// Runs a script, gives its last calls their time, and judges the whole history.
+    /// Runs a script, and gives its last calls their time.
     pub fn run(sim: &mut Simulation<Shard>, script: impl FnOnce(&mut Clients<'_>)) {
         let random = sim.random();
         let mut variants = Random::from_seed(sim.random().below(u64::MAX));
@@ -33,7 +33,6 @@ impl Clients<'_> {
             values_repeat,
         });
         sim.run_for(DEADLINE * 2);
-        promises::judge(&sim.history());
     }
 
     pub fn put(&mut self, key: char) -> Pending {
@@ -51,7 +50,7 @@ impl Clients<'_> {
         self.sim.request(shard_of(key), Request::ReadAt(key, at))
     }
 
-    /// Waits for the answer to a call, and returns its timestamp if it has one. The judge reports a missing answer.
+    /// Waits for the answer to a call, and returns its timestamp if it has one. The deadline reports a missing answer.
     pub fn finish(&mut self, call: Pending) -> Option<Time> {
         let _ = self
             .sim
@@ -324,7 +323,7 @@ impl Clients<'_> {
     }
 }
 
-fn timestamp(response: Response) -> Option<Time> {
+pub fn timestamp(response: Response) -> Option<Time> {
     match response {
         Response::Written(timestamp) => Some(timestamp),
         Response::Value(_) => None,

@@ -1,6 +1,8 @@
 //! Judges a history by the promises of the contract.
 
-use commit_wait::api::{DEADLINE, Request, Response, TOLERANCE, exactly};
+use std::collections::BTreeMap;
+
+use commit_wait::api::{Request, Response, TOLERANCE, exactly};
 use simulator::history::History;
 use simulator::history::telling::table;
 use simulator::{Time, broken, in_words};
@@ -21,11 +23,23 @@ struct Version {
     timestamp: Time,
 }
 
-/// Panics unless every promise is kept. Every call must have had its time to be answered.
+/// The versions by key and timestamp.
+type Index<'a> = BTreeMap<(char, Time), &'a Version>;
+
+/// Whether every read has a timestamp that a `Put` had returned.
+pub fn reads_are_valid(history: &Calls) -> bool {
+    history.calls().all(|call| match call.request {
+        Request::Put(..) => true,
+        Request::ReadAt(_, timestamp) => history.answered().any(|(_, response, at)| {
+            *response == Response::Written(timestamp) && at <= call.called
+        }),
+    })
+}
+
+/// Panics if an answer so far is wrong.
 pub fn judge(history: &Calls) {
     let versions = versions(history);
-    timestamps_differ(history, &versions);
-    reads_are_right(history, &versions);
+    reads_are_right(history, &index(history, &versions));
     timestamps_follow_real_time(history, &versions);
     timestamps_are_close(history, &versions);
 }
@@ -48,20 +62,12 @@ fn fail(
     broken!(promise, "{headline}:\n{rows}\n{expected}");
 }
 
-/// Returns the versions, once it is sure that every call got the right kind of answer in time.
+/// Returns the versions, once it is sure that every answer is of the right kind.
 fn versions(history: &Calls) -> Vec<Version> {
     let mut versions = Vec::new();
     for (place, call) in history.calls().enumerate() {
-        let in_time = |at: &Time| *at - call.called <= DEADLINE;
-        let Some(answered) = call.outcome.answered_at().filter(in_time) else {
-            let expected = format!("Expected an answer within {}.", in_words(DEADLINE));
-            fail(
-                "every call is answered within 25 ms",
-                history,
-                "A call missed its deadline",
-                &[place],
-                &expected,
-            );
+        let Some(answered) = call.outcome.answered_at() else {
+            continue;
         };
         match (call.request, call.outcome.response()) {
             (Request::Put(key, value), Some(&Response::Written(timestamp))) => {
@@ -91,23 +97,13 @@ fn versions(history: &Calls) -> Vec<Version> {
     versions
 }
 
-/// Returns the first version that does not fit an earlier one, and that earlier one.
-fn clash(
-    versions: &[Version],
-    clashes: impl Fn(&Version, &Version) -> bool,
-) -> Option<(&Version, &Version)> {
-    versions.iter().enumerate().find_map(|(index, later)| {
-        let earlier = versions[..index]
-            .iter()
-            .rfind(|earlier| clashes(earlier, later))?;
-        Some((earlier, later))
-    })
-}
-
-fn timestamps_differ(history: &Calls, versions: &[Version]) {
-    let are_alike =
-        |one: &Version, other: &Version| (one.key, one.timestamp) == (other.key, other.timestamp);
-    if let Some((earlier, later)) = clash(versions, are_alike) {
+/// Returns the index, once it is sure that no two versions of a key share a timestamp.
+fn index<'a>(history: &Calls, versions: &'a [Version]) -> Index<'a> {
+    let mut index = Index::new();
+    for later in versions {
+        let Some(earlier) = index.insert((later.key, later.timestamp), later) else {
+            continue;
+        };
         let calls = [later.place, earlier.place];
         let expected = format!(
             "Expected different timestamps; both got {}.",
@@ -121,13 +117,20 @@ fn timestamps_differ(history: &Calls, versions: &[Version]) {
             &expected,
         );
     }
+    index
 }
 
 fn timestamps_follow_real_time(history: &Calls, versions: &[Version]) {
-    let is_reversed = |earlier: &Version, later: &Version| {
-        earlier.answered < later.called && earlier.timestamp >= later.timestamp
-    };
-    if let Some((earlier, later)) = clash(versions, is_reversed) {
+    let mut by_answer = Vec::from_iter(versions);
+    by_answer.sort_by_key(|version| version.answered);
+    let mut by_answer = by_answer.into_iter().peekable();
+    let mut largest: Option<&Version> = None;
+    for later in versions {
+        let answered = std::iter::from_fn(|| by_answer.next_if(|it| it.answered < later.called));
+        largest = answered.chain(largest).max_by_key(|it| it.timestamp);
+        let Some(earlier) = largest.filter(|it| it.timestamp >= later.timestamp) else {
+            continue;
+        };
         let (least, got) = (exactly(earlier.timestamp), exactly(later.timestamp));
         let calls = [later.place, earlier.place];
         let expected = format!("Expected a timestamp above {least}; got {got}.");
@@ -165,19 +168,20 @@ fn timestamps_are_close(history: &Calls, versions: &[Version]) {
 }
 
 /// Compares each read with all versions of the whole run, so an answer that would change later is wrong without a second read.
-fn reads_are_right(history: &Calls, versions: &[Version]) {
+fn reads_are_right(history: &Calls, index: &Index) {
     for (place, call) in history.calls().enumerate() {
         let (Request::ReadAt(key, at), Some(&Response::Value(got))) =
             (call.request, call.outcome.response())
         else {
             continue;
         };
-        let of_key = || versions.iter().filter(|version| version.key == key);
-        let newest = of_key()
-            .filter(|it| it.timestamp <= at)
-            .max_by_key(|it| it.timestamp);
+        let up_to = |at| index.range((key, Time::ZERO)..=(key, at)).map(|it| *it.1);
+        let newest = up_to(at).next_back();
         let right = newest.map(|version| version.value);
-        if got == right {
+        // The timestamp of a `Put` is unknown until it is answered.
+        let mut unanswered = history.calls().filter(|it| it.outcome.response().is_none());
+        let is_in_progress = |value| unanswered.any(|it| it.request == Request::Put(key, value));
+        if got == right || got.is_some_and(is_in_progress) {
             continue;
         }
         let headline = match newest {
@@ -187,7 +191,7 @@ fn reads_are_right(history: &Calls, versions: &[Version]) {
             }
             _ => "A read returned the wrong version",
         };
-        let cited = newest.or_else(|| of_key().find(|version| Some(version.value) == got));
+        let cited = newest.or_else(|| up_to(Time::MAX).find(|version| Some(version.value) == got));
         let calls = Vec::from_iter(
             [place]
                 .into_iter()
