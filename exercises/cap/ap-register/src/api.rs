@@ -14,6 +14,9 @@
 //!   may keep either, by any rule.
 //! - A node never goes back, even after a crash. Once it has acknowledged or shown write B, it never shows a write that is
 //!   earlier than B, or one that it had acknowledged or shown before B.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use std::time::Duration;
 

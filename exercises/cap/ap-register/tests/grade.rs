@@ -8,7 +8,8 @@ use ap_register::api::{AT_ONCE, CONVERGENCE, Request, Response};
 use simulator::history::{CallRecord, History};
 use simulator::trace::SCRIPT;
 use simulator::{
-    Detours, Faults, NodeId, Scenario, Simulation, TimedOut, Workload, in_words, ms, scenario, secs,
+    Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, TimedOut, Workload,
+    in_words, ms, secs, specification,
 };
 
 const N0: NodeId = NodeId::new(0);
@@ -18,13 +19,46 @@ const THREE: [NodeId; 3] = [N0, N1, N2];
 /// Four of twelve nodes. Their ids have one digit or two.
 const SOME: [NodeId; 4] = [N0, N1, NodeId::new(10), NodeId::new(11)];
 
+fn contract() -> Specification<Replica> {
+    specification(Replica::new)
+        .requests(|g| {
+            // Each value identifies its write. The two extremes are left to `any_number_can_be_written`.
+            let value = g.unique();
+            (1..u64::MAX)
+                .contains(&value)
+                .then_some(Request::Write(value))
+        })
+        .reads(|_| Some(Request::Read))
+        // If calls overlapped at a node, it could handle them in any order.
+        .one_client_per_node()
+        .max_requests(200)
+        .faults(all_faults().skew(secs(24 * 60 * 60)))
+        .safety(|sim| _ = each_node_goes_on(sim))
+        .deadline(Deadline::new("a node that is up answers at once", AT_ONCE).despite_faults())
+        .eventually(CONVERGENCE, all_agree)
+}
+
+/// Every fault that the contract allows, apart from wrong clocks.
+fn all_faults() -> Faults {
+    Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1)
+        .crashes(3)
+        .lose_unsynced()
+}
+
 fn replicas() -> Scenario<Replica> {
-    scenario(Replica::new).witness("a read returned a value that a client had written", |sim| {
-        let history = sim.history();
-        history
-            .answered()
-            .any(|(_, response, _)| matches!(response, Response::Value(1..)))
-    })
+    contract()
+        .scenario()
+        .witness("a read returned a written value", has_shown_a_write)
+}
+
+fn has_shown_a_write(sim: &Simulation<Replica>) -> bool {
+    sim.calls()
+        .any(|(.., response)| matches!(response, Some(Response::Value(1..))))
 }
 
 /// Clients write to and read from any of these nodes. Sometimes there is a pause before the next call, long enough for the
@@ -147,8 +181,14 @@ fn without_going_back<'c>(seen: &[u64], calls: &[&'c Asked]) -> Option<Vec<&'c A
 /// All calls in the order in which they were made. A node's calls at the same moment are put into an order in which the node
 /// does not go back, if there is one.
 fn in_order(history: &History<Request, Response>) -> Vec<&Asked> {
+    // Once a script has written 0, a value no longer identifies its write.
+    let calls = || {
+        history
+            .calls()
+            .take_while(|call| call.request != Request::Write(0))
+    };
     let mut nodes: BTreeMap<NodeId, Vec<&Asked>> = BTreeMap::new();
-    for call in history.calls() {
+    for call in calls() {
         nodes.entry(call.node).or_default().push(call);
     }
     let mut nodes: BTreeMap<NodeId, _> = nodes
@@ -158,13 +198,12 @@ fn in_order(history: &History<Request, Response>) -> Vec<&Asked> {
             (node, order.into_iter())
         })
         .collect();
-    history
-        .calls()
+    calls()
         .filter_map(|call| nodes.get_mut(&call.node)?.next())
         .collect()
 }
 
-/// Checks, in this order of calls, that each node answers at once, never goes back, and shows only values that were written.
+/// Checks, in this order of calls, that each node never goes back, and shows only values that were written.
 /// Returns what the calls tell about the writes.
 fn each_node_goes_on(sim: &Simulation<Replica>) -> Writes {
     let history = sim.history();
@@ -187,13 +226,6 @@ fn each_node_goes_on(sim: &Simulation<Replica>) -> Writes {
         else {
             continue;
         };
-        assert!(
-            at <= call.called + AT_ONCE,
-            "Expected {node} to answer {:?} within {}; it got the request at {} and answered at {at}.",
-            call.request,
-            in_words(AT_ONCE),
-            call.called
-        );
         let value = match (&call.request, response) {
             (Request::Write(value), Response::Written) => {
                 writes.acknowledged.insert(*value);
@@ -230,21 +262,9 @@ fn each_node_goes_on(sim: &Simulation<Replica>) -> Writes {
     writes
 }
 
-/// Checks that every call was answered. This is for scenarios without crashes.
-fn all_answered(sim: &Simulation<Replica>) {
-    for call in sim.history().calls() {
-        assert!(
-            call.outcome.response().is_some(),
-            "Expected {} to answer {:?}, which a client sent at {}, at once; it did not.",
-            call.node,
-            call.request,
-            call.called
-        );
-    }
-}
-
-/// Ends all faults, gives the nodes the promised time, and reads from each of them.
+/// Like `Simulation::recover`, but the time counts from now, even if late messages are still in flight.
 fn all_agree_in_the_end(sim: &mut Simulation<Replica>) {
+    sim.check_promises();
     sim.heal();
     sim.run_for(CONVERGENCE);
     all_agree(sim);
@@ -288,14 +308,9 @@ fn all_agree(sim: &mut Simulation<Replica>) {
 
 /// Restarts a node, and reads from it before it can have heard from the others.
 fn remembers_what_it_showed(sim: &mut Simulation<Replica>, node: NodeId) {
-    sim.crash_losing_unsynced(node);
-    sim.restart(node);
-    assert!(
-        sim.ask(node, Request::Read, AT_ONCE).is_ok(),
-        "Expected {node} to answer a read within {}, even right after a restart; it did not.",
-        in_words(AT_ONCE)
-    );
-    each_node_goes_on(sim);
+    sim.reboot(node);
+    let _ = sim.ask(node, Request::Read, AT_ONCE);
+    sim.await_answers();
 }
 
 /// Checks that the largest number can be written, and 0 too, although a register shows 0 even before the first write.
@@ -344,11 +359,7 @@ fn a_partitioned_node_answers_at_once() {
         )
         .operations(2, 8)
         .seeds(300)
-        .check(|sim| {
-            all_answered(sim);
-            each_node_goes_on(sim);
-            all_agree_in_the_end(sim);
-        });
+        .check(Simulation::recover);
 }
 
 #[test]
@@ -357,11 +368,7 @@ fn nodes_agree_after_a_partition_heals() {
         .promise("both sides of a partition accept writes, and agree after it heals")
         .workload(on_both_sides)
         .faults(Faults::none().partitions(1).partition_for(ms(700)..ms(701)))
-        .check(|sim| {
-            all_answered(sim);
-            each_node_goes_on(sim);
-            all_agree_in_the_end(sim);
-        });
+        .check(Simulation::recover);
 }
 
 #[test]
@@ -385,10 +392,7 @@ fn all_nodes_agree_despite_lost_messages() {
         .operations(2, 8)
         .schedules(200)
         .seeds(400)
-        .check(|sim| {
-            all_answered(sim);
-            all_agree_in_the_end(sim);
-        });
+        .check(Simulation::recover);
 }
 
 #[test]
@@ -413,7 +417,6 @@ fn a_later_write_wins() {
         .many_operations(150)
         .seeds(200)
         .check(|sim| {
-            all_answered(sim);
             all_agree_in_the_end(sim);
             any_number_can_be_written(sim);
         });
@@ -426,11 +429,7 @@ fn late_messages_never_bring_back_an_old_value() {
         .workload(writes_and_reads(2, &THREE))
         .faults(Faults::none().duplication(0.3).delay(ms(1)..ms(200)))
         .operations(2, 8)
-        .check(|sim| {
-            all_answered(sim);
-            each_node_goes_on(sim);
-            all_agree_in_the_end(sim);
-        });
+        .check(all_agree_in_the_end);
 }
 
 #[test]
@@ -477,23 +476,22 @@ fn acknowledged_and_shown_writes_survive_a_crash() {
         .seeds(4_000)
         .detours(detours())
         .check(|sim| {
-            each_node_goes_on(sim);
             all_agree_in_the_end(sim);
             remembers_what_it_showed(sim, N1);
         });
 }
 
+#[test]
+fn every_promise_holds_whatever_goes_wrong() {
+    contract()
+        .standard()
+        .promise("whatever goes wrong, no node goes back, and all nodes agree in the end")
+        .check(Simulation::recover);
+}
+
 /// Detours with every fault that the contract allows.
 fn detours() -> Detours<Replica> {
-    let faults = Faults::none()
-        .loss(0.1)
-        .duplication(0.1)
-        .delay(ms(1)..ms(60))
-        .partitions(1)
-        .one_way_partitions(1)
-        .crashes(3)
-        .lose_unsynced();
-    Detours::new(faults, last_check)
+    Detours::new(all_faults(), last_check)
         .promise("whatever goes wrong, no node goes back, and all nodes agree in time on a write that is not outdated")
         .requests(|random, _, number| {
             // The values differ from those of workloads, and a later one is not always larger.
@@ -513,21 +511,14 @@ fn last_check(sim: &mut Simulation<Replica>) {
     remembers_what_it_showed(sim, nodes[0]);
     if random.chance(0.2) {
         // A node accepts writes while it is cut off. It must tell the others however many it has, and however long it waits.
-        sim.partition(&nodes[..1], &nodes[1..]);
+        sim.isolate(nodes[0]);
         let count = if random.chance(0.025) {
             270
         } else {
             *random.pick(&[1, 1, 20])
         };
         for number in 0..count {
-            let request = Request::Write(900 - number);
-            let answer = sim.ask(nodes[0], request, AT_ONCE);
-            assert!(
-                answer.is_ok(),
-                "Expected {} to answer {request:?} within {}, even if it can reach no other node; it did not.",
-                nodes[0],
-                in_words(AT_ONCE)
-            );
+            let _ = sim.ask(nodes[0], Request::Write(900 - number), AT_ONCE);
         }
         sim.run_for(ms(random.below(3_000)));
         all_agree_in_the_end(sim);
