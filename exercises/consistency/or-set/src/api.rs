@@ -21,6 +21,9 @@
 //! - The network can lose, duplicate and delay messages, and can be partitioned for any length of time. Once all nodes are
 //!   up and the network works, every copy knows of every Add and Remove within a second.
 //! - Together, the nodes send at most [`MESSAGES_PER_SECOND`] messages per second, however many requests clients send.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use std::collections::BTreeSet;
 

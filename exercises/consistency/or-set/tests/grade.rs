@@ -9,8 +9,8 @@ use or_set::api::{MESSAGES_PER_SECOND, NODES, Request, Response};
 use or_set::{Member, OrSet};
 use serde::{Deserialize, Serialize};
 use simulator::{
-    Detours, Faults, NodeId, Random, Scenario, Simulation, Time, Workload, cases, ms, row,
-    scenario, secs, table,
+    Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Simulation, Specification,
+    Time, Workload, assert_kept, broken, cases, ms, row, secs, specification, table,
 };
 
 const EVERYONE: [NodeId; NODES] = [NodeId::new(0), NodeId::new(1), NodeId::new(2)];
@@ -470,8 +470,51 @@ fn merging_is_commutative_associative_and_idempotent() {
 
 // The nodes.
 
+const AT_ONCE: &str = "a node answers every request at once";
+const CONVERGENCE: &str = "without faults, every node knows of every change within a second";
+
+fn contract() -> Specification<Member> {
+    specification(Member::new)
+        .nodes(NODES)
+        .requests(change)
+        .reads(|_| Some(Request::List))
+        // Most designs save the whole copy after each change, so the cost of a run grows with the square of this.
+        .max_requests(260)
+        .faults(all_faults())
+        .safety(|sim| drop(check_lists(sim)))
+        .deadline(Deadline::new(AT_ONCE, Duration::ZERO).despite_faults())
+        // No node has had the time to hear again what it lost in a crash.
+        .eventually(Duration::ZERO, |sim| drop(look(sim)))
+        .eventually(Duration::ZERO, all_hold_the_same)
+        .eventually(secs(1), |sim| the_list_can_be_cleared(sim, Nodes::StayUp))
+}
+
+fn all_faults() -> Faults {
+    Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1)
+        .crashes(3)
+        .lose_unsynced()
+}
+
+/// An Add, or a Remove that is mostly of an element that was added.
+fn change(g: &mut Generator<Member>) -> Option<Request> {
+    let what = match g.key() {
+        key @ 1..=4 => GOODS[key as usize - 1].to_owned(),
+        key => format!("item {key}"),
+    };
+    Some(match g.retry() {
+        _ if g.random().chance(0.65) => Request::Add(what),
+        Some(Request::Add(added)) => Request::Remove(added.clone()),
+        _ => Request::Remove(what),
+    })
+}
+
 fn members() -> Scenario<Member> {
-    scenario(Member::new).nodes(NODES).witness(
+    contract().scenario().witness(
         "a node listed an element that was added at another node",
         |sim| {
             let history = sim.history();
@@ -516,24 +559,21 @@ fn shopping(w: &mut Workload<Request>) {
     }
 }
 
-/// An Add or a Remove.
-struct Change {
-    node: NodeId,
-    at: Time,
-    what: String,
-    is_add: bool,
-    /// Whether it was answered. If not, it may or may not have happened, or be known only at other nodes.
-    is_done: bool,
+/// What the history shows of the Adds of one element at one node.
+#[derive(Clone, Copy, Default)]
+struct Adds {
+    /// Whether there was one.
+    exist: bool,
+    /// The time of the last answered one, if no Remove can have seen it.
+    certain: Option<Time>,
+    /// Whether there is one that no Remove at this node has certainly seen.
+    may_be_left: bool,
+    /// Whether one was not answered. It may be known only at other nodes, so no Remove has certainly seen it.
+    is_doubtful: bool,
 }
 
-/// A list that a node has returned.
-struct List {
-    node: NodeId,
-    at: Time,
-    /// How many changes clients had requested by then, at any node.
-    changes: usize,
-    holds: BTreeSet<String>,
-}
+/// The Adds of each element, by node.
+type Elements = BTreeMap<String, [Adds; NODES]>;
 
 /// Whether nodes may crash.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -542,40 +582,38 @@ enum Nodes {
     MayCrash,
 }
 
-/// The changes that clients requested, and the lists that they got, in order. Every answer must have come at once, and fit
-/// its request. Only a crash excuses a node that did not answer.
-fn seen(sim: &Simulation<Member>, nodes: Nodes) -> (Vec<Change>, Vec<List>) {
-    let (mut changes, mut lists) = (Vec::new(), Vec::new());
+/// Checks every list against the changes before it, and returns what is known in the end.
+fn check_lists(sim: &Simulation<Member>) -> Elements {
+    let (mut elements, periods) = (Elements::new(), sim.stable_periods());
     for call in sim.history().calls() {
-        let (node, at) = (call.node, call.called);
-        let response = call.outcome.response();
-        let is_at_once = match call.outcome.answered_at() {
-            Some(answered) => answered == at,
-            None => nodes == Nodes::MayCrash,
-        };
-        assert!(
-            is_at_once,
-            "Expected {node} to answer {:?}, sent at {at}, at once; it did not.",
-            call.request
-        );
-        let mut change = |what: &String, is_add| {
-            changes.push(Change {
-                node,
-                at,
-                what: what.clone(),
-                is_add,
-                is_done: response.is_some(),
-            });
-        };
+        let (node, at, response) = (call.node, call.called, call.outcome.response());
+        // The deadline reports a late answer.
+        let response = response.filter(|_| call.outcome.answered_at() == Some(at));
         match (&call.request, response) {
-            (Request::Add(what), Some(Response::Done) | None) => change(what, true),
-            (Request::Remove(what), Some(Response::Done) | None) => change(what, false),
-            (Request::List, Some(Response::List(holds))) => lists.push(List {
-                node,
-                at,
-                changes: changes.len(),
-                holds: holds.clone(),
-            }),
+            (Request::Add(what), Some(Response::Done) | None) => {
+                let adds = &mut elements.entry(what.clone()).or_default()[node.index()];
+                (adds.exist, adds.may_be_left) = (true, true);
+                adds.certain = response.map(|_| at).or(adds.certain);
+                adds.is_doubtful |= response.is_none();
+            }
+            (Request::Remove(what), Some(Response::Done) | None) => {
+                let all = elements.get_mut(what).into_iter().flatten();
+                for (adder, adds) in EVERYONE.into_iter().zip(all) {
+                    // A message takes some time to get to another node.
+                    adds.certain.take_if(|added| adder == node || *added < at);
+                    if adder == node && response.is_some() {
+                        adds.may_be_left = adds.is_doubtful;
+                    }
+                }
+            }
+            (Request::List, Some(Response::List(list))) => {
+                let has_spread = |added: Time| {
+                    periods.iter().any(|(start, end, faults)| {
+                        added.max(*start) + secs(1) < at && at < *end && faults.is_healthy()
+                    })
+                };
+                check_list(&elements, node, at, list, has_spread);
+            }
             (Request::List, None) => {}
             (request, Some(response)) => {
                 let expected = match request {
@@ -588,67 +626,47 @@ fn seen(sim: &Simulation<Member>, nodes: Nodes) -> (Vec<Change>, Vec<List>) {
             }
         }
     }
-    (changes, lists)
+    elements
 }
 
-/// Whether the remove has certainly seen the add: it came later at the same node, and both were answered.
-fn has_seen(changes: &[Change], remove: usize, add: usize) -> bool {
-    let (remove_at, add_at) = (&changes[remove], &changes[add]);
-    let is_later = add < remove && remove_at.node == add_at.node;
-    is_later && remove_at.what == add_at.what && remove_at.is_done && add_at.is_done
-}
-
-/// Whether the remove might have seen the add: it came later. If it was made at another node, its time must be later too,
-/// because a message takes some time to get there.
-fn may_have_seen(changes: &[Change], remove: usize, add: usize) -> bool {
-    let (remove_at, add_at) = (&changes[remove], &changes[add]);
-    let is_later = add < remove && (remove_at.node == add_at.node || add_at.at < remove_at.at);
-    is_later && remove_at.what == add_at.what
-}
-
-fn numbers(changes: &[Change], is_add: bool) -> impl Iterator<Item = usize> {
-    (0..changes.len()).filter(move |number| changes[*number].is_add == is_add)
-}
-
-/// Each list must hold every element whose Add was answered there, unless a remove might have seen that Add. It must hold
-/// nothing that no client had added, and nothing that was certainly removed there.
-fn lists_are_what_they_must_be(changes: &[Change], lists: &[List]) {
-    for list in lists {
-        let (node, at) = (list.node, list.at);
-        let known = &changes[..list.changes];
-        let is_own = |add: &usize| known[*add].node == node && known[*add].is_done;
-        for add in numbers(known, true).filter(is_own) {
-            let what = &known[add].what;
-            let removed = numbers(known, false).any(|remove| may_have_seen(known, remove, add));
-            assert!(
-                removed || list.holds.contains(what),
-                "Expected {what:?} on the list of {node} at {at}, because it was added there at {} and no remove can have \
-                 seen that; the list is {:?}.",
-                known[add].at,
-                list.holds
+/// A list must hold every element whose Add was answered there or has had the time to spread, unless a Remove might have seen
+/// that Add. It must hold nothing that no client had added, and nothing that was certainly removed there.
+fn check_list(
+    elements: &Elements,
+    node: NodeId,
+    at: Time,
+    list: &BTreeSet<String>,
+    has_spread: impl Fn(Time) -> bool,
+) {
+    for (what, all) in elements.iter().filter(|(what, _)| !list.contains(*what)) {
+        if let Some(added) = all[node.index()].certain {
+            broken!(
+                "an element stays on the list until a remove has seen its add",
+                "Expected {what:?} on the list of {node} at {at}, because it was added there at {added} and no remove can \
+                 have seen that; the list is {list:?}."
             );
         }
-        for what in &list.holds {
-            let here = |remove: &usize| known[*remove].node == node;
-            let is_left = |add: usize| {
-                let mut removes = numbers(known, false).filter(here);
-                known[add].what == *what && !removes.any(|remove| has_seen(known, remove, add))
-            };
-            assert!(
-                numbers(known, true).any(is_left),
-                "Expected {what:?} not to be on the list of {node} at {at}, because {}; the list is {:?}.",
-                why_not(known, what),
-                list.holds
-            );
+        for (adder, adds) in EVERYONE.iter().zip(all) {
+            if let Some(added) = adds.certain.filter(|added| has_spread(*added)) {
+                broken!(
+                    CONVERGENCE,
+                    "Expected {what:?} on the list of {node} at {at}, because it was added at {adder} at {added} and no \
+                     remove can have seen that; it is missing."
+                );
+            }
         }
     }
-}
-
-/// Why an element must not be on a list, if none of its Adds is left.
-fn why_not(changes: &[Change], what: &str) -> &'static str {
-    match numbers(changes, true).any(|add| changes[add].what == what) {
-        true => "it was removed at every node that had added it",
-        false => "no client had added it",
+    for what in list {
+        let mut all = elements.get(what).into_iter().flatten().zip(EVERYONE);
+        assert_kept!(
+            "an element is on the list only if one of its adds is not canceled",
+            all.any(|(adds, adder)| adds.may_be_left || adds.exist && adder != node),
+            "Expected {what:?} not to be on the list of {node} at {at}, because {}; the list is {list:?}.",
+            match elements.contains_key(what) {
+                true => "it was removed at every node that had added it",
+                false => "no client had added it",
+            }
+        );
     }
 }
 
@@ -656,7 +674,8 @@ fn why_not(changes: &[Change], what: &str) -> &'static str {
 fn ask(sim: &mut Simulation<Member>, node: NodeId, request: Request) -> Response {
     sim.ask(node, request.clone(), Duration::ZERO)
         .unwrap_or_else(|_| {
-            panic!(
+            broken!(
+                AT_ONCE,
                 "Expected {node} to answer {request:?}, sent at {}, at once; it did not.",
                 sim.now()
             )
@@ -675,43 +694,31 @@ fn look(sim: &mut Simulation<Member>) -> Vec<BTreeSet<String>> {
 }
 
 /// Ends all faults. A second later, all copies must hold the same elements, and the right ones.
-fn all_hold_the_same(sim: &mut Simulation<Member>, nodes: Nodes) {
+fn all_hold_the_same(sim: &mut Simulation<Member>) {
     sim.heal();
     let before = sim.messages();
     sim.run_for(secs(1));
     let sent = sim.messages() - before;
     let lists = look(sim);
-    let (changes, all) = seen(sim, nodes);
-    lists_are_what_they_must_be(&changes, &all);
+    let elements = check_lists(sim);
     for (node, list) in EVERYONE.iter().zip(&lists) {
-        assert!(
+        assert_kept!(
+            CONVERGENCE,
             *list == lists[0],
             "Expected the same list at every node a second after all faults ended; n0 holds {:?}, and {node} holds {list:?}.",
             lists[0]
         );
     }
-    assert!(
+    assert_kept!(
+        "nodes stay within the message limit",
         sent <= MESSAGES_PER_SECOND,
         "Expected at most {MESSAGES_PER_SECOND} messages per second once all faults ended; the nodes sent {sent}."
     );
-    let canceled = |add: usize, seen: fn(&[Change], usize, usize) -> bool| {
-        numbers(&changes, false).any(|remove| seen(&changes, remove, add))
-    };
-    for add in numbers(&changes, true).filter(|add| changes[*add].is_done) {
-        let Change { node, at, what, .. } = &changes[add];
-        assert!(
-            canceled(add, may_have_seen) || lists[0].contains(what),
-            "Expected {what:?} on every list a second after all faults ended, because it was added at {node} at {at} and no \
-             remove can have seen that; every list is {:?}.",
-            lists[0]
-        );
-    }
     for what in &lists[0] {
-        let is_left = |add: usize| changes[add].what == *what && !canceled(add, has_seen);
         assert!(
-            numbers(&changes, true).any(is_left),
-            "Expected {what:?} on no list a second after all faults ended, because {}; every list is {:?}.",
-            why_not(&changes, what),
+            elements[what].iter().any(|adds| adds.may_be_left),
+            "Expected {what:?} on no list a second after all faults ended, because it was removed at every node that had \
+             added it; every list is {:?}.",
             lists[0]
         );
     }
@@ -800,7 +807,7 @@ fn every_change_reaches_every_node() {
         .seeds(600)
         .schedules(400)
         .check(|sim| {
-            all_hold_the_same(sim, Nodes::StayUp);
+            all_hold_the_same(sim);
             the_list_can_be_cleared(sim, Nodes::StayUp);
         });
 }
@@ -900,7 +907,7 @@ fn nodes_stay_within_the_message_limit_under_load() {
                 "Expected at most {MESSAGES_PER_SECOND} messages in a second in which clients requested {OFTEN} changes; \
                  the nodes sent {sent}."
             );
-            all_hold_the_same(sim, Nodes::StayUp);
+            all_hold_the_same(sim);
             the_list_can_be_cleared(sim, Nodes::MayCrash);
             changes_spread_under_load(sim);
             many_changes_outlast_a_partition(sim);
@@ -925,26 +932,31 @@ fn acknowledged_changes_survive_a_crash() {
         .schedules(800)
         .detours(detours())
         .check(|sim| {
-            all_hold_the_same(sim, Nodes::MayCrash);
+            all_hold_the_same(sim);
             // The crashed node has forgotten what it had only heard from other nodes. That must reach it again.
             let (asked, _) = most_doubtful(sim);
             crash(sim, EVERYONE[(asked.index() + 1) % NODES]);
-            all_hold_the_same(sim, Nodes::MayCrash);
+            all_hold_the_same(sim);
             the_list_can_be_cleared(sim, Nodes::MayCrash);
         });
 }
 
-/// Detours with every fault that the contract allows.
+#[test]
+fn every_promise_holds_whatever_goes_wrong() {
+    contract()
+        .standard()
+        .workload(shopping)
+        .spacing(ms(30))
+        .seeds(192)
+        // The scenarios before this one place faults systematically, and take more detours.
+        .schedules(0)
+        .detours(Detours::new(all_faults(), Simulation::recover).runs(60))
+        .check(Simulation::recover);
+}
+
+/// Detours after which a node may crash once more.
 fn detours() -> Detours<Member> {
-    let faults = Faults::none()
-        .loss(0.1)
-        .duplication(0.1)
-        .delay(ms(1)..ms(60))
-        .partitions(1)
-        .one_way_partitions(1)
-        .crashes(3)
-        .lose_unsynced();
-    Detours::new(faults, last_check)
+    Detours::new(all_faults(), last_check)
         .promise("whatever goes wrong, no change that was answered with Done is lost, and all nodes know of it a second later")
         .requests(|random, _, number| {
             let what = random.pick(&GOODS[..2]).to_string();
@@ -963,11 +975,11 @@ fn last_check(sim: &mut Simulation<Member>) {
     let random = &mut sim.random();
     // No node has had the time to hear again what it lost in a crash.
     look(sim);
-    all_hold_the_same(sim, Nodes::MayCrash);
+    all_hold_the_same(sim);
     match random.below(3) {
         0 => {
             crash(sim, *random.pick(&EVERYONE));
-            all_hold_the_same(sim, Nodes::MayCrash);
+            all_hold_the_same(sim);
         }
         1 => the_list_can_be_cleared(sim, Nodes::MayCrash),
         _ => the_list_can_be_cleared(sim, Nodes::StayUp),
