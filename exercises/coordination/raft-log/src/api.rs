@@ -27,6 +27,9 @@
 //! its memory and its unsynced writes, forgets the calls that it has not answered, and restarts.
 //!
 //! The grader copies and compares nodes to try every order of events, so `Server` must implement `Clone` and `Hash`.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use std::collections::BTreeMap;
 use std::fmt;

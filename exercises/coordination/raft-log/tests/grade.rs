@@ -10,8 +10,8 @@ use simulator::{Faults, NodeId, Scope, Simulation, ms, secs};
 mod cluster;
 
 use cluster::{
-    Record, SOON, any_command, assert_one_store, detours, divide, put, send_many, servers,
-    servers_with_clients, statuses, without,
+    Record, SOON, any_command, contract, detours, divide, put, send_many, servers,
+    servers_with_clients, statuses, with_clients, without,
 };
 
 #[test]
@@ -29,7 +29,6 @@ fn the_leader_answers_commands() {
                     call.called,
                 );
             }
-            assert_one_store(sim);
         });
 }
 
@@ -224,8 +223,7 @@ fn a_majority_remembers() {
             let rest = without(&nodes, away);
             divide(sim, &[&rest, &[away]]);
             let leader = record.carry_out(sim, &rest, put("a"));
-            sim.crash_losing_unsynced(leader);
-            sim.restart(leader);
+            sim.reboot(leader);
             // The leader must be able to bring the command to the third node.
             divide(sim, &[&[leader, away], &without(&rest, leader)]);
             record.carry_out(sim, &[leader, away], put("b"));
@@ -366,7 +364,6 @@ fn a_command_survives_every_order_of_events() {
             sim.heal();
             divide(sim, &[&first, &others]);
             Record::default().carry_out(sim, &others, Command::Get("a".to_owned()));
-            assert_one_store(sim);
         });
 }
 
@@ -556,24 +553,17 @@ fn leaders_of_five_nodes_fall_in_quick_succession() {
 
 #[test]
 fn nothing_is_lost_whatever_goes_wrong() {
-    servers_with_clients()
+    let contract = contract()
+        .success(cluster::is_accepted)
+        .always("no term has two leaders", cluster::leaders_differ_in_term);
+    with_clients(contract.standard())
         .promise("whatever goes wrong, the nodes answer like one store")
-        .faults(
-            Faults::none()
-                .loss(0.1)
-                .duplication(0.1)
-                .delay(ms(1)..ms(60))
-                .partitions(2)
-                .one_way_partitions(1)
-                .crashes(2)
-                .lose_unsynced()
-                .pauses(1),
-        )
         .schedules(600)
+        .seeds(560)
         .detours(
             detours(any_command, Record::settles)
                 .runs(200)
                 .many_operations(140),
         )
-        .check(|sim| Record::default().settles(sim));
+        .check(Simulation::recover);
 }

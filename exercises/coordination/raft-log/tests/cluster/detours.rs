@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use simulator::{Detours, Faults, NodeId, Random, Simulation, ms};
+use simulator::{Detours, NodeId, Random, Simulation};
 
-use super::{Record, SOON, command, divide, put, statuses};
+use super::{Record, SOON, all_faults, command, divide, put, statuses};
 use crate::Server;
 use crate::api::{Command, Request, Response, Role, Status};
 
@@ -13,15 +13,7 @@ pub fn detours(
     request: fn(&mut Random, usize) -> Request,
     settles: fn(&mut Record, &mut Simulation<Server>),
 ) -> Detours<Server> {
-    let faults = Faults::none()
-        .loss(0.1)
-        .duplication(0.1)
-        .delay(ms(1)..ms(60))
-        .partitions(1)
-        .one_way_partitions(1)
-        .crashes(5)
-        .lose_unsynced()
-        .pauses(1);
+    let faults = all_faults().partitions(1).crashes(5);
     Detours::new(faults, move |sim| last_check(sim, request, settles))
         // The numbers differ from those of workloads and scripts.
         .requests(move |random, _, number| Some(request(random, 100 + number)))
@@ -52,7 +44,8 @@ fn one_leader_a_term(
     Ok(())
 }
 
-fn last_check(
+/// Checks what the nodes promise once the faults have ended: any majority makes progress, and then all nodes agree.
+pub fn last_check(
     sim: &mut Simulation<Server>,
     request: fn(&mut Random, usize) -> Request,
     settles: fn(&mut Record, &mut Simulation<Server>),

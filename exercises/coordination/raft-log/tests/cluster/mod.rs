@@ -4,14 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use simulator::history::{Meaning, Model};
-use simulator::{
-    Faults, NodeId, Pending, Random, Scenario, Simulation, Workload, ms, scenario, secs,
-};
+use simulator::{Faults, NodeId, Pending, Random, Scenario, Simulation, Workload, ms, secs};
 
+mod contract;
 mod detours;
 
 #[allow(unused_imports)]
-pub use detours::{any_command, detours};
+pub use self::{contract::*, detours::*};
 
 use crate::Server;
 use crate::api::{Command, Request, Response, Role, Status, Store};
@@ -32,20 +31,29 @@ pub const LOOK: Duration = ms(10);
 /// Three nodes. The scenario begins where this is called: in a class, only the suite itself can begin one.
 #[track_caller]
 pub fn servers() -> Scenario<Server> {
-    scenario(Server::new)
+    with_defaults(contract().scenario())
+}
+
+/// Applies the settings that all scenarios share.
+pub fn with_defaults(scenario: Scenario<Server>) -> Scenario<Server> {
+    scenario
         .operation_is_a("command")
         .client_patience(SOON)
         .witness("a command was carried out", |sim| {
-            let history = sim.history();
-            let mut answers = history.answered().map(|(_, response, _)| response);
-            answers.any(|response| matches!(response, Response::Value(_)))
+            sim.calls()
+                .any(|(.., response)| matches!(response, Some(Response::Value(_))))
         })
 }
 
 /// Three nodes that have had time to elect a leader, and clients that send random commands.
 #[track_caller]
 pub fn servers_with_clients() -> Scenario<Server> {
-    servers()
+    with_clients(contract().scenario())
+}
+
+/// Adds clients that wait for the first election, and then send random commands.
+pub fn with_clients(scenario: Scenario<Server>) -> Scenario<Server> {
+    with_defaults(scenario)
         .warm_up(WARM_UP)
         .workload(commands)
         .operations(3, 24)
@@ -210,9 +218,7 @@ pub fn send_many(sim: &mut Simulation<Server>, node: NodeId, key: &str) -> Vec<P
 
 /// The keys of all commands so far.
 fn keys(sim: &Simulation<Server>) -> BTreeSet<String> {
-    let history = sim.history();
-    let requests = history.calls().map(|call| &call.request);
-    let commands = requests.filter_map(|request| match request {
+    let commands = sim.calls().filter_map(|(_, request, _)| match request {
         Request::Command(command) => Some(OneStore.key(command)),
         _ => None,
     });
@@ -367,8 +373,7 @@ impl Record {
             send(sim, random, leader, &[0, 1, 1, 2]);
             if round == crash {
                 let node = *random.pick(&majority);
-                sim.crash_losing_unsynced(node);
-                sim.restart(node);
+                sim.reboot(node);
             }
         }
         self.carry_out(sim, &majority, put("next"));
@@ -454,8 +459,7 @@ impl Record {
         self.carry_out(sim, &[old, new], put("c"));
         // In some runs, it has time to refuse the two commands.
         sim.run_for(ms(*sim.random().pick(&[0, 20, 20])));
-        sim.crash_losing_unsynced(old);
-        sim.restart(old);
+        sim.reboot(old);
         let rest = without(&nodes, new);
         divide(sim, &[&rest, &[new]]);
         self.carry_out(sim, &rest, put("d"));
