@@ -23,6 +23,9 @@
 //! node can pause for any length of time, or crash. A node that resumes can get a request before its overdue timers and messages.
 //! Clocks are better than before, in case you want to rely on them. They can show different times, but they never jump, they
 //! keep running during a pause, and they run at most 10% too fast or too slow.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use std::collections::BTreeMap;
 use std::fmt;

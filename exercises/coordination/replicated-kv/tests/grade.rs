@@ -4,7 +4,8 @@
 use replicated_kv::Server;
 use replicated_kv::api::{self, Command, CommandId, MOST_KEPT, Request, Response};
 use simulator::{
-    Detours, Faults, NodeId, Pending, Random, Scenario, Simulation, Workload, ms, secs,
+    Detours, Faults, Generator, NodeId, Pending, Random, Scenario, Simulation, Specification, Time,
+    Workload, assert_kept, ms, secs, specification,
 };
 
 mod answers;
@@ -14,16 +15,84 @@ mod cluster;
 
 use answers::{judge, settles};
 use cluster::{
-    CAUGHT_UP, Record, SOON, WARM_UP, await_message, detours, divide, servers, store, without,
+    CAUGHT_UP, Record, SOON, WARM_UP, await_message, detours, divide, last_check, store,
+    with_defaults, without,
 };
 
 /// How much too fast or too slow a clock can run, in parts per million.
 const DRIFT: i32 = 100_000;
+/// Sessions from this one on have a single command, so their clients never stop wanting an answer.
+const SINGLE_USE: u64 = 10_000;
+/// The number of requests in the largest runs. Most of them open a session.
+const LARGE: usize = 1_500;
+
+#[track_caller]
+fn contract() -> Specification<Server> {
+    let faults = cluster::all_faults()
+        .partition_for(ms(20)..ms(300))
+        .pause_for(ms(20)..ms(300))
+        .skew(secs(1))
+        .drift(DRIFT as u32);
+    specification(Server::new)
+        .requests(generate_request)
+        .reads(|g| (g.size() < LARGE || g.random().chance(0.2)).then(read))
+        .max_requests(LARGE)
+        .faults(faults)
+        .safety(|sim| drop(judge(sim)))
+        .deadline(
+            cluster::every_node_responds().only(|request| match request {
+                Request::Once(id, _) => id.session >= SINGLE_USE,
+                Request::Leader { .. } => false,
+                _ => true,
+            }),
+        )
+        .eventually(ms(0), |sim| {
+            last_check(sim, any_request, settles);
+            // After a fault, a node may still be passing on an old command.
+            if Time::ZERO + sim.healthy_time(Time::ZERO, sim.now()) == sim.now() {
+                assert_reads_write_nothing(&mut Record::default(), sim);
+            }
+        })
+}
+
+/// Draws a retry, a command without an id, the next command of a session, or the only command of a new one.
+fn generate_request(g: &mut Generator<Server>) -> Option<Request> {
+    let number = g.number() as u64;
+    let (command, kinds) = if g.size() < LARGE {
+        (cluster::generate_command(g), 10)
+    } else {
+        // With more keys, the nodes may take fewer snapshots, which keeps the run fast.
+        let key = (number % 300).to_string();
+        (Command::Put(key, number.to_string()), 60)
+    };
+    Some(match g.random().below(kinds) {
+        0..4 => g.retry()?.clone(),
+        4 => Request::Command(command),
+        5..8 => once(g.random().below(2), number, command),
+        _ => once(SINGLE_USE + number, g.value(), command),
+    })
+}
+
+/// Waits for a second after the last command. Then fails if a read makes any node write to its disk.
+fn assert_reads_write_nothing(record: &mut Record, sim: &mut Simulation<Server>) {
+    sim.run_for(CAUGHT_UP);
+    let before = sim.disk_writes();
+    for _ in 0..3 {
+        record.ask(sim, &sim.nodes(), read());
+        sim.run_for(ms(20));
+        let written = sim.disk_writes() - before;
+        assert_kept!(
+            "a read makes no node write to its disk",
+            written == 0,
+            "Expected no writes to any disk, because there have been only reads, and no command for a second; the number of writes is {written}."
+        );
+    }
+}
 
 /// A scenario whose check sends all requests. Its runs differ in the random numbers of the nodes.
 #[track_caller]
 fn script() -> Scenario<Server> {
-    servers()
+    with_defaults(contract().scenario())
         .operation_is_a("request")
         .workload(|_| {})
         .schedules(0)
@@ -298,8 +367,7 @@ fn sessions_survive_a_restart() {
             record.watch(sim, ms(50));
             record.ask(sim, &nodes, once(2, 2, put("c")));
             for node in sim.nodes() {
-                sim.crash_losing_unsynced(node);
-                sim.restart(node);
+                sim.reboot(node);
             }
             record.ask(sim, &nodes, once(1, 1, put("a")));
             judge(sim);
@@ -327,8 +395,7 @@ fn sessions_reach_a_node_that_was_away() {
             record.watch_until(sim, CAUGHT_UP, |sim| store(sim, away) == store(sim, leader));
             // In some runs, the node must find the sessions on its disk, and in the others, in its memory.
             if sim.random().chance(0.5) {
-                sim.crash_losing_unsynced(away);
-                sim.restart(away);
+                sim.reboot(away);
             }
             let majority = elect(record, sim, away);
             record.ask(sim, &majority, once(1, 2, put("b")));
@@ -360,17 +427,7 @@ fn reads_write_nothing() {
         .check(|sim| {
             let (record, nodes) = (&mut Record::default(), sim.nodes());
             record.carry_out(sim, &nodes, put("a"));
-            sim.run_for(CAUGHT_UP);
-            let before = sim.disk_writes();
-            for _ in 0..3 {
-                record.ask(sim, &nodes, read());
-                sim.run_for(ms(20));
-                let written = sim.disk_writes() - before;
-                assert!(
-                    written == 0,
-                    "Expected no writes to any disk, because there have been only reads, and no command for a second; the number of writes is {written}."
-                );
-            }
+            assert_reads_write_nothing(record, sim);
             record.ask(sim, &nodes, Request::Read(String::new()));
             settles(record, sim);
         });
@@ -644,30 +701,19 @@ fn old_answers_are_removed() {
 
 #[test]
 fn the_nodes_answer_like_one_store_whatever_goes_wrong() {
-    script()
+    let contract = contract()
+        .success(cluster::is_accepted)
+        .always("no term has two leaders", cluster::leaders_differ_in_term);
+    with_defaults(contract.standard())
+        .operation_is_a("request")
         .promise("whatever goes wrong, each command takes effect once, and no read is stale")
         .warm_up(WARM_UP)
         .workload(requests)
         .operations(2, 16)
         .spacing(ms(20))
         .client_patience(ms(100))
-        .faults(
-            Faults::none()
-                .loss(0.1)
-                .duplication(0.1)
-                .delay(ms(1)..ms(60))
-                .partitions(2)
-                .one_way_partitions(1)
-                .partition_for(ms(20)..ms(300))
-                .crashes(2)
-                .lose_unsynced()
-                .pauses(1)
-                .pause_for(ms(20)..ms(300))
-                .skew(secs(1))
-                .drift(DRIFT as u32),
-        )
         .schedules(600)
-        .seeds(500)
+        .seeds(640)
         .detours(detours(any_request, settles).runs(400))
-        .check(|sim| settles(&mut Record::default(), sim));
+        .check(Simulation::recover);
 }
