@@ -534,7 +534,7 @@ fn five_nodes_answer_like_a_single_machine() {
         .promise("whatever goes wrong, five nodes answer like a single machine")
         .workload(writes_and_reads(3, &FIVE))
         .operations(2, 8)
-        .seeds(320)
+        .seeds(640)
         .schedules(1_500)
         .many_operations(200)
         .state_is_bounded_at(FIVE)
