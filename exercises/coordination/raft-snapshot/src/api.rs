@@ -25,6 +25,9 @@
 //! The network and the nodes can fail as in `raft-log`: messages are lost, delayed and duplicated, the network is partitioned, and
 //! any node can pause, or crash at any moment, even halfway through a callback. A node that crashes loses its memory and its
 //! unsynced writes, forgets the calls that it has not answered, and restarts.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use std::collections::BTreeMap;
 use std::fmt;

@@ -10,8 +10,8 @@ use simulator::{Faults, NodeId, Pending, Simulation, ms};
 mod cluster;
 
 use cluster::{
-    Record, SOON, any_command, await_message, detours, divide, put, servers, servers_with_clients,
-    store, without,
+    Record, SOON, any_command, await_message, contract, detours, divide, put, servers,
+    servers_with_clients, store, with_clients, without,
 };
 
 /// Carries out so many commands that all of these nodes take a snapshot. If a node carried them out again, its store would change.
@@ -334,8 +334,7 @@ fn snapshots_survive_crashes() {
             record.watch(sim, ms(50));
             // Now no node can learn from another what it has forgotten.
             for node in sim.nodes() {
-                sim.crash_losing_unsynced(node);
-                sim.restart(node);
+                sim.reboot(node);
             }
             record.settles(sim);
         });
@@ -392,20 +391,14 @@ fn leaders_of_five_nodes_fall_in_quick_succession() {
 
 #[test]
 fn nothing_is_lost_whatever_goes_wrong() {
-    servers_with_clients()
+    let contract = contract()
+        .max_requests(1_000)
+        .success(cluster::is_accepted)
+        .always("no term has two leaders", cluster::leaders_differ_in_term);
+    with_clients(contract.standard())
         .promise("whatever goes wrong, the nodes answer like one store")
-        .faults(
-            Faults::none()
-                .loss(0.1)
-                .duplication(0.1)
-                .delay(ms(1)..ms(60))
-                .partitions(2)
-                .one_way_partitions(1)
-                .crashes(2)
-                .lose_unsynced()
-                .pauses(1),
-        )
+        .seeds(1_000)
         .schedules(600)
         .detours(detours(any_command, Record::settles).runs(300))
-        .check(|sim| Record::default().settles(sim));
+        .check(Simulation::recover);
 }
