@@ -58,6 +58,8 @@ pub const MARKS_VARIABLE: &str = "FAULTLINE_MARKS";
 /// Begins a mark, which ends with its line. What follows is `begin`; then, for each callback, the index of its event, and
 /// `-` when it returns; then `end` and the [`signature`] of the run. A suite can mark several runs.
 pub const MARK: &str = "\u{1e}faultline ";
+/// Names a variant of the requests that nodes never get, although clients send it. A sound suite then fails.
+pub const IGNORE_VARIABLE: &str = "FAULTLINE_IGNORE";
 /// Sets how many bytes the suite may have allocated at any one time.
 pub const MEMORY_VARIABLE: &str = "FAULTLINE_MEMORY";
 

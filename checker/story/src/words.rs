@@ -18,9 +18,18 @@ pub fn counted(number: usize, noun: &str) -> String {
     }
 }
 
+/// How many faults a line of a story stands for. One line sums up the faults of a script that do not fit.
+fn faults_in(line: &str) -> usize {
+    let summary = line.strip_prefix("the scenario ").unwrap_or_default();
+    summary
+        .split(' ')
+        .find_map(|word| word.parse().ok())
+        .unwrap_or(1)
+}
+
 /// The sentence before a story's list of faults and operations.
 pub fn lead_in(story: &Story, faults_are_possible: bool) -> String {
-    let faults = story.faults.len();
+    let faults = story.faults.iter().map(|line| faults_in(line)).sum();
     let operations = match &story.trace {
         // Not all calls of a script are listed.
         Some(trace) if story.plan.operations.is_empty() && !story.operations.is_empty() => {
@@ -140,6 +149,12 @@ mod tests {
         assert_eq!(counted(2, "key"), "two keys");
         assert_eq!(counted(2, "push"), "two pushes");
         assert_eq!(counted(2, "crash"), "two crashes");
+    }
+
+    #[test]
+    fn the_faults_of_a_script_count_even_if_they_are_summed_up() {
+        assert_eq!(faults_in("the scenario adds 3 scripted faults"), 3);
+        assert_eq!(faults_in("n0 crashes at 30 ms"), 1);
     }
 
     #[test]

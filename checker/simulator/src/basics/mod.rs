@@ -6,6 +6,7 @@ pub(crate) mod cut;
 pub(crate) mod fingerprint;
 #[cfg(feature = "allocator")]
 pub(crate) mod free_lists;
+pub(crate) mod ignored;
 pub(crate) mod map_order;
 pub(crate) mod marks;
 pub(crate) mod memory;

@@ -34,6 +34,10 @@ pub(crate) trait Experiment {
     ) -> Option<Rc<dyn Payload>> {
         None
     }
+    /// Returns whether the scenario was made from a specification.
+    fn has_specification(&self) -> bool {
+        false
+    }
     /// Returns whether the scenario has the standard runs of a specification.
     fn is_standard(&self) -> bool {
         false

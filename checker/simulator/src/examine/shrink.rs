@@ -19,7 +19,7 @@ const BUDGET: u64 = 4_000;
 /// A planned fault costs about as much as an event, so it counts as one.
 const EVENTS: u64 = 30_000_000;
 
-/// In a standard run, an operation counts as this many events. A failure that needs thousands cannot shrink much anyway.
+/// In a standard run, an operation counts as at least this many events. A failure that needs thousands cannot shrink much anyway.
 const EVENTS_PER_OPERATION: u64 = 200;
 
 /// With this many faults or fewer, it is not worth moving operations to remove more.
@@ -159,7 +159,9 @@ impl Shrinker<'_, '_> {
             .last_event
             .saturating_sub(candidate.faults.len() as u64);
         if self.inquiry.experiment.is_standard() {
-            let cost = EVENTS_PER_OPERATION * candidate.operations.len() as u64;
+            // Many nodes save all their state at each operation, which takes quadratic time.
+            let count = candidate.operations.len() as u64;
+            let cost = count * EVENTS_PER_OPERATION.max(count / 2);
             self.last_event = self.last_event.saturating_sub(cost);
         }
         self.inquiry.effort.shrinks += 1;

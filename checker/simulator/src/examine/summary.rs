@@ -46,12 +46,20 @@ impl Inquiry<'_> {
             // With fewer runs than the author chose, not everything can be expected to happen.
             return Verdict::Passed;
         }
+        if self.experiment.is_standard() {
+            // A contract lists the faults that are allowed, even if they cannot affect some designs.
+            return Verdict::Passed;
+        }
         let declared = settings.faults.declared();
         for (kind, name, over_messages) in Kinds::NAMED {
             if declared.has(kind) && !self.kinds.has(kind) {
                 if over_messages && self.effort.messages == 0 {
                     let text = "the nodes sent no messages, so no fault could affect one";
                     return self.tell_plain(idleness(text.to_owned()));
+                }
+                if over_messages && self.experiment.has_specification() {
+                    // A right design may batch its messages until after the faults have ended.
+                    continue;
                 }
                 if matches!(self.salt, Salt::Secret(_)) {
                     // The usual seeds judge the suite. If a secret's seeds miss a rare fault, that is only chance.

@@ -114,10 +114,13 @@ fn faults(
     let is_felt = |fault: &&Fault| names.is_felt(fault);
     let mut in_order: Vec<&Fault> = planned.iter().filter(is_felt).collect();
     let scripted: Vec<&Fault> = traced.scripted.iter().filter(is_felt).collect();
-    // A check can make so many faults itself that they would hide the one that matters. Then only the diagram shows them.
+    // A check can make so many faults itself that they would hide the one that matters. Then they are only counted.
+    let mut unlisted = 0;
     if planned.is_empty() || !settings.is_written && in_order.len() + scripted.len() <= MOST_LISTED
     {
         in_order.extend(scripted);
+    } else if !settings.is_written {
+        unlisted = scripted.len();
     }
     in_order.order_by_key(|fault| names.begins(fault));
     let listed = in_order.into_iter().map(|fault| names.fault(fault));
@@ -127,6 +130,12 @@ fn faults(
         let first = faults.len() - MOST_LISTED + 1;
         let line = format!("the scenario prepares this with {first} earlier faults");
         faults.splice(..first, [line]);
+    }
+    if unlisted > 0 {
+        let plural = if unlisted == 1 { "" } else { "s" };
+        faults.push(format!(
+            "the scenario adds {unlisted} scripted fault{plural}"
+        ));
     }
     faults
 }

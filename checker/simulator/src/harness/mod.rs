@@ -21,12 +21,12 @@ use std::io::Write;
 use self::orders::{Orders, order};
 use self::reporter::Record;
 use self::rerun::{NTH_VARIABLE, Test};
-use crate::basics::{cut, marks, memory, pulse};
+use crate::basics::{cut, ignored, marks, memory, pulse};
 use crate::examine::{Experiment, Order, Which, examine, trace};
 use crate::plan::Plan;
 use crate::record::{
-    Effort, JOURNAL_VARIABLE, Line, MARK, MARKS_VARIABLE, MEMORY_VARIABLE, RECORD_FORMAT,
-    RECORD_VARIABLE, Story, TOKEN_VARIABLE, TRACE_VARIABLE, Verdict,
+    Effort, IGNORE_VARIABLE, JOURNAL_VARIABLE, Line, MARK, MARKS_VARIABLE, MEMORY_VARIABLE,
+    RECORD_FORMAT, RECORD_VARIABLE, Story, TOKEN_VARIABLE, TRACE_VARIABLE, Verdict,
 };
 use crate::trace::Trace;
 
@@ -102,6 +102,7 @@ fn report_with(
     #[cfg(feature = "allocator")]
     let _reuse = crate::basics::free_lists::BlockReuse::start();
     memory::limit(orders.number(MEMORY_VARIABLE).unwrap_or(USUAL_MEMORY));
+    ignored::set(orders.get(IGNORE_VARIABLE));
     let record = Record::new(record);
     let token = orders.get(TOKEN_VARIABLE).unwrap_or_default();
     record.write(&Line::Started {

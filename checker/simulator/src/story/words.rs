@@ -277,7 +277,8 @@ impl Names<'_> {
     /// Returns when something ended that was planned to last until `end`. A check may end all faults earlier.
     fn until(&self, is_it: impl Fn(&TraceSpanKind) -> bool, start: Time, end: Time) -> String {
         let seen = self.span(is_it, start).and_then(|(_, until)| until);
-        let is_over = |end: &Time| self.trace.is_none_or(|trace| *end <= trace.end);
+        let is_over =
+            |end: &Time| *end < Time::MAX && self.trace.is_none_or(|trace| *end <= trace.end);
         match seen.or(Some(end).filter(is_over)) {
             Some(until) => until.to_string(),
             None => "the end".to_owned(),

@@ -29,9 +29,6 @@ const AFTERWARDS: Duration = secs(2);
 /// The time before which faults begin in a scenario without operations, in microseconds.
 const NO_WORKLOAD: u64 = 200_000;
 
-/// How many more events a standard run may have for each request that it may have.
-const EVENTS_PER_REQUEST: u64 = 50;
-
 pub(super) type Draw<N> = Box<dyn Fn(&mut Workload<<N as Node>::Request>)>;
 pub(super) type Witness<N> = Box<dyn Fn(&Simulation<N>) -> bool>;
 
@@ -178,6 +175,10 @@ impl<N: Node> Experiment for Ready<N> {
         }
     }
 
+    fn has_specification(&self) -> bool {
+        self.contract.is_some()
+    }
+
     fn is_standard(&self) -> bool {
         self.standard().is_some()
     }
@@ -231,10 +232,6 @@ impl<N: Node> Experiment for Ready<N> {
         sim.contract.clone_from(&self.contract);
         if self.contract.is_some() {
             sim.world.start_fault_log();
-        }
-        if let Some(contract) = self.standard() {
-            sim.world
-                .allow_events(EVENTS_PER_REQUEST * contract.clients.limits.requests as u64);
         }
         if watch.verbatim {
             sim.world.record_verbatim();

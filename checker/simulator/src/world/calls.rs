@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use super::queue::Event;
 use super::{Callback, World};
+use crate::basics::ignored;
 use crate::node::payload::Payload;
 use crate::trace::{DETOUR, SCRIPT, TraceEventKind};
 use crate::{Call, NodeId, Time, in_words};
@@ -202,6 +203,9 @@ impl World {
         self.imprint(5, node, index as u64);
         if self.journal.is_some() {
             self.announce(node, Callback::Request, &request.debug());
+        }
+        if ignored::contains(&|| request.debug()) {
+            return;
         }
         // A check that calls a node knows whether it is up, and relies on an answer that needs nothing else.
         let is_check = self.clients.calls[index].client >= SCRIPT && !self.is_on_detour();

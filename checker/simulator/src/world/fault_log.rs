@@ -58,7 +58,21 @@ impl FaultState {
         2 * group.len() > self.cut.len() && group.iter().all(is_closed)
     }
 
-    fn nodes(&self) -> impl Iterator<Item = NodeId> {
+    /// Returns this node and all that are linked to it, in either direction, directly or through others.
+    pub fn side_of(&self, node: NodeId) -> Vec<NodeId> {
+        let mut side = vec![node];
+        let is_linked = |one, other| self.can_reach(one, other) || self.can_reach(other, one);
+        while let Some(next) = self
+            .nodes()
+            .find(|it| !side.contains(it) && side.iter().any(|member| is_linked(*member, *it)))
+        {
+            side.push(next);
+        }
+        side
+    }
+
+    /// Returns all nodes, running or not.
+    pub fn nodes(&self) -> impl Iterator<Item = NodeId> {
         (0..self.cut.len()).map(NodeId::new)
     }
 }

@@ -10,6 +10,8 @@ use formats::micros::micros_in_words;
 pub(crate) struct Limits {
     /// The maximum number of events in a short run.
     pub events: u64,
+    /// How many more events a run may have for every 256 microseconds.
+    pub rate: u64,
     /// The maximum number of sends, timers, replies and notes in one callback.
     pub actions: u32,
     /// The maximum number of events in a trace before it is cut off.
@@ -22,6 +24,7 @@ impl Default for Limits {
     fn default() -> Limits {
         Limits {
             events: 50_000,
+            rate: 1,
             actions: 5_000,
             traced_events: 2_000,
             traced_from: u64::MAX,
@@ -30,11 +33,11 @@ impl Default for Limits {
 }
 
 impl Limits {
-    /// Returns whether there have been too many events by now. Longer runs may have more, about 4,000 per second, so
+    /// Returns whether there have been too many events by now. Longer runs may have more, usually about 4,000 per second, so
     /// ten minutes of heartbeats are not a storm.
     #[inline]
     pub fn are_exceeded(&self, events: u64, now: u64) -> bool {
-        events > self.events + (now >> 8)
+        events > self.events + self.rate * (now >> 8)
     }
 
     /// Ends the run because it had too many events.

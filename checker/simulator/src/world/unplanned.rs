@@ -55,11 +55,6 @@ impl World {
             }
         }
     }
-
-    /// Raises the limit of events in this run.
-    pub fn allow_events(&mut self, more: u64) {
-        self.limits.events += more;
-    }
 }
 
 fn end_at(fault: &mut Fault, end: u64) {

@@ -2,6 +2,7 @@
 
 mod budgets;
 mod charts;
+mod deadlines;
 mod detours;
 mod explored;
 mod journal;
@@ -12,6 +13,7 @@ pub(super) mod quorum;
 mod rare_moments;
 mod replays;
 mod scripts;
+mod standard;
 mod time_and_faults;
 mod written;
 

@@ -204,7 +204,8 @@ impl<N: Node> Specification<N> {
     }
 
     /// Adds a check that must pass once there has been no fault and no new call for this long. [`Simulation::recover`] runs
-    /// these checks, shortest time first. Their own calls do not start the time over.
+    /// these checks, shortest time first. Their own calls do not start the time over. A detour can interrupt a check, and
+    /// run it again later.
     pub fn eventually(
         mut self,
         within: Duration,
@@ -249,7 +250,7 @@ impl<N: Node> Specification<N> {
     pub fn scenario(mut self) -> Scenario<N> {
         let contract = Rc::new(self.contract);
         self.scenario.contract = Some(Rc::clone(&contract));
-        // It takes no detours, but replays saved ones from before the suite had a specification.
+        // It takes no detours, but can replay a saved one if the suite has moved them to its standard scenario.
         let detours = Detours::new(self.faults, Simulation::recover).runs(0);
         self.scenario
             .detours(detours)
@@ -275,6 +276,10 @@ impl<N: Node> Specification<N> {
         self.contract.is_standard = true;
         let faults = self.faults.clone();
         let patience = 2 * Duration::from_micros(self.contract.clients.limits.longest_deadline);
+        // Many calls can wait through a long fault, and each may have its own retries.
+        let limits = &mut self.scenario.settings.limits;
+        limits.events += 50 * self.contract.clients.limits.requests as u64;
+        limits.rate *= 4;
         let mut scenario = self.scenario();
         scenario.settings.has_workload = true;
         let detours = Detours::new(faults.clone(), Simulation::recover).runs(300);

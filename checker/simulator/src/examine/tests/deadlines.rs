@@ -1,0 +1,140 @@
+//! Deadlines follow the faults that really occurred.
+
+use super::verdict;
+use crate::record::Verdict;
+use crate::{
+    Call, Context, Deadline, FaultState, Faults, Node, NodeId, Simulation, ms, specification,
+};
+
+const N0: NodeId = NodeId::new(0);
+const N1: NodeId = NodeId::new(1);
+
+/// Tells its peers of each request, and answers after that many milliseconds.
+#[derive(Debug)]
+struct Slow;
+
+impl Node for Slow {
+    type Message = ();
+    type Timer = (Call, u64);
+    type Request = u64;
+    type Response = u64;
+
+    fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, wait: u64) {
+        ctx.broadcast(());
+        ctx.set_timer(ms(wait), (call, wait));
+    }
+
+    fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, (): ()) {}
+
+    fn on_timer(&mut self, ctx: &mut Context<Self>, (call, wait): (Call, u64)) {
+        ctx.reply(call, wait);
+    }
+}
+
+type Script = fn(&mut Simulation<Slow>);
+
+fn deadline() -> Deadline<Slow> {
+    Deadline::new("in time", ms(100))
+}
+
+/// The failure if n0 takes this long, and the fault lasts from 20 to 200 ms after the call.
+fn failure(deadline: Deadline<Slow>, wait: u64, fault: Script) -> Option<String> {
+    let scenario = specification(|_| Slow)
+        .deadline(deadline)
+        .scenario()
+        .ready(move |sim| {
+            sim.request(N1, 0);
+            sim.request(N0, wait);
+            sim.run_for(ms(20));
+            fault(sim);
+            sim.run_for(ms(180));
+            sim.recover();
+        });
+    match verdict(&scenario).0 {
+        Verdict::Passed => None,
+        Verdict::Broken(story) if story.promise == "in time" => Some(story.broken),
+        other => panic!("{other}"),
+    }
+}
+
+#[test]
+fn the_limit_is_exact() {
+    #[track_caller]
+    fn limit(deadline: fn() -> Deadline<Slow>, longest: u64, fault: Script) {
+        assert_eq!(failure(deadline(), longest, fault), None);
+        assert!(failure(deadline(), longest + 1, fault).is_some());
+    }
+    limit(deadline, 100, |_| ());
+    limit(deadline, 300, |sim| sim.isolate(N1));
+    limit(deadline, 300, |sim| sim.pause(N1));
+    limit(deadline, 300, |sim| sim.crash(N1));
+    limit(deadline, 120, |sim| sim.reboot(N1));
+    limit(|| deadline().despite_faults(), 100, |sim| sim.isolate(N0));
+    let in_majority = || deadline().when(FaultState::is_in_majority);
+    limit(in_majority, 120, |sim| sim.isolate(N1));
+    limit(in_majority, 300, |sim| sim.isolate(N0));
+    limit(in_majority, 300, |sim| sim.cut(&[N0], &[N1]));
+    limit(
+        || deadline().allow_starvation(),
+        150,
+        |sim| _ = sim.request(N1, 30),
+    );
+    limit(
+        || deadline().allow_starvation(),
+        100,
+        |sim| _ = sim.request(N0, 30),
+    );
+}
+
+#[test]
+fn some_calls_are_owed_nothing() {
+    assert_eq!(failure(deadline(), 900, |sim| sim.crash(N0)), None);
+    assert_eq!(
+        failure(deadline().despite_faults(), 50, |sim| sim.pause(N0)),
+        None
+    );
+    assert_eq!(
+        failure(deadline().only(|wait| *wait < 900), 900, |_| ()),
+        None
+    );
+    assert_eq!(failure(deadline().after_recovery(ms(5)), 900, |_| ()), None);
+    assert!(
+        failure(deadline().after_recovery(ms(5)), 0, |sim| _ =
+            sim.request(N0, 900))
+        .is_some()
+    );
+}
+
+#[test]
+fn only_a_fault_excuses_an_unexpected_response() {
+    let expecting = || deadline().expecting(|wait| *wait == 0);
+    assert_eq!(failure(expecting(), 50, |sim| sim.reboot(N1)), None);
+    assert!(
+        failure(expecting(), 50, |_| ())
+            .unwrap()
+            .ends_with("it answered 50.")
+    );
+}
+
+#[test]
+fn a_late_message_is_a_fault_until_it_arrives_and_giving_up_excuses_nothing() {
+    let scenario = specification(|_| Slow).deadline(deadline()).scenario();
+    let scenario = scenario
+        .workload(|w| w.ask(0, N0, 900))
+        .client_patience(ms(10));
+    let scenario = scenario
+        .faults(Faults::none().delay(ms(300)..ms(300)))
+        .ready(Simulation::recover);
+    let mut delayed = 0;
+    for seed in 1..20 {
+        let (_, outcome) = super::seeded(&scenario, seed);
+        let text = outcome.failure.unwrap().text;
+        assert_eq!(
+            text.contains("counted from 301 ms"),
+            !outcome.happened.is_empty(),
+            "{text}"
+        );
+        delayed += outcome.happened.len();
+    }
+    assert!(delayed > 0);
+}
