@@ -41,11 +41,17 @@ struct Screen {
 impl Terminal {
     /// Starts watch mode in a terminal of 80 columns.
     fn start(scratch: &Scratch) -> Terminal {
+        Terminal::searching(scratch, "0")
+    }
+
+    /// The same, with a search of this many seconds after a pass.
+    fn searching(scratch: &Scratch, seconds: &str) -> Terminal {
         let (master, slave) = open().unwrap();
         master.resize(Size::new(40, 80)).unwrap();
         let settings_before = settings(&master);
         let child = terminal::checker()
             .current_dir(scratch.root())
+            .env("FAULTLINE_SEARCH_SECONDS", seconds)
             .env("TERM", "xterm-256color")
             .env_remove("CARGO_TARGET_DIR")
             .spawn(slave)
@@ -564,4 +570,32 @@ fn equal_contents_are_graded_again_only_when_asked() {
     assert!(attempts(3));
     terminal.press("q");
     assert_eq!(terminal.end(), 0);
+}
+
+#[test]
+#[ignore = "slow: builds a course"]
+fn the_search_goes_on_after_a_pass_and_takes_no_points() {
+    let scratch = Scratch::new(60);
+    scratch.answer(
+        "answer",
+        r#"42 - u32::from(std::env::var("FAULTLINE_SECRET").is_ok())"#,
+    );
+    let off = Terminal::start(&scratch);
+    off.wait_for(&["Passed.", KEYS]);
+    assert!(!off.saw("more seeds"));
+    drop(off);
+    let passed = scratch.run(&["list"]).stdout;
+
+    let terminal = Terminal::searching(&scratch, "600");
+    terminal.wait_for(&["More seeds found this failure", "it is 41", "5/5 points"]);
+    assert_eq!(scratch.run(&["list"]).stdout, passed);
+    scratch.answer("answer", "42");
+    terminal.wait_for(&["Passed.", "trying more seeds"]);
+    scratch.answer("answer", "40");
+    assert!(
+        !terminal
+            .wait_for(&["it is 40", "0/5 points"])
+            .contains("more seeds")
+    );
+    Terminal::searching(&scratch, "soon").wait_for(&["not a whole number"]);
 }

@@ -2,7 +2,8 @@
 //!
 //! `session` is the event loop, and `changes` detects saves. `verdict` holds what is known so far, `screen` puts it on a
 //! `page` that fits the terminal, and `terminal` restores the reader's terminal at the end. A `game` takes
-//! over the terminal between two sessions. The `chooser` and a save `elsewhere` lead to another exercise.
+//! over the terminal between two sessions. The `chooser` and a save `elsewhere` lead to another exercise. After a
+//! pass, `search` tries more seeds.
 
 mod changes;
 mod chooser;
@@ -11,6 +12,7 @@ mod game;
 mod page;
 mod play_requests;
 mod screen;
+mod search;
 mod session;
 pub mod terminal;
 mod verdict;
@@ -37,6 +39,7 @@ pub fn has_terminal() -> bool {
 /// # Errors
 /// If the terminal or the progress file cannot be used. Problems with the exercise are shown, not returned.
 pub fn watch(course: &Course, color: Color) -> Result<Exit> {
+    search::limit()?;
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()

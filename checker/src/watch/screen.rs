@@ -62,6 +62,8 @@ pub struct Screen<'p> {
     pub view: &'p View,
     /// Whether a job is running. Its progress bar takes the last line.
     pub is_busy: bool,
+    /// Whether the search after a pass is running.
+    pub is_searching: bool,
     pub width: usize,
     pub rows: usize,
 }
@@ -130,6 +132,9 @@ impl Screen<'_> {
         }
         if *self.view != View::Verdict && !self.verdict.has_ended() {
             status.extend(self.verdict.status());
+        }
+        if *self.view == View::Verdict && self.is_searching {
+            status.push("trying more seeds…".dimmed().to_string());
         }
         let mut lines = vec![status.join("   ")];
         if *self.view == View::Verdict && self.verdict.is_pass() {

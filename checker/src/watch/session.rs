@@ -16,6 +16,7 @@ use super::game::Game;
 use super::page::Page;
 use super::play_requests::PlayRequests;
 use super::screen::{Screen, View};
+use super::search;
 use super::terminal::{Inputs, Terminal};
 use super::verdict::Verdict;
 use crate::color::Color;
@@ -71,6 +72,7 @@ pub async fn run<'c>(
             () = session.changes.next() => session.check()?,
             saved = session.elsewhere.next(session.exercise) => session.offer(saved)?,
             result = finished(&mut session.job) => session.end(result)?,
+            found = finished(&mut session.search) => session.end_search(found)?,
             Some(failure) = session.failures.recv() => session.fail(failure)?,
         };
         match step {
@@ -102,7 +104,7 @@ enum Step {
 }
 
 /// A task that runs in the background. Dropping it kills the processes it has started.
-type Job<'c> = Pin<Box<dyn Future<Output = Done> + 'c>>;
+type Job<'c, T = Done> = Pin<Box<dyn Future<Output = T> + 'c>>;
 
 /// The result of a job.
 enum Done {
@@ -125,6 +127,8 @@ struct Session<'c> {
     reading: Vec<String>,
     is_last: bool,
     job: Option<Job<'c>>,
+    /// The search after a pass.
+    search: Option<Job<'c, Option<ScenarioResult>>>,
     /// Whether the job is compiling the simulator.
     builds_simulator: Rc<Cell<bool>>,
     /// Whether another check must follow the job.
@@ -158,6 +162,7 @@ impl<'c> Session<'c> {
             reading: report::reading(course, exercise, &progress::read(&course.root)?),
             is_last: false,
             job: None,
+            search: None,
             builds_simulator: Rc::default(),
             is_outdated: false,
             failures: unbounded_channel().1,
@@ -179,6 +184,7 @@ impl<'c> Session<'c> {
         }
         self.verdict = Verdict::new(course, exercise);
         self.offered = None;
+        self.search = None;
         let (found, failures) = unbounded_channel();
         self.failures = failures;
         // Each save would start the simulator's build over, and with automatic saves it would never end.
@@ -235,6 +241,10 @@ impl<'c> Session<'c> {
                     self.verdict.fail(failure);
                 }
                 self.verdict.end(result.map_err(|error| error.to_string()));
+                let limit = search::limit()?;
+                if self.verdict.is_pass() && self.verdict.failure().is_none() && !limit.is_zero() {
+                    self.search = Some(Box::pin(search::search(self.course, self.exercise, limit)));
+                }
                 match self.view {
                     View::Verdict => self.show(View::Verdict),
                     // Do not interrupt a reader of a hint; only "Checking …" disappears.
@@ -245,6 +255,18 @@ impl<'c> Session<'c> {
                 Ok(graded) => report::replay(&self.verdict.report(graded), Detail::Diagram),
                 Err(error) => error.to_string(),
             })),
+        }
+    }
+
+    fn end_search(&mut self, found: Option<ScenarioResult>) -> Result<Step> {
+        self.search = None;
+        let Some(failure) = found else {
+            return self.draw();
+        };
+        self.verdict.fail_after_pass(failure);
+        match self.view {
+            View::Verdict => self.show(View::Verdict),
+            _ => self.draw(),
         }
     }
 
@@ -433,6 +455,7 @@ impl<'c> Session<'c> {
             offered: self.offered,
             verdict: &self.verdict,
             view: &self.view,
+            is_searching: self.search.is_some(),
             is_busy: self.job.is_some(),
             width,
             rows,
@@ -455,7 +478,7 @@ impl<'c> Session<'c> {
 }
 
 /// Waits for the job; without a job, waits forever.
-async fn finished(job: &mut Option<Job<'_>>) -> Done {
+async fn finished<T>(job: &mut Option<Job<'_, T>>) -> T {
     match job {
         Some(job) => job.await,
         None => std::future::pending().await,

@@ -21,13 +21,18 @@ pub struct Verdict<'c> {
     scan: Scan,
     /// The result of the grading, or why there is none.
     graded: Option<Result<Graded, String>>,
-    /// The first failure that was found. Once the grading has ended: a saved plan that fails although its scenario passes.
+    /// The first failure that was found. Once the grading has ended: a run that fails although its scenario passes.
     early: Option<ScenarioResult>,
+    /// Where such a run comes from.
+    origin: &'static str,
     /// Which of the failures is shown.
     shown: usize,
 }
 
 const ONLY_THE_PLAN: &str = "Only the plan of your last failure still fails. It does not count for points, but the bug is real.";
+
+const ONLY_THE_SEARCH: &str =
+    "More seeds found this failure. You keep your points, but the bug is real.";
 
 /// A pass lists its scenarios if that leaves this many lines for the debrief.
 const DEBRIEF: usize = 8;
@@ -44,6 +49,7 @@ impl<'c> Verdict<'c> {
             scan: Scan::of(&course.root, exercise),
             graded: None,
             early: None,
+            origin: ONLY_THE_PLAN,
             shown: 0,
         }
     }
@@ -74,6 +80,14 @@ impl<'c> Verdict<'c> {
             // Without its picture, `o` says that there is none.
             let _ = grading::draw(&self.course.root, self.exercise, early);
         }
+    }
+
+    /// Takes in what the search after a pass has found.
+    pub fn fail_after_pass(&mut self, mut result: ScenarioResult) {
+        grading::give_hints(self.exercise, &self.scan, std::slice::from_mut(&mut result));
+        // The story is valid without its files.
+        let _ = grading::save(&self.course.root, self.exercise, &mut result);
+        (self.early, self.origin) = (Some(result), ONLY_THE_SEARCH);
     }
 
     fn results(&self) -> &[ScenarioResult] {
@@ -256,7 +270,7 @@ impl<'c> Verdict<'c> {
                 .early
                 .as_ref()
                 .is_some_and(|early| std::ptr::eq(early, failure));
-        let old = is_old.then(|| ONLY_THE_PLAN.to_owned());
+        let old = is_old.then(|| self.origin.to_owned());
         let place = story.place.as_ref().filter(|_| told == Told::Panic);
         let brief = Brief {
             header: header.to_vec(),

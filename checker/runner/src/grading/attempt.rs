@@ -8,9 +8,9 @@ use std::process::ExitStatus;
 use std::time::Duration;
 
 use formats::record::{
-    JOURNAL_VARIABLE, MARKS_VARIABLE, MEMORY_VARIABLE, PLAN_VARIABLE, RECORD_VARIABLE,
-    SCENARIO_VARIABLE, SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE, THOROUGH_VARIABLE,
-    TOKEN_VARIABLE, TRACE_VARIABLE, UNSHRUNK_VARIABLE,
+    IGNORE_VARIABLE, JOURNAL_VARIABLE, MARKS_VARIABLE, MEMORY_VARIABLE, PLAN_VARIABLE,
+    RECORD_VARIABLE, SCENARIO_VARIABLE, SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE,
+    THOROUGH_VARIABLE, TOKEN_VARIABLE, TRACE_VARIABLE, UNSHRUNK_VARIABLE,
 };
 #[cfg(target_os = "linux")]
 use rustix::process::{Pid, Resource, Rlimit, prlimit};
@@ -22,6 +22,7 @@ use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
 use super::cpu_time;
 use super::event::Reached;
 use super::prints::Prints;
+use super::process_options::ProcessOptions;
 use super::secret::token;
 use super::sleep::Sleep;
 use super::{Launch, SWITCH_VARIABLE, Settings};
@@ -121,6 +122,9 @@ pub async fn attempt(
     let token = token()?;
     let mut group = start(call, mode, &path, &token).await?;
     limit_memory(&group, call.settings.memory);
+    if ProcessOptions::current().has_low_priority {
+        lower_priority(&group);
+    }
     let (mut stdout, mut stderr) = group.outputs();
     let (mut printed, mut complained) = (Capture::default(), Capture::default());
     let (mut out_prints, mut err_prints) = (Prints::default(), Prints::default());
@@ -246,6 +250,12 @@ fn orders(settings: &Settings, mode: Mode, token: &str) -> Vec<(&'static str, Os
             SECRET_VARIABLE,
             settings.secret.as_ref().map(OsString::from),
         ),
+        (
+            IGNORE_VARIABLE,
+            ProcessOptions::current()
+                .ignored_request
+                .map(OsString::from),
+        ),
         (JOURNAL_VARIABLE, number(journal)),
         (THOROUGH_VARIABLE, settings.is_thorough.then(|| "1".into())),
         (UNSHRUNK_VARIABLE, (!settings.shrinks).then(|| "1".into())),
@@ -274,6 +284,7 @@ fn test(call: Call<'_>, orders: &[(&str, OsString)], record: &Path) -> Command {
         THOROUGH_VARIABLE,
         UNSHRUNK_VARIABLE,
         MARKS_VARIABLE,
+        IGNORE_VARIABLE,
     ] {
         command.env_remove(variable);
     }
@@ -292,6 +303,18 @@ fn test(call: Call<'_>, orders: &[(&str, OsString)], record: &Path) -> Command {
     }
     command
 }
+
+/// This covers the whole group, because on Linux each thread has its own priority.
+#[cfg(unix)]
+fn lower_priority(group: &Group) {
+    let id = group.id().and_then(|id| i32::try_from(id).ok());
+    if let Some(id) = id.and_then(rustix::process::Pid::from_raw) {
+        let _ = rustix::process::setpriority_pgrp(Some(id), 19);
+    }
+}
+
+#[cfg(not(unix))]
+fn lower_priority(_group: &Group) {}
 
 /// Limits memory in case the suite's own allocator does not. If the system refuses, the allocator is the only limit.
 #[cfg(target_os = "linux")]

@@ -51,37 +51,50 @@ pub fn search(
     limit: Duration,
     on_depth: &dyn Fn(Depth),
 ) -> Result<Option<DeepFailure>> {
-    let rounds = async {
-        let (mut settings, mut depth) = (settings.clone(), Depth::default());
-        loop {
-            let secret = fresh_secret()?;
-            round(&mut settings, &secret);
-            let (failed, mut failures) = unbounded_channel();
-            let done = RefCell::new(vec![0; scenarios.len()]);
-            let on_event = |event| match event {
-                Event::Failed(result) => drop(failed.send(*result)),
-                Event::Reached { scenario, reached } => {
-                    done.borrow_mut()[scenario] = reached.done;
-                    let runs = depth.runs + done.borrow().iter().sum::<u64>();
-                    on_depth(Depth { runs, ..depth });
-                }
-                _ => {}
-            };
-            let (runs, failure) = tokio::select! {
-                // The last scenario of a round fails in the same step in which the round ends.
-                runs = run_all(suite, cwd, scenarios, &settings, &on_event) => (runs, failures.try_recv().ok()),
-                failure = failures.recv() => (Vec::new(), failure),
-            };
-            if let Some(result) = failure {
-                return Ok(Some(DeepFailure { secret, result }));
+    block_on(async { timeout(limit, rounds(suite, cwd, scenarios, settings, on_depth)).await })?
+        .ok()
+        .transpose()
+}
+
+/// Runs rounds until a scenario fails. Dropping the future ends the search.
+///
+/// # Errors
+/// If the system has no random numbers.
+pub async fn rounds(
+    suite: &Path,
+    cwd: &Path,
+    scenarios: &[Scenario],
+    settings: &Settings,
+    on_depth: &dyn Fn(Depth),
+) -> Result<DeepFailure> {
+    let (mut settings, mut depth) = (settings.clone(), Depth::default());
+    loop {
+        let secret = fresh_secret()?;
+        round(&mut settings, &secret);
+        let (failed, mut failures) = unbounded_channel();
+        let done = RefCell::new(vec![0; scenarios.len()]);
+        let on_event = |event| match event {
+            Event::Failed(result) => drop(failed.send(*result)),
+            Event::Reached { scenario, reached } => {
+                done.borrow_mut()[scenario] = reached.done;
+                let runs = depth.runs + done.borrow().iter().sum::<u64>();
+                on_depth(Depth { runs, ..depth });
             }
-            let efforts = runs.iter().map(|run| run.result.effort);
-            depth.runs += efforts
-                .map(|it| it.schedules + it.seeds + it.detours)
-                .sum::<u64>();
-            depth.rounds += 1;
-            on_depth(depth);
+            _ => {}
+        };
+        let (runs, failure) = tokio::select! {
+            // The last scenario of a round fails in the same step in which the round ends.
+            runs = run_all(suite, cwd, scenarios, &settings, &on_event) => (runs, failures.try_recv().ok()),
+            failure = failures.recv() => (Vec::new(), failure),
+        };
+        if let Some(result) = failure {
+            return Ok(DeepFailure { secret, result });
         }
-    };
-    block_on(async { timeout(limit, rounds).await })?.unwrap_or(Ok(None))
+        let efforts = runs.iter().map(|run| run.result.effort);
+        depth.runs += efforts
+            .map(|it| it.schedules + it.seeds + it.detours)
+            .sum::<u64>();
+        depth.rounds += 1;
+        on_depth(depth);
+    }
 }

@@ -15,6 +15,7 @@ mod exercise;
 pub mod mistakes;
 pub mod outcome;
 mod prints;
+pub mod process_options;
 mod ranking;
 mod reuse;
 mod scan;
