@@ -45,8 +45,35 @@ fn a_new_exercise_passes_verify() {
     assert!(told.contains("of 1 exercise: all passed"), "{told}");
 }
 
+/// This is a part of the next test, whose build it shares.
+fn verify_counts_what_standard_runs_catch_and_notices_an_ignored_request() {
+    let course = empty_course("new");
+    course.run(&["new", "queues/first-exercise"]);
+    insta::assert_snapshot!("new-standard", course.run(&["verify", "--standard"]));
+
+    let suite = "exercises/queues/first-exercise/tests/grade.rs";
+    course
+        .replace(
+            suite,
+            ".despite_faults()",
+            ".only(|it| *it == Request::Ask)",
+        )
+        .replace(
+            suite,
+            "history.calls()",
+            "history.answered().map(|it| it.0)",
+        )
+        .replace(suite, ".standard()", ".scenario()");
+    let told = course.run(&["verify", "--only=verdicts"]);
+    assert!(told.contains("ignores every `Tell`"), "{told}");
+    assert!(!told.contains("ignores every `Ask`"), "{told}");
+    let told = course.run(&["verify", "--standard"]);
+    assert!(told.starts_with("exit code 2\n"), "{told}");
+}
+
 #[test]
 fn a_new_exercise_is_sound() {
+    verify_counts_what_standard_runs_catch_and_notices_an_ignored_request();
     let course = empty_course("new");
     insta::assert_snapshot!("new-node", course.run(&["new", "queues/outbox"]));
     let function = [

@@ -14,6 +14,7 @@ use course::error::Result;
 use course::model::{Course, Exercise, Scenario};
 use runner::grading::deep::{self, DeepFailure, Depth};
 use runner::grading::outcome::Crash;
+use runner::grading::process_options::ignoring_request;
 use runner::grading::{self, Outcome, ScenarioResult, ScenarioRun, Settings, cancellable};
 use runner::processes::block_on;
 
@@ -141,6 +142,21 @@ impl<'c> Program<'c> {
             cancellable::run_recorded(&self.executable, folder, scenarios, &settings, &|_| {});
         let runs = block_on(async { timeout(limit, run).await })?.ok();
         Ok(runs.map(|runs| runs[0].result.outcome == Outcome::Passed))
+    }
+
+    /// Whether a scenario passes even if the nodes never get this variant of the requests.
+    ///
+    /// # Errors
+    /// If the reader interrupts it.
+    pub fn passes_ignoring(&self, scenario: &Scenario, variant: &str) -> Result<bool> {
+        let settings = Settings {
+            shrinks: false,
+            ..self.settings.clone()
+        };
+        let (folder, scenarios) = (&self.variant.exercise.folder, slice::from_ref(scenario));
+        let run =
+            cancellable::run_recorded(&self.executable, folder, scenarios, &settings, &|_| {});
+        Ok(block_on(ignoring_request(variant, run))?[0].result.outcome == Outcome::Passed)
     }
 
     /// Searches on one processor for a failure that the usual seeds miss, for up to `limit`.

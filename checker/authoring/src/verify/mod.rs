@@ -20,6 +20,7 @@ pub mod promises;
 mod quizzes;
 pub mod runs;
 pub mod secrets;
+mod silence;
 pub mod standard;
 mod stories;
 
@@ -34,7 +35,7 @@ use self::counterexamples::Counterexamples;
 use self::runs::Observed;
 use crate::export::{self, Files, Withheld};
 use crate::scaffold::placeholders;
-use crate::variants::{self, Built, Program, Variant};
+use crate::variants::{self, Built, Kind, Program, Variant};
 use checker::cli::VerifyPart;
 use checker::program::meanwhile;
 use course::error::Result;
@@ -65,6 +66,9 @@ pub fn verify(
 
     let [mut quizzes, mut book, mut export, mut left] = [const { Vec::new() }; 4];
     let mut warnings = Vec::new();
+    if options.includes(VerifyPart::Verdicts) {
+        warnings = check_silence(&built, options.strict, &mut checks)?;
+    }
     if options.includes(VerifyPart::Files) {
         let edition = export::gathered(course, &Withheld::default(), &[]);
         for Checks { exercise, lines } in &mut checks {
@@ -106,6 +110,27 @@ pub fn verify(
         &counterexamples,
         out,
     )
+}
+
+/// Lets each solution ignore each kind of request. Unless `strict`, the problems are returned as warnings, because an exercise
+/// that was sound with an earlier release stays sound.
+fn check_silence(built: &[Built], strict: bool, checks: &mut [Checks]) -> Result<Vec<String>> {
+    let mut warnings = Vec::new();
+    for Checks { exercise, lines } in checks {
+        let is_solution = |it: &&Program| {
+            matches!(it.variant.kind, Kind::Solution) && it.variant.exercise.id == exercise.id
+        };
+        let Some(solution) = built.iter().flatten().find(is_solution) else {
+            continue;
+        };
+        for problem in silence::unnoticed(solution)? {
+            match strict {
+                true => lines.push(failed("silence", problem)),
+                false => warnings.push(problem),
+            }
+        }
+    }
+    Ok(warnings)
 }
 
 /// Runs the implementations, and adds the results to the checks of their exercises.

@@ -5,6 +5,9 @@
 //!
 //! - Two seconds after the network works again, every node knows the largest number that any node was told.
 //! - The largest number that a node knows never goes down.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use serde::{Deserialize, Serialize};
 

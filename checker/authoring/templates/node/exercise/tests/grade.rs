@@ -5,52 +5,31 @@ use std::collections::BTreeMap;
 
 use __CRATE__::Replica;
 use __CRATE__::api::{Request, Response};
-use simulator::{Faults, NodeId, Scenario, Simulation, Workload, ms, scenario, secs};
+use simulator::{Deadline, Faults, NodeId, Simulation, Specification, ms, secs, specification};
 
-const THREE: [NodeId; 3] = [NodeId::new(0), NodeId::new(1), NodeId::new(2)];
-
-/// The witness makes sure that some numbers are noted: a node that does nothing breaks no promise, but must not pass.
-///
-/// The requests are close together, so that messages about one number often meet those about the next.
-fn replicas() -> Scenario<Replica> {
-    scenario(Replica::new)
-        .workload(numbers)
-        .spacing(ms(1))
-        .witness("a number was noted", |sim| {
-            let history = sim.history();
-            history.answered().any(|(_, response, _)| *response == Response::Noted)
-        })
+/// The contract of `src/api.rs`. Every run checks all of its promises.
+fn contract() -> Specification<Replica> {
+    specification(Replica::new)
+        .requests(|g| Some(Request::Tell(g.value())))
+        .reads(|_| Some(Request::Ask))
+        .faults(unreliable_network().partitions(1))
+        .safety(no_number_goes_down)
+        .deadline(Deadline::new("every node answers at once", ms(0)).despite_faults())
+        .eventually(secs(2), all_know_the_largest)
 }
 
-/// Two clients tell numbers to any of the nodes, and sometimes ask for the largest. In some runs, one of the numbers is the
-/// largest there can be.
-fn numbers(w: &mut Workload<Request>) {
-    let mut numbers: Vec<u64> = (1..=w.size() as u64).collect();
-    w.random().shuffle(&mut numbers);
-    if w.random().chance(0.1) {
-        numbers[0] = u64::MAX;
-    }
-    for number in numbers {
-        let client = w.random().below(2) as usize;
-        let node = *w.random().pick(&THREE);
-        w.ask(client, node, Request::Tell(number));
-        if w.random().chance(0.3) {
-            w.ask(client, node, Request::Ask);
-        }
-    }
+fn unreliable_network() -> Faults {
+    Faults::none().loss(0.2).duplication(0.1).delay(ms(1)..ms(60))
 }
 
-/// When all faults are over and the time in the contract has passed, every node must know the largest number.
 fn all_know_the_largest(sim: &mut Simulation<Replica>) {
-    sim.heal();
-    sim.run_for(secs(2));
     let history = sim.history();
     let told = history.calls().filter_map(|call| match call.request {
         Request::Tell(number) => Some(number),
         Request::Ask => None,
     });
     let largest = told.max().unwrap_or(0);
-    for node in THREE {
+    for node in sim.nodes() {
         let Ok(answer) = sim.ask(node, Request::Ask, secs(1)) else {
             panic!("Expected {node} to answer `Ask` at once; it did not answer within 1 s.");
         };
@@ -62,7 +41,7 @@ fn all_know_the_largest(sim: &mut Simulation<Replica>) {
 }
 
 /// No node answers `Ask` with a smaller number than one that it has known before.
-fn no_number_goes_down(sim: &mut Simulation<Replica>) {
+fn no_number_goes_down(sim: &Simulation<Replica>) {
     let mut known = BTreeMap::new();
     for (call, response, at) in sim.history().answered() {
         let known = known.entry(call.node).or_insert(0);
@@ -77,30 +56,44 @@ fn no_number_goes_down(sim: &mut Simulation<Replica>) {
     }
 }
 
+/// Without faults, so that learners have a first step.
 #[test]
 fn every_node_learns_the_largest_number() {
-    replicas()
+    contract()
+        .faults(Faults::none())
+        .standard()
         .promise("while the network works, every node learns the largest number")
-        .operations(1, 12)
         .seeds(100)
-        .check(all_know_the_largest);
+        .check(Simulation::recover);
 }
 
+/// The simulator derives the runs: load, outages, old messages, and faults at rare moments.
 #[test]
 fn lost_late_and_duplicated_messages_change_nothing() {
-    replicas()
+    contract()
+        .standard()
         .promise("every node learns the largest number, even if messages are lost, late or duplicated")
-        .faults(Faults::none().partitions(1).loss(0.2).duplication(0.1).delay(ms(1)..ms(60)))
-        .operations(1, 6)
-        .schedules(2_000)
-        .check(all_know_the_largest);
+        .spacing(ms(2))
+        .seeds(1_500)
+        .check(Simulation::recover);
 }
 
+/// A scenario with a workload of its own teaches one idea, and can have a hint about it.
 #[test]
 fn the_largest_number_never_goes_down() {
-    replicas()
+    contract()
+        .scenario()
         .promise("the largest number that a node knows never goes down")
-        .faults(Faults::none().loss(0.2).duplication(0.1).delay(ms(1)..ms(60)))
+        .workload(|w| {
+            for _ in 0..w.size() {
+                let node = NodeId::new(w.random().below(3) as usize);
+                let number = 1 + w.random().below(9);
+                w.ask(0, node, Request::Tell(number));
+                w.ask(0, node, Request::Ask);
+            }
+        })
+        .faults(unreliable_network())
         .operations(2, 6)
-        .check(no_number_goes_down);
+        .spacing(ms(1))
+        .check(|sim| sim.check_promises());
 }
