@@ -335,6 +335,16 @@ fn any_number_can_be_written(sim: &mut Simulation<Replica>) {
     }
 }
 
+/// A node must save even a write that leaves the value as it is, or its next write after a restart looks older.
+fn a_repeated_value_is_a_new_write(sim: &mut Simulation<Replica>) {
+    for _ in 0..3 {
+        let _ = sim.ask(N0, Request::Write(0), AT_ONCE);
+    }
+    sim.run_for(CONVERGENCE);
+    sim.reboot(N0);
+    any_number_can_be_written(sim);
+}
+
 /// An answer, in words.
 fn told(answer: &Result<Response, TimedOut>) -> String {
     match answer {
@@ -455,6 +465,7 @@ fn a_write_survives_a_crash_of_every_node() {
                 sim.crash_losing_unsynced(node);
             }
             all_agree_in_the_end(sim);
+            a_repeated_value_is_a_new_write(sim);
         });
 }
 

@@ -7,8 +7,8 @@ use cp_register::Replica;
 use cp_register::api::{DEADLINE, Request, Response};
 use simulator::history::{Meaning, Register, register};
 use simulator::{
-    Deadline, Detours, FaultState, Faults, NodeId, Random, Scenario, Scope, Simulation,
-    Specification, Workload, assert_kept, in_words, ms, specification,
+    Deadline, Detours, Faults, NodeId, Random, Scenario, Scope, Simulation, Specification,
+    Workload, assert_kept, in_words, ms, specification,
 };
 
 const N0: NodeId = NodeId::new(0);
@@ -169,7 +169,7 @@ fn only_a_minority_refuses(sim: &Simulation<Replica>) {
                 "Expected {node} to complete {request:?}, sent at {called}, because it could reach a majority in time; it \
                  answered {response:?} at {at}."
             );
-        } else if at <= *end && side_size(sim, faults, node) <= half {
+        } else if at <= *end && faults.side_of(node).len() <= half {
             assert_kept!(
                 "a node that cannot reach a majority refuses every call",
                 *response == Response::Refused,
@@ -178,19 +178,6 @@ fn only_a_minority_refuses(sim: &Simulation<Replica>) {
             );
         }
     }
-}
-
-/// Counts the nodes on this node's side of a partition. One-way links count, and so do paths through other nodes.
-fn side_size(sim: &Simulation<Replica>, faults: &FaultState, node: NodeId) -> usize {
-    let (mut side, mut rest) = (vec![node], sim.others(node));
-    let is_linked = |a, b| faults.can_reach(a, b) || faults.can_reach(b, a);
-    while let Some(next) = rest
-        .iter()
-        .position(|a| side.iter().any(|b| is_linked(*a, *b)))
-    {
-        side.push(rest.swap_remove(next));
-    }
-    side.len()
 }
 
 /// Once all faults are over, these nodes answer reads.
@@ -515,7 +502,7 @@ fn every_call_is_answered_by_its_deadline() {
         .promise("whatever happens to the network, every call gets a true answer by its deadline")
         .workload(writes_and_reads(3, &FIVE))
         .operations(2, 8)
-        .seeds(400)
+        .seeds(1_000)
         .schedules(1_500)
         .many_operations(200)
         .state_is_bounded_at(FIVE)

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use simulator::history::CallRecord;
 use simulator::{
-    Deadline, Detours, FaultState, Faults, NodeId, Scenario, Simulation, Specification, TimedOut,
-    Workload, assert_kept, ms, secs, specification,
+    Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, TimedOut, Workload,
+    assert_kept, ms, secs, specification,
 };
 use tunable_register::Replica;
 use tunable_register::api::{AT_ONCE, DEADLINE, Level, Request, Response};
@@ -303,24 +303,11 @@ fn calls_succeed_with_enough_nodes(sim: &Simulation<Replica>) {
         );
         assert_kept!(
             "a call succeeds only if as many nodes take part as its level requires",
-            !is_success(response) || faults.is_healthy() || side_size(sim, faults, node) >= needed,
+            !is_success(response) || faults.is_healthy() || faults.side_of(node).len() >= needed,
             "Expected {request:?}, sent to {node} at {called}, to fail, because fewer than {needed} nodes could take part; it \
              got {response:?}."
         );
     }
-}
-
-/// Counts the nodes on this node's side of a partition. One-way links count, and so do paths through other nodes.
-fn side_size(sim: &Simulation<Replica>, faults: &FaultState, node: NodeId) -> usize {
-    let (mut side, mut rest) = (vec![node], sim.others(node));
-    let is_linked = |a, b| faults.can_reach(a, b) || faults.can_reach(b, a);
-    while let Some(next) = rest
-        .iter()
-        .position(|a| side.iter().any(|b| is_linked(*a, *b)))
-    {
-        side.push(rest.swap_remove(next));
-    }
-    side.len()
 }
 
 /// An answer, in words.

@@ -31,6 +31,9 @@
 //!   as many succeed as the backend has capacity for in that time. It does not matter which ones.
 //!
 //! No call has to succeed during a slowdown or a partition.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt::{self, Debug};

@@ -513,6 +513,9 @@ fn causal_order_survives_a_long_partition() {
             };
             sim.partition(&[asker], &[other]);
             say(sim, asker, "question");
+            if !hears(sim, answerer, "question") {
+                sim.run_for(secs(1));
+            }
             say(sim, answerer, "answer");
             sim.run_for(secs(600));
             assert!(

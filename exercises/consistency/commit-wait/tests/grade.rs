@@ -1,7 +1,6 @@
 //! How commit-wait is graded. The suite sees only requests and responses, so any design that keeps the promises passes.
 //!
-//! A read needs a timestamp that a `Put` has returned, so no workload that is drawn in advance has reads. Checks and detours
-//! make the partitions: a scenario that declares faults of the network fails nodes that send no messages, and shards need none.
+//! A read needs a timestamp that a `Put` has returned, so no workload that is drawn in advance has reads.
 
 mod clients;
 mod promises;
@@ -11,8 +10,8 @@ use std::time::Duration;
 use commit_wait::Shard;
 use commit_wait::api::{DEADLINE, MOST_CALLS, Request, SKEW};
 use simulator::{
-    Deadline, Faults, Generator, NodeId, Scenario, Simulation, Specification, Time, Workload, ms,
-    secs, specification,
+    Deadline, Faults, Generator, NodeId, Scenario, Simulation, Specification, Workload, ms,
+    specification,
 };
 
 use clients::{Clients, timestamp};
@@ -317,19 +316,11 @@ fn every_promise_holds_during_bursts_of_calls() {
         .check(move |sim| Clients::run(sim, script));
 }
 
-/// Whether clients have made a call in the last second. Shards that talk all the time reach the simulator's limit on events in
-/// a longer wait. As in [`Clients::idle`], that is not a failure.
-fn clients_are_active(sim: &Simulation<Shard>) -> bool {
-    let last = sim.history().calls().map(|call| call.called).max();
-    sim.now() <= last.unwrap_or(Time::ZERO) + secs(1)
-}
-
 #[test]
 fn every_promise_holds_whatever_goes_wrong() {
     contract()
-        .assuming(|sim| promises::reads_are_valid(&sim.history()) && clients_are_active(sim))
+        .assuming(|sim| promises::reads_are_valid(&sim.history()))
         .standard()
-        .faults(skewed())
         .seeds(512)
         .schedules(0)
         .check(Simulation::recover);

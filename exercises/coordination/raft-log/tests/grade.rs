@@ -559,7 +559,7 @@ fn nothing_is_lost_whatever_goes_wrong() {
     with_clients(contract.standard())
         .promise("whatever goes wrong, the nodes answer like one store")
         .schedules(600)
-        .seeds(560)
+        .seeds(1_000)
         .detours(
             detours(any_command, Record::settles)
                 .runs(200)

@@ -22,6 +22,9 @@
 //!   whichever is later. A worker may keep losing to others, so the time starts over whenever another worker answers.
 //! - A worker that is paused or cut off blocks no other worker. If nothing else goes wrong, the others still answer in time.
 //! - After [`CLEAN_WITHIN`] without a fault or a new `Apply`, the store holds only the active plan.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use std::collections::BTreeSet;
 use std::fmt::{self, Debug};

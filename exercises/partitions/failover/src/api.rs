@@ -35,6 +35,9 @@
 //!
 //! After one such loss or failed link, the service stays up for as long as that fault lasts and no other occurs. In all other
 //! cases, it may be down until the system is calm again. The end of the fault is one of these cases.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use std::fmt::{self, Debug};
 use std::time::Duration;

@@ -25,6 +25,9 @@
 //! promised about the lists of a group with fewer than half.
 //!
 //! A node that crashes loses its memory and whatever it has not synced to its disk.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

@@ -15,6 +15,9 @@
 //! - One second after all nodes and the network are working again, every follower has applied the whole log, and the
 //!   leader reports a lag of 0 for it.
 //! - Each follower costs at most 200 messages per second, plus four per write.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use serde::{Deserialize, Serialize};
 use simulator::NodeId;

@@ -7,7 +7,7 @@ use log_shipping::api::{Change, Request, Response};
 use log_shipping::{LEADER, Replica};
 use simulator::{
     Deadline, Faults, Generator, NodeId, Scenario, Simulation, Specification, Time, Workload, ms,
-    secs, specification,
+    scenario, secs, specification,
 };
 
 const FOLLOWERS: [NodeId; 2] = [NodeId::new(1), NodeId::new(2)];
@@ -338,6 +338,24 @@ fn a_waiting_read_is_answered_promptly(sim: &mut Sim) {
     );
 }
 
+/// Two reads wait for different positions, the later one first, while only the earlier change is on its way.
+fn no_read_waits_behind_another(sim: &mut Sim) {
+    sim.run_for(ms(10));
+    let (step, sent) = (Duration::from_micros(100), sim.messages());
+    let _ = sim.ask(LEADER, Request::Write(Change::Add(1)), Duration::ZERO);
+    let _ = sim.run_until(|sim| sim.messages() > sent, secs(1));
+    sim.run_for(step);
+    let _ = sim.ask(LEADER, Request::Write(Change::Add(1)), Duration::ZERO);
+    sim.run_for(step);
+    let last = log(sim).len() as u64;
+    for at_least in [last, last - 1] {
+        sim.request(FOLLOWERS[0], Request::Read { at_least });
+    }
+    sim.run_for(ms(1) - 2 * step);
+    position(sim, FOLLOWERS[0]);
+    sim.await_answers();
+}
+
 /// The position of this follower now, unless it is down or crashes before it answers.
 fn position(sim: &mut Sim, follower: NodeId) -> Option<u64> {
     let read = Request::Read { at_least: 0 };
@@ -593,6 +611,7 @@ sim.check_promises();
             followers_catch_up(sim);
 sim.await_answers();
             a_waiting_read_is_answered_promptly(sim);
+            no_read_waits_behind_another(sim);
         });
 }
 
@@ -664,5 +683,6 @@ fn every_promise_holds_whatever_goes_wrong() {
     contract()
         .standard()
         .promise("whatever goes wrong, followers never go back, the lag is never too small, and they catch up in time")
+        .seeds(1_900)
         .check(Sim::recover);
 }

@@ -12,6 +12,9 @@
 //! - Every node answers a `Get` at once, from its own copy, even if it has just restarted and cannot reach any other node.
 //! - Any text can be a key, and any number can be a value, even one that the key has had before.
 //! - A write costs at most eight messages if nothing goes wrong, and at most 200 per second while it waits.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use serde::{Deserialize, Serialize};
 

@@ -117,26 +117,13 @@ fn a_minority_waits(sim: &Simulation<Replica>) {
             let is_affected = start < call.called && at <= end && !faults.is_healthy();
             assert_kept!(
                 "new calls wait while their node cannot reach a majority",
-                !is_affected || 2 * side_size(sim, &faults, call.node) > sim.nodes().len(),
+                !is_affected || 2 * faults.side_of(call.node).len() > sim.nodes().len(),
                 "Expected {} not to answer {:?} while it cannot reach a majority; it answered with {response:?} at {at}.",
                 call.node,
                 call.request
             );
         }
     }
-}
-
-/// Counts the nodes on this node's side of a partition. One-way links count, and so do paths through other nodes.
-fn side_size(sim: &Simulation<Replica>, faults: &FaultState, node: NodeId) -> usize {
-    let (mut side, mut rest) = (vec![node], sim.others(node));
-    let is_linked = |a, b| faults.can_reach(a, b) || faults.can_reach(b, a);
-    while let Some(next) = rest
-        .iter()
-        .position(|a| side.iter().any(|b| is_linked(*a, *b)))
-    {
-        side.push(rest.swap_remove(next));
-    }
-    side.len()
 }
 
 /// Lost messages are no excuse here, unlike in the deadline. For scenarios in which no node that gets requests crashes.
@@ -534,7 +521,7 @@ fn five_nodes_answer_like_a_single_machine() {
         .promise("whatever goes wrong, five nodes answer like a single machine")
         .workload(writes_and_reads(3, &FIVE))
         .operations(2, 8)
-        .seeds(640)
+        .seeds(1_000)
         .schedules(1_500)
         .many_operations(200)
         .state_is_bounded_at(FIVE)

@@ -9,6 +9,9 @@
 //! - While no message gets through, the nodes send at most 200 messages per second.
 //! - Once the network has worked for one second and no call has waited for one second, the nodes send nothing until the
 //!   next call.
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use serde::{Deserialize, Serialize};
 

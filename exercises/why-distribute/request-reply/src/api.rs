@@ -10,6 +10,9 @@
 //! - The amount of a call is added to the server's total exactly once. The answer is the total right after that addition.
 //! - The network is not flooded. While nothing goes wrong, a call takes at most four messages. A stub that gets no answer
 //!   sends at most 100 messages per second. (A late answer may cause one extra request.)
+//!
+//! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
+//! timers and calls all count as events.
 
 use serde::{Deserialize, Serialize};
 
