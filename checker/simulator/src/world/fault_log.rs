@@ -82,7 +82,7 @@ impl FaultState {
 pub(crate) struct FaultLog {
     /// Each state, with the time at which it began.
     states: Vec<(u64, FaultState)>,
-    /// When a lost, late or duplicated message was under way, or a timer was late. They are in order, and do not overlap.
+    /// When a lost, late or duplicated message was in flight, or a timer was late. They are in order, and do not overlap.
     unreliable: Vec<Range<u64>>,
 }
 
@@ -95,7 +95,7 @@ impl FaultLog {
         }
     }
 
-    /// Returns when the last fault began or ended. That is in the future while a late message is under way.
+    /// Returns when the last fault began or ended. That is in the future while a late message is in flight.
     pub fn last_change(&self) -> u64 {
         let state = self.states.last().map_or(0, |(since, _)| *since);
         state.max(self.unreliable.last().map_or(0, |last| last.end))

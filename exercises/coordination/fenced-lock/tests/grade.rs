@@ -403,7 +403,10 @@ fn workers_take_turns() {
         .faults(Faults::none().skew(secs(1)))
         .operations(1, 6)
         .spacing(ms(30))
-        .check(Simulation::recover);
+        .check(|sim| {
+            sim.run_for(ms(1));
+            document(sim);
+        });
 }
 
 #[test]
@@ -450,7 +453,13 @@ fn a_worker_whose_lease_expired_overwrites_nothing() {
         )
         .operations(1, 6)
         .spacing(ms(60))
-        .check(Simulation::recover);
+        .check(|sim| {
+            // Several promises break together here, and the lost line makes the clearest story.
+            sim.heal();
+            sim.run_for(ms(1));
+            document(sim);
+            sim.recover();
+        });
 }
 
 #[test]

@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use heartbeat_detector::Detector;
 use heartbeat_detector::api::{
-    DETECTED, DETECTED_AT_THE_LATEST, FORGIVEN, MESSAGES_PER_SECOND, MISTAKES, PAUSE, Request,
-    Response, TRUSTED,
+    self, DETECTED, DETECTED_AT_THE_LATEST, FORGIVEN, MESSAGES_PER_SECOND, MISTAKES, PAUSE,
+    Request, Response, TRUSTED,
 };
 use simulator::{
     Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, in_words, ms, secs,

@@ -45,7 +45,11 @@ impl<N: Node> Simulation<N> {
     pub fn await_answers(&mut self) {
         let contract = self.contract();
         self.pass_until(self.world.now);
-        while let Some(due) = contract.clients.check_deadlines(&self.world) {
+        // Random faults that go on could start a deadline over forever.
+        let end = last_activity(&self.world) + 30 * contract.clients.limits.longest_deadline;
+        while let Some(due) = contract.clients.check_deadlines(&self.world)
+            && due <= end
+        {
             let before = self.world.calls_changed;
             while self.world.calls_changed == before && self.step(due) {}
             self.pass_until(if self.world.calls_changed == before {

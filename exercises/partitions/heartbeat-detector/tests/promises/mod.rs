@@ -1,7 +1,7 @@
 //! The promises that can be checked in any run, from the faults that occurred.
 
-use heartbeat_detector::Detector;
-use heartbeat_detector::api::{
+use crate::Detector;
+use crate::api::{
     DETECTED, DETECTED_AT_THE_LATEST, FORGIVEN, MESSAGES_PER_SECOND, MISTAKES, PAUSE, Response,
     TRUSTED,
 };
