@@ -48,10 +48,10 @@ fn a_new_exercise_passes_verify() {
 /// This is a part of the next test, whose build it shares.
 fn verify_counts_what_standard_runs_catch_and_notices_an_ignored_request() {
     let course = empty_course("new");
-    course.run(&["new", "queues/first-exercise"]);
+    course.run(&["new", "queues/counted"]);
     insta::assert_snapshot!("new-standard", course.run(&["verify", "--standard"]));
 
-    let suite = "exercises/queues/first-exercise/tests/grade.rs";
+    let suite = "exercises/queues/counted/tests/grade.rs";
     course
         .replace(
             suite,
@@ -63,7 +63,10 @@ fn verify_counts_what_standard_runs_catch_and_notices_an_ignored_request() {
             "history.calls()",
             "history.answered().map(|it| it.0)",
         )
-        .replace(suite, ".standard()", ".scenario()");
+        .write(
+            suite,
+            course.read(suite).replace(".standard()", ".scenario()"),
+        );
     let told = course.run(&["verify", "--only=verdicts"]);
     assert!(told.contains("ignores every `Tell`"), "{told}");
     assert!(!told.contains("ignores every `Ask`"), "{told}");

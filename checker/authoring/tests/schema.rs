@@ -127,7 +127,7 @@ fn samples() -> [Sample; 3] {
                 .replace("\ntest =", "\nstage = 1\ntest =")
                 + "\n[[mistake]]\nid = \"counts-twice\"\nhint = \"Who has answered?\"\n",
             accepts: |source| exercise::parse(source).is_ok(),
-            bound: &[],
+            bound: &["stage"],
             free: &[],
         },
         Sample {

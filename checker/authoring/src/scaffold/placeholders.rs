@@ -11,8 +11,14 @@ use story::text::count;
 /// A line with fewer words is a key, a label or code, which a finished exercise has, too.
 const WORDS: usize = 5;
 
-/// The beginnings of lines that are meant to stay: headings, attributes, folds, and the title of a contract.
-const FRAME: [&str; 3] = ["#", "<", "//! The contract:"];
+/// The beginnings of lines that are meant to stay: headings, attributes, folds, and a contract's title and limit on events.
+const FRAME: [&str; 5] = [
+    "#",
+    "<",
+    "//! The contract:",
+    "//! The simulator stops a run",
+    "//! timers and calls all count",
+];
 
 /// A warning for each of the page, the manifest and the contract of an exercise that has such text.
 pub fn placeholders(course: &Course, exercise: &Exercise) -> Vec<String> {

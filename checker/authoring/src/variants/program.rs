@@ -156,7 +156,13 @@ impl<'c> Program<'c> {
         let (folder, scenarios) = (&self.variant.exercise.folder, slice::from_ref(scenario));
         let run =
             cancellable::run_recorded(&self.executable, folder, scenarios, &settings, &|_| {});
-        Ok(block_on(ignoring_request(variant, run))?[0].result.outcome == Outcome::Passed)
+        let outcome = block_on(ignoring_request(variant, run))?
+            .remove(0)
+            .result
+            .outcome;
+        // One useless message would get a node past this complaint.
+        let only_lacks_messages = matches!(&outcome, Outcome::Broken(story) if story.broken.starts_with("the nodes sent no messages"));
+        Ok(outcome == Outcome::Passed || only_lacks_messages)
     }
 
     /// Searches on one processor for a failure that the usual seeds miss, for up to `limit`.
