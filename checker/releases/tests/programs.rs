@@ -76,7 +76,8 @@ impl Exercise {
                 .replace("crate::", &format!("{exercise}{suite}::"))
                 .replace("PROGRAM::", &program);
             text += &module(&suite, &grade);
-            if let Ok(live) = fs::read_to_string(self.folder.join("live.rs")) {
+            if self.folder.join("live.rs").exists() {
+                let live = inlined(&self.folder.join("live.rs"));
                 text += &module(
                     &format!("{name}_live"),
                     &live.replace("crate::exercise::", &program),
