@@ -121,6 +121,8 @@ pub use node::disk::Disk;
 pub use story::table::{row, table};
 pub use suite::break_it::{BreakIt, break_it};
 pub use suite::cases::{Cases, cases};
+pub use suite::clients::deadline::Deadline;
+pub use suite::clients::generator::Generator;
 pub use suite::detours::Detours;
 #[doc(hidden)]
 #[allow(deprecated)]
@@ -128,7 +130,7 @@ pub use suite::example;
 pub use suite::referee::{Design, Referee, Runs, referee};
 pub use suite::scenario::{Scenario, scenario};
 pub use suite::simulation::{Pending, Simulation, TimedOut};
-pub use suite::specification::{Deadline, Generator, Specification, specification};
+pub use suite::specification::{Specification, specification};
 pub use suite::task::{Miss, Task, task};
 pub use suite::workload::Workload;
 pub use world::FaultState;

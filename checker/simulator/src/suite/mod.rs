@@ -2,6 +2,7 @@
 
 pub(crate) mod break_it;
 pub(crate) mod cases;
+pub(crate) mod clients;
 mod deprecated;
 pub(crate) mod detours;
 #[doc(hidden)]

@@ -7,8 +7,7 @@ use formats::micros::micros;
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::simulation::{Always, Check};
-use super::specification::Contract;
+use super::simulation::{Always, Check, Contract};
 use crate::basics::panics::catch;
 use crate::examine::{
     Cause, Experiment, Explorable, Failure, FaultChoice, Input, Journaling, Operation, Outcome,

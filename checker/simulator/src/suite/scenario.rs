@@ -10,8 +10,7 @@ use std::time::Duration;
 use formats::micros::micros;
 
 use super::run::{Draw, Ready, Witness};
-use super::simulation::{Always, Check};
-use super::specification::Contract;
+use super::simulation::{Always, Check, Contract};
 use crate::basics::panics::tidy;
 use crate::examine::Settings;
 use crate::history::FixedHasher;

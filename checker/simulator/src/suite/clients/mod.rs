@@ -1,9 +1,12 @@
 //! The part of a specification that concerns calls. It has no types, so it is not compiled again with every suite.
 
+pub(crate) mod deadline;
+pub(crate) mod generator;
+
 use std::rc::Rc;
 
-use super::deadline::Rule;
-use super::generator::{DrawRequest, Earlier, RequestContext};
+use self::deadline::Rule;
+use self::generator::{DrawRequest, Earlier, RequestContext};
 use crate::examine::{Operation, Settings};
 use crate::faults::LoadLimits;
 use crate::node::payload::Payload;

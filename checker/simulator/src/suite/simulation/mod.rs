@@ -1,9 +1,11 @@
 //! A run of a cluster, as the code of a suite sees it.
 
+mod contract;
+
 use std::rc::Rc;
 use std::time::Duration;
 
-use super::specification::Contract;
+pub(super) use self::contract::Contract;
 use crate::basics::panics::AlwaysBroken;
 use crate::basics::random::combine;
 use crate::history::{CallOutcome, CallRecord, History};

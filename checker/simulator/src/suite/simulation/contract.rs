@@ -5,10 +5,22 @@ use std::time::Duration;
 
 use formats::micros::micros;
 
-use super::Contract;
+use super::Check;
 use crate::basics::panics::suite_is_at_fault;
+use crate::suite::clients::ClientRules;
 use crate::world::{Caller, FaultLog, FaultState, LATENCY, UNSEEN, World};
 use crate::{Node, Simulation, Time};
+
+/// What a run needs to know of its specification.
+pub(crate) struct Contract<N: Node> {
+    pub clients: ClientRules,
+    pub safety: Vec<fn(&Simulation<N>)>,
+    /// The shortest time comes first.
+    pub eventually: Vec<(Duration, Check<N>)>,
+    pub assumption: fn(&Simulation<N>) -> bool,
+    /// Whether the scenario has the standard runs.
+    pub is_standard: bool,
+}
 
 /// These methods need a scenario that was made from a [`Specification`](crate::Specification).
 impl<N: Node> Simulation<N> {

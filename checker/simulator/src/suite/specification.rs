@@ -1,21 +1,15 @@
 //! A contract, stated once. Scenarios are derived from it.
 
-mod clients;
-mod deadline;
-mod generator;
-mod recovery;
-
 use std::panic::Location;
 use std::rc::Rc;
 use std::time::Duration;
 
 use formats::micros::micros;
 
-use self::clients::ClientRules;
-pub use self::deadline::Deadline;
-use self::generator::DrawRequest;
-pub use self::generator::Generator;
-use super::simulation::Check;
+use super::clients::ClientRules;
+use super::clients::deadline::Deadline;
+use super::clients::generator::{DrawRequest, Generator};
+use super::simulation::Contract;
 use crate::basics::promise::break_promise_at;
 use crate::faults::Target;
 use crate::node::payload::{Payload, view};
@@ -88,17 +82,6 @@ pub struct Specification<N: Node> {
     scenario: Scenario<N>,
     faults: Faults,
     contract: Contract<N>,
-}
-
-/// What a run needs to know of its specification.
-pub(crate) struct Contract<N: Node> {
-    pub clients: ClientRules,
-    safety: Vec<fn(&Simulation<N>)>,
-    /// The shortest time comes first.
-    eventually: Vec<(Duration, Check<N>)>,
-    pub assumption: fn(&Simulation<N>) -> bool,
-    /// Whether the scenario has the standard runs.
-    pub is_standard: bool,
 }
 
 type Requests<N> = fn(&mut Generator<N>) -> Option<<N as Node>::Request>;

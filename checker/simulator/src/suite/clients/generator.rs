@@ -12,7 +12,7 @@ use crate::{Node, NodeId, Random};
 const EXTREMES: [u64; 6] = [0, u64::MAX, 1 << 32, u64::MAX - 1, 1 << 63, (1 << 32) + 1];
 
 /// Draws a request without its type.
-pub(super) type DrawRequest = Box<dyn Fn(RequestContext) -> Option<Rc<dyn Payload>>>;
+pub(crate) type DrawRequest = Box<dyn Fn(RequestContext) -> Option<Rc<dyn Payload>>>;
 
 /// All that a request can depend on.
 pub(crate) struct RequestContext<'a> {
@@ -94,7 +94,7 @@ pub struct Generator<'a, N> {
 }
 
 impl<'a, N: Node> Generator<'a, N> {
-    pub(super) fn new(context: RequestContext<'a>) -> Self {
+    pub(crate) fn new(context: RequestContext<'a>) -> Self {
         Generator {
             context,
             node: PhantomData,

@@ -18,14 +18,14 @@ use crate::{Node, NodeId, Time};
 /// message is a fault until it arrives; a wrong clock is none. A node owes no answer after it has crashed, but it still
 /// does after the client has given up.
 pub struct Deadline<N> {
-    pub(super) rule: Rule,
+    pub(crate) rule: Rule,
     node: PhantomData<N>,
 }
 
 type Predicate = Box<dyn Fn(&dyn Payload) -> bool>;
 
 /// A deadline without its types. Times are in microseconds.
-pub(super) struct Rule {
+pub(crate) struct Rule {
     promise: &'static str,
     place: &'static Location<'static>,
     within: u64,
