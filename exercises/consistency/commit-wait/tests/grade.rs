@@ -316,10 +316,16 @@ fn every_promise_holds_during_bursts_of_calls() {
         .check(move |sim| Clients::run(sim, script));
 }
 
+/// In `play`, a reader can send a key to any shard, which the contract does not allow.
+fn keys_stay_on_their_shards(sim: &Simulation<Shard>) -> bool {
+    sim.calls()
+        .all(|(node, Request::Put(key, _) | Request::ReadAt(key, _), _)| shard_of(*key) == node)
+}
+
 #[test]
 fn every_promise_holds_whatever_goes_wrong() {
     contract()
-        .assuming(|sim| promises::reads_are_valid(&sim.history()))
+        .assuming(|sim| promises::reads_are_valid(&sim.history()) && keys_stay_on_their_shards(sim))
         .standard()
         .seeds(512)
         .schedules(0)
