@@ -6,6 +6,7 @@
 
 pub mod chart;
 pub mod diagram;
+pub mod evidence;
 mod fault;
 #[doc(hidden)]
 pub mod hash;

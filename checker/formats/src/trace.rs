@@ -79,7 +79,8 @@ pub struct TraceEvent {
     pub node: Option<usize>,
     /// The kind of event.
     pub what: TraceEventKind,
-    /// The `Debug` text of the node's state after the event, or `None` if it did not change.
+    /// The `Debug` text of the node's state after the event, or `None` if it did not change. A violation at no node may
+    /// have its [`Evidence`](crate::evidence::Evidence) here.
     pub state: Option<String>,
     /// The timers that the callback set or canceled, in order. Only the event that begins a callback has any.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -107,13 +107,16 @@ mod story;
 mod suite;
 mod world;
 
+pub use basics::blame::Blame;
 pub use basics::panics::suite_is_at_fault;
 #[doc(hidden)]
 pub use basics::promise::break_promise;
 pub use basics::random::Random;
 pub use examine::scope::Scope;
 pub use faults::Faults;
-pub use formats::{Chart, FaultKind, NodeId, Time, chart, in_words, ms, plan, secs, trace};
+pub use formats::{
+    Chart, FaultKind, NodeId, Time, chart, evidence, in_words, ms, plan, secs, trace,
+};
 pub use node::Node;
 pub use node::call::Call;
 pub use node::context::Context;

@@ -1,5 +1,6 @@
 //! The report for programs.
 
+use formats::evidence::Evidence;
 use formats::record::{Difference, Effort, Place, Story};
 use serde::Serialize;
 
@@ -126,7 +127,17 @@ struct Scenario<'a> {
     picture: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     timeline: Option<Rows>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    evidence: Option<EvidenceWithEvent>,
     detail: Detail<'a>,
+}
+
+/// What the check knew about its failure. The numbers are indexes into the story's trace.
+#[derive(Serialize)]
+struct EvidenceWithEvent {
+    event: Option<usize>,
+    #[serde(flatten)]
+    evidence: Evidence,
 }
 
 /// The rows of a story, as the text report shows them, and the sentence on its cause.
@@ -211,6 +222,13 @@ impl<'a> Scenario<'a> {
             timeline: trace.and_then(Timeline::of).map(|timeline| Rows {
                 rows: timeline.rows(ROWS),
                 cause: timeline.cause.map(|cause| cause.words),
+            }),
+            evidence: trace.and_then(|trace| {
+                let evidence = Evidence::of(trace)?;
+                Some(EvidenceWithEvent {
+                    event: evidence.event(trace),
+                    evidence,
+                })
             }),
             detail: Detail::from(&result.outcome),
         }

@@ -150,17 +150,23 @@ fn members(
         // Without a solution, nothing is woven.
         _ => Variant::solution(course, exercise).map_or(String::new(), |it| it.code),
     };
-    let solution = Cut::new(&solution);
-    let (mut members, mut woven) = (Vec::new(), Vec::new());
+    // Each base has the implementations that are woven into it. The first bug of another design becomes a base.
+    let (mut members, mut bases) = (Vec::new(), vec![(Cut::new(&solution), Vec::new())]);
     for (switch, variant) in variants.iter().enumerate() {
+        let cut = Cut::new(&variant.code);
         let is_edited = matches!(variant.kind, Kind::Wrong(_) | Kind::Mutant(_));
-        match is_edited.then(|| Cut::new(&variant.code)) {
-            Some(cut) if solution.admits(&cut) => woven.push((switch, cut)),
-            _ => members.push((variant.code.clone(), vec![(switch, Lines::default())])),
+        let has_design = variant.patch().is_some_and(|patch| patch.design.is_some());
+        match bases
+            .iter_mut()
+            .find(|(base, _)| is_edited && base.admits(&cut))
+        {
+            Some((_, woven)) => woven.push((switch, cut)),
+            None if has_design => bases.push((Cut::new(&variant.code), vec![(switch, cut)])),
+            None => members.push((variant.code.clone(), vec![(switch, Lines::default())])),
         }
     }
-    if !woven.is_empty() {
-        let (code, lines) = solution.weave(&woven);
+    for (base, woven) in bases.iter().filter(|(_, woven)| !woven.is_empty()) {
+        let (code, lines) = base.weave(woven);
         let switches = woven.iter().map(|(switch, _)| *switch);
         members.push((code, switches.zip(lines).collect()));
     }

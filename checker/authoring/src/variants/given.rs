@@ -17,14 +17,14 @@ pub fn is_as_given(exercise: &Exercise, patch: &Path) -> bool {
     exercise.given_file().is_some() && patch.file_stem().is_some_and(|slug| slug == AS_GIVEN)
 }
 
-/// A patch with its diff: for the given service, that is added here.
+/// A patch with its diff to the solution. For the given service and for other designs, that is made here.
 ///
 /// # Errors
 /// If a file cannot be read, if that patch has a diff already, or if the given service is the solution.
 pub fn with_diff(course: &Course, exercise: &Exercise, patch: Source) -> Result<Source> {
     let given = exercise.given_file();
     let Some(given) = given.filter(|_| is_as_given(exercise, Path::new(&*patch.name))) else {
-        return Ok(patch);
+        return super::design::on_solution(course, exercise, patch);
     };
     let given = read(course, exercise, &given)?;
     let solution = read(course, exercise, &exercise.solution_file())?;

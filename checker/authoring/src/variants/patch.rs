@@ -7,7 +7,15 @@ use course::diagnostics::source::Source;
 use course::manifest::table::At;
 use course::model::{Exercise, Scenario};
 
-const HEADERS: [&str; 6] = ["Bug", "Caught-by", "Breaks", "Hint", "Hunt", "Long-story"];
+const HEADERS: [&str; 7] = [
+    "Bug",
+    "Caught-by",
+    "Breaks",
+    "Hint",
+    "Hunt",
+    "Long-story",
+    "Design",
+];
 
 /// The maximum number of lines in a hunk. No file of a course is longer.
 const LINES: usize = 1_000_000;
@@ -27,6 +35,8 @@ pub struct WrongPatch {
     pub hunt: Option<String>,
     /// Whether the bug shows only in a run that is too long to read, such as a counter that wraps.
     pub has_long_story: bool,
+    /// The right design that its file applies to, instead of the solution.
+    pub design: Option<At<String>>,
     hint: Option<At<String>>,
     body: usize,
     hunks: Vec<Range<usize>>,
@@ -62,6 +72,7 @@ pub fn parse(source: &Source) -> Result<WrongPatch, Vec<Problem>> {
             breaks: head.breaks,
             hint: head.hint,
             hunt: head.hunt,
+            design: head.design,
             has_long_story: head.has_long_story,
             body: lines[body].1.start,
             hunks,
@@ -180,7 +191,11 @@ impl WrongPatch {
                 hunk,
                 format!("this hunk does not apply to `{}`", solution.name),
             )
-            .help(REFRESH)
+            .help(if self.design.is_some() {
+                REMAKE_DESIGN
+            } else {
+                REFRESH
+            })
         })?;
         if applied == *solution.text {
             return Err(problem(whole, "this patch changes nothing".to_owned()).help(REMAKE));
@@ -202,6 +217,8 @@ pub fn diff_of(solution: &str, wrong: &str) -> String {
 }
 
 const REFRESH: &str = "if the solution has changed, run `cargo checker wrong refresh`";
+
+const REMAKE_DESIGN: &str = "edit a copy of the design, then run `diff -u` on the two files";
 
 const REMAKE: &str =
     "create the diff again: edit a copy of the solution, then run `diff -u` on the two files";
@@ -230,11 +247,12 @@ struct Head {
     hint: Option<At<String>>,
     hunt: Option<String>,
     has_long_story: bool,
+    design: Option<At<String>>,
 }
 
 fn head(source: &Source, lines: &Lines, problems: &mut Vec<Problem>) -> Option<Head> {
     let (mut bug, mut caught_by, mut breaks, mut hint) = (None, None, None, None);
-    let (mut hunt, mut has_long_story) = (None, false);
+    let (mut hunt, mut has_long_story, mut design) = (None, false, None);
     for (line, span) in lines {
         // Lines that git writes above a diff.
         if line.trim().is_empty() || line.starts_with("diff ") || line.starts_with("index ") {
@@ -266,12 +284,13 @@ fn head(source: &Source, lines: &Lines, problems: &mut Vec<Problem>) -> Option<H
             ("Breaks", Some((promise, _))) => breaks = Some((promise.to_owned(), span.clone())),
             ("Hint", Some((name, _))) => hint = Some((name.to_owned(), span.clone())),
             ("Hunt", Some((explanation, _))) => hunt = Some(explanation.to_owned()),
+            ("Design", Some((name, _))) => design = Some((name.to_owned(), span.clone())),
             ("Long-story", Some(_)) => has_long_story = true,
             ("Bug", value @ Some(_)) => bug = value,
             ("Caught-by", value @ Some(_)) => caught_by = value,
             _ => {
                 let advice = did_you_mean(key, HEADERS).unwrap_or_else(|| {
-                    "above the diff, write only `Bug: …`, `Caught-by: …`, `Breaks: …`, `Hint: …`, `Hunt: …` and `Long-story: …`".to_owned()
+                    "above the diff, write only `Bug: …`, `Caught-by: …`, `Breaks: …`, `Hint: …`, `Hunt: …`, `Design: …` and `Long-story: …`".to_owned()
                 });
                 problems.push(
                     header("unknown line in the header of the patch".to_owned()).help(advice),
@@ -293,6 +312,7 @@ fn head(source: &Source, lines: &Lines, problems: &mut Vec<Problem>) -> Option<H
         breaks,
         hint,
         hunt,
+        design,
         has_long_story,
     })
 }

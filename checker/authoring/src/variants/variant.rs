@@ -125,6 +125,9 @@ impl<'c> Variant<'c> {
     /// The file that its code comes from, relative to the course's folder.
     pub fn file(&self) -> String {
         let folder = format!("{}/{}", self.exercise.chapter, self.exercise.id);
+        if let Some((design, _)) = self.patch().and_then(|patch| patch.design.as_ref()) {
+            return format!("solutions/{folder}/right/{design}.rs");
+        }
         match &self.kind {
             Kind::Stub if self.slug == "stub" => format!("exercises/{folder}/src/lib.rs"),
             // Only the students' edition has that file.

@@ -48,12 +48,18 @@ pub fn edit(course: &Course, slug: &str, exercise: Option<&str>) -> Result<Edite
             exercise.id
         )));
     }
+    let patch = patch::parse(&read(course, exercise, &file)?)?;
+    if let Some((design, _)) = &patch.design {
+        return Err(Error::Usage(format!(
+            "this is a patch to `right/{design}.rs`\nEdit a copy of that file, and replace the diff with the output of `diff -u`."
+        )));
+    }
     let path = file.with_extension("rs");
     let solution = read(course, exercise, &exercise.solution_file())?;
     let draft = Draft {
         course,
         exercise,
-        patch: patch::parse(&read(course, exercise, &file)?)?,
+        patch,
         versions: Version::all(course, exercise, &solution),
         solution,
         name: exercise.relative(&course.root, &path),

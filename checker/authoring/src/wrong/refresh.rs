@@ -51,6 +51,7 @@ impl Patches<'_> {
         for path in paths {
             let source = read(course, exercise, &path).map_err(|problem| vec![problem]);
             match source.and_then(|source| patch::parse(&source)) {
+                Ok(patch) if patch.design.is_some() => {}
                 Ok(patch) => parsed.push((path, patch)),
                 Err(found) => problems.extend(found),
             }

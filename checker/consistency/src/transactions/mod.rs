@@ -155,7 +155,18 @@ pub fn assert_strictly_serializable<Q: Debug, R: Debug, K, V>(
 {
     match strictly_serializable(history, transaction) {
         Ok(()) => {}
-        Err(SerializabilityError::Violated(violation)) => panic!("{violation}"),
+        Err(SerializabilityError::Violated(violation)) => {
+            let calls = Vec::from_iter(history.calls());
+            let others = violation
+                .calls
+                .iter()
+                .filter(|call| **call != violation.marked);
+            let blame = others.fold(
+                simulator::Blame::wrong_answer(calls[violation.marked]),
+                |blame, call| blame.and(calls[*call]),
+            );
+            panic!("{}", blame.attach_to(violation.to_string()))
+        }
         Err(SerializabilityError::Unsuited(unsuited)) => suite_is_at_fault(&unsuited),
     }
 }

@@ -31,6 +31,8 @@ impl Error for SerializabilityError {}
 pub struct Violation {
     pub(super) anomaly: Anomaly,
     pub(super) calls: Vec<usize>,
+    /// The call that the text marks as wrong.
+    pub(super) marked: usize,
     pub(super) text: String,
 }
 

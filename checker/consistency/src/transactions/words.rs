@@ -78,7 +78,7 @@ impl Words<'_> {
             let first = cast.name(edges[0].from);
             lines.push(format!("… and {more} more, back to {first}."));
         }
-        self.violation(anomaly, &Cast::of(&edges), &lines)
+        self.violation(anomaly, &Cast::of(&edges), last.unwrap_or(0), &lines)
     }
 
     fn edge(&self, cast: &Cast, edge: &Edge<'_>) -> String {
@@ -174,13 +174,20 @@ impl Words<'_> {
         let mut lines = vec![format!("{anomaly}: {}.", self.read(&cast, read, &focus))];
         lines.extend(self.rows(&cast, read.reader));
         lines.push(format!("{why}."));
-        self.violation(anomaly, &cast, &lines)
+        self.violation(anomaly, &cast, read.reader, &lines)
     }
 
-    fn violation(&self, anomaly: Anomaly, cast: &Cast, lines: &[String]) -> Violation {
+    fn violation(
+        &self,
+        anomaly: Anomaly,
+        cast: &Cast,
+        marked: usize,
+        lines: &[String],
+    ) -> Violation {
         Violation {
             anomaly,
             calls: self.places(cast),
+            marked: self.history.transactions[marked].place,
             text: lines.join("\n"),
         }
     }

@@ -1,7 +1,10 @@
 //! Finds the wrong answer in a run, and the calls and events that led to it.
+//!
+//! It goes by the [`Evidence`]. If a check gave none, the calls and nodes are guessed from its text.
 
 use std::collections::BTreeSet;
 
+use crate::evidence::Evidence;
 use crate::label::fields;
 use crate::trace::{Fate, Trace, TraceCall, TraceEvent, TraceEventKind};
 
@@ -44,7 +47,10 @@ pub fn singled_out(trace: &Trace) -> Option<usize> {
     let text = seen(trace).join(" ");
     let calls = &trace.calls;
     let mut quoted = (0..calls.len()).filter(|call| text.contains(&calls[*call].request));
-    let call = quoted.next().filter(|_| quoted.next().is_none())?;
+    let call = match Evidence::of(trace) {
+        Some(evidence) => *evidence.calls.first()?,
+        None => quoted.next().filter(|_| quoted.next().is_none())?,
+    };
     let at = calls[call].called;
     let waits =
         |other: &&TraceCall| other.called <= at && other.answered.is_none_or(|end| at < end);
@@ -77,7 +83,7 @@ pub fn cited(trace: &Trace) -> Cited {
 /// The event with the wrong answer, as far as it is known.
 #[derive(Clone, Copy)]
 pub(super) enum Wrong {
-    /// The text of the broken promise marks this answer.
+    /// The check blames this event.
     Marked(usize),
     /// The last answer of the first node that the text names, or the last answer of any node.
     Guessed(usize),
@@ -101,6 +107,9 @@ pub(super) fn wrong_answer(trace: &Trace) -> Wrong {
             _ => None,
         })
     };
+    if let Some(event) = Evidence::of(trace).and_then(|it| it.event(trace)) {
+        return Wrong::Marked(event);
+    }
     let marked = seen(trace).into_iter().find(|line| line.starts_with('✗'));
     if let Some(line) = marked {
         // Several calls to a node can have the same times.
@@ -120,6 +129,9 @@ pub(super) fn wrong_answer(trace: &Trace) -> Wrong {
 /// Returns the nodes that the text of the broken promise names. It says what was expected, then a semicolon, then
 /// what happened; the nodes of that part come first.
 pub(super) fn named_nodes(trace: &Trace) -> Vec<usize> {
+    if let Some(evidence) = Evidence::of(trace).filter(|it| !it.nodes.is_empty()) {
+        return evidence.nodes;
+    }
     let text = seen(trace).join(" ");
     let (expected, actual) = text.split_once("; ").unwrap_or((&text, ""));
     format!("{actual} {expected}")
@@ -154,6 +166,9 @@ fn is_named(trace: &Trace, call: &TraceCall, line: &str) -> bool {
 
 /// Returns the calls that the text of the broken promise lists, and the call that got the wrong answer.
 pub(super) fn named_calls(trace: &Trace, wrong: Option<usize>) -> BTreeSet<usize> {
+    if let Some(evidence) = Evidence::of(trace) {
+        return evidence.calls.into_iter().collect();
+    }
     let lines = seen(trace);
     let is_listed = |call: &TraceCall| lines.iter().any(|line| is_named(trace, call, line));
     let calls = trace.calls.iter().enumerate();

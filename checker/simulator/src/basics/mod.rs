@@ -2,6 +2,7 @@
 
 #[cfg(feature = "allocator")]
 mod allocator;
+pub(crate) mod blame;
 pub(crate) mod cut;
 pub(crate) mod fingerprint;
 #[cfg(feature = "allocator")]

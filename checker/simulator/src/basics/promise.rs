@@ -35,14 +35,19 @@ pub(crate) fn break_promise_at(
 }
 
 /// Like `panic!` in a check, but the story shows the promise in the first argument instead of the scenario's.
+/// The text can follow a [`Blame`](crate::Blame) and `=>`.
 #[macro_export]
 macro_rules! broken {
+    ($promise:expr, $blame:expr => $($text:tt)+) => {
+        $crate::break_promise($promise, $crate::Blame::attach_to($blame, ::std::format!($($text)+)))
+    };
     ($promise:expr, $($text:tt)+) => {
         $crate::break_promise($promise, ::std::format!($($text)+))
     };
 }
 
 /// Like `assert!` in a check, but the story shows the promise in the first argument instead of the scenario's.
+/// The text can follow a [`Blame`](crate::Blame) and `=>`.
 #[macro_export]
 macro_rules! assert_kept {
     ($promise:expr, $is_kept:expr, $($text:tt)+) => {

@@ -101,6 +101,24 @@ impl Faults {
         faults
     }
 
+    /// Returns only the errors of clocks. In half of the runs, each is at one of its limits.
+    pub(crate) fn clocks(&self, seed: u64, nodes: usize) -> Vec<Fault> {
+        let mut clocks = self.timed(seed, nodes, 1);
+        clocks.retain_mut(|fault| {
+            let Fault::Skew { offset, drift, .. } = fault else {
+                return false;
+            };
+            if seed.is_multiple_of(2) {
+                (*offset, *drift) = (
+                    *offset % 2 * self.skew as i64,
+                    drift.signum() * self.drift as i32,
+                );
+            }
+            (*offset, *drift) != (0, 0)
+        });
+        clocks
+    }
+
     fn partition(
         &self,
         random: &mut Random,

@@ -77,6 +77,7 @@
 //! shows those that are most likely to matter. A long wrong answer is shown below the closest possible one, at the
 //! place where they differ.
 
+mod blame;
 mod composite;
 mod counter_model;
 mod erased;

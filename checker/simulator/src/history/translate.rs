@@ -151,7 +151,9 @@ impl<Q: Debug, R: Debug, O, A> Translated<'_, Q, R, O, A> {
     {
         match self.linearizable(model) {
             Ok(()) => {}
-            Err(LinearizabilityError::Violated(violation)) => panic!("{violation}"),
+            Err(LinearizabilityError::Violated(violation)) => {
+                panic!("{}", violation.text_with_blame(&self.history.as_debug()))
+            }
             Err(LinearizabilityError::Undecided(undecided)) => suite_is_at_fault(&undecided),
         }
     }

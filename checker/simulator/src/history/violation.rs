@@ -5,8 +5,10 @@ use std::fmt::{self, Debug};
 
 use super::History;
 use super::evidence::{Evidence, Promise};
+use super::record::DebugHistory;
 use super::telling::shortened;
-use super::words::tell;
+use super::words::{nearest_first, tell};
+use crate::Blame;
 
 /// Why a history could not be shown to be linearizable. Its `Display` is written for the reader of a failed test: at
 /// most nine lines of at most 80 columns.
@@ -62,6 +64,15 @@ impl Violation {
             facts: Box::new(facts),
             text,
         }
+    }
+
+    /// Returns the text, and blames the calls of the proof.
+    pub(super) fn text_with_blame(&self, history: &DebugHistory) -> String {
+        let mut blame = Blame::wrong_answer(history.call(self.unexplained()));
+        for call in nearest_first(&self.facts, history).into_iter().skip(1) {
+            blame = blame.and(history.call(call));
+        }
+        blame.attach_to(self.text.clone())
     }
 
     /// Returns the place in [`History::calls`] of the first call, by the time of its answer, that no order explains.

@@ -60,7 +60,7 @@ pub(super) fn tell(facts: &Evidence, history: &DebugHistory) -> String {
 /// Returns the calls of the proof in the order in which they get a line: the unexplained one, then the latest. A long
 /// proof is one that could not be reduced, so many of its calls do not matter. There, those that ended last before the
 /// unexplained one began go first.
-fn nearest_first(facts: &Evidence, history: &DebugHistory) -> Vec<usize> {
+pub(super) fn nearest_first(facts: &Evidence, history: &DebugHistory) -> Vec<usize> {
     let began = history.call(facts.unexplained).called;
     let is_long = facts.enough.len() > 2 * MOST_CALLS;
     let mut calls = facts.enough.clone();

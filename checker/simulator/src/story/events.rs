@@ -68,6 +68,6 @@ fn line<'a>(trace: &'a Trace, event: &'a TraceEvent) -> Line<'a> {
         head: format!("at {} {who} {what}", event.at),
         value,
         is_stored: matches!(event.what, TraceEventKind::Write { .. }),
-        state: event.state.as_deref(),
+        state: event.node.and(event.state.as_deref()),
     }
 }

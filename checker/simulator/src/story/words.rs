@@ -260,7 +260,14 @@ impl Names<'_> {
     /// Returns whether the fault had any effect. For example, a crash that could lose unsynced writes may find none.
     pub fn is_felt(&self, fault: &Fault) -> bool {
         let Fault::LoseUnsynced { node, at } = fault else {
-            return true;
+            return !matches!(
+                fault,
+                Fault::Skew {
+                    offset: 0,
+                    drift: 0,
+                    ..
+                }
+            );
         };
         let Some(trace) = self.trace else { return true };
         let crashes = trace.events.iter().find_map(|event| match &event.what {

@@ -1,10 +1,9 @@
 //! How a suite describes the detours of a scenario, and how one is run.
 
-use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::rc::Rc;
 
-use super::simulation::{Always, Check, Holds};
+use super::simulation::{Check, Remembering, remembering};
 use crate::basics::random::combine;
 use crate::examine::{DetourSettings, Operation};
 use crate::plan::Detour;
@@ -59,12 +58,10 @@ use crate::{Faults, Node, NodeId, Random, Simulation};
 pub struct Detours<N: Node> {
     pub(super) settings: DetourSettings,
     pub(super) requests: Option<Requests<N>>,
-    always: Vec<(String, Begin<N>)>,
+    pub(super) always: Vec<Remembering<N>>,
     check: Check<N>,
 }
 
-/// Returns the check of a promise, with an empty memory.
-type Begin<N> = Box<dyn Fn() -> Holds<N>>;
 type Requests<N> = Box<dyn Fn(&mut Random, NodeId, usize) -> Option<<N as Node>::Request>>;
 
 impl<N: Node> Detours<N> {
@@ -125,20 +122,8 @@ impl<N: Node> Detours<N> {
         title: &str,
         holds: fn(&mut T, &Simulation<N>) -> Result<(), String>,
     ) -> Self {
-        let begin = move || -> Holds<N> {
-            let memory = RefCell::default();
-            Rc::new(move |sim| holds(&mut memory.borrow_mut(), sim))
-        };
-        self.always.push((title.to_owned(), Box::new(begin)));
+        self.always.push(remembering(title, holds));
         self
-    }
-
-    /// Returns the promises of one run, with empty memories.
-    pub(super) fn promises(&self) -> impl Iterator<Item = Always<N>> {
-        self.always.iter().map(|(title, begin)| Always {
-            title: title.clone(),
-            holds: begin(),
-        })
     }
 
     /// Runs `scenario` until it is left, then the detour, then the last check.

@@ -3,6 +3,7 @@
 pub(crate) mod break_it;
 pub(crate) mod cases;
 pub(crate) mod clients;
+mod cluster_size;
 mod deprecated;
 pub(crate) mod detours;
 #[doc(hidden)]

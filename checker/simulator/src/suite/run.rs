@@ -7,6 +7,7 @@ use formats::micros::micros;
 use serde::Deserialize;
 use serde_json::Value;
 
+use super::cluster_size::resized;
 use super::simulation::{Always, Check, Contract};
 use crate::basics::panics::catch;
 use crate::examine::{
@@ -208,18 +209,19 @@ impl<N: Node> Experiment for Ready<N> {
 
     fn run(&self, input: &Input, watch: Watch) -> Outcome {
         let detour = self.detours.as_ref().zip(input.detour);
-        let always = match detour {
-            Some((detours, _)) => self
-                .always
-                .iter()
-                .cloned()
-                .chain(detours.promises())
-                .collect(),
-            None => Rc::clone(&self.always),
-        };
+        let mut always = Rc::clone(&self.always);
+        let of_contract = self.contract.iter().flat_map(|it| &it.remembering);
+        for begin in of_contract.chain(detour.iter().flat_map(|it| &it.0.always)) {
+            always = always.iter().cloned().chain([begin()]).collect();
+        }
+        let (settings, size_marker) = resized(
+            &self.settings,
+            self.standard().map_or(0, |it| it.most_nodes),
+            input,
+        );
         let mut sim = Simulation::new(
             world(
-                &self.settings,
+                &settings,
                 &self.make,
                 Box::new(Typed::<N>::default()),
                 input,
@@ -281,7 +283,7 @@ impl<N: Node> Experiment for Ready<N> {
                 // A chart would hide the callback that panicked, or that broke an invariant.
                 let is_asserted = matches!(failure.cause, Cause::Assertion(..));
                 Outcome {
-                    replay: nemesis_plan(&mut sim.world, input),
+                    replay: nemesis_plan(&mut sim.world, input, size_marker),
                     chart: sim.chart.filter(|_| is_asserted),
                     ..finish(sim.world, Some(failure))
                 }
@@ -361,10 +363,7 @@ pub(crate) fn world(
     let (weather, timed) = match &input.faults {
         FaultChoice::Given(faults) => (Weather::Planned(Treatments::new(faults)), faults.clone()),
         FaultChoice::Nemesis { seed, .. } => {
-            let mut clocks = settings
-                .faults
-                .timed(*seed, settings.names.len(), NO_WORKLOAD);
-            clocks.retain(|fault| matches!(fault, Fault::Skew { .. }));
+            let clocks = settings.faults.clocks(*seed, settings.names.len());
             (Weather::Planned(Treatments::new(&[])), clocks)
         }
         FaultChoice::Seeded(seed) => {
@@ -407,7 +406,11 @@ pub(crate) fn world(
 }
 
 /// Returns the input that repeats what the nemesis did, if the run had one.
-fn nemesis_plan(world: &mut World, input: &Input) -> Option<Box<Input>> {
+fn nemesis_plan(
+    world: &mut World,
+    input: &Input,
+    size_marker: Option<Fault>,
+) -> Option<Box<Input>> {
     let FaultChoice::Nemesis { .. } = input.faults else {
         return None;
     };
@@ -422,7 +425,7 @@ fn nemesis_plan(world: &mut World, input: &Input) -> Option<Box<Input>> {
     Some(Box::new(Input {
         random: input.random,
         operations: operations.collect(),
-        faults: FaultChoice::Given(world.standing().happened.clone()),
+        faults: FaultChoice::Given([size_marker.as_slice(), &world.standing().happened].concat()),
         check_at: Some(Time::from_micros(world.nemesis_ended.unwrap_or(world.now))),
         detour: None,
     }))

@@ -9,14 +9,14 @@ use formats::micros::micros;
 use super::clients::ClientRules;
 use super::clients::deadline::Deadline;
 use super::clients::generator::{DrawRequest, Generator};
-use super::simulation::Contract;
+use super::simulation::{Contract, remembering};
 use crate::basics::promise::break_promise_at;
 use crate::faults::Target;
 use crate::node::payload::{Payload, view};
 use crate::trace::SCRIPT;
 use crate::world::World;
 use crate::{
-    Detours, Faults, Node, NodeId, Random, Scenario, Simulation, in_words, scenario, secs,
+    Blame, Detours, Faults, Node, NodeId, Random, Scenario, Simulation, in_words, scenario, secs,
 };
 
 /// Begins the specification of nodes that are built by `make`. See [`Specification`] for an example.
@@ -28,6 +28,8 @@ pub fn specification<N: Node>(make: impl Fn(NodeId) -> N + 'static) -> Specifica
         contract: Contract {
             clients: ClientRules::default(),
             safety: Vec::new(),
+            remembering: Vec::new(),
+            most_nodes: 0,
             eventually: Vec::new(),
             assumption: |_| true,
             is_standard: false,
@@ -90,6 +92,18 @@ impl<N: Node> Specification<N> {
     /// Sets the number of nodes. Default: 3.
     pub fn nodes(mut self, count: usize) -> Self {
         self.scenario = self.scenario.nodes(count);
+        self
+    }
+
+    /// Lets some standard runs have more nodes: mostly one or two more, and a few times this many. The added nodes are named
+    /// by their numbers, as in `n4`. Checks must work for every size in between.
+    ///
+    /// # Panics
+    /// If the number is above 64.
+    #[track_caller]
+    pub fn max_nodes(mut self, most: usize) -> Self {
+        assert!(most <= 64, "`max_nodes` takes at most 64, not {most}");
+        self.contract.most_nodes = most;
         self
     }
 
@@ -173,6 +187,17 @@ impl<N: Node> Specification<N> {
         self
     }
 
+    /// Like [`Self::always`], with a memory that lasts for one run, such as the leaders of earlier terms. An exploration
+    /// does not check it.
+    pub fn always_with<T: Default + 'static>(
+        mut self,
+        title: &str,
+        holds: fn(&mut T, &Simulation<N>) -> Result<(), String>,
+    ) -> Self {
+        self.contract.remembering.push(remembering(title, holds));
+        self
+    }
+
     /// Adds a check of the answers so far, which panics if one is wrong. It can be called at any point of any run.
     pub fn safety(mut self, check: fn(&Simulation<N>)) -> Self {
         self.contract.safety.push(check);
@@ -218,7 +243,11 @@ impl<N: Node> Specification<N> {
                     in_words(within),
                     sim.now()
                 );
-                break_promise_at(place, "idle nodes send no messages", text);
+                break_promise_at(
+                    place,
+                    "idle nodes send no messages",
+                    Blame::wrong_step(&[]).attach_to(text),
+                );
             }
         })
     }
@@ -249,6 +278,7 @@ impl<N: Node> Specification<N> {
     /// |---|---|
     /// | faults right after rare callbacks, which may end and return, with reads at every node | a stale read during a failover |
     /// | messages that are held across a restart or a change of role | a request number that is used twice |
+    /// | attempts that are interrupted halfway, in changing majorities | a vote that is not saved |
     /// | periodic or closed-loop load for longer than every deadline | a timer that every request resets |
     /// | a burst from all [`clients`](Self::clients) | a table of waiting calls that overflows |
     /// | [`max_requests`](Self::max_requests) requests, with faults | a counter that wraps |

@@ -24,7 +24,7 @@ pub(crate) struct CallState {
     pub status: Status,
     /// When the node answered or was down, in microseconds, even if the client had given up before.
     pub ended: Option<u64>,
-    traced: usize,
+    pub(super) traced: usize,
     /// When the client gave up, until the node answers after all.
     given_up: Option<Time>,
 }

@@ -21,6 +21,11 @@ impl FaultState {
         self.down | self.paused == 0 && self.cut.iter().all(|to| *to == 0)
     }
 
+    /// Returns whether a node has crashed, and not restarted.
+    pub fn is_down(&self, node: NodeId) -> bool {
+        self.down & bit(node) != 0
+    }
+
     /// Returns whether a node is neither down nor paused.
     pub fn is_running(&self, node: NodeId) -> bool {
         (self.down | self.paused) & bit(node) == 0
@@ -93,6 +98,12 @@ impl FaultLog {
             Some(last) if during.start <= last.end => last.end = last.end.max(during.end),
             _ => self.unreliable.push(during),
         }
+    }
+
+    pub fn was_unreliable(&self, from: u64, to: u64) -> bool {
+        self.unreliable
+            .iter()
+            .any(|gap| gap.start <= to && from <= gap.end)
     }
 
     /// Returns when the last fault began or ended. That is in the future while a late message is in flight.

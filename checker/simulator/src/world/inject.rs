@@ -294,7 +294,7 @@ impl World {
             offset,
             drift,
         });
-        if let Some(recorder) = &mut self.recorder {
+        if let Some(recorder) = self.recorder.as_mut().filter(|_| (offset, drift) != (0, 0)) {
             let what = TraceSpanKind::Skewed {
                 node: node.index(),
                 offset,

@@ -11,6 +11,7 @@ mod copies;
 mod cost;
 mod detour;
 mod eventful;
+mod evidence;
 mod fault_log;
 mod fork;
 mod inject;
@@ -46,6 +47,8 @@ pub(crate) use limits::Limits;
 pub(crate) use network::{Network, Odds, Treatments, Weather};
 pub(crate) use queue::Place;
 pub(crate) use sightings::{Sent, Sighting, Sightings};
+
+use crate::Blame;
 
 use self::calls::Clients;
 use self::copies::Copies;
@@ -732,11 +735,15 @@ impl World {
         let at = Time::from_micros(self.now);
         let node = self.inside.map(|(node, _)| node);
         let broken = violation.is_some();
+        let blame = Blame::take(violation.as_deref());
         if let Some(text) = violation {
             self.note(node, TraceEventKind::Violation { text });
         }
         let mut trace = self.recorder.take()?.finish(at);
         trace.violation = broken.then_some(at);
+        if let Some(evidence) = blame.and_then(|blame| self.evidence(&blame)) {
+            evidence.store(&mut trace);
+        }
         Some(trace)
     }
 }

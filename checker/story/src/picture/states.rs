@@ -181,7 +181,7 @@ fn settled_in(trace: &Trace, event: usize) -> Option<&str> {
                     TraceEventKind::Write { .. } | TraceEventKind::Sync
                 )
         })
-        .find_map(|next| next.state.as_deref())
+        .find_map(|next| next.node.and(next.state.as_deref()))
 }
 
 struct StateTracker {

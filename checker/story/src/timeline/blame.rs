@@ -1,8 +1,9 @@
-//! Finds the nodes, calls and step that the text of a failure refers to.
+//! Finds the nodes, calls and step that a failure is about: from its evidence, or else from its text.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use formats::diagram::cited;
+use formats::evidence::Evidence;
 use formats::trace::{Trace, TraceEventKind};
 
 use super::steps::{Input, Step};
@@ -36,6 +37,25 @@ impl Blame {
             });
         let (text, inside) = violation.unwrap_or_default();
         let cited = cited(trace);
+        if let Some(evidence) = Evidence::of(trace) {
+            let wrong = evidence.event(trace).and_then(|event| {
+                steps.iter().rposition(|step| {
+                    step.event <= event && step.node == trace.events[event].node && !step.is_fault()
+                })
+            });
+            let mut nodes = cited.nodes;
+            let accused = wrong.map_or(nodes.first().copied(), |step| steps[step].node);
+            nodes.extend(accused);
+            let mut seen = BTreeSet::new();
+            nodes.retain(|node| seen.insert(*node));
+            return Blame {
+                nodes,
+                calls: cited.calls,
+                wrong,
+                accused,
+                text,
+            };
+        }
         let (mut nodes, mut calls) = (cited.nodes, cited.calls);
         let prose = Vec::from_iter(text.lines().filter(|line| !line.contains(" → "))).join("\n");
         calls.extend(quoted_calls(trace, &prose, &nodes, cited.wrong.is_none()));

@@ -133,10 +133,12 @@ fn wrong_implementations(shell: &Shell, scratch: &Path) -> Result<Vec<PathBuf>> 
     patches.retain(|patch| name(patch) != "as-given.patch");
     let apply = |patch: &PathBuf| {
         let (file, solution) = (patch.with_extension("rs"), parent(parent(patch)));
-        let command = cmd!(
-            shell,
-            "patch --quiet -o {file} {solution}/src/lib.rs {patch}"
-        );
+        let text = shell.read_file(patch)?;
+        let design = text.lines().find_map(|line| line.strip_prefix("Design:"));
+        let base = design.map_or("src/lib.rs".to_owned(), |name| {
+            format!("right/{}.rs", name.trim())
+        });
+        let command = cmd!(shell, "patch --quiet -o {file} {solution}/{base} {patch}");
         command.quiet().run()?;
         Ok(file)
     };

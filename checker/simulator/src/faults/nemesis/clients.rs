@@ -228,7 +228,7 @@ impl Nemesis<'_> {
     }
 
     /// Counts the callbacks since the last time. The nth of a kind at a node is rare with a probability of 1/n².
-    fn take_rare_callback(&mut self) -> Option<NodeId> {
+    pub(super) fn take_rare_callback(&mut self) -> Option<NodeId> {
         let mut rare = None;
         for callback in self.target.world().sightings.as_mut()?.callbacks.drain(..) {
             let count = self

@@ -1,10 +1,11 @@
 //! Chooses the calls and faults of a run while it is in progress, so that they follow the timing of the code under test.
 //!
-//! This file has the kinds of runs. `clients` makes calls and lets time pass, and `outages` begins and ends faults. Each
+//! This file and `rounds` have the kinds of runs. `clients` makes calls and lets time pass, and `outages` begins and ends faults. Each
 //! action gets a microsecond without any other event, so an ordinary plan repeats the run. All times are in microseconds.
 
 mod clients;
 mod outages;
+mod rounds;
 
 use std::collections::HashMap;
 use std::rc::Rc;
@@ -96,7 +97,9 @@ impl<'a> Nemesis<'a> {
 
     /// Makes the run with this number, and ends its faults. Short runs come first, because they have the best stories.
     pub fn run(mut self, number: u64) {
-        match number % 32 {
+        match number % 48 {
+            32..36 => self.crash_and_start_over(),
+            36.. => self.interrupted_rounds(),
             9 | 13 | 17 | 21 | 25 => self.sustained_load(),
             11 | 22 | 27 => self.long_outage(),
             15 | 31 => self.burst(),
@@ -289,8 +292,21 @@ impl<'a> Nemesis<'a> {
         if self.random.chance(0.3) {
             self.call_any();
         }
+        if self.random.chance(0.5) {
+            // Another node loses its memory while it waits.
+            let other = self.call_any();
+            self.wait_up_to(&[5 * MS, 100 * MS, self.limits.longest_deadline]);
+            self.restart(other);
+        }
         self.wait(5 * SECOND);
         self.wait_up_to(&[2 * SECOND, 10 * SECOND, 10 * SECOND, 100 * SECOND]);
+        // If the nodes are quiet, hours cost nothing.
+        let last_event = self.target.world().events + 500;
+        for _ in 0..*self.random.pick(&[0, 100, 5_000]) {
+            if self.target.world().events < last_event {
+                self.wait(SECOND);
+            }
+        }
         if self.random.chance(0.5) {
             self.read_all();
         }

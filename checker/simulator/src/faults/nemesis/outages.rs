@@ -100,7 +100,7 @@ impl Nemesis<'_> {
 
     /// Crashes a node in the middle of a callback, at one of its next syncs.
     pub(super) fn crash_at_sync(&mut self, node: NodeId) {
-        let sync = self.random.within(1..4) as u32;
+        let sync = *self.random.pick(&[1, 1, 1, 2, 2, 3]);
         self.crash(node, Some(sync));
     }
 
@@ -184,7 +184,7 @@ impl Nemesis<'_> {
         true
     }
 
-    fn disturb_messages(&mut self) -> bool {
+    pub(super) fn disturb_messages(&mut self) -> bool {
         let odds = self.faults.odds(self.random.below(u64::MAX));
         self.begin_message_faults(odds)
     }

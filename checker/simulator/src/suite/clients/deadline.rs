@@ -8,9 +8,10 @@ use std::time::Duration;
 use formats::micros::{micros, micros_in_words};
 
 use crate::basics::promise::break_promise_at;
+use crate::evidence::FailureKind;
 use crate::node::payload::{Payload, view};
 use crate::world::{CallState, FaultLog, FaultState, Status, UNSEEN, World};
-use crate::{Node, NodeId, Time};
+use crate::{Blame, Node, NodeId, Time};
 
 /// The promise that calls are answered in time. Pass it to [`Specification::deadline`](crate::Specification::deadline).
 ///
@@ -32,6 +33,8 @@ pub(crate) struct Rule {
     applies_to: Predicate,
     /// `None` if no fault is an excuse.
     condition: Option<fn(&FaultState, NodeId) -> bool>,
+    /// Whether the time goes on across faults that leave the condition true.
+    ignores_other_faults: bool,
     recovery: u64,
     expected: Option<Predicate>,
     allows_starvation: bool,
@@ -47,6 +50,7 @@ impl<N: Node> Deadline<N> {
             within: micros(within),
             applies_to: Box::new(|_| true),
             condition: Some(|faults, _| faults.is_healthy()),
+            ignores_other_faults: false,
             recovery: 0,
             expected: None,
             allows_starvation: false,
@@ -68,6 +72,12 @@ impl<N: Node> Deadline<N> {
     pub fn when(mut self, condition: fn(&FaultState, NodeId) -> bool) -> Self {
         self.rule.condition = Some(condition);
         self
+    }
+
+    /// Like [`Deadline::when`], but a crash, pause or partition that leaves the condition true does not start the time over.
+    pub fn as_long_as(mut self, condition: fn(&FaultState, NodeId) -> bool) -> Self {
+        self.rule.ignores_other_faults = true;
+        self.when(condition)
     }
 
     /// Counts the time from the call, whatever goes wrong. Only a pause of the node itself is an excuse.
@@ -161,7 +171,7 @@ impl Rule {
                     self.fail(
                         world,
                         call,
-                        called,
+                        FailureKind::WrongAnswer,
                         &format!("successfully; it answered {}", response.label(60)),
                     );
                 }
@@ -193,7 +203,21 @@ impl Rule {
         {
             let has_recovered = self.recovery == 0 || period.start + self.recovery <= call.start;
             if has_recovered && state.is_running(node) && condition(state, node) {
-                periods.push(period.clone());
+                // A reboot takes no time, so it lies between two periods.
+                let is_unbroken = || {
+                    log.periods()
+                        .all(|(other, state)| other.start != period.start || condition(state, node))
+                };
+                match periods.last_mut() {
+                    Some(last)
+                        if self.ignores_other_faults
+                            && last.end == period.start
+                            && is_unbroken() =>
+                    {
+                        last.end = period.end
+                    }
+                    _ => periods.push(period.clone()),
+                }
             }
         }
         periods
@@ -210,19 +234,26 @@ impl Rule {
             Status::Answered { at, .. } => format!("answered at {at}"),
             _ => "did not".to_owned(),
         };
-        self.fail(world, call, called, &format!("{limit}; it {outcome}"))
+        self.fail(
+            world,
+            call,
+            FailureKind::MissedDeadline,
+            &format!("{limit}; it {outcome}"),
+        )
     }
 
-    fn fail(&self, world: &World, call: &CallState, called: u64, rest: &str) -> ! {
+    fn fail(&self, world: &World, call: &CallState, kind: FailureKind, rest: &str) -> ! {
         let (node, request, called) = (
             world.name(call.node),
             call.request.label(60),
-            Time::from_micros(called),
+            call.key().called,
         );
         break_promise_at(
             self.place,
             self.promise,
-            format!("Expected {node} to answer {request}, sent at {called}, {rest}."),
+            Blame::new(kind, vec![call.key()], &[]).attach_to(format!(
+                "Expected {node} to answer {request}, sent at {called}, {rest}."
+            )),
         )
     }
 }

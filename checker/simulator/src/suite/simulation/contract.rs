@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use formats::micros::micros;
 
-use super::Check;
+use super::{Check, Remembering};
 use crate::basics::panics::suite_is_at_fault;
 use crate::suite::clients::ClientRules;
 use crate::world::{Caller, FaultLog, FaultState, LATENCY, UNSEEN, World};
@@ -15,6 +15,9 @@ use crate::{Node, Simulation, Time};
 pub(crate) struct Contract<N: Node> {
     pub clients: ClientRules,
     pub safety: Vec<fn(&Simulation<N>)>,
+    pub remembering: Vec<Remembering<N>>,
+    /// How many nodes a standard run may have, if that is more than usual.
+    pub most_nodes: usize,
     /// The shortest time comes first.
     pub eventually: Vec<(Duration, Check<N>)>,
     pub assumption: fn(&Simulation<N>) -> bool,
@@ -87,6 +90,25 @@ impl<N: Node> Simulation<N> {
     pub fn stable_periods(&self) -> Vec<(Time, Time, FaultState)> {
         self.contract();
         stable_periods(&self.world)
+    }
+
+    /// Returns the state of the faults at the start and after each change, even one that was undone at once.
+    pub fn fault_changes(&self) -> Vec<(Time, FaultState)> {
+        self.contract();
+        let periods = self.world.fault_log.iter().flat_map(FaultLog::periods);
+        periods
+            .map(|(period, state)| (Time::from_micros(period.start), state.clone()))
+            .collect()
+    }
+
+    /// Returns whether a message was lost, late or duplicated between two moments, other than by a crash, pause or partition.
+    pub fn had_message_fault(&self, from: Time, to: Time) -> bool {
+        self.contract();
+        // In an exploration, every message can be late.
+        self.world
+            .fault_log
+            .as_ref()
+            .is_none_or(|log| log.was_unreliable(from.as_micros(), to.as_micros()))
     }
 
     /// Returns the longest time without any fault between two moments.

@@ -2,6 +2,7 @@
 
 mod contract;
 
+use std::cell::RefCell;
 use std::rc::Rc;
 use std::time::Duration;
 
@@ -96,6 +97,23 @@ impl<N: Node> Clone for Always<N> {
 
 /// Returns an error that says what is wrong, if anything.
 pub(crate) type Holds<N> = Rc<dyn Fn(&Simulation<N>) -> Result<(), String>>;
+
+/// Returns a promise with an empty memory, for a new run.
+pub(super) type Remembering<N> = Box<dyn Fn() -> Always<N>>;
+
+pub(super) fn remembering<N: Node, T: Default + 'static>(
+    title: &str,
+    holds: fn(&mut T, &Simulation<N>) -> Result<(), String>,
+) -> Remembering<N> {
+    let title = title.to_owned();
+    Box::new(move || {
+        let memory = RefCell::default();
+        Always {
+            title: title.clone(),
+            holds: Rc::new(move |sim| holds(&mut memory.borrow_mut(), sim)),
+        }
+    })
+}
 
 /// A call made with [`Simulation::request`]. Pass it to [`Simulation::response`] to get the answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

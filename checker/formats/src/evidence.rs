@@ -1,0 +1,81 @@
+//! What a check knew about a failure, as data.
+
+use serde::{Deserialize, Serialize};
+
+use crate::trace::{Trace, TraceEventKind};
+
+/// The calls and nodes that a failure is about. Stories choose their rows by it.
+///
+/// [`Trace`] cannot get another field, so this is stored as JSON in the otherwise unused `state` of the violation.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Evidence {
+    /// The way in which the promise was broken.
+    pub kind: FailureKind,
+    /// Indexes into [`Trace::calls`]. If the failure is about an answer, that call comes first.
+    pub calls: Vec<usize>,
+    /// Indexes into [`Trace::nodes`], beginning with the node that broke the promise.
+    pub nodes: Vec<usize>,
+}
+
+/// The ways in which a promise can be broken.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum FailureKind {
+    /// A call got an answer that the contract rules out.
+    WrongAnswer,
+    /// A call was answered too late, or not at all.
+    MissedDeadline,
+    /// The last callback did something that the contract rules out.
+    WrongStep,
+    /// Something did not happen in time, such as an election.
+    NoProgress,
+}
+
+impl Evidence {
+    #[doc(hidden)]
+    pub fn new(kind: FailureKind, calls: Vec<usize>, nodes: Vec<usize>) -> Evidence {
+        Evidence { kind, calls, nodes }
+    }
+
+    /// Returns the evidence in a trace. There is none if the check gave only a text, or if the data is damaged.
+    pub fn of(trace: &Trace) -> Option<Evidence> {
+        let text = trace.events[violation(trace)?].state.as_deref()?;
+        let evidence: Evidence = serde_json::from_str(text).ok()?;
+        let fits = evidence.calls.iter().all(|call| *call < trace.calls.len())
+            && evidence.nodes.iter().all(|node| *node < trace.nodes.len());
+        fits.then_some(evidence)
+    }
+
+    #[doc(hidden)]
+    pub fn store(&self, trace: &mut Trace) {
+        if let Some(event) = violation(trace) {
+            trace.events[event].state = serde_json::to_string(self).ok();
+        }
+    }
+
+    /// Returns the event that broke the promise, as an index into [`Trace::events`]. There is none if time ran out.
+    pub fn event(&self, trace: &Trace) -> Option<usize> {
+        trace
+            .events
+            .iter()
+            .rposition(|event| match (self.kind, &event.what) {
+                (
+                    FailureKind::WrongAnswer | FailureKind::MissedDeadline,
+                    TraceEventKind::Reply { call },
+                ) => self.calls.first() == Some(call),
+                (FailureKind::WrongStep, _) => {
+                    event.node.is_some() && Some(event.at) == trace.violation
+                }
+                _ => false,
+            })
+    }
+}
+
+/// Returns the violation that a check found. One at a node is a panic in its code.
+fn violation(trace: &Trace) -> Option<usize> {
+    trace.events.iter().rposition(|event| {
+        event.node.is_none() && matches!(event.what, TraceEventKind::Violation { .. })
+    })
+}

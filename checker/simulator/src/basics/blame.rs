@@ -1,0 +1,77 @@
+//! How a check says which calls and nodes its failure is about.
+
+use std::cell::RefCell;
+
+use crate::evidence::FailureKind;
+use crate::{NodeId, Time};
+
+/// A story has room for this many calls.
+pub(crate) const MOST_CALLS: usize = 6;
+
+thread_local! {
+    static ATTACHED: RefCell<Option<(String, Blame)>> = const { RefCell::new(None) };
+}
+
+/// The calls and nodes that a failure is about. The story shows them first. Without this, it guesses them from the text.
+///
+/// Deadlines and the checks of histories do this by themselves. In your own check, pass it to [`assert_kept!`](crate::assert_kept)
+/// or [`broken!`](crate::broken):
+///
+/// ```
+/// # use simulator::{Blame, assert_kept, history::History};
+/// # let history: History<(), u64> = History::new(Vec::new());
+/// for (call, number, _) in history.answered() {
+///     assert_kept!("numbers are even", number % 2 == 0, Blame::wrong_answer(call) => "Expected an even number; got {number}.");
+/// }
+/// ```
+#[derive(Clone, Debug)]
+#[must_use]
+pub struct Blame {
+    pub(crate) kind: FailureKind,
+    pub(crate) calls: Vec<CallKey>,
+    pub(crate) nodes: Vec<NodeId>,
+}
+
+/// Identifies a call. Its place in a history would not, because checks filter histories.
+#[derive(Clone, Debug)]
+pub(crate) struct CallKey {
+    pub client: usize,
+    pub node: NodeId,
+    pub called: Time,
+    /// The `Debug` texts, which tell apart the calls that one client makes at one moment.
+    pub request: String,
+    pub response: Option<String>,
+}
+
+impl Blame {
+    pub(crate) fn new(kind: FailureKind, calls: Vec<CallKey>, nodes: &[NodeId]) -> Blame {
+        Blame {
+            kind,
+            calls,
+            nodes: nodes.to_vec(),
+        }
+    }
+
+    /// Blames the last callback, which concerns these nodes.
+    pub fn wrong_step(nodes: &[NodeId]) -> Blame {
+        Blame::new(FailureKind::WrongStep, Vec::new(), nodes)
+    }
+
+    /// Blames these nodes for something that has not happened in time.
+    pub fn no_progress(nodes: &[NodeId]) -> Blame {
+        Blame::new(FailureKind::NoProgress, Vec::new(), nodes)
+    }
+
+    /// Returns the text. If the run fails with it, in a panic or as the error of an invariant, this blame applies.
+    pub fn attach_to(self, text: String) -> String {
+        // Suites may expect a panic's payload to be a text, so this is passed beside it.
+        ATTACHED.set(Some((text.clone(), self)));
+        text
+    }
+
+    /// Returns the blame of a run that has ended with this failure, and forgets any other.
+    pub(crate) fn take(failure: Option<&str>) -> Option<Blame> {
+        let (text, blame) = ATTACHED.take()?;
+        (failure == Some(&text)).then_some(blame)
+    }
+}
