@@ -22,8 +22,8 @@ pub(super) fn resized<'s>(
             // Most bugs show soonest in a small cluster, and a large one is slow.
             match Random::from_seed(combine(*seed, 5)).below(24) {
                 0 => most,
-                1..5 => fewest + 1,
-                5..11 => fewest + 2,
+                1..7 => fewest + 1,
+                7..12 => fewest + 2,
                 _ => fewest,
             }
         }

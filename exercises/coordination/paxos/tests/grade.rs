@@ -495,12 +495,13 @@ fn whatever_goes_wrong(nodes: usize, seeds: u64, rare: fn(&mut Script)) {
 #[test]
 fn every_promise_holds_whatever_goes_wrong() {
     contract(3)
+        .max_nodes(5)
         .standard()
         .promise(AGREEMENT)
         .operation_is_a("proposal")
         // Proposals compete only until the first ballot ends.
         .spacing(ms(2))
         .schedules(0)
-        .seeds(500)
+        .seeds(1_500)
         .check(Simulation::recover);
 }

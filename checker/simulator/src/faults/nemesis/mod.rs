@@ -97,7 +97,7 @@ impl<'a> Nemesis<'a> {
 
     /// Makes the run with this number, and ends its faults. Short runs come first, because they have the best stories.
     pub fn run(mut self, number: u64) {
-        match number % 48 {
+        match number % 56 {
             32..36 => self.crash_and_start_over(),
             36.. => self.interrupted_rounds(),
             9 | 13 | 17 | 21 | 25 => self.sustained_load(),
@@ -288,6 +288,7 @@ impl<'a> Nemesis<'a> {
     fn long_outage(&mut self) {
         self.begin();
         let node = self.await_rare_callback();
+        let node = self.mostly(node);
         self.lose(node);
         if self.random.chance(0.3) {
             self.call_any();
@@ -325,7 +326,7 @@ impl<'a> Nemesis<'a> {
             for _ in 0..self.size {
                 self.call(node);
             }
-            self.wait_up_to(&[5 * MS, 50 * MS]);
+            self.wait_up_to(&[5 * MS, 50 * MS, 50 * MS, self.limits.longest_deadline]);
         }
     }
 

@@ -10,27 +10,48 @@ impl Nemesis<'_> {
         let now = self.now();
         self.target.world().sight_from(now);
         // A run keeps its habits: a bug often needs the same kind of fault several times.
-        let restarts = *self.random.pick(&[0.0, 0.3, 0.7]);
+        let restarts = *self.random.pick(&[0.0, 0.2, 0.6]);
         let has_bad_links = self.random.chance(0.25);
         let mut last = self.any_node();
-        for _ in 0..self.random.within(2..9) {
+        for _ in 0..self.random.below(10) {
             let majority = self.regroup(last);
-            if has_bad_links {
+            if has_bad_links && self.random.chance(0.5) {
                 self.disturb_messages();
             }
-            if self.random.chance(restarts / 2.0) {
-                let node = *self.random.pick(&majority);
-                self.crash_at_sync(node);
+            if self.random.chance(0.3) {
+                // It may not know yet that it has been left out.
+                self.call(last);
             }
-            last = self.work_briefly(&majority).unwrap_or(last);
-            if self.random.chance(restarts) {
-                let node = *self.random.pick(&majority);
-                let node = *self.random.pick(&[last, node]);
-                self.restart(node);
+            last = self.work_briefly(&majority, restarts).unwrap_or(last);
+            for node in majority {
+                if self.random.chance(restarts) {
+                    self.restart(node);
+                }
             }
         }
-        self.lose_the_server();
-        self.observe();
+        match self.random.below(3) {
+            0 => self.lose_the_server(),
+            1 => _ = self.regroup(last),
+            _ => self.split_in_half(),
+        }
+        self.wait_up_to(&[self.limits.longest_deadline / 2]);
+        self.call_all();
+        self.wait(8 * LATENCY);
+        self.read_all();
+    }
+
+    /// Replaces all faults with a partition into halves, and gives both work. Of an odd number, one node hears both.
+    fn split_in_half(&mut self) {
+        self.end_outages();
+        let mut nodes = self.nodes.clone();
+        self.random.shuffle(&mut nodes);
+        self.cut(
+            nodes[..nodes.len() / 2].to_vec(),
+            nodes[nodes.len().div_ceil(2)..].to_vec(),
+            false,
+        );
+        self.call_all();
+        self.wait(self.limits.longest_deadline / 4);
     }
 
     /// Replaces all faults, usually so that this node is no longer in the majority. Returns the nodes that are to work.
@@ -61,15 +82,19 @@ impl Nemesis<'_> {
     }
 
     /// Calls these nodes, and waits for a few steps or for a success. Returns the node that took the last step.
-    fn work_briefly(&mut self, nodes: &[NodeId]) -> Option<NodeId> {
+    fn work_briefly(&mut self, nodes: &[NodeId], restarts: f64) -> Option<NodeId> {
         self.collect_answers();
         self.take_rare_callback();
         self.seen.clear();
         self.server = None;
-        let (eagerness, mut last) = (*self.random.pick(&[0.0, 0.5]), None);
+        let (eagerness, mut last) = (*self.random.pick(&[0.0, 0.3, 1.0]), None);
         let first = *self.random.pick(nodes);
         self.call(first);
-        for _ in 0..self.random.within(1..4 * nodes.len() as u64 + 2) {
+        for _ in 0..self.random.within(1..4 * nodes.len() as u64 + 4) {
+            if self.random.chance(restarts / 8.0) {
+                let node = *self.random.pick(nodes);
+                self.crash_at_sync(node);
+            }
             let Some(node) = self.run_for(self.limits.longest_deadline / 4, 1.0) else {
                 break;
             };
@@ -101,7 +126,7 @@ impl Nemesis<'_> {
                     self.wait(LATENCY);
                 }
             }
-            self.wait_up_to(&[0, 2 * MS]);
+            self.wait_up_to(&[0, 2 * MS, 2 * MS, 2 * self.limits.longest_deadline]);
             self.end_outages();
             if self.random.chance(0.5) {
                 self.keep_bare_majority(Some(node));
