@@ -108,9 +108,37 @@ fn a_new_exercise_is_sound() {
     assert!(told.contains("✓ hints: the records of"), "{told}");
     a_hunt_has_one_right_answer(&course);
     a_run_on_a_page_is_compared(&course);
+    a_patch_can_apply_to_another_design(&course);
     a_broken_solution_becomes_a_patch(&course);
     incident::follow(&empty_course("new"));
     guide::follow(&empty_course("new"));
+}
+
+fn a_patch_can_apply_to_another_design(course: &Course) {
+    let patch = "solutions/queues/outbox/wrong/shows-the-smallest.patch";
+    let right = course.read("solutions/queues/outbox/right/all-numbers.rs");
+    let diff = authoring::variants::patch::diff_of(&right, &right.replace(".last()", ".first()"));
+    let text = format!(
+        "Bug: shows the smallest\nCaught-by: every_node_learns_the_largest_number\nDesign: all-numbers\n{diff}"
+    );
+    course.write(patch, &text);
+    let expect = |arguments: &[&str], words: &str| {
+        let told = course.run(arguments);
+        assert!(told.contains(words), "{told}");
+    };
+    expect(
+        &["verify", "outbox", "--only=verdicts"],
+        "✓ wrong/shows-the-smallest",
+    );
+    expect(&["wrong", "refresh", "outbox"], "exit code 0");
+    expect(
+        &["wrong", "edit", "shows-the-smallest"],
+        "a patch to `right/all-numbers.rs`",
+    );
+    assert_eq!(course.read(patch), text);
+    course.replace(patch, "all-numbers", "../src/lib");
+    expect(&["record", "outbox"], "has no design `../src/lib`");
+    course.remove(patch);
 }
 
 /// Goes on with the course of the other test, so that nothing has to be built twice.

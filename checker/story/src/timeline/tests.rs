@@ -326,3 +326,13 @@ fn nothing_is_folded_into_a_row_above_the_restart_of_its_node() {
     assert!(is_folded(&[before]));
     assert!(!is_folded(&[before, restart]));
 }
+
+#[test]
+fn evidence_counts_instead_of_the_text_unless_it_is_damaged() {
+    use formats::evidence::{Evidence, FailureKind};
+    let mut trace = recorded("leads/same-times");
+    for (call, marked) in [(0, "Call(0)"), (1, "Call(1)"), (99, "Call(1)")] {
+        Evidence::new(FailureKind::WrongAnswer, vec![call], vec![0]).store(&mut trace);
+        assert!(first(&trace, 1)[0].starts_with(&format!("s0 timer Answer({marked}")));
+    }
+}

@@ -70,6 +70,10 @@ fn the_limit_is_exact() {
     limit(deadline, 300, |sim| sim.crash(N1));
     limit(deadline, 120, |sim| sim.reboot(N1));
     limit(|| deadline().despite_faults(), 100, |sim| sim.isolate(N0));
+    let with_n1 = || deadline().as_long_as(|faults, node| faults.are_connected(node, N1));
+    limit(with_n1, 100, |sim| sim.crash(NodeId::new(2)));
+    limit(with_n1, 120, |sim| sim.reboot(N1));
+    limit(with_n1, 300, |sim| sim.crash(N1));
     let in_majority = || deadline().when(FaultState::is_in_majority);
     limit(in_majority, 120, |sim| sim.isolate(N1));
     limit(in_majority, 300, |sim| sim.isolate(N0));

@@ -4,6 +4,7 @@ mod budgets;
 mod charts;
 mod deadlines;
 mod detours;
+mod evidence;
 mod explored;
 mod journal;
 mod long_runs;
