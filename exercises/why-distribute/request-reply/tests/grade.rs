@@ -4,29 +4,57 @@
 use request_reply::Peer;
 use request_reply::api::{Request, Response};
 use simulator::history::{Counter, Meaning, counter};
-use simulator::{Detours, Faults, NodeId, Scenario, Simulation, Workload, ms, scenario, secs};
+use simulator::{
+    Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, Workload, ms, secs,
+    specification,
+};
 
 const SERVER: NodeId = NodeId::new(0);
 const STUB_A: NodeId = NodeId::new(1);
 const STUB_B: NodeId = NodeId::new(2);
-const TWO_STUBS: &[&str] = &["server", "stub-a", "stub-b"];
 /// More stubs than a server would remember by chance.
 const MANY_STUBS: &[&str] = &[
     "server", "stub-a", "stub-b", "stub-c", "stub-d", "stub-e", "stub-f", "stub-g", "stub-h",
     "stub-i", "stub-j", "stub-k", "stub-l", "stub-m", "stub-n", "stub-o", "stub-p", "stub-q",
 ];
 
-fn peers(names: &'static [&'static str]) -> Scenario<Peer> {
+/// The nodes and their clients. An early stage adds only the promise that it is about.
+fn basics() -> Specification<Peer> {
     assert_eq!(request_reply::SERVER, SERVER);
-    scenario(Peer::new)
-        .names(names)
+    specification(Peer::new)
+        .max_nodes(MANY_STUBS.len())
+        // The sum of all amounts must not overflow.
+        .requests(|g| (g.node() != SERVER).then(|| Request::Add(g.value() % (1 << 40))))
+        .one_client_per_node()
+        .max_requests(300)
+        .faults(all_faults())
+}
+
+fn contract() -> Specification<Peer> {
+    basics()
+        .safety(every_call_is_counted_once)
+        .deadline(Deadline::new("every call is answered in time", secs(1)))
+        .eventually(secs(0), let_clients_finish)
+        .eventually(secs(0), ask_for_the_total)
+}
+
+fn all_faults() -> Faults {
+    Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60))
+        .partitions(2)
+        .one_way_partitions(1)
+        .partition_for(ms(50)..ms(600))
+}
+
+fn peers(nodes: usize, scenario: Scenario<Peer>) -> Scenario<Peer> {
+    scenario
+        .names(&MANY_STUBS[..nodes])
         .operation_is_a("call")
         .client_patience(secs(60))
         .spacing(ms(1))
-        .workload(|w| additions(w, names.len() as u64 - 1))
-        .witness("a call was answered", |sim| {
-            sim.history().answered().count() > 0
-        })
+        .workload(move |w| additions(w, nodes as u64 - 1))
 }
 
 /// Each client has its own stub. Amounts are powers of two, so a total shows which calls it includes. Some amounts are
@@ -52,16 +80,13 @@ fn additions(w: &mut Workload<Request>, stubs: u64) {
     }
 }
 
-/// Every call must be answered, no later than one second after the network is working again.
+/// For early stages: it accepts a late answer, and has simpler words than the deadline.
 fn every_call_is_answered(sim: &mut Simulation<Peer>) {
     sim.heal();
     sim.run_for(secs(1));
-    let history = sim.history();
-    let waiting = history
-        .calls()
-        .filter(|call| call.outcome.response().is_none());
+    let waiting = sim.calls().filter(|(.., answer)| answer.is_none());
     let waiting: Vec<String> = waiting
-        .map(|call| format!("{:?} at {}", call.request, sim.name(call.node)))
+        .map(|(stub, request, _)| format!("{request:?} at {}", sim.name(stub)))
         .collect();
     assert!(
         waiting.is_empty(),
@@ -71,7 +96,7 @@ fn every_call_is_answered(sim: &mut Simulation<Peer>) {
 }
 
 /// The totals must come from the server: each includes every earlier addition, though perhaps more than once.
-fn every_call_is_counted(sim: &mut Simulation<Peer>) {
+fn every_call_is_counted(sim: &Simulation<Peer>) {
     let history = sim.history();
     for (call, Response::Total(total), _) in history.answered() {
         let earlier = history
@@ -107,28 +132,31 @@ fn ask_for_the_total(sim: &mut Simulation<Peer>) {
 }
 
 /// The totals must be those of a single counter to which every amount is added once.
-fn every_call_is_counted_once(sim: &mut Simulation<Peer>) {
+fn every_call_is_counted_once(sim: &Simulation<Peer>) {
+    let signed = |number: &u64| i64::try_from(*number).ok();
     sim.history()
         .translate(
-            |Request::Add(amount)| {
-                Some(counter::Operation::Add(
-                    i64::try_from(*amount).unwrap_or(i64::MAX),
-                ))
-            },
-            |_, Response::Total(total)| {
-                Meaning::Answered(i64::try_from(*total).unwrap_or(i64::MAX))
-            },
+            // Only the last call of `the_total_can_be_the_largest_number` is too large.
+            |Request::Add(amount)| signed(amount).map(counter::Operation::Add),
+            |_, Response::Total(total)| Meaning::Answered(signed(total).unwrap_or(i64::MAX)),
         )
         .assert_linearizable(Counter::starting_with(0));
+}
+
+/// After a detour, clients go on with their calls. A check must wait for them, because a stub takes one call at a time.
+fn let_clients_finish(sim: &mut Simulation<Peer>) {
+    sim.run_for(secs(1));
+    sim.await_answers();
 }
 
 /// A stub that gets no answer must not send too many messages.
 fn a_silent_server_is_not_flooded(sim: &mut Simulation<Peer>) {
     const MOST: u64 = 100;
     let before = sim.messages();
-    sim.pause(NodeId::new(0));
+    sim.pause(SERVER);
     sim.request(STUB_A, Request::Add(0));
-    sim.run_for(secs(1));
+    // A stub that asks every 10 ms sends at both ends of a second.
+    sim.run_for(secs(1) - std::time::Duration::from_micros(1));
     let sent = sim.messages() - before;
     assert!(
         sent <= MOST,
@@ -138,72 +166,65 @@ fn a_silent_server_is_not_flooded(sim: &mut Simulation<Peer>) {
 
 #[test]
 fn a_call_is_answered() {
-    peers(TWO_STUBS)
+    peers(3, contract().scenario())
         .promise("while the network works, every call is answered with the right total")
         .operations(1, 6)
         .many_operations(1_000)
         .seeds(100)
         // Two to the server and two back.
         .messages_per_operation(4.0)
-        .check(|sim| {
-            every_call_is_answered(sim);
-            every_call_is_counted_once(sim);
-        });
+        .check(every_call_is_answered);
 }
 
 #[test]
 fn a_call_survives_lost_messages() {
-    peers(TWO_STUBS)
+    peers(3, basics().safety(every_call_is_counted).scenario())
         .promise("every call is answered, even if messages are lost")
         .faults(Faults::none().loss(0.25))
         .operations(1, 5)
-        .check(|sim| {
-            every_call_is_answered(sim);
-            every_call_is_counted(sim);
-        });
+        .check(every_call_is_answered);
 }
 
 #[test]
 fn a_call_is_carried_out_once() {
-    peers(&MANY_STUBS[..simulator::or_five(3)])
+    let at_most_once = basics().safety(every_call_is_counted_once);
+    let faults = Faults::none().loss(0.2).duplication(0.1);
+    peers(simulator::or_five(3), at_most_once.scenario())
         .promise("every call is carried out exactly once")
-        .faults(
-            Faults::none()
-                .loss(0.2)
-                .duplication(0.1)
-                .delay(ms(1)..ms(30)),
-        )
+        .faults(faults.delay(ms(1)..ms(30)))
         .operations(1, 6)
         .check(|sim| {
             sim.run_for(ms(200));
             ask_for_the_total(sim);
-            every_call_is_counted_once(sim);
         });
 }
 
 #[test]
 fn late_duplicates_change_nothing() {
-    peers(TWO_STUBS)
+    let faults = Faults::none().loss(0.1).duplication(0.2);
+    let detours = Detours::new(all_faults(), a_retry_arrives_very_late)
+        .promise("whatever the network does, every call is carried out exactly once, and is answered in time");
+    peers(3, contract().scenario())
         .promise("a late duplicate is neither carried out again nor mistaken for the answer to a later call")
-        .faults(
-            Faults::none()
-                .loss(0.1)
-                .duplication(0.2)
-                .delay(ms(20)..ms(400)),
-        )
+        .faults(faults.delay(ms(20)..ms(400)))
         .operations(2, 24)
         .many_operations(200)
+        .detours(detours.runs(240))
         .check(|sim| {
             sim.run_for(secs(1));
             ask_for_the_total(sim);
-            every_call_is_counted_once(sim);
-            every_call_is_answered(sim);
+            if sim.calls().any(|(.., answer)| answer.is_none()) {
+                // A wrong total explains more than a missing answer.
+                every_call_is_counted_once(sim);
+                every_call_is_answered(sim);
+            }
         });
 }
 
 #[test]
 fn many_stubs_get_correct_totals() {
-    peers(MANY_STUBS)
+    let at_most_once = basics().safety(every_call_is_counted_once);
+    peers(MANY_STUBS.len(), at_most_once.scenario())
         .promise("late duplicates change nothing, however many stubs there are")
         .faults(Faults::none().duplication(0.2).delay(ms(20)..ms(400)))
         .operations(10, 30)
@@ -218,110 +239,67 @@ fn many_stubs_get_correct_totals() {
             }
             sim.run_for(secs(1));
             ask_for_the_total(sim);
-            every_call_is_counted_once(sim);
         });
 }
 
 #[test]
 fn a_call_survives_a_partition() {
-    peers(TWO_STUBS)
+    peers(3, contract().standard())
         .promise(
             "calls survive a partition: every call is answered, and is carried out exactly once",
         )
-        .faults(
-            Faults::none()
-                .partitions(2)
-                .one_way_partitions(1)
-                .partition_for(ms(50)..ms(600)),
-        )
         .operations(1, 5)
-        .detours(detours())
+        .detours(Detours::new(all_faults(), Simulation::recover).runs(560))
+        .seeds(448)
+        .schedules(800)
         .check(|sim| {
-            every_call_is_answered(sim);
-            every_call_is_counted_once(sim);
+            sim.recover();
             a_silent_server_is_not_flooded(sim);
         });
 }
 
-/// Detours with every fault that the contract allows. They add no calls, because a stub has only one client.
-fn detours() -> Detours<Peer> {
-    let faults = Faults::none()
-        .loss(0.1)
-        .duplication(0.1)
-        .delay(ms(1)..ms(60))
-        .partitions(1)
-        .one_way_partitions(1);
-    Detours::new(faults, last_check)
-        .promise("whatever the network does, every call is carried out exactly once, and is answered in time")
-        .runs(800)
-}
-
-fn last_check(sim: &mut Simulation<Peer>) {
-    waiting_calls_are_answered(sim);
-    // Clients that got a late answer have gone on with their next calls.
-    every_call_is_answered(sim);
+/// The server carries out a call, but its answers are lost while it serves another stub.
+fn a_retry_arrives_very_late(sim: &mut Simulation<Peer>) {
+    let_clients_finish(sim);
     let random = &mut sim.random();
-    if random.chance(0.3) {
-        // The server carries out the call, but its answers are lost while it serves another stub.
-        sim.request(STUB_A, Request::Add(3));
-        // A design may need a round trip before the one that counts.
-        sim.run_for(ms(*random.pick(&[1, 3])));
-        sim.cut(&[SERVER], &[STUB_A]);
-        let calls = if random.chance(0.08) {
-            300
-        } else {
-            *random.pick(&[0, 20])
-        };
-        for _ in 0..calls {
-            if sim.ask(STUB_B, Request::Add(1), secs(1)).is_err() {
-                break;
-            }
+    sim.request(STUB_A, Request::Add(3));
+    // A design may need a round trip before the one that counts.
+    sim.run_for(ms(*random.pick(&[1, 3])));
+    sim.cut(&[SERVER], &[STUB_A]);
+    let few = *random.pick(&[0, 20]);
+    let calls = if random.chance(0.08) { 300 } else { few };
+    for _ in 0..calls {
+        if sim.ask(STUB_B, Request::Add(1), secs(1)).is_err() {
+            break;
         }
-        sim.run_for(ms(random.below(5_000)));
-        // The worst moment for the network to work again is just after an attempt.
-        let sent = sim.messages();
-        let _ = sim.run_until(|sim| sim.messages() > sent, secs(2));
-        sim.run_for(ms(3));
-        sim.mend();
-        waiting_calls_are_answered(sim);
-        // A long outage must not make the stub more patient in the next one.
-        sim.cut(&[STUB_A], &[SERVER]);
-        sim.request(STUB_A, Request::Add(5));
-        sim.run_for(ms(3));
-        sim.mend();
-        waiting_calls_are_answered(sim);
     }
+    sim.run_for(ms(random.below(5_000)));
+    // The worst moment for the network to work again is just after an attempt.
+    let sent = sim.messages();
+    let _ = sim.run_until(|sim| sim.messages() > sent, secs(2));
+    sim.run_for(ms(3));
+    sim.mend();
+    let_clients_finish(sim);
+    // A long outage must not make the stub more patient in the next one.
+    sim.cut(&[STUB_A], &[SERVER]);
+    sim.request(STUB_A, Request::Add(5));
+    sim.run_for(ms(3));
+    sim.mend();
+    let_clients_finish(sim);
     ask_for_the_total(sim);
-    every_call_is_counted_once(sim);
-    every_call_is_answered(sim);
+    sim.check_promises();
     the_total_can_be_the_largest_number(sim);
-}
-
-/// The network has just begun to work again. Every call so far must be answered within a second.
-fn waiting_calls_are_answered(sim: &mut Simulation<Peer>) {
-    let since = sim.now();
-    sim.run_for(secs(1));
-    for call in sim.history().calls().filter(|call| call.called <= since) {
-        assert!(
-            call.outcome.response().is_some(),
-            "Expected {} to answer {:?} within 1 s after the network began to work again at {since}; it did not.",
-            sim.name(call.node),
-            call.request
-        );
-    }
 }
 
 fn the_total_can_be_the_largest_number(sim: &mut Simulation<Peer>) {
     let added: u64 = sim.history().calls().map(|call| amount(call.request)).sum();
     let request = Request::Add(u64::MAX - added);
-    match sim.ask(STUB_B, request, secs(1)) {
-        Ok(Response::Total(u64::MAX)) => {}
-        Ok(answer) => panic!(
+    // The deadline reports a missing answer.
+    if let Ok(answer) = sim.ask(STUB_B, request, secs(2)) {
+        assert!(
+            answer == Response::Total(u64::MAX),
             "Expected stub-b to answer {request:?} with Total({}); it answered with {answer:?}.",
             u64::MAX
-        ),
-        Err(_) => panic!(
-            "Expected stub-b to answer {request:?} within 1 s, because the network works; it did not."
-        ),
+        );
     }
 }
