@@ -8,13 +8,13 @@ use std::time::Duration;
 
 use promises::{
     IS_ANSWERED, IS_TRUE, Sim, answers_are_true, due_trips_are_whole, failures_have_reasons,
-    latest_answers_are_true, no_call_is_overdue, the_agency_recovers,
+    new_answers_are_true, the_agency_recovers,
 };
 use saga::Agency;
 use saga::api::{AGENCY, LIMIT, Machine, PATIENCE, Request, Response, Service};
 use simulator::{
-    Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Specification, Time, Workload,
-    ms, secs, specification,
+    Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Specification, Workload, ms,
+    secs, specification,
 };
 
 const AIRLINE: NodeId = Service::Airline.node();
@@ -43,12 +43,11 @@ fn contract() -> Specification<Machine<Agency>> {
         .clients(MAX_TRIPS)
         .max_requests(500)
         .faults(all_faults().partitions(2).partition_for(ms(1)..secs(8)))
-        // Checking all answers after every event would make long runs slow.
-        .always(IS_TRUE, |sim| latest_answers_are_true(sim, 12))
+        .always_with(IS_TRUE, new_answers_are_true)
         .safety(answers_are_true)
         .safety(due_trips_are_whole)
         .safety(failures_have_reasons)
-        .deadline(in_time.when(|faults, _| faults.are_connected(AGENCY, BANK)))
+        .deadline(in_time.as_long_as(|faults, _| faults.are_connected(AGENCY, BANK)))
         .eventually(LIMIT, the_agency_recovers)
 }
 
@@ -76,6 +75,14 @@ fn agency(promise: &str) -> Scenario<Machine<Agency>> {
         .client_patience(secs(5))
         .workload(|_| {})
         .schedules(0)
+}
+
+/// Returns a check that follows these steps, and then ends all faults.
+fn script(steps: fn(&mut Sim, &mut Random)) -> impl Fn(&mut Sim) {
+    move |sim| {
+        steps(sim, &mut sim.random());
+        sim.recover();
+    }
 }
 
 /// Clients book trips, some of them twice. Each service refuses a trip with this probability.
@@ -118,8 +125,9 @@ fn advance(sim: &mut Sim, random: &mut Random, most: u64) {
     let _ = sim.run_until(|sim| sim.messages() >= messages, secs(1));
 }
 
-/// Drops the orders to these services, their answers, or both.
-fn silence(sim: &mut Sim, random: &mut Random, services: &[NodeId]) {
+/// Drops the orders to one of these groups, its answers, or both.
+fn silence(sim: &mut Sim, random: &mut Random, groups: &[&[NodeId]]) {
+    let services = *random.pick(groups);
     match random.below(4) {
         0 => sim.cut(&[AGENCY], services),
         1 => sim.cut(services, &[AGENCY]),
@@ -127,31 +135,23 @@ fn silence(sim: &mut Sim, random: &mut Random, services: &[NodeId]) {
     }
 }
 
-/// Books a trip, and silences one of these groups before or during it. Returns the group.
-fn interrupt_a_trip<'a>(
-    sim: &mut Sim,
-    random: &mut Random,
-    groups: &[&'a [NodeId]],
-) -> &'a [NodeId] {
-    let group = *random.pick(groups);
+/// Books a trip, and silences one of these groups before or during it.
+fn interrupt_a_trip(sim: &mut Sim, random: &mut Random, groups: &[&[NodeId]]) {
     if random.chance(0.25) {
-        silence(sim, random, group);
+        silence(sim, random, groups);
         book(sim, random, TRIP);
     } else {
         book(sim, random, TRIP);
         let most = *random.pick(&[5, 10]);
         advance(sim, random, most);
-        silence(sim, random, group);
+        silence(sim, random, groups);
     }
-    group
 }
 
-/// Lets an outage of this group go on. Before it, the agency and the bank have been well `since` that time.
-fn endure(sim: &mut Sim, group: &[NodeId], since: Time) {
+/// Lets an outage go on until every call that it does not excuse is overdue.
+fn endure(sim: &mut Sim) {
     sim.run_for(OUTAGE);
-    if !group.contains(&BANK) {
-        no_call_is_overdue(sim, since);
-    }
+    sim.check_promises();
 }
 
 fn reboot(sim: &mut Sim, random: &mut Random) {
@@ -204,12 +204,10 @@ fn a_brief_fault_fails_no_trip() {
     agency("lost, late and duplicated messages change no result")
         .faults(network().loss(0.15).duplication(0.3))
         .seeds(1_500)
-        .check(|sim| {
-            let random = &mut sim.random();
+        .check(script(|sim, random| {
             let is_cut_off = random.chance(0.3);
             if is_cut_off {
-                let group = *random.pick(&GROUPS);
-                silence(sim, random, group);
+                silence(sim, random, &GROUPS);
             }
             // A declined charge makes the longest saga, with the most answers to confuse.
             if !is_cut_off && random.chance(0.6) {
@@ -225,52 +223,46 @@ fn a_brief_fault_fails_no_trip() {
                 sim.run_for(LATE);
                 sim.mend();
             }
-            sim.recover();
-        });
+        }));
 }
 
 #[test]
 fn a_silent_airline_or_hotel_keeps_no_client_waiting() {
     agency("a client gets its answer even if the airline or the hotel is silent")
         .seeds(300)
-        .check(|sim| {
-            let random = &mut sim.random();
-            let mut group = interrupt_a_trip(sim, random, &GROUPS[..3]);
+        .check(script(|sim, random| {
+            interrupt_a_trip(sim, random, &GROUPS[..3]);
             // One service uses up much of the time, and then another falls silent.
             if random.chance(0.4) {
                 sim.run_for(ms(random.below(1_900)));
                 sim.mend();
-                group = *random.pick(&GROUPS[..2]);
-                silence(sim, random, group);
+                silence(sim, random, &GROUPS[..2]);
             }
-            endure(sim, group, Time::ZERO);
+            endure(sim);
             if random.chance(0.3) {
                 sim.request(AGENCY, Request::Book(TRIP));
-                endure(sim, group, Time::ZERO);
+                endure(sim);
             }
-            sim.recover();
-        });
+        }));
 }
 
 #[test]
 fn a_silent_bank_charges_no_failed_trip() {
     agency("the answer matches the charge, even if the bank is silent")
         .seeds(200)
-        .check(|sim| {
-            let random = &mut sim.random();
-            let group = interrupt_a_trip(sim, random, &GROUPS[3..]);
+        .check(script(|sim, random| {
+            interrupt_a_trip(sim, random, &GROUPS[3..]);
             sim.run_for(*random.pick(&[OUTAGE, OUTAGE, secs(6)]));
             if random.chance(0.3) {
                 sim.request(AGENCY, Request::Book(TRIP));
-                endure(sim, group, Time::ZERO);
+                endure(sim);
             }
             if random.chance(0.3) {
                 sim.mend();
-                silence(sim, random, GROUPS[2]);
-                endure(sim, GROUPS[2], sim.now());
+                silence(sim, random, &[GROUPS[2]]);
+                endure(sim);
             }
-            sim.recover();
-        });
+        }));
 }
 
 /// Cuts the agency off during a trip. So if the last order is late, no retry gets there first.
@@ -284,41 +276,39 @@ fn a_late_order_leaves_nothing_behind() {
     agency("a failed trip ends with nothing, even if an order is seconds late")
         .faults(Faults::none().delay(secs(4)..secs(5)))
         .seeds(500)
-        .check(|sim| {
-            let random = &mut sim.random();
+        .check(script(|sim, random| {
             sim.request(AGENCY, Request::Book(TRIP));
             strand_an_order(sim, random);
             sim.run_for(OUTAGE);
-            sim.recover();
-        });
-}
-
-fn crashes(most: u32) -> Faults {
-    let crashes = Faults::none().crashes_of(most, [AGENCY]).lose_unsynced();
-    crashes.down_for(ms(1)..ms(8)).never_longer()
+        }));
 }
 
 #[test]
 fn a_crash_leaves_no_trip_half_done() {
-    agency("a restarted agency finishes every trip, even if no client asks again")
+    let faults = Faults::none().crashes_of(2, [AGENCY]).lose_unsynced();
+    let faults = faults.partitions(1).partition_for(ms(500)..secs(4));
+    contract()
+        .max_requests(12)
+        .faults(faults.clone().down_for(ms(1)..ms(8)))
+        .standard()
+        .promise("a restarted agency finishes every trip, even if no client asks again")
+        .operation_is_a("call")
         .workload(travelers(0.3))
-        .faults(crashes(2))
         .operations(1, 3)
         .spacing(ms(3))
-        .schedules(400)
-        .seeds(400)
-        .check(|sim| {
-            sim.run_for(ms(20));
-            sim.recover();
-        });
+        .schedules(800)
+        .seeds(1_000)
+        .detours(Detours::new(faults, Sim::recover).runs(500))
+        .check(script(|sim, _| endure(sim)));
 }
 
 /// Only declared crashes hit the middle of a callback. When one does, the network turns from good to bad or from bad to good,
 /// so an agency that has forgotten its decision makes the opposite one.
 #[test]
 fn a_crash_reverses_no_decision() {
+    let crash = Faults::none().crashes_of(1, [AGENCY]).lose_unsynced();
     agency("a restarted agency stands by every order and every answer")
-        .faults(crashes(1))
+        .faults(crash.down_for(ms(1)..ms(8)).never_longer())
         .operations(1, 1)
         .schedules(400)
         .seeds(30)
@@ -343,15 +333,13 @@ fn a_crash_reverses_no_decision() {
 }
 
 /// Up to three outages follow one another, with crashes and more calls at any stage.
-fn a_bad_day(sim: &mut Sim, has_other_faults: bool) {
-    let random = &mut sim.random();
-    let mut group = interrupt_a_trip(sim, random, &GROUPS);
+fn a_bad_day(sim: &mut Sim, random: &mut Random) {
+    interrupt_a_trip(sim, random, &GROUPS);
     for round in 0..*random.pick(&[1, 1, 2, 2, 3]) {
         if round > 0 {
             sim.mend();
             advance(sim, random, 7);
-            group = *random.pick(&GROUPS);
-            silence(sim, random, group);
+            silence(sim, random, &GROUPS);
         }
         sim.run_for(*random.pick(&[ms(0), ms(10), OUTAGE]));
         if random.chance(0.7) {
@@ -360,10 +348,8 @@ fn a_bad_day(sim: &mut Sim, has_other_faults: bool) {
         if random.chance(0.4) {
             sim.request(AGENCY, Request::Book(*random.pick(&[TRIP, TRIP, 0])));
         }
-        match random.chance(0.6) {
-            true if has_other_faults => sim.run_for(OUTAGE),
-            true => endure(sim, group, sim.now()),
-            false => {}
+        if random.chance(0.6) {
+            endure(sim);
         }
     }
 }
@@ -372,10 +358,7 @@ fn a_bad_day(sim: &mut Sim, has_other_faults: bool) {
 fn a_crash_during_an_outage_changes_no_result() {
     agency("every promise holds if the agency crashes while a service is silent")
         .seeds(900)
-        .check(|sim| {
-            a_bad_day(sim, false);
-            sim.recover();
-        });
+        .check(script(a_bad_day));
 }
 
 #[test]
@@ -383,8 +366,7 @@ fn an_order_that_arrives_unnoticed_leaves_nothing_behind() {
     agency("a failed trip ends with nothing, even if a late order's answer is lost")
         .faults(Faults::none().delay(secs(8)..secs(9)))
         .seeds(900)
-        .check(|sim| {
-            let random = &mut sim.random();
+        .check(script(|sim, random| {
             book(sim, random, TRIP);
             strand_an_order(sim, random);
             if random.chance(0.4) {
@@ -396,8 +378,7 @@ fn an_order_that_arrives_unnoticed_leaves_nothing_behind() {
             sim.run_for(LIMIT);
             sim.cut(&SERVICES, &[AGENCY]);
             sim.run_for(secs(8));
-            sim.recover();
-        });
+        }));
 }
 
 #[test]
@@ -412,7 +393,7 @@ fn every_trip_ends_after_a_long_outage() {
                 sim.request(AGENCY, Request::Book(trip));
                 advance(sim, random, 8);
             }
-            silence(sim, random, &SERVICES);
+            silence(sim, random, &[&SERVICES]);
             sim.run_for(secs(*random.pick(&[20, 70, 700])) + ms(random.below(5_000)));
             sim.recover();
             trips_survive_a_brief_outage(sim, random, 4..5);
@@ -423,8 +404,7 @@ fn every_trip_ends_after_a_long_outage() {
 fn a_result_never_expires() {
     agency("a client gets the same answer, however much later it asks")
         .seeds(40)
-        .check(|sim| {
-            let random = &mut sim.random();
+        .check(script(|sim, random| {
             book(sim, random, 1);
             sim.run_for(LIMIT);
             let away = random.below(8);
@@ -443,13 +423,12 @@ fn a_result_never_expires() {
                 sim.crash_losing_unsynced(AGENCY);
             }
             ask_without_the_airline_and_the_hotel(sim, 1..3);
-        });
+        }));
 }
 
 /// Neither earlier outages nor other trips may use up a trip's patience.
 fn trips_survive_a_brief_outage(sim: &mut Sim, random: &mut Random, trips: Range<u64>) {
-    let group = *random.pick(&GROUPS);
-    silence(sim, random, group);
+    silence(sim, random, &GROUPS);
     for trip in trips {
         book(sim, random, trip);
     }
@@ -466,81 +445,68 @@ fn ask_without_the_airline_and_the_hotel(sim: &mut Sim, trips: Range<u64>) {
     for trip in trips {
         sim.request(AGENCY, Request::Book(trip));
     }
-    endure(sim, GROUPS[2], sim.now());
-    sim.recover();
+    endure(sim);
 }
 
+/// Many trips are stuck at once, in some runs after hundreds of others.
 #[test]
 fn no_trip_is_lost_in_a_crowd() {
     agency("every promise holds for a hundred trips at once")
         .seeds(12)
-        .check(a_rush);
+        .check(script(|sim, random| {
+            let first = *random.pick(&[100, 100, 200, 400]);
+            for trip in (100..first).step_by(100) {
+                trips_survive_a_brief_outage(sim, random, trip..trip + 100);
+            }
+            silence(sim, random, &GROUPS[..4]);
+            for trip in first..first + 100 {
+                book(sim, random, trip);
+            }
+            endure(sim);
+            if random.chance(0.5) {
+                reboot(sim, random);
+            }
+            sim.mend();
+            sim.run_for(LIMIT);
+            sim.check_promises();
+            if random.chance(0.5) {
+                sim.crash_losing_unsynced(AGENCY);
+            }
+            ask_without_the_airline_and_the_hotel(sim, 100..110);
+        }));
 }
 
-/// Many trips are stuck at once, in some runs after hundreds of others.
-fn a_rush(sim: &mut Sim) {
-    let random = &mut sim.random();
-    let first = *random.pick(&[100, 100, 200, 400]);
-    for trip in (100..first).step_by(100) {
-        trips_survive_a_brief_outage(sim, random, trip..trip + 100);
-    }
-    let since = sim.now();
-    let group = *random.pick(&GROUPS[..4]);
-    silence(sim, random, group);
-    for trip in first..first + 100 {
-        book(sim, random, trip);
-    }
-    endure(sim, group, since);
-    if random.chance(0.5) {
-        reboot(sim, random);
-    }
-    sim.mend();
-    sim.run_for(LIMIT);
-    sim.check_promises();
-    if random.chance(0.5) {
-        sim.crash_losing_unsynced(AGENCY);
-    }
-    ask_without_the_airline_and_the_hotel(sim, 100..110);
-}
-
+/// Calls keep coming during an outage and after it. None of them may put off the work for another.
 #[test]
 fn new_calls_put_off_no_earlier_call() {
     agency("every promise holds while calls keep coming")
         .seeds(120)
-        .check(steady_calls);
-}
-
-/// Calls keep coming during an outage and after it. None of them may put off the work for another.
-fn steady_calls(sim: &mut Sim) {
-    let random = &mut sim.random();
-    let group = interrupt_a_trip(sim, random, &GROUPS[..4]);
-    if random.chance(0.5) {
-        sim.run_for(*random.pick(&[ms(10), ms(10), OUTAGE]));
-        reboot(sim, random);
-        sim.request(AGENCY, Request::Book(TRIP));
-    }
-    let repeats = random.chance(0.85);
-    let keep_calling = |sim: &mut Sim, trips: Range<u64>| {
-        for trip in trips {
-            sim.request(AGENCY, Request::Book(if repeats { TRIP } else { trip }));
-            sim.run_for(ms(45));
-        }
-    };
-    keep_calling(sim, 100..146);
-    if group != [BANK] {
-        no_call_is_overdue(sim, Time::ZERO);
-    }
-    sim.mend();
-    keep_calling(sim, 200..246);
-    sim.recover();
+        .check(script(|sim, random| {
+            interrupt_a_trip(sim, random, &GROUPS[..4]);
+            if random.chance(0.5) {
+                sim.run_for(*random.pick(&[ms(10), ms(10), OUTAGE]));
+                reboot(sim, random);
+                sim.request(AGENCY, Request::Book(TRIP));
+            }
+            let repeats = random.chance(0.85);
+            let keep_calling = |sim: &mut Sim, trips: Range<u64>| {
+                for trip in trips {
+                    sim.request(AGENCY, Request::Book(if repeats { TRIP } else { trip }));
+                    sim.run_for(ms(45));
+                }
+            };
+            keep_calling(sim, 100..146);
+            sim.check_promises();
+            sim.mend();
+            keep_calling(sim, 200..246);
+        }));
 }
 
 #[test]
 fn stuck_trips_hold_up_no_other_trip() {
     agency("a trip that needs only the bank is answered while others are stuck")
         .seeds(12)
-        .check(|sim| {
-            let random = &mut sim.random();
+        .check(script(|sim, random| {
             sim.partition(&[AGENCY], &[BANK]);
             // One at each end of a sorted table.
             book(sim, random, 0);
@@ -558,9 +524,8 @@ fn stuck_trips_hold_up_no_other_trip() {
             }
             sim.mend();
             sim.partition(&[AGENCY], group);
-            endure(sim, group, sim.now());
-            sim.recover();
-        });
+            endure(sim);
+        }));
 }
 
 #[test]
@@ -572,13 +537,12 @@ fn outages_on_a_bad_network_change_no_result() {
         .faults(network())
         .seeds(700)
         .detours(detours.runs(700))
-        .check(|sim| {
-            a_bad_day(sim, true);
+        .check(script(|sim, random| {
+            a_bad_day(sim, random);
             // The cleanup meets a bad network, too.
             sim.mend();
             sim.run_for(secs(1));
-            sim.recover();
-        });
+        }));
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use saga::Agency;
 use saga::api::{AGENCY, LIMIT, Machine, PATIENCE, Request, Response, Service, Status};
-use simulator::{Simulation, Time, assert_kept, broken, ms, secs};
+use simulator::{Blame, Simulation, Time, assert_kept, broken, ms, secs};
 
 pub type Sim = Simulation<Machine<Agency>>;
 
@@ -48,7 +48,7 @@ fn healthy_since(sim: &Sim) -> Option<Time> {
 }
 
 /// The promise *True*, for this many of the latest calls to the agency.
-pub fn latest_answers_are_true(sim: &Sim, count: usize) -> Result<(), String> {
+fn latest_answers_are_true(sim: &Sim, count: usize) -> Result<(), String> {
     let calls = sim.calls().rev().filter(|(node, ..)| *node == AGENCY);
     for (_, request, response) in calls.take(count) {
         let (&Request::Book(trip), Some(response)) = (request, response) else {
@@ -61,39 +61,33 @@ pub fn latest_answers_are_true(sim: &Sim, count: usize) -> Result<(), String> {
             _ => continue,
         };
         let history = sim.history();
-        let first = history
+        let (first, _, at) = history
             .answered()
-            .find(|(call, it, _)| call.request == *request && *it == response);
-        return Err(format!(
-            "Expected {expected} for trip {trip}, which was answered {response:?} at {}; {}.",
-            first.map_or(sim.now(), |(.., at)| at),
+            .find(|(call, it, _)| call.request == *request && *it == response)
+            .expect("the history has every answer");
+        return Err(Blame::wrong_answer(first).attach_to(format!(
+            "Expected {expected} for trip {trip}, which was answered {response:?} at {at}; {}.",
             spelled(steps(sim, trip))
-        ));
+        )));
     }
     Ok(())
+}
+
+/// The promise *True*, after an event. Only an answer that comes too early can look true later, so older ones can wait.
+pub fn new_answers_are_true(seen: &mut Vec<(Request, bool)>, sim: &Sim) -> Result<(), String> {
+    let calls = || sim.calls().rev().filter(|it| it.0 == AGENCY).take(12);
+    let latest = || calls().map(|(_, request, response)| (*request, response.is_some()));
+    if latest().eq(seen.iter().copied()) {
+        return latest_answers_are_true(sim, 2);
+    }
+    *seen = latest().collect();
+    latest_answers_are_true(sim, 12)
 }
 
 /// The promise *True*, for all calls.
 pub fn answers_are_true(sim: &Sim) {
     if let Err(text) = latest_answers_are_true(sim, usize::MAX) {
         broken!(IS_TRUE, "{text}");
-    }
-}
-
-/// The promise *Answered*, if no fault has hit the agency or the bank after `since`. Unlike a `Deadline`, this does not start
-/// over when a fault of the airline or the hotel begins or ends.
-pub fn no_call_is_overdue(sim: &Sim, since: Time) {
-    let (history, waiting) = (sim.history(), sim.waiting());
-    let answered = history.answered().map(|(call, _, at)| (call, at));
-    for (call, at) in answered.chain(waiting.calls().map(|call| (call, sim.now()))) {
-        let deadline = call.called.max(since) + LIMIT;
-        assert_kept!(
-            IS_ANSWERED,
-            at <= deadline || call.node != AGENCY,
-            "Expected agency to answer {:?}, sent at {}, by {deadline}; it did not.",
-            call.request,
-            call.called,
-        );
     }
 }
 
@@ -107,7 +101,7 @@ pub fn due_trips_are_whole(sim: &Sim) {
         assert_kept!(
             IS_WHOLE,
             sim.now() < due || steps == [Status::Done; 3] || !steps.contains(&Status::Done),
-            "Expected trip {trip} to have all or nothing by {due}; {}.",
+            Blame::no_progress(&[AGENCY]) => "Expected trip {trip} to have all or nothing by {due}; {}.",
             spelled(steps),
         );
     }
@@ -132,6 +126,7 @@ pub fn failures_have_reasons(sim: &Sim) {
             assert_kept!(
                 IS_PATIENT,
                 is_excused || steps(sim, trip).contains(&Status::Refused),
+                Blame::wrong_answer(call) =>
                 "Expected Booked for Book({trip}), sent at {}: no service refused it, and no fault outlasted \
                  the trip's first 300 ms; agency answered Failed at {at}.",
                 call.called
@@ -154,13 +149,12 @@ fn trips_come_to_rest(sim: &mut Sim, watched: Duration) {
         let messages = sim.messages();
         let noise = sim.run_until(|sim| sim.messages() > messages, watched);
         if sim.history().len() == history.len() {
-            if noise.is_ok() {
-                broken!(
-                    IS_QUIET,
-                    "Expected agency to send no more orders after {due}; it sent one at {}.",
-                    sim.now()
-                );
-            }
+            assert_kept!(
+                IS_QUIET,
+                noise.is_err(),
+                Blame::wrong_step(&[AGENCY]) => "Expected agency to send no more orders after {due}; it sent one at {}.",
+                sim.now()
+            );
             return;
         }
     }
