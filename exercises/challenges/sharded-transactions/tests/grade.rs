@@ -12,14 +12,14 @@ use sharded_transactions::api::{
     GAP, GATEWAYS, Machine, ORACLE, PROMPTLY, RECOVERY, SHARDS, Step, Transaction,
 };
 use simulator::{
-    Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, ms, secs, specification,
+    Deadline, Detours, Faults, NodeId, Scenario, Specification, ms, secs, specification,
 };
 
 use clients::Reach::{self, ManyShards, OneShard};
 use promises::{
     DELAY, IS_ANSWERED, PATIENCE, Sim, all_were_answered, becomes_calm, can_be_read,
     commits_when_calm, commits_without_a_gateway, is_serializable, is_usable, lost_gateway,
-    made_progress, survives_a_power_cut,
+    survives_a_power_cut,
 };
 
 /// The nodes that can crash in every stage.
@@ -38,8 +38,7 @@ fn early_contract(reach: Reach) -> Specification<Machine<Site>> {
             // In a detour, a client of the workload may have sent another transaction meanwhile.
             sim.await_answers();
             sim.run_for(GAP);
-            let mut gateways = GATEWAYS;
-            sim.random().shuffle(&mut gateways);
+            let gateways = clients::any_gateways(&mut sim.random());
             is_usable(sim, reach, &gateways);
         })
 }
@@ -51,7 +50,7 @@ fn contract() -> Specification<Machine<Site>> {
         .requests(clients::any_transaction)
         // A design may take turns, so only a handful of transactions compete.
         .clients(6)
-        .max_requests(60)
+        .max_requests(120)
         .faults(all_faults().lose_unsynced().skew(SKEW))
         .safety(commits_without_a_gateway)
         .deadline(deadline.when(|faults, node| lost_gateway(faults).is_some_and(|it| it != node)))
@@ -102,8 +101,9 @@ fn detours(
 }
 
 fn without_faults(sim: &mut Sim, reach: Reach) {
+    // An abort counts only once the calm has outlasted it.
+    sim.run_for(Duration::from_micros(1));
     sim.check_promises();
-    made_progress(sim);
     sim.run_for(GAP);
     if sim.history().len() > 4 && sim.random().chance(0.1) {
         // A crowd in which no two transactions compete.
@@ -112,7 +112,7 @@ fn without_faults(sim: &mut Sim, reach: Reach) {
             sim.request(GATEWAYS[usize::from(value % 4 == 0)], Transaction { steps });
         }
         sim.run_for(PROMPTLY + GAP);
-        made_progress(sim);
+        sim.check_promises();
     } else if sim.history().len() > 4 && sim.random().chance(0.15) {
         // A crowd that shares one read lock.
         for (key, value) in ('a'..='t').zip(clients::CROWD_VALUES) {
@@ -160,6 +160,7 @@ fn one_shard_transactions_survive_a_bad_network() {
 
 #[test]
 fn one_shard_transactions_survive_crashes() {
+    let faults = bad_network().crashes_of(2, BACK_END).pauses(1);
     let crashes = Faults::none()
         .crashes_of(2, BACK_END)
         .down_for(ms(1)..ms(60));
@@ -168,14 +169,7 @@ fn one_shard_transactions_survive_crashes() {
         .faults(crashes.lose_unsynced().loss(0.05).never_longer())
         .seeds(300)
         .schedules(300)
-        .detours(
-            detours(
-                bad_network().crashes_of(2, BACK_END).pauses(1),
-                OneShard,
-                |sim| after_crashes(sim, OneShard),
-            )
-            .runs(300),
-        )
+        .detours(detours(faults, OneShard, |sim| after_crashes(sim, OneShard)).runs(300))
         .check(|sim| {
             all_were_answered(sim);
             after_crashes(sim, OneShard);
@@ -289,15 +283,13 @@ fn dead_gateways_and_all_other_faults_break_no_promise() {
         .seeds(1_000)
         .schedules(200)
         .detours(detours(all_faults(), ManyShards, one_gateway_is_left).runs(800))
-        .check(Simulation::recover);
+        .check(Sim::recover);
 }
 
 /// The last fault of a detour is the death of a gateway.
 fn one_gateway_is_left(sim: &mut Sim) {
     is_serializable(sim);
-    let mut gateways = GATEWAYS;
-    sim.random().shuffle(&mut gateways);
-    let [dead, survivor] = gateways;
+    let [dead, survivor] = clients::any_gateways(&mut sim.random());
     sim.heal();
     sim.crash(dead);
     becomes_calm(sim);

@@ -156,6 +156,13 @@ impl Source {
     }
 }
 
+/// Returns both gateways, in a random order.
+pub fn any_gateways(random: &mut Random) -> [NodeId; 2] {
+    let mut gateways = GATEWAYS;
+    random.shuffle(&mut gateways);
+    gateways
+}
+
 /// Up to five clients that send transactions to both gateways, in bursts that are `pause` apart.
 pub fn bursts(w: &mut Workload<Transaction>, reach: Reach, pause: Duration) {
     let mut source = Source::new(w.random(), reach);
@@ -232,9 +239,17 @@ pub fn on_a_detour(
     GATEWAYS.contains(&node).then(|| source.any(random))
 }
 
-/// The requests of standard runs. Most compete for one key per shard, and the others use any key.
+/// The requests of standard runs. Most compete for one key per shard. The others are bystanders, which no outage elsewhere
+/// may hold up. Some of those read many keys, because one lock may cover several.
 pub fn any_transaction(g: &mut Generator<Machine<Site>>) -> Option<Transaction> {
-    let keys = match g.random().chance(0.7) {
+    if g.random().chance(0.15) {
+        let cold = g.random().pick(&['b'..='l', 'n'..='w', 'y'..='z']).clone();
+        let steps = cold.map(Read).collect();
+        return GATEWAYS
+            .contains(&g.node())
+            .then_some(Transaction { steps });
+    }
+    let keys = match g.random().chance(0.8) {
         true => HOT.map(|keys| keys[0]).to_vec(),
         false => vec![Key::from(b'a' + g.random().below(26) as u8)],
     };

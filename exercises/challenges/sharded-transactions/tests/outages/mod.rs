@@ -4,12 +4,12 @@
 use sharded_transactions::api::{
     GAP, GATEWAYS, Key, PROMPTLY, SHARDS, Step, Transaction, shard_of,
 };
-use simulator::{NodeId, Random, ms, secs};
+use simulator::{NodeId, Pending, Random, ms, secs};
 
-use super::clients::{CROWD_VALUES, Reach, Source};
+use super::clients::{CROWD_VALUES, Reach, Source, any_gateways};
 use super::promises::{
-    DELAY, PATIENCE, Sim, all_committed_since, all_were_answered, becomes_calm, commits,
-    is_serializable, is_usable, power_cut,
+    DELAY, PATIENCE, Sim, all_were_answered, becomes_calm, commits, is_serializable, is_usable,
+    power_cut,
 };
 
 /// Keys that no transaction of a [`Source::new`] uses.
@@ -19,6 +19,13 @@ const COLD: [Key; 5] = ['c', 'l', 'o', 'w', 'z'];
 fn after_messages(sim: &mut Sim, count: u64, most: u64) {
     let stop = sim.messages() + count;
     let _ = sim.run_until(|sim| sim.messages() >= stop, ms(most));
+}
+
+/// Lets time pass until the nodes have sent this many more messages, or have answered this call.
+fn run_into(sim: &mut Sim, call: Pending, messages: u64) {
+    let stop = sim.messages() + messages;
+    let is_there = |sim: &Sim| sim.messages() >= stop || sim.response(call).is_some();
+    let _ = sim.run_until(is_there, secs(1));
 }
 
 /// Sends a transaction to this gateway, sometimes with others, and stops somewhere between its request and its answer.
@@ -35,11 +42,7 @@ fn interrupt(sim: &mut Sim, random: &mut Random, source: &mut Source, gateway: N
     }
     // Protocols with few messages are mostly stopped early, and protocols with many get their turn, too.
     let most = *random.pick(&[6, 12, 12, 24]) * (1 + others);
-    let stop = sim.messages() + 1 + random.below(most);
-    let _ = sim.run_until(
-        |sim| sim.messages() >= stop || sim.response(first).is_some(),
-        secs(1),
-    );
+    run_into(sim, first, 1 + random.below(most));
 }
 
 /// Chooses a variant of a script, independently of the script's own draws.
@@ -77,10 +80,8 @@ pub fn an_outage_stays_local(sim: &mut Sim, reach: Reach) {
             "cut off"
         }
     };
-    let when = format!(
-        "although {} is {state}, which it does not need",
-        sim.name(failed)
-    );
+    let name = sim.name(failed);
+    let when = format!("although {name} is {state}, which it does not need");
 
     let gateways: Vec<NodeId> = GATEWAYS.into_iter().filter(|it| *it != failed).collect();
     let cold = COLD.into_iter().filter(|key| shard_of(*key) != failed);
@@ -150,9 +151,7 @@ pub fn a_transaction_is_overtaken(sim: &mut Sim) {
     let random = &mut sim.random();
     let mut keys = ['a', 'm', 'x'];
     let mut source = Source::on(keys.to_vec(), Reach::ManyShards, 0);
-    let mut gateways = GATEWAYS;
-    random.shuffle(&mut gateways);
-    let [slow, other] = gateways;
+    let [slow, other] = any_gateways(random);
 
     random.shuffle(&mut keys);
     let [read, written, third] = keys;
@@ -164,11 +163,7 @@ pub fn a_transaction_is_overtaken(sim: &mut Sim) {
     random.shuffle(&mut steps);
     let stalled = sim.request(slow, Transaction { steps });
     let most = *random.pick(&[6, 12, 24]);
-    let stop = sim.messages() + 1 + random.below(most);
-    let _ = sim.run_until(
-        |sim| sim.messages() >= stop || sim.response(stalled).is_some(),
-        secs(1),
-    );
+    run_into(sim, stalled, 1 + random.below(most));
     sim.pause(slow);
     sim.run_for(ms(2));
 
@@ -190,8 +185,7 @@ pub fn a_transaction_is_overtaken(sim: &mut Sim) {
 
 /// Begins transactions at a gateway that is about to be lost. Returns that gateway, and the other one.
 fn doomed(sim: &mut Sim, random: &mut Random, source: &mut Source) -> [NodeId; 2] {
-    let mut gateways = GATEWAYS;
-    random.shuffle(&mut gateways);
+    let gateways = any_gateways(random);
     interrupt(sim, random, source, gateways[0]);
     if random.chance(0.5) {
         // Its last messages reach only some of the shards.
@@ -282,9 +276,7 @@ pub fn a_gateway_returns(sim: &mut Sim) {
 
 /// A gateway is lost with many transactions that share no key. All of them must be cleaned up in time, and for good.
 fn a_crowd_is_stranded(sim: &mut Sim, random: &mut Random) {
-    let mut gateways = GATEWAYS;
-    random.shuffle(&mut gateways);
-    let [lost, other] = gateways;
+    let [lost, other] = any_gateways(random);
     let mut source = Source::on(Vec::new(), Reach::ManyShards, 0);
     let pairs: Vec<(Key, Key)> = ('a'..='m').zip('n'..='z').collect();
     for &(one, two) in &pairs {
@@ -296,14 +288,11 @@ fn a_crowd_is_stranded(sim: &mut Sim, random: &mut Random) {
     becomes_calm(sim);
 
     // Those that meet the locks all come at once, so that none of them gains time from the others.
-    let first = sim.history().len();
     for &(one, two) in &pairs {
         let steps = vec![Step::Read(one), source.append(two)];
         sim.request(other, Transaction { steps });
     }
-    sim.run_for(PROMPTLY);
-    let when = format!("long after {} was lost", sim.name(lost));
-    all_committed_since(sim, first, &when);
+    sim.run_for(PROMPTLY + ms(1));
     sim.recover();
 }
 

@@ -11,7 +11,9 @@ use sharded_transactions::api::{
     shard_of,
 };
 use simulator::history::CallRecord;
-use simulator::{FaultState, NodeId, Simulation, Time, assert_kept, broken, in_words, ms, secs};
+use simulator::{
+    Blame, FaultState, NodeId, Simulation, Time, assert_kept, broken, in_words, ms, secs,
+};
 
 use super::clients::{Reach, Source};
 
@@ -63,14 +65,11 @@ fn steps(transaction: &Transaction, lists: &[Vec<u64>]) -> Vec<judged::Step<Key,
 
 /// Checks that no client of the workload gave up. Only for scenarios in which gateways do not crash.
 pub fn all_were_answered(sim: &Sim) {
-    if let Some(call) = sim
-        .history()
-        .calls()
-        .find(|call| call.outcome.response().is_none())
-    {
-        broken!(
+    for call in sim.history().calls() {
+        assert_kept!(
             IS_ANSWERED,
-            "Expected {} to answer {:?}, sent at {}; the client gave up after a minute.",
+            call.outcome.response().is_some(),
+            Blame::missed_deadline(call) => "Expected {} to answer {:?}, sent at {}; the client gave up after a minute.",
             sim.name(call.node),
             call.request,
             call.called
@@ -80,9 +79,8 @@ pub fn all_were_answered(sim: &Sim) {
 
 /// Returns the gateway or shard that is down, paused, or cut off in at least one direction, if nothing else is wrong.
 fn failed_node(faults: &FaultState) -> Option<NodeId> {
-    let servers = || GATEWAYS.into_iter().chain(SHARDS);
-    servers().find(|&node| {
-        let others = || servers().chain([ORACLE]).filter(|it| *it != node);
+    GATEWAYS.into_iter().chain(SHARDS).find(|&node| {
+        let others = || faults.nodes().filter(|it| *it != node);
         (others().all(|it| !faults.can_reach(node, it))
             || others().all(|it| !faults.can_reach(it, node)))
             && others().all(|one| others().all(|other| faults.can_reach(one, other)))
@@ -91,29 +89,14 @@ fn failed_node(faults: &FaultState) -> Option<NodeId> {
 
 /// Returns the gateway that is lost, if nothing else is wrong.
 pub fn lost_gateway(faults: &FaultState) -> Option<NodeId> {
-    let node = failed_node(faults).filter(|it| GATEWAYS.contains(it))?;
-    let mut nodes = GATEWAYS.into_iter().chain(SHARDS).chain([ORACLE]);
-    nodes
-        .all(|it| it == node || !faults.can_reach(node, it) && !faults.can_reach(it, node))
-        .then_some(node)
-}
-
-/// Checks the promises about a calm store, for a run without faults.
-pub fn made_progress(sim: &Sim) {
-    let calm = Time::ZERO..sim.now() + Duration::from_micros(1);
-    commits_during(
-        sim,
-        sim.history().calls().collect(),
-        &calm,
-        "nothing went wrong",
-    );
+    failed_node(faults).filter(|it| GATEWAYS.contains(it) && faults.side_of(*it) == [*it])
 }
 
 /// Checks the promises about a calm store with all of its nodes, and about an outage that begins in one.
 pub fn commits_when_calm(sim: &Sim) {
     let history = sim.history();
     // A script can begin and end a fault at time 0, which leaves no trace in the periods.
-    let begins_calm = history.calls().all(|call| call.called > Time::ZERO);
+    let begins_calm = sim.fault_changes()[1..].iter().all(|it| it.0 > Time::ZERO);
     let mut calm_until = None;
     for (start, end, faults) in sim.stable_periods() {
         let from = if begins_calm && start == Time::ZERO {
@@ -128,10 +111,8 @@ pub fn commits_when_calm(sim: &Sim) {
         } else if calm_until == Some(start)
             && let Some(failed) = failed_node(&faults)
         {
-            let calls = unaffected(
-                history.calls().filter(|call| call.called <= end).collect(),
-                failed,
-            );
+            let calls = history.calls().filter(|call| call.called <= end);
+            let calls = unaffected(calls.collect(), failed);
             let why = format!("it does not need {}", sim.name(failed));
             for alone in groups(calls).into_iter().filter(|group| group.len() == 1) {
                 commits_during(sim, alone, &(start..end), &why);
@@ -147,10 +128,8 @@ pub fn commits_without_a_gateway(sim: &Sim) {
         if !calm.is_empty()
             && let Some(lost) = lost_gateway(&faults)
         {
-            let (history, why) = (
-                sim.history(),
-                format!("{} was lost long before", sim.name(lost)),
-            );
+            let history = sim.history();
+            let why = format!("{} was lost long before", sim.name(lost));
             let calls = history
                 .calls()
                 .filter(|call| call.node != lost && matters_after(call, start));
@@ -161,7 +140,7 @@ pub fn commits_without_a_gateway(sim: &Sim) {
 
 /// Returns whether a call can still compete once the store has recovered from a fault that ended at this time.
 fn matters_after(call: &Record, fault: Time) -> bool {
-    call.outcome.answered_at().unwrap_or(call.called) > fault
+    call.outcome.answered_at().unwrap_or(call.called) >= fault
 }
 
 /// Returns the calls that the outage of a node does not affect.
@@ -187,11 +166,10 @@ fn commits_during(sim: &Sim, calls: Vec<&Record>, time: &Range<Time>, why: &str)
         assert_kept!(
             IS_ANSWERED,
             group.len() > 1 || due >= time.end || answered.is_some_and(|at| at <= due),
+            Blame::missed_deadline(group[0]) =>
             "Expected {gateway} to answer {first:?} within {}: {why}, and no transaction competed with it. It {}.",
             in_words(PROMPTLY),
-            answered.map_or("did not answer".to_owned(), |at| format!(
-                "answered at {at}"
-            ))
+            answered.map_or("did not answer".to_owned(), |at| format!("answered at {at}"))
         );
         let is_aborted = |call: &&Record| {
             call.outcome.response() == Some(&Response::Aborted)
@@ -200,11 +178,12 @@ fn commits_during(sim: &Sim, calls: Vec<&Record>, time: &Range<Time>, why: &str)
         match group.len() {
             _ if !group.iter().all(is_aborted) => {}
             1 => broken!(
-                COMMITS_ALONE,
+                COMMITS_ALONE, Blame::wrong_answer(group[0]) =>
                 "Expected {gateway} to commit {first:?}: {why}, and no transaction competed with it. It answered `Aborted`."
             ),
             count => broken!(
                 "without faults, at least one of any competing transactions commits",
+                Blame::wrong_answer(group[0]).and(group[1]) =>
                 "Expected at least one of {count} competing transactions to commit, because {why}; \
                  all were aborted. The first is {first:?}, at {gateway}."
             ),
@@ -220,13 +199,8 @@ fn groups(mut calls: Vec<&Record>) -> Vec<Vec<&Record>> {
             .is_some_and(|at| at + GAP <= other.called)
     };
     let compete = |one: &Record, other: &Record| {
-        let is_shared = |step: &Step| {
-            other
-                .request
-                .steps
-                .iter()
-                .any(|its| its.key() == step.key())
-        };
+        let steps = &other.request.steps;
+        let is_shared = |step: &Step| steps.iter().any(|its| its.key() == step.key());
         !is_before(one, other) && !is_before(other, one) && one.request.steps.iter().any(is_shared)
     };
     let mut groups = Vec::new();
@@ -252,28 +226,10 @@ pub fn becomes_calm(sim: &mut Sim) {
 
 /// Sends a transaction that competes with no other, and checks that it commits. `when` describes the situation.
 pub fn commits(sim: &mut Sim, gateway: NodeId, transaction: Transaction, when: &str) {
-    let response = sim.ask(gateway, transaction.clone(), PROMPTLY).ok();
-    has_committed(sim, gateway, &transaction, response.as_ref(), when);
-}
-
-/// Checks the same for all calls from this place in the history on, [`PROMPTLY`] after they were made.
-pub fn all_committed_since(sim: &Sim, first: usize, when: &str) {
-    for call in sim.history().calls().skip(first) {
-        has_committed(sim, call.node, &call.request, call.outcome.response(), when);
-    }
-}
-
-fn has_committed(
-    sim: &Sim,
-    gateway: NodeId,
-    transaction: &Transaction,
-    response: Option<&Response>,
-    when: &str,
-) {
-    let actual = match response {
-        Some(Response::Committed(_)) => return,
-        Some(Response::Aborted) => "it answered `Aborted`",
-        None => "it did not answer",
+    let actual = match sim.ask(gateway, transaction.clone(), PROMPTLY) {
+        Ok(Response::Committed(_)) => return,
+        Ok(Response::Aborted) => "it answered `Aborted`",
+        Err(_) => "it did not answer",
     };
     broken!(
         COMMITS_ALONE,
@@ -285,12 +241,8 @@ fn has_committed(
 
 /// Carries out one step on every key that the run has used, in as few transactions as `reach` allows.
 fn on_every_key(sim: &mut Sim, reach: Reach, gateway: NodeId, mut step: impl FnMut(Key) -> Step) {
-    let history = sim.history();
-    let keys: BTreeSet<Key> = history
-        .calls()
-        .flat_map(|call| &call.request.steps)
-        .map(|step| step.key())
-        .collect();
+    let steps = sim.calls().flat_map(|(_, it, _)| &it.steps);
+    let keys: BTreeSet<Key> = steps.map(|step| step.key()).collect();
     let mut parts: BTreeMap<Option<NodeId>, Vec<Step>> = BTreeMap::new();
     for key in keys {
         let part = (reach == Reach::OneShard).then(|| shard_of(key));
@@ -316,11 +268,7 @@ pub fn can_be_read(sim: &mut Sim, reach: Reach, gateway: NodeId) {
 pub fn is_usable(sim: &mut Sim, reach: Reach, gateways: &[NodeId]) {
     can_be_read(sim, reach, gateways[0]);
     // These values are above all others, including those of an earlier call of this function.
-    let steps: usize = sim
-        .history()
-        .calls()
-        .map(|call| call.request.steps.len())
-        .sum();
+    let steps: usize = sim.calls().map(|(_, it, _)| it.steps.len()).sum();
     let mut source = Source::on(Vec::new(), reach, 9_000 + steps as u64);
     on_every_key(sim, reach, gateways[gateways.len() - 1], |key| {
         source.append(key)
