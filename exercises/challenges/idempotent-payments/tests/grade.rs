@@ -6,14 +6,16 @@ use std::time::Duration;
 
 use idempotent_payments::Payments;
 use idempotent_payments::api::{BANK, Bank, Machine, Payment, Request, Response, SERVICE};
+use simulator::history::History;
 use simulator::{
-    Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Simulation, Specification,
-    Time, Workload, assert_kept, broken, in_words, ms, secs, specification,
+    Blame, Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Simulation,
+    Specification, Time, Workload, broken, ms, secs, specification,
 };
 
 type Sim = Simulation<Machine<Payments>>;
 
 const IS_ANSWERED: &str = "every call is answered within two seconds after the last fault";
+const ONE_OUTCOME: &str = "a key has one payment and one outcome, and all answers agree with them";
 const NEEDS_NO_BANK: &str = "a known outcome is repeated within 50 ms, even without the bank";
 
 /// The size of the largest runs. A service may save all its payments at every change, so thousands would be slow.
@@ -29,7 +31,7 @@ fn contract() -> Specification<Machine<Payments>> {
         })
         .max_requests(MAX_REQUESTS)
         .faults(all_faults())
-        .safety(known_outcomes_are_answered_at_once)
+        .safety(known_outcomes_are_repeated_at_once)
         .deadline(Deadline::new(IS_ANSWERED, secs(2)))
         .eventually(Duration::ZERO, the_books_agree)
 }
@@ -51,9 +53,15 @@ fn all_faults() -> Faults {
         .pauses(1)
 }
 
-fn payments() -> Scenario<Machine<Payments>> {
+fn crashes(most: u32, longest: Duration) -> Faults {
+    let crashes = Faults::none().crashes_of(most, [SERVICE]).lose_unsynced();
+    crashes.down_for(ms(1)..longest)
+}
+
+fn payments(promise: &str) -> Scenario<Machine<Payments>> {
     contract()
         .scenario()
+        .promise(promise)
         .operation_is_a("call")
         .client_patience(secs(5))
 }
@@ -132,13 +140,12 @@ fn few_keys(clients: u64, keys: u64, mistakes: f64) -> impl Fn(&mut Workload<Req
 }
 
 /// Whether a client got an answer like this.
-fn was_told(sim: &Sim, like: impl Fn(&Response) -> bool) -> bool {
-    let history = sim.history();
-    history.answered().any(|(_, response, _)| like(response))
+fn was_told(sim: &Sim, like: fn(&Response) -> bool) -> bool {
+    sim.calls().any(|(.., response)| response.is_some_and(like))
 }
 
-fn is_paid(response: &Response) -> bool {
-    matches!(response, Response::Paid(_))
+fn was_paid(sim: &Sim) -> bool {
+    was_told(sim, |response| matches!(response, Response::Paid(_)))
 }
 
 /// Clients wait for five seconds, which must be enough even while some messages are lost.
@@ -171,7 +178,7 @@ fn outcomes(sim: &mut Sim) -> BTreeMap<String, Response> {
         match sim.ask(SERVICE, request, secs(2)) {
             Ok(outcome) => outcomes.insert(key, outcome),
             Err(_) => broken!(
-                IS_ANSWERED,
+                IS_ANSWERED, Blame::no_progress(&[SERVICE]) =>
                 "Expected the service to answer Find for {key:?} within 2 s while everything works; it did not answer."
             ),
         };
@@ -264,16 +271,13 @@ fn answers_match_the_outcomes(sim: &Sim, outcomes: &BTreeMap<String, Response>) 
             _ => outcome,
         };
         match became {
-            Some(_) => assert!(
-                fits,
+            _ if fits => {}
+            Some(_) => broken!(ONE_OUTCOME, Blame::wrong_answer(call) =>
                 "Expected the service to answer {request:?} with {expected:?}, because it answers Find for {key:?} with \
-                 {outcome:?} at the end; at {at}, it answered {response:?}."
-            ),
-            None => assert!(
-                fits,
+                 {outcome:?} at the end; at {at}, it answered {response:?}."),
+            None => broken!(ONE_OUTCOME, Blame::wrong_answer(call) =>
                 "Expected the service to know the outcome for {key:?} at the end, because it answered {request:?} with \
-                 {response:?} at {at}; it answers Find with {outcome:?}."
-            ),
+                 {response:?} at {at}; it answers Find with {outcome:?}."),
         }
         if *response != Response::NotSeen {
             let since = known_since.entry(key).or_insert(at);
@@ -290,61 +294,95 @@ fn key_of(request: &Request) -> Option<&String> {
     }
 }
 
-/// After a client has been told the outcome of a payment, every request with its key must be answered at once.
-fn known_outcomes_are_answered_at_once(sim: &Sim) {
-    let history = sim.history();
+/// Returns the first outcome that a client was told for each key, and when.
+fn told(history: &History<Request, Response>) -> BTreeMap<&String, (&Response, Payment, Time)> {
     let mut told = BTreeMap::new();
     for (call, response, at) in history.answered() {
-        if matches!(response, Response::Paid(_) | Response::Declined(_)) {
-            let first = told.entry(key_of(&call.request)).or_insert(at);
-            *first = at.min(*first);
+        if let Response::Paid(payment) | Response::Declined(payment) = *response
+            && let Some(key) = key_of(&call.request)
+            && told.get(key).is_none_or(|(_, _, first)| at < *first)
+        {
+            told.insert(key, (response, payment, at));
         }
     }
-    for (call, response, at) in history.answered() {
-        let Some(told) = told.get(&key_of(&call.request)) else {
+    told
+}
+
+/// The promise *Without the bank*.
+fn known_outcomes_are_repeated_at_once(sim: &Sim) {
+    let (history, waiting) = (sim.history(), sim.waiting());
+    let told = told(&history);
+    for call in history.answered().map(|it| it.0).chain(waiting.calls()) {
+        let (request, called) = (&call.request, call.called);
+        let known = key_of(request).and_then(|key| told.get(key));
+        let Some(&(outcome, first, since)) = known.filter(|(.., since)| *since < called) else {
             continue;
         };
-        assert_kept!(
-            NEEDS_NO_BANK,
-            call.called <= *told || at - call.called <= AT_ONCE || !was_running(sim, call.called),
-            "Expected the service to answer {:?}, sent at {}, within {}, because it told a client the outcome at {told}; it \
-             answered {response:?} at {at}.",
-            call.request,
-            call.called,
-            in_words(AT_ONCE),
-        );
+        let expected = match request {
+            Request::Pay { payment, .. } if *payment != first => &Response::KeyTaken,
+            _ => outcome,
+        };
+        let at = call.outcome.answered_at().unwrap_or(sim.now());
+        if let Some(response) = call.outcome.response().filter(|it| *it != expected) {
+            broken!(ONE_OUTCOME, Blame::wrong_answer(call) =>
+                "Expected the service to answer {request:?} with {expected:?}, because it told a client {outcome:?} at \
+                 {since}; at {at}, it answered {response:?}.");
+        }
+        if at > called + AT_ONCE && was_running(sim, called) {
+            broken!(NEEDS_NO_BANK, Blame::missed_deadline(call) =>
+                "Expected the service to answer {request:?}, sent at {called}, within 50 ms, because it told a client the \
+                 outcome at {since}; it did not.");
+        }
     }
 }
 
-/// Whether the service is known to have run without a pause, from this time until after `AT_ONCE`.
+/// Whether the service ran without a pause, from this time until after `AT_ONCE`.
 fn was_running(sim: &Sim, from: Time) -> bool {
-    let mut until = from;
-    for (start, end, faults) in sim.stable_periods() {
-        if start <= until && faults.is_running(SERVICE) {
-            until = until.max(end);
+    let changes = sim.fault_changes();
+    let first = changes.partition_point(|(at, _)| *at <= from) - 1;
+    changes[first..]
+        .iter()
+        .all(|(at, faults)| *at > from + AT_ONCE || faults.is_running(SERVICE))
+}
+
+/// Cuts the bank off, and sends every kind of request for each key whose outcome a client was told.
+fn ask_without_the_bank(sim: &mut Sim) {
+    sim.partition(&[SERVICE], &[BANK]);
+    let history = sim.history();
+    // A call that begins at the very time of an answer does not begin after it.
+    sim.run_for(Duration::from_micros(1));
+    for (key, (_, payment, _)) in told(&history) {
+        let amount = payment.amount + 1;
+        let [again, mistake] = [payment, Payment { amount, ..payment }].map(|payment| {
+            let key = key.clone();
+            Request::Pay { key, payment }
+        });
+        let mut requests = [again, Request::Find { key: key.clone() }, mistake];
+        // The first request may restore what the service has forgotten.
+        requests.rotate_left(history.len() % 2);
+        for request in requests {
+            if sim.ask(SERVICE, request, 2 * AT_ONCE).is_err() {
+                sim.check_promises();
+            }
         }
     }
-    until > from + AT_ONCE
+    sim.check_promises();
 }
 
 #[test]
 fn every_payment_is_answered() {
-    payments()
-        .promise("on a working network, every payment is answered, and Find returns its outcome")
+    payments("on a working network, every payment is answered, and Find returns its outcome")
         .workload(few_keys(2, 3, 0.1))
         .operations(1, 16)
         .many_operations(300)
         .seeds(150)
-        .witness("a payment was made", |sim| was_told(sim, is_paid))
+        .witness("a payment was made", was_paid)
         .check(Sim::recover);
 }
 
 #[test]
 fn retries_over_an_unreliable_network_never_charge_twice() {
-    payments()
-        .promise(
-            "a payment is made only once, even if several clients request it repeatedly and at the same time",
-        )
+    payments("a payment is made only once, even if several clients request it repeatedly and at the same time")
         .workload(few_keys(3, 2, 0.0))
         .faults(
             Faults::none()
@@ -353,7 +391,7 @@ fn retries_over_an_unreliable_network_never_charge_twice() {
                 .delay(ms(1)..ms(80)),
         )
         .operations(1, 8)
-        .witness("a payment was made", |sim| was_told(sim, is_paid))
+        .witness("a payment was made", was_paid)
         .detours(
             Detours::new(bad_network(), Sim::recover)
                 .promise("a payment is made only once, and every call is answered within two seconds after the last fault")
@@ -368,8 +406,7 @@ fn retries_over_an_unreliable_network_never_charge_twice() {
 
 #[test]
 fn a_key_reused_for_another_payment_is_rejected() {
-    payments()
-        .promise("a request that uses a key for a different payment is answered with KeyTaken, and nothing is charged for it")
+    payments("a request that uses a key for a different payment is answered with KeyTaken, and nothing is charged for it")
         .workload(|w| {
             w.ask(0, SERVICE, pay(0, payment(0, LITTLE)));
             let in_account = w.random().chance(0.5);
@@ -382,14 +419,7 @@ fn a_key_reused_for_another_payment_is_rejected() {
                 w.ask(client, SERVICE, request);
             }
         })
-        .faults(
-            Faults::none()
-                .loss(0.1)
-                .delay(ms(1)..ms(40))
-                .crashes_of(1, [SERVICE])
-                .down_for(ms(1)..ms(20))
-                .lose_unsynced(),
-        )
+        .faults(crashes(1, ms(20)).loss(0.1).delay(ms(1)..ms(40)))
         .operations(2, 6)
         .witness("a client was told that the key is taken", |sim| {
             was_told(sim, |response| *response == Response::KeyTaken)
@@ -399,10 +429,7 @@ fn a_key_reused_for_another_payment_is_rejected() {
 
 #[test]
 fn a_declined_payment_stays_declined() {
-    payments()
-        .promise(
-            "a payment that the bank has declined is never made, even if the account has enough money now",
-        )
+    payments("a payment that the bank has declined is never made, even if the account has enough money now")
         .workload(|w| {
             w.ask(0, SERVICE, pay(0, payment(0, MUCH)));
             for _ in 1..w.size() {
@@ -413,15 +440,7 @@ fn a_declined_payment_stays_declined() {
                 w.ask(client, SERVICE, pay(0, payment(0, MUCH)));
             }
         })
-        .faults(
-            Faults::none()
-                .loss(0.1)
-                .duplication(0.1)
-                .delay(ms(1)..ms(40))
-                .crashes_of(1, [SERVICE])
-                .down_for(ms(1)..ms(20))
-                .lose_unsynced(),
-        )
+        .faults(crashes(1, ms(20)).loss(0.1).duplication(0.1).delay(ms(1)..ms(40)))
         .operations(2, 5)
         .witness("a payment was declined", |sim| {
             was_told(sim, |response| matches!(response, Response::Declined(_)))
@@ -431,26 +450,18 @@ fn a_declined_payment_stays_declined() {
 
 #[test]
 fn a_crash_neither_loses_nor_repeats_a_charge() {
-    payments()
-        .promise("whenever the service crashes, a payment is charged at most once, and the service finds out its outcome")
+    payments("whenever the service crashes, a payment is charged at most once, and the service finds out its outcome")
         .workload(few_keys(2, 2, 0.05))
-        .faults(
-            Faults::none()
-                .crashes_of(2, [SERVICE])
-                .down_for(ms(1)..ms(30))
-                .lose_unsynced()
-                .delay(ms(1)..ms(60)),
-        )
+        .faults(crashes(2, ms(30)).delay(ms(1)..ms(60)))
         .operations(1, 8)
-        .witness("a payment was made", |sim| was_told(sim, is_paid))
+        .witness("a payment was made", was_paid)
         .detours(Detours::new(all_faults(), the_bank_fails_next).requests(detour_request).runs(300).many_operations(140))
         .check(the_books_agree);
 }
 
 #[test]
 fn known_outcomes_are_returned_even_if_the_bank_is_unreachable() {
-    payments()
-        .promise("once a client has been told an outcome, the service repeats it without the bank, even after a crash")
+    payments("once a client has been told an outcome, the service repeats it without the bank, even after a crash")
         .workload(|w| {
             let first = *w.random().pick(&[0, ODD]);
             let amount = *w.random().pick(&[LITTLE, LITTLE, MUCH]);
@@ -460,123 +471,69 @@ fn known_outcomes_are_returned_even_if_the_bank_is_unreachable() {
                 w.ask(client, SERVICE, pay(key, payment(key, amount)));
             }
         })
-        .faults(
-            Faults::none()
-                .crashes_of(1, [SERVICE])
-                .down_for(ms(1)..ms(20))
-                .lose_unsynced()
-                .partitions(1)
-                .partition_for(ms(100)..ms(400)),
-        )
+        .faults(crashes(1, ms(20)).partitions(1).partition_for(ms(100)..ms(400)))
         .operations(2, 6)
         .many_operations(30)
         .spacing(ms(30))
         // Some bugs show only with two faults, one of them at a sync.
         .schedules(6_000)
-        .witness("a client was told the outcome of a payment", |sim| {
-            was_told(sim, |response| {
-                matches!(response, Response::Paid(_) | Response::Declined(_))
-            })
-        })
+        .witness("a client was told the outcome of a payment", |sim| !told(&sim.history()).is_empty())
         .check(|sim| {
             sim.check_promises();
             sim.heal();
-            let told: Vec<(Request, Response)> = sim
-                .history()
-                .answered()
-                .map(|(call, response, _)| (call.request.clone(), response.clone()))
-                .collect();
             // The service must never forget a key. But if a service is never idle, simulating a long time is slow. So a few
             // runs wait for more than a day, some for more than a minute, and the rest not at all.
-            sim.run_for(secs(match told.len() {
+            sim.run_for(secs(match sim.history().answered().count() {
                 1 => 100,
                 0..=6 => 0,
                 _ => 100_000,
             }));
-            sim.partition(&[SERVICE], &[BANK]);
-            for crashes in 0..2 {
-                if crashes > 0 {
-                    sim.reboot(SERVICE);
-                }
-                let when = ["", ", after a restart"][crashes];
-                for (request, response) in &told {
-                    let Request::Pay { key, payment } = request else {
-                        continue;
-                    };
-                    let mistake = Payment {
-                        amount: payment.amount + 1,
-                        ..*payment
-                    };
-                    let asked = [
-                        (request.clone(), response.clone()),
-                        (Request::Find { key: key.clone() }, response.clone()),
-                        (
-                            Request::Pay {
-                                key: key.clone(),
-                                payment: mistake,
-                            },
-                            Response::KeyTaken,
-                        ),
-                    ];
-                    for (request, expected) in asked {
-                        let answer = sim.ask(SERVICE, request.clone(), secs(1));
-                        assert!(
-                            answer.as_ref() == Ok(&expected),
-                            "Expected the service to answer {request:?} with {expected:?} while the bank is \
-                             unreachable{when}; it {}.",
-                            match &answer {
-                                Ok(answer) => format!("answered {answer:?}"),
-                                Err(_) => "did not answer".to_owned(),
-                            }
-                        );
-                    }
-                }
-            }
-            sim.check_promises();
+            ask_without_the_bank(sim);
+            sim.reboot(SERVICE);
+            ask_without_the_bank(sim);
             the_books_agree(sim);
         });
 }
 
 #[test]
 fn waiting_clients_are_answered_soon_after_a_bank_outage() {
-    payments()
-        .promise(
-            "once the bank is reachable again, every waiting client is answered within two seconds",
-        )
-        .workload(few_keys(2, 3, 0.0))
-        .operations(1, 4)
-        .seeds(60)
-        .witness("a payment was made", |sim| was_told(sim, is_paid))
-        .check(|sim| {
-            // This makes the outages of each run differ in length.
-            let more = sim.now().as_micros() % 5_000;
-            let outages = [(4_000, false), (300, true), (2_000, false), (20, false)];
-            for (key, (outage, crashes)) in (100..).zip(outages) {
-                sim.partition(&[SERVICE], &[BANK]);
-                let mut waiting = sim.request(SERVICE, pay(key, payment(key, LITTLE)));
-                if crashes {
-                    sim.run_for(ms(10));
-                    sim.crash(SERVICE);
-                    sim.restart(SERVICE);
-                    waiting = sim.request(SERVICE, find(key));
-                }
-                sim.run_for(ms(outage + more));
-                sim.mend();
-                let over = sim.now();
-                let is_answered = |sim: &Sim| sim.response(waiting).is_some();
-                if outage == 20 {
-                    // Other clients keep the service busy.
-                    let mut others = 200..;
-                    while !is_answered(sim) && sim.now() - over < secs(2) {
-                        let other = others.next().unwrap_or_default();
-                        sim.request(SERVICE, pay(other, payment(other, LITTLE)));
-                        sim.run_for(ms(10));
-                    }
-                }
-                sim.await_answers();
+    payments(
+        "once the bank is reachable again, every waiting client is answered within two seconds",
+    )
+    .workload(few_keys(2, 3, 0.0))
+    .operations(1, 4)
+    .seeds(60)
+    .witness("a payment was made", was_paid)
+    .check(|sim| {
+        // This makes the outages of each run differ in length.
+        let more = sim.now().as_micros() % 5_000;
+        let outages = [(4_000, false), (300, true), (2_000, false), (20, false)];
+        for (key, (outage, crashes)) in (100..).zip(outages) {
+            sim.partition(&[SERVICE], &[BANK]);
+            let mut waiting = sim.request(SERVICE, pay(key, payment(key, LITTLE)));
+            if crashes {
+                sim.run_for(ms(10));
+                sim.crash(SERVICE);
+                sim.restart(SERVICE);
+                waiting = sim.request(SERVICE, find(key));
             }
-            the_books_agree(sim);
-        });
+            sim.run_for(ms(outage + more));
+            sim.mend();
+            let over = sim.now();
+            let is_answered = |sim: &Sim| sim.response(waiting).is_some();
+            if outage == 20 {
+                // Other clients keep the service busy.
+                let mut others = 200..;
+                while !is_answered(sim) && sim.now() - over < secs(2) {
+                    let other = others.next().unwrap_or_default();
+                    sim.request(SERVICE, pay(other, payment(other, LITTLE)));
+                    sim.run_for(ms(10));
+                }
+            }
+            sim.await_answers();
+        }
+        the_books_agree(sim);
+    });
 }
 
 #[test]
@@ -589,8 +546,8 @@ fn payments_happen_once_whatever_goes_wrong() {
         .workload(few_keys(3, 3, 0.1))
         .operations(1, 10)
         .schedules(1_500)
-        .seeds(1_000)
-        .witness("a payment was made", |sim| was_told(sim, is_paid))
+        .seeds(1_300)
+        .witness("a payment was made", was_paid)
         .check(Sim::recover);
 }
 
@@ -667,7 +624,8 @@ fn the_bank_fails_next(sim: &mut Sim) {
     let random = &mut sim.random();
     sim.run_for(Duration::ZERO);
     if random.chance(0.6) {
-        return told_outcomes_need_no_bank(sim);
+        // A restarted service has had no time to ask the bank again.
+        return ask_without_the_bank(sim);
     }
     // A crash may have ended earlier calls, so ask again about all keys, and at the same time.
     let history = sim.history();
@@ -686,29 +644,6 @@ fn the_bank_fails_next(sim: &mut Sim) {
     if random.chance(0.1) {
         let count = if random.chance(0.12) { 260 } else { 20 };
         many_payments_outlast_an_outage(sim, count);
-    }
-}
-
-/// Cuts the bank off before a restarted service can ask it again.
-fn told_outcomes_need_no_bank(sim: &mut Sim) {
-    sim.partition(&[SERVICE], &[BANK]);
-    let history = sim.history();
-    let told = history.answered().filter_map(|(call, response, _)| {
-        let is_outcome = matches!(response, Response::Paid(_) | Response::Declined(_));
-        Some((key_of(&call.request).filter(|_| is_outcome)?, response))
-    });
-    for (key, response) in told.collect::<BTreeMap<_, _>>() {
-        let request = Request::Find { key: key.clone() };
-        let answer = sim.ask(SERVICE, request.clone(), ms(50));
-        assert_kept!(
-            NEEDS_NO_BANK,
-            answer.as_ref() == Ok(response),
-            "Expected the service to answer {request:?} with {response:?} within 50 ms and without the bank, because a client \
-             was told so before; {}.",
-            answer.map_or("it did not answer".to_owned(), |it| format!(
-                "it answered {it:?}"
-            ))
-        );
     }
 }
 
