@@ -9,14 +9,14 @@ use std::time::Duration;
 
 use promises::{
     CALLS_END, Sim, answers_are_true, await_moves, cut_all_links, follow, ids_are_kept, new_add,
-    only_moves_make_owners, owners_answer, owners_serve_alone, owners_were_prompt,
-    restarts_change_no_owner, serves, shards_are_usable, totals_are_kept, used_shards,
+    only_moves_make_owners, owners_answer, owners_serve_alone, restarts_change_no_owner, serves,
+    shards_are_usable, totals_are_kept, used_shards,
 };
 use shard_migration::Server;
 use shard_migration::api::{Request, Response, SHARDS, SOON, first_owner};
 use simulator::{
-    Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Simulation, Specification,
-    Workload, ms, secs, specification,
+    Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Specification, Workload, ms,
+    secs, specification,
 };
 
 const SERVERS: [NodeId; 3] = [NodeId::new(0), NodeId::new(1), NodeId::new(2)];
@@ -35,6 +35,11 @@ fn all_faults() -> Faults {
         .crashes(3)
         .lose_unsynced()
         .pauses(1)
+}
+
+fn bad_network(longest_delay: Duration) -> Faults {
+    let faults = Faults::none().loss(0.2).duplication(0.2);
+    faults.delay(ms(1)..longest_delay)
 }
 
 fn contract() -> Specification<Server> {
@@ -67,13 +72,18 @@ fn any_request(g: &mut Generator<Server>) -> Option<Request> {
     let to = *g.random().pick(&SERVERS);
     Some(match (g.random().below(10), g.retry()) {
         (0, Some(earlier)) => earlier.clone(),
-        (..6, _) => Request::Move { shard, to },
+        (..6, _) => move_to(shard, to),
         _ => add(&key, g.random().below(4), 100 + g.number() as u64),
     })
 }
 
-fn servers() -> Scenario<Server> {
-    contract().scenario().client_patience(PATIENCE)
+fn servers(promise: &str) -> Scenario<Server> {
+    let scenario = contract().scenario().promise(promise);
+    scenario.client_patience(PATIENCE)
+}
+
+fn busy_servers(promise: &str) -> Scenario<Server> {
+    servers(promise).workload(|w| BUSY.draw(w))
 }
 
 fn add(key: &str, amount: u64, id: u64) -> Request {
@@ -84,6 +94,10 @@ fn add(key: &str, amount: u64, id: u64) -> Request {
 fn get(key: &str) -> Request {
     let key = key.to_owned();
     Request::Get { key }
+}
+
+fn move_to(shard: usize, to: NodeId) -> Request {
+    Request::Move { shard, to }
 }
 
 fn others(server: NodeId) -> [NodeId; 2] {
@@ -140,7 +154,7 @@ impl Traffic {
                 let [next, last] = others(owner);
                 let back = if previous == owner { next } else { previous };
                 let to = *random.pick(&[back, back, back, next, next, last, last, owner]);
-                Request::Move { shard, to }
+                move_to(shard, to)
             } else if self.repeats_ids && !adds.is_empty() && random.chance(0.25) {
                 let (its_shard, repeated) = random.pick(&adds).clone();
                 shard = its_shard;
@@ -181,9 +195,18 @@ impl Traffic {
     }
 }
 
-fn recovers_without_pauses(sim: &mut Sim) {
-    owners_were_prompt(sim);
-    sim.recover();
+/// One client fills shard 0 with this many keys, and moves it this often. Returns its last owner.
+fn fill_and_move(w: &mut Workload<Request>, keys: u64, moves: u64) -> NodeId {
+    let mut owner = first_owner(0);
+    for id in 0..keys {
+        w.ask(0, owner, add(&format!("a{id}"), 1, id));
+    }
+    for _ in 0..moves {
+        let to = *w.random().pick(&others(owner));
+        w.ask(0, owner, move_to(0, to));
+        owner = to;
+    }
+    owner
 }
 
 fn detours(faults: Faults, check: fn(&mut Sim)) -> Detours<Server> {
@@ -191,10 +214,7 @@ fn detours(faults: Faults, check: fn(&mut Sim)) -> Detours<Server> {
         Some(match random.below(4) {
             0 => get(KEYS[0]),
             1 => add(KEYS[0], 10, 100 + number as u64),
-            _ => Request::Move {
-                shard: 0,
-                to: *random.pick(&SERVERS),
-            },
+            _ => move_to(0, *random.pick(&SERVERS)),
         })
     })
 }
@@ -202,8 +222,7 @@ fn detours(faults: Faults, check: fn(&mut Sim)) -> Detours<Server> {
 #[test]
 fn each_server_serves_its_own_shards() {
     let traffic = Traffic { moves: 0.0, ..BUSY };
-    servers()
-        .promise("each server serves its own shards, and sends clients on for the others")
+    servers("each server serves its own shards, and sends clients on for the others")
         .workload(move |w| traffic.draw(w))
         .operations(1, 8)
         .seeds(60)
@@ -222,8 +241,7 @@ fn the_new_owner_serves_the_shard_by_itself() {
         repeats_ids: false,
         ..BUSY
     };
-    servers()
-        .promise("once a move is done, the new owner serves the shard by itself")
+    servers("once a move is done, the new owner serves the shard by itself")
         .workload(move |w| traffic.draw(w))
         .operations(1, 8)
         .seeds(150)
@@ -233,11 +251,7 @@ fn the_new_owner_serves_the_shard_by_itself() {
             owners_serve_alone(sim);
             totals_are_kept(sim);
             // Nor may the owner depend on something that expires.
-            let silence = if sim.random().chance(0.1) {
-                secs(20)
-            } else {
-                ms(0)
-            };
+            let silence = secs(if sim.random().chance(0.1) { 20 } else { 0 });
             cut_all_links(sim);
             sim.run_for(silence);
             owners_serve_alone(sim);
@@ -251,8 +265,7 @@ fn a_repeated_add_counts_once_after_a_move() {
         moves: 0.3,
         ..BUSY
     };
-    servers()
-        .promise("an Add that is repeated after a move counts once, and gets its first answer")
+    servers("an Add that is repeated after a move counts once, and gets its first answer")
         .workload(move |w| traffic.draw(w))
         .operations(2, 10)
         .seeds(100)
@@ -264,9 +277,7 @@ fn a_repeated_add_counts_once_after_a_move() {
 
 #[test]
 fn clients_can_use_a_shard_while_it_moves() {
-    servers()
-        .promise("the servers answer like one store while a shard moves")
-        .workload(|w| BUSY.draw(w))
+    busy_servers("the servers answer like one store while a shard moves")
         .operations(2, 10)
         .spacing(ms(2))
         .seeds(400)
@@ -280,146 +291,150 @@ fn clients_can_use_a_shard_while_it_moves() {
 
 #[test]
 fn nothing_is_lost_in_a_large_shard_or_in_many_moves() {
-    servers()
-        .promise("a shard keeps every total and every id, however many there are and however often it moves")
-        .check(|sim| {
-            let mut owner = first_owner(0);
-            let mut travel = |sim: &mut Sim, moves: usize| {
-                for step in 0..moves {
-                    let to = others(owner)[step / 3 % 2];
-                    follow(sim, owner, &Request::Move { shard: 0, to });
-                    owner = to;
-                }
-                owner
-            };
-            let extremes = [add("", 0, 0), add("g", 1 << 63, u64::MAX), add("a \"ä\"", 1, 1 << 32)];
-            // Each key changes again, so that a repeated id must get an answer that is no longer the total.
-            let sequels = [add("", 1, 2_001), add("g", 1, 2_002), add("a \"ä\"", 0, 2_003)];
-            for request in extremes.iter().chain(&sequels) {
-                follow(sim, first_owner(0), request);
+    servers(
+        "a shard keeps every total and every id, however many there are and however often it moves",
+    )
+    .check(|sim| {
+        let mut owner = first_owner(0);
+        let mut travel = |sim: &mut Sim, moves: usize| {
+            for step in 0..moves {
+                let to = others(owner)[step / 3 % 2];
+                follow(sim, owner, &move_to(0, to));
+                owner = to;
             }
-            // A mistake with one of these gets a shorter story here than at the end.
-            ids_are_kept(sim);
-            let filled = travel(sim, 270);
-            sim.run_for(secs(400));
-            for id in 1..=1_030 {
-                follow(sim, filled, &add(&format!("a{}", id % 135), id, id));
-            }
-            travel(sim, 4);
-            ids_are_kept(sim);
-        });
+            owner
+        };
+        let extremes = [
+            add("", 0, 0),
+            add("g", 1 << 63, u64::MAX),
+            add("a \"ä\"", 1, 1 << 32),
+        ];
+        // Each key changes again, so that a repeated id must get an answer that is no longer the total.
+        let sequels = [
+            add("", 1, 2_001),
+            add("g", 1, 2_002),
+            add("a \"ä\"", 0, 2_003),
+        ];
+        for request in extremes.iter().chain(&sequels) {
+            follow(sim, first_owner(0), request);
+        }
+        // A mistake with one of these gets a shorter story here than at the end.
+        ids_are_kept(sim);
+        let filled = travel(sim, 270);
+        sim.run_for(secs(400));
+        for id in 1..=1_030 {
+            follow(sim, filled, &add(&format!("a{}", id % 135), id, id));
+        }
+        travel(sim, 4);
+        ids_are_kept(sim);
+    });
 }
 
 #[test]
 fn a_move_ends_despite_lost_messages() {
     let faults = Faults::none().loss(0.2).partitions(1).one_way_partitions(1);
-    servers()
-        .promise("a move ends, with one owner and all data, even if messages are lost")
-        .workload(|w| BUSY.draw(w))
+    busy_servers("a move ends, with one owner and all data, even if messages are lost")
         .faults(faults.clone().partition_for(ms(20)..ms(500)))
         .operations(1, 8)
         .seeds(250)
         .schedules(300)
-        .detours(detours(faults, recovers_without_pauses).runs(150))
-        .check(recovers_without_pauses);
+        .detours(detours(faults, Sim::recover).runs(150))
+        .check(Sim::recover);
 }
 
 #[test]
 fn a_stuck_move_blocks_only_its_own_shard() {
-    servers()
-        .promise("while a move is stuck, other shards are served, and its own shard has at most one owner")
-        .workload(|_| {})
-        .seeds(250)
-        .check(|sim| {
-            let random = &mut sim.random();
-            let mut shards: Vec<usize> = (0..SHARDS).collect();
-            random.shuffle(&mut shards);
-            let (shard, bystander) = (shards[0], shards[1]);
-            // A first move shows how long this design takes, so that the fault can hit any step of the second.
-            let from = *random.pick(&others(first_owner(shard)));
-            let begun = sim.now();
-            follow(sim, first_owner(shard), &Request::Move { shard, to: from });
-            let takes = (sim.now() - begun).as_micros() as u64;
-            let to = *random.pick(&others(from));
-            sim.request(from, Request::Move { shard, to });
-            if random.chance(0.3) && first_owner(shards[2]) == from {
-                sim.request(from, Request::Move { shard: shards[2], to });
+    servers(
+        "while a move is stuck, other shards are served, and its own shard has at most one owner",
+    )
+    .workload(|_| {})
+    .seeds(250)
+    .check(|sim| {
+        let random = &mut sim.random();
+        let mut shards: Vec<usize> = (0..SHARDS).collect();
+        random.shuffle(&mut shards);
+        let (shard, bystander) = (shards[0], shards[1]);
+        // A first move shows how long this design takes, so that the fault can hit any step of the second.
+        let from = *random.pick(&others(first_owner(shard)));
+        let begun = sim.now();
+        follow(sim, first_owner(shard), &move_to(shard, from));
+        let takes = (sim.now() - begun).as_micros() as u64;
+        let to = *random.pick(&others(from));
+        sim.request(from, move_to(shard, to));
+        if random.chance(0.3) && first_owner(shards[2]) == from {
+            sim.request(from, move_to(shards[2], to));
+        }
+        sim.run_for(Duration::from_micros(random.below(takes + 1)));
+        match random.below(5) {
+            0 => sim.crash(to),
+            1 => sim.cut(&others(to), &[to]),
+            2 => sim.cut(&others(from), &[from]),
+            3 => sim.isolate(to),
+            _ => sim.isolate(from),
+        }
+        match random.below(5) {
+            0 => {
+                sim.crash(from);
+                sim.restart(from);
             }
-            sim.run_for(Duration::from_micros(random.below(takes + 1)));
-            match random.below(5) {
-                0 => sim.crash(to),
-                1 => sim.cut(&others(to), &[to]),
-                2 => sim.cut(&others(from), &[from]),
-                3 => sim.isolate(to),
-                _ => sim.isolate(from),
-            }
-            match random.below(5) {
-                0 => {
-                    sim.crash(from);
-                    sim.restart(from);
-                }
-                // The shard may move on, while its old owner still waits to hear that it has arrived.
-                1 => {
-                    let third = SERVERS[3 - from.index() - to.index()];
-                    for (server, to) in [(to, third), (from, to)] {
-                        sim.run_for(ms(15));
-                        sim.request(server, Request::Move { shard, to });
-                    }
-                }
-                _ => {}
-            }
-            let longest = if random.chance(0.1) { 70_000 } else { 3_000 };
-            for wait in [ms(5), ms(random.below(longest))] {
-                sim.run_for(wait);
-                for (writer, reader) in [(to, from), (from, to)] {
-                    sim.request(writer, new_add(sim, KEYS[shard]));
+            // The shard may move on, while its old owner still waits to hear that it has arrived.
+            1 => {
+                let third = SERVERS[3 - from.index() - to.index()];
+                for (server, to) in [(to, third), (from, to)] {
                     sim.run_for(ms(15));
-                    sim.request(reader, get(KEYS[shard]));
-                    sim.run_for(ms(15));
-                }
-                let owner = first_owner(bystander);
-                if sim.is_up(owner) {
-                    let situation = format!("during a move of shard {shard}");
-                    serves(sim, owner, bystander, &situation);
+                    sim.request(server, move_to(shard, to));
                 }
             }
-            sim.recover();
-        });
+            _ => {}
+        }
+        let longest = if random.chance(0.1) { 70_000 } else { 3_000 };
+        for wait in [ms(5), ms(random.below(longest))] {
+            sim.run_for(wait);
+            for (writer, reader) in [(to, from), (from, to)] {
+                sim.request(writer, new_add(sim, KEYS[shard]));
+                sim.run_for(ms(15));
+                sim.request(reader, get(KEYS[shard]));
+                sim.run_for(ms(15));
+            }
+            let owner = first_owner(bystander);
+            if sim.is_up(owner) {
+                let situation = format!("during a move of shard {shard}");
+                serves(sim, owner, bystander, &situation);
+            }
+        }
+        sim.recover();
+    });
 }
 
 #[test]
 fn a_shard_can_return_before_its_move_is_answered() {
-    servers()
-        .promise("a Move that has changed the owner is answered with Done")
+    servers("a Move that has changed the owner is answered with Done")
         .workload(|_| {})
         .seeds(600)
-        .check(|sim| {
-            scripts::returns_early(sim);
-            sim.run_for(2 * SOON);
-            sim.recover();
-        });
+        .check(scripts::returns_early);
 }
 
+/// A design may send such a shard in pieces.
 #[test]
 fn a_large_shard_arrives_whole() {
-    servers()
+    contract()
+        .faults(bad_network(ms(20)))
+        .standard()
         .promise("a shard with many keys arrives whole, even over a bad network")
-        .workload(|_| {})
-        .faults(
-            Faults::none()
-                .loss(0.2)
-                .duplication(0.2)
-                .delay(ms(1)..ms(20)),
-        )
-        .seeds(24)
+        .client_patience(PATIENCE)
+        .workload(|w| {
+            let keys = *w.random().pick(&[20, 70, 135]);
+            fill_and_move(w, keys, 4);
+        })
+        .seeds(48)
         .schedules(0)
-        .check(scripts::moves_many_keys);
+        .detours(detours(bad_network(ms(20)), Sim::recover).runs(0))
+        .check(Sim::recover);
 }
 
 #[test]
 fn clients_can_write_while_a_stuck_move_resumes() {
-    servers()
-        .promise("the servers answer like one store while a stuck move resumes")
+    servers("the servers answer like one store while a stuck move resumes")
         .workload(|_| {})
         .faults(Faults::none().loss(0.25))
         .seeds(600)
@@ -429,52 +444,40 @@ fn clients_can_write_while_a_stuck_move_resumes() {
 
 #[test]
 fn other_moves_do_not_disturb_a_stuck_one() {
-    servers()
-        .promise("a stuck move ends with all data, whatever moved before it")
+    servers("a stuck move ends with all data, whatever moved before it")
         .workload(|_| {})
         .seeds(600)
-        .check(|sim| {
-            scripts::gets_stuck_after_other_moves(sim);
-            recovers_without_pauses(sim);
-        });
+        .check(scripts::gets_stuck_after_other_moves);
 }
 
 #[test]
 fn late_and_duplicate_messages_change_nothing() {
     let faults = Faults::none().duplication(0.4).delay(ms(1)..ms(80));
-    servers()
-        .promise("a message from an earlier move changes neither the data nor the owner")
-        .workload(|w| BUSY.draw(w))
+    busy_servers("a message from an earlier move changes neither the data nor the owner")
         .faults(faults.clone())
         .operations(2, 10)
         .seeds(500)
         .schedules(300)
-        .detours(detours(faults, recovers_without_pauses).runs(200))
-        .check(recovers_without_pauses);
+        .detours(detours(faults, Sim::recover).runs(200))
+        .check(Sim::recover);
 }
 
 #[test]
 fn a_message_from_many_moves_ago_changes_nothing() {
     let faults = Faults::none().duplication(0.2);
-    servers()
+    contract()
+        .faults(faults.clone().duplicates_after(secs(4)..secs(8)))
+        .standard()
         .promise("a duplicate changes nothing, however often the shard has moved since")
-        .workload(|_| {})
-        .faults(faults.duplicates_after(secs(4)..secs(8)))
-        .seeds(12)
+        .workload(|w| {
+            let moves = w.random().within(20..90);
+            let owner = fill_and_move(w, 0, moves);
+            w.ask(0, owner, add(KEYS[0], 1, 1));
+        })
+        .seeds(24)
         .schedules(0)
-        .check(|sim| {
-            let random = &mut sim.random();
-            let mut owner = first_owner(0);
-            for _ in 0..random.within(20..90) {
-                let to = *random.pick(&others(owner));
-                follow(sim, owner, &Request::Move { shard: 0, to });
-                owner = to;
-            }
-            follow(sim, owner, &add(KEYS[0], 1, 1));
-            sim.heal();
-            sim.run_for(secs(8) + SOON);
-            sim.recover();
-        });
+        .detours(detours(faults, Sim::recover).runs(0))
+        .check(Sim::recover);
 }
 
 /// All servers lose power right after a move is done, and at first only the new owner comes back.
@@ -482,7 +485,7 @@ fn survives_a_power_cut(sim: &mut Sim) {
     let random = &mut sim.random();
     let shard = used_shards(sim).first().copied().unwrap_or(0);
     let [first, to] = [(); 2].map(|()| *random.pick(&SERVERS));
-    follow(sim, first, &Request::Move { shard, to });
+    follow(sim, first, &move_to(shard, to));
     // Ids must not expire. A week costs nothing while no server runs.
     let outage = secs(if random.chance(0.1) { 7 * 86_400 } else { 0 });
     for outage in [ms(0), outage] {
@@ -495,11 +498,8 @@ fn survives_a_power_cut(sim: &mut Sim) {
         sim.restart(to);
         serves(sim, to, shard, "after a restart, while the others are down");
         // It changes no total, and no later write takes its id along to the disk.
-        follow(
-            sim,
-            to,
-            &add(KEYS[shard], 0, 5_000 + sim.history().len() as u64),
-        );
+        let id = 5_000 + sim.history().len() as u64;
+        follow(sim, to, &add(KEYS[shard], 0, id));
     }
     sim.heal();
     sim.run_for(SOON);
@@ -511,12 +511,10 @@ fn survives_a_power_cut(sim: &mut Sim) {
 fn a_move_survives_crashes() {
     let faults = Faults::none().crashes(3).lose_unsynced();
     let check = |sim: &mut Sim| {
-        recovers_without_pauses(sim);
+        sim.recover();
         survives_a_power_cut(sim);
     };
-    servers()
-        .promise("a shard keeps its data and has one owner, even if servers crash during a move")
-        .workload(|w| BUSY.draw(w))
+    busy_servers("a shard keeps its data and has one owner, even if servers crash during a move")
         .faults(faults.clone().down_for(ms(1)..ms(80)))
         .operations(1, 8)
         .seeds(200)
@@ -527,15 +525,9 @@ fn a_move_survives_crashes() {
 
 #[test]
 fn a_move_can_be_repeated_after_a_crash() {
-    servers()
-        .promise("a Move that a crash has cut short can be requested again")
-        .workload(|w| BUSY.draw(w))
-        .faults(
-            Faults::none()
-                .crashes(1)
-                .lose_unsynced()
-                .down_for(ms(1)..ms(80)),
-        )
+    let faults = Faults::none().crashes(1).lose_unsynced();
+    busy_servers("a Move that a crash has cut short can be requested again")
+        .faults(faults.down_for(ms(1)..ms(80)))
         .operations(1, 3)
         .seeds(200)
         .schedules(200)
@@ -548,15 +540,8 @@ fn a_move_can_be_repeated_after_a_crash() {
 
 #[test]
 fn a_restart_repeats_no_finished_move() {
-    servers()
-        .promise("a restart changes no owner, however the earlier moves went")
-        .workload(|w| BUSY.draw(w))
-        .faults(
-            Faults::none()
-                .loss(0.2)
-                .duplication(0.2)
-                .delay(ms(1)..ms(80)),
-        )
+    busy_servers("a restart changes no owner, however the earlier moves went")
+        .faults(bad_network(ms(80)))
         .operations(2, 6)
         .seeds(1_200)
         .schedules(200)
@@ -573,24 +558,19 @@ fn a_restart_repeats_no_finished_move() {
 #[test]
 fn a_message_from_a_stuck_move_creates_no_second_owner() {
     let faults = Faults::none().duplication(0.5);
-    servers()
-        .promise("a shard has one owner, even if a message of a stuck move arrives seconds later")
+    servers("a shard has one owner, even if a message of a stuck move arrives seconds later")
         .workload(|_| {})
         .faults(faults.duplicates_after(secs(6)..secs(12)))
         .seeds(40)
         .schedules(0)
         .check(|sim| {
             let random = &mut sim.random();
-            let shard = any_shard(random);
-            let from = first_owner(shard);
-            let to = *random.pick(&others(from));
+            let (shard, from, to) = scripts::any_move(random);
             // `to` misses the originals, so whatever the servers decide after its restart overtakes the duplicates.
-            sim.request(from, Request::Move { shard, to });
+            sim.request(from, move_to(shard, to));
             sim.run_for(Duration::from_micros(500 + 2_000 * random.below(2)));
             sim.crash(to);
             sim.run_for(ms(random.below(12_000)));
-            sim.heal();
-            sim.run_for(secs(12) + SOON);
             sim.recover();
         });
 }
@@ -608,6 +588,6 @@ fn every_promise_holds_whatever_goes_wrong() {
         .spacing(ms(20))
         .seeds(1_000)
         .schedules(100)
-        .detours(detours(all_faults(), Simulation::recover).runs(600))
-        .check(Simulation::recover);
+        .detours(detours(all_faults(), Sim::recover).runs(600))
+        .check(Sim::recover);
 }

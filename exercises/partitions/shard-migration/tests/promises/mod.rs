@@ -6,10 +6,12 @@ use std::time::Duration;
 use shard_migration::Server;
 use shard_migration::api::{PROMPTLY, Request, Response, SOON, first_owner, shard_of};
 use simulator::history::{CallRecord, History, LinearizabilityError};
-use simulator::{NodeId, Simulation, Time, assert_kept, broken, in_words, ms, suite_is_at_fault};
+use simulator::{
+    Blame, NodeId, Simulation, Time, assert_kept, broken, in_words, ms, suite_is_at_fault,
+};
 
 use crate::one_store::linearizable;
-use crate::{KEYS, SERVERS, add, get, others};
+use crate::{KEYS, SERVERS, add, get, move_to, others};
 
 pub type Sim = Simulation<Server>;
 type Call = CallRecord<Request, Response>;
@@ -136,22 +138,24 @@ pub fn answers_are_true(sim: &Sim) {
 pub fn owners_answer(sim: &Sim) {
     let (history, periods) = (sim.history(), sim.stable_periods());
     for (call, response, took) in calls_to_owners(&history, same_shard) {
-        if periods
-            .iter()
-            .any(|(start, end, _)| *start <= call.called && call.called + PROMPTLY < *end)
-        {
-            was_prompt(call, took);
-        }
-        assert_kept!(
+        let (blame, instead) = match response {
+            _ if is_move(call) => continue,
+            Response::Value(_) if took <= PROMPTLY || !was_running(sim, call) => continue,
+            Response::Value(_) => (
+                Blame::missed_deadline(call),
+                format!("after {}", in_words(took)),
+            ),
+            _ => (Blame::wrong_answer(call), said(response)),
+        };
+        broken!(
             OWNER_SERVES,
-            is_move(call) || matches!(response, Response::Value(_)),
-            "Expected {} to answer {} at {} with Value, because it owns shard {} and no move of it is in progress; it \
-             answered {}.",
+            blame => "Expected {} to answer {} at {} with Value within {}, because it owns shard {} and no move of it is in \
+             progress; it answered {instead}.",
             call.node,
             words(&call.request),
             call.called,
+            in_words(PROMPTLY),
             shard_in(&call.request),
-            said(response),
         );
     }
     let Some((Time::ZERO, end, faults)) = periods.first() else {
@@ -163,7 +167,7 @@ pub fn owners_answer(sim: &Sim) {
         assert_kept!(
             "without faults, the owner carries out a Move",
             !is_move(call) || response == Response::Done || !is_faultless(call.called + took),
-            "Expected the owner, {}, to answer {} with Done while nothing is wrong; it answered {}.",
+            Blame::wrong_answer(call) => "Expected the owner, {}, to answer {} with Done while nothing is wrong; it answered {}.",
             call.node,
             words(&call.request),
             said(response),
@@ -171,22 +175,13 @@ pub fn owners_answer(sim: &Sim) {
     }
 }
 
-/// For runs without pauses, in which no fault excuses an owner.
-pub fn owners_were_prompt(sim: &Sim) {
-    calls_to_owners(&sim.history(), same_shard).for_each(|(call, _, took)| was_prompt(call, took));
-}
-
-fn was_prompt(call: &Call, took: Duration) {
-    assert_kept!(
-        OWNER_SERVES,
-        is_move(call) || took <= PROMPTLY,
-        "Expected {} to answer {} within {}, because it owns shard {} and no move of it is in progress; it took {}.",
-        call.node,
-        words(&call.request),
-        in_words(PROMPTLY),
-        shard_in(&call.request),
-        in_words(took),
-    );
+/// Whether the server of a call ran without a pause for the time that it has to answer.
+fn was_running(sim: &Sim, call: &Call) -> bool {
+    let changes = sim.fault_changes();
+    let first = changes.partition_point(|(at, _)| *at <= call.called) - 1;
+    changes[first..]
+        .iter()
+        .all(|(at, faults)| *at > call.called + PROMPTLY || faults.is_running(call.node))
 }
 
 /// A server that executes a new `Add` while it is cut off is the owner, so a `Move` to it must have taken effect.
@@ -203,7 +198,7 @@ pub fn only_moves_make_owners(sim: &Sim) {
         });
         let earlier = || history.calls().take_while(|it| it.called <= at);
         let may_have_moved = |it: &Call| {
-            it.request == Request::Move { shard, to }
+            it.request == move_to(shard, to)
                 && !matches!(it.outcome.response(), Some(Response::TryAt(_)))
         };
         assert_kept!(
@@ -212,6 +207,7 @@ pub fn only_moves_make_owners(sim: &Sim) {
                 || to == first_owner(shard)
                 || earlier().any(may_have_moved)
                 || earlier().filter(|it| it.request == call.request).count() > 1,
+            Blame::wrong_answer(call) =>
             "Expected a `Move shard={shard} to={to}` to get Done, because {to} served the shard by itself at {at}; none did. \
              TryAt says that a call had no effect.",
         );
@@ -222,12 +218,8 @@ pub fn only_moves_make_owners(sim: &Sim) {
 pub fn await_moves(sim: &mut Sim, since: Time) {
     // In a detour, the workload's clients go on with their next requests.
     loop {
-        let end = sim
-            .history()
-            .calls()
-            .map(|call| call.called)
-            .fold(since, Time::max)
-            + SOON;
+        let history = sim.history();
+        let end = history.calls().map(|it| it.called).fold(since, Time::max) + SOON;
         if sim.now() >= end {
             return sim.await_answers();
         }
@@ -245,7 +237,7 @@ pub fn shards_are_usable(sim: &mut Sim) {
     let random = &mut sim.random();
     for shard in used_shards(sim) {
         let [first, to] = [(); 2].map(|()| *random.pick(&SERVERS));
-        follow(sim, first, &Request::Move { shard, to });
+        follow(sim, first, &move_to(shard, to));
         serves(sim, to, shard, "after the move");
     }
 }

@@ -1,13 +1,13 @@
 //! Moves in situations that random runs seldom bring about.
 
-use shard_migration::api::{PROMPTLY, Request, SOON, first_owner, shard_of};
+use shard_migration::api::{PROMPTLY, Request, SOON, first_owner};
 use simulator::{NodeId, Random, ms};
 
-use crate::promises::{Sim, await_moves, follow, ids_are_kept, new_add, serves, totals_are_kept};
-use crate::{KEYS, SERVERS, add, any_shard, get, others};
+use crate::promises::{Sim, await_moves, follow, new_add, serves, totals_are_kept};
+use crate::{KEYS, SERVERS, any_shard, get, move_to, others};
 
 /// A shard, its owner, and another server.
-fn any_move(random: &mut Random) -> (usize, NodeId, NodeId) {
+pub fn any_move(random: &mut Random) -> (usize, NodeId, NodeId) {
     let shard = any_shard(random);
     let from = first_owner(shard);
     (shard, from, *random.pick(&others(from)))
@@ -20,17 +20,14 @@ pub fn returns_early(sim: &mut Sim) {
     // Counting messages finds each step of a design, however short it is.
     let most = *random.pick(&[4, 12]);
     let messages = sim.messages() + 1 + random.below(most);
-    sim.request(from, Request::Move { shard, to });
+    sim.request(from, move_to(shard, to));
     let _ = sim.run_until(|sim| sim.messages() >= messages, ms(200));
     sim.isolate(to);
     sim.request(to, new_add(sim, KEYS[shard]));
     sim.run_for(PROMPTLY);
     // Calls that the old owner holds back, or gives up on, meet the shard again when it returns.
     if random.chance(0.5) {
-        let next = Request::Move {
-            shard,
-            to: *random.pick(&SERVERS),
-        };
+        let next = move_to(shard, *random.pick(&SERVERS));
         let requests = [new_add(sim, KEYS[shard]), new_add(sim, KEYS[shard]), next];
         let request = random.pick(&requests).clone();
         sim.request(from, request);
@@ -43,31 +40,11 @@ pub fn returns_early(sim: &mut Sim) {
         .pick(&[&[to, from][..], &[to, third, from]])
         .windows(2)
     {
-        sim.request(hop[0], Request::Move { shard, to: hop[1] });
+        sim.request(hop[0], move_to(shard, hop[1]));
         sim.run_for(ms(random.within(2..8)));
     }
-}
-
-/// A design may send such a shard in pieces.
-pub fn moves_many_keys(sim: &mut Sim) {
-    let random = &mut sim.random();
-    let keys = (0..).map(|number| format!("a{number}"));
-    let keys = keys.filter(|key| shard_of(key) == 0);
-    let mut owner = first_owner(0);
-    for (id, key) in (0..*random.pick(&[20, 70, 135])).zip(keys) {
-        follow(sim, owner, &add(&key, 1, id));
-    }
-    for _ in 0..4 {
-        let to = *random.pick(&others(owner));
-        let call = sim.request(owner, Request::Move { shard: 0, to });
-        let _ = sim.run_until(|sim| sim.response(call).is_some(), ms(1_000));
-        owner = to;
-    }
-    sim.heal();
-    sim.run_for(ms(40));
-    await_moves(sim, sim.now());
-    totals_are_kept(sim);
-    ids_are_kept(sim);
+    sim.run_for(2 * SOON);
+    sim.recover();
 }
 
 /// A partition stops a move. It ends just before a round time, when the servers' slow timers fire, and clients write at both
@@ -75,7 +52,7 @@ pub fn moves_many_keys(sim: &mut Sim) {
 pub fn resumes_under_writes(sim: &mut Sim) {
     let random = &mut sim.random();
     let (shard, from, to) = any_move(random);
-    sim.request(from, Request::Move { shard, to });
+    sim.request(from, move_to(shard, to));
     if random.chance(0.5) {
         sim.run_for(ms(random.below(4)));
     }
@@ -101,12 +78,12 @@ pub fn gets_stuck_after_other_moves(sim: &mut Sim) {
         let shard = *random.pick(&shards);
         let to = *random.pick(&others(owners[shard]));
         follow(sim, owners[shard], &new_add(sim, KEYS[shard]));
-        follow(sim, owners[shard], &Request::Move { shard, to });
+        follow(sim, owners[shard], &move_to(shard, to));
         owners[shard] = to;
         sim.run_for(ms(*random.pick(&[0, 0, 5, 300])));
     }
     let to = *random.pick(&others(owners[0]));
-    sim.request(owners[0], Request::Move { shard: 0, to });
+    sim.request(owners[0], move_to(0, to));
     sim.run_for(ms(*random.pick(&[0, 0, 0, 1, 2, 3])));
     let lonely = *random.pick(&[to, owners[0]]);
     match random.below(4) {
@@ -119,14 +96,14 @@ pub fn gets_stuck_after_other_moves(sim: &mut Sim) {
         sim.run_for(ms(random.below(longest)));
         let shard = *random.pick(&shards);
         let [server, to] = [(); 2].map(|()| *random.pick(&SERVERS));
-        let requests = [new_add(sim, KEYS[shard]), Request::Move { shard, to }];
+        let requests = [new_add(sim, KEYS[shard]), move_to(shard, to)];
         sim.request(server, random.pick(&requests).clone());
         sim.run_for(ms(5));
     }
     if random.chance(0.3) {
         heals_while_busy(sim, random, owners[0]);
     }
-    sim.heal();
+    sim.recover();
 }
 
 /// Moves of another shard keep a server busy from the moment when the fault ends. They must not put off the calls that were waiting.
@@ -136,13 +113,7 @@ fn heals_while_busy(sim: &mut Sim, random: &mut Random, busy: NodeId) {
     let ends = [busy, *random.pick(&others(busy))];
     sim.heal();
     let healed = sim.now();
-    sim.request(
-        first_owner(OTHER_SHARD),
-        Request::Move {
-            shard: OTHER_SHARD,
-            to: busy,
-        },
-    );
+    sim.request(first_owner(OTHER_SHARD), move_to(OTHER_SHARD, busy));
     sim.run_for(ms(3));
     let mut last = None;
     for turn in 0.. {
@@ -151,13 +122,7 @@ fn heals_while_busy(sim: &mut Sim, random: &mut Random, busy: NodeId) {
         }
         if last.is_none_or(|call| sim.response(call).is_some()) {
             let to = ends[1 - turn % 2];
-            last = Some(sim.request(
-                ends[turn % 2],
-                Request::Move {
-                    shard: OTHER_SHARD,
-                    to,
-                },
-            ));
+            last = Some(sim.request(ends[turn % 2], move_to(OTHER_SHARD, to)));
         }
         sim.run_for(pace);
     }
@@ -169,7 +134,7 @@ pub fn crowds(sim: &mut Sim) {
     let server = *random.pick(&SERVERS);
     for _ in 0..20 {
         let to = *random.pick(&SERVERS);
-        sim.request(server, Request::Move { shard: 0, to });
+        sim.request(server, move_to(0, to));
         sim.request(server, get(KEYS[0]));
     }
     await_moves(sim, sim.now());
@@ -185,10 +150,7 @@ pub fn repeats_an_unanswered_move(sim: &mut Sim) {
         .filter(|call| call.outcome.response().is_none());
     for call in unanswered.rev() {
         if let Request::Move { shard, to } = call.request {
-            let away = Request::Move {
-                shard,
-                to: others(to)[0],
-            };
+            let away = move_to(shard, others(to)[0]);
             follow(sim, others(call.node)[0], &away);
             follow(sim, call.node, &call.request);
             return serves(sim, to, shard, "after the move");
