@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use simulator::{
-    Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Simulation, Specification,
-    Time, Workload, assert_kept, broken, in_words, ms, secs, specification,
+    Blame, Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Simulation,
+    Specification, Time, Workload, assert_kept, broken, ms, secs, specification,
 };
 use stale_cache::Shop;
 use stale_cache::api::{
@@ -31,12 +31,9 @@ const IS_CACHED: &str = "in a healthy shop, 100 Gets cause at most ten database 
 fn contract() -> Specification<Machine<Shop>> {
     specification(Machine::new)
         .names(&["db", "cache", "web-a", "web-b"])
-        .requests(|g| {
-            let (item, price) = (any_item(g)?, g.value());
-            Some(*g.random().pick(&[get(item), put(item, price)]))
-        })
-        .reads(|g| any_item(g).map(get))
-        // A design may serve the calls for one item in turn. `a_crowd_is_served` has more clients, with different items.
+        .requests(|g| any_request(any_item(g), g))
+        .reads(|g| WEB.contains(&g.node()).then(|| get(any_item(g))))
+        // A design may serve the calls for one item in turn. The quiet day has more clients, with different items.
         .clients(8)
         .max_requests(1_500)
         .faults(all_faults().skew(secs(10)))
@@ -50,29 +47,33 @@ fn contract() -> Specification<Machine<Shop>> {
 }
 
 fn all_faults() -> Faults {
-    Faults::none()
+    crashes(3, &[CACHE, WEB[0], WEB[1]], ms(60))
         .loss(0.1)
         .duplication(0.1)
         .delay(ms(1)..ms(80))
         .partitions(1)
         .one_way_partitions(1)
-        .crashes_of(3, [CACHE, WEB[0], WEB[1]])
-        .down_for(ms(1)..ms(60))
-        .lose_unsynced()
         .pauses(1)
 }
 
-fn shop() -> Scenario<Machine<Shop>> {
-    contract()
-        .scenario()
-        .operation_is_a("call")
-        .client_patience(secs(30))
+fn crashes(most: u32, nodes: &[NodeId], longest: Duration) -> Faults {
+    let crashes = Faults::none().crashes_of(most, nodes.to_vec());
+    crashes.down_for(ms(1)..longest).lose_unsynced()
 }
 
-/// Draws the item of a request to a web server. Small runs have one item, so that their calls meet.
-fn any_item(g: &mut Generator<Machine<Shop>>) -> Option<u64> {
-    let item = if g.size() < 100 { ITEM } else { g.key() };
-    WEB.contains(&g.node()).then_some(item)
+fn shop(promise: &str) -> Scenario<Machine<Shop>> {
+    let scenario = contract().scenario().promise(promise);
+    scenario.operation_is_a("call").client_patience(secs(30))
+}
+
+/// Small runs have one item, so that their calls meet.
+fn any_item(g: &mut Generator<Machine<Shop>>) -> u64 {
+    if g.size() < 100 { ITEM } else { g.key() }
+}
+
+fn any_request(item: u64, g: &mut Generator<Machine<Shop>>) -> Option<Request> {
+    let requests = [get(item), put(item, g.value())];
+    WEB.contains(&g.node()).then(|| *g.random().pick(&requests))
 }
 
 fn get(item: u64) -> Request {
@@ -157,12 +158,8 @@ fn item_of(request: Request) -> u64 {
 fn items(sim: &Sim) -> Vec<u64> {
     let is_used = |item: &u64| *item == ITEM || sim.calls().any(|(_, it, _)| item_of(*it) == *item);
     let others = unanswered_puts(sim).filter(|item| !ODD_ITEMS.contains(item));
-    let others: BTreeSet<u64> = others.take(3).collect();
-    ODD_ITEMS
-        .into_iter()
-        .filter(is_used)
-        .chain(others)
-        .collect()
+    let odd = ODD_ITEMS.into_iter().filter(is_used);
+    odd.chain(BTreeSet::from_iter(others.take(3))).collect()
 }
 
 /// The items of the `Put`s that have no answer, latest first.
@@ -173,14 +170,6 @@ fn unanswered_puts(sim: &Sim) -> impl Iterator<Item = u64> {
         .map(|(_, request, _)| item_of(*request))
 }
 
-/// A request as the rows of a story show it.
-fn spelled(request: Request) -> String {
-    match request {
-        Request::Get { item } => format!("Get item={item}"),
-        Request::Put { item, price } => format!("Put item={item} price={price}"),
-    }
-}
-
 fn is_put(request: Request) -> bool {
     matches!(request, Request::Put { .. })
 }
@@ -189,56 +178,41 @@ fn is_put(request: Request) -> bool {
 fn answers_are_true_and_fresh(sim: &Sim) {
     let history = sim.history();
     // The answered `Put`s, by item and version.
-    let mut stored: BTreeMap<(u64, u64), (Row, Time)> = BTreeMap::new();
+    let mut stored = BTreeMap::new();
     for (call, &response, at) in history.answered() {
         let (request, web) = (call.request, sim.name(call.node));
         let item = item_of(request);
-        let written = database(sim)
-            .written()
-            .get(&item)
-            .map_or(&[][..], Vec::as_slice);
+        let written = database(sim).written().get(&item);
+        let written = written.map_or(&[][..], Vec::as_slice);
         let is_written = |row: Row| written.get(row.version.wrapping_sub(1) as usize) == Some(&row);
         let is_true = match (request, response) {
             (Request::Get { .. }, Response::Price(row)) => row == Row::INITIAL || is_written(row),
             (Request::Put { price, .. }, Response::Stored(row)) => {
-                let is_its_own = stored.insert((item, row.version), (row, at)).is_none();
-                is_its_own && row.price == price && is_written(row)
+                let rival = stored.insert((item, row.version), (call, row, at));
+                rival.is_none() && row.price == price && is_written(row)
             }
             _ => false,
         };
         assert_kept!(
             IS_TRUE,
             is_true,
-            "Expected {web} to answer {} with {}; it answered {response:?} at {at}. The database wrote {written:?}.",
-            spelled(request),
+            Blame::wrong_answer(call) =>
+            "Expected {web} to answer {request:?} with {}; it answered {response:?} at {at}. The database wrote {written:?}.",
             match is_put(request) {
                 true => "Stored and the row that the database created for this call",
                 false => "Price and a row that the database has held",
             }
         );
     }
-    let mut stored = Vec::from_iter(stored);
-    stored.sort_by_key(|(_, (_, at))| *at);
-    let mut stored = stored.into_iter().peekable();
-    let mut newest: BTreeMap<u64, (Row, Time)> = BTreeMap::new();
-    for (call, &response, at) in history.answered() {
-        while let Some(((item, version), put)) = stored.next_if(|(_, (_, at))| *at < call.called) {
-            if newest
-                .get(&item)
-                .is_none_or(|(row, _)| row.version < version)
-            {
-                newest.insert(item, put);
-            }
-        }
-        let (Response::Price(row) | Response::Stored(row)) = response;
-        if let Some((newest, stored_at)) = newest.get(&item_of(call.request)) {
-            // The Put is spelled as in stories, so that even a short story has its rows.
-            assert_kept!(
-                IS_FRESH,
-                row.version >= newest.version,
-                "Expected {newest:?} or newer, because Put item={} price={} was answered at {stored_at}; {} answered \
+    for (call, &(Response::Price(row) | Response::Stored(row)), at) in history.answered() {
+        let item = item_of(call.request);
+        let newer = stored.range((item, row.version + 1)..=(item, u64::MAX));
+        // Once a `Put` began after this call, all newer rows were written too late to count.
+        let begun = newer.map(|it| it.1).take_while(|it| it.0.called <= at);
+        if let Some((put, newest, stored_at)) = begun.filter(|it| it.2 < call.called).last() {
+            broken!(IS_FRESH, Blame::wrong_answer(call).and(put) =>
+                "Expected {newest:?} or newer, because Put item={item} price={} was answered at {stored_at}; {} answered \
                  a later call with {row:?} at {at}.",
-                item_of(call.request),
                 newest.price,
                 sim.name(call.node),
             );
@@ -279,27 +253,19 @@ fn calls_are_fast_until_the_first_fault(sim: &Sim) {
         assert_kept!(
             IS_FAST,
             answered.unwrap_or(end).min(end) <= call.called + FAST,
-            "Expected {} to answer {}, sent at {}, within {} while the shop is healthy; {}.",
+            Blame::missed_deadline(call) => "Expected {} to answer {:?}, sent at {}, within 20 ms while the shop is healthy; {}.",
             sim.name(call.node),
-            spelled(call.request),
+            call.request,
             call.called,
-            in_words(FAST),
             answered.map_or("it did not".to_owned(), |at| format!("it answered at {at}")),
         );
     }
 }
 
-/// Makes a call in a healthy shop.
-fn ask(sim: &mut Sim, web: NodeId, request: Request) -> Response {
-    let sent = sim.now();
-    sim.ask(web, request, FAST).unwrap_or_else(|_| {
-        broken!(IS_FAST,
-            "Expected {} to answer {}, sent at {sent}, within {} while the shop is healthy; it did not.",
-            sim.name(web),
-            spelled(request),
-            in_words(FAST),
-        )
-    })
+/// Makes a call in a healthy shop, and waits until it is answered or has broken the promise *Fast*.
+fn ask(sim: &mut Sim, web: NodeId, request: Request) -> Option<Response> {
+    let response = sim.ask(web, request, FAST + ms(1));
+    response.inspect_err(|_| sim.check_promises()).ok()
 }
 
 /// Makes a call that the contract allows to wait, because a fault lasts or has just ended.
@@ -343,14 +309,13 @@ fn prices_are_current(sim: &mut Sim) {
         for web in WEB {
             let is_quiet = !sim.waiting().calls().any(|call| is_put(call.request));
             let newest = database(sim).newest(item);
-            let response = ask(sim, web, get(item));
-            if let Response::Price(row) = response
+            if let Some(Response::Price(row)) = ask(sim, web, get(item))
                 && is_quiet
                 && row.version < newest.version
             {
                 answers_are_true_and_fresh(sim);
                 broken!(
-                    IS_CURRENT,
+                    IS_CURRENT, Blame::wrong_step(&[web]) =>
                     "Expected the database's newest row, {newest:?}, because the shop is healthy and no Put is in \
                      progress; {} answered {row:?} for item {item} at {}.",
                     sim.name(web),
@@ -365,10 +330,7 @@ fn prices_are_current(sim: &mut Sim) {
 fn items_are_cached(sim: &mut Sim, items: &[u64], random: &mut Random) {
     let calls = sim.history().len();
     let is_quiet = sim.waiting().is_empty();
-    let before: Vec<u64> = items
-        .iter()
-        .map(|&item| database(sim).reads(item))
-        .collect();
+    let before = Vec::from_iter(items.iter().map(|&item| database(sim).reads(item)));
     for gets in 1..=100 {
         for &item in items {
             sim.request(*random.pick(&WEB), get(item));
@@ -461,39 +423,34 @@ fn a_get_is_overtaken(sim: &mut Sim, meanwhile: impl Fn(&mut Sim, &mut Random, N
     sim.recover();
 }
 
-/// Hundreds of calls for different items are in progress at once.
-fn a_crowd_is_served(sim: &mut Sim) {
-    for item in 100..240 {
-        sim.request(WEB[0], get(item));
-        sim.request(WEB[1], put(item + 70, 50));
-    }
-    sim.run_for(FAST * 2);
-}
-
 #[test]
 fn prices_are_right_on_a_quiet_day() {
-    shop()
+    // Hundreds of calls can be in progress at once, but only two for each item.
+    contract()
+        .requests(|g| any_request(100 + g.number() as u64 / 2, g))
+        .reads(|_| None)
+        .clients(300)
+        .max_requests(300)
+        .faults(Faults::none())
+        .standard()
+        .operation_is_a("call")
         .promise("without faults, every call is answered quickly, and with the right price")
         .workload(shoppers)
         .operations(1, 12)
         .many_operations(300)
         .spacing(ms(4))
-        .seeds(300)
+        .seeds(600)
+        .detours(detours(Faults::none()).runs(0))
         .check(|sim| {
             sim.run_for(FAST * 2);
             sim.check_promises();
             prices_are_current(sim);
-            answers_are_true_and_fresh(sim);
-            if sim.random().chance(0.05) {
-                a_crowd_is_served(sim);
-            }
         });
 }
 
 #[test]
 fn popular_items_put_little_load_on_the_database() {
-    shop()
-        .promise("without faults, 100 Gets for an item cause at most ten database reads")
+    shop("without faults, 100 Gets for an item cause at most ten database reads")
         .workload(shoppers)
         .operations(1, 6)
         .seeds(30)
@@ -511,8 +468,7 @@ fn popular_items_put_little_load_on_the_database() {
 
 #[test]
 fn a_slow_network_brings_no_old_price_back() {
-    shop()
-        .promise(IS_FRESH)
+    shop(IS_FRESH)
         .workload(shoppers)
         // The given shop repeats a question sooner than this. So in its story the fill itself is late, and gets a row on any
         // screen. Other scenarios have shorter delays.
@@ -525,8 +481,7 @@ fn a_slow_network_brings_no_old_price_back() {
 
 #[test]
 fn a_paused_web_server_brings_no_old_price_back() {
-    shop()
-        .promise("once a Put is answered, no Get returns an older price, however long a web server is paused")
+    shop("once a Put is answered, no Get returns an older price, however long a web server is paused")
         .workload(|_| {})
         .seeds(400)
         .check(|sim| {
@@ -552,10 +507,7 @@ fn a_paused_web_server_brings_no_old_price_back() {
 
 #[test]
 fn a_restart_of_the_cache_brings_no_old_price_back() {
-    shop()
-        .promise(
-            "once a Put is answered, no Get returns an older price, even if the cache restarts",
-        )
+    shop("once a Put is answered, no Get returns an older price, even if the cache restarts")
         .workload(|_| {})
         .seeds(500)
         .check(|sim| {
@@ -573,7 +525,12 @@ fn a_restart_of_the_cache_brings_no_old_price_back() {
 /// A script can crash a node only between callbacks. These crashes also hit the middle of one.
 #[test]
 fn a_crash_of_the_cache_during_a_put_brings_no_old_price_back() {
-    shop()
+    let faults = crashes(1, &[CACHE], ms(3)).delay(ms(15)..ms(30));
+    contract()
+        .max_requests(20)
+        .faults(faults.clone())
+        .standard()
+        .operation_is_a("call")
         .promise(
             "once a Put is answered, no Get returns an older price, whenever the cache crashes",
         )
@@ -584,32 +541,21 @@ fn a_crash_of_the_cache_during_a_put_brings_no_old_price_back() {
             w.wait(ms(40));
             w.ask(1, WEB[1], get(ITEM));
         })
-        .faults(
-            Faults::none()
-                .crashes_of(1, [CACHE])
-                .down_for(ms(1)..ms(3))
-                .lose_unsynced()
-                .delay(ms(15)..ms(30)),
-        )
         .operations(2, 3)
         .spacing(Duration::from_micros(100))
         // Seeds seldom bring a late fill and such a crash together, but schedules do.
         .schedules(5_000)
-        .seeds(200)
+        .seeds(400)
+        .detours(detours(faults).runs(0))
         .check(|_| {});
 }
 
 #[test]
 fn lost_and_repeated_messages_bring_no_old_price_back() {
     // Late messages are about equally late, so that they meet again. The detours try all other delays.
-    let network = || {
-        Faults::none()
-            .loss(0.02)
-            .duplication(0.25)
-            .delay(ms(14)..ms(16))
-    };
-    shop()
-        .promise("every call is answered, and with the right price, even if messages are lost or arrive twice")
+    let network = Faults::none().loss(0.02).duplication(0.25);
+    let network = network.delay(ms(14)..ms(16));
+    shop("every call is answered, and with the right price, even if messages are lost or arrive twice")
         .workload(|w| match w.size() > 3 && w.random().chance(0.3) {
             true => {
                 a_get_follows_a_put(w);
@@ -617,26 +563,19 @@ fn lost_and_repeated_messages_bring_no_old_price_back() {
             }
             false => a_get_meets_a_put(w),
         })
-        .faults(network())
+        .faults(network.clone())
         .operations(2, 4)
         .schedules(1_500)
         .seeds(16_000)
-        .detours(detours(network()).runs(400))
+        .detours(detours(network).runs(400))
         .check(|_| {});
 }
 
 #[test]
 fn a_crashed_web_server_leaves_no_old_price_behind() {
-    shop()
-        .promise("prices are right even if a web server crashes in the middle of a call")
+    shop("prices are right even if a web server crashes in the middle of a call")
         .workload(shoppers)
-        .faults(
-            Faults::none()
-                .crashes_of(2, WEB)
-                .down_for(ms(1)..ms(20))
-                .lose_unsynced()
-                .delay(ms(1)..ms(40)),
-        )
+        .faults(crashes(2, &WEB, ms(20)).delay(ms(1)..ms(40)))
         .operations(2, 5)
         .schedules(300)
         .seeds(700)
