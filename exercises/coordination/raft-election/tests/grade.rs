@@ -7,9 +7,11 @@ use std::time::Duration;
 use raft_election::Server;
 use raft_election::api::{Request, Response, Role, Status};
 use simulator::{
-    Deadline, Detours, Faults, NodeId, Pending, Scenario, Scope, Simulation, Specification, Time,
+    Blame, Deadline, Detours, Faults, NodeId, Scenario, Scope, Simulation, Specification, Time,
     Workload, assert_kept, ms, scenario, secs, specification,
 };
+
+type Sim = Simulation<Server>;
 
 const N0: NodeId = NodeId::new(0);
 const N1: NodeId = NodeId::new(1);
@@ -29,6 +31,7 @@ const LATER: Duration = secs(5);
 /// How long a node may stay a candidate in the same term.
 const CANDIDACY: Duration = ms(400);
 
+const ANSWERS: &str = "clients can ask any node who leads";
 const HAS_LEADER: &str = "there is a leader in the end";
 const WHO_LEADS: Request = Request::Leader { after: 0 };
 
@@ -41,15 +44,14 @@ fn contract() -> Specification<Server> {
                 after: g.random().below(4),
             })
         })
+        .max_nodes(MOST_NODES)
         .reads(|_| Some(WHO_LEADS))
         .clients(100)
         .max_requests(200)
         .faults(all_faults(MOST_NODES as u32))
-        .safety(answers_agree)
+        .safety(|sim| Record::default().hear_all(sim))
         .safety(only_a_fault_replaces_the_leader)
-        .deadline(
-            Deadline::new("clients can ask any node who leads", SOON).only(|it| *it == WHO_LEADS),
-        )
+        .deadline(Deadline::new(ANSWERS, SOON).only(|it| *it == WHO_LEADS))
         .eventually(ms(0), elections_go_on)
 }
 
@@ -74,15 +76,30 @@ fn servers() -> Scenario<Server> {
         .witness(HAS_LEADER, somebody_leads)
 }
 
+#[track_caller]
+fn servers_with(faults: Faults) -> Scenario<Server> {
+    servers().faults(faults).schedules(300).seeds(200)
+}
+
+/// Turns a script into a check, at whose end the cluster settles and then replaces its leader.
+fn then_recovers(script: fn(&mut Sim, &mut Record)) -> impl Fn(&mut Sim) {
+    move |sim| {
+        let mut record = Record::default();
+        script(sim, &mut record);
+        record.settles(sim);
+        record.elects_another(sim);
+    }
+}
+
 /// What each node that is up reports about itself.
-fn statuses(sim: &Simulation<Server>) -> impl Iterator<Item = (NodeId, Status)> {
+fn statuses(sim: &Sim) -> impl Iterator<Item = (NodeId, Status)> {
     // This runs after every event, and `sim.nodes()` would allocate.
     let nodes = (0..MOST_NODES).map(NodeId::new);
     nodes.filter_map(|node| Some((node, sim.node(node)?.status())))
 }
 
 /// The same in words: "n0 leads in term 1, n1 follows in term 1".
-fn in_words(sim: &Simulation<Server>) -> String {
+fn in_words(sim: &Sim) -> String {
     let each: Vec<String> = statuses(sim)
         .map(|(node, Status { role, term })| match role {
             Role::Follower => format!("{node} follows in term {term}"),
@@ -91,6 +108,11 @@ fn in_words(sim: &Simulation<Server>) -> String {
         })
         .collect();
     each.join(", ")
+}
+
+#[track_caller]
+fn fail(sim: &Sim, expected: &str) -> ! {
+    panic!("Expected {expected}; at {}, {}.", sim.now(), in_words(sim))
 }
 
 /// Describes a response: "term 2 with leader n5".
@@ -110,7 +132,7 @@ struct Record {
 
 impl Record {
     /// Checks the status of all nodes after an event.
-    fn look(&mut self, sim: &Simulation<Server>) {
+    fn look(&mut self, sim: &Sim) {
         for (node, status) in statuses(sim) {
             let before = self.latest[node.index()].replace(status);
             // Most events are heartbeats, which change no status.
@@ -159,8 +181,15 @@ impl Record {
         );
     }
 
+    fn hear_all(&mut self, sim: &Sim) {
+        for (call, told, at) in sim.history().answered() {
+            let Request::Leader { after } = call.request;
+            self.hear(at, call.node, after, told);
+        }
+    }
+
     /// Asks every node who leads. Stories do not show these requests.
-    fn ask(&mut self, sim: &mut Simulation<Server>) {
+    fn ask(&mut self, sim: &mut Sim) {
         for node in sim.nodes() {
             if let Some(told) = sim.peek(node, WHO_LEADS) {
                 self.hear(sim.now(), node, 0, &told);
@@ -169,16 +198,16 @@ impl Record {
     }
 
     /// Lets time pass, and checks the nodes after every event.
-    fn watch(&mut self, sim: &mut Simulation<Server>, duration: Duration) {
+    fn watch(&mut self, sim: &mut Sim, duration: Duration) {
         let _ = self.watch_until(sim, duration, |_| false);
     }
 
     /// The same, until `condition` holds. Returns whether it held in time.
     fn watch_until(
         &mut self,
-        sim: &mut Simulation<Server>,
+        sim: &mut Sim,
         within: Duration,
-        condition: impl Fn(&Simulation<Server>) -> bool,
+        condition: impl Fn(&Sim) -> bool,
     ) -> bool {
         let happened = sim.run_until(
             |sim| {
@@ -190,42 +219,59 @@ impl Record {
         happened.is_ok()
     }
 
+    /// Lets time pass, and fails as soon as `is_wrong` holds.
+    #[track_caller]
+    fn never(
+        &mut self,
+        sim: &mut Sim,
+        during: Duration,
+        expected: &str,
+        is_wrong: impl Fn(&Sim) -> bool,
+    ) {
+        if self.watch_until(sim, during, is_wrong) {
+            fail(sim, expected);
+        }
+    }
+
+    /// No node may stay a candidate in its current term.
+    fn candidates_try_again(&mut self, sim: &mut Sim) {
+        let before: Vec<(NodeId, Status)> = statuses(sim).collect();
+        self.watch(sim, CANDIDACY + ms(1));
+        if statuses(sim).any(|now| now.1.role == Role::Candidate && before.contains(&now)) {
+            fail(sim, "every candidate to move to a new term within 400 ms");
+        }
+    }
+
     /// Waits until one of these nodes leads in a term after `after`.
     fn await_leader(
         &mut self,
-        sim: &mut Simulation<Server>,
+        sim: &mut Sim,
         among: &[NodeId],
         after: u64,
         within: Duration,
     ) -> (NodeId, u64) {
-        let led = |sim: &Simulation<Server>| {
-            statuses(sim).find(|(node, status)| {
-                among.contains(node) && status.role == Role::Leader && status.term > after
-            })
-        };
+        let led = |sim: &Sim| leader_after(sim, among, after);
         let began = sim.now();
         self.watch_until(sim, within, |sim| led(sim).is_some());
-        let Some((leader, status)) = led(sim) else {
+        led(sim).unwrap_or_else(|| {
             panic!(
                 "Expected one of {} to lead in a term after {after} between {began} and {}; now {}.",
                 list(among),
                 sim.now(),
                 in_words(sim)
-            );
-        };
-        (leader, status.term)
+)})
     }
 
     /// Checks that the nodes can elect a leader once more: the current one crashes, and they elect another. Clients of all
     /// nodes must learn of both.
-    fn elects_another(&mut self, sim: &mut Simulation<Server>) {
+    fn elects_another(&mut self, sim: &mut Sim) {
         sim.heal();
-        let agree = self.watch_until(sim, SOON, everybody_follows_one_leader);
-        assert!(
-            agree,
-            "Expected all nodes to follow one leader 2 s after all faults ended; now {}.",
-            in_words(sim)
-        );
+        if !self.watch_until(sim, SOON, everybody_follows_one_leader) {
+            fail(
+                sim,
+                "all nodes to follow one leader after 2 s without faults",
+            );
+        }
         let (leader, term) = self.await_leader(sim, &sim.nodes(), 0, SOON);
         let others = sim.others(leader);
         let after = term - 1;
@@ -238,95 +284,77 @@ impl Record {
             };
             self.hear(sim.now(), node, after, &told);
         }
-        let ask = |node: &NodeId| (*node, sim.request(*node, Request::Leader { after: term }));
-        let waiting: Vec<(NodeId, Pending)> = others.iter().map(ask).collect();
-        let never = sim.request(others[0], Request::Leader { after: u64::MAX });
+        for node in &others {
+            sim.request(*node, Request::Leader { after: term });
+        }
+        // No answer to this can be right.
+        sim.request(others[0], Request::Leader { after: u64::MAX });
         sim.crash(leader);
         self.await_leader(sim, &others, term, SOON);
-        self.watch_until(sim, SOON, |sim| {
-            waiting
-                .iter()
-                .all(|(_, call)| sim.response(*call).is_some())
-        });
-        for (node, call) in waiting {
-            let Some(told) = sim.response(call) else {
-                panic!(
-                    "Expected {node} to answer a client that waits for a leader after term {term}; it did not. Now {}.",
-                    in_words(sim)
-                );
-            };
-            self.hear(sim.now(), node, term, &told);
-        }
-        assert!(
-            sim.response(never).is_none(),
-            "Expected {} not to answer a client that asks for a leader after the largest possible term; it answered.",
-            others[0]
-        );
+        self.watch(sim, ms(1));
+        self.answers_who_waits(sim, term + 1, sim.now() + SOON);
+        self.hear_all(sim);
     }
 
     /// Ends all faults. Soon after, all nodes must follow one leader, and must continue to do so.
-    fn settles(&mut self, sim: &mut Simulation<Server>) {
+    fn settles(&mut self, sim: &mut Sim) {
         sim.heal();
-        let healed = sim.now();
-        let deadline = healed + SOON;
+        let deadline = sim.now() + SOON;
         loop {
-            let agree = self.watch_until(sim, deadline - sim.now(), everybody_follows_one_leader);
-            assert!(
-                agree,
-                "Expected all nodes to follow one leader by {deadline}, after 2 s without faults; now {}.",
-                in_words(sim)
-            );
-            let agreed: Vec<(NodeId, Status)> = statuses(sim).collect();
-            let changed =
-                self.watch_until(sim, QUIET, |sim| !statuses(sim).eq(agreed.iter().copied()));
-            if !changed {
-                return self.answers_who_waits(sim, agreed[0].1.term, deadline);
+            if !self.watch_until(sim, deadline - sim.now(), everybody_follows_one_leader) {
+                fail(
+                    sim,
+                    "all nodes to follow one leader after 2 s without faults",
+                );
             }
-            assert!(
-                sim.now() < deadline,
-                "Expected roles and terms not to change from {deadline} on, after 2 s without faults; at {}, {}.",
-                sim.now(),
-                in_words(sim)
-            );
+            let agreed: Vec<(NodeId, Status)> = statuses(sim).collect();
+            if !self.watch_until(sim, QUIET, |sim| !statuses(sim).eq(agreed.iter().copied())) {
+                return self.answers_who_waits(sim, agreed[0].1.term, deadline);
+            } else if sim.now() >= deadline {
+                fail(sim, "no role or term to change after 2 s without faults");
+            }
         }
     }
 
-    /// By the deadline, no client may still wait for the leader of this term.
-    fn answers_who_waits(&mut self, sim: &mut Simulation<Server>, term: u64, deadline: Time) {
-        let forgotten = |sim: &Simulation<Server>| {
-            let waiting = sim.waiting();
-            let mut calls = waiting.calls();
-            let call =
-                calls.find(|it| matches!(it.request, Request::Leader { after } if after < term));
-            call.cloned()
-        };
-        if forgotten(sim).is_some() {
-            self.watch(sim, deadline.max(sim.now()) - sim.now());
-        }
-        if let Some(call) = forgotten(sim) {
-            panic!(
-                "Expected {} to answer {:?}, sent at {}, by {deadline}, because term {term} has a leader; it did not.",
-                call.node, call.request, call.called
+    /// By the deadline, no client may still wait for the leader of this term or a later one.
+    fn answers_who_waits(&mut self, sim: &mut Sim, term: u64, deadline: Time) {
+        let is_due = |Request::Leader { after }| after < term;
+        while let Some(call) = sim.waiting().calls().find(|it| is_due(it.request)) {
+            assert_kept!(
+                ANSWERS,
+                sim.now() < deadline,
+                Blame::missed_deadline(call) => "Expected {} to answer {:?}, sent at {}, by {deadline}; it did not. Now {}.",
+                call.node, call.request, call.called, in_words(sim)
             );
+            self.watch(sim, ms(10).min(deadline - sim.now()));
         }
     }
 }
 
-/// Any majority elects a leader. Then the cluster settles, or replaces that leader.
-fn elections_go_on(sim: &mut Simulation<Server>) {
+/// Any majority elects a leader, and no smaller group does. Then the cluster settles, or replaces its leader.
+fn elections_go_on(sim: &mut Sim) {
     let (mut record, mut nodes) = (Record::default(), sim.nodes());
-    let random = &mut sim.random();
+    let (random, half) = (&mut sim.random(), nodes.len() / 2);
     record.ask(sim);
-    if random.chance(0.5) {
-        random.shuffle(&mut nodes);
-        let (majority, rest) = nodes.split_at_mut(sim.nodes().len() / 2 + 1);
-        majority.sort();
-        rest.sort();
-        match random.chance(0.5) {
-            true => sim.partition(rest, majority),
-            false => sim.cut(rest, majority),
-        }
-        record.await_leader(sim, majority, 0, SOON);
+    random.shuffle(&mut nodes);
+    let kind = random.below(5);
+    let (group, rest) = nodes.split_at_mut(half + usize::from(kind > 0));
+    group.sort();
+    rest.sort();
+    match kind {
+        0 | 1 => sim.partition(rest, group),
+        2 => sim.cut(rest, group),
+        _ => {}
+    }
+    if kind == 0 {
+        // Votes from before the partition still count.
+        let term = statuses(sim).map(|(_, it)| it.term).max().unwrap_or(0);
+        let expected = format!("{} to elect no leader without a majority", list(group));
+        let has_won = |sim: &Sim| leader_after(sim, group, term).is_some();
+        record.never(sim, CANDIDACY, &expected, has_won);
+        record.candidates_try_again(sim);
+    } else if kind < 3 {
+        record.await_leader(sim, group, 0, SOON);
     }
     match random.chance(0.5) {
         true => record.settles(sim),
@@ -335,7 +363,7 @@ fn elections_go_on(sim: &mut Simulation<Server>) {
 }
 
 /// Whether all nodes are in the same term, one of them leads, and all others follow.
-fn everybody_follows_one_leader(sim: &Simulation<Server>) -> bool {
+fn everybody_follows_one_leader(sim: &Sim) -> bool {
     let mut leaders = 0;
     let mut terms = statuses(sim).map(|(_, status)| status.term);
     let first = terms.next();
@@ -347,8 +375,15 @@ fn everybody_follows_one_leader(sim: &Simulation<Server>) -> bool {
         && leaders == 1
 }
 
+/// One of these nodes that leads in a term after `after`, and that term.
+fn leader_after(sim: &Sim, among: &[NodeId], after: u64) -> Option<(NodeId, u64)> {
+    let leaders = statuses(sim).filter(|(_, it)| it.role == Role::Leader);
+    let mut terms = leaders.map(|(node, it)| (node, it.term));
+    terms.find(|(node, term)| among.contains(node) && *term > after)
+}
+
 /// Whether there is a leader.
-fn somebody_leads(sim: &Simulation<Server>) -> bool {
+fn somebody_leads(sim: &Sim) -> bool {
     statuses(sim).any(|(_, status)| status.role == Role::Leader)
 }
 
@@ -358,26 +393,18 @@ fn list(nodes: &[NodeId]) -> String {
     names.join(", ")
 }
 
-fn answers_agree(sim: &Simulation<Server>) {
-    let mut record = Record::default();
-    for (call, told, at) in sim.history().answered() {
-        let Request::Leader { after } = call.request;
-        record.hear(at, call.node, after, told);
-    }
-}
-
-fn only_a_fault_replaces_the_leader(sim: &Simulation<Server>) {
+fn only_a_fault_replaces_the_leader(sim: &Sim) {
     let first_fault = match sim.stable_periods().first() {
         Some((start, end, faults)) if *start == Time::ZERO && faults.is_healthy() => *end,
         _ => return,
     };
     let (history, mut first) = (sim.history(), None);
-    for (_, told, _) in history.answered().filter(|(.., at)| *at <= first_fault) {
+    for (call, told, _) in history.answered().filter(|(.., at)| *at <= first_fault) {
         let first = *first.get_or_insert(told);
         assert_kept!(
             "without faults, the first leader remains the leader",
             first == told,
-            "Expected all clients to get the same answer, because nothing went wrong; one got {}, another got {}.",
+            Blame::wrong_answer(call) => "Expected all clients to get the same answer, because nothing went wrong; one got {}, another got {}.",
             answer_in_words(first),
             answer_in_words(told)
         );
@@ -386,7 +413,7 @@ fn only_a_fault_replaces_the_leader(sim: &Simulation<Server>) {
 
 /// Checks that what the nodes report now contradicts neither one another nor the answers to the latest calls. The check has no
 /// memory of its own, so it works in any order of events.
-fn one_leader_a_term(sim: &Simulation<Server>) -> Result<(), String> {
+fn one_leader_a_term(sim: &Sim) -> Result<(), String> {
     let (mut terms, mut led) = ([None; MOST_NODES], [None; MOST_NODES]);
     let leader_in =
         |led: &[Option<u64>], term| led.iter().position(|it| *it == Some(term)).map(NodeId::new);
@@ -447,36 +474,23 @@ fn the_first_leader_stays() {
                 term,
             };
             let mut record = Record::default();
-            let replaced = record.watch_until(sim, secs(1), |sim| {
-                sim.node(leader).map(Server::status) != Some(leads)
-            });
-            assert!(
-                !replaced,
-                "Expected {leader} to remain the leader in term {term}, because nothing went wrong; at {}, {}.",
-                sim.now(),
-                in_words(sim)
-            );
-            assert!(
-                everybody_follows_one_leader(sim),
-                "Expected all nodes to follow {leader}, which has led for 1 s; now {}.",
-                in_words(sim)
-            );
+            let expected = format!("{leader} to remain the leader in term {term}, because nothing went wrong");
+            record.never(sim, secs(1), &expected, |sim| sim.node(leader).map(Server::status) != Some(leads));
+            if !everybody_follows_one_leader(sim) {
+                fail(sim, &format!("all nodes to follow {leader}, which has led for 1 s"));
+            }
             record.elects_another(sim);
         });
 }
 
 #[test]
 fn a_majority_elects_a_leader() {
-    servers()
+    servers_with(Faults::none().loss(0.1))
         .nodes(5)
         .promise(
             "as long as three of five nodes are up, one of them leads, even if messages are lost",
         )
-        .faults(Faults::none().loss(0.1))
-        .schedules(300)
-        .seeds(200)
-        .check(|sim| {
-            let mut record = Record::default();
+        .check(then_recovers(|sim, record| {
             let mut up = sim.nodes();
             let mut term = 0;
             for _ in 0..2 {
@@ -486,13 +500,11 @@ fn a_majority_elects_a_leader() {
                 term = led;
             }
             record.await_leader(sim, &up, term, LATER);
-            record.settles(sim);
-            record.elects_another(sim);
-        });
+        }));
 }
 
 /// Cuts every node off from all others.
-fn cut_all_off(sim: &mut Simulation<Server>) {
+fn cut_all_off(sim: &mut Sim) {
     let nodes = sim.nodes();
     for (index, node) in nodes.iter().enumerate() {
         sim.partition(&[*node], &nodes[index + 1..]);
@@ -501,65 +513,36 @@ fn cut_all_off(sim: &mut Simulation<Server>) {
 
 #[test]
 fn half_of_the_nodes_cannot_elect_a_leader() {
-    servers()
+    servers_with(Faults::none().duplication(0.3).delay(ms(1)..ms(100)))
         .nodes(6)
         .promise("three of six nodes cannot elect a leader, even if their messages are duplicated")
-        .faults(Faults::none().duplication(0.3).delay(ms(1)..ms(100)))
-        .schedules(300)
-        .seeds(200)
-        .check(|sim| {
-            let mut record = Record::default();
+        .check(then_recovers(|sim, record| {
             for half in [[N0, N1, N2], [N0, N3, N4], [N0, N5, N1]] {
                 let mut rest = sim.nodes();
                 rest.retain(|node| !half.contains(node));
                 sim.mend();
                 sim.partition(&half, &rest);
-                let elected = record.watch_until(sim, CANDIDACY, somebody_leads);
-                assert!(
-                    !elected,
-                    "Expected no leader while {} cannot reach {}, because neither half is a majority; at {}, {}.",
+                let expected = format!(
+                    "no leader while {} cannot reach {}, because neither half is a majority",
                     list(&half),
-                    list(&rest),
-                    sim.now(),
-                    in_words(sim)
+                    list(&rest)
                 );
+                record.never(sim, CANDIDACY, &expected, somebody_leads);
                 // Then no node can reach another for a while, so that no message is in flight when the groups change.
                 cut_all_off(sim);
-                let elected = record.watch_until(sim, CANDIDACY, somebody_leads);
-                assert!(
-                    !elected,
-                    "Expected no leader while no node can reach another; at {}, {}.",
-                    sim.now(),
-                    in_words(sim)
-                );
+                let expected = "no leader while no node can reach another";
+                record.never(sim, CANDIDACY, expected, somebody_leads);
             }
             // However long a node is alone, it keeps trying.
-            for _ in 0..8 {
-                let before: Vec<(NodeId, Status)> = statuses(sim).collect();
-                record.watch(sim, CANDIDACY + ms(1));
-                let idle =
-                    statuses(sim).find(|now| now.1.role == Role::Candidate && before.contains(now));
-                assert!(
-                    idle.is_none(),
-                    "Expected every candidate to move to a new term within 400 ms; one did not; at {}, {}.",
-                    sim.now(),
-                    in_words(sim)
-                );
-            }
-            record.settles(sim);
-            record.elects_another(sim);
-        });
+            (0..8).for_each(|_| record.candidates_try_again(sim));
+        }));
 }
 
 #[test]
 fn a_leader_that_is_cut_off_is_replaced() {
-    servers()
+    servers_with(Faults::none().delay(ms(1)..ms(30)))
         .promise("a leader that is cut off is replaced, and steps down when the other nodes can reach it again")
-        .faults(Faults::none().delay(ms(1)..ms(30)))
-        .schedules(300)
-        .seeds(200)
-        .check(|sim| {
-            let mut record = Record::default();
+        .check(then_recovers(|sim, record| {
             let (leader, term) = record.await_leader(sim, &sim.nodes(), 0, LATER);
             let others = sim.others(leader);
             for _ in 0..*sim.random().pick(&[1, 1, 1, 20]) {
@@ -569,48 +552,30 @@ fn a_leader_that_is_cut_off_is_replaced() {
             record.await_leader(sim, &others, term, LATER);
             let longer = *sim.random().pick(&[0, 0, 0, 1_000]);
             record.watch(sim, ms(longer));
-            record.settles(sim);
-            record.elects_another(sim);
-        });
+        }));
 }
 
 #[test]
 fn a_leader_that_nobody_hears_steps_down() {
-    servers()
+    servers_with(Faults::none().delay(ms(1)..ms(30)))
         .promise("a leader whose messages are all lost is replaced, and steps down because it still hears from the other nodes")
-        .faults(Faults::none().delay(ms(1)..ms(30)))
-        .schedules(300)
-        .seeds(200)
-        .check(|sim| {
-            let mut record = Record::default();
+        .check(then_recovers(|sim, record| {
             let (leader, term) = record.await_leader(sim, &sim.nodes(), 0, LATER);
             let others = sim.others(leader);
             sim.cut(&[leader], &others);
             let cut = sim.now();
             record.await_leader(sim, &others, term, LATER);
-            let gave_up = record.watch_until(sim, SOON, |sim| {
-                sim.node(leader).map(|server| server.status().role) != Some(Role::Leader)
-            });
-            assert!(
-                gave_up,
-                "Expected {leader}, which no node has heard from since {cut}, to step down within 2 s after a new leader was \
-                 elected; now {}.",
-                in_words(sim)
-            );
-            record.settles(sim);
-            record.elects_another(sim);
-        });
+            if !record.watch_until(sim, SOON, |sim| leader_after(sim, &[leader], 0).is_none()) {
+                fail(sim, &format!("{leader}, which no node has heard from since {cut}, to step down within 2 s of the election"));
+            }
+        }));
 }
 
 #[test]
 fn a_partitioned_node_rejoins() {
-    servers()
+    servers_with(Faults::none().delay(ms(1)..ms(30)))
         .promise("when a node that was cut off can reach the others again, all nodes soon follow one leader")
-        .faults(Faults::none().delay(ms(1)..ms(30)))
-        .schedules(300)
-        .seeds(200)
-        .check(|sim| {
-            let mut record = Record::default();
+        .check(then_recovers(|sim, record| {
             let (leader, _) = record.await_leader(sim, &sim.nodes(), 0, LATER);
             let away = sim.others(leader)[0];
             let rest = sim.others(away);
@@ -624,9 +589,7 @@ fn a_partitioned_node_rejoins() {
                 // Then it rejoins as a follower, and sends nothing that shows its term.
                 sim.crash(away);
             }
-            record.settles(sim);
-            record.elects_another(sim);
-        });
+        }));
 }
 
 /// Two clients. The second one keeps the run going, because it waits for the leader of term 3 or later.
@@ -713,25 +676,20 @@ fn votes_survive_crashes() {
         .always("a term has one leader", one_leader_a_term)
         .check(|sim| {
             let mut record = Record::default();
-            answers_agree(sim);
+            Record::default().hear_all(sim);
             sim.heal();
             // A node that was down when the faults ended still has a restart planned, which could cut a later crash short.
             record.watch(sim, ms(25));
             record.elects_another(sim);
-            answers_agree(sim);
         });
 }
 
 #[test]
 fn a_stale_vote_does_not_count() {
-    servers()
+    servers_with(Faults::none().delay(ms(50)..ms(250)))
         .promise("a vote counts only in its own term, however late it arrives")
-        .faults(Faults::none().delay(ms(50)..ms(250)))
-        .schedules(300)
-        .seeds(200)
-        .check(|sim| {
-            let mut record = Record::default();
-            let runs = |sim: &Simulation<Server>| {
+        .check(then_recovers(|sim, record| {
+            let runs = |sim: &Sim| {
                 statuses(sim).find(|(_, status)| status.role == Role::Candidate)
             };
             record.watch_until(sim, SOON, |sim| runs(sim).is_some());
@@ -742,25 +700,15 @@ fn a_stale_vote_does_not_count() {
                 record.watch(sim, Duration::from_micros(1_500));
                 sim.cut(&[candidate], &others);
                 let cut = sim.now();
-                let elected = record.watch_until(sim, ms(400), |sim| {
-                    let status = sim.node(candidate).map(Server::status);
-                    status.is_some_and(|now| now.role == Role::Leader && now.term > term)
-                });
-                assert!(
-                    !elected,
-                    "Expected {candidate} not to lead in a term after {term}, because no node has heard from it since {cut}; \
-                     at {}, {}.",
-                    sim.now(),
-                    in_words(sim)
-                );
+                let expected = format!("{candidate} not to lead in a term after {term}, because no node has heard from it since {cut}");
+                let has_won = |sim: &Sim| leader_after(sim, &[candidate], term).is_some();
+                record.never(sim, CANDIDACY, &expected, has_won);
             }
-            record.settles(sim);
-            record.elects_another(sim);
-        });
+        }));
 }
 
 /// If n4 is a candidate in a term in which n0 or n1 leads: this leader and the term.
-fn n4_is_second(sim: &Simulation<Server>) -> Option<(NodeId, u64)> {
+fn n4_is_second(sim: &Sim) -> Option<(NodeId, u64)> {
     let wanted = sim.node(N4)?.status();
     let led = Status {
         role: Role::Leader,
@@ -784,8 +732,7 @@ fn a_stale_vote_request_gets_no_vote() {
         .faults(Faults::none().delay(ms(60)..ms(300)))
         .schedules(800)
         .seeds(1_300)
-        .check(|sim| {
-            let mut record = Record::default();
+        .check(then_recovers(|sim, record| {
             // The clock of n4 runs slowly, so it also takes longer to try again.
             sim.drift(N4, -700_000);
             sim.crash(N3);
@@ -805,39 +752,39 @@ fn a_stale_vote_request_gets_no_vote() {
                 record.watch(sim, ms(400));
             }
             sim.drift(N4, 0);
-            record.settles(sim);
-            record.elects_another(sim);
-        });
+        }));
 }
 
 #[test]
 fn a_term_has_one_leader_whatever_goes_wrong() {
-    let look = |record: &mut Record, sim: &Simulation<Server>| {
+    let look = |record: &mut Record, sim: &Sim| {
+        let before = record.latest;
         record.look(sim);
-        Ok(())
+        if record.latest == before {
+            return Ok(());
+        }
+        one_leader_a_term(sim)
     };
-    let detours = Detours::new(all_faults(MOST_NODES as u32), Simulation::recover)
-        .requests(|random, _, _| {
-            Some(Request::Leader {
-                after: random.below(4),
-            })
-        })
-        .always("", look);
+    let detours = Detours::new(all_faults(MOST_NODES as u32), Sim::recover);
     contract()
         .nodes(5)
-        .always("a term has one leader", one_leader_a_term)
+        .always_with("a term has one leader", look)
         .standard()
         .operation_is_a("request")
         .witness(HAS_LEADER, somebody_leads)
         .promise("whatever goes wrong, no term has two leaders, no node's term goes back, and the cluster finally settles")
-        // Without a workload, random faults fall into the check, where a record sees every event.
+        // Without a workload, random faults fall into the check, which keeps asking all nodes.
         .workload(|_| {})
         .client_patience(ms(300))
         .faults(all_faults(2).drift(200))
         .schedules(800)
-        .seeds(1_000)
+        .seeds(1_680)
         .detours(detours.runs(1_000))
         .check(|sim| {
+            if sim.now() > Time::ZERO {
+                // This run has already had its calls and faults.
+                return sim.recover();
+            }
             let mut record = Record::default();
             for _ in 0..6 {
                 record.watch(sim, ms(100));
