@@ -8,7 +8,7 @@ use paxos::Replica;
 use paxos::api::Request;
 use simulator::{
     Deadline, Detours, FaultState, Faults, NodeId, Scenario, Scope, Simulation, Specification,
-    assert_kept, ms, secs, specification,
+    Time, broken, ms, secs, specification,
 };
 
 use script::{AGREEMENT, HALFWAY, SOON, Script, judge};
@@ -24,8 +24,17 @@ fn contract(nodes: usize) -> Specification<Replica> {
         .safety(judge)
         .deadline(Deadline::new(PROGRESS, SOON).when(FaultState::is_in_majority))
         .eventually(Duration::ZERO, |sim| {
-            let nodes = sim.nodes();
-            Script::new(sim).ask_each(&nodes);
+            let mut s = Script::new(sim);
+            let nodes = s.shuffled_nodes();
+            // The other nodes must not be needed, and cannot hide what these have lost.
+            let majority = &nodes[..=nodes.len() / 2];
+            s.split_off(majority);
+            if s.random.chance(0.5) {
+                majority.iter().for_each(|node| s.sim.reboot(*node));
+            }
+            s.ask_each(majority);
+            s.sim.mend();
+            s.ask_each(&nodes[majority.len()..]);
         })
 }
 
@@ -134,11 +143,12 @@ fn two_proposers_agree_in_every_order_of_messages() {
         // The page states these bounds. One crash or one timeout takes the solution beyond 250,000 states.
         .explore(Scope::new().states(40_000))
         .check(|sim| {
-judge(sim);
-// An exploration has no deadlines, because its messages can take any time.
-for (node, request, response) in sim.calls() {
-assert_kept!(PROGRESS, response.is_some(), "Expected {node} to answer `{request:?}` within 2 s in a working majority; it did not.");
-}});
+            judge(sim);
+            // An exploration has no deadlines, because its messages can take any time.
+            if let Some((node, request, _)) = sim.calls().find(|it| it.2.is_none()) {
+                broken!(PROGRESS, "Expected {node} to answer `{request:?}` within 2 s in a working majority; it did not.");
+            }
+        });
 }
 
 #[test]
@@ -160,7 +170,7 @@ fn any_majority_answers_after_a_long_partition() {
         while s.wait_up_to(outage) {}
         if s.random.chance(0.5) {
             // The proposer is gone, but the promises for its high ballots remain.
-            s.reboot(a);
+            s.sim.reboot(a);
         }
         let majority = &s.shuffled_nodes()[..3];
         s.split_off(majority);
@@ -225,7 +235,7 @@ fn a_paused_proposer_changes_nothing() {
         s.sim.mend();
         s.sim.partition(&[b, c], &[d, e]);
         if s.random.chance(0.5) {
-            s.reboot(e);
+            s.sim.reboot(e);
         }
         s.sim.resume(a);
         s.wait(HALFWAY);
@@ -335,7 +345,7 @@ fn a_restarted_acceptor_keeps_its_word() {
             s.wait(HALFWAY);
             s.propose(b);
             if s.random.chance(0.5) && !s.wait_up_to(ms(4)) {
-                s.reboot(c);
+                s.sim.reboot(c);
             }
             s.lose_the_winner(0);
         }));
@@ -357,7 +367,7 @@ fn promise_after_accepting(s: &mut Script) {
         s.sim.pause(proposer);
         s.wait(ms(1));
     }
-    s.reboot(a);
+    s.sim.reboot(a);
     s.sim.mend();
     s.sim.resume(b);
     s.wait(ms(3));
@@ -398,7 +408,7 @@ fn a_restarted_proposer_chooses_no_second_value() {
                 s.propose(a);
                 s.wait(ms(3) + HALFWAY);
                 s.wait_up_to(ms(1));
-                s.reboot(a);
+                s.sim.reboot(a);
                 s.propose(a);
                 s.wait(ms(10));
                 return s.lose_the_winner(0);
@@ -431,8 +441,8 @@ fn three_nodes_agree_whatever_goes_wrong() {
         }
         let [a, b, _] = s.roles();
         s.split_off(&[a, b]);
-        s.reboot(a);
-        s.reboot(b);
+        s.sim.reboot(a);
+        s.sim.reboot(b);
         s.propose(a);
         s.wait(SOON);
     });
@@ -456,7 +466,7 @@ fn five_nodes_agree_whatever_goes_wrong() {
         s.wait_for_phase_two();
         s.split_off(&[a, b]);
         s.wait(ms(1));
-        s.reboot(a);
+        s.sim.reboot(a);
         s.split_off(&[a, c, d, e]);
         s.propose(a);
         s.lose_the_winner(0);
@@ -468,7 +478,7 @@ fn whatever_goes_wrong(nodes: usize, seeds: u64, rare: fn(&mut Script)) {
     let last_check = play(|s| {
         s.finish();
         let nodes = s.shuffled_nodes();
-        nodes.iter().for_each(|node| s.reboot(*node));
+        nodes.iter().for_each(|node| s.sim.reboot(*node));
         // Nothing may expire while the cluster is idle.
         let idle = if s.random.chance(0.05) { 100 } else { 0 };
         s.wait(secs(idle));
@@ -499,9 +509,20 @@ fn every_promise_holds_whatever_goes_wrong() {
         .standard()
         .promise(AGREEMENT)
         .operation_is_a("proposal")
-        // Proposals compete only until the first ballot ends.
-        .spacing(ms(2))
+        // A workload would wait for all answers, but the moment of the first one matters most.
+        .workload(|_| ())
         .schedules(0)
-        .seeds(1_500)
-        .check(Simulation::recover);
+        .seeds(1_792)
+        .check(|sim| {
+            if sim.now() == Time::ZERO {
+                let mut s = Script::new(sim);
+                if s.random.chance(0.7) {
+                    s.sim.heal();
+                }
+                s.interrupt_at_random();
+                let crashes = s.random.below(4);
+                s.lose_the_winner(crashes);
+            }
+            sim.recover();
+        });
 }

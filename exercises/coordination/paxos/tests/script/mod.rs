@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use paxos::Replica;
 use paxos::api::{Request, Response};
-use simulator::{NodeId, Pending, Random, Simulation, assert_kept, ms, secs};
+use simulator::{Blame, NodeId, Pending, Random, Simulation, assert_kept, ms, secs};
 
 type Sim = Simulation<Replica>;
 
@@ -26,14 +26,14 @@ pub fn judge(sim: &Sim) {
         history
             .calls()
             .any(|it| it.request == Request::Propose(value) && it.called <= then),
-        "Expected {} to answer with a proposed value; got `{expected:?}`.",
+        Blame::wrong_answer(first) => "Expected {} to answer with a proposed value; got `{expected:?}`.",
         first.node
     );
     for (call, got, _) in history.answered() {
         assert_kept!(
             AGREEMENT,
             got == expected,
-            "Expected {} to answer `{expected:?}`, as {} did at {then}; got `{got:?}`.",
+            Blame::wrong_answer(call).and(first) => "Expected {} to answer `{expected:?}`, as {} did at {then}; got `{got:?}`.",
             call.node,
             first.node
         );
@@ -87,10 +87,6 @@ impl Script<'_> {
         let call = self.sim.request(node, Request::Propose(self.values[0]));
         self.open.push((node, call));
         self.values.rotate_left(1);
-    }
-
-    pub fn reboot(&mut self, node: NodeId) {
-        self.sim.reboot(node);
     }
 
     /// Replaces any partition with one between `group` and all other nodes.
@@ -183,7 +179,7 @@ impl Script<'_> {
         }
         for _ in 0..crashes {
             let node = *self.random.pick(&nodes);
-            self.reboot(node);
+            self.sim.reboot(node);
             if self.random.chance(0.5) {
                 self.propose(node);
             }
@@ -191,6 +187,37 @@ impl Script<'_> {
                 return;
             }
         }
+    }
+
+    /// Lets random majorities begin ballots, and stops each halfway. Ends early at the first answer.
+    pub fn interrupt_at_random(&mut self) {
+        let [pauses, crashes] = [0.7, 0.5].map(|odds| *self.random.pick(&[0.0, odds]));
+        for _ in 0..self.random.within(3..9) {
+            let nodes = self.shuffled_nodes();
+            // A paused proposer reads the promises that have waited for it.
+            self.sim.mend();
+            self.sim.resume(nodes[0]);
+            self.wait(Duration::ZERO);
+            self.split_off(&nodes[..=nodes.len() / 2]);
+            if self.random.chance(crashes) {
+                self.sim.reboot(nodes[1]);
+            }
+            self.propose(nodes[0]);
+            if !self.random.chance(pauses) {
+                self.wait_for_phase_two();
+            } else if !self.wait(ms(1) + HALFWAY) {
+                self.sim.pause(nodes[0]);
+                self.wait(ms(1));
+            }
+            if self.winner.is_some() {
+                break;
+            }
+        }
+        self.sim.mend();
+        for node in self.sim.nodes() {
+            self.sim.resume(node);
+        }
+        self.wait(Duration::ZERO);
     }
 
     /// Cuts off the first node to answer, at that very moment: if it could announce its value, that would hide most
@@ -205,7 +232,7 @@ impl Script<'_> {
         self.split_off(majority);
         for _ in 0..crashes {
             let node = *self.random.pick(majority);
-            self.reboot(node);
+            self.sim.reboot(node);
         }
         // Late messages get a chance to arrive first.
         self.wait_up_to(ms(10));
