@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use simulator::{
-    Deadline, FaultState, Faults, NodeId, Random, Scenario, Simulation, Specification, Workload,
-    assert_kept, in_words, ms, secs, specification,
+    Blame, Deadline, FaultState, Faults, NodeId, Random, Scenario, Simulation, Specification,
+    Workload, assert_kept, in_words, ms, secs, specification,
 };
 use stale_plan::Worker;
 use stale_plan::api::{ANSWER_WITHIN, CLEAN_WITHIN, Machine, Request, Response, STORE, Store};
@@ -20,23 +20,30 @@ const CLIENTS: u64 = 8;
 /// No message of a random run is delayed for longer.
 const LATEST: Duration = ms(400);
 
+/// No partition of a random run lasts longer.
+const LONGEST: Duration = secs(12);
+
 /// A client that gave up would send more requests than may wait.
 const PATIENCE: Duration = secs(60);
 
 /// The contract, with only the first promise about the name. The record becomes empty only after an old plan has returned,
 /// so the others would end a run before it shows that symptom.
 fn lenient_contract() -> Specification<Machine<Worker>> {
-    let network = Faults::none()
+    let faults = Faults::none()
         .loss(0.1)
         .duplication(0.2)
-        .delay(ms(1)..LATEST);
+        .delay(ms(1)..LATEST)
+        .partitions(1)
+        .one_way_partitions(1)
+        .partition_for(ms(1)..LONGEST)
+        .pauses(2);
     let in_time = Deadline::new("every request is answered in time", ANSWER_WITHIN);
     specification(Machine::new)
         .names(&["store", "w1", "w2", "w3"])
         .requests(|g| (g.node() != STORE).then(|| Request::Apply(g.value())))
         .clients(CLIENTS as usize)
         .max_requests(300)
-        .faults(network.partitions(1).one_way_partitions(1).pauses(2))
+        .faults(faults)
         .always("the record never becomes empty", is_not_empty)
         .deadline(in_time.when(only_other_workers_stall).allow_starvation())
 }
@@ -44,7 +51,7 @@ fn lenient_contract() -> Specification<Machine<Worker>> {
 fn contract() -> Specification<Machine<Worker>> {
     lenient_contract()
         .always("the name never goes back to an older plan", is_not_older)
-        .always("the name resolves only to requested plans", is_requested)
+        .always_with("the name resolves only to requested plans", is_requested)
         .always(
             "`Applied` means that the plan took effect",
             answers_are_true,
@@ -94,15 +101,12 @@ fn is_not_older(sim: &Sim) -> Result<(), String> {
     }
 }
 
-fn is_requested(sim: &Sim) -> Result<(), String> {
-    let Some(plan) = store(sim).resolve() else {
+fn is_requested(checked: &mut Option<u64>, sim: &Sim) -> Result<(), String> {
+    let Some(plan) = store(sim).resolve().filter(|plan| Some(*plan) != *checked) else {
         return Ok(());
     };
-    match sim
-        .calls()
-        .rev()
-        .any(|(_, request, _)| *request == Request::Apply(plan))
-    {
+    *checked = Some(plan);
+    match sim.calls().any(|(_, it, _)| *it == Request::Apply(plan)) {
         true => Ok(()),
         false => Err(format!(
             "Expected the store to serve a requested plan; it serves plan {plan}, which no client has requested."
@@ -141,7 +145,7 @@ fn old_plans_are_gone(sim: &mut Sim) {
         assert_kept!(
             "old plans are deleted",
             plans == [active],
-            "Expected only the active plan, {active}, after {} without a fault or a request; the store holds {plans:?}.",
+            Blame::no_progress(&[STORE]) => "Expected only the active plan, {active}, after {} without a fault or a request; the store holds {plans:?}.",
             in_words(CLEAN_WITHIN)
         );
     }
@@ -377,6 +381,16 @@ fn the_name_stays_right_whatever_goes_wrong() {
     contract()
         .standard()
         .promise("whatever goes wrong, the name stays right and the work gets done")
+        // The first plan leaves nothing to clean up.
+        .operations(2, 12)
+        .schedules(1_400)
         .client_patience(PATIENCE)
-        .check(Sim::recover);
+        .check(|sim| {
+            // The cleanup comes after the last answer, and must get its share of faults.
+            sim.run_for(ms(100));
+            if !sim.fault_changes().pop().is_none_or(|it| it.1.is_healthy()) {
+                sim.run_for(LONGEST / 2);
+            }
+            sim.recover();
+        });
 }
