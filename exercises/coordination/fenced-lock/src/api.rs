@@ -23,14 +23,14 @@
 //! restart):
 //!
 //! - Workers work one at a time. If two lines are `Done`, the second answer follows the first by at least the time that the
-//!   work on the second line takes.
+//!   work on the second line takes, unless the store was down.
 //! - A request whose work takes at most half a lease is answered with `Done`, unless the store was down or the worker
 //!   crashed.
 //!
 //! As long as the lock and the store do not crash either:
 //!
 //! - The lock is passed on promptly. A worker answers within [`HANDOVER`] plus the time that its work takes. This limit is
-//!   counted from the worker's request, or from the previous answer of any worker if that came later. Each crash of another
+//!   counted from the worker's request, or from the previous answer of any worker if that came later. Each crash of a
 //!   worker can add at most one lease and one [`HANDOVER`], however long that worker is down. The limit applies only
 //!   as long as no request's work takes more than half a lease.
 //! - A line costs at most [`MESSAGES`] messages on average, if nothing goes wrong and the workers get their requests one at

@@ -6,9 +6,10 @@ use std::time::Duration;
 
 use fenced_lock::api::{HANDOVER, LEASE, MESSAGES, Request, Response};
 use fenced_lock::{LOCK, Process, STORE};
+use simulator::history::CallRecord;
 use simulator::{
-    Deadline, Detours, Faults, NodeId, Random, Scenario, Simulation, Specification, Time, Workload,
-    assert_kept, broken, in_words, ms, secs, specification,
+    Blame, Deadline, Detours, FaultState, Faults, Generator, NodeId, Random, Scenario, Simulation,
+    Specification, Time, Workload, assert_kept, broken, in_words, ms, secs, specification,
 };
 
 const W1: NodeId = NodeId::new(2);
@@ -29,13 +30,9 @@ fn contract(workers: usize) -> Specification<Process> {
     let deadline = || Deadline::new(ANSWERED, SOON);
     specification(Process::new)
         .names(&names[..2 + workers])
-        .requests(|g| {
-            let times: &[u64] = match g.size() {
-                ..100 => &[0, 5, 50, 100, 150, 300],
-                _ => &[0, 0, 0, 5, 20],
-            };
-            let (line, takes) = (g.unique(), ms(*g.random().pick(times)));
-            (g.node() >= W1).then_some(Request::Append { line, takes })
+        .requests(|g| match g.size() {
+            ..100 => any_line(g, &[0, 5, 50, 100, 150, 300]),
+            _ => any_line(g, &[0, 0, 0, 5, 20]),
         })
         .reads(|g| (g.node() == STORE).then_some(Request::Show))
         .one_client_per_node()
@@ -56,6 +53,11 @@ fn contract(workers: usize) -> Specification<Process> {
         })
 }
 
+fn any_line(g: &mut Generator<Process>, times: &[u64]) -> Option<Request> {
+    let (line, takes) = (g.unique(), ms(*g.random().pick(times)));
+    (g.node() >= W1).then_some(Request::Append { line, takes })
+}
+
 fn all_faults() -> Faults {
     Faults::none()
         .loss(0.1)
@@ -68,9 +70,8 @@ fn all_faults() -> Faults {
         .pauses(1)
 }
 
-fn processes(workers: usize) -> Scenario<Process> {
-    contract(workers)
-        .scenario()
+fn processes(scenario: Scenario<Process>) -> Scenario<Process> {
+    scenario
         .client_patience(secs(5))
         .witness("a line was appended", |sim| {
             sim.calls().any(|(.., it)| it == Some(&Response::Done))
@@ -94,62 +95,44 @@ fn lines(workers: usize, takes: &'static [u64]) -> impl Fn(&mut Workload<Request
         for line in drawn_lines(w) {
             let client = w.random().below(workers as u64) as usize;
             let takes = ms(*w.random().pick(takes));
-            w.ask(
-                client,
-                NodeId::new(2 + client),
-                Request::Append { line, takes },
-            );
+            let worker = NodeId::new(2 + client);
+            w.ask(client, worker, Request::Append { line, takes });
         }
     }
 }
 
 /// A line that a client requested.
 struct Append {
-    worker: NodeId,
     line: u64,
     takes: Duration,
-    called: Time,
-    answered: Option<(Response, Time)>,
+    call: CallRecord<Request, Response>,
 }
 
 impl Append {
-    fn at(&self) -> Option<Time> {
-        self.answered.as_ref().map(|(_, at)| *at)
+    /// Returns the time of the answer, or `Time::MAX` if there is none.
+    fn at(&self) -> Time {
+        self.call.outcome.answered_at().unwrap_or(Time::MAX)
     }
 
     fn is(&self, response: Response) -> bool {
-        self.answered
-            .as_ref()
-            .is_some_and(|(given, _)| *given == response)
+        self.call.outcome.response() == Some(&response)
     }
 }
 
 /// All lines that clients requested. Those that were answered come first, in the order of the answers.
 fn appends(sim: &Simulation<Process>) -> Vec<Append> {
-    let history = sim.history();
-    let mut appends: Vec<Append> = history
-        .calls()
-        .filter_map(|call| {
-            let Request::Append { line, takes } = call.request else {
-                return None;
-            };
-            let response = call.outcome.response().cloned();
-            if let Some(document @ Response::Document(_)) = &response {
-                panic!(
-                    "Expected {} to answer Append with Done or Lost; it answered {document:?}.",
-                    sim.name(call.node)
-                );
-            }
-            Some(Append {
-                worker: call.node,
-                line,
-                takes,
-                called: call.called,
-                answered: response.zip(call.outcome.answered_at()),
-            })
-        })
-        .collect();
-    appends.sort_by_key(|append| append.at().unwrap_or(Time::MAX));
+    let mut appends = Vec::new();
+    for call in sim.history().calls().cloned() {
+        match (call.request, call.outcome.response()) {
+            (Request::Show, _) => {}
+            (_, Some(document @ Response::Document(_))) => panic!(
+                "Expected {} to answer Append with Done or Lost; it answered {document:?}.",
+                sim.name(call.node)
+            ),
+            (Request::Append { line, takes }, _) => appends.push(Append { line, takes, call }),
+        }
+    }
+    appends.sort_by_key(Append::at);
     appends
 }
 
@@ -158,10 +141,7 @@ fn document(sim: &mut Simulation<Process>) -> Vec<u64> {
     let answer = sim.ask(STORE, Request::Show, SOON);
     sim.check_promises();
     let Ok(Response::Document(lines)) = answer else {
-        broken!(
-            ANSWERED,
-            "Expected the store to answer Show within 2 s; it did not."
-        )
+        broken!(ANSWERED, Blame::no_progress(&[STORE]) => "Expected the store to answer Show within 2 s; it did not.")
     };
     lines
 }
@@ -173,135 +153,137 @@ fn answers_are_right(sim: &Simulation<Process>) {
         let Response::Document(document) = response else {
             panic!("Expected the store to answer Show with a Document; it answered {response:?}.")
         };
-        no_line_is_lost(sim, &by_line, document, call.called);
+        no_line_is_lost(sim, &by_line, document, call);
     }
-    // The other promises survive only some kinds of faults. Scenarios with just those kinds check the rest of the run.
-    if let Some((Time::ZERO, first_fault, faults)) = sim.stable_periods().first()
-        && faults.is_healthy()
-    {
-        let is_all_quick = appends.iter().all(|it| it.takes <= LEASE / 2);
-        appends.retain(|it| it.at().is_some_and(|at| at < *first_fault));
-        leases_are_kept(sim, &appends);
-        if is_all_quick {
-            the_lock_is_passed_on(sim, &appends, None);
-        }
-    }
+    let is_all_quick = appends.iter().all(|it| it.takes <= LEASE / 2);
+    let changes = sim.fault_changes();
+    let first = |is_excuse: fn(&FaultState) -> bool| {
+        let change = changes.iter().find(|(_, faults)| is_excuse(faults));
+        change.map_or(Time::MAX, |(at, _)| *at)
+    };
+    // The log of faults does not tell duplicates from lost or late messages, so duplicates have a scenario of their own.
+    let end = first(|faults| faults.is_down(STORE) || has_pause_or_partition(faults));
+    appends.retain(|it| it.at() < end && !sim.had_message_fault(Time::ZERO, it.at()));
+    leases_are_kept(sim, &appends);
+    let end = first(|faults| faults.is_down(LOCK));
+    appends.retain(|it| it.at() < end && is_all_quick);
+    the_lock_is_passed_on(sim, &appends);
 }
 
-/// A document that a client asked for at this time has every line that it must have, once and in order, and no other line.
+fn has_pause_or_partition(faults: &FaultState) -> bool {
+    let up = || faults.nodes().filter(|node| !faults.is_down(*node));
+    !faults.is_healthy() && up().any(|from| up().any(|to| !faults.can_reach(from, to)))
+}
+
+/// The document that answers `show` has every line that it must have, once and in order, and no other line.
 fn no_line_is_lost(
     sim: &Simulation<Process>,
     appends: &BTreeMap<u64, &Append>,
     document: &[u64],
-    asked: Time,
+    show: &CallRecord<Request, Response>,
 ) {
+    let blame = |append: &Append| Blame::wrong_answer(show).and(&append.call);
     let mut shown = BTreeSet::new();
     let mut newest: Option<&Append> = None;
     for line in document {
         let Some(append) = appends.get(line) else {
             broken!(
                 TRUE,
-                "Expected only requested lines in the document; it is {document:?}, and no client requested line {line}."
+                Blame::wrong_answer(show) => "Expected only requested lines in the document; it is {document:?}, and \
+                 no client requested line {line}."
             )
         };
         assert_kept!(
             TRUE,
             shown.insert(line),
-            "Expected line {line} at most once in the document; it is {document:?}."
+            blame(append) => "Expected line {line} at most once in the document; it is {document:?}."
         );
         match newest {
-            Some(newer) if newer.called > append.called => assert_kept!(
+            Some(newer) if newer.call.called > append.call.called => assert_kept!(
                 TRUE,
-                !append.is(Response::Done) || append.at() >= Some(newer.called),
-                "Expected line {line} before line {}, because it was done before the other was requested; the document is \
-                 {document:?}.",
+                !append.is(Response::Done) || append.at() >= newer.call.called,
+                blame(append).and(&newer.call) => "Expected line {line} before line {}, because it was done before the other \
+                 was requested; the document is {document:?}.",
                 newer.line
             ),
             _ => newest = Some(append),
         }
     }
-    for (line, append) in appends {
-        let worker = sim.name(append.worker);
-        match append.answered.as_ref().filter(|(_, at)| *at <= asked) {
-            Some((Response::Done, at)) => assert_kept!(
+    for (line, append) in appends.iter().filter(|(_, it)| it.at() <= show.called) {
+        let (worker, at) = (sim.name(append.call.node), append.at());
+        match (append.is(Response::Done), shown.contains(line)) {
+            (true, false) => broken!(
                 TRUE,
-                shown.contains(line),
-                "Expected line {line} in the document, because {worker} answered Done at {at}; the document is {document:?}."
+                blame(append) => "Expected line {line} in the document, because {worker} answered Done at {at}; the document \
+                 is {document:?}."
             ),
-            Some((_, at)) => assert_kept!(
+            (false, true) => broken!(
                 TRUE,
-                !shown.contains(line),
-                "Expected {worker} to answer Done for line {line}, because the document {document:?} contains it; {worker} \
-                 answered Lost at {at}."
+                Blame::wrong_answer(&append.call).and(show) => "Expected {worker} to answer Done for line {line}, because the \
+                 document {document:?} contains it; {worker} answered Lost at {at}."
             ),
-            None => {}
+            _ => {}
         }
     }
 }
 
 /// Work on one line begins only after the work on the line before has ended, and work of at most half a lease is done.
 fn leases_are_kept(sim: &Simulation<Process>, appends: &[Append]) {
-    let done = Vec::from_iter(appends.iter().filter(|it| it.is(Response::Done)));
-    for pair in done.windows(2) {
-        let [first, second] = pair else { continue };
-        let (Some(earlier), Some(later)) = (first.at(), second.at()) else {
-            continue;
-        };
+    let done = appends.iter().filter(|it| it.is(Response::Done));
+    for (first, second @ Append { line, takes, call }) in done.clone().zip(done.skip(1)) {
+        let (earlier, later) = (first.at(), second.at());
+        let (worker, other) = (sim.name(call.node), sim.name(first.call.node));
         assert_kept!(
             EXCLUSIVE,
-            later - earlier >= second.takes,
-            "Expected {} to answer Done for line {} no earlier than {}, because its work takes {} and {} answered Done for \
-             line {} at {earlier}; it answered at {later}.",
-            sim.name(second.worker),
-            second.line,
-            earlier + second.takes,
-            in_words(second.takes),
-            sim.name(first.worker),
+            later - earlier >= *takes,
+            Blame::wrong_answer(call).and(&first.call) => "Expected {worker} to answer Done for line {line} no earlier than \
+             {}, because its work takes {} and {other} answered Done for line {} at {earlier}; it answered at {later}.",
+            earlier + *takes,
+            in_words(*takes),
             first.line,
         );
     }
-    for append in appends {
+    for Append { line, takes, call } in appends.iter().filter(|it| it.is(Response::Lost)) {
         assert_kept!(
             QUICK,
-            !append.is(Response::Lost) || append.takes > LEASE / 2,
-            "Expected {} to answer Done for line {}, because its work takes only {} of a lease of {}; it answered Lost.",
-            sim.name(append.worker),
-            append.line,
-            in_words(append.takes),
+            *takes > LEASE / 2,
+            Blame::wrong_answer(call) => "Expected {} to answer Done for line {line}, because its work takes only {} of a \
+             lease of {}; it answered Lost.",
+            sim.name(call.node),
+            in_words(*takes),
             in_words(LEASE),
         );
     }
 }
 
-/// No worker waited too long for the lock, except the one that may have crashed once.
-fn the_lock_is_passed_on(sim: &Simulation<Process>, appends: &[Append], crashed: Option<NodeId>) {
-    let mut before = Time::ZERO;
-    for append in appends {
-        let is_excused = crashed == Some(append.worker);
-        let Some(at) = append.at() else {
-            assert_kept!(
-                PROMPT,
-                is_excused,
-                "Expected {} to answer Done or Lost for line {}, requested at {}; it did not answer in time.",
-                sim.name(append.worker),
-                append.line,
-                append.called
-            );
+/// No worker waited too long for the lock, except those that have crashed.
+fn the_lock_is_passed_on(sim: &Simulation<Process>, appends: &[Append]) {
+    let (mut before, changes) = (Time::ZERO, sim.fault_changes());
+    let down = |faults: &FaultState| faults.nodes().filter(|it| faults.is_down(*it)).count();
+    for append @ Append { line, takes, call } in appends {
+        let (worker, at) = (sim.name(call.node), append.at());
+        let since = std::mem::replace(&mut before, at).max(call.called);
+        let past = &changes[..changes.partition_point(|(time, _)| *time <= at)];
+        if past.iter().any(|(_, faults)| faults.is_down(call.node)) {
             continue;
-        };
-        let since = before.max(append.called);
-        before = at;
-        let limit = append.takes + HANDOVER + u32::from(crashed.is_some()) * (LEASE + HANDOVER);
+        }
         assert_kept!(
             PROMPT,
-            at - since <= limit || is_excused,
-            "Expected {} to answer for line {} by {}, at most {} after its request or the previous answer, because its work \
-             takes {}; it answered at {at}.",
-            sim.name(append.worker),
-            append.line,
+            at < Time::MAX,
+            Blame::missed_deadline(call) => "Expected {worker} to answer Done or Lost for line {line}, requested at {}; it \
+             did not answer in time.",
+            call.called
+        );
+        let crashes = past.windows(2).filter(|it| down(&it[0].1) < down(&it[1].1));
+        let limit = *takes + HANDOVER + crashes.count() as u32 * (LEASE + HANDOVER);
+        assert_kept!(
+            PROMPT,
+            at - since <= limit,
+            Blame::missed_deadline(call) => "Expected {worker} to answer for line {line} by {}, at most {} after its request \
+             or the previous answer, because its work takes {}; it answered at {at}.",
             since + limit,
             in_words(limit),
-            in_words(append.takes),
+            in_words(*takes),
         );
     }
 }
@@ -309,22 +291,20 @@ fn the_lock_is_passed_on(sim: &Simulation<Process>, appends: &[Append], crashed:
 /// Waits until no worker has had a request for two seconds. By then, even one that kept losing to others must have answered.
 fn wait_for_all_clients(sim: &mut Simulation<Process>) {
     let appends = appends(sim);
-    let since = appends
-        .iter()
-        .map(|it| it.called)
-        .fold(Time::ZERO, Time::max);
+    let requested = appends.iter().map(|it| it.call.called);
+    let since = requested.fold(Time::ZERO, Time::max);
     if sim.now() < since + SOON {
         sim.run_for((since + SOON).since(sim.now()));
         sim.await_answers();
         return wait_for_all_clients(sim);
     }
-    if let Some((last, at)) = appends.iter().rev().find_map(|it| Some((it, it.at()?))) {
+    if let Some(last) = appends.iter().rfind(|it| it.at() < Time::MAX) {
+        let (worker, line, at) = (sim.name(last.call.node), last.line, last.at());
         assert_kept!(
             ANSWERED,
             sim.healthy_time(since, at) <= SOON,
-            "Expected {} to answer for line {} within 2 s after the last fault and the last request; it answered at {at}.",
-            sim.name(last.worker),
-            last.line
+            Blame::missed_deadline(&last.call) => "Expected {worker} to answer for line {line} within 2 s after the last \
+             fault and the last request; it answered at {at}."
         );
     }
 }
@@ -340,7 +320,7 @@ fn all_workers_take_turns(sim: &mut Simulation<Process>) {
     }
     sim.await_answers();
     let mut these = appends(sim);
-    these.retain(|append| append.called >= begun);
+    these.retain(|append| append.call.called >= begun);
     leases_are_kept(sim, &these);
     assert_kept!(
         ANSWERED,
@@ -350,25 +330,17 @@ fn all_workers_take_turns(sim: &mut Simulation<Process>) {
     );
 }
 
-/// The check for runs in which messages may be duplicated and this worker may crash, but nothing else goes wrong.
-fn turns_were_prompt(sim: &mut Simulation<Process>, crashed: Option<NodeId>) {
+/// The check for runs in which messages may be duplicated and workers may crash, but nothing else goes wrong.
+fn turns_were_prompt(sim: &mut Simulation<Process>) {
     let appends = appends(sim);
     leases_are_kept(sim, &appends);
-    the_lock_is_passed_on(sim, &appends, crashed);
+    the_lock_is_passed_on(sim, &appends);
     sim.recover();
-}
-
-/// The check for runs in which only the lock crashes.
-fn leases_were_kept(sim: &mut Simulation<Process>) {
-    leases_are_kept(sim, &appends(sim));
-    sim.recover();
-    // After a detour, clients go on with their lines during the recovery.
-    leases_are_kept(sim, &appends(sim));
 }
 
 #[test]
 fn lines_are_appended_in_order() {
-    processes(7)
+    processes(contract(7).scenario())
         .promise("workers that get requests one after another append their lines in order")
         .workload(|w| {
             let mut lines = drawn_lines(w);
@@ -397,7 +369,7 @@ fn lines_are_appended_in_order() {
 
 #[test]
 fn workers_take_turns() {
-    processes(3)
+    processes(contract(3).scenario())
         .promise("workers that get requests at the same time work one after another, and none waits long for the lock")
         .workload(lines(3, &[5, 20, 100]))
         .faults(Faults::none().skew(secs(1)))
@@ -411,18 +383,26 @@ fn workers_take_turns() {
 
 #[test]
 fn duplicate_messages_neither_take_nor_free_the_lock() {
-    processes(2)
+    // Mostly quick work, so that duplicates often arrive after the lock has been released.
+    const TIMES: &[u64] = &[0, 0, 5, 20, 100];
+    // With so few requests, no client gives up, even if the lock is unfair.
+    let quick = contract(2)
+        .requests(|g| any_line(g, TIMES))
+        .max_requests(16);
+    processes(quick.max_nodes(9).standard())
         .promise("a duplicate message neither takes the lock from a worker nor gives it to one")
-        // Mostly quick work, so that duplicates often arrive after the lock has been released.
-        .workload(lines(2, &[0, 0, 5, 20, 100]))
+        .workload(lines(2, TIMES))
         .faults(Faults::none().duplication(0.4).skew(secs(1)))
         .operations(2, 8)
-        .check(|sim| turns_were_prompt(sim, None));
+        .seeds(1_000)
+        .schedules(1_500)
+        .detours(Detours::new(all_faults(), Simulation::recover).runs(0))
+        .check(turns_were_prompt);
 }
 
 #[test]
 fn the_lock_of_a_crashed_worker_expires() {
-    processes(4)
+    processes(contract(4).scenario())
         .promise(
             "a worker that crashes while it holds the lock blocks the others for at most one lease",
         )
@@ -434,12 +414,12 @@ fn the_lock_of_a_crashed_worker_expires() {
                 .skew(secs(1)),
         )
         .operations(1, 6)
-        .check(|sim| turns_were_prompt(sim, Some(W1)));
+        .check(turns_were_prompt);
 }
 
 #[test]
 fn a_worker_whose_lease_expired_overwrites_nothing() {
-    processes(3)
+    processes(contract(3).scenario())
         .promise("a worker that is paused or slow until others have held the lock overwrites none of their lines")
         .workload(lines(3, &[5, 50, 150, 300]))
         .faults(
@@ -464,7 +444,7 @@ fn a_worker_whose_lease_expired_overwrites_nothing() {
 
 #[test]
 fn leases_and_tokens_survive_a_crash_of_the_lock() {
-    processes(3)
+    processes(contract(3).scenario())
         .promise("a restart of the lock ends no lease, and the lock grants no token twice")
         .workload(lines(3, &[5, 100, 100]))
         .faults(
@@ -478,7 +458,7 @@ fn leases_and_tokens_survive_a_crash_of_the_lock() {
         .operations(2, 6)
         .spacing(ms(40))
         .seeds(900)
-        .check(leases_were_kept);
+        .check(Simulation::recover);
 }
 
 #[test]
@@ -488,7 +468,7 @@ fn an_outage_of_the_lock_does_not_use_up_a_lease() {
         .down_for(ms(1)..ms(170))
         .lose_unsynced()
         .never_longer();
-    processes(3)
+    processes(contract(3).max_requests(16).standard())
         .promise("quick work is done even if the lock is down for most of a lease")
         .workload(lines(3, &[100, 100, 250]))
         .faults(
@@ -499,14 +479,14 @@ fn an_outage_of_the_lock_does_not_use_up_a_lease() {
         )
         .operations(2, 4)
         .schedules(200)
-        .seeds(50)
-        .detours(Detours::new(restarts, leases_were_kept).runs(600))
-        .check(leases_were_kept);
+        .seeds(100)
+        .detours(Detours::new(restarts, Simulation::recover).runs(600))
+        .check(Simulation::recover);
 }
 
 #[test]
 fn a_restarted_store_keeps_its_lines_and_refuses_stale_tokens() {
-    processes(3)
+    processes(contract(3).scenario())
         .promise("a restarted store still has every line, and still refuses workers that have lost the lock")
         // Half of the work outlasts its lease, so that the store often restarts while a worker has a stale token.
         .workload(lines(3, &[5, 50, 150, 300, 300, 300]))
@@ -528,7 +508,7 @@ fn a_restarted_store_keeps_its_lines_and_refuses_stale_tokens() {
 
 #[test]
 fn a_restarted_store_knows_what_it_has_written() {
-    processes(2)
+    processes(contract(2).scenario())
         .promise(
             "a worker is never told that its line is lost if the store wrote it before a restart",
         )
@@ -550,7 +530,7 @@ fn a_restarted_store_knows_what_it_has_written() {
 
 #[test]
 fn every_answer_is_true_whatever_goes_wrong() {
-    processes(3)
+    processes(contract(3).scenario())
         .promise("whatever goes wrong, every answer is true")
         .workload(lines(3, &[5, 50, 150, 300]))
         .faults(
