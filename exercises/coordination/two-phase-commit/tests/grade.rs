@@ -4,12 +4,13 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use simulator::history::{CallOutcome, History};
+use simulator::history::{CallRecord, History};
 use simulator::{
-    Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Scope, Simulation,
+    Blame, Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Scope, Simulation,
     Specification, Time, Workload, assert_kept, broken, ms, secs, specification,
 };
 use two_phase_commit::Site;
+use two_phase_commit::api::Response::{Aborted, Committed, Undecided};
 use two_phase_commit::api::{COORDINATOR, PARTICIPANTS, PLACES, Request, Response, Trip};
 
 type Calls = History<Request, Response>;
@@ -38,6 +39,7 @@ fn contract() -> Specification<Site> {
         .max_requests(120)
         .faults(bad_network().crashes(3).lose_unsynced())
         .safety(answers_are_right)
+        .safety(no_message_is_wasted)
         .deadline(Deadline::new(ANSWERED, secs(1)).only(|it| matches!(it, Request::Book(_))))
         .deadline(
             Deadline::new(AT_ONCE, Duration::ZERO)
@@ -60,7 +62,11 @@ fn contract() -> Specification<Site> {
 
 /// Many of these trips fit at only one participant, so that the places last.
 fn booking(random: &mut Random, number: u64) -> Request {
-    let [rooms, seats] = *random.pick(&[[1, 1], [1, 1], [2, 1], [1, PLACES + 1], [PLACES + 1, 1]]);
+    let places = *random.pick(&[[1, 1], [1, 1], [2, 1], [1, PLACES + 1], [PLACES + 1, 1]]);
+    book(number, places)
+}
+
+fn book(number: u64, [rooms, seats]: [u64; 2]) -> Request {
     Request::Book(Trip {
         number,
         rooms,
@@ -87,7 +93,7 @@ fn sites(scenario: Scenario<Site>) -> Scenario<Site> {
         .client_patience(secs(3))
         .witness("a participant knows of a committed trip", |sim| {
             sim.calls()
-                .any(|(node, _, it)| it == Some(&Response::Committed) && node != COORDINATOR)
+                .any(|(node, _, it)| it == Some(&Committed) && node != COORDINATOR)
         })
 }
 
@@ -110,18 +116,13 @@ fn numbers(w: &mut Workload<Request>) -> Vec<u64> {
 }
 
 /// A trip that fits if nothing else is booked, or one that needs many places. The first trip always fits.
-fn trip(w: &mut Workload<Request>, number: u64, is_first: bool) -> Trip {
+fn trip(w: &mut Workload<Request>, number: u64, is_first: bool) -> Request {
     let mut places = [w.random().within(1..3), w.random().within(1..3)];
     if !is_first && w.random().chance(0.3) {
         let most = *w.random().pick(&[PLACES, PLACES + 1, u64::MAX]);
         places[w.random().below(2) as usize] = most;
     }
-    let [rooms, seats] = places;
-    Trip {
-        number,
-        rooms,
-        seats,
-    }
+    book(number, places)
 }
 
 /// Clients that book trips, and others that ask about their outcome. Each client makes one call, so that none waits for an
@@ -134,7 +135,7 @@ fn bookings(w: &mut Workload<Request>) {
         if booked == 0 || w.random().chance(0.6) {
             let trip = trip(w, numbers[booked], booked == 0);
             booked += 1;
-            w.ask(client, COORDINATOR, Request::Book(trip));
+            w.ask(client, COORDINATOR, trip);
         } else if node != COORDINATOR && w.random().chance(0.3) {
             w.ask(client, node, Request::Free);
         } else {
@@ -144,24 +145,22 @@ fn bookings(w: &mut Workload<Request>) {
     }
 }
 
-/// A small workload for exploration, which tries every order of events: one trip, and questions that can come at any time.
-fn one_trip(w: &mut Workload<Request>, rooms: u64, seats: u64) {
-    let trip = Trip {
-        number: 1,
-        rooms,
-        seats,
-    };
-    w.ask(0, COORDINATOR, Request::Book(trip));
+/// Like `bookings`, but the smallest workload suits an exploration: one trip, and questions that can come at any time.
+fn explorable_bookings(w: &mut Workload<Request>) {
+    if w.size() > 1 {
+        return bookings(w);
+    }
+    w.ask(0, COORDINATOR, book(1, [1, 2]));
     w.ask(1, PARTICIPANTS[0], Request::Outcome { trip: 1 });
     w.ask(2, PARTICIPANTS[1], Request::Outcome { trip: 1 });
 }
 
-/// An answer that reports the outcome of a trip.
+/// The first answer that reported the outcome of a trip.
 #[derive(Clone, Copy)]
-struct Told {
-    node: NodeId,
+struct Told<'a> {
+    call: &'a CallRecord<Request, Response>,
     at: Time,
-    committed: bool,
+    outcome: Response,
 }
 
 /// The trips that reached the coordinator.
@@ -173,129 +172,64 @@ fn trips(sim: &Simulation<Site>) -> Vec<Trip> {
     booked.collect()
 }
 
-/// A request in words: "`Outcome` for trip 1".
-fn in_words(request: Request) -> String {
-    match request {
-        Request::Book(Trip { number, .. }) => format!("`Book` for trip {number}"),
-        Request::Outcome { trip } => format!("`Outcome` for trip {trip}"),
-        Request::Free => "`Free`".to_owned(),
-    }
-}
-
-/// The answers that fit a request.
-fn fitting(request: Request) -> &'static str {
-    match request {
-        Request::Book(_) => "`Committed` or `Aborted`",
-        Request::Outcome { .. } => "`Committed`, `Aborted` or `Undecided`",
-        Request::Free => "the number of free places",
-    }
-}
-
-/// The outcomes that were reported for each trip, in order. Checks that every answer fits its request, and that no node goes
-/// back to `Undecided`.
-fn told(sim: &Simulation<Site>, history: &Calls) -> BTreeMap<u64, Vec<Told>> {
-    let mut told: BTreeMap<u64, Vec<Told>> = BTreeMap::new();
-    let mut undecided = Vec::new();
-    for call in history.calls() {
-        let node = sim.name(call.node);
-        let CallOutcome::Answered { response, at } = call.outcome else {
-            // The node has crashed, or has not answered yet.
-            continue;
-        };
+/// Returns the outcome of each trip. Checks that all nodes report the same one, and that none goes back to `Undecided`.
+fn told<'a>(sim: &Simulation<Site>, history: &'a Calls) -> BTreeMap<u64, Told<'a>> {
+    let (mut told, mut told_by_node) = (BTreeMap::new(), BTreeMap::new());
+    let mut answers = Vec::from_iter(history.answered());
+    answers.sort_by_key(|(_, response, at)| (*at, **response != Undecided));
+    for (call, &outcome, at) in answers {
+        let (node, request) = (sim.name(call.node), call.request);
+        // An exploration has no deadlines.
         assert_kept!(
             AT_ONCE,
-            at == call.called || matches!(call.request, Request::Book(_)),
-            "Expected the {node} to answer {} at once, at {}; it answered at {at}.",
-            in_words(call.request),
-            call.called
+            at == call.called || matches!(request, Request::Book(_)),
+            Blame::missed_deadline(call) => "Expected the {node} to answer `{request:?}` at once; it answered at {at}."
         );
-        let (number, committed) = match (call.request, response) {
-            (Request::Book(Trip { number, .. }), Response::Committed) => (number, true),
-            (Request::Book(Trip { number, .. }), Response::Aborted) => (number, false),
-            (Request::Outcome { trip }, Response::Committed) => (trip, true),
-            (Request::Outcome { trip }, Response::Aborted) => (trip, false),
-            (Request::Outcome { trip }, Response::Undecided) => {
-                undecided.push((trip, call.node, at));
-                continue;
-            }
+        let trip = match (request, outcome) {
+            (Request::Book(trip), Committed | Aborted) => trip.number,
+            (Request::Outcome { trip }, Committed | Aborted | Undecided) => trip,
             (Request::Free, Response::Free(_)) => continue,
-            (request, response) => panic!(
-                "Expected the {node} to answer {} with {}; it answered `{response:?}`.",
-                in_words(request),
-                fitting(request)
+            _ => broken!(
+                "`Book` is answered with a decision, `Outcome` with a decision or `Undecided`, and `Free` with a number",
+                Blame::wrong_answer(call) => "Expected an answer that fits `{request:?}`; the {node} answered `{outcome:?}`."
             ),
         };
-        told.entry(number).or_default().push(Told {
-            node: call.node,
-            at,
-            committed,
-        });
-    }
-    for answers in told.values_mut() {
-        answers.sort_by_key(|told| told.at);
-    }
-    for (trip, node, at) in undecided {
-        let before = told.get(&trip).into_iter().flatten();
-        if let Some(before) = before
-            .filter(|told| told.node == node)
-            .find(|told| told.at < at)
-        {
-            broken!(
-                AGREED,
-                "Expected the {} to answer `{}` for trip {trip} at {at}, as it did at {}; it answered `Undecided`.",
-                sim.name(node),
-                words(before.committed),
-                before.at
-            );
-        }
+        let this = Told { call, at, outcome };
+        let first = if outcome == Undecided {
+            *told_by_node.get(&(trip, call.node)).unwrap_or(&this)
+        } else {
+            told_by_node.entry((trip, call.node)).or_insert(this);
+            *told.entry(trip).or_insert(this)
+        };
+        assert_kept!(
+            AGREED,
+            outcome == first.outcome,
+            Blame::wrong_answer(call).and(first.call) => "Expected the {node} to answer `{:?}` for trip {trip} at {at}, as {} \
+             did at {}; it answered `{outcome:?}`.",
+            first.outcome,
+            match first.call.node == call.node {
+                true => "it".to_owned(),
+                false => format!("the {}", sim.name(first.call.node)),
+            },
+            first.at
+        );
     }
     told
-}
-
-fn words(committed: bool) -> &'static str {
-    match committed {
-        true => "Committed",
-        false => "Aborted",
-    }
 }
 
 /// Checks that all reported outcomes of a trip are the same, and that both participants had room for every committed trip.
 fn answers_are_right(sim: &Simulation<Site>) {
     let history = sim.history();
-    let told = told(sim, &history);
-    for (number, answers) in &told {
-        let first = answers[0];
-        if let Some(other) = answers
-            .iter()
-            .find(|told| told.committed != first.committed)
-        {
-            let earlier = match other.node == first.node {
-                true => "it".to_owned(),
-                false => format!("the {}", sim.name(first.node)),
-            };
-            broken!(
-                AGREED,
-                "Expected the {} to answer `{}` for trip {number} at {}, as {earlier} did at {}; it answered `{}`.",
-                sim.name(other.node),
-                words(first.committed),
-                other.at,
-                first.at,
-                words(other.committed)
-            );
-        }
-    }
-    let committed: Vec<Trip> = trips(sim)
-        .into_iter()
-        .filter(|trip| told.get(&trip.number).is_some_and(|told| told[0].committed))
-        .collect();
+    let (told, mut committed) = (told(sim, &history), trips(sim));
+    committed.retain(|trip| told.get(&trip.number).map(|it| it.outcome) == Some(Committed));
     for participant in PARTICIPANTS {
         let name = sim.name(participant);
         let places = |trip: &Trip| trip.places_at(participant);
-        if let Some(trip) = committed.iter().find(|trip| places(trip) > PLACES) {
+        if let Some(trip @ Trip { number, .. }) = committed.iter().find(|it| places(it) > PLACES) {
             broken!(
                 VOTED,
-                "Expected trip {} to be aborted, because it needs {} places and the {name} has {PLACES}; it is committed.",
-                trip.number,
+                Blame::wrong_answer(told[number].call) => "Expected trip {number} to be aborted, because it needs {} places \
+                 and the {name} has {PLACES}; it is committed.",
                 places(trip)
             );
         }
@@ -305,20 +239,18 @@ fn answers_are_right(sim: &Simulation<Site>) {
             taken <= PLACES,
             "Expected the committed trips to take at most {PLACES} places at the {name}; they take {taken}."
         );
-        for (call, response, at) in history.answered() {
+        for (call, response, at) in history.answered().filter(|it| it.0.node == participant) {
             let Response::Free(free) = *response else {
                 continue;
             };
             // The participant has voted yes on these trips, so it holds their places even if it does not know the decision.
-            let known = committed
-                .iter()
-                .filter(|trip| told[&trip.number][0].at < at);
+            let known = committed.iter().filter(|trip| told[&trip.number].at < at);
             let taken: u64 = known.map(places).sum();
             assert_kept!(
                 VOTED,
-                call.node != participant || free + taken <= PLACES,
-                "Expected the {name} to answer at most `Free({})` at {at}, because committed trips take {taken} of its \
-                 {PLACES} places; it answered `Free({free})`.",
+                free <= PLACES - taken,
+                Blame::wrong_answer(call) => "Expected the {name} to answer at most `Free({})` at {at}, because committed \
+                 trips take {taken} of its {PLACES} places; it answered `Free({free})`.",
                 PLACES - taken
             );
         }
@@ -326,97 +258,73 @@ fn answers_are_right(sim: &Simulation<Site>) {
     what_fits_is_committed(sim, &history, &told);
 }
 
-/// Asks every node that is up about every trip, and checks the answers.
-fn look(sim: &mut Simulation<Site>) {
-    for Trip { number: trip, .. } in trips(sim) {
-        for node in NODES {
-            if sim.is_up(node) {
-                let answer = sim.ask(node, Request::Outcome { trip }, Duration::ZERO);
-                assert_kept!(
-                    AT_ONCE,
-                    answer.is_ok(),
-                    "Expected the {} to answer `Outcome` for trip {trip} at once; it did not answer.",
-                    sim.name(node)
-                );
-            }
-        }
-    }
-    answers_are_right(sim);
+/// Sends a request that must be answered at once. Returns `None` if the node is down, or crashes.
+fn ask(sim: &mut Simulation<Site>, node: NodeId, request: Request) -> Option<Response> {
+    let answer = sim.ask(node, request, Duration::ZERO).ok();
+    assert_kept!(
+        AT_ONCE,
+        answer.is_some() || !sim.is_up(node),
+        Blame::no_progress(&[node]) => "Expected the {} to answer `{request:?}` at once; it did not answer.",
+        sim.name(node)
+    );
+    answer
 }
 
-/// Asks this participant how many places are free.
-fn free(sim: &mut Simulation<Site>, participant: NodeId) -> u64 {
-    match sim.ask(participant, Request::Free, Duration::ZERO) {
-        Ok(Response::Free(free)) => free,
-        Ok(other) => broken!(
-            AT_ONCE,
-            "Expected the {} to answer `Free` with {}; it answered `{other:?}`.",
-            sim.name(participant),
-            fitting(Request::Free)
-        ),
-        Err(_) => broken!(
-            AT_ONCE,
-            "Expected the {} to answer `Free` at once; it did not answer.",
-            sim.name(participant)
-        ),
+/// Asks every node that is up about every trip, and checks the answers. Returns them by trip and node.
+fn look(sim: &mut Simulation<Site>) -> Vec<(Trip, [Option<Response>; 3])> {
+    let mut answers = Vec::new();
+    for trip in trips(sim) {
+        let request = Request::Outcome { trip: trip.number };
+        let outcome_at = |node| sim.is_up(node).then(|| ask(sim, node, request))?;
+        answers.push((trip, NODES.map(outcome_at)));
     }
+    answers_are_right(sim);
+    answers
 }
 
 /// Checks that every trip is decided, and that every node knows what it has to know.
 fn all_is_decided(sim: &mut Simulation<Site>) {
     let long = "a second after all faults ended";
-    look(sim);
-    let told = told(sim, &sim.history());
-    let knows = |trip: &Trip, node: NodeId| {
-        let mut answers = told.get(&trip.number).into_iter().flatten();
-        answers.any(|told| told.node == node)
-    };
-    let trips = trips(sim);
-    for trip in &trips {
+    let mut trips = look(sim);
+    for (Trip { number, .. }, [decision, ..]) in &trips {
         assert_kept!(
             DECIDED,
-            knows(trip, COORDINATOR),
-            "Expected the {} to have decided on trip {} {long}; it answered `Undecided`.",
-            sim.name(COORDINATOR),
-            trip.number
+            *decision != Some(Undecided),
+            Blame::no_progress(&[COORDINATOR]) => "Expected the agency to have decided on trip {number} {long}; it answered \
+             `Undecided`."
         );
     }
-    let is_committed = |trip: &&Trip| told[&trip.number][0].committed;
+    trips.retain(|(_, [decision, ..])| *decision == Some(Committed));
     for participant in PARTICIPANTS {
         let name = sim.name(participant).to_owned();
-        for trip in trips.iter().filter(is_committed) {
+        let blame = Blame::no_progress(&[participant]);
+        for (Trip { number, .. }, answers) in &trips {
             assert_kept!(
                 DECIDED,
-                knows(trip, participant),
-                "Expected the {name} to know {long} that trip {} is committed; it answered `Undecided`.",
-                trip.number
+                answers[participant.index()] == Some(Committed),
+                blame => "Expected the {name} to know {long} that trip {number} is committed; it answered `Undecided`."
             );
         }
-        let committed = trips.iter().filter(is_committed);
-        let taken: u64 = committed.map(|trip| trip.places_at(participant)).sum();
-        let free = free(sim, participant);
-        assert_kept!(
-            DECIDED,
-            free + taken == PLACES,
-            "Expected the {name} to answer `Free({})` {long}, because committed trips take {taken} of its {PLACES} places; \
-             it answered `Free({free})`.",
-            PLACES - taken
-        );
+        let taken: u64 = trips.iter().map(|(it, _)| it.places_at(participant)).sum();
+        let expected = Response::Free(PLACES - taken);
+        if let Some(answer) = ask(sim, participant, Request::Free).filter(|it| *it != expected) {
+            broken!(
+                DECIDED,
+                blame => "Expected the {name} to answer `{expected:?}` {long}, because committed trips take {taken} of its \
+                 {PLACES} places; it answered `{answer:?}`."
+            );
+        }
     }
 }
 
 /// Returns the smallest possible booking, with a number that no other trip has.
 fn small_booking(sim: &Simulation<Site>) -> Request {
-    let (number, rooms, seats) = (1_000 + trips(sim).len() as u64, 1, 1);
-    Request::Book(Trip {
-        number,
-        rooms,
-        seats,
-    })
+    book(1_000 + trips(sim).len() as u64, [1, 1])
 }
 
 fn both_have_room(sim: &mut Simulation<Site>) -> bool {
-    PARTICIPANTS.map(|participant| free(sim, participant) > 0) == [true, true]
+    let answers = PARTICIPANTS.map(|participant| ask(sim, participant, Request::Free));
+    !answers.contains(&Some(Response::Free(0)))
 }
 
 /// Books one more trip without faults. It must be committed if there is room for it.
@@ -428,14 +336,13 @@ fn one_more_can_be_booked(sim: &mut Simulation<Site>) {
     let fits = both_have_room(sim);
     let answer = sim.ask(COORDINATOR, small_booking(sim), secs(1));
     let (expected, because) = match fits {
-        true => (Response::Committed, "both participants had room"),
-        false => (Response::Aborted, "a participant was full"),
+        true => (Committed, "both participants had room"),
+        false => (Aborted, "a participant was full"),
     };
     assert_kept!(
         FITS,
         answer == Ok(expected),
-        "Expected the {} to answer `{expected:?}` for one more trip after all faults had ended, because {because}; it {}.",
-        sim.name(COORDINATOR),
+        "Expected the agency to answer `{expected:?}` for one more trip after all faults had ended, because {because}; it {}.",
         match answer {
             Ok(answer) => format!("answered `{answer:?}`"),
             Err(_) => "did not answer within 1 s".to_owned(),
@@ -449,21 +356,29 @@ fn one_more_can_be_booked(sim: &mut Simulation<Site>) {
 const APART: Duration = secs(1);
 
 /// Two vote requests, two votes and two decisions are six messages. Some designs also send acknowledgments.
-const MESSAGES: f64 = 12.0;
+const MESSAGES: u64 = 12;
+
+/// A question from a client may cause messages of its own, so this counts every request as a trip.
+fn no_message_is_wasted(sim: &Simulation<Site>) {
+    let (sent, most) = (sim.messages(), MESSAGES * sim.calls().count().max(1) as u64);
+    assert_kept!(
+        "if nothing goes wrong, nodes send at most twelve messages per trip",
+        sent <= most
+            || sim.fault_changes().len() > 1
+            || sim.had_message_fault(Time::ZERO, sim.now()),
+        "Expected at most {most} messages, {MESSAGES} per request; the nodes sent {sent}."
+    );
+}
 
 /// Until the first fault, a trip is committed if there is room for it and all others booked at about the same time.
-fn what_fits_is_committed(
-    sim: &Simulation<Site>,
-    history: &Calls,
-    told: &BTreeMap<u64, Vec<Told>>,
-) {
+fn what_fits_is_committed(sim: &Simulation<Site>, history: &Calls, told: &BTreeMap<u64, Told>) {
     let first_fault = match sim.stable_periods().first() {
         Some((Time::ZERO, end, faults)) if faults.is_healthy() => *end,
         _ => return,
     };
     let is_aborted = |trip: &Trip| {
-        let first = told.get(&trip.number).map(|answers| answers[0]);
-        first.is_some_and(|it| !it.committed && it.at < first_fault)
+        let first = told.get(&trip.number);
+        first.is_some_and(|it| it.outcome == Aborted && it.at < first_fault)
     };
     let booked: Vec<(Trip, Time)> = history
         .calls()
@@ -486,7 +401,8 @@ fn what_fits_is_committed(
         assert_kept!(
             FITS,
             !fits,
-            "Expected trip {} to be committed, because nothing went wrong and both participants had room; it is aborted.",
+            Blame::wrong_answer(told[&trip.number].call) => "Expected trip {} to be committed, because nothing went wrong and \
+             both participants had room; it is aborted.",
             trip.number
         );
     }
@@ -494,6 +410,8 @@ fn what_fits_is_committed(
 
 /// Asks about every trip after each of these waits in milliseconds, while faults may last. Then checks every promise.
 fn look_and_recover(sim: &mut Simulation<Site>, waits: &[u64]) {
+    // These questions would raise the limit.
+    no_message_is_wasted(sim);
     for &wait in waits {
         if wait > 0 {
             sim.run_for(ms(wait));
@@ -512,7 +430,7 @@ fn a_trip_is_booked_at_both_participants_or_at_neither() {
             let numbers = numbers(w);
             for (client, number) in numbers.into_iter().take(w.size()).enumerate() {
                 let trip = trip(w, number, client == 0);
-                w.ask(client, COORDINATOR, Request::Book(trip));
+                w.ask(client, COORDINATOR, trip);
                 if w.random().chance(0.7) {
                     w.wait(APART);
                 }
@@ -520,7 +438,7 @@ fn a_trip_is_booked_at_both_participants_or_at_neither() {
         })
         .operations(1, 6)
         .seeds(200)
-        .messages_per_operation(MESSAGES)
+        .messages_per_operation(MESSAGES as f64)
         .check(Simulation::recover);
 }
 
@@ -577,11 +495,7 @@ fn a_participant_in_doubt_never_decides_alone() {
 fn a_restarted_coordinator_remembers_its_decisions() {
     sites(contract().scenario())
         .promise("what the coordinator has told anybody still holds after it crashes")
-        .workload(|w| match w.size() {
-            // Small enough to try every order of events, with a crash at any point.
-            1 => one_trip(w, 1, 2),
-            _ => bookings(w),
-        })
+        .workload(explorable_bookings)
         .faults(
             Faults::none()
                 .crashes_of(2, [COORDINATOR])
@@ -604,10 +518,7 @@ fn a_restarted_coordinator_remembers_its_decisions() {
 fn a_restarted_participant_remembers_its_votes() {
     sites(contract().scenario())
         .promise("a participant that crashes still stands by its votes and its answers")
-        .workload(|w| match w.size() {
-            1 => one_trip(w, 1, 2),
-            _ => bookings(w),
-        })
+        .workload(explorable_bookings)
         .faults(
             Faults::none()
                 .crashes_of(2, PARTICIPANTS)
@@ -631,8 +542,7 @@ fn a_restarted_participant_remembers_its_votes() {
                 assert_kept!(
                     ANSWERED,
                     response.is_some(),
-                    "Expected the agency to answer {}; it did not answer in time.",
-                    in_words(*request)
+                    "Expected the agency to answer `{request:?}`; it did not answer in time."
                 );
             }
         });
