@@ -19,22 +19,22 @@ pub struct Clients<'a> {
     values_repeat: bool,
 }
 
-impl Clients<'_> {
-    /// Runs a script, and gives its last calls their time.
-    pub fn run(sim: &mut Simulation<Shard>, script: impl FnOnce(&mut Clients<'_>)) {
-        let random = sim.random();
+/// Returns a check that runs this script, and gives its last calls their time.
+pub fn script(run: fn(&mut Clients<'_>)) -> impl Fn(&mut Simulation<Shard>) {
+    move |sim| {
         let mut variants = Random::from_seed(sim.random().below(u64::MAX));
-        let values_repeat = variants.chance(0.1);
-        script(&mut Clients {
-            sim,
-            random,
-            variants,
+        run(&mut Clients {
+            random: sim.random(),
+            values_repeat: variants.chance(0.1),
             puts: Vec::new(),
-            values_repeat,
+            variants,
+            sim,
         });
         sim.run_for(DEADLINE * 2);
     }
+}
 
+impl Clients<'_> {
     pub fn put(&mut self, key: char) -> Pending {
         let value = if self.values_repeat {
             self.variants.within(1..3)
@@ -52,9 +52,8 @@ impl Clients<'_> {
 
     /// Waits for the answer to a call, and returns its timestamp if it has one. The deadline reports a missing answer.
     pub fn finish(&mut self, call: Pending) -> Option<Time> {
-        let _ = self
-            .sim
-            .run_until(|sim| sim.response(call).is_some(), DEADLINE);
+        let is_answered = |sim: &Simulation<Shard>| sim.response(call).is_some();
+        let _ = self.sim.run_until(is_answered, DEADLINE);
         self.sim.response(call).and_then(timestamp)
     }
 
@@ -164,14 +163,14 @@ impl Clients<'_> {
         // At most 78 planned calls and 20 others are in progress.
         let mut reactions = 0..5;
         while !(plan.is_empty() && waiting.is_empty()) {
-            let next = plan.front().map(|(at, _)| at.since(self.sim.now()));
+            let next = plan
+                .front()
+                .map_or(DEADLINE, |it| it.0.since(self.sim.now()));
             let any_is_answered = |sim: &Simulation<Shard>| {
                 waiting.iter().any(|(put, _)| sim.response(*put).is_some())
             };
-            if next != Some(Duration::ZERO) {
-                let _ = self
-                    .sim
-                    .run_until(any_is_answered, next.unwrap_or(DEADLINE));
+            if !next.is_zero() {
+                let _ = self.sim.run_until(any_is_answered, next);
             }
             let answered = waiting.extract_if(.., |(put, _)| self.sim.response(*put).is_some());
             let answered = Vec::from_iter(answered);

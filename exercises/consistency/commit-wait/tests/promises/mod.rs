@@ -5,9 +5,15 @@ use std::collections::BTreeMap;
 use commit_wait::api::{Request, Response, TOLERANCE, exactly};
 use simulator::history::History;
 use simulator::history::telling::table;
-use simulator::{Time, broken, in_words};
+use simulator::{Blame, Time, broken, in_words};
 
 type Calls = History<Request, Response>;
+
+const FITTING: &str = "every answer fits its request";
+const UNIQUE: &str = "two Puts of one key get different timestamps";
+const ORDERED: &str = "a Put that begins after another's answer gets a larger timestamp";
+const CLOSE: &str = "timestamps stay near the true time";
+const NEWEST: &str = "ReadAt returns the newest version up to its timestamp";
 
 /// How a table names the caller of a script's calls.
 const CALLER: &str = "the check ";
@@ -44,14 +50,13 @@ pub fn judge(history: &Calls) {
     timestamps_are_close(history, &versions);
 }
 
-/// Fails the run with a table of these calls. The first is the wrong one.
-fn fail(
-    promise: &'static str,
-    history: &Calls,
-    headline: &str,
-    calls: &[usize],
-    expected: &str,
-) -> ! {
+/// Returns the blame for the calls at these places, and a table of them. The first is the wrong one.
+fn cite(history: &Calls, calls: &[usize]) -> (Blame, String) {
+    let all = Vec::from_iter(history.calls());
+    let blame = Blame::wrong_answer(all[calls[0]]);
+    let blame = calls[1..]
+        .iter()
+        .fold(blame, |it, place| it.and(all[*place]));
     let mut sorted = calls.to_vec();
     sorted.sort_unstable();
     let mut rows = table(history, &sorted, calls[0], calls.len()).join("\n");
@@ -59,7 +64,7 @@ fn fail(
     if rows.lines().all(|row| row.contains(CALLER)) {
         rows = rows.replace(CALLER, "").replace("  → ", " → ");
     }
-    broken!(promise, "{headline}:\n{rows}\n{expected}");
+    (blame, rows)
 }
 
 /// Returns the versions, once it is sure that every answer is of the right kind.
@@ -71,10 +76,9 @@ fn versions(history: &Calls) -> Vec<Version> {
         };
         match (call.request, call.outcome.response()) {
             (Request::Put(key, value), Some(&Response::Written(timestamp))) => {
-                let called = call.called;
                 versions.push(Version {
                     place,
-                    called,
+                    called: call.called,
                     answered,
                     key,
                     value,
@@ -83,14 +87,9 @@ fn versions(history: &Calls) -> Vec<Version> {
             }
             (Request::ReadAt(..), Some(Response::Value(_))) => {}
             _ => {
-                let expected = "Expected Written for a Put, and Value for a ReadAt.";
-                fail(
-                    "every answer fits its request",
-                    history,
-                    "An answer does not fit its request",
-                    &[place],
-                    expected,
-                );
+                let (blame, rows) = cite(history, &[place]);
+                broken!(FITTING, blame => "An answer does not fit its request:\n{rows}\n\
+                    Expected Written for a Put, and Value for a ReadAt.");
             }
         }
     }
@@ -101,21 +100,11 @@ fn versions(history: &Calls) -> Vec<Version> {
 fn index<'a>(history: &Calls, versions: &'a [Version]) -> Index<'a> {
     let mut index = Index::new();
     for later in versions {
-        let Some(earlier) = index.insert((later.key, later.timestamp), later) else {
-            continue;
-        };
-        let calls = [later.place, earlier.place];
-        let expected = format!(
-            "Expected different timestamps; both got {}.",
-            exactly(later.timestamp)
-        );
-        fail(
-            "two Puts of one key get different timestamps",
-            history,
-            "Two versions of one key share a timestamp",
-            &calls,
-            &expected,
-        );
+        if let Some(earlier) = index.insert((later.key, later.timestamp), later) {
+            let (blame, rows) = cite(history, &[later.place, earlier.place]);
+            broken!(UNIQUE, blame => "Two versions of one key share a timestamp:\n{rows}\n\
+                Expected different timestamps; both got {}.", exactly(later.timestamp));
+        }
     }
     index
 }
@@ -128,42 +117,22 @@ fn timestamps_follow_real_time(history: &Calls, versions: &[Version]) {
     for later in versions {
         let answered = std::iter::from_fn(|| by_answer.next_if(|it| it.answered < later.called));
         largest = answered.chain(largest).max_by_key(|it| it.timestamp);
-        let Some(earlier) = largest.filter(|it| it.timestamp >= later.timestamp) else {
-            continue;
-        };
-        let (least, got) = (exactly(earlier.timestamp), exactly(later.timestamp));
-        let calls = [later.place, earlier.place];
-        let expected = format!("Expected a timestamp above {least}; got {got}.");
-        fail(
-            "a Put that begins after another's answer gets a larger timestamp",
-            history,
-            "The second Put began after the first was answered",
-            &calls,
-            &expected,
-        );
+        if let Some(earlier) = largest.filter(|it| it.timestamp >= later.timestamp) {
+            let (least, got) = (exactly(earlier.timestamp), exactly(later.timestamp));
+            let (blame, rows) = cite(history, &[later.place, earlier.place]);
+            broken!(ORDERED, blame => "The second Put began after the first was answered:\n{rows}\n\
+                Expected a timestamp above {least}; got {got}.");
+        }
     }
 }
 
 fn timestamps_are_close(history: &Calls, versions: &[Version]) {
-    for &Version {
-        place,
-        called,
-        timestamp,
-        ..
-    } in versions
-    {
-        if timestamp.since(called).max(called.since(timestamp)) > TOLERANCE {
-            let (called, timestamp) = (exactly(called), exactly(timestamp));
-            let tolerance = in_words(TOLERANCE);
-            let expected = format!("Expected {called}, give or take {tolerance}; got {timestamp}.");
-            fail(
-                "timestamps stay near the true time",
-                history,
-                "A timestamp is far from the true time",
-                &[place],
-                &expected,
-            );
-        }
+    let error = |it: &Version| it.timestamp.max(it.called) - it.timestamp.min(it.called);
+    if let Some(version) = versions.iter().find(|it| error(it) > TOLERANCE) {
+        let (called, got) = (exactly(version.called), exactly(version.timestamp));
+        let (blame, rows) = cite(history, &[version.place]);
+        broken!(CLOSE, blame => "A timestamp is far from the true time:\n{rows}\n\
+            Expected {called}, give or take {}; got {got}.", in_words(TOLERANCE));
     }
 }
 
@@ -192,18 +161,8 @@ fn reads_are_right(history: &Calls, index: &Index) {
             _ => "A read returned the wrong version",
         };
         let cited = newest.or_else(|| up_to(Time::MAX).find(|version| Some(version.value) == got));
-        let calls = Vec::from_iter(
-            [place]
-                .into_iter()
-                .chain(cited.map(|version| version.place)),
-        );
-        let expected = format!("Expected {right:?} as of {}; got {got:?}.", exactly(at));
-        fail(
-            "ReadAt returns the newest version up to its timestamp",
-            history,
-            headline,
-            &calls,
-            &expected,
-        );
+        let calls = cited.map_or(vec![place], |version| vec![place, version.place]);
+        let (blame, rows) = cite(history, &calls);
+        broken!(NEWEST, blame => "{headline}:\n{rows}\nExpected {right:?} as of {}; got {got:?}.", exactly(at));
     }
 }
