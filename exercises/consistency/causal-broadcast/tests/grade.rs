@@ -2,14 +2,14 @@
 //! show what a line comes after: the lines before it in its speaker's list, because the speaker had heard those when it was
 //! said.
 
-use std::fmt::Display;
 use std::time::Duration;
 
 use causal_broadcast::Member;
 use causal_broadcast::api::{Line, NODES, Request, Response};
+use simulator::history::CallRecord;
 use simulator::{
-    Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, Time, Workload,
-    assert_kept, broken, ms, secs, specification,
+    Blame, Deadline, Detours, Faults, NodeId, Random, Scenario, Simulation, Specification, Time,
+    Workload, assert_kept, broken, ms, secs, specification,
 };
 
 const EVERYONE: [NodeId; NODES] = [NodeId::new(0), NodeId::new(1), NodeId::new(2)];
@@ -24,11 +24,9 @@ type Sim = Simulation<Member>;
 fn basics() -> Specification<Member> {
     specification(Member::new)
         .nodes(NODES)
-        .requests(|g| {
-            Some(Request::Say(match g.value() {
-                0 => String::new(),
-                value => value.to_string(),
-            }))
+        .requests(|g| match g.value() {
+            0 => Some(Request::Say(String::new())),
+            value => Some(Request::Say(value.to_string())),
         })
         .reads(|_| Some(Request::Heard))
         // With a larger backlog, a timer for each line would be a message storm.
@@ -40,7 +38,7 @@ fn basics() -> Specification<Member> {
         .deadline(
             Deadline::new("every request is answered at once", Duration::ZERO).despite_faults(),
         )
-        .eventually(secs(1), |sim| listen_at(sim, &EVERYONE).assert_all_heard())
+        .eventually(secs(1), assert_all_heard)
         .eventually(secs(1), assert_silence)
 }
 
@@ -76,8 +74,7 @@ fn members(promises: Specification<Member>) -> Scenario<Member> {
 /// sorting the lines by text does not help.
 fn conversation(w: &mut Workload<Request>) {
     let texts = different_texts(w);
-    let nodes: Vec<NodeId> = texts.iter().map(|_| *w.random().pick(&EVERYONE)).collect();
-    talk(w, &nodes, &texts);
+    talk(w, &texts, |random, _| *random.pick(&EVERYONE));
 }
 
 /// The same, but after the first three requests, one node says nothing more.
@@ -85,25 +82,18 @@ fn dialogue(w: &mut Workload<Request>) {
     let texts = different_texts(w);
     // If it says two lines, the second can arrive without the first, and then has to wait.
     let begins = w.random().chance(0.5);
-    let nodes: Vec<NodeId> = (0..texts.len())
-        .map(|number| match number {
-            0..2 if begins => SILENT,
-            0..3 => *w.random().pick(&EVERYONE),
-            _ => *w.random().pick(&TALKING),
-        })
-        .collect();
-    talk(w, &nodes, &texts);
+    talk(w, &texts, |random, number| match number {
+        0..2 if begins => SILENT,
+        0..3 => *random.pick(&EVERYONE),
+        _ => *random.pick(&TALKING),
+    });
 }
 
 /// The same with few texts, so that some are said more than once, and at several nodes.
 fn laughter(w: &mut Workload<Request>) {
     let choices = ["ha", "ho", ""].map(str::to_owned);
-    let size = w.size();
-    let texts: Vec<String> = (0..size)
-        .map(|_| w.random().pick(&choices).clone())
-        .collect();
-    let nodes: Vec<NodeId> = (0..size).map(|_| *w.random().pick(&EVERYONE)).collect();
-    talk(w, &nodes, &texts);
+    let texts = Vec::from_iter((0..w.size()).map(|_| w.random().pick(&choices).clone()));
+    talk(w, &texts, |random, _| *random.pick(&EVERYONE));
 }
 
 /// As many of a, b, …, z, aa, bb, … as are needed, shuffled.
@@ -115,7 +105,12 @@ fn different_texts(w: &mut Workload<Request>) -> Vec<String> {
     texts
 }
 
-fn talk(w: &mut Workload<Request>, nodes: &[NodeId], texts: &[String]) {
+fn talk(
+    w: &mut Workload<Request>,
+    texts: &[String],
+    speaker: impl Fn(&mut Random, usize) -> NodeId,
+) {
+    let nodes = Vec::from_iter((0..texts.len()).map(|number| speaker(w.random(), number)));
     for (number, (&node, text)) in nodes.iter().zip(texts).enumerate() {
         let request = if number == 0 || w.random().chance(0.8) {
             Request::Say(text.clone())
@@ -128,7 +123,7 @@ fn talk(w: &mut Workload<Request>, nodes: &[NodeId], texts: &[String]) {
 
 /// A list that a node has returned.
 struct List {
-    at: Time,
+    call: CallRecord<Request, Response>,
     /// How many lines had been said at that node.
     said: usize,
     lines: Vec<Line>,
@@ -139,6 +134,10 @@ struct List {
 struct Seen {
     said: [Vec<(Time, String)>; NODES],
     lists: [Vec<List>; NODES],
+}
+
+fn say(sim: &mut Sim, node: NodeId, text: &str) {
+    let _ = sim.ask(node, Request::Say(text.to_owned()), Duration::ZERO);
 }
 
 /// Asks these nodes what they have heard, and returns that with all earlier answers.
@@ -154,7 +153,11 @@ fn listen_at(sim: &mut Sim, nodes: &[NodeId]) -> Seen {
 fn everything_is_heard(sim: &mut Sim) {
     sim.heal();
     sim.run_for(secs(1));
-    listen_at(sim, &EVERYONE).assert_all_heard();
+    assert_all_heard(sim);
+}
+
+fn assert_all_heard(sim: &mut Sim) {
+    listen_at(sim, &EVERYONE).assert_has_heard_all_of(&Seen::of(sim));
 }
 
 impl Seen {
@@ -168,8 +171,8 @@ impl Seen {
                 // The deadline reports this.
                 _ if call.outcome.answered_at() != Some(at) => {}
                 (Request::Heard, Some(Response::Heard(lines))) => {
-                    let (said, lines) = (said.len(), lines.clone());
-                    seen.lists[node.index()].push(List { at, said, lines });
+                    let (call, said, lines) = (call.clone(), said.len(), lines.clone());
+                    seen.lists[node.index()].push(List { call, said, lines });
                 }
                 (Request::Heard, _) => {
                     panic!("Expected {node} to answer Heard with a list; it answered Said.")
@@ -190,21 +193,30 @@ impl Seen {
         self.lists[node.index()].last().map_or(&[], |it| &it.lines)
     }
 
+    fn blame_last_list(&self, node: NodeId) -> Blame {
+        let last = self.lists[node.index()].last();
+        last.map_or(Blame::no_progress(&[node]), |it| {
+            Blame::wrong_answer(&it.call)
+        })
+    }
+
     /// Each list begins with the whole list before it, and contains what was said at its own node.
     fn assert_lists_grow(&self) {
         for node in EVERYONE {
             let mut before: &[Line] = &[];
-            for List { said, lines, .. } in &self.lists[node.index()] {
+            for List { call, said, lines } in &self.lists[node.index()] {
                 assert_kept!(
                     "the list of a node grows only at the end",
                     lines.starts_with(before),
-                    "Expected the list of {node} to grow only at the end; it was {before:?}, and later {lines:?}."
+                    Blame::wrong_answer(call) => "Expected the list of {node} to grow only at the end; it was \
+                     {before:?}, and later {lines:?}."
                 );
                 let own = texts_of(lines, node);
                 assert_kept!(
                     "a node immediately hears every line that is said there",
                     own.len() >= *said,
-                    "Expected {node} to hear its own lines {:?} at once; it has heard only {own:?} of them.",
+                    Blame::wrong_answer(call) => "Expected {node} to hear its own lines {:?} at once; it has heard only \
+                     {own:?} of them.",
                     &self.said(node)[..*said]
                 );
                 before = lines;
@@ -220,7 +232,8 @@ impl Seen {
             assert_kept!(
                 "every node hears each speaker's lines in the order in which they were said",
                 said.starts_with(&heard),
-                "Expected {node} to hear the lines of {speaker} in the order {said:?}; it has heard {heard:?}."
+                self.blame_last_list(node) => "Expected {node} to hear the lines of {speaker} in the order {said:?}; it has \
+                 heard {heard:?}."
             );
         }
     }
@@ -239,8 +252,8 @@ impl Seen {
                 assert_kept!(
                     "every node hears a line only after everything that its speaker had heard when it was said",
                     line.speaker != speaker,
-                    "Expected {node} to hear {missing:?} before {line:?}, because {speaker} had heard {missing:?} when \
-                     it said {line:?}; {}.",
+                    self.blame_last_list(node) => "Expected {node} to hear {missing:?} before {line:?}, because {speaker} had \
+                     heard {missing:?} when it said {line:?}; {}.",
                     match later {
                         usize::MAX => format!("{node} has not heard {missing:?}"),
                         _ => format!("{node} heard {line:?} first"),
@@ -255,26 +268,16 @@ impl Seen {
         for (node, speaker) in pairs() {
             let said = self.said(speaker);
             let heard = texts_of(self.heard(node), speaker);
-            if said.starts_with(&heard) {
-                continue;
-            }
-            for text in &heard {
+            for text in heard.iter().take_while(|_| !said.starts_with(&heard)) {
                 let times = |texts: &[&str]| texts.iter().filter(|other| *other == text).count();
-                let (times_said, times_heard) = (times(&said), times(&heard));
                 assert_kept!(
                     "no line is heard twice",
-                    times_heard <= times_said,
-                    "Expected {node} to hear {text:?} from {speaker} at most {}, as often as it was said; it heard it {}.",
-                    counted(times_said, "time"),
-                    counted(times_heard, "time")
+                    times(&heard) <= times(&said),
+                    self.blame_last_list(node) => "Expected {node} to hear {text:?} from {speaker} at most as often as it was \
+                     said; {speaker} said {said:?}, and {node} has heard {heard:?}."
                 );
             }
         }
-    }
-
-    /// Every node has heard every line.
-    fn assert_all_heard(&self) {
-        self.assert_has_heard_all_of(self);
     }
 
     /// Every node has heard every line that had been said in `earlier`.
@@ -286,8 +289,8 @@ impl Seen {
                     Some(position) => drop(heard.remove(position)),
                     None => broken!(
                         "every node hears every line within a second after the last fault",
-                        "Expected {node} to have heard every line of {speaker} a second after all faults ended; {text:?} is \
-                         missing."
+                        Blame::no_progress(&[node, speaker]) => "Expected {node} to have heard every line of {speaker} a \
+                         second after all faults ended; {text:?} is missing."
                     ),
                 }
             }
@@ -305,8 +308,8 @@ impl Seen {
         if let Some(line) = self.ready_line(speaker, list) {
             broken!(
                 "a line waits only for what it comes after",
-                "Expected {node} to hear {line:?} within a second, because it has heard everything that this line comes \
-                 after; it has not."
+                Blame::no_progress(&[node, speaker]) => "Expected {node} to hear {line:?} within a second, because it has \
+                 heard everything that this line comes after; it has not."
             );
         }
     }
@@ -322,8 +325,8 @@ impl Seen {
                 if let Some((said, _)) = self.said[speaker.index()].get(count(last))
                     && let Some(first) = lists.iter().find(is_ready)
                     && sim.stable_periods().iter().any(|(start, end, faults)| {
-                        let waited = last.at.min(*end).since(first.at.max(*said).max(*start));
-                        waited > secs(1) && faults.are_connected(node, speaker)
+                        let due = first.call.called.max(*said).max(*start) + secs(1);
+                        due < last.call.called.min(*end) && faults.are_connected(node, speaker)
                     })
                 {
                     self.assert_nothing_ready(node, speaker, &last.lines);
@@ -353,13 +356,6 @@ fn two_nodes_hear_each_other(sim: &mut Sim, [one, other]: [NodeId; 2]) {
     seen.assert_nothing_ready(other, one, seen.heard(other));
 }
 
-/// `1 time`, `2 times`.
-fn counted(count: impl Display, noun: &str) -> String {
-    let count = count.to_string();
-    let ending = if count == "1" { "" } else { "s" };
-    format!("{count} {noun}{ending}")
-}
-
 /// Every node as a listener, with every node as a speaker.
 fn pairs() -> impl Iterator<Item = (NodeId, NodeId)> {
     let with_everyone = |node| EVERYONE.map(|speaker| (node, speaker));
@@ -372,9 +368,7 @@ fn of_speaker(lines: &[Line], speaker: NodeId) -> impl Iterator<Item = (usize, &
 }
 
 fn texts_of(lines: &[Line], speaker: NodeId) -> Vec<&str> {
-    of_speaker(lines, speaker)
-        .map(|(_, line)| line.text.as_str())
-        .collect()
+    Vec::from_iter(of_speaker(lines, speaker).map(|(_, line)| line.text.as_str()))
 }
 
 /// Without faults, a line takes one message to each other node and one back, or a few more if nodes pass on what they hear.
@@ -384,9 +378,7 @@ fn assert_no_message_wasted(sim: &Sim) {
     assert_kept!(
         "without faults, nodes send at most thirty messages per line",
         messages <= enough || Time::ZERO + sim.healthy_time(Time::ZERO, sim.now()) < sim.now(),
-        "Expected at most {MOST_MESSAGES} messages per line; the nodes sent {} for {}.",
-        counted(messages, "message"),
-        counted(said, "line")
+        "Expected at most {enough} messages, {MOST_MESSAGES} per line; the nodes sent {messages}."
     );
 }
 
@@ -429,9 +421,7 @@ fn each_speakers_lines_are_heard_in_order() {
 #[test]
 fn an_answer_is_heard_after_its_question() {
     members(contract())
-        .promise(
-            "every node hears a line only after everything that its speaker had heard when it was said",
-        )
+        .promise("every node hears a line only after everything that its speaker had heard when it was said")
         .workload(conversation)
         .faults(Faults::none().delay(ms(1)..ms(15)))
         .operations(2, 7)
@@ -441,9 +431,7 @@ fn an_answer_is_heard_after_its_question() {
 #[test]
 fn a_line_reaches_every_node_despite_lost_messages() {
     members(basics())
-        .promise(
-            "in the end every node hears every line, even if messages are lost, and then nodes send nothing more",
-        )
+        .promise("in the end every node hears every line, even if messages are lost, and then nodes send nothing more")
         .workload(laughter)
         .faults(
             Faults::none()
@@ -491,7 +479,7 @@ fn a_paused_node_does_not_delay_the_other_two() {
             sim.heal();
             sim.pause(SILENT);
             for node in TALKING {
-                let _ = sim.ask(node, Request::Say("hello?".to_owned()), Duration::ZERO);
+                say(sim, node, "hello?");
             }
             two_nodes_hear_each_other(sim, TALKING);
         });
@@ -503,43 +491,29 @@ fn causal_order_survives_a_long_partition() {
         .promise("even after a ten-minute partition, an answer waits for its question, and no other line waits")
         .check(|sim| {
             let [asker, answerer, other] = EVERYONE;
-            let say = |sim: &mut Sim, node, text: &str| {
-                let _ = sim.ask(node, Request::Say(text.to_owned()), Duration::ZERO);
-                sim.run_for(ms(10));
-            };
-            let hears = |sim: &mut Sim, node, text: &str| {
-                let heard = sim.peek(node, Request::Heard);
-                matches!(heard, Some(Response::Heard(lines)) if lines.iter().any(|line| line.text == text))
-            };
-            sim.partition(&[asker], &[other]);
-            say(sim, asker, "question");
-            if !hears(sim, answerer, "question") {
-                sim.run_for(secs(1));
-            }
-            say(sim, answerer, "answer");
-            sim.run_for(secs(600));
-            assert!(
-                !hears(sim, other, "answer") || hears(sim, other, "question"),
-                "Expected {other} to hear {asker}:question before {answerer}:answer; it has heard only the answer."
-            );
-            for number in 1..=40 {
-                let text = number.to_string();
-                say(sim, asker, &text);
-                if !hears(sim, answerer, &text) {
-                    sim.run_for(secs(1));
-                }
+            let pose = |sim: &mut Sim, text: &str| {
+                say(sim, asker, text);
+                let is_heard = [ms(10), secs(1)].into_iter().any(|wait| {
+                    sim.run_for(wait);
+                    let heard = sim.peek(answerer, Request::Heard);
+                    matches!(heard, Some(Response::Heard(lines)) if lines.iter().any(|line| line.text == text))
+                });
                 assert!(
-                    hears(sim, answerer, &text),
+                    is_heard,
                     "Expected {answerer} to hear {asker}:{text} within a second, because it can reach {asker}; it has not."
                 );
-            }
+            };
+            sim.partition(&[asker], &[other]);
+            pose(sim, "question");
+            say(sim, answerer, "answer");
+            sim.run_for(secs(600) + ms(10));
+            listen_at(sim, &[answerer, other]);
+            (1..=40).for_each(|number| pose(sim, &number.to_string()));
             everything_is_heard(sim);
             // Once more, with more lines than a byte can count: first those that a node misses, then those that must wait.
             sim.partition(&[asker], &[other]);
             for (node, mark) in [(asker, '?'), (answerer, '!')] {
-                for number in 1..=270 {
-                    let _ = sim.ask(node, Request::Say(format!("{number}{mark}")), Duration::ZERO);
-                }
+                (1..=270).for_each(|number| say(sim, node, &format!("{number}{mark}")));
                 sim.run_for(ms(50));
             }
             everything_is_heard(sim);
@@ -581,7 +555,7 @@ fn catch_up_is_not_delayed(sim: &mut Sim) {
     sim.run_for(Duration::ZERO);
     if random.chance(0.75) {
         sim.isolate(third);
-        let _ = sim.ask(one, Request::Say("hello?".to_owned()), Duration::ZERO);
+        say(sim, one, "hello?");
         two_nodes_hear_each_other(sim, [one, other]);
         sim.run_for(ms(random.below(2_000)));
     } else {
