@@ -3,20 +3,33 @@
 
 use raft_log::Server;
 use raft_log::api::{self, Command, Request, Role};
-use simulator::{Faults, NodeId, Scope, Simulation, ms, secs};
+use simulator::{Faults, NodeId, Scenario, Scope, Simulation, ms, secs};
 
 // The suites of the next exercises use more of it.
 #[allow(dead_code)]
 mod cluster;
 
 use cluster::{
-    Record, SOON, any_command, contract, detours, divide, put, send_many, servers,
-    servers_with_clients, statuses, with_clients, without,
+    Record, SOON, any_command, contract, cut_off, detours, divide, in_full, put, script, send_many,
+    then_settles, with_clients, without,
 };
+
+/// A script in which messages overtake one another.
+#[track_caller]
+fn script_with_delays() -> Scenario<Server> {
+    let delays = Faults::none().delay(ms(1)..ms(10));
+    script().faults(delays).schedules(50).seeds(50)
+}
+
+/// Crashes that lose unsynced writes, and end before an election.
+fn brief_crashes() -> Faults {
+    let faults = Faults::none().down_for(ms(1)..ms(20));
+    faults.lose_unsynced().never_longer()
+}
 
 #[test]
 fn the_leader_answers_commands() {
-    servers_with_clients()
+    with_clients(contract().scenario())
         .promise("without faults, the leader answers every command")
         .schedules(100)
         .seeds(100)
@@ -34,7 +47,7 @@ fn the_leader_answers_commands() {
 
 #[test]
 fn every_node_carries_out_every_command() {
-    servers_with_clients()
+    with_clients(contract().scenario())
         .promise("every node carries out the same commands in the same order")
         .faults(Faults::none().delay(ms(1)..ms(20)))
         .schedules(200)
@@ -44,126 +57,86 @@ fn every_node_carries_out_every_command() {
 
 #[test]
 fn half_of_the_nodes_cannot_carry_out_a_command() {
-    servers()
+    script()
         .nodes(4)
         .promise("a command is not carried out if only two of four nodes can have it")
-        .workload(|_| {})
         .faults(Faults::none().duplication(0.3))
         .schedules(50)
         .seeds(50)
-        .check(|sim| {
-            let mut record = Record::default();
-            record.halve(sim);
-            record.settles(sim);
-        });
+        .check(then_settles(|record, sim, _| record.halve(sim)));
 }
 
 #[test]
 fn an_answered_command_survives_its_leader() {
-    servers()
+    script_with_delays()
         .promise("a node that missed a command cannot lead before it has caught up")
-        .workload(|_| {})
-        .faults(Faults::none().delay(ms(1)..ms(10)))
-        .schedules(50)
-        .seeds(50)
-        .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
-            let leader = record.carry_out(sim, &nodes, put("a"));
+        .check(then_settles(|record, sim, nodes| {
+            let leader = record.carry_out(sim, nodes, put("a"));
             record.watch(sim, ms(100));
-            let away = without(&nodes, leader)[0];
-            let rest = without(&nodes, away);
-            divide(sim, &[&rest, &[away]]);
+            let away = without(nodes, leader)[0];
+            let rest = cut_off(sim, away);
             let leader = record.carry_out(sim, &rest, put("b"));
-            record.hand_over(sim, away, &[&without(&nodes, leader), &[leader]]);
-            record.settles(sim);
-        });
+            record.replace(sim, leader, away);
+        }));
 }
 
 #[test]
 fn the_only_node_with_a_command_leads() {
-    servers()
+    script_with_delays()
         .promise("if only one node of a majority has every answered command, it becomes the leader")
-        .workload(|_| {})
-        .faults(Faults::none().delay(ms(1)..ms(10)))
-        .schedules(50)
-        .seeds(50)
-        .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
-            let leader = record.carry_out(sim, &nodes, put("a"));
+        .check(then_settles(|record, sim, nodes| {
+            let leader = record.carry_out(sim, nodes, put("a"));
             record.watch(sim, ms(100));
-            let away = without(&nodes, leader)[0];
-            let rest = without(&nodes, away);
-            divide(sim, &[&rest, &[away]]);
+            let away = without(nodes, leader)[0];
+            let rest = cut_off(sim, away);
             // Meanwhile, the node that misses this command moves to newer and newer terms.
             let leader = record.carry_out(sim, &rest, put("b"));
             record.watch(sim, ms(100));
-            let last = without(&rest, leader);
-            divide(sim, &[&[leader, away], &last]);
+            divide(sim, &[&[leader, away], &without(&rest, leader)]);
             record.carry_out(sim, &[leader, away], put("c"));
-            record.settles(sim);
-        });
+        }));
 }
 
 #[test]
 fn a_longer_log_is_not_a_newer_one() {
-    servers()
+    script_with_delays()
         .promise("commands that only an old leader has do not make it the leader again")
-        .workload(|_| {})
-        .faults(Faults::none().delay(ms(1)..ms(10)))
-        .schedules(50)
-        .seeds(50)
-        .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
-            let old = record.await_leader(sim, &nodes);
-            let others = without(&nodes, old);
-            divide(sim, &[&others, &[old]]);
+        .check(then_settles(|record, sim, nodes| {
+            let old = record.await_leader(sim, nodes);
+            let others = cut_off(sim, old);
             for key in ["a", "b", "c"] {
                 sim.request(old, Request::Command(put(key)));
             }
             let new = record.carry_out(sim, &others, put("d"));
-            record.hand_over(sim, old, &[&without(&nodes, new), &[new]]);
-            record.settles(sim);
-        });
+            record.replace(sim, new, old);
+        }));
 }
 
 #[test]
 fn a_replaced_leader_cannot_answer() {
-    servers()
+    script()
         .promise("a leader that was cut off does not answer from its own store")
-        .workload(|_| {})
-        .seeds(20)
-        .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
-            let old = record.carry_out(sim, &nodes, put("a"));
-            let others = without(&nodes, old);
-            divide(sim, &[&others, &[old]]);
+        .check(then_settles(|record, sim, nodes| {
+            let old = record.carry_out(sim, nodes, put("a"));
+            let others = cut_off(sim, old);
             let new = record.carry_out(sim, &others, Command::Delete("a".to_owned()));
             record.cannot_carry_out(sim, old, Command::Get("a".to_owned()));
             // Now the third node hears both leaders.
             divide(sim, &[&[old], &[new]]);
             sim.request(old, Request::Command(Command::Get("a".to_owned())));
             sim.run_for(secs(2));
-            record.settles(sim);
-        });
+        }));
 }
 
 #[test]
 fn a_node_that_was_away_catches_up() {
-    servers()
+    script()
         .promise("a node that missed 300 commands has carried them out one second later")
-        .workload(|_| {})
         .schedules(0)
         .seeds(3)
-        .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
-            let old = record.await_leader(sim, &nodes);
-            let others = without(&nodes, old);
-            divide(sim, &[&others, &[old]]);
+        .check(then_settles(|record, sim, nodes| {
+            let old = record.await_leader(sim, nodes);
+            let others = cut_off(sim, old);
             // These commands will all be replaced.
             send_many(sim, old, "old");
             let leader = record.await_leader(sim, &others);
@@ -179,13 +152,12 @@ fn a_node_that_was_away_catches_up() {
             sim.crash(leader);
             sim.restart(leader);
             record.await_leader(sim, &others);
-            record.settles(sim);
-        });
+        }));
 }
 
 #[test]
 fn late_messages_remove_nothing() {
-    servers_with_clients()
+    with_clients(contract().scenario())
         .promise("however late a message arrives, it removes no answered command")
         .faults(Faults::none().duplication(0.2).delay(ms(20)..ms(300)))
         .schedules(500)
@@ -195,15 +167,9 @@ fn late_messages_remove_nothing() {
 
 #[test]
 fn the_log_survives_crashes() {
-    servers_with_clients()
+    with_clients(contract().scenario())
         .promise("no crash removes an answered command")
-        .faults(
-            Faults::none()
-                .crashes(3)
-                .down_for(ms(1)..ms(50))
-                .lose_unsynced()
-                .partitions(1),
-        )
+        .faults(cluster::crashes_and_a_partition())
         .schedules(500)
         .seeds(300)
         .check(|sim| Record::default().settles(sim));
@@ -211,38 +177,27 @@ fn the_log_survives_crashes() {
 
 #[test]
 fn a_majority_remembers() {
-    servers()
+    script()
         .promise("an answered command survives the crash of its leader, even if only one other node has it")
-        .workload(|_| {})
-        .seeds(20)
-        .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
-            let leader = record.await_leader(sim, &nodes);
-            let away = without(&nodes, leader)[0];
-            let rest = without(&nodes, away);
-            divide(sim, &[&rest, &[away]]);
+        .check(then_settles(|record, sim, nodes| {
+            let leader = record.await_leader(sim, nodes);
+            let away = without(nodes, leader)[0];
+            let rest = cut_off(sim, away);
             let leader = record.carry_out(sim, &rest, put("a"));
             sim.reboot(leader);
             // The leader must be able to bring the command to the third node.
             divide(sim, &[&[leader, away], &without(&rest, leader)]);
             record.carry_out(sim, &[leader, away], put("b"));
-            record.settles(sim);
-        });
+        }));
 }
 
 #[test]
 fn replaced_commands_do_not_return() {
-    servers()
+    script()
         .promise("a restarted node does not bring back commands that were replaced")
-        .workload(|_| {})
-        .seeds(20)
-        .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
-            let old = record.await_leader(sim, &nodes);
-            let others = without(&nodes, old);
-            divide(sim, &[&others, &[old]]);
+        .check(then_settles(|record, sim, nodes| {
+            let old = record.await_leader(sim, nodes);
+            let others = cut_off(sim, old);
             sim.request(old, Request::Command(put("a")));
             sim.request(old, Request::Command(put("b")));
             record.carry_out(sim, &others, put("c"));
@@ -250,62 +205,45 @@ fn replaced_commands_do_not_return() {
             record.watch(sim, ms(100));
             sim.crash(old);
             sim.restart(old);
-            let new = record.await_leader(sim, &nodes);
-            record.hand_over(sim, old, &[&without(&nodes, new), &[new]]);
-            record.settles(sim);
-        });
+            let new = record.await_leader(sim, nodes);
+            record.replace(sim, new, old);
+        }));
 }
 
 #[test]
 fn a_repaired_log_survives_a_crash() {
-    servers()
+    script()
         .promise("an entry that has replaced others is on the disk before it is confirmed")
-        .workload(|_| {})
-        .seeds(20)
-        .check(|sim| Record::default().crash_after_a_repair(sim));
+        .check(then_settles(|record, sim, _| {
+            record.crash_after_a_repair(sim)
+        }));
 }
 
 #[test]
 fn a_term_has_one_leader() {
-    servers()
+    script()
         .promise("a term has one leader, even if a node that has voted crashes")
-        .workload(|_| {})
-        .faults(
-            Faults::none()
-                .crashes_of(1, [0, 1].map(NodeId::new))
-                .down_for(ms(1)..ms(20))
-                .lose_unsynced()
-                .never_longer(),
-        )
+        .faults(brief_crashes().crashes_of(1, [0, 1].map(NodeId::new)))
         .schedules(300)
         .seeds(100)
-        .check(|sim| {
-            let mut record = Record::default();
-            record.restart_a_voter(sim);
-            record.settles(sim);
-        });
+        .check(then_settles(|record, sim, _| record.restart_a_voter(sim)));
 }
 
 #[test]
 fn a_later_vote_survives_a_crash() {
-    servers()
+    script()
         .nodes(5)
         .promise(
             "a term has one leader, even if nodes crash that knew the term before they voted in it",
         )
-        .workload(|_| {})
         .schedules(0)
         .seeds(10)
-        .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
-            let old = record.carry_out(sim, &nodes, put("a"));
+        .check(then_settles(|record, sim, nodes| {
+            let old = record.carry_out(sim, nodes, put("a"));
             record.watch(sim, ms(50));
-            let [behind, first, second, other] = without(&nodes, old)[..] else {
-                return;
-            };
+            let [behind, first, second, other] = sim.others(old).try_into().expect("five nodes");
             sim.crash(behind);
-            record.carry_out(sim, &without(&nodes, behind), put("b"));
+            record.carry_out(sim, &without(nodes, behind), put("b"));
             record.watch(sim, ms(50));
             nodes.iter().for_each(|node| sim.crash(*node));
             // Three candidates run in the next term, one after the other. The first lacks a command, and gets no vote.
@@ -318,29 +256,24 @@ fn a_later_vote_survives_a_crash() {
                     }
                 }
                 sim.restart(candidate);
-                let has_role = |role| {
-                    move |sim: &Simulation<Server>| {
-                        statuses(sim).any(|(node, it)| (node, it.role) == (candidate, role))
-                    }
-                };
-                let _ = sim.run_until(has_role(Role::Candidate), ms(400));
-                let _ = sim.run_until(has_role(Role::Leader), ms(10));
+                let role = |sim: &Simulation<Server>| Some(sim.node(candidate)?.status().role);
+                let _ = sim.run_until(|sim| role(sim) == Some(Role::Candidate), ms(400));
+                let _ = sim.run_until(|sim| role(sim) == Some(Role::Leader), ms(10));
                 record.watch(sim, ms(0));
                 // Its first entries are still on their way.
-                sim.partition(&[candidate], &without(&nodes, candidate));
+                sim.isolate(candidate);
                 sim.crash(candidate);
             }
             for voter in [old, other] {
                 sim.crash(voter);
                 sim.drift(voter, 0);
             }
-            record.settles(sim);
-        });
+        }));
 }
 
 #[test]
 fn a_command_survives_every_order_of_events() {
-    servers()
+    script()
         .promise("in every order of events, a crash removes no answered command")
         .workload(|w| {
             // In an exploration, any node can win the election. In random runs, the check sends more commands.
@@ -348,41 +281,29 @@ fn a_command_survives_every_order_of_events() {
             w.ask(0, NodeId::new(0), Request::Command(put("a")));
         })
         .operations(1, 1)
-        .faults(
-            Faults::none()
-                .crashes(1)
-                .down_for(ms(1)..ms(20))
-                .lose_unsynced()
-                .never_longer(),
-        )
+        .faults(brief_crashes().crashes(1))
         .schedules(0)
         .seeds(50)
         .explore(Scope::new().faults(1).timeouts(1).states(60_000))
         .check(|sim| {
             // The other two nodes must know everything that n0 has answered.
-            let (first, others) = ([NodeId::new(0)], [NodeId::new(1), NodeId::new(2)]);
             sim.heal();
-            divide(sim, &[&first, &others]);
+            let others = cut_off(sim, NodeId::new(0));
             Record::default().carry_out(sim, &others, Command::Get("a".to_owned()));
         });
 }
 
 #[test]
 fn a_new_leader_counts_anew() {
-    servers()
+    script()
         .nodes(5)
         .promise("a leader does not count what other nodes had stored when it led before")
-        .workload(|_| {})
         .faults(cluster::old_duplicates())
         .schedules(0)
         .seeds(60)
-        .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
-            let a = record.await_leader(sim, &nodes);
-            let [b, c, d, e] = without(&nodes, a)[..] else {
-                return;
-            };
+        .check(then_settles(|record, sim, nodes| {
+            let a = record.await_leader(sim, nodes);
+            let [b, c, d, e] = sim.others(a).try_into().expect("five nodes");
             // Only b gets these commands of a, and they will be replaced.
             divide(sim, &[&[c, d, e], &[a, b]]);
             sim.request(a, Request::Command(put("1")));
@@ -391,92 +312,68 @@ fn a_new_leader_counts_anew() {
             sim.mend();
             record.watch(sim, ms(200));
             // Now a leads again, and then it can reach only one node.
-            let rest = without(&nodes, next);
-            if record.hand_over(sim, a, &[&rest, &[next]]) == a {
-                let [one, other] = without(&without(&rest, a), b)[..] else {
-                    return;
-                };
+            if record.replace(sim, next, a) == a {
+                let rest = without(&[c, d, e], next);
                 // Old confirmations from b can still arrive.
-                sim.cut(&[a, one], &[b, other]);
+                sim.cut(&[a, rest[0]], &[b, rest[1]]);
                 record.cannot_carry_out(sim, a, put("4"));
             }
-            record.settles(sim);
-        });
+        }));
 }
 
 #[test]
 fn a_refused_command_is_never_carried_out() {
-    servers()
+    script()
         .nodes(5)
         .promise("a refused command is never carried out, even if another node still has it")
-        .workload(|_| {})
-        .seeds(20)
-        .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
-            let a = record.await_leader(sim, &nodes);
-            let [b, c, d, e] = without(&nodes, a)[..] else {
-                return;
-            };
+        .check(then_settles(|record, sim, nodes| {
+            let a = record.await_leader(sim, nodes);
+            let [b, c, d, e] = sim.others(a).try_into().expect("five nodes");
             // Only a and b have the first command.
             divide(sim, &[&[c, d, e], &[a, b]]);
             record.cannot_carry_out(sim, a, put("1"));
             let other = record.await_leader(sim, &[c, d, e]);
             // Now a follows a leader that has another command instead. The rest can elect only b.
-            let rest = without(&without(&nodes, a), other);
+            let rest = without(&without(nodes, a), other);
             divide(sim, &[&rest, &[a, other]]);
             sim.request(other, Request::Command(put("2")));
             record.carry_out(sim, &rest, put("3"));
-            record.settles(sim);
-        });
+        }));
 }
 
 #[test]
 fn an_old_command_can_still_be_replaced() {
-    servers()
+    script()
         .nodes(5)
         .promise("a command from an older term is not safe only because a majority has it")
-        .workload(|_| {})
-        .seeds(20)
-        .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
-            let a = record.await_leader(sim, &nodes);
-            let [b, c, d, e] = without(&nodes, a)[..] else {
-                return;
-            };
+        .check(then_settles(|record, sim, nodes| {
+            let a = record.await_leader(sim, nodes);
+            let [b, c, d, e] = sim.others(a).try_into().expect("five nodes");
             // Figure 8 of the Raft paper. First, only a and b have the first command.
             divide(sim, &[&[c, d, e], &[a, b]]);
             record.cannot_carry_out(sim, a, put("1"));
             let other = record.await_leader(sim, &[c, d, e]);
             // The next leader gives it to a majority. Only the leader of the term in between has the second command.
-            let rest = without(&nodes, other);
-            let next = record.hand_over(sim, a, &[&rest, &[other]]);
+            let next = record.replace(sim, other, a);
             record.cannot_carry_out(sim, other, put("2"));
             // Then the second command replaces the first.
-            let rest = without(&nodes, next);
-            record.hand_over(sim, other, &[&rest, &[next]]);
-            record.carry_out(sim, &rest, put("3"));
-            record.settles(sim);
-        });
+            record.replace(sim, next, other);
+            record.carry_out(sim, &without(nodes, next), put("3"));
+        }));
 }
 
 #[test]
 fn a_new_entry_must_reach_a_majority() {
-    servers()
+    script()
         .promise("a command from an older term is not safe only because the leader has added a newer one")
-        .workload(|_| {})
         .schedules(0)
         .seeds(150)
-        .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
+        .check(then_settles(|record, sim, nodes| {
             // Figure 8 with three nodes: two leaders in a row get a command that no other node has.
-            let mut rest = nodes.clone();
+            let mut rest = nodes.to_vec();
             for key in ["1", "2"] {
                 let leader = record.await_election(sim, &rest);
-                rest = without(&nodes, leader);
-                divide(sim, &[&rest, &[leader]]);
+                rest = cut_off(sim, leader);
                 sim.request(leader, Request::Command(put(key)));
             }
             // The next one adds a command while a reply is on its way, and is cut off before it can copy this command.
@@ -484,25 +381,20 @@ fn a_new_entry_must_reach_a_majority() {
             sim.run_for(ms(2 * sim.random().within(1..4)) - ms(1) / 2);
             sim.request(leader, Request::Command(put("3")));
             sim.run_for(ms(1) / 2);
-            let rest = without(&nodes, leader);
-            divide(sim, &[&rest, &[leader]]);
-            record.carry_out(sim, &rest, put("4"));
-            record.settles(sim);
-        });
+            let others = cut_off(sim, leader);
+            record.carry_out(sim, &others, put("4"));
+        }));
 }
 
 #[test]
 fn a_long_repair_commits_no_old_entry() {
-    servers()
+    script()
         .promise("while a long log is repaired, its node carries out no command that is about to be replaced")
-        .workload(|_| {})
         .schedules(0)
         .seeds(5)
-        .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
-            let old = record.await_leader(sim, &nodes);
-            let others = without(&nodes, old);
+        .check(then_settles(|record, sim, nodes| {
+            let old = record.await_leader(sim, nodes);
+            let others = without(nodes, old);
             // The others get more entries than most designs put into one message. The leader never learns that they have them.
             sim.cut(&others, &[old]);
             for _ in 0..100 {
@@ -516,54 +408,41 @@ fn a_long_repair_commits_no_old_entry() {
             sim.crash(leader);
             sim.restart(leader);
             record.carry_out(sim, &others, put("d"));
-            record.settles(sim);
-        });
+        }));
 }
 
 #[test]
 fn leaders_fall_in_quick_succession() {
-    servers()
+    script()
         .promise("however quickly one leader follows another, the nodes answer like one store")
-        .workload(|_| {})
         .schedules(0)
         .seeds(1_200)
         .detours(detours(any_command, Record::settles).runs(1_600))
-        .check(|sim| {
-            let mut record = Record::default();
+        .check(then_settles(|record, sim, _| {
             record.topple_leaders(sim, cluster::write);
-            record.settles(sim);
-        });
+        }));
 }
 
 #[test]
 fn leaders_of_five_nodes_fall_in_quick_succession() {
-    servers()
+    script()
         .nodes(5)
         .promise("however quickly one leader follows another, the nodes answer like one store")
-        .workload(|_| {})
         .schedules(0)
         .seeds(100)
         .detours(detours(any_command, Record::settles).runs(600))
-        .check(|sim| {
-            let mut record = Record::default();
+        .check(then_settles(|record, sim, _| {
             record.topple_leaders(sim, cluster::write);
-            record.settles(sim);
-        });
+        }));
 }
 
 #[test]
 fn nothing_is_lost_whatever_goes_wrong() {
-    let contract = contract()
-        .success(cluster::is_accepted)
-        .always("no term has two leaders", cluster::leaders_differ_in_term);
-    with_clients(contract.standard())
+    let detours = detours(any_command, Record::settles).runs(200);
+    with_clients(in_full(contract()).standard())
         .promise("whatever goes wrong, the nodes answer like one store")
         .schedules(600)
-        .seeds(1_000)
-        .detours(
-            detours(any_command, Record::settles)
-                .runs(200)
-                .many_operations(140),
-        )
+        .seeds(1_200)
+        .detours(detours.many_operations(140))
         .check(Simulation::recover);
 }

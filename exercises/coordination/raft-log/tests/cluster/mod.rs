@@ -4,13 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use simulator::history::{Meaning, Model};
-use simulator::{Faults, NodeId, Pending, Random, Scenario, Simulation, Workload, ms, secs};
+use simulator::{
+    Blame, Faults, NodeId, Pending, Random, Scenario, Simulation, Workload, broken, ms, secs,
+};
 
 mod contract;
-mod detours;
 
 #[allow(unused_imports)]
-pub use self::{contract::*, detours::*};
+pub use self::contract::*;
 
 use crate::Server;
 use crate::api::{Command, Request, Response, Role, Status, Store};
@@ -28,11 +29,24 @@ const MOST_NODES: usize = 5;
 /// How often the stores of the nodes are compared.
 pub const LOOK: Duration = ms(10);
 
-/// Three nodes. The scenario begins where this is called: in a class, only the suite itself can begin one.
+/// A scenario whose check sends all requests. It begins where this is called: in a class, only the suite itself can begin one.
 #[track_caller]
-pub fn servers() -> Scenario<Server> {
+pub fn script() -> Scenario<Server> {
     with_defaults(contract().scenario())
+        .workload(|_| {})
+        .seeds(20)
 }
+
+/// A check that takes these steps, which get a list of all nodes, and ends with [`Record::settles`].
+pub fn then_settles(steps: Steps) -> impl Fn(&mut Simulation<Server>) {
+    move |sim| {
+        let record = &mut Record::default();
+        steps(record, sim, &sim.nodes());
+        record.settles(sim);
+    }
+}
+
+pub type Steps = fn(&mut Record, &mut Simulation<Server>, &[NodeId]);
 
 /// Applies the settings that all scenarios share.
 pub fn with_defaults(scenario: Scenario<Server>) -> Scenario<Server> {
@@ -43,12 +57,6 @@ pub fn with_defaults(scenario: Scenario<Server>) -> Scenario<Server> {
             sim.calls()
                 .any(|(.., response)| matches!(response, Some(Response::Value(_))))
         })
-}
-
-/// Three nodes that have had time to elect a leader, and clients that send random commands.
-#[track_caller]
-pub fn servers_with_clients() -> Scenario<Server> {
-    with_clients(contract().scenario())
 }
 
 /// Adds clients that wait for the first election, and then send random commands.
@@ -78,13 +86,11 @@ pub fn command(random: &mut Random, number: usize) -> Command {
     match random.below(8) {
         0 => Command::Get(key),
         1 => Command::Delete(key),
-        2 => Command::Swap {
-            key,
-            old: number
-                .checked_sub(1 + random.below(3) as usize)
-                .map(|old| old.to_string()),
-            new: value,
-        },
+        2 => {
+            let old = number.checked_sub(1 + random.below(3) as usize);
+            let (old, new) = (old.map(|old| old.to_string()), value);
+            Command::Swap { key, old, new }
+        }
         _ => Command::Put(key, value),
     }
 }
@@ -94,6 +100,11 @@ pub fn old_duplicates() -> Faults {
     Faults::none()
         .duplication(0.2)
         .duplicates_after(ms(100)..ms(900))
+}
+
+pub fn crashes_and_a_partition() -> Faults {
+    let crashes = Faults::none().crashes(3).down_for(ms(1)..ms(50));
+    crashes.lose_unsynced().partitions(1)
 }
 
 /// A command with a key of its own, so that every store shows whether it was carried out.
@@ -164,17 +175,18 @@ pub fn assert_one_store(sim: &Simulation<Server>) {
 
 /// What each node that is up reports about itself.
 pub fn statuses(sim: &Simulation<Server>) -> impl Iterator<Item = (NodeId, Status)> {
-    // This runs after every event, and `sim.nodes()` would allocate.
+    // This runs often, and `sim.nodes()` would allocate.
     let nodes = (0..MOST_NODES).map(NodeId::new);
     nodes.filter_map(|node| Some((node, sim.node(node)?.status())))
 }
 
 /// The node that leads these nodes: the leader of the newest term that one of them is in.
 pub fn leader(sim: &Simulation<Server>, among: &[NodeId]) -> Option<NodeId> {
-    let within = || statuses(sim).filter(|(node, _)| among.contains(node));
-    let newest = within().map(|(_, status)| status.term).max()?;
-    let leads = |status: &Status| status.role == Role::Leader && status.term == newest;
-    Some(within().find(|(_, status)| leads(status))?.0)
+    let statuses = among
+        .iter()
+        .filter_map(|node| Some((*node, sim.node(*node)?.status())));
+    let (node, status) = statuses.max_by_key(|(_, it)| (it.term, it.role == Role::Leader))?;
+    (status.role == Role::Leader).then_some(node)
 }
 
 /// Whether all nodes are in the same term, and one of them leads.
@@ -188,11 +200,7 @@ pub fn everybody_follows_one_leader(sim: &Simulation<Server>) -> bool {
 
 /// All of these nodes but one.
 pub fn without(nodes: &[NodeId], node: NodeId) -> Vec<NodeId> {
-    nodes
-        .iter()
-        .copied()
-        .filter(|other| *other != node)
-        .collect()
+    nodes.iter().copied().filter(|it| *it != node).collect()
 }
 
 /// The names of nodes: "n0, n1".
@@ -216,15 +224,6 @@ pub fn send_many(sim: &mut Simulation<Server>, node: NodeId, key: &str) -> Vec<P
     commands.map(|request| sim.request(node, request)).collect()
 }
 
-/// The keys of all commands so far.
-fn keys(sim: &Simulation<Server>) -> BTreeSet<String> {
-    let commands = sim.calls().filter_map(|(_, request, _)| match request {
-        Request::Command(command) => Some(OneStore.key(command)),
-        _ => None,
-    });
-    commands.collect()
-}
-
 /// Divides the cluster: nodes reach one another only within a group.
 pub fn divide(sim: &mut Simulation<Server>, groups: &[&[NodeId]]) {
     sim.mend();
@@ -233,6 +232,13 @@ pub fn divide(sim: &mut Simulation<Server>, groups: &[&[NodeId]]) {
             sim.partition(group, other);
         }
     }
+}
+
+/// Replaces all partitions with one around this node. Returns the other nodes.
+pub fn cut_off(sim: &mut Simulation<Server>, node: NodeId) -> Vec<NodeId> {
+    let others = sim.others(node);
+    divide(sim, &[&others, &[node]]);
+    others
 }
 
 /// Lets time pass until a node sends a message, but not until it arrives.
@@ -244,8 +250,7 @@ pub fn await_message(sim: &mut Simulation<Server>) {
 /// What was seen in a run so far. Nothing may contradict it later.
 #[derive(Default)]
 pub struct Record {
-    /// The leader of each term.
-    leaders: BTreeMap<u64, NodeId>,
+    elections: Elections,
     /// The values at each revision, and the first node that had them.
     revisions: BTreeMap<u64, (NodeId, BTreeMap<String, String>)>,
 }
@@ -253,22 +258,16 @@ pub struct Record {
 impl Record {
     /// Compares the stores of all nodes, and looks for a second leader in a term.
     fn look(&mut self, sim: &mut Simulation<Server>) {
-        let leaders = statuses(sim).filter(|(_, status)| status.role == Role::Leader);
-        for (node, Status { term, .. }) in leaders {
-            let leader = *self.leaders.entry(term).or_insert(node);
-            assert!(
-                leader == node,
-                "Expected term {term} to have one leader, {leader}; now {node} leads in it, too."
-            );
+        for (node, status) in statuses(sim).filter(|(_, it)| it.role == Role::Leader) {
+            let result = self.elections.add_leader(node, status.term);
+            result.unwrap_or_else(|text| panic!("{text}"));
         }
         for node in sim.nodes() {
             let Some(Store { revision, values }) = store(sim, node) else {
                 continue;
             };
-            let (first, known) = self
-                .revisions
-                .entry(revision)
-                .or_insert_with(|| (node, values.clone()));
+            let entry = self.revisions.entry(revision);
+            let (first, known) = entry.or_insert_with(|| (node, values.clone()));
             assert!(
                 *known == values,
                 "Expected all stores to go through the same states; revision {revision} was {known:?} in the store of {first}, \
@@ -279,7 +278,7 @@ impl Record {
 
     /// A node has told a client who leads in a term.
     pub fn names_leader(&mut self, node: NodeId, term: u64, named: NodeId) {
-        let leader = *self.leaders.entry(term).or_insert(named);
+        let leader = *self.elections.leaders.entry(term).or_insert(named);
         assert!(
             leader == named,
             "Expected {node} to name {leader} as the leader of term {term}; it named {named}."
@@ -313,25 +312,18 @@ impl Record {
     /// Waits until one of these nodes leads.
     pub fn await_leader(&mut self, sim: &mut Simulation<Server>, among: &[NodeId]) -> NodeId {
         self.watch_until(sim, ELECTION, |sim| leader(sim, among).is_some());
-        let Some(leader) = leader(sim, among) else {
-            panic!(
-                "Expected one of {} to lead within 2 s, because they are a majority and can reach one another; none does.",
-                list(among)
-            );
-        };
-        leader
+        leader(sim, among).unwrap_or_else(|| {
+            broken!(
+                "a majority is enough",
+                Blame::no_progress(among) =>
+                "Expected one of {} to lead within 2 s, because they are a majority and can reach one another; none does.", list(among)
+            )
+        })
     }
 
     /// Waits for the very moment at which one of these nodes leads: none of its messages has arrived yet.
     pub fn await_election(&mut self, sim: &mut Simulation<Server>, among: &[NodeId]) -> NodeId {
-        let is_leader = |node: &Server| node.status().role == Role::Leader;
-        let is_elected = |sim: &Simulation<Server>| {
-            among
-                .iter()
-                .any(|node| sim.node(*node).is_some_and(is_leader))
-                && leader(sim, among).is_some()
-        };
-        let _ = sim.run_until(is_elected, ELECTION);
+        let _ = sim.run_until(|sim| leader(sim, among).is_some(), ELECTION);
         self.await_leader(sim, among)
     }
 
@@ -380,27 +372,22 @@ impl Record {
         self.converges(sim, BTreeSet::new());
     }
 
-    /// Divides the cluster, and waits for a leader in the first group. This will be `first` if it can win an election, because
-    /// the clocks of the others run so slowly that it is the first candidate.
-    pub fn hand_over(
-        &mut self,
-        sim: &mut Simulation<Server>,
-        first: NodeId,
-        groups: &[&[NodeId]],
-    ) -> NodeId {
-        let others = without(groups[0], first);
+    /// Cuts off `old`, and waits for a leader among the rest. This will be `first` if it can win an election, because the clocks
+    /// of the others run so slowly that it is the first candidate.
+    pub fn replace(&mut self, sim: &mut Simulation<Server>, old: NodeId, first: NodeId) -> NodeId {
+        let others = without(&sim.others(old), first);
         others.iter().for_each(|node| sim.drift(*node, -800_000));
         self.watch(sim, ms(100));
-        divide(sim, groups);
+        let rest = cut_off(sim, old);
         let status = sim.node(first).map(Server::status);
         if status.is_some_and(|status| status.role == Role::Leader) {
             // A leader that was cut off may not know yet that it has been replaced.
             sim.crash(first);
             sim.restart(first);
         }
-        self.watch_until(sim, ms(400), |sim| leader(sim, groups[0]).is_some());
+        self.watch_until(sim, ms(400), |sim| leader(sim, &rest).is_some());
         others.iter().for_each(|node| sim.drift(*node, 0));
-        self.await_leader(sim, groups[0])
+        self.await_leader(sim, &rest)
     }
 
     /// Sends a command to the leader of these nodes, which are a majority. Returns the leader.
@@ -448,10 +435,8 @@ impl Record {
     /// One of three nodes replaces two entries by a command that only it and the leader have. Then it crashes, and must bring
     /// that command to the third node.
     pub fn crash_after_a_repair(&mut self, sim: &mut Simulation<Server>) {
-        let nodes = sim.nodes();
-        let old = self.await_leader(sim, &nodes);
-        let others = without(&nodes, old);
-        divide(sim, &[&others, &[old]]);
+        let old = self.await_leader(sim, &sim.nodes());
+        let others = cut_off(sim, old);
         sim.request(old, Request::Command(put("a")));
         sim.request(old, Request::Command(put("b")));
         let new = self.await_leader(sim, &others);
@@ -460,10 +445,8 @@ impl Record {
         // In some runs, it has time to refuse the two commands.
         sim.run_for(ms(*sim.random().pick(&[0, 20, 20])));
         sim.reboot(old);
-        let rest = without(&nodes, new);
-        divide(sim, &[&rest, &[new]]);
+        let rest = cut_off(sim, new);
         self.carry_out(sim, &rest, put("d"));
-        self.settles(sim);
     }
 
     /// Two of three new nodes elect a leader. One of them restarts just as the third runs for the same term.
@@ -522,10 +505,13 @@ impl Record {
         );
     }
 
-    /// Ends all faults. Soon after, all nodes must have the same store, and answer like one.
+    /// Ends all faults, and reads every key. Soon after, all nodes must have the same store.
     pub fn settles(&mut self, sim: &mut Simulation<Server>) {
-        self.converges(sim, keys(sim));
-        assert_one_store(sim);
+        let keys = sim.calls().filter_map(|(_, request, _)| match request {
+            Request::Command(command) => Some(OneStore.key(command)),
+            _ => None,
+        });
+        self.converges(sim, keys.collect());
     }
 
     /// Ends all faults, and reads these keys. Soon after, all nodes must have the same store.
@@ -553,18 +539,14 @@ impl Record {
             leader = self.carry_out(sim, &nodes, put("last"));
             caught_up = self.watch_until(sim, CAUGHT_UP, &mut agree);
         }
-        let revisions = || {
-            let pairs = nodes.iter().zip(&stores);
-            let revision = |store: &Option<Store>| store.as_ref().map_or(0, |store| store.revision);
-            let words: Vec<String> = pairs
-                .map(|(node, store)| format!("{node} is at revision {}", revision(store)))
-                .collect();
-            words.join(", ")
-        };
+        let revisions = nodes.iter().zip(&stores).map(|(node, store)| {
+            let revision = store.as_ref().map_or(0, |store| store.revision);
+            format!("{node} is at revision {revision}")
+        });
         assert!(
             caught_up,
             "Expected all nodes to have the same store 1 s after {leader} answered a new command; {}.",
-            revisions()
+            Vec::from_iter(revisions).join(", ")
         );
         assert!(
             stores[0].is_some(),
