@@ -3,13 +3,14 @@
 
 mod answers;
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use failover::Server;
 use failover::api::{CALM, EAST, FAILOVER, Machine, PROMPTLY, REGISTER, Request, Response, WEST};
 use simulator::{
-    Deadline, Faults, NodeId, Pending, Random, Scenario, Simulation, Specification, Workload,
-    broken, in_words, ms, secs, specification,
+    Blame, Deadline, Detours, Faults, NodeId, Pending, Random, Scenario, Simulation, Specification,
+    Time, Workload, broken, in_words, ms, secs, specification,
 };
 
 type Sim = Simulation<Machine<Server>>;
@@ -19,17 +20,20 @@ const BOTH: [NodeId; 2] = [EAST, WEST];
 /// The longest delay of a message in a random run.
 const LATEST: Duration = ms(400);
 
-/// Workloads number their entries from 1, checks from here, and the contract from [`IN_STANDARD_RUNS`].
+/// Workloads number their entries from 1, checks from here, and the contract from [`GENERATED`].
 const IN_CHECKS: u64 = 101;
-const IN_STANDARD_RUNS: u64 = 1001;
+const GENERATED: u64 = 1001;
 
+const IS_UP: &str = "the service recovers, and survives the loss of any one node";
+const APPEND: &str = "Append with Done";
+const READ: &str = "Read with Log";
 const WHILE_CALM: &str = "while the system is calm";
 
 /// A check without a workload begins a microsecond before the warm-up ends.
 const WARM_UP: Duration = CALM.saturating_add(Duration::from_micros(1));
 
-fn contract() -> Specification<Machine<Server>> {
-    let faults = Faults::none()
+fn all_faults() -> Faults {
+    Faults::none()
         .loss(0.1)
         .duplication(0.1)
         .delay(ms(1)..LATEST)
@@ -40,54 +44,90 @@ fn contract() -> Specification<Machine<Server>> {
         .down_for(ms(1)..ms(900))
         .lose_unsynced()
         .pauses(1)
-        .pause_for(ms(100)..ms(1200));
+        .pause_for(ms(100)..ms(1200))
+}
+
+fn contract() -> Specification<Machine<Server>> {
+    let deadline = Deadline::new("every call is answered soon after the last fault", CALM);
     specification(Machine::new)
         .names(&["east", "west", "register"])
         .requests(|g| {
-            (g.node() != REGISTER).then(|| Request::Append(IN_STANDARD_RUNS + g.number() as u64))
+            (g.node() != REGISTER).then(|| Request::Append(GENERATED + g.number() as u64))
         })
         .reads(|g| (g.node() != REGISTER).then_some(Request::Read))
-        .success(|response| matches!(response, Response::Done | Response::Log(_)))
+        .success(is_success)
         .max_requests(200)
-        .faults(faults.skew(secs(5)).drift(10_000))
+        .faults(all_faults().skew(secs(5)).drift(10_000))
         .safety(answers::are_those_of_one_log)
-        .deadline(Deadline::new(
-            "every call is answered soon after the last fault",
-            CALM,
-        ))
+        .safety(is_up_whenever_promised)
+        .deadline(deadline)
         .eventually(CALM, survives_the_loss_of_any_node)
 }
 
+fn is_success(response: &Response) -> bool {
+    matches!(response, Response::Done | Response::Log(_))
+}
+
+/// Returns the servers that are running, if the service must be up throughout this time.
+fn servers_on_duty(sim: &Sim, from: Time, to: Time) -> Option<Vec<NodeId>> {
+    let mut changes = sim.fault_changes().into_iter().filter(|it| it.0 <= to);
+    let (since, faults) = changes.next_back()?;
+    let is_lost = |node| faults.side_of(node).len() == 1;
+    let is_linked = |server| faults.are_connected(server, REGISTER);
+    let is_spared = |it| is_linked(it) && (is_linked(other(it)) || is_lost(other(it)));
+    let has_one_fault = BOTH.into_iter().any(is_spared);
+    let is_promised = match changes.next_back() {
+        _ if faults.is_healthy() => since + CALM <= from && !sim.had_message_fault(since, to),
+        Some((start, before)) if before.is_healthy() && start + CALM <= since => {
+            let only_the_register = is_lost(REGISTER) && faults.are_connected(EAST, WEST);
+            (only_the_register && start + CALM <= from || has_one_fault && since + FAILOVER <= from)
+                && !sim.had_message_fault(start, to)
+        }
+        _ => false,
+    };
+    let running = BOTH.into_iter().filter(|it| faults.is_running(*it));
+    (is_promised && to <= sim.now()).then(|| running.collect())
+}
+
+/// The service is down if every running server fails the same kind of request at about the same time.
+fn is_up_whenever_promised(sim: &Sim) {
+    let mut failures = BTreeMap::new();
+    for call in sim.history().calls() {
+        let is_read = call.request == Request::Read;
+        let (due, what) = (call.called + PROMPTLY, if is_read { READ } else { APPEND });
+        let is_served = call.outcome.response().is_some_and(is_success);
+        if is_served && call.outcome.answered_at() <= Some(due) {
+            continue;
+        }
+        failures.insert((call.node, is_read), call.called);
+        let earlier = failures.get(&(other(call.node), is_read));
+        let earlier = earlier.filter(|at| call.called <= **at + PROMPTLY);
+        let servers = servers_on_duty(sim, *earlier.unwrap_or(&call.called), due);
+        if let Some(servers) = servers.filter(|it| earlier.is_some() || *it == [call.node]) {
+            is_down(sim, &servers, what, &format!("at {}", call.called));
+        }
+    }
+}
+
 /// A calm system.
-fn service(promise: &str) -> Scenario<Machine<Server>> {
-    contract()
-        .scenario()
-        .promise(promise)
-        .warm_up(WARM_UP)
-        .client_patience(CALM)
+fn service() -> Scenario<Machine<Server>> {
+    contract().scenario().warm_up(WARM_UP).client_patience(CALM)
 }
 
 /// A calm system whose check causes the faults, differently in each run.
-fn script(promise: &str, runs: u64) -> Scenario<Machine<Server>> {
-    service(promise).workload(|_| ()).seeds(runs)
+fn script(runs: u64) -> Scenario<Machine<Server>> {
+    service().workload(|_| ()).seeds(runs)
 }
 
-/// Appends and reads at both servers. Each has its own client, so that a server that waits holds up no other call.
-fn appends_and_reads(w: &mut Workload<Request>) {
-    in_bursts(w, Duration::ZERO);
-}
-
-/// The same, with gaps of up to this length between some of the calls.
-fn in_bursts(w: &mut Workload<Request>, gap: Duration) {
+/// Appends and reads at both servers, with gaps of up to this length between some of them. Each has its own client, so that a
+/// server that waits holds up no other call.
+fn appends_and_reads(w: &mut Workload<Request>, gap: Duration) {
     let mut entries: Vec<u64> = (1..=w.size() as u64).collect();
     w.random().shuffle(&mut entries);
     for (client, entry) in entries.into_iter().enumerate() {
         let server = *w.random().pick(&BOTH);
-        let request = *w.random().pick(&[
-            Request::Append(entry),
-            Request::Append(entry),
-            Request::Read,
-        ]);
+        let append = Request::Append(entry);
+        let request = *w.random().pick(&[append, append, Request::Read]);
         w.ask(client, server, request);
         if w.random().chance(0.4) {
             let tenths = w.random().below(11) as u32;
@@ -121,49 +161,38 @@ fn read(sim: &mut Sim, server: NodeId) -> Pending {
 /// the entry would be used again.
 fn append(sim: &mut Sim, server: NodeId) -> Pending {
     let next = sim.calls().filter_map(|(_, request, _)| match request {
-        Request::Append(entry @ IN_CHECKS..IN_STANDARD_RUNS) => Some(entry + 1),
+        Request::Append(entry @ IN_CHECKS..GENERATED) => Some(entry + 1),
         _ => None,
     });
-    send(
-        sim,
-        server,
-        Request::Append(next.max().unwrap_or(IN_CHECKS)),
-    )
+    let entry = next.max().unwrap_or(IN_CHECKS);
+    send(sim, server, Request::Append(entry))
 }
 
-/// Waits for the answer to this call. Returns whether it was `Done` or `Log`, and in time.
-fn is_served_promptly(sim: &mut Sim, call: Pending) -> bool {
-    let answered = |sim: &Sim| sim.response(call).is_some();
-    let in_time = sim.run_until(answered, PROMPTLY).is_ok();
+/// Makes a call, and waits for the answer. Returns whether it was `Done` or `Log`, and in time.
+fn serves(sim: &mut Sim, server: NodeId, request: fn(&mut Sim, NodeId) -> Pending) -> bool {
+    let call = request(sim, server);
+    let _ = sim.run_until(|sim| sim.response(call).is_some(), PROMPTLY);
+    let response = sim.response(call);
+    if let Some(Response::Log(_)) = response {
+        // A story marks the wrong answer only if the run ends there.
+        answers::are_those_of_one_log(sim);
+    }
     // Calls at the same moment count as concurrent, and would excuse an old answer.
     sim.run_for(ms(1));
-    in_time && is_served(sim, call)
-}
-
-fn is_served(sim: &Sim, call: Pending) -> bool {
-    matches!(sim.response(call), Some(Response::Done | Response::Log(_)))
+    response.as_ref().is_some_and(is_success)
 }
 
 /// Reads at these servers, which may refuse but must not be wrong. Returns whether one showed its log.
 fn look(sim: &mut Sim, servers: &[NodeId]) -> bool {
-    let mut is_shown = false;
-    for &server in servers {
-        let call = read(sim, server);
-        let answer = sim.run_until(|sim| sim.response(call).is_some(), PROMPTLY);
-        // A story marks the wrong answer only if the run ends there.
-        answers::are_those_of_one_log(sim);
-        sim.run_for(ms(1));
-        is_shown |= answer.is_ok() && is_served(sim, call);
-    }
-    is_shown
+    servers.iter().filter(|it| serves(sim, **it, read)).count() > 0
 }
 
 /// Says that none of these servers has served a request in time.
 fn is_down(sim: &Sim, servers: &[NodeId], what: &str, when: &str) -> ! {
     let names: Vec<&str> = servers.iter().map(|&server| sim.name(server)).collect();
     broken!(
-        "the service recovers, and survives the loss of any one node",
-        "Expected {} to answer {what} {when}; no such answer came within {}.",
+        IS_UP,
+        Blame::no_progress(servers) => "Expected {} to answer {what} {when}; no such answer came within {}.",
         names.join(" or "),
         in_words(PROMPTLY)
     )
@@ -171,16 +200,13 @@ fn is_down(sim: &Sim, servers: &[NodeId], what: &str, when: &str) -> ! {
 
 /// Returns the first of these servers that appends an entry.
 fn primary_among(sim: &mut Sim, servers: &[NodeId], when: &str) -> NodeId {
-    let primary = servers.iter().copied().find(|&server| {
-        let call = append(sim, server);
-        is_served_promptly(sim, call)
-    });
-    primary.unwrap_or_else(|| is_down(sim, servers, "Append with Done", when))
+    let primary = servers.iter().copied().find(|it| serves(sim, *it, append));
+    primary.unwrap_or_else(|| is_down(sim, servers, APPEND, when))
 }
 
 fn is_up(sim: &mut Sim, servers: &[NodeId], when: &str) {
     if !look(sim, servers) {
-        is_down(sim, servers, "Read with Log", when);
+        is_down(sim, servers, READ, when);
     }
     primary_among(sim, servers, when);
 }
@@ -208,12 +234,16 @@ fn lose(sim: &mut Sim, random: &mut Random, node: NodeId) {
 /// The other server has just been lost, and this one carries on in time.
 fn carries_on(sim: &mut Sim, server: NodeId) {
     sim.run_for(FAILOVER);
-    let when = format!(
-        "{} after {} was lost",
-        in_words(FAILOVER),
-        sim.name(other(server))
-    );
-    is_up(sim, &[server], &when);
+    let (time, lost) = (in_words(FAILOVER), sim.name(other(server)).to_owned());
+    is_up(sim, &[server], &format!("{time} after {lost} was lost"));
+}
+
+/// Appends at this server until it confirms an entry, or the time for a failover is over.
+fn await_takeover(sim: &mut Sim, random: &mut Random, server: NodeId) {
+    let deadline = sim.now() + FAILOVER;
+    while sim.now() < deadline && !serves(sim, server, append) {
+        wait_up_to(sim, random, ms(60));
+    }
 }
 
 /// Sends these servers a few calls, which nothing obliges them to serve.
@@ -228,10 +258,11 @@ fn keep_busy(sim: &mut Sim, random: &mut Random, servers: &[NodeId]) {
     }
 }
 
-/// Ends all faults. The service comes back with every entry.
-fn recovers(sim: &mut Sim) {
+/// Ends all faults. The service comes back with every entry, once the latest message has arrived.
+fn recovers(sim: &mut Sim, latest: Duration) {
     sim.heal();
-    sim.run_for(CALM);
+    sim.run_for(latest + CALM);
+    sim.await_answers();
     is_up_while_calm(sim);
 }
 
@@ -250,15 +281,34 @@ fn survives_the_loss_of_any_node(sim: &mut Sim) {
     carries_on(sim, other(lost));
 }
 
+/// Given time, a server repairs what only it has. So some detours end with the loss of the server that served last.
+fn ends_a_detour(sim: &mut Sim) {
+    let served = sim.calls().rfind(|it| it.2.is_some_and(is_success));
+    let (lost, mut random) = (served.map_or(EAST, |it| it.0), sim.random());
+    // `recover` draws the same numbers, and its choices must not depend on this one.
+    if random.below(1_000) % 5 < 3 {
+        return sim.recover();
+    }
+    sim.isolate(lost);
+    if random.chance(0.3) {
+        sim.reboot(lost);
+    }
+    await_takeover(sim, &mut random, other(lost));
+    look(sim, &BOTH);
+    serves(sim, lost, append);
+    look(sim, &[other(lost)]);
+}
+
 #[test]
 fn entries_are_read_in_order() {
-    service("without faults, the service is up and answers like one log")
+    service()
+        .promise("without faults, the service is up and answers like one log")
         .workload(|w| {
             if w.random().chance(0.2) {
                 w.ask(0, EAST, Request::Append(u64::MAX));
                 w.ask(0, EAST, Request::Append(0));
             }
-            appends_and_reads(w);
+            appends_and_reads(w, Duration::ZERO);
         })
         .operations(1, 8)
         .many_operations(100)
@@ -269,282 +319,252 @@ fn entries_are_read_in_order() {
             // Only long runs have a large burst, so that other stories stay short.
             let pairs = if sim.history().len() < 20 { 2 } else { 40 };
             is_up_while_calm(sim);
-            let (mut appends, mut reads) = (false, false);
             for server in BOTH {
-                let calls: Vec<[Pending; 2]> = (0..pairs).map(|_| [append(sim, server), read(sim, server)]).collect();
+                for _ in 0..pairs {
+                    append(sim, server);
+                    read(sim, server);
+                }
                 sim.run_for(PROMPTLY);
-                appends |= calls.iter().all(|[append, _]| is_served(sim, *append));
-                reads |= calls.iter().all(|[_, read]| is_served(sim, *read));
             }
-            assert!(
-                appends && reads,
-                "Expected a server to serve calls that arrive together, each within {}; neither did.",
-                in_words(PROMPTLY)
-            );
             look(sim, &BOTH);
         });
 }
 
 #[test]
 fn the_drills_still_succeed() {
-    script(
-        "the service survives the loss of the register, or of an idle primary",
-        24,
-    )
-    .check(|sim| {
-        let mut random = sim.random();
-        let (primary, backup) = roles(sim, &mut random);
-        if random.chance(0.5) {
-            sim.run_for(CALM);
-            sim.crash(primary);
-            return carries_on(sim, backup);
-        }
-        lose(sim, &mut random, REGISTER);
-        for most in [ms(1), ms(500), secs(2), secs(30)] {
-            wait_up_to(sim, &mut random, most);
-            is_up(sim, &BOTH, "while only the register is lost");
-        }
-    });
+    script(24)
+        .promise("the service survives the loss of the register, or of an idle primary")
+        .check(|sim| {
+            let mut random = sim.random();
+            let (primary, backup) = roles(sim, &mut random);
+            if random.chance(0.5) {
+                sim.run_for(CALM);
+                sim.crash(primary);
+                return carries_on(sim, backup);
+            }
+            lose(sim, &mut random, REGISTER);
+            for most in [ms(1), ms(500), secs(2), secs(30)] {
+                wait_up_to(sim, &mut random, most);
+                is_up(sim, &BOTH, "while only the register is lost");
+            }
+        });
 }
 
 #[test]
 fn no_entry_vanishes_when_the_primary_is_cut_off() {
-    script(
-        "an entry that was answered with Done survives a failover",
-        30,
-    )
-    .check(|sim| {
-        let mut random = sim.random();
-        // A read finds the primary, so that the first story has only one entry: the one that vanishes.
-        let primary = if look(sim, &[EAST]) { EAST } else { WEST };
-        let backup = other(primary);
-        wait_up_to(sim, &mut random, ms(200));
-        sim.isolate(primary);
-        append(sim, primary);
-        carries_on(sim, backup);
-        // By now, the old primary may have given up on its backup.
-        wait_up_to(sim, &mut random, secs(5));
-        append(sim, primary);
-        sim.run_for(FAILOVER);
-        is_up(sim, &[backup], "while the old primary is cut off");
-    });
+    script(30)
+        .promise("an entry that was answered with Done survives a failover")
+        .check(|sim| {
+            let mut random = sim.random();
+            // A read finds the primary, so that the first story has only one entry: the one that vanishes.
+            let primary = if look(sim, &[EAST]) { EAST } else { WEST };
+            let backup = other(primary);
+            wait_up_to(sim, &mut random, ms(200));
+            sim.isolate(primary);
+            append(sim, primary);
+            carries_on(sim, backup);
+            // By now, the old primary may have given up on its backup.
+            wait_up_to(sim, &mut random, secs(5));
+            append(sim, primary);
+            sim.run_for(FAILOVER);
+            is_up(sim, &[backup], "while the old primary is cut off");
+        });
 }
 
 #[test]
 fn no_entry_vanishes_when_the_backup_was_away() {
-    script(
-        "the service goes on without its backup, and keeps what it confirms meanwhile",
-        40,
-    )
-    .check(|sim| {
-        let mut random = sim.random();
-        let (primary, backup) = roles(sim, &mut random);
-        lose(sim, &mut random, backup);
-        carries_on(sim, primary);
-        if random.chance(0.3) {
-            wait_up_to(sim, &mut random, secs(20));
-            is_up(sim, &[primary], "while the backup is lost");
-        }
-        // The servers trade places without ever meeting.
-        sim.crash(primary);
-        sim.mend();
-        sim.resume(backup);
-        sim.restart(backup);
-        for most in [ms(500), secs(2), secs(20)] {
-            wait_up_to(sim, &mut random, most);
-            look(sim, &[backup]);
-        }
-        recovers(sim);
-    });
+    script(40)
+        .promise("the service goes on without its backup, and keeps what it confirms meanwhile")
+        .check(|sim| {
+            let mut random = sim.random();
+            let (primary, backup) = roles(sim, &mut random);
+            lose(sim, &mut random, backup);
+            carries_on(sim, primary);
+            if random.chance(0.3) {
+                wait_up_to(sim, &mut random, secs(20));
+                is_up(sim, &[primary], "while the backup is lost");
+            }
+            // The servers trade places without ever meeting.
+            sim.crash(primary);
+            sim.mend();
+            sim.resume(backup);
+            sim.restart(backup);
+            for most in [ms(500), secs(2), secs(20)] {
+                wait_up_to(sim, &mut random, most);
+                look(sim, &[backup]);
+            }
+            recovers(sim, Duration::ZERO);
+        });
 }
 
 #[test]
 fn no_read_shows_an_old_or_doomed_log() {
-    script(
-        "a read shows every confirmed entry, and no entry that later vanishes",
-        120,
-    )
-    .check(|sim| {
-        let mut random = sim.random();
-        // The worst clocks for a lease.
-        sim.drift(EAST, -10_000);
-        sim.drift(WEST, 10_000);
-        let (primary, backup) = roles(sim, &mut random);
-        let is_paused = random.chance(0.3);
-        if is_paused {
-            // Its confirmations wait with it, and look fresh when it resumes.
-            append(sim, primary);
-            sim.pause(primary);
-            sim.run_for(ms(5));
-            sim.isolate(primary);
-        } else {
-            sim.isolate(primary);
-            if random.chance(0.4) {
+    script(120)
+        .promise("a read shows every confirmed entry, and no entry that later vanishes")
+        .check(|sim| {
+            let mut random = sim.random();
+            // The worst clocks for a lease. With time, they also move the servers' timers apart.
+            sim.drift(EAST, -10_000);
+            sim.drift(WEST, 10_000);
+            sim.run_for(secs(*random.pick(&[0, 0, 2, 3])));
+            let (primary, backup) = roles(sim, &mut random);
+            let is_paused = random.chance(0.3);
+            if is_paused {
+                // Its confirmations wait with it, and look fresh when it resumes.
                 append(sim, primary);
+                sim.pause(primary);
+                sim.run_for(ms(5));
+                sim.isolate(primary);
+            } else {
+                sim.isolate(primary);
+                if random.chance(0.4) {
+                    append(sim, primary);
+                    read(sim, primary);
+                }
+            }
+            if random.chance(0.3) {
+                sim.reboot(backup);
+            }
+            // The old primary is asked as soon as the new one has confirmed an entry.
+            await_takeover(sim, &mut random, backup);
+            if is_paused {
+                sim.mend();
                 read(sim, primary);
+                sim.resume(primary);
+            } else if random.chance(0.3) {
+                sim.reboot(primary);
             }
-        }
-        if random.chance(0.3) {
-            sim.reboot(backup);
-        }
-        // The old primary is asked as soon as the new one has confirmed an entry.
-        let deadline = sim.now() + FAILOVER;
-        while sim.now() < deadline {
-            let call = append(sim, backup);
-            if is_served_promptly(sim, call) {
-                break;
-            }
-            wait_up_to(sim, &mut random, ms(60));
-        }
-        if is_paused {
-            sim.mend();
-            read(sim, primary);
-            sim.resume(primary);
-        } else if random.chance(0.3) {
-            sim.reboot(primary);
-        }
-        look(sim, &[primary, backup]);
-        sim.run_for(FAILOVER);
-        look(sim, &[primary, backup]);
-    });
+            look(sim, &[primary, backup]);
+            sim.run_for(FAILOVER);
+            look(sim, &[primary, backup]);
+        });
 }
 
 #[test]
 fn calls_during_a_failover_get_true_answers() {
-    script(
-        "if the link between the servers fails, one goes on, and every call gets a true answer",
-        200,
-    )
-    .check(|sim| {
-        let mut random = sim.random();
-        let (primary, backup) = roles(sim, &mut random);
-        let (from, to) = *random.pick(&[(primary, backup), (backup, primary)]);
-        sim.cut(&[from], &[to]);
-        if random.chance(0.3) {
-            sim.cut(&[to], &[from]);
-        }
-        let only_the_link = random.chance(0.5);
-        if !only_the_link {
-            sim.cut(&[primary], &[REGISTER]);
-        }
-        let deadline = sim.now() + FAILOVER;
-        keep_busy(sim, &mut random, &[primary]);
-        if !only_the_link {
-            // The backup takes over, perhaps with entries whose confirmation was lost.
-            sim.cut(&[primary], &[backup]);
-        }
-        sim.run_for(deadline - sim.now());
-        if only_the_link {
-            for _ in 0..3 {
-                is_up(
-                    sim,
-                    &BOTH,
-                    &format!("{} or more after their link failed", in_words(FAILOVER)),
-                );
-                wait_up_to(sim, &mut random, ms(700));
+    script(200)
+        .promise("if their link fails, one server goes on, and every call gets a true answer")
+        .check(|sim| {
+            let mut random = sim.random();
+            let (primary, backup) = roles(sim, &mut random);
+            let (from, to) = *random.pick(&[(primary, backup), (backup, primary)]);
+            sim.cut(&[from], &[to]);
+            if random.chance(0.3) {
+                sim.cut(&[to], &[from]);
             }
-        }
-        sim.heal();
-        sim.run_for(CALM);
-        sim.await_answers();
-        is_up_while_calm(sim);
-    });
+            let only_the_link = random.chance(0.5);
+            if !only_the_link {
+                sim.cut(&[primary], &[REGISTER]);
+            }
+            let deadline = sim.now() + FAILOVER;
+            keep_busy(sim, &mut random, &[primary]);
+            if !only_the_link {
+                // The backup takes over, perhaps with entries whose confirmation was lost.
+                sim.cut(&[primary], &[backup]);
+            }
+            sim.run_for(deadline - sim.now());
+            if only_the_link {
+                let when = format!("{} or more after their link failed", in_words(FAILOVER));
+                for _ in 0..3 {
+                    is_up(sim, &BOTH, &when);
+                    wait_up_to(sim, &mut random, ms(700));
+                }
+            }
+            recovers(sim, Duration::ZERO);
+        });
 }
 
 #[test]
 fn one_failover_follows_another() {
-    script(
-        "once the system is calm again, either server can be lost again",
-        50,
-    )
-    // A call in the workload marks a busy run. So such runs come last, and a story is busy only if it has to be.
-    .workload(|w| {
-        if w.size() == 10 {
-            w.ask(0, EAST, Request::Read);
-        }
-    })
-    .operations(1, 10)
-    .check(|sim| {
-        let mut random = sim.random();
-        let is_busy = !sim.history().is_empty();
-        is_up_while_calm(sim);
-        for round in 0..3 {
-            let lost = *random.pick(&BOTH);
-            if random.chance(0.5) {
-                sim.isolate(lost);
-                keep_busy(sim, &mut random, &[lost]);
-            } else {
-                lose(sim, &mut random, lost);
+    script(50)
+        .promise("once the system is calm again, either server can be lost again")
+        // A call in the workload marks a busy run. So such runs come last, and a story is busy only if it has to be.
+        .workload(|w| {
+            if w.size() == 10 {
+                w.ask(0, EAST, Request::Read);
             }
-            carries_on(sim, other(lost));
-            if is_busy && round == 0 {
-                for _ in 0..100 {
-                    append(sim, other(lost));
-                    sim.run_for(ms(2));
+        })
+        .operations(1, 10)
+        .check(|sim| {
+            let mut random = sim.random();
+            let is_busy = !sim.history().is_empty();
+            is_up_while_calm(sim);
+            for round in 0..3 {
+                let lost = *random.pick(&BOTH);
+                if random.chance(0.5) {
+                    sim.isolate(lost);
+                    keep_busy(sim, &mut random, &[lost]);
+                } else {
+                    lose(sim, &mut random, lost);
+                }
+                carries_on(sim, other(lost));
+                if is_busy && round == 0 {
+                    for _ in 0..100 {
+                        append(sim, other(lost));
+                        sim.run_for(ms(2));
+                    }
+                }
+                sim.mend();
+                sim.resume(lost);
+                sim.restart(lost);
+                // Clients do not stop so that a server can catch up.
+                for _ in 0..40 {
+                    if is_busy {
+                        append(sim, other(lost));
+                    }
+                    sim.run_for(CALM / 40);
                 }
             }
-            sim.mend();
-            sim.resume(lost);
-            sim.restart(lost);
-            // Clients do not stop so that a server can catch up.
-            for _ in 0..40 {
-                if is_busy {
-                    append(sim, other(lost));
-                }
-                sim.run_for(CALM / 40);
-            }
-        }
-        is_up_while_calm(sim);
-    });
+            is_up_while_calm(sim);
+        });
 }
 
 #[test]
 fn no_entry_vanishes_while_a_server_returns() {
-    script(
-        "a second failure while a server returns loses no entry",
-        300,
-    )
-    .check(|sim| {
-        let mut random = sim.random();
-        let (primary, backup) = roles(sim, &mut random);
-        sim.pause(backup);
-        carries_on(sim, primary);
-        if random.chance(0.5) {
-            // The backup returns, and answers what waited during a pause. When those answers arrive, it is behind again.
-            sim.cut(&[backup], &[primary]);
-            sim.resume(backup);
-            wait_up_to(sim, &mut random, ms(300));
+    script(300)
+        .promise("a second failure while a server returns loses no entry")
+        .check(|sim| {
+            let mut random = sim.random();
+            let (primary, backup) = roles(sim, &mut random);
             sim.pause(backup);
-            wait_up_to(sim, &mut random, ms(300));
-            sim.mend();
-            sim.resume(backup);
-            sim.run_for(Duration::ZERO);
-            sim.cut(&[primary], &[backup]);
-            append(sim, primary);
-            wait_up_to(sim, &mut random, ms(300));
-        } else {
-            // The primary can change the view, but does not learn that it has.
-            sim.cut(&[REGISTER], &[primary]);
-            sim.resume(backup);
-            wait_up_to(sim, &mut random, ms(600));
-            sim.partition(&[primary], &[backup]);
+            carries_on(sim, primary);
             if random.chance(0.5) {
-                sim.reboot(primary);
+                // The backup returns, and answers what waited during a pause. When those answers arrive, it is behind again.
+                sim.cut(&[backup], &[primary]);
+                sim.resume(backup);
+                wait_up_to(sim, &mut random, ms(300));
+                sim.pause(backup);
+                wait_up_to(sim, &mut random, ms(300));
+                sim.mend();
+                sim.resume(backup);
+                sim.run_for(Duration::ZERO);
+                sim.cut(&[primary], &[backup]);
+                append(sim, primary);
+                wait_up_to(sim, &mut random, ms(300));
+            } else {
+                // The primary can change the view, but does not learn that it has.
+                sim.cut(&[REGISTER], &[primary]);
+                sim.resume(backup);
+                wait_up_to(sim, &mut random, ms(600));
+                sim.partition(&[primary], &[backup]);
+                if random.chance(0.5) {
+                    sim.reboot(primary);
+                }
+                wait_up_to(sim, &mut random, ms(800));
+                keep_busy(sim, &mut random, &[primary]);
             }
-            wait_up_to(sim, &mut random, ms(800));
-            keep_busy(sim, &mut random, &[primary]);
-        }
-        sim.crash_losing_unsynced(primary);
-        sim.run_for(FAILOVER);
-        look(sim, &[backup]);
-        recovers(sim);
-    });
+            sim.crash_losing_unsynced(primary);
+            sim.run_for(FAILOVER);
+            look(sim, &[backup]);
+            recovers(sim, Duration::ZERO);
+        });
 }
 
 #[test]
 fn no_entry_vanishes_after_late_messages_and_crashes() {
-    service("late messages and crashes of all nodes lose no entry")
-        .workload(appends_and_reads)
+    service()
+        .promise("late messages and crashes of all nodes lose no entry")
+        .workload(|w| appends_and_reads(w, Duration::ZERO))
         .faults(
             Faults::none()
                 .duplication(0.3)
@@ -576,21 +596,17 @@ fn no_entry_vanishes_after_late_messages_and_crashes() {
             sim.restart(first);
             sim.run_for(FAILOVER);
             look(sim, &[first]);
-            sim.heal();
-            sim.run_for(LATEST);
-            recovers(sim);
+            recovers(sim, LATEST);
         });
 }
 
 #[test]
 fn old_messages_change_no_answer() {
     let oldest = secs(5);
-    script("a message from seconds ago changes no answer", 250)
-        .faults(
-            Faults::none()
-                .duplication(0.1)
-                .duplicates_after(ms(300)..oldest),
-        )
+    let duplicates = Faults::none().duplication(0.1);
+    script(250)
+        .promise("a message from seconds ago changes no answer")
+        .faults(duplicates.duplicates_after(ms(300)..oldest))
         .schedules(0)
         .check(move |sim| {
             let mut random = sim.random();
@@ -611,21 +627,17 @@ fn old_messages_change_no_answer() {
                 sim.mend();
                 wait_up_to(sim, &mut random, secs(1));
             }
-            sim.heal();
-            sim.run_for(oldest);
-            recovers(sim);
+            recovers(sim, oldest);
         });
 }
 
 #[test]
 fn no_entry_vanishes_when_a_swap_arrives_late() {
     let latest = secs(3);
-    script("a swap that arrives seconds late loses no entry", 60)
-        .faults(
-            Faults::none()
-                .duplication(0.3)
-                .duplicates_after(secs(2)..latest),
-        )
+    let duplicates = Faults::none().duplication(0.3);
+    script(60)
+        .promise("a swap that arrives seconds late loses no entry")
+        .faults(duplicates.duplicates_after(secs(2)..latest))
         .schedules(0)
         .check(move |sim| {
             let mut random = sim.random();
@@ -656,46 +668,40 @@ fn no_entry_vanishes_when_a_swap_arrives_late() {
             sim.crash_losing_unsynced(alone);
             sim.run_for(latest + FAILOVER);
             look(sim, &[away]);
-            sim.heal();
-            sim.run_for(latest);
-            recovers(sim);
+            recovers(sim, latest);
         });
 }
 
 #[test]
 fn the_service_recovers_after_losing_touch_with_the_register() {
-    script(
-        "the service recovers fully after messages to or from the register were lost",
-        200,
-    )
-    .warm_up(Duration::ZERO)
-    .check(|sim| {
-        let mut random = sim.random();
-        // Faults need not wait until the servers are ready.
-        if random.chance(0.75) {
-            sim.run_for(CALM);
-            roles(sim, &mut random);
-        }
-        let deaf = random
-            .pick(&[BOTH.to_vec(), BOTH.to_vec(), vec![EAST], vec![WEST]])
-            .clone();
-        sim.cut(&[REGISTER], &deaf);
-        sim.partition(&[EAST], &[WEST]);
-        keep_busy(sim, &mut random, &BOTH);
-        wait_up_to(sim, &mut random, secs(2));
-        keep_busy(sim, &mut random, &BOTH);
-        look(sim, &BOTH);
-        if random.chance(0.4) {
-            // Both servers learn the view. Then they meet again, but the register does not hear of it.
-            sim.mend();
+    script(200)
+        .promise("the service recovers fully after messages to or from the register were lost")
+        .warm_up(Duration::ZERO)
+        .check(|sim| {
+            let mut random = sim.random();
+            // Faults need not wait until the servers are ready.
+            if random.chance(0.75) {
+                sim.run_for(CALM);
+                roles(sim, &mut random);
+            }
+            let deaf: [&[NodeId]; 4] = [&BOTH, &BOTH, &[EAST], &[WEST]];
+            sim.cut(&[REGISTER], random.pick::<&[NodeId]>(&deaf));
             sim.partition(&[EAST], &[WEST]);
-            sim.run_for(FAILOVER);
-            sim.mend();
-            sim.cut(&BOTH, &[REGISTER]);
+            keep_busy(sim, &mut random, &BOTH);
             wait_up_to(sim, &mut random, secs(2));
-        }
-        sim.recover();
-    });
+            keep_busy(sim, &mut random, &BOTH);
+            look(sim, &BOTH);
+            if random.chance(0.4) {
+                // Both servers learn the view. Then they meet again, but the register does not hear of it.
+                sim.mend();
+                sim.partition(&[EAST], &[WEST]);
+                sim.run_for(FAILOVER);
+                sim.mend();
+                sim.cut(&BOTH, &[REGISTER]);
+                wait_up_to(sim, &mut random, secs(2));
+            }
+            sim.recover();
+        });
 }
 
 #[test]
@@ -705,7 +711,8 @@ fn every_answer_is_true_whatever_goes_wrong() {
         .promise("whatever goes wrong, the servers answer like one log, and recover fully")
         .warm_up(WARM_UP)
         .operations(2, 24)
-        .workload(|w| in_bursts(w, ms(700)))
-        .schedules(100)
+        .workload(|w| appends_and_reads(w, ms(700)))
+        .schedules(40)
+        .detours(Detours::new(all_faults(), ends_a_detour).runs(480))
         .check(Sim::recover);
 }
