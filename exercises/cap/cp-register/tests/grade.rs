@@ -7,7 +7,7 @@ use cp_register::Replica;
 use cp_register::api::{DEADLINE, Request, Response};
 use simulator::history::{Meaning, Register, register};
 use simulator::{
-    Deadline, Detours, Faults, NodeId, Random, Scenario, Scope, Simulation, Specification,
+    Blame, Deadline, Detours, Faults, NodeId, Random, Scenario, Scope, Simulation, Specification,
     Workload, assert_kept, in_words, ms, specification,
 };
 
@@ -23,6 +23,7 @@ const NO_NEEDLESS_FAILURE: &str = "a call succeeds if its node can reach a major
 
 fn contract() -> Specification<Replica> {
     specification(Replica::new)
+        .max_nodes(7)
         // Few calls are writes: they hide what earlier writes have left.
         .requests(|g| g.random().chance(0.6).then(|| Request::Write(g.value())))
         .reads(|_| Some(Request::Read))
@@ -123,9 +124,10 @@ fn together_they_are_one_register(sim: &Simulation<Replica>) {
                 "a Value or Refused",
             ),
         };
-        assert!(
+        assert_kept!(
+            "every answer fits its request",
             fits,
-            "Expected {} to answer {:?} with {expected}; it answered {response:?}.",
+            Blame::wrong_answer(call) => "Expected {} to answer {:?} with {expected}; it answered {response:?}.",
             call.node, call.request
         );
     }
@@ -147,32 +149,36 @@ fn together_they_are_one_register(sim: &Simulation<Replica>) {
         .assert_linearizable(Register::starting_with(0));
 }
 
-/// Judges the calls during which the network either did not change, or only healed.
+/// Judges the calls during which the links either did not change, or only healed.
 fn only_a_minority_refuses(sim: &Simulation<Replica>) {
-    let (periods, half) = (sim.stable_periods(), sim.nodes().len() / 2);
+    let (changes, half) = (sim.fault_changes(), sim.nodes().len() / 2);
     for (call, response, at) in sim.history().answered() {
         let (node, request, called) = (call.node, call.request, call.called);
-        let next = periods.partition_point(|(start, ..)| *start < called);
-        let Some((_, end, faults)) = periods[..next].last().filter(|it| called <= it.1) else {
-            continue;
+        let [first, last] = [called, at].map(|time| changes.partition_point(|it| it.0 < time));
+        let (has_majority, is_cut_off) = match &changes[first.saturating_sub(1)..last] {
+            [(_, faults)] => (
+                faults.connected_to(node).len() > half,
+                !faults.is_healthy() && faults.side_of(node).len() <= half,
+            ),
+            [_, .., (healed, faults)] if faults.is_healthy() && changes[first].0 == *healed => {
+                (*healed + ms(101) <= called + DEADLINE, false)
+            }
+            _ => continue,
         };
-        let heals_in_time = periods.get(next).is_some_and(|(start, until, faults)| {
-            start == end
-                && faults.is_healthy()
-                && *end + ms(101) <= called + DEADLINE
-                && at <= *until
-        });
-        if heals_in_time || at <= *end && faults.connected_to(node).len() > half {
+        // A message that is lost at the start of a call leaves plenty of time to send it again.
+        if has_majority && !sim.had_message_fault(at.min(called + ms(20)), at) {
             assert_kept!(
                 NO_NEEDLESS_FAILURE,
                 is_success(response),
+                Blame::wrong_answer(call) =>
                 "Expected {node} to complete {request:?}, sent at {called}, because it could reach a majority in time; it \
                  answered {response:?} at {at}."
             );
-        } else if at <= *end && faults.side_of(node).len() <= half {
+        } else if is_cut_off && !sim.had_message_fault(called, at) {
             assert_kept!(
                 "a node that cannot reach a majority refuses every call",
                 *response == Response::Refused,
+                Blame::wrong_answer(call) =>
                 "Expected {node} to answer {request:?}, sent at {called}, with Refused, because it could not reach a \
                  majority; it answered {response:?} at {at}."
             );
@@ -188,34 +194,28 @@ fn healed_nodes_can_be_read(sim: &mut Simulation<Replica>, nodes: &[NodeId]) {
     }
 }
 
-/// Sends a request to a node that can reach a majority, and expects success.
-fn must_succeed(sim: &mut Simulation<Replica>, node: NodeId, request: Request) {
-    match sim.ask(node, request, DEADLINE) {
-        Ok(Response::Written | Response::Value(_)) => {}
-        Ok(answer) => panic!(
-            "Expected {node} to complete {request:?}, because it can reach a majority; it answered {answer:?}."
-        ),
-        Err(_) => panic!(
-            "Expected {node} to complete {request:?}, because it can reach a majority; it did not answer within {}.",
-            in_words(DEADLINE)
-        ),
-    }
+/// Sends a request, and expects any answer by the deadline.
+fn ask(sim: &mut Simulation<Replica>, node: NodeId, request: Request) -> Response {
+    sim.ask(node, request, DEADLINE).unwrap_or_else(|_| {
+        let deadline = in_words(DEADLINE);
+        panic!("Expected {node} to answer {request:?} within {deadline}; it did not.")
+    })
 }
 
-/// Sends a request to a node that cannot reach a majority, and expects a refusal.
+fn must_succeed(sim: &mut Simulation<Replica>, node: NodeId, request: Request) {
+    let answer = ask(sim, node, request);
+    assert!(
+        is_success(&answer),
+        "Expected {node} to complete {request:?}, because it can reach a majority; it answered {answer:?}."
+    );
+}
+
 fn must_be_refused(sim: &mut Simulation<Replica>, node: NodeId, request: Request) {
-    match sim.ask(node, request, DEADLINE) {
-        Ok(Response::Refused) => {}
-        Ok(answer) => panic!(
-            "Expected {node} to answer {request:?} with Refused, because it cannot reach a majority; it answered \
-             {answer:?}."
-        ),
-        Err(_) => panic!(
-            "Expected {node} to answer {request:?} with Refused, because it cannot reach a majority; it did not answer \
-             within {}.",
-            in_words(DEADLINE)
-        ),
-    }
+    let answer = ask(sim, node, request);
+    assert!(
+        answer == Response::Refused,
+        "Expected {node} to answer {request:?} with Refused, because it cannot reach a majority; it answered {answer:?}."
+    );
 }
 
 #[test]
@@ -557,18 +557,11 @@ fn calls_outlast_a_partition(sim: &mut Simulation<Replica>, random: &mut Random)
     } else {
         *random.pick(&[1, 1, 2, 20])
     };
-    let calls: Vec<_> = (0..count)
-        .map(|_| sim.request(node, Request::Read))
-        .collect();
-    let early = ms(100 + *random.pick(&[1, 1, 10, 30, 70]));
-    sim.run_for(DEADLINE - early);
-    sim.mend();
-    sim.run_for(early);
-    for answer in calls.into_iter().filter_map(|call| sim.response(call)) {
-        assert!(
-            matches!(answer, Response::Value(_)),
-            "Expected {node} to complete Read, because the partition healed {} before the deadline; it answered {answer:?}.",
-            in_words(early)
-        );
+    // `only_a_minority_refuses` judges only calls that begin after the partition.
+    sim.run_for(Duration::from_micros(1));
+    for _ in 0..count {
+        sim.request(node, Request::Read);
     }
+    sim.run_for(DEADLINE - ms(100 + *random.pick(&[1, 1, 10, 30, 70])));
+    sim.mend();
 }
