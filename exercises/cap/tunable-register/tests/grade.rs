@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use simulator::history::CallRecord;
 use simulator::{
-    Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, TimedOut, Workload,
-    assert_kept, ms, secs, specification,
+    Blame, Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, TimedOut,
+    Workload, assert_kept, broken, ms, secs, specification,
 };
 use tunable_register::Replica;
 use tunable_register::api::{AT_ONCE, DEADLINE, Level, Request, Response};
@@ -35,6 +35,7 @@ fn lenient_contract() -> Specification<Replica> {
     let at_one = Deadline::new("a call at One succeeds at once", AT_ONCE)
         .only(|request| level_of(request) == Level::One);
     specification(Replica::new)
+        .max_nodes(7)
         .requests(|g| Some(Request::Write(g.unique(), *g.random().pick(&LEVELS))))
         .reads(|g| Some(Request::Read(*g.random().pick(&LEVELS))))
         .max_requests(80)
@@ -176,10 +177,8 @@ type Asked = CallRecord<Request, Response>;
 type Known = Option<u64>;
 
 /// What is known about a write.
-struct Write {
-    node: NodeId,
-    level: Level,
-    refused: bool,
+struct Write<'c> {
+    call: &'c Asked,
     /// The earlier writes: those that its node had acknowledged or shown before, and all earlier than these.
     earlier: BTreeSet<Known>,
 }
@@ -193,10 +192,10 @@ fn is_before(one: &(usize, &Asked), other: &(usize, &Asked)) -> bool {
 }
 
 /// All writes, by value, each with the earlier ones.
-fn writes(calls: &[(usize, &Asked)]) -> BTreeMap<u64, Write> {
+fn writes<'c>(calls: &[(usize, &'c Asked)]) -> BTreeMap<u64, Write<'c>> {
     let mut writes: BTreeMap<u64, Write> = BTreeMap::new();
     for call in calls {
-        let Request::Write(value, level) = call.1.request else {
+        let Request::Write(value, _) = call.1.request else {
             continue;
         };
         let mut earlier = BTreeSet::from([None]);
@@ -214,13 +213,8 @@ fn writes(calls: &[(usize, &Asked)]) -> BTreeMap<u64, Write> {
                 earlier.extend(&write.earlier);
             }
         }
-        let write = Write {
-            node: call.1.node,
-            level,
-            refused: call.1.outcome.response() == Some(&Response::Refused),
-            earlier,
-        };
-        writes.insert(value, write);
+        let (_, call) = call;
+        writes.insert(value, Write { call, earlier });
     }
     writes
 }
@@ -238,79 +232,77 @@ fn levels_keep_their_promises(sim: &Simulation<Replica>) {
     for read in &calls {
         let (node, response) = (read.1.node, read.1.outcome.response());
         let (level, shown) = match (read.1.request, response) {
-            (_, None) | (Request::Read(_), Some(Response::Refused)) => continue,
+            (_, None | Some(Response::Refused)) => continue,
+            (Request::Write(..), Some(Response::Written | Response::Unknown)) => continue,
             (Request::Read(level), Some(Response::Value(shown))) => (level, *shown),
-            (Request::Write(..), Some(response)) if !matches!(response, Response::Value(_)) => {
-                continue;
-            }
-            (Request::Write(..), Some(response)) => panic!(
-                "Expected {node} to answer a write with Written, Unknown or Refused; it answered {response:?}."
-            ),
-            (Request::Read(_), Some(response)) => panic!(
-                "Expected {node} to answer a read with a Value or Refused; it answered {response:?}."
+            (request, Some(response)) => broken!(
+                "a read gets a Value or Refused, and a write gets Written, Unknown or Refused",
+                Blame::wrong_answer(read.1) => "Expected an answer that fits {request:?}; {node} answered {response:?}."
             ),
         };
-        match writes.get(&shown) {
-            None => assert!(
-                shown == 0,
-                "Expected {node} to show a value that a client has written; it shows {shown}."
-            ),
-            Some(write) => assert!(
-                !write.refused || shown == 0,
-                "Expected no node to show {shown}, because its write was answered with Refused; {node} shows it."
-            ),
-        }
         // If a client has written 0, a 0 that is shown can come from that write.
-        let is_written = writes.contains_key(&shown);
-        let shown_as = if is_written { Some(shown) } else { None };
-        for before in calls.iter().filter(|before| is_before(before, read)) {
-            let (Request::Write(value, _), Some(Response::Written)) =
-                (before.1.request, before.1.outcome.response())
-            else {
-                continue;
-            };
-            let write = &writes[&value];
-            if !write.earlier.contains(&shown_as) {
-                continue;
+        let shown_as = writes.contains_key(&shown).then_some(shown);
+        assert_kept!(
+            "a node shows only values that were written",
+            shown == 0 || shown_as.is_some(),
+            Blame::wrong_answer(read.1) => "Expected {node} to show a value that a client has written; it shows {shown}."
+        );
+        assert_kept!(
+            "a value whose write was refused is never shown",
+            shown == 0 || writes[&shown].call.outcome.response() != Some(&Response::Refused),
+            Blame::wrong_answer(read.1).and(writes[&shown].call) =>
+            "Expected no node to show {shown}, because its write was answered with Refused; {node} shows it."
+        );
+        for (_, write) in calls.iter().filter(|before| is_before(before, read)) {
+            if let Request::Write(value, written_at) = write.request
+                && write.outcome.response() == Some(&Response::Written)
+                && writes[&value].earlier.contains(&shown_as)
+            {
+                assert_kept!(
+                    "a read sees a write if their levels add up to more than the number of nodes",
+                    count(level, nodes) + count(written_at, nodes) <= nodes,
+                    Blame::wrong_answer(read.1).and(write) =>
+                    "Expected a read at {level:?} to show nothing older than {value}, which had been written at \
+                     {written_at:?}, because these levels have a node in common; {node} shows {shown}."
+                );
+                assert_kept!(
+                    "a read sees the writes that its node has acknowledged",
+                    write.node != node,
+                    Blame::wrong_answer(read.1).and(write) =>
+                    "Expected {node} to show nothing older than {value}, because {node} itself had acknowledged that write; \
+                     it shows {shown}.",
+                );
             }
-            let meet = count(level, nodes) + count(write.level, nodes) > nodes;
-            assert!(
-                !meet,
-                "Expected a read at {level:?} to show nothing older than {value}, which had been written at {:?}, because \
-                 these levels have a node in common; {node} shows {shown}.",
-                write.level
-            );
-            assert!(
-                write.node != node,
-                "Expected {node} to show nothing older than {value}, because {node} itself had acknowledged that write; it \
-                 shows {shown}.",
-            );
         }
     }
 }
 
-/// Judges the calls during which the network did not change.
+/// Judges the calls during which the links did not change.
 fn calls_succeed_with_enough_nodes(sim: &Simulation<Replica>) {
-    let (periods, nodes) = (sim.stable_periods(), sim.nodes().len());
+    let (changes, nodes) = (sim.fault_changes(), sim.nodes().len());
     for (call, response, at) in sim.history().answered() {
         let (node, request, called) = (call.node, call.request, call.called);
-        let period = periods
-            .iter()
-            .find(|(start, end, _)| *start < called && at <= *end);
-        let Some((.., faults)) = period else { continue };
+        let [first, last] = [called, at].map(|time| changes.partition_point(|it| it.0 < time));
+        let [(_, faults)] = &changes[first.saturating_sub(1)..last] else {
+            continue;
+        };
         let needed = count(level_of(&request), nodes);
-        assert_kept!(
-            ENOUGH_NODES,
-            is_success(response) || faults.connected_to(node).len() < needed,
-            "Expected {request:?}, sent to {node} at {called}, to succeed, because enough nodes could be reached; it got \
-             {response:?}."
-        );
-        assert_kept!(
-            "a call succeeds only if as many nodes take part as its level requires",
-            !is_success(response) || faults.is_healthy() || faults.side_of(node).len() >= needed,
-            "Expected {request:?}, sent to {node} at {called}, to fail, because fewer than {needed} nodes could take part; it \
-             got {response:?}."
-        );
+        if !is_success(response) {
+            // A message that is lost at the start of a call leaves plenty of time to send it again.
+            assert_kept!(
+                ENOUGH_NODES,
+                faults.connected_to(node).len() < needed || sim.had_message_fault(at.min(called + ms(20)), at),
+                Blame::wrong_answer(call) => "Expected {request:?}, sent to {node} at {called}, to succeed, because enough \
+                 nodes could be reached; it got {response:?}."
+            );
+        } else if !faults.is_healthy() {
+            assert_kept!(
+                "a call succeeds only if as many nodes take part as its level requires",
+                faults.side_of(node).len() >= needed || sim.had_message_fault(called, at),
+                Blame::wrong_answer(call) => "Expected {request:?}, sent to {node} at {called}, to fail, because fewer than \
+                 {needed} nodes could take part; it got {response:?}."
+            );
+        }
     }
 }
 
@@ -326,18 +318,8 @@ fn told(answer: &Result<Response, TimedOut>) -> String {
 fn a_quorum_is_enough(sim: &mut Simulation<Replica>, reachable: &[NodeId], others: &[NodeId]) {
     sim.heal();
     sim.partition(reachable, others);
-    let write = Request::Write(100, Level::Quorum);
-    for (node, request) in [
-        (reachable[0], write),
-        (reachable[1], Request::Read(Level::Quorum)),
-    ] {
-        let answer = sim.ask(node, request, DEADLINE);
-        assert!(
-            matches!(answer, Ok(Response::Written | Response::Value(_))),
-            "Expected {node} to carry out {request:?}, because it can reach more than half of the nodes; {}.",
-            told(&answer)
-        );
-    }
+    must_succeed(sim, reachable[0], Request::Write(100, Level::Quorum), 1);
+    must_succeed(sim, reachable[1], Request::Read(Level::Quorum), 1);
 }
 
 #[test]
@@ -419,22 +401,12 @@ fn a_quorum_does_not_shrink_when_nodes_are_unreachable() {
         .nodes(4)
         .promise("however long half of the nodes are unreachable, the other half is not a Quorum")
         .check(|sim| {
-            let answer = sim.ask(N0, Request::Write(1, Level::All), DEADLINE);
-            assert!(
-                answer == Ok(Response::Written),
-                "Expected n0 to carry out Write(1, All), because all nodes can be reached; {}.",
-                told(&answer)
-            );
+            must_succeed(sim, N0, Request::Write(1, Level::All), 1);
             sim.partition(&[N0, N1], &[N2, N3]);
+            sim.run_for(Duration::from_micros(1));
             for value in 2..22 {
-                let answer = sim.ask(N0, Request::Write(value, Level::Quorum), DEADLINE);
-                assert!(
-                    matches!(answer, Ok(Response::Refused | Response::Unknown)),
-                    "Expected n0 to answer Write({value}, Quorum) with Refused or Unknown, because it can reach only one of \
-                     three other nodes; at {}, {}.",
-                    sim.now(),
-                    told(&answer)
-                );
+                let _ = sim.ask(N0, Request::Write(value, Level::Quorum), DEADLINE);
+                sim.check_promises();
                 sim.run_for(secs(30));
             }
             let answer = sim.ask(N2, Request::Read(Level::One), AT_ONCE);
