@@ -8,8 +8,8 @@ use ap_register::api::{AT_ONCE, CONVERGENCE, Request, Response};
 use simulator::history::{CallRecord, History};
 use simulator::trace::SCRIPT;
 use simulator::{
-    Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, TimedOut, Workload,
-    in_words, ms, secs, specification,
+    Blame, Deadline, Detours, Faults, Generator, NodeId, Scenario, Simulation, Specification,
+    Workload, assert_kept, broken, in_words, ms, secs, specification,
 };
 
 const N0: NodeId = NodeId::new(0);
@@ -19,23 +19,29 @@ const THREE: [NodeId; 3] = [N0, N1, N2];
 /// Four of twelve nodes. Their ids have one digit or two.
 const SOME: [NodeId; 4] = [N0, N1, NodeId::new(10), NodeId::new(11)];
 
+const NEVER_BACK: &str = "a node never goes back, even after a crash";
+
 fn contract() -> Specification<Replica> {
     specification(Replica::new)
-        .requests(|g| {
-            // Each value identifies its write. The two extremes are left to `any_number_can_be_written`.
-            let value = g.unique();
-            (1..u64::MAX)
-                .contains(&value)
-                .then_some(Request::Write(value))
-        })
+        .max_nodes(12)
+        .requests(|g| Some(Request::Write(value(g))))
         .reads(|_| Some(Request::Read))
         // If calls overlapped at a node, it could handle them in any order.
         .one_client_per_node()
         .max_requests(200)
         .faults(all_faults().skew(secs(24 * 60 * 60)))
+        .safety(answers_fit_their_requests)
         .safety(|sim| _ = each_node_goes_on(sim))
         .deadline(Deadline::new("a node that is up answers at once", AT_ONCE).despite_faults())
         .eventually(CONVERGENCE, all_agree)
+}
+
+/// Usually, each value identifies its write. A run that begins by writing 0 repeats a few values instead.
+fn value(g: &mut Generator<Replica>) -> u64 {
+    match g.earlier().next() {
+        Some(Request::Write(0)) => *g.random().pick(&[0, 1, u64::MAX]),
+        _ => g.unique(),
+    }
 }
 
 /// Every fault that the contract allows, apart from wrong clocks.
@@ -63,25 +69,18 @@ fn has_shown_a_write(sim: &Simulation<Replica>) -> bool {
 
 /// Clients write to and read from any of these nodes. Sometimes there is a pause before the next call, long enough for the
 /// nodes to exchange what they have. No value is written twice, so each value identifies its write.
-fn writes_and_reads(
-    clients: u64,
-    nodes: &'static [NodeId],
-) -> impl Fn(&mut Workload<Request>) + 'static {
-    move |w| {
-        let mut values: Vec<u64> = (1..=w.size() as u64).collect();
-        w.random().shuffle(&mut values);
-        for (number, value) in values.into_iter().enumerate() {
-            let client = w.random().below(clients) as usize;
-            let node = *w.random().pick(nodes);
-            let write = number == 0 || w.random().chance(0.6);
-            let request = match write {
-                true => Request::Write(value),
-                false => Request::Read,
-            };
-            w.ask(client, node, request);
-            if w.random().chance(0.3) {
-                w.wait(ms(120));
-            }
+fn writes_and_reads(w: &mut Workload<Request>, clients: u64, nodes: &[NodeId]) {
+    let mut values: Vec<u64> = (1..=w.size() as u64).collect();
+    w.random().shuffle(&mut values);
+    for (number, value) in values.into_iter().enumerate() {
+        let client = w.random().below(clients) as usize;
+        let node = *w.random().pick(nodes);
+        match number == 0 || w.random().chance(0.6) {
+            true => w.ask(client, node, Request::Write(value)),
+            false => w.ask(client, node, Request::Read),
+        }
+        if w.random().chance(0.3) {
+            w.wait(ms(120));
         }
     }
 }
@@ -100,7 +99,7 @@ fn a_close_race(w: &mut Workload<Request>) {
 /// remind it of the first, and no later write hides the result.
 fn writes_around_a_restart(w: &mut Workload<Request>) {
     if w.random().chance(0.6) {
-        writes_and_reads(2, &THREE)(w);
+        writes_and_reads(w, 2, &THREE);
         if w.random().chance(0.5) {
             return;
         }
@@ -132,9 +131,7 @@ struct Writes {
 
 impl Writes {
     fn is_later(&self, one: u64, other: u64) -> bool {
-        self.earlier
-            .get(&one)
-            .is_some_and(|earlier| earlier.contains(&other))
+        matches!(self.earlier.get(&one), Some(earlier) if earlier.contains(&other))
     }
 }
 
@@ -157,10 +154,8 @@ fn without_going_back<'c>(seen: &[u64], calls: &[&'c Asked]) -> Option<Vec<&'c A
     let now = calls.iter().take_while(|call| call.called == first.called);
     now.enumerate().find_map(|(index, call)| {
         // The calls of checks and detours arrive in the order in which they were made, like those of one client.
-        if calls[..index]
-            .iter()
-            .any(|other| other.client.min(SCRIPT) == call.client.min(SCRIPT))
-        {
+        let is_same_client = |other: &&Asked| other.client.min(SCRIPT) == call.client.min(SCRIPT);
+        if calls[..index].iter().any(is_same_client) {
             return None;
         }
         let (mut seen, mut rest) = (seen.to_vec(), calls.to_vec());
@@ -178,38 +173,40 @@ fn without_going_back<'c>(seen: &[u64], calls: &[&'c Asked]) -> Option<Vec<&'c A
     })
 }
 
-/// All calls in the order in which they were made. A node's calls at the same moment are put into an order in which the node
-/// does not go back, if there is one.
+/// The calls in the order in which they were made, for as long as each value identifies its write. A node's calls at the same
+/// moment are put into an order in which the node does not go back, if there is one.
 fn in_order(history: &History<Request, Response>) -> Vec<&Asked> {
-    // Once a script has written 0, a value no longer identifies its write.
-    let calls = || {
-        history
-            .calls()
-            .take_while(|call| call.request != Request::Write(0))
+    let mut values = BTreeSet::from([0]);
+    let is_new = |call: &&Asked| !matches!(call.request, Request::Write(it) if !values.insert(it));
+    let calls: Vec<&Asked> = history.calls().take_while(is_new).collect();
+    let order_at = |node: &NodeId| {
+        let own = Vec::from_iter(calls.iter().copied().filter(|call| call.node == *node));
+        without_going_back(&[0], &own).unwrap_or(own).into_iter()
     };
-    let mut nodes: BTreeMap<NodeId, Vec<&Asked>> = BTreeMap::new();
-    for call in calls() {
-        nodes.entry(call.node).or_default().push(call);
+    let mut orders = BTreeMap::new();
+    let next = |call: &&Asked| orders.entry(call.node).or_insert_with_key(order_at).next();
+    calls.iter().filter_map(next).collect()
+}
+
+fn answers_fit_their_requests(sim: &Simulation<Replica>) {
+    for (node, request, response) in sim.calls() {
+        let (expected, got) = match (request, response) {
+            (Request::Read, Some(got @ Response::Written)) => ("a Value", got),
+            (Request::Write(_), Some(got @ Response::Value(_))) => ("Written", got),
+            _ => continue,
+        };
+        panic!("Expected {node} to answer {request:?} with {expected}; it answered {got:?}.");
     }
-    let mut nodes: BTreeMap<NodeId, _> = nodes
-        .into_iter()
-        .map(|(node, calls)| {
-            let order = without_going_back(&[0], &calls).unwrap_or(calls);
-            (node, order.into_iter())
-        })
-        .collect();
-    calls()
-        .filter_map(|call| nodes.get_mut(&call.node)?.next())
-        .collect()
 }
 
 /// Checks, in this order of calls, that each node never goes back, and shows only values that were written.
-/// Returns what the calls tell about the writes.
-fn each_node_goes_on(sim: &Simulation<Replica>) -> Writes {
+/// Returns what the calls tell about the writes, unless a value was repeated.
+fn each_node_goes_on(sim: &Simulation<Replica>) -> Option<Writes> {
     let history = sim.history();
     let mut writes = Writes::default();
     let mut seen: BTreeMap<NodeId, Vec<u64>> = BTreeMap::new();
-    for call in in_order(&history) {
+    let calls = in_order(&history);
+    for &call in &calls {
         let node = call.node;
         let seen = seen.entry(node).or_insert_with(|| vec![0]);
         if let Request::Write(value) = call.request {
@@ -222,44 +219,37 @@ fn each_node_goes_on(sim: &Simulation<Replica>) -> Writes {
             }
             writes.earlier.insert(value, earlier);
         }
-        let (Some(response), Some(at)) = (call.outcome.response(), call.outcome.answered_at())
-        else {
+        let (Some(value), Some(at)) = (shown(call), call.outcome.answered_at()) else {
             continue;
         };
-        let value = match (&call.request, response) {
-            (Request::Write(value), Response::Written) => {
-                writes.acknowledged.insert(*value);
-                *value
-            }
-            (Request::Read, Response::Value(value)) => *value,
-            (Request::Write(_), response) => {
-                panic!("Expected {node} to answer a write with Written; it answered {response:?}.")
-            }
-            (Request::Read, response) => {
-                panic!("Expected {node} to answer a read with a Value; it answered {response:?}.")
-            }
-        };
-        assert!(
-            value == 0 || writes.earlier.contains_key(&value),
-            "Expected {node} to show a value that a client has written; it shows {value}."
-        );
-        let Some(&latest) = seen.last() else { continue };
-        if value == latest {
-            continue;
+        if call.request != Request::Read {
+            writes.acknowledged.insert(value);
         }
-        assert!(
+        assert_kept!(
+            "a node shows only values that were written",
+            value == 0 || writes.earlier.contains_key(&value),
+            Blame::wrong_answer(call) => "Expected {node} to show a value that a client has written; it shows {value}."
+        );
+        let Some(latest) = seen.last().filter(|latest| **latest != value) else {
+            continue;
+        };
+        assert_kept!(
+            NEVER_BACK,
             !seen.contains(&value),
+            Blame::wrong_answer(call) =>
             "Expected {node} never to go back to an old value; it had {latest}, and at {at} it shows {value} again."
         );
         if let Some(known) = seen.iter().find(|known| writes.is_later(**known, value)) {
-            panic!(
+            broken!(
+                NEVER_BACK,
+                Blame::wrong_answer(call) =>
                 "Expected {node} never to go back to an earlier write; it had {known}, and at {at} it shows {value}, which \
                  is earlier."
             );
         }
         seen.push(value);
     }
-    writes
+    (calls.len() == history.len()).then_some(writes)
 }
 
 /// Like `Simulation::recover`, but the time counts from now, even if late messages are still in flight.
@@ -270,33 +260,29 @@ fn all_agree_in_the_end(sim: &mut Simulation<Replica>) {
     all_agree(sim);
 }
 
+/// Reads at a node that is up.
+fn read(sim: &mut Simulation<Replica>, node: NodeId) -> u64 {
+    let Ok(Response::Value(value)) = sim.ask(node, Request::Read, AT_ONCE) else {
+        answers_fit_their_requests(sim);
+        panic!("Expected {node} to answer Read at once; it did not.")
+    };
+    value
+}
+
 /// Reads from each node, when the promised time since the last fault is over.
 fn all_agree(sim: &mut Simulation<Replica>) {
-    let mut shown = Vec::new();
-    for node in sim.nodes() {
-        match sim.ask(node, Request::Read, AT_ONCE) {
-            Ok(Response::Value(value)) => shown.push((node, value)),
-            Ok(Response::Written) => {
-                panic!("Expected {node} to answer a read with a Value; it answered Written.")
-            }
-            Err(_) => panic!(
-                "Expected {node} to answer a read within {}, because all faults had ended; it did not.",
-                in_words(AT_ONCE)
-            ),
-        }
-    }
-    let Some(&(first, value)) = shown.first() else {
-        return;
-    };
-    for (node, other) in &shown {
-        assert!(
-            *other == value,
+    let shown = Vec::from_iter(sim.nodes().into_iter().map(|node| (node, read(sim, node))));
+    let (first, value) = shown[0];
+    if let Some((node, other)) = shown.into_iter().find(|(_, other)| *other != value) {
+        broken!(
+            "once all faults are over, all nodes show the same value",
+            Blame::no_progress(&[first, node]) =>
             "Expected all nodes to show the same value {} after all faults had ended; {first} shows {value}, and {node} \
              shows {other}.",
             in_words(CONVERGENCE)
         );
     }
-    let writes = each_node_goes_on(sim);
+    let writes = each_node_goes_on(sim).unwrap_or_default();
     for later in &writes.acknowledged {
         assert!(
             value == *later || !writes.is_later(*later, value),
@@ -309,27 +295,19 @@ fn all_agree(sim: &mut Simulation<Replica>) {
 /// Restarts a node, and reads from it before it can have heard from the others.
 fn remembers_what_it_showed(sim: &mut Simulation<Replica>, node: NodeId) {
     sim.reboot(node);
-    let _ = sim.ask(node, Request::Read, AT_ONCE);
-    sim.await_answers();
+    read(sim, node);
 }
 
 /// Checks that the largest number can be written, and 0 too, although a register shows 0 even before the first write.
 fn any_number_can_be_written(sim: &mut Simulation<Replica>) {
     for value in [u64::MAX, 0] {
-        let answer = sim.ask(N0, Request::Write(value), AT_ONCE);
-        assert!(
-            answer == Ok(Response::Written),
-            "Expected {N0} to answer Write({value}) with Written; {}.",
-            told(&answer)
-        );
+        let _ = sim.ask(N0, Request::Write(value), AT_ONCE);
         sim.run_for(CONVERGENCE);
         for node in sim.nodes() {
-            let answer = sim.ask(node, Request::Read, AT_ONCE);
+            let (shown, time) = (read(sim, node), in_words(CONVERGENCE));
             assert!(
-                answer == Ok(Response::Value(value)),
-                "Expected {node} to show {value} {} after {N0} had acknowledged it; {}.",
-                in_words(CONVERGENCE),
-                told(&answer)
+                shown == value,
+                "Expected {node} to show {value} {time} after it was written at {N0}; it shows {shown}."
             );
         }
     }
@@ -345,14 +323,6 @@ fn a_repeated_value_is_a_new_write(sim: &mut Simulation<Replica>) {
     any_number_can_be_written(sim);
 }
 
-/// An answer, in words.
-fn told(answer: &Result<Response, TimedOut>) -> String {
-    match answer {
-        Ok(response) => format!("it answered {response:?}"),
-        Err(_) => "it did not answer in time".to_owned(),
-    }
-}
-
 #[test]
 fn a_partitioned_node_answers_at_once() {
     const FIVE: [NodeId; 5] = [N0, N1, N2, NodeId::new(3), NodeId::new(4)];
@@ -360,7 +330,7 @@ fn a_partitioned_node_answers_at_once() {
     replicas()
         .nodes(nodes)
         .promise("every node answers at once, and in the end all agree")
-        .workload(writes_and_reads(2, &FIVE[..nodes]))
+        .workload(move |w| writes_and_reads(w, 2, &FIVE[..nodes]))
         .faults(
             Faults::none()
                 .loss(0.2)
@@ -388,7 +358,7 @@ fn all_nodes_agree_despite_lost_messages() {
         .promise("once all faults are over, all nodes show the same value, even after lost messages and concurrent writes")
         .workload(|w| match w.random().chance(0.5) {
             true => a_close_race(w),
-            false => writes_and_reads(3, &SOME)(w),
+            false => writes_and_reads(w, 3, &SOME),
         })
         // Much less than a message takes.
         .spacing(ms(1) / 10)
@@ -436,7 +406,7 @@ fn a_later_write_wins() {
 fn late_messages_never_bring_back_an_old_value() {
     replicas()
         .promise("late and duplicated messages never bring back an old value")
-        .workload(writes_and_reads(2, &THREE))
+        .workload(|w| writes_and_reads(w, 2, &THREE))
         .faults(Faults::none().duplication(0.3).delay(ms(1)..ms(200)))
         .operations(2, 8)
         .check(all_agree_in_the_end);
