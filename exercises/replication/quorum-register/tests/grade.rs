@@ -7,7 +7,7 @@ use quorum_register::Replica;
 use quorum_register::api::{Request, Response};
 use simulator::history::{Meaning, Register, register};
 use simulator::{
-    Deadline, Detours, FaultState, Faults, NodeId, Random, Scenario, Scope, Simulation,
+    Blame, Deadline, Detours, FaultState, Faults, NodeId, Random, Scenario, Scope, Simulation,
     Specification, Workload, assert_kept, in_words, ms, secs, specification,
 };
 
@@ -35,7 +35,14 @@ fn contract() -> Specification<Replica> {
         .faults(faults.lose_unsynced().skew(ms(30)))
         .safety(together_they_are_one_register)
         .safety(a_minority_waits)
-        .deadline(deadline.when(FaultState::is_in_majority))
+        .deadline(deadline.as_long_as(reaches_a_majority))
+        .eventually(Duration::ZERO, |sim| {
+            bare_majorities_agree(sim, &mut sim.nodes(), &mut sim.random())
+        })
+}
+
+fn reaches_a_majority(faults: &FaultState, node: NodeId) -> bool {
+    2 * faults.connected_to(node).len() > faults.nodes().count()
 }
 
 fn replicas() -> Scenario<Replica> {
@@ -86,9 +93,10 @@ fn together_they_are_one_register(sim: &Simulation<Replica>) {
             Request::Write(_) => (*response == Response::Written, "Written"),
             Request::Read => (matches!(response, Response::Value(_)), "a Value"),
         };
-        assert!(
+        assert_kept!(
+            "every answer fits its request",
             fits,
-            "Expected {} to answer {:?} with {expected}; it answered with {response:?}.",
+            Blame::wrong_answer(call) => "Expected {} to answer {:?} with {expected}; it answered with {response:?}.",
             call.node, call.request
         );
     }
@@ -111,13 +119,14 @@ fn together_they_are_one_register(sim: &Simulation<Replica>) {
 }
 
 fn a_minority_waits(sim: &Simulation<Replica>) {
-    let history = sim.history();
-    for (start, end, faults) in sim.stable_periods() {
+    let (history, periods) = (sim.history(), sim.stable_periods());
+    for (start, end, faults) in periods.into_iter().filter(|it| !it.2.is_healthy()) {
         for (call, response, at) in history.answered() {
-            let is_affected = start < call.called && at <= end && !faults.is_healthy();
+            let is_affected = start < call.called && at <= end;
             assert_kept!(
                 "new calls wait while their node cannot reach a majority",
                 !is_affected || 2 * faults.side_of(call.node).len() > sim.nodes().len(),
+                Blame::wrong_answer(call) =>
                 "Expected {} not to answer {:?} while it cannot reach a majority; it answered with {response:?} at {at}.",
                 call.node,
                 call.request
@@ -361,7 +370,11 @@ fn a_write_survives_a_restart_of_every_node() {
 #[test]
 fn acknowledged_writes_survive_crashes() {
     let random = writes_and_reads(2, &[N0, N1]);
-    replicas()
+    contract()
+        .max_nodes(7)
+        .standard()
+        .client_patience(SOON)
+        .witness("a write was acknowledged", has_written)
         .promise("no acknowledged write is lost, and no later read returns an older value, even if nodes crash and restart")
         .workload(move |w| match w.size() {
             // Small enough to try every order of events, with a crash at any point.
@@ -377,9 +390,12 @@ fn acknowledged_writes_survive_crashes() {
                 .down_for(ms(1)..ms(20))
                 .lose_unsynced()
                 .loss(0.1)
-                .delay(ms(5)..ms(60)),
+                .delay(ms(5)..ms(60))
+                .partitions(1),
         )
         .operations(1, 8)
+        .seeds(1_000)
+        .schedules(1_500)
         .explore(Scope::new().faults(1).states(60_000))
         .detours(
             detours(bad_network().crashes(3).lose_unsynced(), any_majority_agrees)
@@ -555,16 +571,20 @@ fn detours(faults: Faults, last_check: fn(&mut Simulation<Replica>)) -> Detours<
     })
 }
 
-/// Reads among bare majorities first: the other nodes must not be needed, and cannot hide what these have lost.
-fn any_majority_agrees(sim: &mut Simulation<Replica>) {
-    let (mut nodes, random) = (sim.nodes(), &mut sim.random());
+/// Reads among bare majorities: the other nodes must not be needed, and cannot hide what these have lost.
+fn bare_majorities_agree(sim: &mut Simulation<Replica>, nodes: &mut [NodeId], random: &mut Random) {
     for _ in 0..random.below(3) {
-        random.shuffle(&mut nodes);
+        random.shuffle(nodes);
         let (majority, rest) = nodes.split_at(nodes.len() / 2 + 1);
         sim.partition(majority, rest);
         must_answer(sim, majority[0], Request::Read);
         sim.mend();
     }
+}
+
+fn any_majority_agrees(sim: &mut Simulation<Replica>) {
+    let (mut nodes, random) = (sim.nodes(), &mut sim.random());
+    bare_majorities_agree(sim, &mut nodes, random);
     if random.chance(0.3) {
         must_answer(sim, *random.pick(&nodes), Request::Write(999));
     }
@@ -591,16 +611,12 @@ fn calls_outlast_a_partition(sim: &mut Simulation<Replica>, random: &mut Random)
     } else {
         *random.pick(&[1, 1, 1, 20])
     };
-    let calls: Vec<_> = (0..count)
-        .map(|_| sim.request(nodes[0], Request::Read))
-        .collect();
-    sim.run_for(ms(random.below(25_000 / count)));
-    if let Some(answer) = calls.into_iter().find_map(|call| sim.response(call)) {
-        panic!(
-            "Expected {} not to answer Read while it can reach no other node; it answered with {answer:?}.",
-            nodes[0]
-        );
+    // `a_minority_waits` judges only calls that begin after the partition.
+    sim.run_for(Duration::from_micros(1));
+    for _ in 0..count {
+        sim.request(nodes[0], Request::Read);
     }
+    sim.run_for(ms(random.below(25_000 / count)));
     sim.mend();
     sim.await_answers();
 }
