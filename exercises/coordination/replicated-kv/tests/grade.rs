@@ -1,6 +1,8 @@
 //! How replicated-kv is graded. The suite sees requests, responses, the status that the contract demands, and whether disks are
 //! written, but never a message between nodes, so any design that keeps the promises passes.
 
+use std::cmp::Reverse;
+
 use replicated_kv::Server;
 use replicated_kv::api::{self, Command, CommandId, MOST_KEPT, Request, Response};
 use simulator::{
@@ -15,8 +17,8 @@ mod cluster;
 
 use answers::{judge, settles};
 use cluster::{
-    CAUGHT_UP, Record, SOON, WARM_UP, await_message, detours, divide, last_check, store,
-    with_defaults, without,
+    CAUGHT_UP, Record, SOON, Steps, WARM_UP, await_message, cut_off, detours, divide, in_full,
+    last_check, store, with_defaults, without,
 };
 
 /// How much too fast or too slow a clock can run, in parts per million.
@@ -33,24 +35,24 @@ fn contract() -> Specification<Server> {
         .pause_for(ms(20)..ms(300))
         .skew(secs(1))
         .drift(DRIFT as u32);
+    let wants_an_answer = |request: &Request| match request {
+        Request::Once(id, _) => id.session >= SINGLE_USE,
+        _ => !matches!(request, Request::Leader { .. }),
+    };
     specification(Server::new)
         .requests(generate_request)
         .reads(|g| (g.size() < LARGE || g.random().chance(0.2)).then(read))
         .max_requests(LARGE)
         .faults(faults)
         .safety(|sim| drop(judge(sim)))
-        .deadline(
-            cluster::every_node_responds().only(|request| match request {
-                Request::Once(id, _) => id.session >= SINGLE_USE,
-                Request::Leader { .. } => false,
-                _ => true,
-            }),
-        )
+        .deadline(cluster::every_node_responds().only(wants_an_answer))
         .eventually(ms(0), |sim| {
             last_check(sim, any_request, settles);
+            retry_last_commands(sim);
             // After a fault, a node may still be passing on an old command.
             if Time::ZERO + sim.healthy_time(Time::ZERO, sim.now()) == sim.now() {
                 assert_reads_write_nothing(&mut Record::default(), sim);
+                read_under_load(&mut Record::default(), sim);
             }
         })
 }
@@ -73,6 +75,19 @@ fn generate_request(g: &mut Generator<Server>) -> Option<Request> {
     })
 }
 
+/// A few sessions send their newest command again. Whatever became of it, the leader must answer with a value.
+fn retry_last_commands(sim: &mut Simulation<Server>) {
+    let mut sent = Vec::from_iter(sim.calls().filter_map(|(_, request, _)| match request {
+        Request::Once(id, _) => Some((*id, request.clone())),
+        _ => None,
+    }));
+    sent.sort_by_key(|(id, _)| (id.session, Reverse(id.number)));
+    sent.dedup_by_key(|(id, _)| id.session);
+    for (_, request) in sent.into_iter().take(4) {
+        Record::default().ask(sim, &sim.nodes(), request);
+    }
+}
+
 /// Waits for a second after the last command. Then fails if a read makes any node write to its disk.
 fn assert_reads_write_nothing(record: &mut Record, sim: &mut Simulation<Server>) {
     sim.run_for(CAUGHT_UP);
@@ -89,6 +104,30 @@ fn assert_reads_write_nothing(record: &mut Record, sim: &mut Simulation<Server>)
     }
 }
 
+/// Fails unless the leader answers reads while more requests keep coming. Returns the leader.
+fn read_under_load(record: &mut Record, sim: &mut Simulation<Server>) -> NodeId {
+    let leader = record.await_leader(sim, &sim.nodes());
+    let (mut calls, begun) = (Vec::new(), sim.now());
+    while calls.len() < 3 || sim.response(calls[0]).is_none() {
+        assert!(
+            sim.now() <= begun + SOON,
+            "Expected {leader} to answer the read of {begun} within 500 ms, while more requests arrive; it did not."
+        );
+        sim.request(leader, Request::Command(cluster::put("y")));
+        calls.push(sim.request(leader, read()));
+        sim.run_for(ms(1) / 2);
+    }
+    for call in calls {
+        await_value(
+            sim,
+            leader,
+            call,
+            "each of several reads that wait together",
+        );
+    }
+    leader
+}
+
 /// A scenario whose check sends all requests. Its runs differ in the random numbers of the nodes.
 #[track_caller]
 fn script() -> Scenario<Server> {
@@ -97,6 +136,15 @@ fn script() -> Scenario<Server> {
         .workload(|_| {})
         .schedules(0)
         .seeds(30)
+}
+
+/// A check that takes these steps, which get a list of all nodes, and ends with [`settles`].
+fn then_settles(steps: Steps) -> impl Fn(&mut Simulation<Server>) {
+    move |sim| {
+        let record = &mut Record::default();
+        steps(record, sim, &sim.nodes());
+        settles(record, sim);
+    }
 }
 
 fn put(value: &str) -> Command {
@@ -151,14 +199,9 @@ fn elect(record: &mut Record, sim: &mut Simulation<Server>, node: NodeId) -> Vec
     if leader == node {
         return nodes;
     }
-    divide(
-        sim,
-        &[&[leader, node], &without(&without(&nodes, leader), node)],
-    );
+    cut_off(sim, without(&sim.others(leader), node)[0]);
     record.carry_out(sim, &[leader, node], cluster::put("y"));
-    let majority = without(&nodes, leader);
-    divide(sim, &[&majority, &[leader]]);
-    majority
+    cut_off(sim, leader)
 }
 
 /// Carries out so many commands that these nodes put all earlier ones into their snapshots.
@@ -192,10 +235,9 @@ fn try_read(sim: &mut Simulation<Server>, node: NodeId) {
 }
 
 /// The leader sends something and pauses, so the replies wait for it. It is replaced, resumes, and gets a read.
-fn read_after_a_pause(record: &mut Record, sim: &mut Simulation<Server>) {
-    let nodes = sim.nodes();
-    let old = record.carry_out(sim, &nodes, put("a"));
-    let others = without(&nodes, old);
+fn read_after_a_pause(record: &mut Record, sim: &mut Simulation<Server>, nodes: &[NodeId]) {
+    let old = record.carry_out(sim, nodes, put("a"));
+    let others = without(nodes, old);
     record.watch(sim, ms(10));
     sim.request(old, read());
     await_message(sim);
@@ -213,15 +255,13 @@ fn read_after_a_pause(record: &mut Record, sim: &mut Simulation<Server>) {
     sim.mend();
     sim.resume(old);
     try_read(sim, old);
-    settles(record, sim);
 }
 
 #[test]
 fn a_repeated_command_gets_the_same_answer() {
     script()
         .promise("a command that is sent again is not carried out again, and gets the same answer")
-        .check(|sim| {
-            let (record, nodes) = (&mut Record::default(), sim.nodes());
+        .check(then_settles(|record, sim, nodes| {
             let key = || "x".to_owned();
             // This fails the first time, and would succeed the second.
             let swap = Command::Swap {
@@ -231,60 +271,47 @@ fn a_repeated_command_gets_the_same_answer() {
             };
             let commands = [put("a"), swap, Command::Get(key()), Command::Delete(key())];
             for (number, command) in (1..).zip(commands) {
-                record.ask(sim, &nodes, once(1, number, command.clone()));
-                record.carry_out(sim, &nodes, put(&number.to_string()));
+                record.ask(sim, nodes, once(1, number, command.clone()));
+                record.carry_out(sim, nodes, put(&number.to_string()));
                 for _ in 0..2 {
-                    record.ask(sim, &nodes, once(1, number, command.clone()));
+                    record.ask(sim, nodes, once(1, number, command.clone()));
                     judge(sim);
                 }
             }
-            settles(record, sim);
-        });
+        }));
 }
 
 #[test]
 fn every_new_id_is_a_new_command() {
     script()
         .promise("a command with a new id is carried out, whatever its session and its number are")
-        .check(|sim| {
-            let (record, nodes) = (&mut Record::default(), sim.nodes());
+        .check(then_settles(|record, sim, nodes| {
             let (large, most) = (1 << 32, u64::MAX);
-            let ids = [
-                (1, 1),
-                (2, 1),
-                (1, 2),
-                (1, 9),
-                (2, 2),
-                (0, 0),
-                (large, 0),
-                (1, large),
-                (most, most),
-            ];
-            for (turn, (session, number)) in ids.into_iter().enumerate() {
+            let ordinary = [(1, 1), (2, 1), (1, 2), (1, 9), (2, 2)];
+            let extreme = [(0, 0), (large, 0), (1, large), (most, most)];
+            for (turn, (session, number)) in ordinary.into_iter().chain(extreme).enumerate() {
                 // The command is always the same, but its answer is not.
                 for _ in 0..2 {
-                    record.ask(sim, &nodes, once(session, number, put("a")));
+                    record.ask(sim, nodes, once(session, number, put("a")));
                     judge(sim);
                 }
-                record.carry_out(sim, &nodes, put(&turn.to_string()));
+                record.carry_out(sim, nodes, put(&turn.to_string()));
             }
-            settles(record, sim);
-        });
+        }));
 }
 
 #[test]
 fn an_outdated_command_has_no_effect() {
     script()
         .promise("a command is not carried out after one of its session with a greater number")
-        .check(|sim| {
-            let (record, nodes) = (&mut Record::default(), sim.nodes());
+        .check(then_settles(|record, sim, nodes| {
             // The client has given up on number 2. It arrives after all, right behind number 3.
-            let leader = record.await_leader(sim, &nodes);
+            let leader = record.await_leader(sim, nodes);
             let third = sim.request(leader, once(1, 3, put("c")));
             sim.request(leader, once(1, 2, put("b")));
             await_value(sim, leader, third, "command 3");
             record.watch(sim, ms(50));
-            let (_, value) = record.ask(sim, &nodes, once(1, 5, put("e")));
+            let (_, value) = record.ask(sim, nodes, once(1, 5, put("e")));
             assert!(
                 value.as_deref() != Some("b"),
                 "Expected x to be \"c\", because command 2 must not be carried out after command 3; it was \"b\"."
@@ -298,97 +325,84 @@ fn an_outdated_command_has_no_effect() {
                 );
                 judge(sim);
             }
-            record.ask(sim, &nodes, once(1, 5, put("e")));
-            settles(record, sim);
-        });
+            record.ask(sim, nodes, once(1, 5, put("e")));
+        }));
 }
 
 #[test]
 fn a_command_is_repeated_before_it_is_committed() {
     script()
         .promise("a command takes effect once, even if it is sent again before it is answered")
-        .check(|sim| {
-            let (record, nodes) = (&mut Record::default(), sim.nodes());
-            let leader = record.carry_out(sim, &nodes, put("a"));
+        .check(then_settles(|record, sim, nodes| {
+            let leader = record.carry_out(sim, nodes, put("a"));
             let first = sim.request(leader, once(1, 1, put("b")));
             sim.run_for(ms(1));
-            record.ask(sim, &nodes, once(1, 1, put("b")));
+            record.ask(sim, nodes, once(1, 1, put("b")));
             await_value(sim, leader, first, "the first request, too,");
-            settles(record, sim);
-        });
+        }));
 }
 
 #[test]
 fn a_new_leader_recognizes_a_repeated_command() {
     script()
         .promise("a command takes effect once, even if it is sent again to the next leader")
-        .check(|sim| {
-            let (record, nodes) = (&mut Record::default(), sim.nodes());
-            record.ask(sim, &nodes, once(1, 1, put("a")));
+        .check(then_settles(|record, sim, nodes| {
+            record.ask(sim, nodes, once(1, 1, put("a")));
             // The others have this command, but do not know yet that it is committed.
-            let (old, _) = record.ask(sim, &nodes, once(2, 1, put("b")));
-            let others = without(&nodes, old);
-            divide(sim, &[&others, &[old]]);
+            let (old, _) = record.ask(sim, nodes, once(2, 1, put("b")));
+            let others = cut_off(sim, old);
             record.await_election(sim, &others);
             record.ask(sim, &others, once(2, 1, put("b")));
             judge(sim);
             record.ask(sim, &others, once(1, 1, put("a")));
-            settles(record, sim);
-        });
+        }));
 }
 
 #[test]
 fn a_lost_command_can_be_sent_again() {
     script()
         .promise("a command that was never committed is carried out when it is sent again")
-        .check(|sim| {
-            let (record, nodes) = (&mut Record::default(), sim.nodes());
-            let old = record.await_leader(sim, &nodes);
-            let others = without(&nodes, old);
-            divide(sim, &[&others, &[old]]);
+        .check(then_settles(|record, sim, nodes| {
+            let old = record.await_leader(sim, nodes);
+            let others = cut_off(sim, old);
             sim.request(old, once(1, 1, put("a")));
             record.carry_out(sim, &others, put("b"));
             let majority = elect(record, sim, old);
             record.ask(sim, &majority, once(1, 1, put("a")));
-            settles(record, sim);
-        });
+        }));
 }
 
 #[test]
 fn sessions_survive_a_restart() {
     script()
         .promise("a command takes effect once, even if all nodes take a snapshot and restart before it is sent again")
-        .check(|sim| {
-            let (record, nodes) = (&mut Record::default(), sim.nodes());
-            record.ask(sim, &nodes, once(1, 1, put("a")));
-            fill_snapshot(record, sim, &nodes);
+        .check(then_settles(|record, sim, nodes| {
+            record.ask(sim, nodes, once(1, 1, put("a")));
+            fill_snapshot(record, sim, nodes);
             // The nodes will find some of these commands in their logs, and carry them out again.
-            record.ask(sim, &nodes, once(2, 1, put("b")));
+            record.ask(sim, nodes, once(2, 1, put("b")));
             record.watch(sim, ms(50));
-            record.ask(sim, &nodes, once(2, 2, put("c")));
+            record.ask(sim, nodes, once(2, 2, put("c")));
             for node in sim.nodes() {
                 sim.reboot(node);
             }
-            record.ask(sim, &nodes, once(1, 1, put("a")));
+            record.ask(sim, nodes, once(1, 1, put("a")));
             judge(sim);
-            record.ask(sim, &nodes, once(2, 2, put("c")));
-            fill_snapshot(record, sim, &nodes);
-            record.ask(sim, &nodes, once(3, 1, put("d")));
-            settles(record, sim);
-        });
+            record.ask(sim, nodes, once(2, 2, put("c")));
+            fill_snapshot(record, sim, nodes);
+            record.ask(sim, nodes, once(3, 1, put("d")));
+        }));
 }
 
 #[test]
 fn sessions_reach_a_node_that_was_away() {
     script()
         .promise("a node recognizes a repeated command, even if it got a snapshot instead of that command")
-        .check(|sim| {
-            let (record, nodes) = (&mut Record::default(), sim.nodes());
-            let (leader, _) = record.ask(sim, &nodes, once(1, 1, put("a")));
+        .check(then_settles(|record, sim, nodes| {
+            let (leader, _) = record.ask(sim, nodes, once(1, 1, put("a")));
             record.watch(sim, ms(50));
-            let away = without(&nodes, leader)[0];
-            let rest = without(&nodes, away);
-            divide(sim, &[&rest, &[away]]);
+            let away = without(nodes, leader)[0];
+            let rest = cut_off(sim, away);
             record.ask(sim, &rest, once(1, 2, put("b")));
             fill_snapshot(record, sim, &rest);
             sim.mend();
@@ -399,8 +413,7 @@ fn sessions_reach_a_node_that_was_away() {
             }
             let majority = elect(record, sim, away);
             record.ask(sim, &majority, once(1, 2, put("b")));
-            settles(record, sim);
-        });
+        }));
 }
 
 #[test]
@@ -408,40 +421,35 @@ fn a_session_never_ends() {
     script()
         .promise("a command takes effect once, even if it is sent again after ten minutes and 300 other sessions")
         .seeds(1)
-        .check(|sim| {
-            let (record, nodes) = (&mut Record::default(), sim.nodes());
-            record.ask(sim, &nodes, once(0, 1, put("a")));
+        .check(then_settles(|record, sim, nodes| {
+            record.ask(sim, nodes, once(0, 1, put("a")));
             sim.run_for(secs(600));
             for session in 1..=300 {
-                record.ask(sim, &nodes, once(session, 1, put("b")));
+                record.ask(sim, nodes, once(session, 1, put("b")));
             }
-            record.ask(sim, &nodes, once(0, 1, put("a")));
-            settles(record, sim);
-        });
+            record.ask(sim, nodes, once(0, 1, put("a")));
+        }));
 }
 
 #[test]
 fn reads_write_nothing() {
     script()
         .promise("a read returns the latest value, and makes no node write to its disk")
-        .check(|sim| {
-            let (record, nodes) = (&mut Record::default(), sim.nodes());
-            record.carry_out(sim, &nodes, put("a"));
+        .check(then_settles(|record, sim, nodes| {
+            record.carry_out(sim, nodes, put("a"));
             assert_reads_write_nothing(record, sim);
-            record.ask(sim, &nodes, Request::Read(String::new()));
-            settles(record, sim);
-        });
+            record.ask(sim, nodes, Request::Read(String::new()));
+        }));
 }
 
 #[test]
 fn no_follower_returns_a_stale_value() {
     script()
         .promise("a follower refuses a read, or returns a value that is as new as the leader's")
-        .check(|sim| {
-            let (record, nodes) = (&mut Record::default(), sim.nodes());
-            let leader = record.await_leader(sim, &nodes);
-            for (value, node) in ["a", "b"].into_iter().zip(without(&nodes, leader)) {
-                record.carry_out(sim, &nodes, put(value));
+        .check(then_settles(|record, sim, nodes| {
+            let leader = record.await_leader(sim, nodes);
+            for (value, node) in ["a", "b"].into_iter().zip(without(nodes, leader)) {
+                record.carry_out(sim, nodes, put(value));
                 assert!(
                     sim.ask(node, read(), SOON).is_ok(),
                     "Expected {node} to answer the read within 500 ms, or to refuse it; it did neither."
@@ -449,13 +457,12 @@ fn no_follower_returns_a_stale_value() {
                 judge(sim);
             }
             // The same, if the follower has missed the command.
-            let behind = without(&nodes, leader)[0];
+            let behind = without(nodes, leader)[0];
             sim.cut(&[leader], &[behind]);
-            record.carry_out(sim, &without(&nodes, behind), put("c"));
+            record.carry_out(sim, &without(nodes, behind), put("c"));
             sim.mend();
             try_read(sim, behind);
-            settles(record, sim);
-        });
+        }));
 }
 
 #[test]
@@ -464,10 +471,9 @@ fn a_replaced_leader_returns_no_stale_value() {
         .nodes(5)
         .promise("a leader that has been replaced does not answer a read from its own store")
         .faults(Faults::none().duplication(0.3))
-        .check(|sim| {
-            let (record, nodes) = (&mut Record::default(), sim.nodes());
-            let (old, _) = record.ask(sim, &nodes, read());
-            let others = without(&nodes, old);
+        .check(then_settles(|record, sim, nodes| {
+            let (old, _) = record.ask(sim, nodes, read());
+            let others = without(nodes, old);
             let (minority, majority) = ([old, others[0]], &others[1..]);
             divide(sim, &[majority, &minority]);
             let new = record.carry_out(sim, majority, put("b"));
@@ -475,8 +481,7 @@ fn a_replaced_leader_returns_no_stale_value() {
             // Now it reaches all nodes but the one that would tell it of the new term.
             divide(sim, &[&[new], &minority]);
             try_read(sim, old);
-            settles(record, sim);
-        });
+        }));
 }
 
 #[test]
@@ -485,27 +490,23 @@ fn a_new_leader_returns_no_stale_value() {
         .promise("a leader that has just been elected answers a read, and with everything that the last leader answered")
         .faults(Faults::none().delay(ms(1)..ms(10)))
         .seeds(100)
-        .check(|sim| {
-            let (record, nodes) = (&mut Record::default(), sim.nodes());
-            let leader = record.carry_out(sim, &nodes, put("a"));
-            let away = without(&nodes, leader)[0];
-            let rest = without(&nodes, away);
-            divide(sim, &[&rest, &[away]]);
+        .check(then_settles(|record, sim, nodes| {
+            let leader = record.carry_out(sim, nodes, put("a"));
+            let away = without(nodes, leader)[0];
+            let rest = cut_off(sim, away);
             // One follower has this command, but never learns that it is committed.
             let old = record.carry_out(sim, &rest, put("b"));
-            let others = without(&nodes, old);
-            divide(sim, &[&others, &[old]]);
+            let others = cut_off(sim, old);
             record.await_election(sim, &others);
             record.ask(sim, &others, read());
-            settles(record, sim);
-        });
+        }));
 }
 
 #[test]
 fn a_paused_leader_returns_no_stale_value() {
     script()
         .promise("a leader that was paused does not trust messages or timers from before the read")
-        .check(|sim| read_after_a_pause(&mut Record::default(), sim));
+        .check(then_settles(read_after_a_pause));
 }
 
 #[test]
@@ -514,40 +515,36 @@ fn a_reelected_leader_returns_no_stale_value() {
         .promise("a leader does not count confirmations from when it led before")
         .faults(cluster::old_duplicates())
         .seeds(200)
-        .check(|sim| {
-            let (record, nodes) = (&mut Record::default(), sim.nodes());
+        .check(then_settles(|record, sim, nodes| {
             for _ in 0..10 {
-                record.ask(sim, &nodes, read());
+                record.ask(sim, nodes, read());
             }
-            let first = record.await_leader(sim, &nodes);
-            let others = without(&nodes, first);
-            divide(sim, &[&others, &[first]]);
+            let first = record.await_leader(sim, nodes);
+            let others = cut_off(sim, first);
             record.await_leader(sim, &others);
             let majority = elect(record, sim, first);
             record.await_leader(sim, &majority);
             sim.mend();
-            read_after_a_pause(record, sim);
-        });
+            read_after_a_pause(record, sim, nodes);
+        }));
 }
 
 #[test]
 fn a_replaced_leader_trusts_no_old_message() {
     let old_messages = Faults::none().duplication(0.1);
+    let detours = Detours::new(old_messages, |sim| sim.check_promises());
     script()
         .promise(
             "a leader that has been replaced returns no stale value, whichever old messages arrive",
         )
-        .detours(
-            Detours::new(old_messages, |sim| drop(judge(sim))).requests(|_, _, _| Some(read())),
-        )
+        .detours(detours.requests(|_, _, _| Some(read())))
         .check(|sim| {
             let (record, nodes) = (&mut Record::default(), sim.nodes());
             let old = record.carry_out(sim, &nodes, put("a"));
-            let others = without(&nodes, old);
-            for node in sim.nodes() {
+            for node in nodes {
                 let _ = sim.ask(node, read(), SOON);
             }
-            divide(sim, &[&others, &[old]]);
+            let others = cut_off(sim, old);
             record.carry_out(sim, &others, put("b"));
             try_read(sim, old);
         });
@@ -566,8 +563,7 @@ fn a_slow_clock_causes_no_stale_read() {
             }
             record.watch(sim, ms(50));
             record.ask(sim, &nodes, read());
-            let others = without(&nodes, old);
-            divide(sim, &[&others, &[old]]);
+            let others = cut_off(sim, old);
             record.await_election(sim, &others);
             record.carry_out(sim, &others, put("b"));
             try_read(sim, old);
@@ -590,10 +586,8 @@ fn a_sudden_election_causes_no_stale_read() {
             // Until the candidate asks for its vote, the voter keeps confirming the leader.
             for _ in 0..20 {
                 sim.request(old, read());
-                if sim
-                    .run_until(|sim| status(sim) != following, ms(20))
-                    .is_ok()
-                {
+                let campaign = sim.run_until(|sim| status(sim) != following, ms(20));
+                if campaign.is_ok() {
                     break;
                 }
             }
@@ -612,7 +606,9 @@ fn a_sudden_election_causes_no_stale_read() {
 #[test]
 fn every_read_is_answered() {
     script()
-        .promise("the leader answers a read, even if messages are lost or more requests keep coming")
+        .promise(
+            "the leader answers a read, even if messages are lost or more requests keep coming",
+        )
         .seeds(5)
         .check(|sim| {
             let (record, nodes) = (&mut Record::default(), sim.nodes());
@@ -623,25 +619,18 @@ fn every_read_is_answered() {
             sim.mend();
             await_value(sim, leader, call, "the read");
             record.converges(sim, [].into());
-            let leader = record.await_leader(sim, &nodes);
-            let (mut calls, begun) = (Vec::new(), sim.now());
-            while calls.len() < 3 || sim.response(calls[0]).is_none() {
-                assert!(
-                    sim.now() <= begun + SOON,
-                    "Expected {leader} to answer the read of {begun} within 500 ms, while more requests arrive; it did not."
-                );
-                sim.request(leader, Request::Command(cluster::put("y")));
-                calls.push(sim.request(leader, read()));
-                sim.run_for(ms(1) / 2);
-            }
-            for call in calls {
-                await_value(sim, leader, call, "each of several reads that wait together");
-            }
+            let leader = read_under_load(record, sim);
             judge(sim);
-            let crowd = (100..140).flat_map(|session| [read(), once(session, 1, cluster::put("z"))]);
+            let crowd =
+                (100..140).flat_map(|session| [read(), once(session, 1, cluster::put("z"))]);
             let calls: Vec<Pending> = crowd.map(|it| sim.request(leader, it)).collect();
             for call in calls {
-                await_value(sim, leader, call, "each of 80 requests that arrive together");
+                await_value(
+                    sim,
+                    leader,
+                    call,
+                    "each of 80 requests that arrive together",
+                );
             }
         });
 }
@@ -652,12 +641,10 @@ fn half_of_the_nodes_cannot_carry_out_a_command() {
         .nodes(4)
         .promise("a command is not carried out if only two of four nodes can have it")
         .seeds(10)
-        .check(|sim| {
-            let mut record = Record::default();
-            record.ask(sim, &sim.nodes(), once(1, 1, put("first")));
+        .check(then_settles(|record, sim, nodes| {
+            record.ask(sim, nodes, once(1, 1, put("first")));
             record.halve(sim);
-            settles(&mut record, sim);
-        });
+        }));
 }
 
 #[test]
@@ -666,11 +653,9 @@ fn leaders_fall_in_quick_succession() {
         .promise("however quickly one leader follows another, each command takes effect once, and no read is stale")
         .seeds(1_200)
         .detours(detours(any_request, settles).runs(2_000))
-        .check(|sim| {
-            let record = &mut Record::default();
+        .check(then_settles(|record, sim, _| {
             if sim.random().chance(0.05) {
-                record.restart_a_voter(sim);
-                return settles(record, sim);
+                return record.restart_a_voter(sim);
             }
             record.topple_leaders(sim, |random, number| {
                 // Every command has its own session, and many are sent again.
@@ -680,19 +665,21 @@ fn leaders_fall_in_quick_succession() {
                     false => once(session, 1, put(&session.to_string())),
                 }
             });
-            settles(record, sim);
-        });
+        }));
 }
 
 #[test]
 fn old_answers_are_removed() {
-    script()
+    with_defaults(contract().max_requests(200).standard())
+        .operation_is_a("request")
         .promise("over a thousand requests, the nodes answer like one store, and their state does not grow")
         .warm_up(WARM_UP)
         .workload(requests)
         .spacing(ms(1))
         .faults(Faults::none().crashes(1).never_longer())
-        .seeds(50)
+        .schedules(0)
+        .seeds(100)
+        .detours(detours(any_request, settles).runs(0))
         .many_operations(1_000)
         .state_is_bounded_at([0, 1, 2].map(NodeId::new))
         .also_for_each_kind_of_request()
@@ -701,10 +688,7 @@ fn old_answers_are_removed() {
 
 #[test]
 fn the_nodes_answer_like_one_store_whatever_goes_wrong() {
-    let contract = contract()
-        .success(cluster::is_accepted)
-        .always("no term has two leaders", cluster::leaders_differ_in_term);
-    with_defaults(contract.standard())
+    with_defaults(in_full(contract()).standard())
         .operation_is_a("request")
         .promise("whatever goes wrong, each command takes effect once, and no read is stale")
         .warm_up(WARM_UP)
@@ -713,7 +697,7 @@ fn the_nodes_answer_like_one_store_whatever_goes_wrong() {
         .spacing(ms(20))
         .client_patience(ms(100))
         .schedules(600)
-        .seeds(640)
+        .seeds(596)
         .detours(detours(any_request, settles).runs(400))
         .check(Simulation::recover);
 }

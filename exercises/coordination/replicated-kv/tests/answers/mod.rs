@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use simulator::history::{CallOutcome, CallRecord, History, Meaning, Model};
-use simulator::{NodeId, Simulation, Time};
+use simulator::{Blame, NodeId, Simulation, Time, assert_kept, broken};
 
 use crate::Server;
 use crate::api::{Command, CommandId, Request, Response};
@@ -78,10 +78,7 @@ fn one_call_per_id(history: &History<Request, Response>) -> History<Request, Res
     let mut sessions: BTreeMap<u64, Later> = BTreeMap::new();
     for (id, places) in places.iter().rev() {
         let later = sessions.entry(id.session).or_default();
-        let attempts: Vec<Call> = places
-            .iter()
-            .filter_map(|place| calls[*place].take())
-            .collect();
+        let attempts: Vec<Call> = places.iter().filter_map(|it| calls[*it].take()).collect();
         let call = one_call(&attempts, *later);
         let answered = call.iter().filter_map(value).map(|(at, _)| at);
         later.answered = answered.chain(later.answered).min();
@@ -99,56 +96,46 @@ fn one_call_per_id(history: &History<Request, Response>) -> History<Request, Res
 
 /// When a call was answered with a value, and with which.
 fn value(call: &Call) -> Option<(Time, &Option<String>)> {
-    match &call.outcome {
-        CallOutcome::Answered {
-            response: Response::Value(value),
-            at,
-        } => Some((*at, value)),
+    match (&call.outcome, call.outcome.response()?) {
+        (CallOutcome::Answered { at, .. }, Response::Value(value)) => Some((*at, value)),
         _ => None,
     }
 }
 
 /// Combines the requests with one id into a call that lasts from the first that can have had an effect to the first answer.
 fn one_call(attempts: &[Call], later: Later) -> Option<Call> {
-    let answered = attempts
-        .iter()
-        .filter_map(|call| Some((call, value(call)?)));
+    let answered = attempts.iter().filter_map(|it| Some((it, value(it)?)));
     let first = answered.min_by_key(|(_, (at, _))| *at);
     for call in attempts {
         let Call { node, request, .. } = call;
         if let (Some((first, (then, expected))), Some((at, got))) = (first, value(call)) {
-            assert!(
+            assert_kept!(
+                "a repeated command gets the same answer",
                 got == expected,
-                "Expected {node} to answer {request:?} with {expected:?}, as {} did at {then}; at {at}, it answered {got:?}.",
-                first.node
+                Blame::wrong_answer(call).and(first) =>
+                "Expected {node} to answer {request:?} with {expected:?}, as {} did at {then}; at {at}, it answered {got:?}.", first.node
             );
         }
-        if let CallOutcome::Answered {
-            response: Response::Outdated,
-            at,
-        } = call.outcome
-        {
-            assert!(
-                later.sent.is_some_and(|sent| sent <= at),
+        if let CallOutcome::Answered { response, at } = &call.outcome {
+            assert_kept!(
+                "only a greater number makes a command outdated",
+                *response != Response::Outdated || later.sent.is_some_and(|sent| sent <= *at),
+                Blame::wrong_answer(call) =>
                 "Expected {node} not to call {request:?} outdated, because its session has sent no greater number; it did."
             );
         }
     }
-    let is_in_time = |call: &&Call| {
-        later
-            .answered
-            .is_none_or(|answered| call.called <= answered)
-    };
-    let begun = attempts
-        .iter()
-        .filter(is_in_time)
-        .find(|call| !is_without_effect(call));
+    let is_in_time = |call: &Call| later.answered.is_none_or(|at| call.called <= at);
+    let may_have_effect = |call: &&Call| is_in_time(call) && !is_without_effect(call);
+    let begun = attempts.iter().find(may_have_effect);
     match (begun, first) {
         (Some(begun), Some((first, _))) => Some(Call {
             called: begun.called,
             ..first.clone()
         }),
-        (None, Some((Call { node, request, .. }, (_, got)))) => panic!(
+        (None, Some((call @ Call { node, request, .. }, (_, got)))) => broken!(
+            "a session never goes back",
+            Blame::wrong_answer(call) =>
             "Expected {node} to answer {request:?} with Outdated, because a command with a greater number was carried out \
              first; it answered {got:?}."
         ),
