@@ -8,9 +8,10 @@ use std::time::Duration;
 use or_set::api::{MESSAGES_PER_SECOND, NODES, Request, Response};
 use or_set::{Member, OrSet};
 use serde::{Deserialize, Serialize};
+use simulator::history::CallRecord;
 use simulator::{
-    Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Simulation, Specification,
-    Time, Workload, assert_kept, broken, cases, ms, row, secs, specification, table,
+    Blame, Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Simulation,
+    Specification, Time, Workload, assert_kept, broken, cases, ms, row, secs, specification, table,
 };
 
 const EVERYONE: [NodeId; NODES] = [NodeId::new(0), NodeId::new(1), NodeId::new(2)];
@@ -46,12 +47,8 @@ impl fmt::Debug for Step {
         match self {
             Step::Add { at, what } => write!(f, "{at} adds {what}"),
             Step::Remove { at, what } => write!(f, "{at} removes {what}"),
-            Step::Often { at, what } => {
-                write!(f, "{at} adds and removes {what}, {OFTEN} times")
-            }
-            Step::Merge { from, into } => {
-                write!(f, "{into} merges the copy of {from}")
-            }
+            Step::Often { at, what } => write!(f, "{at} adds and removes {what}, {OFTEN} times"),
+            Step::Merge { from, into } => write!(f, "{into} merges the copy of {from}"),
             Step::MergeOld {
                 from,
                 into,
@@ -144,10 +141,15 @@ impl Copy {
         self.canceled.extend(seen.map(|(add, _)| *add));
     }
 
-    /// The steps of the adds that it knows of and that are not canceled, in words.
+    /// The adds that it knows of and that are not canceled, each with the number of its step.
+    fn live(&self) -> impl Iterator<Item = (usize, &'static str)> {
+        let live = self.adds.iter().filter(|it| !self.canceled.contains(it.0));
+        live.map(|(add, what)| (add + 1, *what))
+    }
+
+    /// The steps of those adds, in words.
     fn live_adds(&self) -> String {
-        let live = self.adds.keys().filter(|add| !self.canceled.contains(add));
-        let steps: Vec<String> = live.map(|add| (add + 1).to_string()).collect();
+        let steps = Vec::from_iter(self.live().map(|(step, _)| step.to_string()));
         match steps.as_slice() {
             [] => "none".to_owned(),
             [step] => format!("step {step}"),
@@ -156,11 +158,7 @@ impl Copy {
     }
 
     fn should_hold(&self) -> BTreeSet<String> {
-        let left = self
-            .adds
-            .iter()
-            .filter(|(add, _)| !self.canceled.contains(add));
-        left.map(|(_, what)| (*what).to_owned()).collect()
+        self.live().map(|(_, what)| what.to_owned()).collect()
     }
 }
 
@@ -185,43 +183,32 @@ impl Copies {
 
     /// Takes a step, and returns the node whose copy was changed.
     fn take(&mut self, number: usize, step: Step) -> NodeId {
-        let (node, copy) = match step {
-            Step::Add { at, what } => {
-                let mut copy = self.latest(at).clone();
+        let node = match step {
+            Step::Add { at, .. } | Step::Remove { at, .. } | Step::Often { at, .. } => at,
+            Step::Merge { into, .. } | Step::MergeOld { into, .. } => into,
+        };
+        let mut copy = self.latest(node).clone();
+        match step {
+            Step::Add { what, .. } => {
                 copy.set.add(what.name());
                 copy.adds.insert(number, what.name());
-                (at, copy)
             }
-            Step::Remove { at, what } => {
-                let mut copy = self.latest(at).clone();
+            Step::Remove { what, .. } => {
                 copy.set.remove(what.name());
                 copy.cancel_known_adds(what.name());
-                (at, copy)
             }
-            Step::Often { at, what } => {
-                let mut copy = self.latest(at).clone();
+            Step::Often { what, .. } => {
                 for _ in 0..OFTEN {
                     copy.set.add(what.name());
                     copy.set.remove(what.name());
                 }
                 copy.cancel_known_adds(what.name());
-                (at, copy)
             }
-            Step::Merge { from, into } => {
-                let mut copy = self.latest(into).clone();
-                copy.merge(self.latest(from));
-                (into, copy)
-            }
+            Step::Merge { from, .. } => copy.merge(self.latest(from)),
             Step::MergeOld {
-                from,
-                into,
-                changes_ago,
-            } => {
-                let mut copy = self.latest(into).clone();
-                copy.merge(self.before(from, changes_ago));
-                (into, copy)
-            }
-        };
+                from, changes_ago, ..
+            } => copy.merge(self.before(from, changes_ago)),
+        }
         row(|| {
             [
                 format!("{}. {}", number + 1, step.briefly()),
@@ -262,54 +249,40 @@ fn steps(random: &mut Random, size: usize, nodes: &[NodeId]) -> Vec<Step> {
     (0..size).map(|_| step(random)).collect()
 }
 
-/// After each step, finds the elements that are missing from the copy, and those that should not be in it.
-fn differences(
-    steps: &[Step],
-    mut found: impl FnMut(usize, NodeId, &Copy, BTreeSet<String>, BTreeSet<String>),
-) {
+/// Takes these steps. After each, `check` gets its number, and the node and the copy that it changed.
+fn take_all(steps: &[Step], check: impl Fn(usize, NodeId, &Copy)) -> Copies {
     let mut copies = Copies::new();
     for (number, step) in steps.iter().enumerate() {
         let node = copies.take(number, *step);
-        let copy = copies.latest(node);
-        let (is, should) = (copy.set.elements(), copy.should_hold());
-        let missing = should.difference(&is).cloned().collect();
-        let too_much = is.difference(&should).cloned().collect();
-        found(number + 1, node, copy, missing, too_much);
+        check(number + 1, node, copies.latest(node));
     }
+    copies
 }
 
 fn nothing_is_missing(steps: &[Step]) {
-    differences(steps, |number, node, copy, missing, _| {
-        if let Some(what) = missing.first() {
-            let adds: Vec<usize> = copy
-                .adds
-                .iter()
-                .filter(|(add, other)| *other == what && !copy.canceled.contains(add))
-                .map(|(add, _)| add + 1)
-                .collect();
+    take_all(steps, |number, node, copy| {
+        let held = copy.set.elements();
+        if let Some((add, what)) = copy.live().find(|(_, what)| !held.contains(*what)) {
             panic!(
-                "Expected the copy of {node} to hold {what:?} after step {number}, because it knows of the add in step {} \
-                 and of no remove that has seen this add; it holds {:?}.",
-                adds[0],
-                copy.set.elements()
+                "Expected the copy of {node} to hold {what:?} after step {number}, because it knows of the add in step {add} \
+                 and of no remove that has seen this add; it holds {held:?}."
             )
         }
     });
 }
 
 fn nothing_is_too_much(steps: &[Step]) {
-    differences(steps, |number, node, copy, _, too_much| {
-        if let Some(what) = too_much.first() {
+    take_all(steps, |number, node, copy| {
+        let held = copy.set.elements();
+        if let Some(what) = held.difference(&copy.should_hold()).next() {
             assert!(
                 copy.adds.values().any(|other| other == what),
                 "Expected the copy of {node} not to hold {what:?} after step {number}, because it knows of no add of \
-                 {what:?}; it holds {:?}.",
-                copy.set.elements()
+                 {what:?}; it holds {held:?}."
             );
             panic!(
                 "Expected the copy of {node} not to hold {what:?} after step {number}, because removes that it knows of \
-                 have canceled every add of {what:?} that it knows of; it holds {:?}.",
-                copy.set.elements()
+                 have canceled every add of {what:?} that it knows of; it holds {held:?}."
             )
         }
     });
@@ -318,12 +291,11 @@ fn nothing_is_too_much(steps: &[Step]) {
 /// A type that does nothing obeys every law, and never holds too much. So this checks that an add has an effect.
 fn something_is_there() {
     let (mut one, other) = (OrSet::new(EVERYONE[0]), OrSet::new(EVERYONE[1]));
-    one.add(GOODS[0]);
+    one.add("milk");
     let elements = merged(&other, &one).elements();
     assert!(
-        elements.contains(GOODS[0]),
-        "Expected the copy of n1 to hold {:?} after merging the copy of n0, to which it was added; it holds {elements:?}.",
-        GOODS[0]
+        elements.contains("milk"),
+        "Expected the copy of n1 to hold \"milk\" after merging the copy of n0, to which it was added; it holds {elements:?}."
     );
 }
 
@@ -350,9 +322,6 @@ fn difference(
     let with_more = EVERYONE.iter().find_map(|node| {
         let states = &copies.0[node.index()];
         states.iter().enumerate().find_map(|(index, state)| {
-            let (mut one, mut other) = (one.clone(), other.clone());
-            one.merge(&state.set);
-            other.merge(&state.set);
             let then = || match states.len() - 1 - index {
                 0 => format!(" after both also merge the copy of {node}"),
                 ago => format!(
@@ -360,7 +329,7 @@ fn difference(
                     age(ago)
                 ),
             };
-            seen(&then, &one, &other)
+            seen(&then, &merged(one, &state.set), &merged(other, &state.set))
         })
     });
     let emptied = || {
@@ -385,11 +354,8 @@ fn merged(one: &OrSet, other: &OrSet) -> OrSet {
 fn a_single_copy_behaves_like_an_ordinary_set() {
     cases(|random, size| {
         let all = steps(random, 3 * size, &EVERYONE[..1]);
-        let merges = |step: &Step| matches!(step, Step::Merge { .. } | Step::MergeOld { .. });
-        all.into_iter()
-            .filter(|step| !merges(step))
-            .take(size)
-            .collect()
+        let is_local = |step: &Step| !matches!(step, Step::Merge { .. } | Step::MergeOld { .. });
+        all.into_iter().filter(is_local).take(size).collect()
     })
     .promise("a copy holds what was added and not removed since, and a removed element can be added again")
     .steps(1, 8)
@@ -406,7 +372,7 @@ fn a_remove_cancels_only_the_adds_it_has_seen() {
         .promise(
             "an add survives every remove that has not seen it, wherever and whenever the two meet",
         )
-        .steps(1, 14)
+        .steps(1, 30)
         .seeds(2_000)
         .check(nothing_is_missing);
 }
@@ -434,10 +400,7 @@ fn merging_is_commutative_associative_and_idempotent() {
         .seeds(500)
         .check(|steps| {
             something_is_there();
-            let mut copies = Copies::new();
-            for (number, step) in steps.iter().enumerate() {
-                copies.take(number, *step);
-            }
+            let copies = take_all(steps, |_, _, _| ());
             let [a, b, c] = EVERYONE.map(|node| &copies.latest(node).set);
             let laws = [
                 (
@@ -471,7 +434,10 @@ fn merging_is_commutative_associative_and_idempotent() {
 // The nodes.
 
 const AT_ONCE: &str = "a node answers every request at once";
+const LIMIT: &str = "nodes stay within the message limit";
 const CONVERGENCE: &str = "without faults, every node knows of every change within a second";
+const WITH_CRASHES: bool = true;
+const NO_CRASHES: bool = false;
 
 fn contract() -> Specification<Member> {
     specification(Member::new)
@@ -485,8 +451,14 @@ fn contract() -> Specification<Member> {
         .deadline(Deadline::new(AT_ONCE, Duration::ZERO).despite_faults())
         // No node has had the time to hear again what it lost in a crash.
         .eventually(Duration::ZERO, |sim| drop(look(sim)))
+        .eventually(Duration::ZERO, sometimes_add_after_a_crash)
         .eventually(Duration::ZERO, all_hold_the_same)
-        .eventually(secs(1), |sim| the_list_can_be_cleared(sim, Nodes::StayUp))
+        .eventually(secs(1), |sim| the_list_can_be_cleared(sim, NO_CRASHES))
+        .eventually(secs(1), |sim| {
+            if sim.random().chance(0.03) {
+                load_causes_no_flood(sim);
+            }
+        })
 }
 
 fn all_faults() -> Faults {
@@ -514,24 +486,15 @@ fn change(g: &mut Generator<Member>) -> Option<Request> {
 }
 
 fn members() -> Scenario<Member> {
-    contract().scenario().witness(
-        "a node listed an element that was added at another node",
-        |sim| {
-            let history = sim.history();
-            let added = |what: &String, elsewhere: NodeId| {
-                let mut calls = history.calls();
-                calls.any(|call| {
-                    call.request == Request::Add(what.clone()) && call.node != elsewhere
-                })
-            };
-            history
-                .answered()
-                .any(|(call, response, _)| match response {
-                    Response::List(list) => list.iter().any(|what| added(what, call.node)),
-                    Response::Done => false,
-                })
-        },
-    )
+    let title = "a node listed an element that was added at another node";
+    contract().scenario().witness(title, |sim| {
+        sim.calls().any(|(node, _, response)| match response {
+            Some(Response::List(list)) => sim.calls().any(|(adder, request, _)| {
+                adder != node && matches!(request, Request::Add(what) if list.contains(what))
+            }),
+            _ => false,
+        })
+    })
 }
 
 /// A client at each node. Clients remove only what a client has added.
@@ -542,10 +505,8 @@ fn shopping(w: &mut Workload<Request>) {
     let gap = w.random().below(80);
     w.wait(ms(gap));
     for number in 0..w.size() {
-        let (node, what) = (
-            *w.random().pick(&EVERYONE),
-            w.random().pick(&goods).to_string(),
-        );
+        let node = *w.random().pick(&EVERYONE);
+        let what = w.random().pick(&goods).to_string();
         let request = match w.random().below(10) {
             _ if number == 0 => Request::Add(what),
             0..5 => Request::Add(what),
@@ -574,13 +535,6 @@ struct Adds {
 
 /// The Adds of each element, by node.
 type Elements = BTreeMap<String, [Adds; NODES]>;
-
-/// Whether nodes may crash.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Nodes {
-    StayUp,
-    MayCrash,
-}
 
 /// Checks every list against the changes before it, and returns what is known in the end.
 fn check_lists(sim: &Simulation<Member>) -> Elements {
@@ -612,18 +566,11 @@ fn check_lists(sim: &Simulation<Member>) -> Elements {
                         added.max(*start) + secs(1) < at && at < *end && faults.is_healthy()
                     })
                 };
-                check_list(&elements, node, at, list, has_spread);
+                check_list(&elements, call, list, has_spread);
             }
             (Request::List, None) => {}
-            (request, Some(response)) => {
-                let expected = match request {
-                    Request::List => "a list",
-                    Request::Add(_) | Request::Remove(_) => "Done",
-                };
-                panic!(
-                    "Expected {node} to answer {request:?} with {expected}; it answered {response:?}."
-                )
-            }
+            (Request::List, _) => panic!("Expected {node} to answer List with a list, not Done."),
+            (change, _) => panic!("Expected {node} to answer {change:?} with Done, not a list."),
         }
     }
     elements
@@ -633,25 +580,25 @@ fn check_lists(sim: &Simulation<Member>) -> Elements {
 /// that Add. It must hold nothing that no client had added, and nothing that was certainly removed there.
 fn check_list(
     elements: &Elements,
-    node: NodeId,
-    at: Time,
+    call: &CallRecord<Request, Response>,
     list: &BTreeSet<String>,
     has_spread: impl Fn(Time) -> bool,
 ) {
+    let (node, at, blame) = (call.node, call.called, || Blame::wrong_answer(call));
     for (what, all) in elements.iter().filter(|(what, _)| !list.contains(*what)) {
         if let Some(added) = all[node.index()].certain {
             broken!(
                 "an element stays on the list until a remove has seen its add",
-                "Expected {what:?} on the list of {node} at {at}, because it was added there at {added} and no remove can \
-                 have seen that; the list is {list:?}."
+                blame() => "Expected {what:?} on the list of {node} at {at}, because it was added there at {added} and no \
+                 remove can have seen that; the list is {list:?}."
             );
         }
         for (adder, adds) in EVERYONE.iter().zip(all) {
             if let Some(added) = adds.certain.filter(|added| has_spread(*added)) {
                 broken!(
                     CONVERGENCE,
-                    "Expected {what:?} on the list of {node} at {at}, because it was added at {adder} at {added} and no \
-                     remove can have seen that; it is missing."
+                    blame() => "Expected {what:?} on the list of {node} at {at}, because it was added at {adder} at {added} \
+                     and no remove can have seen that; it is missing."
                 );
             }
         }
@@ -661,7 +608,7 @@ fn check_list(
         assert_kept!(
             "an element is on the list only if one of its adds is not canceled",
             all.any(|(adds, adder)| adds.may_be_left || adds.exist && adder != node),
-            "Expected {what:?} not to be on the list of {node} at {at}, because {}; the list is {list:?}.",
+            blame() => "Expected {what:?} not to be on the list of {node} at {at}, because {}; the list is {list:?}.",
             match elements.contains_key(what) {
                 true => "it was removed at every node that had added it",
                 false => "no client had added it",
@@ -672,23 +619,18 @@ fn check_list(
 
 /// Sends a request that must be answered at once.
 fn ask(sim: &mut Simulation<Member>, node: NodeId, request: Request) -> Response {
-    sim.ask(node, request.clone(), Duration::ZERO)
-        .unwrap_or_else(|_| {
-            broken!(
-                AT_ONCE,
-                "Expected {node} to answer {request:?}, sent at {}, at once; it did not.",
-                sim.now()
-            )
-        })
+    let now = sim.now();
+    let Ok(response) = sim.ask(node, request.clone(), Duration::ZERO) else {
+        broken!(AT_ONCE, Blame::no_progress(&[node]) => "Expected {node} to answer {request:?}, sent at {now}, at once; it did not.")
+    };
+    response
 }
 
 /// Gets the list of every node.
 fn look(sim: &mut Simulation<Member>) -> Vec<BTreeSet<String>> {
     let list = |node| match ask(sim, node, Request::List) {
         Response::List(list) => list,
-        Response::Done => {
-            panic!("Expected {node} to answer List with a list; it answered Done.")
-        }
+        Response::Done => panic!("Expected {node} to answer List with a list, not Done."),
     };
     EVERYONE.map(list).to_vec()
 }
@@ -705,12 +647,13 @@ fn all_hold_the_same(sim: &mut Simulation<Member>) {
         assert_kept!(
             CONVERGENCE,
             *list == lists[0],
-            "Expected the same list at every node a second after all faults ended; n0 holds {:?}, and {node} holds {list:?}.",
+            Blame::no_progress(&[*node, EVERYONE[0]]) => "Expected the same list at every node a second after all faults \
+             ended; n0 holds {:?}, and {node} holds {list:?}.",
             lists[0]
         );
     }
     assert_kept!(
-        "nodes stay within the message limit",
+        LIMIT,
         sent <= MESSAGES_PER_SECOND,
         "Expected at most {MESSAGES_PER_SECOND} messages per second once all faults ended; the nodes sent {sent}."
     );
@@ -726,7 +669,7 @@ fn all_hold_the_same(sim: &mut Simulation<Member>) {
 
 /// Removes everything at one node, and adds it again at another. Every node knows of every change by then, so it is clear
 /// what must be left.
-fn the_list_can_be_cleared(sim: &mut Simulation<Member>, nodes: Nodes) {
+fn the_list_can_be_cleared(sim: &mut Simulation<Member>, crashes: bool) {
     let (adder, what) = most_doubtful(sim);
     let remover = EVERYONE[(adder.index() + 1) % NODES];
     let mut goods = GOODS.map(str::to_owned).to_vec();
@@ -738,28 +681,20 @@ fn the_list_can_be_cleared(sim: &mut Simulation<Member>, nodes: Nodes) {
         }
     }
     goods.sort_by_key(|other| *other != what);
-    let crashing = match nodes {
-        Nodes::StayUp => "",
-        Nodes::MayCrash => " (which then crashed)",
-    };
+    let crashing = if crashes { " (which then crashed)" } else { "" };
     let removed = format!("every element was removed at {remover}{crashing}");
     let added = format!("{removed}, and then added again at {adder}{crashing}");
-    let steps = [(remover, false, removed), (adder, true, added)];
-    for (node, is_adding, what_happened) in steps {
-        for what in goods.iter().cloned() {
-            let request = match is_adding {
-                true => Request::Add(what),
-                false => Request::Remove(what),
-            };
-            ask(sim, node, request);
+    for (node, is_adding, what_happened) in [(remover, false, removed), (adder, true, added)] {
+        let change = [Request::Remove, Request::Add][usize::from(is_adding)];
+        for what in &goods {
+            ask(sim, node, change(what.clone()));
         }
-        if nodes == Nodes::MayCrash {
+        if crashes {
             crash(sim, node);
         }
         sim.run_for(secs(1));
         let (now, lists) = (sim.now(), look(sim));
-        let left = goods.iter().filter(|_| is_adding);
-        let left: BTreeSet<String> = left.cloned().collect();
+        let left = BTreeSet::from_iter(goods.iter().filter(|_| is_adding).cloned());
         for (node, list) in EVERYONE.iter().zip(&lists) {
             assert!(
                 *list == left,
@@ -772,20 +707,27 @@ fn the_list_can_be_cleared(sim: &mut Simulation<Member>, nodes: Nodes) {
 /// The node and element of a change that was not answered, or else of the first request. If a node has forgotten a change
 /// that other nodes have heard of, that shows when it makes the same change again.
 fn most_doubtful(sim: &Simulation<Member>) -> (NodeId, String) {
-    let history = sim.history();
-    let call = history
-        .calls()
-        .min_by_key(|call| call.outcome.response().is_some());
-    match call.map(|call| (call.node, &call.request)) {
-        Some((node, Request::Add(what) | Request::Remove(what))) => (node, what.clone()),
+    match sim.calls().min_by_key(|(.., response)| response.is_some()) {
+        Some((node, Request::Add(what) | Request::Remove(what), _)) => (node, what.clone()),
         _ => (EVERYONE[0], GOODS[0].to_owned()),
+    }
+}
+
+/// A node that crashed during an Add may use its tag again, before it hears of that Add from other nodes. Most runs do without
+/// this new Add, because it can repair other mistakes.
+fn sometimes_add_after_a_crash(sim: &mut Simulation<Member>) {
+    let crashed = sim.calls().rfind(|it| it.2.is_none()).map(|it| it.0);
+    // Systematic runs share their random numbers.
+    let mut random = Random::from_seed(sim.random().below(u64::MAX) ^ sim.messages());
+    if let Some(node) = crashed.filter(|_| random.chance(0.4)) {
+        sim.heal();
+        ask(sim, node, Request::Add("bread".to_owned()));
     }
 }
 
 /// Crashes and restarts a node. It must answer before it can have heard from another node.
 fn crash(sim: &mut Simulation<Member>, node: NodeId) {
-    sim.crash_losing_unsynced(node);
-    sim.restart(node);
+    sim.reboot(node);
     ask(sim, node, Request::List);
 }
 
@@ -808,7 +750,7 @@ fn every_change_reaches_every_node() {
         .schedules(400)
         .check(|sim| {
             all_hold_the_same(sim);
-            the_list_can_be_cleared(sim, Nodes::StayUp);
+            the_list_can_be_cleared(sim, NO_CRASHES);
         });
 }
 
@@ -840,15 +782,29 @@ fn an_add_survives_a_concurrent_remove_across_a_partition() {
         });
 }
 
-/// Checks that every list holds these elements. `since` says when the second for that began.
-fn every_list_holds(sim: &mut Simulation<Member>, elements: &[String], since: &str) {
-    for (node, list) in EVERYONE.iter().zip(look(sim)) {
-        if let Some(what) = elements.iter().find(|what| !list.contains(*what)) {
-            panic!(
-                "Expected {what:?} on the list of {node} a second after {since}; it is missing."
-            );
-        }
+/// The specification requires an add on every list from just after a second without faults.
+fn changes_have_spread(sim: &mut Simulation<Member>) {
+    sim.run_for(Duration::from_micros(1));
+    look(sim);
+    // A list is judged once it is certain that no fault began at the same moment.
+    sim.run_for(Duration::from_micros(1));
+    sim.check_promises();
+}
+
+fn load_causes_no_flood(sim: &mut Simulation<Member>) {
+    let before = sim.messages();
+    for number in 0..OFTEN {
+        let change = [Request::Add, Request::Remove][number / NODES % 2];
+        ask(sim, EVERYONE[number % NODES], change(GOODS[0].to_owned()));
+        sim.run_for(secs(1) / OFTEN as u32);
     }
+    let sent = sim.messages() - before;
+    assert_kept!(
+        LIMIT,
+        sent <= MESSAGES_PER_SECOND,
+        "Expected at most {MESSAGES_PER_SECOND} messages in a second in which clients requested {OFTEN} changes; the nodes \
+         sent {sent}."
+    );
 }
 
 /// Every node gets requests more often than it may send messages. That must not put off its messages.
@@ -864,29 +820,20 @@ fn changes_spread_under_load(sim: &mut Simulation<Member>) {
         look(sim);
         sim.run_for(ms(8));
     }
-    every_list_holds(
-        sim,
-        &elements,
-        "it was added, even though clients keep sending requests",
-    );
+    changes_have_spread(sim);
 }
 
 /// A node misses more changes than a byte can count.
 fn many_changes_outlast_a_partition(sim: &mut Simulation<Member>) {
     let [n0, n1, n2] = EVERYONE;
-    let elements: Vec<String> = (0..260).map(|number| number.to_string()).collect();
     sim.partition(&[n0], &[n1, n2]);
-    for what in &elements {
-        ask(sim, n0, Request::Add(what.clone()));
+    for number in 0..260 {
+        ask(sim, n0, Request::Add(number.to_string()));
     }
     sim.run_for(ms(200));
     sim.mend();
     sim.run_for(secs(1));
-    every_list_holds(
-        sim,
-        &elements,
-        "the end of the partition during which it was added",
-    );
+    changes_have_spread(sim);
 }
 
 #[test]
@@ -895,20 +842,9 @@ fn nodes_stay_within_the_message_limit_under_load() {
         .promise("however many requests clients send, nodes stay within the message limit, and changes reach every node in time")
         .check(|sim| {
             sim.run_for(secs(1));
-            let before = sim.messages();
-            for number in 0..OFTEN {
-                let change = [Request::Add, Request::Remove][number / NODES % 2];
-                ask(sim, EVERYONE[number % NODES], change(GOODS[0].to_owned()));
-                sim.run_for(secs(1) / OFTEN as u32);
-            }
-            let sent = sim.messages() - before;
-            assert!(
-                sent <= MESSAGES_PER_SECOND,
-                "Expected at most {MESSAGES_PER_SECOND} messages in a second in which clients requested {OFTEN} changes; \
-                 the nodes sent {sent}."
-            );
+            load_causes_no_flood(sim);
             all_hold_the_same(sim);
-            the_list_can_be_cleared(sim, Nodes::MayCrash);
+            the_list_can_be_cleared(sim, WITH_CRASHES);
             changes_spread_under_load(sim);
             many_changes_outlast_a_partition(sim);
         });
@@ -932,12 +868,13 @@ fn acknowledged_changes_survive_a_crash() {
         .schedules(800)
         .detours(detours())
         .check(|sim| {
+            sometimes_add_after_a_crash(sim);
             all_hold_the_same(sim);
             // The crashed node has forgotten what it had only heard from other nodes. That must reach it again.
             let (asked, _) = most_doubtful(sim);
             crash(sim, EVERYONE[(asked.index() + 1) % NODES]);
             all_hold_the_same(sim);
-            the_list_can_be_cleared(sim, Nodes::MayCrash);
+            the_list_can_be_cleared(sim, WITH_CRASHES);
         });
 }
 
@@ -975,13 +912,13 @@ fn last_check(sim: &mut Simulation<Member>) {
     let random = &mut sim.random();
     // No node has had the time to hear again what it lost in a crash.
     look(sim);
+    sometimes_add_after_a_crash(sim);
     all_hold_the_same(sim);
     match random.below(3) {
         0 => {
             crash(sim, *random.pick(&EVERYONE));
             all_hold_the_same(sim);
         }
-        1 => the_list_can_be_cleared(sim, Nodes::MayCrash),
-        _ => the_list_can_be_cleared(sim, Nodes::StayUp),
+        other => the_list_can_be_cleared(sim, other == 1),
     }
 }
