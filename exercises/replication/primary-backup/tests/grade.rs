@@ -1,13 +1,16 @@
 //! How primary-backup is graded. The suite sees what clients ask and what nodes answer, never a message between nodes, so
 //! any design that keeps the promises passes.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
+use std::ops::Range;
 use std::time::Duration;
 
 use primary_backup::api::{Request, Response};
 use primary_backup::{PRIMARY, Replica};
+use simulator::history::History;
 use simulator::{
-    Detours, Faults, NodeId, Random, Scenario, Simulation, Time, Workload, ms, scenario, secs,
+    Blame, Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Simulation,
+    Specification, Time, Workload, ms, secs, specification,
 };
 
 const BACKUPS: [NodeId; 2] = [NodeId::new(1), NodeId::new(2)];
@@ -20,15 +23,55 @@ const MANY: usize = 300;
 const NAMES: [&str; 5] = ["number", "version", "value", "key", "n"];
 const MARKS: [&str; 6] = [".", ":", "/", "-", "_", " of "];
 
-fn replicas() -> Scenario<Replica> {
+type Sim = Simulation<Replica>;
+
+/// The promises about answers. A primary that never sends a write again can keep these.
+fn basics() -> Specification<Replica> {
     assert_eq!(PRIMARY, NodeId::new(0));
-    scenario(Replica::new)
-        .client_patience(secs(20))
-        // The workloads say how far apart operations are.
-        .spacing(Duration::ZERO)
-        .witness("a write was acknowledged", |sim| {
-            writes(sim).iter().any(|write| write.acknowledged.is_some())
-        })
+    let at_once = Deadline::new("every node answers a `Get` at once", Duration::ZERO)
+        .only(|request| matches!(request, Request::Get { .. }));
+    specification(Replica::new)
+        .requests(|g| (g.node() == PRIMARY).then(|| put(format!("k{}", g.key()), g.value())))
+        .reads(get_an_earlier_key)
+        .success(|response| *response == Response::Stored)
+        .max_requests(MANY)
+        .faults(all_faults())
+        .safety(every_read_was_fresh)
+        .deadline(at_once.despite_faults())
+}
+
+fn contract() -> Specification<Replica> {
+    basics()
+        .deadline(Deadline::new("every write is answered in time", secs(1)))
+        .eventually(secs(1), all_copies_agree)
+}
+
+fn all_faults() -> Faults {
+    message_faults(0.1, ms(20)..ms(200))
+        .partitions(1)
+        .one_way_partitions(1)
+        .crashes_of(2, BACKUPS)
+        .lose_unsynced()
+}
+
+fn message_faults(duplication: f64, delay: Range<Duration>) -> Faults {
+    let faults = Faults::none().loss(0.1);
+    faults.duplication(duplication).delay(delay)
+}
+
+fn put(key: impl ToString, value: u64) -> Request {
+    let key = key.to_string();
+    Request::Put { key, value }
+}
+
+fn get_an_earlier_key(g: &mut Generator<Replica>) -> Option<Request> {
+    let (Request::Put { key, .. } | Request::Get { key }) = g.retry()?.clone();
+    Some(Request::Get { key })
+}
+
+fn replicas(scenario: Scenario<Replica>) -> Scenario<Replica> {
+    // The workloads say how far apart operations are.
+    scenario.client_patience(secs(20)).spacing(Duration::ZERO)
 }
 
 /// Two clients that write to the primary, each under a key of its own, and read from any node. A client waits for each
@@ -99,25 +142,24 @@ fn values(w: &mut Workload<Request>) -> Vec<u64> {
 
 /// A write, as its client saw it.
 struct Write {
-    key: String,
     value: u64,
     called: Time,
     acknowledged: Option<Time>,
 }
 
-/// All writes, in the order in which the primary received them.
-fn writes(sim: &Simulation<Replica>) -> Vec<Write> {
-    let history = sim.history();
-    let write = |call: &simulator::history::CallRecord<Request, Response>| match &call.request {
-        Request::Put { key, value } => Some(Write {
-            key: key.clone(),
-            value: *value,
-            called: call.called,
-            acknowledged: call.outcome.answered_at(),
-        }),
-        Request::Get { .. } => None,
-    };
-    history.calls().filter_map(write).collect()
+/// The writes to each key, in the order in which the primary received them.
+fn writes(history: &History<Request, Response>) -> BTreeMap<&str, Vec<Write>> {
+    let mut writes = BTreeMap::<&str, Vec<Write>>::new();
+    for call in history.calls() {
+        if let Request::Put { key, value } = &call.request {
+            writes.entry(key).or_default().push(Write {
+                value: *value,
+                called: call.called,
+                acknowledged: call.outcome.answered_at(),
+            });
+        }
+    }
+    writes
 }
 
 /// The value in `node`'s answer.
@@ -132,7 +174,7 @@ fn value(node: NodeId, response: Response) -> Option<u64> {
 }
 
 /// What `node` has under `key` now, unless it is down or crashes before it answers.
-fn read(sim: &mut Simulation<Replica>, node: NodeId, key: &str) -> Option<Option<u64>> {
+fn read(sim: &mut Sim, node: NodeId, key: &str) -> Option<Option<u64>> {
     let get = Request::Get {
         key: key.to_owned(),
     };
@@ -145,108 +187,99 @@ fn read(sim: &mut Simulation<Replica>, node: NodeId, key: &str) -> Option<Option
     }
 }
 
-/// The value that a node has under `key` must not be older than a write that was acknowledged by then.
-fn assert_fresh(writes: &[Write], node: NodeId, key: &str, value: Option<u64>, at: Time) {
-    let of_key = || {
-        writes
-            .iter()
-            .filter(|write| write.key == key && write.called <= at)
-    };
-    let source = value.map(|value| {
-        // If it was written more than once, there is no telling which write this is. Assume the newest.
-        let source = of_key().rfind(|write| write.value == value);
-        source.unwrap_or_else(|| {
-            panic!("Expected {node} to have only values that clients wrote; it has {key}={value} at {at}.")
-        })
-    });
+/// The value that a node has under `key` must not be older than a write to it that was acknowledged by then.
+fn check_fresh(
+    writes: &[Write],
+    node: NodeId,
+    key: &str,
+    value: Option<u64>,
+    at: Time,
+) -> Result<(), String> {
+    let writes = &writes[..writes.partition_point(|write| write.called <= at)];
+    // If it was written more than once, there is no telling which write this is. Assume the newest.
+    let source = writes.iter().rfind(|write| Some(write.value) == value);
     // Two writes that reached the primary at the same time may have arrived in either order.
-    let newer = |write: &&Write| source.is_none_or(|source| source.called < write.called);
-    let acknowledged = |write: &Write| {
-        write
-            .acknowledged
-            .filter(|acknowledged| *acknowledged <= at)
-    };
-    let mut missed = of_key()
-        .filter(newer)
-        .filter_map(|write| Some((write.value, acknowledged(write)?)));
-    if let Some((missing, since)) = missed.next_back() {
-        match source {
-            Some(Write { value, .. }) => {
-                panic!(
-                    "Expected {node} to have {key}={missing} or a newer value at {at}, because that write was acknowledged \
-                     at {since}; it has the older {key}={value}."
-                )
-            }
-            None => panic!(
-                "Expected {node} to have a value under `{key}` at {at}, because {key}={missing} was acknowledged at \
-                 {since}; it has nothing."
-            ),
-        }
+    let is_newer = |write: &&Write| source.is_none_or(|source| source.called < write.called);
+    let mut newer = writes.iter().rev().take_while(is_newer);
+    let missed =
+        newer.find_map(|it| Some((it.value, it.acknowledged.filter(|since| *since <= at)?)));
+    match (value, missed) {
+        (Some(value), _) if source.is_none() => Err(format!(
+            "Expected {node} to have only values that clients wrote; it has {key}={value} at {at}."
+        )),
+        (Some(value), Some((missing, since))) => Err(format!(
+            "Expected {node} to have {key}={missing} or a newer value at {at}, because that write was acknowledged \
+             at {since}; it has the older {key}={value}."
+        )),
+        (None, Some((missing, since))) => Err(format!(
+            "Expected {node} to have a value under `{key}` at {at}, because {key}={missing} was acknowledged at \
+             {since}; it has nothing."
+        )),
+        (_, None) => Ok(()),
     }
 }
 
-/// No client read a value older than a write that was acknowledged by then, and no client had to wait for an answer.
-fn every_read_was_fresh(sim: &mut Simulation<Replica>) {
-    let writes = writes(sim);
-    for call in sim.history().calls() {
-        let Request::Get { key } = &call.request else {
-            continue;
-        };
-        let node = call.node;
-        match call.outcome.response() {
-            Some(response) if call.outcome.answered_at() == Some(call.called) => {
-                assert_fresh(&writes, node, key, value(node, *response), call.called);
-            }
-            Some(_) => panic!("Expected {node} to answer a `Get` at once; it did not."),
-            // It may have crashed before it answered. Then it has to answer now.
-            None => {
-                read(sim, node, key);
+/// No client read a value older than a write that was acknowledged by then.
+fn every_read_was_fresh(sim: &Sim) {
+    let history = sim.history();
+    let writes = writes(&history);
+    for (call, response, _) in history.answered() {
+        if let Request::Get { key } = &call.request {
+            let writes = writes.get(key.as_str()).map_or(&[][..], Vec::as_slice);
+            let value = value(call.node, *response);
+            if let Err(text) = check_fresh(writes, call.node, key, value, call.called) {
+                panic!("{}", Blame::wrong_answer(call).attach_to(text));
             }
         }
     }
-}
-
-/// The keys that clients wrote.
-fn keys(sim: &Simulation<Replica>) -> BTreeSet<String> {
-    writes(sim).into_iter().map(|write| write.key).collect()
 }
 
 /// Every node that is up has every acknowledged write now, or a newer one.
-fn every_copy_is_fresh(sim: &mut Simulation<Replica>) {
-    let writes = writes(sim);
-    for key in keys(sim) {
+fn every_copy_is_fresh(sim: &mut Sim) {
+    for (key, writes) in writes(&sim.history()) {
         for node in NODES {
-            if let Some(value) = read(sim, node, &key) {
-                assert_fresh(&writes, node, &key, value, sim.now());
+            if let Some(value) = read(sim, node, key)
+                && let Err(text) = check_fresh(&writes, node, key, value, sim.now())
+            {
+                panic!("{text}");
             }
         }
     }
 }
 
 /// All nodes have the same values now.
-fn every_copy_is_the_same(sim: &mut Simulation<Replica>) {
-    let in_words = |value: Option<Option<u64>>| {
-        value
-            .flatten()
-            .map_or("nothing".to_owned(), |value| value.to_string())
-    };
-    for key in keys(sim) {
-        let primary = read(sim, PRIMARY, &key);
+fn every_copy_is_the_same(sim: &mut Sim) {
+    let in_words = |value: Option<u64>| value.map_or("nothing".to_owned(), |it| it.to_string());
+    for key in writes(&sim.history()).into_keys() {
+        let primary = read(sim, PRIMARY, key).flatten();
         for backup in BACKUPS {
-            let copy = read(sim, backup, &key);
-            let (one, other) = (in_words(copy), in_words(primary));
+            let copy = read(sim, backup, key).flatten();
             assert!(
                 copy == primary,
-                "Expected {backup} to have {other} under `{key}`, like {PRIMARY}; it has {one}."
+                "Expected {backup} to have {} under `{key}`, like {PRIMARY}; it has {}.",
+                in_words(primary),
+                in_words(copy)
             );
         }
     }
 }
 
+/// All nodes have the last values written, and the backups have them on their disks.
+fn all_copies_agree(sim: &mut Sim) {
+    // After a detour, clients go on with their writes.
+    sim.await_answers();
+    every_copy_is_fresh(sim);
+    every_copy_is_the_same(sim);
+    for backup in BACKUPS {
+        sim.reboot(backup);
+    }
+    every_copy_is_the_same(sim);
+}
+
 /// If nothing goes wrong, a write takes one message to each backup and one back. Twice as many are allowed.
-fn no_message_is_wasted(sim: &mut Simulation<Replica>) {
-    let (writes, messages) = (writes(sim).len() as u64, sim.messages());
-    let enough = 8 * writes;
+fn no_message_is_wasted(sim: &mut Sim) {
+    let writes = writes(&sim.history()).values().flatten().count() as u64;
+    let (enough, messages) = (8 * writes, sim.messages());
     assert!(
         messages <= enough,
         "Expected at most {enough} messages for the writes so far; nodes sent {messages}."
@@ -254,12 +287,11 @@ fn no_message_is_wasted(sim: &mut Simulation<Replica>) {
 }
 
 /// A waiting write costs few messages, whether the primary sends it again to one backup or to both.
-fn waiting_costs_little(sim: &mut Simulation<Replica>) {
+fn waiting_costs_little(sim: &mut Sim) {
     const ENOUGH: u64 = 200;
     let before = sim.messages();
-    let (key, value) = ("x".to_owned(), 0);
     sim.crash(BACKUPS[0]);
-    sim.request(PRIMARY, Request::Put { key, value });
+    sim.request(PRIMARY, put("x", 0));
     sim.run_for(secs(1));
     let messages = sim.messages() - before;
     assert!(
@@ -270,10 +302,10 @@ fn waiting_costs_little(sim: &mut Simulation<Replica>) {
 
 /// For this long, looks at a backup whenever it has just restarted, before the primary can have resent what the backup
 /// lost in the crash.
-fn every_copy_is_fresh_after_a_restart(sim: &mut Simulation<Replica>, within: Duration) {
+fn every_copy_is_fresh_after_a_restart(sim: &mut Sim, within: Duration) {
     let end = sim.now() + within;
-    let left = |sim: &Simulation<Replica>| end.since(sim.now());
-    let is_down = |sim: &Simulation<Replica>| BACKUPS.iter().any(|backup| !sim.is_up(*backup));
+    let left = |sim: &Sim| end.since(sim.now());
+    let is_down = |sim: &Sim| BACKUPS.iter().any(|backup| !sim.is_up(*backup));
     while sim.run_until(is_down, left(sim)).is_ok()
         && sim.run_until(|sim| !is_down(sim), left(sim)).is_ok()
     {
@@ -281,22 +313,14 @@ fn every_copy_is_fresh_after_a_restart(sim: &mut Simulation<Replica>, within: Du
     }
 }
 
-/// Every write must be acknowledged: no matter how many messages are lost, sooner or later one gets through.
-fn every_write_is_acknowledged(sim: &mut Simulation<Replica>) {
+/// For early stages: it has simpler words than the deadline.
+fn every_write_is_acknowledged(sim: &mut Sim) {
     sim.heal();
     sim.run_for(secs(1));
-    writes_are_acknowledged(sim, sim.now());
-}
-
-/// All faults ended a second ago. The writes that had reached the primary by `until` must be acknowledged.
-fn writes_are_acknowledged(sim: &Simulation<Replica>, until: Time) {
-    let writes = writes(sim);
-    let unanswered = writes
-        .iter()
-        .filter(|write| write.called <= until && write.acknowledged.is_none());
-    let unanswered: Vec<String> = unanswered
-        .map(|write| format!("{}={}", write.key, write.value))
-        .collect();
+    let unanswered = Vec::from_iter(sim.calls().filter_map(|call| match call {
+        (_, Request::Put { key, value }, None) => Some(format!("{key}={value}")),
+        _ => None,
+    }));
     assert!(
         unanswered.is_empty(),
         "Expected {PRIMARY} to acknowledge every write within 1 s after all faults ended; it did not acknowledge {}.",
@@ -306,7 +330,7 @@ fn writes_are_acknowledged(sim: &Simulation<Replica>, until: Time) {
 
 #[test]
 fn a_write_reaches_every_copy() {
-    replicas()
+    replicas(contract().scenario())
         .promise(
             "on a network that works, every write is acknowledged, and can be read from every node",
         )
@@ -325,25 +349,18 @@ fn a_write_reaches_every_copy() {
 
 #[test]
 fn an_acknowledged_write_is_on_every_node() {
-    replicas()
+    let faults = Faults::none().loss(0.2).partitions(1);
+    replicas(basics().scenario())
         .promise("when a write is acknowledged, every node has it")
         .workload(each_its_own_key)
-        .faults(
-            Faults::none()
-                .loss(0.2)
-                .partitions(1)
-                .partition_for(ms(50)..secs(3)),
-        )
+        .faults(faults.partition_for(ms(50)..secs(3)))
         .operations(2, 6)
-        .check(|sim| {
-            every_copy_is_fresh(sim);
-            every_read_was_fresh(sim);
-        });
+        .check(every_copy_is_fresh);
 }
 
 #[test]
 fn a_write_survives_lost_messages() {
-    replicas()
+    replicas(contract().scenario())
         .promise("even if messages are lost, every write is eventually acknowledged, and every node has it")
         .workload(each_its_own_key)
         .faults(Faults::none().loss(0.25))
@@ -356,15 +373,10 @@ fn a_write_survives_lost_messages() {
 
 #[test]
 fn late_messages_change_nothing() {
-    replicas()
+    replicas(basics().scenario())
         .promise("a late or duplicated message never leaves a node with an older value")
         .workload(all_the_same_keys)
-        .faults(
-            Faults::none()
-                .loss(0.1)
-                .duplication(0.2)
-                .delay(ms(20)..ms(400)),
-        )
+        .faults(message_faults(0.2, ms(20)..ms(400)))
         .operations(2, 8)
         .seeds(2_000)
         .check(|sim| {
@@ -377,35 +389,32 @@ fn late_messages_change_nothing() {
 
 #[test]
 fn acknowledged_writes_survive_a_crash() {
-    replicas()
+    let crashes = Faults::none().crashes_of(2, BACKUPS).lose_unsynced();
+    replicas(contract().scenario())
         .promise("a backup that restarts after a crash has every acknowledged write")
         .workload(each_its_own_key)
         .faults(
-            Faults::none()
+            message_faults(0.3, ms(0)..ms(4))
                 .crashes_of(2, BACKUPS)
                 .down_for(ms(5)..ms(1_500))
-                .lose_unsynced()
-                .loss(0.1)
-                .duplication(0.3)
-                .delay(ms(0)..ms(4)),
+                .lose_unsynced(),
         )
         .operations(1, 6)
         .seeds(1_500)
+        .detours(Detours::new(crashes, writes_outlast_an_outage).runs(120))
         .check(|sim| {
             every_copy_is_fresh_after_a_restart(sim, secs(2));
             every_copy_is_fresh(sim);
-            every_read_was_fresh(sim);
         });
 }
 
 #[test]
 fn an_overtaken_write_stays_old() {
-    replicas()
+    replicas(basics().scenario())
         .promise("a backup knows that a write is old, even if a value was written twice or the backup has restarted")
         .workload(|w| {
             for (client, value) in [1, 2, 1].into_iter().enumerate() {
-                let key = "x".to_owned();
-                w.ask(client, PRIMARY, Request::Put { key, value });
+                w.ask(client, PRIMARY, put("x", value));
                 w.wait(ms(3));
             }
         })
@@ -424,7 +433,7 @@ fn an_overtaken_write_stays_old() {
 
 #[test]
 fn similar_keys_stay_apart() {
-    replicas()
+    replicas(basics().scenario())
         .promise("a restarted backup has the value of every key, however similar the keys are")
         .workload(|w| {
             let pairs = NAMES.iter().flat_map(|name| MARKS.map(|mark| (name, mark)));
@@ -437,52 +446,31 @@ fn similar_keys_stay_apart() {
         .schedules(0)
         .seeds(1)
         .check(|sim| {
-            sim.crash_losing_unsynced(BACKUPS[0]);
-            sim.restart(BACKUPS[0]);
+            sim.reboot(BACKUPS[0]);
             every_copy_is_fresh(sim);
         });
 }
 
 #[test]
 fn all_copies_agree_once_all_faults_are_over() {
-    let faults = Faults::none()
-        .loss(0.1)
-        .duplication(0.1)
-        .delay(ms(20)..ms(200))
-        .partitions(1)
-        .crashes_of(1, BACKUPS)
-        .lose_unsynced();
-    replicas()
+    replicas(contract().standard())
         .promise("once all faults are over, all nodes have the same values: the last ones written")
         .workload(few_or_many_keys)
-        .faults(faults)
         .operations(2, 8)
         .many_operations(MANY)
+        .schedules(1_500)
         .detours(detours())
-        .check(|sim| {
-            every_write_is_acknowledged(sim);
-            every_copy_is_fresh(sim);
-            every_copy_is_the_same(sim);
-            // They must stay the same after a crash.
-            for backup in BACKUPS {
-                sim.crash_losing_unsynced(backup);
-                sim.restart(backup);
-            }
-            every_copy_is_the_same(sim);
-        });
+        .check(Sim::recover);
 }
 
-/// Detours with every fault that the contract allows.
 fn detours() -> Detours<Replica> {
-    let faults = Faults::none()
-        .loss(0.1)
-        .duplication(0.1)
-        .delay(ms(1)..ms(60))
-        .partitions(1)
-        .one_way_partitions(1)
-        .crashes_of(2, BACKUPS)
-        .lose_unsynced();
-    Detours::new(faults, last_check)
+    let check = |sim: &mut Sim| {
+        // The primary has had no time to resend what a backup lost in a crash.
+        sim.run_for(Duration::ZERO);
+        every_copy_is_fresh(sim);
+        sim.recover();
+    };
+    Detours::new(all_faults(), check)
         .promise("whatever goes wrong, no acknowledged write is undone, and all nodes have the same values a second later")
         .requests(|random, node, number| {
             let key = random.pick(&["x", "x", "x", "y", "X"]).to_string();
@@ -490,8 +478,8 @@ fn detours() -> Detours<Replica> {
             let value = 1_000 + number as u64;
             Some(match random.below(4) {
                 // No later write hides what became of a write with a key of its own.
-                0 if node == PRIMARY => Request::Put { key: number.to_string(), value },
-                1 | 2 if node == PRIMARY => Request::Put { key, value },
+                0 if node == PRIMARY => put(number, value),
+                1 | 2 if node == PRIMARY => put(key, value),
                 _ => Request::Get { key },
             })
         })
@@ -499,69 +487,36 @@ fn detours() -> Detours<Replica> {
         .many_operations(MANY)
 }
 
-fn last_check(sim: &mut Simulation<Replica>) {
-    let random = &mut sim.random();
-    // The primary has had no time to resend what a backup lost in a crash.
-    sim.run_for(Duration::ZERO);
-    every_read_was_fresh(sim);
-    every_copy_is_fresh(sim);
-    all_catch_up(sim);
-    if random.chance(0.2) {
-        writes_outlast_an_outage(sim, random);
-    }
-    if random.chance(0.015) {
-        // More writes than three digits or a small log can hold, before the backups read their disks.
-        for value in 20_000..21_100 {
-            let key = "x".to_owned();
-            let _ = sim.ask(PRIMARY, Request::Put { key, value }, secs(1));
-        }
-    }
-    for backup in BACKUPS {
-        sim.crash_losing_unsynced(backup);
-        sim.restart(backup);
-    }
-    every_copy_is_the_same(sim);
-}
-
-/// All faults have just ended. A second later, every write so far is acknowledged, and all nodes have the same values.
-fn all_catch_up(sim: &mut Simulation<Replica>) {
-    let since = sim.now();
-    sim.run_for(secs(1));
-    writes_are_acknowledged(sim, since);
-    if writes(sim).iter().any(|write| write.acknowledged.is_none()) {
-        // A client that got a late answer has gone on with its next write.
-        every_write_is_acknowledged(sim);
-    }
-    every_copy_is_fresh(sim);
-    every_copy_is_the_same(sim);
-}
-
 /// A backup misses many writes, or is away for long. Both at once would take too many messages.
-fn writes_outlast_an_outage(sim: &mut Simulation<Replica>, random: &mut Random) {
+fn writes_outlast_an_outage(sim: &mut Sim) {
+    sim.run_for(secs(1));
+    let random = &mut sim.random();
     let backup = *random.pick(&BACKUPS);
     match random.below(3) {
         0 => sim.crash_losing_unsynced(backup),
         1 => sim.cut(&[PRIMARY], &[backup]),
         _ => sim.cut(&[backup], &[PRIMARY]),
     }
-    let count = if random.chance(0.06) {
-        300
-    } else {
-        *random.pick(&[1, 1, 2, 20])
-    };
+    let few = *random.pick(&[1, 1, 2, 20]);
+    let count = if random.chance(0.06) { 300 } else { few };
     for number in 0..count {
-        let (key, value) = (format!("k{}", number % 280), 10_000 + number);
-        sim.request(PRIMARY, Request::Put { key, value });
+        sim.request(PRIMARY, put(format!("k{}", number % 280), 10_000 + number));
         sim.run_for(Duration::from_micros(100));
     }
     sim.run_for(ms(random.below(6_000 / count)));
     if count == 1 && random.chance(0.15) {
         // Longer than a primary may want to keep things for a backup.
         sim.run_for(secs(90));
-        let (key, value) = ("x".to_owned(), 15_000);
-        sim.request(PRIMARY, Request::Put { key, value });
+        sim.request(PRIMARY, put("x", 15_000));
         sim.run_for(ms(100));
     }
     sim.heal();
-    all_catch_up(sim);
+    sim.run_for(secs(1));
+    if random.chance(0.07) {
+        // More writes than three digits or a small log can hold, before the backups read their disks.
+        for value in 20_000..21_100 {
+            let _ = sim.ask(PRIMARY, put("x", value), secs(1));
+        }
+    }
+    all_copies_agree(sim);
 }
