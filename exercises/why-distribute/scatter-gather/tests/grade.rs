@@ -4,20 +4,13 @@
 use scatter_gather::api::{LIMIT, Lines, Request, Response, Text, Words, Worker};
 use scatter_gather::{COORDINATOR, Machine};
 use simulator::{
-    Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Simulation, Specification,
-    Time, Workload, assert_kept, in_words, ms, secs, specification,
+    Blame, Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Simulation,
+    Specification, Time, Workload, assert_kept, broken, in_words, ms, secs, specification,
 };
 
 const WORKERS: [NodeId; 3] = [NodeId::new(1), NodeId::new(2), NodeId::new(3)];
-const THREE_WORKERS: &[&str] = &["coordinator", "worker-1", "worker-2", "worker-3"];
-const FIVE_WORKERS: &[&str] = &[
-    "coordinator",
-    "worker-1",
-    "worker-2",
-    "worker-3",
-    "worker-4",
-    "worker-5",
-];
+const SPREAD: &str =
+    "each worker counts a part of the lines, and none counts more than twice its share";
 
 /// One word per line that occurs in no other line, so it shows how often the line was counted. Two lines are empty.
 const FIRST_WORDS: [&str; 14] = [
@@ -38,16 +31,18 @@ fn text() -> Text {
 type Sim = Simulation<Machine>;
 
 /// The promises about answers. Early stages can be passed with these alone.
-fn basics() -> Specification<Machine> {
+fn basics(workers: usize) -> Specification<Machine> {
     assert_eq!(COORDINATOR, NodeId::new(0));
     let text = text();
     let machine = move |id| match id {
         COORDINATOR => Machine::coordinator(),
         _ => Machine::worker(Worker::new(text.clone())),
     };
+    let names = "coordinator worker-1 worker-2 worker-3 worker-4 worker-5".split(' ');
     let answered = "every count is answered within a second after the last fault";
     specification(machine)
-        .names(THREE_WORKERS)
+        .names(&Vec::from_iter(names.take(1 + workers)))
+        .max_nodes(16)
         .requests(request)
         .clients(12)
         .max_requests(300)
@@ -59,8 +54,8 @@ fn basics() -> Specification<Machine> {
         .eventually(secs(1), |_| ())
 }
 
-fn contract() -> Specification<Machine> {
-    basics()
+fn contract(workers: usize) -> Specification<Machine> {
+    basics(workers)
         .safety(every_worker_had_its_share)
         .safety(no_work_is_repeated)
 }
@@ -117,60 +112,35 @@ fn any_count(random: &mut Random) -> Request {
     Request::Count(Lines { start, end })
 }
 
-/// The lines that a client asks for.
-fn lines(Request::Count(lines): &Request) -> Lines {
-    *lines
-}
-
-fn contains(lines: Lines, line: u64) -> bool {
-    (lines.start..lines.end).contains(&line)
-}
-
 /// Every answer counts each of the lines once, and nothing else.
 fn every_answer_is_right(sim: &Sim) {
     let text = text();
-    for (_, request, response) in sim.calls() {
-        if let Some(Response::Counted(words)) = response {
-            assert_counted_once(lines(request), words, &text.count(lines(request)));
+    for (call, Response::Counted(words), _) in sim.history().answered() {
+        let Request::Count(lines) = call.request;
+        let right = text.count(lines);
+        if *words != right
+            && let Some(difference) = difference(words, &right)
+        {
+            broken!("the answer includes every line once", Blame::wrong_answer(call) =>
+                "Expected the count of lines {lines:?} to {difference}.");
         }
     }
 }
 
-fn assert_counted_once(lines: Lines, words: &Words, right: &Words) {
-    const PROMISE: &str = "the answer includes every line once";
-    if words == right {
-        return;
-    }
-    for (line, first_word) in FIRST_WORDS.iter().enumerate() {
-        if first_word.is_empty() {
-            continue;
-        }
-        let times = words.get(*first_word).copied().unwrap_or(0);
-        let is_asked_for = contains(lines, line as u64);
-        assert_kept!(
-            PROMISE,
-            is_asked_for || times == 0,
-            "Expected the count of lines {lines:?} to leave out line {line}; it includes that line."
-        );
-        assert_kept!(
-            PROMISE,
-            !is_asked_for || times > 0,
-            "Expected the count of lines {lines:?} to include line {line}; that line is missing."
-        );
-        assert_kept!(
-            PROMISE,
-            !is_asked_for || times == 1,
-            "Expected the count of lines {lines:?} to include line {line} once; it includes that line {times} times."
-        );
-    }
-    for word in words.keys().chain(right.keys()) {
-        let [said, occurs] = [words, right].map(|words| words.get(word).copied().unwrap_or(0));
-        assert_kept!(
-            PROMISE,
-            said == occurs,
-            "Expected the count of lines {lines:?} to say {occurs} for `{word}`; it says {said}."
-        );
-    }
+/// Describes the first line that was miscounted, or else the first word.
+fn difference(words: &Words, right: &Words) -> Option<String> {
+    let counts = |word: &str| [words, right].map(|it| it.get(word).copied().unwrap_or(0));
+    let differs = |word: &str| counts(word)[0] != counts(word)[1];
+    let word = words.keys().chain(right.keys()).find(|it| differs(it))?;
+    let Some(line) = FIRST_WORDS.into_iter().position(differs) else {
+        let [said, occurs] = counts(word);
+        return Some(format!("say {occurs} for `{word}`; it says {said}"));
+    };
+    Some(match counts(FIRST_WORDS[line]) {
+        [_, 0] => format!("leave out line {line}; it includes that line"),
+        [0, _] => format!("include line {line}; that line is missing"),
+        [times, _] => format!("include line {line} once; it includes that line {times} times"),
+    })
 }
 
 /// Returns the periods from the start of the run until a message was first lost, late or duplicated, or a link was cut. Each
@@ -205,12 +175,12 @@ fn one_missing_worker_causes_no_delay(sim: &Sim) {
 /// Every count was answered within `LIMIT`, if that applies at the time of its call.
 fn counts_are_on_time(sim: &Sim, applies: impl Fn(Time) -> bool) {
     for call in sim.history().calls() {
+        let Request::Count(lines) = call.request;
         let (called, answered) = (call.called, call.outcome.answered_at());
         assert_kept!(
             "if at most one worker at a time is down or paused, every count is answered in time",
             answered.is_some_and(|at| at - called <= LIMIT) || !applies(called),
-            "Expected the count of lines {:?}, sent at {called}, to be answered within {}; it {} {}.",
-            lines(&call.request),
+            Blame::missed_deadline(call) => "Expected the count of lines {lines:?}, sent at {called}, to be answered within {}; it {} {}.",
             in_words(LIMIT),
             answered.map_or("has no answer after", |_| "took"),
             in_words(answered.unwrap_or(sim.now()) - called)
@@ -231,12 +201,6 @@ fn counted(sim: &Sim, worker: NodeId) -> &[Lines] {
     worker.map_or(&[], Worker::counted)
 }
 
-/// How often this worker has counted this line since it started.
-fn times(sim: &Sim, worker: NodeId, line: u64) -> u64 {
-    let parts = counted(sim, worker).iter();
-    parts.filter(|part| contains(**part, line)).count() as u64
-}
-
 /// On a network that works, the workers that were never missing count a line only as often as clients ask for it.
 fn no_work_is_repeated(sim: &Sim) {
     let periods = while_the_network_worked(sim);
@@ -244,38 +208,25 @@ fn no_work_is_repeated(sim: &Sim) {
         return;
     }
     let mut prompt = sim.others(COORDINATOR);
-    prompt.retain(|worker| {
-        periods
-            .iter()
-            .all(|(.., missing)| !missing.contains(worker))
-    });
+    prompt.retain(|it| periods.iter().all(|(.., missing)| !missing.contains(it)));
     for line in 0..FIRST_WORDS.len() as u64 {
-        let times: u64 = prompt.iter().map(|worker| times(sim, *worker, line)).sum();
-        let asked = sim.calls().filter(|it| contains(lines(it.1), line)).count() as u64;
+        let has_line = |lines: &&Lines| (lines.start..lines.end).contains(&line);
+        let parts = prompt.iter().flat_map(|worker| counted(sim, *worker));
+        let requests = sim.calls().map(|(_, Request::Count(lines), _)| lines);
+        let times = parts.filter(has_line).count();
+        let asked = requests.filter(has_line).count();
         assert_kept!(
             "a line that one worker counts promptly is not given to any other worker",
             times <= asked,
-            "Expected workers that answer promptly to count line {line} at most {}, as often as clients asked for it; they \
-             counted it {}.",
-            often(asked),
-            often(times)
+            "Expected workers that answer promptly to count line {line} at most once per request, {asked} in all; their \
+             total is {times}."
         );
-    }
-}
-
-/// A number of times, in words.
-fn often(times: u64) -> String {
-    match times {
-        1 => "once".to_owned(),
-        _ => format!("{times} times"),
     }
 }
 
 /// If a count had at least as many lines as there are workers, each worker got some of them, and none got too many. Only a run
 /// with one count and no faults shows that.
 fn every_worker_had_its_share(sim: &Sim) {
-    const PROMISE: &str =
-        "each worker counts a part of the lines, and none counts more than twice its share";
     let [(_, Request::Count(lines), Some(_))] = Vec::from_iter(sim.calls())[..] else {
         return;
     };
@@ -289,12 +240,12 @@ fn every_worker_had_its_share(sim: &Sim) {
         let counted: u64 = counted(sim, worker).iter().map(|part| part.count()).sum();
         let name = sim.name(worker);
         assert_kept!(
-            PROMISE,
+            SPREAD,
             counted > 0,
-            "Expected {name} to get a part of lines {lines:?}; it got none."
+            Blame::no_progress(&[worker]) => "Expected {name} to get a part of lines {lines:?}; it got none."
         );
         assert_kept!(
-            PROMISE,
+            SPREAD,
             counted as f64 <= 2.0 * share,
             "Expected {name} to count at most {} of lines {lines:?}, twice its share; it counted {counted}.",
             (2.0 * share).floor()
@@ -304,7 +255,7 @@ fn every_worker_had_its_share(sim: &Sim) {
 
 #[test]
 fn every_line_is_counted_once() {
-    machines(basics().names(FIVE_WORKERS))
+    machines(basics(5))
         .promise("on a network that works, every count is answered, and the answer includes every line once")
         .operations(1, 8)
         .spacing(ms(2))
@@ -315,26 +266,19 @@ fn every_line_is_counted_once() {
 
 #[test]
 fn the_work_is_spread_over_all_workers() {
-    machines(
-        basics()
-            .names(FIVE_WORKERS)
-            .safety(every_worker_had_its_share),
-    )
-    .promise("each worker counts a part of the lines, and none counts more than twice its share")
-    .operations(1, 1)
-    .seeds(100)
-    .check(Sim::recover);
+    machines(basics(5).safety(every_worker_had_its_share))
+        .promise(SPREAD)
+        .operations(1, 1)
+        .seeds(100)
+        .check(Sim::recover);
 }
 
 #[test]
 fn a_crashed_worker_does_not_delay_the_answer() {
-    machines(basics())
+    let faults = Faults::none().crashes_of(3, WORKERS);
+    machines(basics(3))
         .promise("if a worker crashes, others count its lines, and the answer arrives in time")
-        .faults(
-            Faults::none()
-                .crashes_of(3, WORKERS)
-                .down_for(ms(20)..ms(800)),
-        )
+        .faults(faults.down_for(ms(20)..ms(800)))
         .operations(1, 6)
         .spacing(ms(100))
         .check(every_count_is_on_time);
@@ -343,7 +287,7 @@ fn a_crashed_worker_does_not_delay_the_answer() {
 /// This is a script because random crashes seldom hit a worker and then the very worker that takes over its part.
 #[test]
 fn a_count_survives_two_crashes_in_a_row() {
-    basics()
+    basics(3)
         .scenario()
         .operation_is_a("count")
         .promise(
@@ -367,13 +311,10 @@ fn a_count_survives_two_crashes_in_a_row() {
 
 #[test]
 fn a_paused_worker_does_not_delay_the_answer() {
-    machines(basics())
+    let faults = Faults::none().pauses_of(1, WORKERS);
+    machines(basics(3))
         .promise("if a worker is paused, others count its lines, and the answer arrives in time")
-        .faults(
-            Faults::none()
-                .pauses_of(1, WORKERS)
-                .pause_for(ms(10)..secs(2)),
-        )
+        .faults(faults.pause_for(ms(10)..secs(2)))
         // So many that a new count always begins while the first is overdue.
         .operations(1, 80)
         .spacing(ms(16))
@@ -382,17 +323,12 @@ fn a_paused_worker_does_not_delay_the_answer() {
 
 #[test]
 fn late_results_change_nothing() {
-    machines(basics().names(&FIVE_WORKERS[..simulator::or_five(4)]))
+    let faults = Faults::none().loss(0.1).duplication(0.2);
+    machines(basics(simulator::or_five(4) - 1))
         .promise(
             "even if messages are lost, duplicated or late, the answer includes every line once",
         )
-        .faults(
-            Faults::none()
-                .loss(0.1)
-                .duplication(0.2)
-                .delay(ms(10)..ms(200))
-                .pauses_of(1, WORKERS),
-        )
+        .faults(faults.delay(ms(10)..ms(200)).pauses_of(1, WORKERS))
         .state_is_bounded_at([COORDINATOR])
         .operations(1, 6)
         .detours(detours())
@@ -401,23 +337,27 @@ fn late_results_change_nothing() {
 
 #[test]
 fn only_missing_parts_are_counted_again() {
-    const SLOW: NodeId = WORKERS[0];
-    machines(contract())
+    let faults = Faults::none().pauses_of(1, [WORKERS[0]]);
+    contract(3)
+        .faults(faults.pause_for(ms(50)..secs(2)))
+        .max_requests(18)
+        .standard()
+        .operation_is_a("count")
+        .client_patience(secs(20))
+        .workload(counts)
+        .schedules(1_500)
+        .seeds(448)
         .promise("a line that one worker counts promptly is not given to any other worker")
-        .faults(
-            Faults::none()
-                .pauses_of(1, [SLOW])
-                .pause_for(ms(50)..secs(2)),
-        )
         .operations(1, 5)
         .check(every_count_is_on_time);
 }
 
 #[test]
 fn every_promise_holds_whatever_goes_wrong() {
-    contract()
+    contract(5)
         .standard()
-        .names(FIVE_WORKERS)
+        .workload(counts)
+        .state_is_bounded_at([COORDINATOR])
         .operation_is_a("count")
         // With more, a timer for each part would be a message storm during a long partition.
         .operations(1, 3)
@@ -430,7 +370,6 @@ fn detours() -> Detours<Machine> {
     Detours::new(all_faults(), faults_leave_no_trace)
         .promise("whatever went wrong, every count is answered in time, and the answer includes every line once")
         .requests(|random, node, _| (node == COORDINATOR).then(|| any_count(random)))
-        .runs(500)
 }
 
 /// After any faults, any one worker can be missing, however many counts are waiting.
