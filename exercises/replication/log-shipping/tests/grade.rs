@@ -1,13 +1,15 @@
 //! How log-shipping is graded. The suite sees what clients ask and what nodes answer, never a message between nodes, so any
 //! design that keeps the promises passes.
 
+use std::ops::Range;
 use std::time::Duration;
 
 use log_shipping::api::{Change, Request, Response};
 use log_shipping::{LEADER, Replica};
+use simulator::history::CallRecord;
 use simulator::{
-    Deadline, Faults, Generator, NodeId, Scenario, Simulation, Specification, Time, Workload, ms,
-    scenario, secs, specification,
+    Blame, Deadline, Faults, Generator, NodeId, Scenario, Simulation, Specification, Time,
+    Workload, assert_kept, ms, scenario, secs, specification,
 };
 
 const FOLLOWERS: [NodeId; 2] = [NodeId::new(1), NodeId::new(2)];
@@ -19,58 +21,57 @@ const MOST_CHANGES: u64 = 2_000;
 /// allows a design that needs its whole second per attempt to fail dozens of times in a row.
 const READ_PATIENCE: Duration = secs(60);
 
+const SAME_STATES: &str =
+    "a follower shows only what the leader had at the same position, and never goes back";
+const READS_WAIT: &str = "a read for a position is answered as soon as the follower has applied that position, and no earlier";
+
 type Sim = Simulation<Replica>;
 
 fn contract() -> Specification<Replica> {
     assert_eq!(LEADER, NodeId::new(0));
-    let network = Faults::none()
-        .loss(0.1)
-        .duplication(0.1)
-        .delay(ms(1)..ms(60));
-    let at_once = Deadline::new("only a read for a position may wait", Duration::ZERO);
+    let faults = message_faults(0.1, 0.1, ms(1)..ms(60))
+        .partitions(1)
+        .one_way_partitions(1);
+    let at_once = Deadline::new("only a read for a position may wait", Duration::ZERO)
+        .only(|it| !matches!(it, Request::Read { at_least: 1.. }));
+    let catch_up = "without faults, followers catch up within a second";
     specification(Replica::new)
+        .max_nodes(MOST_NODES)
         .requests(request)
         .reads(|_| Some(Request::Read { at_least: 0 }))
         // Checks write, too.
         .max_requests(MOST_CHANGES as usize - 200)
         .clients(64)
         .assuming(reads_are_valid)
-        .faults(
-            network
-                .partitions(1)
-                .one_way_partitions(1)
-                .crashes_of(2, FOLLOWERS)
-                .lose_unsynced(),
-        )
+        .faults(faults.crashes_of(2, FOLLOWERS).lose_unsynced())
         .safety(reads_match_the_log)
-        .safety(no_read_was_answered_too_early)
-        .safety(no_read_was_answered_too_late)
-        .deadline(
-            at_once
-                .despite_faults()
-                .only(|it| !matches!(it, Request::Read { at_least: 1.. })),
-        )
-        .deadline(Deadline::new(
-            "without faults, followers catch up within a second",
-            secs(1),
-        ))
+        .safety(reads_were_answered_on_time)
+        .deadline(at_once.despite_faults())
+        .deadline(Deadline::new(catch_up, secs(1)))
         .eventually(Duration::ZERO, no_lag_is_too_small)
         .eventually(secs(1), followers_have_the_log)
-        .eventually(secs(1), |sim| no_lag_is_left(sim, &FOLLOWERS))
+        .eventually(secs(1), |sim| no_lag_is_left(sim, &sim.others(LEADER)))
+        .eventually(secs(1), |sim| {
+            // Faults can force a design to send more, such as an answer to each duplicate.
+            if sim.healthy_time(Time::ZERO, sim.now()) == sim.now() - Time::ZERO {
+                no_message_is_wasted(sim);
+            }
+        })
+}
+
+fn message_faults(loss: f64, duplication: f64, delay: Range<Duration>) -> Faults {
+    let faults = Faults::none().loss(loss);
+    faults.duplication(duplication).delay(delay)
 }
 
 /// A write at the leader, or a read of a recent write at a follower.
 fn request(g: &mut Generator<Replica>) -> Option<Request> {
     if g.node() == LEADER {
-        let change = *g
-            .random()
-            .pick(&[Change::Set, Change::Add, Change::Add, Change::Add]);
-        return Some(Request::Write(change(g.value())));
+        let kinds = [Change::Set, Change::Add, Change::Add, Change::Add];
+        return Some(Request::Write(g.random().pick(&kinds)(g.value())));
     }
-    let written = g
-        .earlier()
-        .filter(|it| matches!(it, Request::Write(_)))
-        .count();
+    let is_write = |request: &&Request| matches!(request, Request::Write(_));
+    let written = g.earlier().filter(is_write).count();
     let at_least = written.saturating_sub(*g.random().pick(&[0, 0, 1, 2])) as u64;
     Some(Request::Read { at_least })
 }
@@ -89,12 +90,11 @@ fn replicas() -> Scenario<Replica> {
 /// Changes that show how they were applied: a node that misses one, applies one twice or swaps two ends up with a different
 /// number. Now and then there is one that changes nothing, or a great deal.
 fn changes(w: &mut Workload<Request>) -> Vec<Change> {
+    let extremes = [Change::Set(0), Change::Add(0), Change::Add(u64::MAX)];
     (0..w.size() as u64)
         .map(|place| match w.random().below(8) {
             0 | 1 => Change::Set(1_000 * (place + 1)),
-            2 => *w
-                .random()
-                .pick(&[Change::Set(0), Change::Add(0), Change::Add(u64::MAX)]),
+            2 => *w.random().pick(&extremes),
             _ => Change::Add(1 << (place % 60)),
         })
         .collect()
@@ -129,48 +129,46 @@ fn writes_and_reads(apart: Duration) -> impl Fn(&mut Workload<Request>) {
     }
 }
 
-/// The log, according to the leader's answers. Every write must have been answered at once.
-fn log(sim: &Sim) -> Vec<(Time, Change)> {
+/// Fails because a node gave the wrong kind of answer, or none.
+#[track_caller]
+fn unexpected(node: NodeId, expected: &str, answer: Option<Response>) -> ! {
+    match answer {
+        Some(other) => {
+            panic!("Expected {node} to answer {expected}; it answered with `{other:?}`.")
+        }
+        None => panic!("Expected {node} to answer {expected} at once; it did not."),
+    }
+}
+
+/// The log, according to the leader's answers: the position, time and change of each write.
+fn log(sim: &Sim) -> Vec<(u64, Time, Change)> {
     let mut log = Vec::new();
     for call in sim.history().calls() {
-        let Request::Write(change) = call.request else {
-            continue;
-        };
-        match call.outcome.response() {
-            Some(Response::Written { position }) => log.push((*position, call.called, change)),
-            Some(other) => {
-                panic!(
-                    "Expected {LEADER} to answer a write with `Written`; it answered with `{other:?}`."
-                )
+        if let Request::Write(change) = call.request {
+            let is_prompt = call.outcome.answered_at() == Some(call.called);
+            match call.outcome.response().filter(|_| is_prompt) {
+                Some(Response::Written { position }) => log.push((*position, call.called, change)),
+                other => unexpected(LEADER, "a write with `Written`", other.copied()),
             }
-            None => {}
         }
-        assert!(
-            call.outcome.answered_at() == Some(call.called),
-            "Expected {LEADER} to answer the write at {} at once; it did not.",
-            call.called
-        );
     }
     log.sort_by_key(|(position, ..)| *position);
-    for (place, (position, called, _)) in log.iter().enumerate() {
+    for (next, (position, called, _)) in (1..).zip(&log) {
         assert!(
-            *position == place as u64 + 1,
-            "Expected the write at {called} to get position {}, the next one in the log; it got position {position}.",
-            place + 1
+            *position == next,
+            "Expected the write at {called} to get position {next}, the next one in the log; it got position {position}."
         );
     }
     assert!(
         log.is_sorted_by_key(|(_, called, _)| *called),
         "Expected positions in the order in which {LEADER} received the writes; they are in a different order."
     );
-    log.into_iter()
-        .map(|(_, called, change)| (called, change))
-        .collect()
+    log
 }
 
 /// A read, as its client saw it.
 struct Answer {
-    node: NodeId,
+    call: CallRecord<Request, Response>,
     at: Time,
     at_least: u64,
     number: u64,
@@ -179,26 +177,19 @@ struct Answer {
 
 /// All answers to reads, in the order in which they were given.
 fn reads(sim: &Sim) -> Vec<Answer> {
-    let history = sim.history();
     let mut reads = Vec::new();
-    for (call, response, at) in history.answered() {
-        let Request::Read { at_least } = call.request else {
-            continue;
-        };
-        let node = call.node;
-        match *response {
-            Response::Number { number, position } => reads.push(Answer {
-                node,
+    for (call, response, at) in sim.history().answered() {
+        if let Request::Read { at_least } = call.request {
+            let Response::Number { number, position } = *response else {
+                unexpected(call.node, "a read with `Number`", Some(*response))
+            };
+            reads.push(Answer {
+                call: call.clone(),
                 at,
                 at_least,
                 number,
                 position,
-            }),
-            other => {
-                panic!(
-                    "Expected {node} to answer a read with `Number`; it answered with `{other:?}`."
-                )
-            }
+            });
         }
     }
     reads.sort_by_key(|read| read.at);
@@ -207,49 +198,29 @@ fn reads(sim: &Sim) -> Vec<Answer> {
 
 /// Nodes showed only states that the leader had, and never went back.
 fn reads_match_the_log(sim: &Sim) {
-    let log = log(sim);
-    let reads = reads(sim);
+    let (log, reads) = (log(sim), reads(sim));
     let mut numbers = vec![0];
-    for (position, (_, change)) in log.iter().enumerate() {
-        numbers.push(change.apply(numbers[position]));
+    for (place, (.., change)) in log.iter().enumerate() {
+        numbers.push(change.apply(numbers[place]));
     }
-    for Answer {
-        node,
-        at,
-        number,
-        position,
-        ..
-    } in &reads
-    {
-        let known = log.partition_point(|(called, _)| called <= at) as u64;
-        assert!(
-            *position <= known,
+    let mut furthest = [None; MOST_NODES];
+    for read in &reads {
+        let (node, at, number, position) = (read.call.node, read.at, read.number, read.position);
+        let blame = || Blame::wrong_answer(&read.call);
+        let known = log.partition_point(|(_, called, _)| *called <= at) as u64;
+        assert_kept!(SAME_STATES, position <= known, blame() =>
             "Expected {node} to show at most position {known} at {at}, because the log ended there; it shows \
-             position {position}."
-        );
-        let right = numbers[*position as usize];
-        assert!(
-            *number == right,
+             position {position}.");
+        let right = numbers[position as usize];
+        assert_kept!(SAME_STATES, number == right, blame() =>
             "Expected {node} to show {right} at {at}, because the leader had {right} at position {position}; it shows \
-             {number}."
-        );
-    }
-    for node in sim.nodes() {
-        let mut furthest: Option<&Answer> = None;
-        for read in reads.iter().filter(|read| read.node == node) {
-            if let Some(before) = furthest
-                && before.position > read.position
-                && before.at < read.at
-            {
-                panic!(
-                    "Expected {node} to stay at position {} or later, because it showed that one at {}; it shows position \
-                     {} at {}.",
-                    before.position, before.at, read.position, read.at
-                );
-            }
-            if furthest.is_none_or(|before| before.position < read.position) {
-                furthest = Some(read);
-            }
+             {number}.");
+        let before = furthest[node.index()].get_or_insert(read);
+        assert_kept!(SAME_STATES, before.position <= position || before.at == at, blame().and(&before.call) =>
+            "Expected {node} to stay at position {} or later, because it showed that one at {}; it shows position \
+             {position} at {at}.", before.position, before.at);
+        if before.position < position {
+            *before = read;
         }
     }
 }
@@ -264,45 +235,22 @@ fn reads_are_valid(sim: &Sim) -> bool {
     })
 }
 
-/// No read was answered from an earlier position than it asked for.
-fn no_read_was_answered_too_early(sim: &Sim) {
-    for read in reads(sim) {
-        assert!(
-            read.position >= read.at_least,
-            "Expected {} to answer a read for position {} only once it had applied that position; it answered at {} with \
-             position {}.",
-            read.node,
-            read.at_least,
-            read.at,
-            read.position
-        );
-    }
-}
-
-/// Every read was answered as soon as its node had applied enough: no later than when another read showed that it had.
-fn no_read_was_answered_too_late(sim: &Sim) {
-    let history = sim.history();
+/// Every read was answered once its node had applied enough, and no later than when another read showed that it had.
+fn reads_were_answered_on_time(sim: &Sim) {
     let reads = reads(sim);
-    for call in history.calls() {
-        let Request::Read { at_least } = call.request else {
-            continue;
-        };
-        if call.outcome.answered_at() == Some(call.called) {
-            continue;
-        }
-        let shows_enough = |read: &&Answer| read.node == call.node && read.position >= at_least;
-        let shown = match at_least {
-            0 => Some(Time::ZERO),
-            _ => reads.iter().find(shows_enough).map(|read| read.at),
-        };
-        if let Some(shown) = shown {
-            assert!(
-                call.outcome.answered_at() <= Some(shown.max(call.called)),
-                "Expected {} to answer the read for position {at_least} by {}, because it had applied that position; it did \
-                 not.",
-                call.node,
-                shown.max(call.called)
-            );
+    for read in &reads {
+        let (call, node, at_least) = (&read.call, read.call.node, read.at_least);
+        assert_kept!(READS_WAIT, read.position >= at_least, Blame::wrong_answer(call) =>
+            "Expected {node} to answer a read for position {at_least} only once it had applied that position; it answered \
+             at {} with position {}.", read.at, read.position);
+        let shows_enough = |it: &&Answer| it.call.node == node && it.position >= at_least;
+        if read.at > call.called
+            && let Some(shown) = reads.iter().find(shows_enough)
+        {
+            let due = shown.at.max(call.called);
+            assert_kept!(READS_WAIT, read.at <= due, Blame::missed_deadline(call).and(&shown.call) =>
+                "Expected {node} to answer the read for position {at_least} by {due}, because it had applied that position; \
+                 it did not.");
         }
     }
 }
@@ -359,20 +307,11 @@ fn no_read_waits_behind_another(sim: &mut Sim) {
 /// The position of this follower now, unless it is down or crashes before it answers.
 fn position(sim: &mut Sim, follower: NodeId) -> Option<u64> {
     let read = Request::Read { at_least: 0 };
-    match sim
-        .is_up(follower)
-        .then(|| sim.ask(follower, read, Duration::ZERO))
-    {
-        Some(Ok(Response::Number { position, .. })) => Some(position),
-        Some(Ok(other)) => {
-            panic!(
-                "Expected {follower} to answer a read with `Number`; it answered with `{other:?}`."
-            )
-        }
-        Some(Err(_)) if sim.is_up(follower) => {
-            panic!("Expected {follower} to answer a read for position 0 at once; it did not.")
-        }
-        _ => None,
+    let is_up = sim.is_up(follower);
+    match is_up.then(|| sim.ask(follower, read, Duration::ZERO))? {
+        Ok(Response::Number { position, .. }) => Some(position),
+        Err(_) if !sim.is_up(follower) => None,
+        other => unexpected(follower, "a read for position 0 with `Number`", other.ok()),
     }
 }
 
@@ -407,36 +346,34 @@ fn followers_catch_up(sim: &mut Sim) {
 }
 
 fn followers_have_the_log(sim: &mut Sim) {
-    let length = log(sim).len() as u64;
-    for follower in sim.nodes().split_off(1) {
+    have_reached(sim, &sim.others(LEADER), log(sim).len() as u64);
+    reads_match_the_log(sim);
+}
+
+fn have_reached(sim: &mut Sim, followers: &[NodeId], length: u64) {
+    for &follower in followers {
         let position = position(sim, follower).unwrap_or_default();
         assert!(
             position == length,
             "Expected {follower} to reach position {length} within 1 s after all faults ended; it is at position {position}."
         );
     }
-    reads_match_the_log(sim);
 }
 
 /// The lag that the leader reports for a follower now.
 fn lag(sim: &mut Sim, follower: NodeId) -> u64 {
     match sim.ask(LEADER, Request::Lag { follower }, Duration::ZERO) {
         Ok(Response::Lag(lag)) => lag,
-        Ok(other) => {
-            panic!("Expected {LEADER} to answer `Lag` with a lag; it answered with `{other:?}`.")
-        }
-        Err(_) => panic!("Expected {LEADER} to answer `Lag` at once; it did not."),
+        other => unexpected(LEADER, "`Lag` with a lag", other.ok()),
     }
 }
 
 /// The leader must not believe that a follower is further along than it is, even if the follower is down.
 fn no_lag_is_too_small(sim: &mut Sim) {
     let length = log(sim).len() as u64;
-    for follower in FOLLOWERS {
+    for follower in sim.others(LEADER) {
         let lag = lag(sim, follower);
-        if !sim.is_up(follower) {
-            sim.restart(follower);
-        }
+        sim.restart(follower);
         let Some(position) = position(sim, follower) else {
             continue;
         };
@@ -466,7 +403,7 @@ fn no_lag_is_left(sim: &mut Sim, followers: &[NodeId]) {
 }
 
 /// Writes changes to these positions, and leaves them out of the story: there are too many to read.
-fn write_unseen(sim: &mut Sim, positions: std::ops::Range<u64>) {
+fn write_unseen(sim: &mut Sim, positions: Range<u64>) {
     for position in positions {
         let answer = sim.peek(LEADER, Request::Write(Change::Add(1)));
         assert!(
@@ -537,16 +474,12 @@ fn followers_apply_the_log() {
 
 #[test]
 fn a_write_does_not_wait_yet_reaches_every_follower() {
-    replicas().nodes(simulator::or_five(3))
+    let outages = Faults::none().partitions(1).crashes_of(1, FOLLOWERS);
+    replicas()
+        .nodes(simulator::or_five(3))
         .promise("the leader answers a write at once, and eventually every follower has it, even if messages are lost")
         .workload(writes_and_reads(ms(10)))
-        .faults(
-            Faults::none()
-                .loss(0.2)
-                .partitions(1)
-                .partition_for(ms(20)..ms(500))
-                .crashes_of(1, FOLLOWERS),
-        )
+        .faults(outages.partition_for(ms(20)..ms(500)).loss(0.2))
         .operations(1, 8)
         .check(followers_catch_up);
 }
@@ -554,16 +487,9 @@ fn a_write_does_not_wait_yet_reaches_every_follower() {
 #[test]
 fn followers_show_only_states_the_leader_had() {
     replicas()
-        .promise(
-            "a follower shows only what the leader had at the same position, and never goes back",
-        )
+        .promise(SAME_STATES)
         .workload(writes_and_reads(ms(10)))
-        .faults(
-            Faults::none()
-                .loss(0.1)
-                .duplication(0.2)
-                .delay(ms(2)..ms(80)),
-        )
+        .faults(message_faults(0.1, 0.2, ms(2)..ms(80)))
         .operations(2, 8)
         .check(|sim| {
             sometimes_a_follower_falls_far_behind(sim);
@@ -576,18 +502,13 @@ fn followers_show_only_states_the_leader_had() {
 
 #[test]
 fn a_restarted_follower_resumes_where_it_stopped() {
+    let crashes = Faults::none().crashes_of(2, FOLLOWERS).lose_unsynced();
     replicas()
         .promise(
             "a restarted follower still has every position it has shown, and neither skips nor repeats a change",
         )
         .workload(writes_and_reads(ms(1)))
-        .faults(
-            Faults::none()
-                .crashes_of(2, FOLLOWERS)
-                .down_for(ms(5)..ms(200))
-                .lose_unsynced()
-                .loss(0.05),
-        )
+        .faults(crashes.down_for(ms(5)..ms(200)).loss(0.05))
         .operations(2, 8)
         .many_operations(300)
         .seeds(3_000)
@@ -600,16 +521,16 @@ fn a_restarted_follower_resumes_where_it_stopped() {
 #[test]
 fn a_read_waits_for_its_position() {
     replicas()
-        .promise("a read for a position is answered as soon as the follower has applied that position, and no earlier")
+        .promise(READS_WAIT)
         .workload(writes_and_reads(ms(3)))
         .faults(Faults::none().loss(0.2).delay(ms(2)..ms(60)))
         .operations(2, 8)
         .client_patience(READ_PATIENCE)
         .check(|sim| {
-sim.check_promises();
+            sim.check_promises();
             sometimes_a_follower_falls_far_behind(sim);
             followers_catch_up(sim);
-sim.await_answers();
+            sim.await_answers();
             a_waiting_read_is_answered_promptly(sim);
             no_read_waits_behind_another(sim);
         });
@@ -623,10 +544,7 @@ fn the_lag_is_never_too_small() {
         )
         .workload(writes_and_reads(ms(10)))
         .faults(
-            Faults::none()
-                .loss(0.15)
-                .duplication(0.1)
-                .delay(ms(2)..ms(60))
+            message_faults(0.15, 0.1, ms(2)..ms(60))
                 .crashes_of(1, FOLLOWERS)
                 .down_for(ms(2)..ms(30))
                 .lose_unsynced(),
@@ -650,7 +568,7 @@ fn followers_catch_up_after_a_long_partition() {
         .nodes(MOST_NODES)
         .promise("followers cut off for ten minutes get every change they missed, and the leader knows how many that is")
         .check(|sim| {
-        sim.isolate(LEADER);
+            sim.isolate(LEADER);
             // Only the first and the last, because every question to a follower is a row in the story.
             let followers = [FOLLOWERS[0], NodeId::new(MOST_NODES - 1)];
             write_unseen(sim, 1..3);
@@ -666,14 +584,7 @@ fn followers_catch_up_after_a_long_partition() {
             sim.run_for(ms(100));
             sim.mend();
             sim.run_for(secs(1));
-            for follower in followers {
-                let position = position(sim, follower).unwrap_or_default();
-                assert!(
-                    position == MOST_CHANGES,
-                    "Expected {follower} to reach position {MOST_CHANGES} within 1 s after all faults ended; it is at \
-                     position {position}."
-                );
-            }
+            have_reached(sim, &followers, MOST_CHANGES);
             no_lag_is_left(sim, &followers);
         });
 }
