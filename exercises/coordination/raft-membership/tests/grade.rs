@@ -6,19 +6,18 @@ use raft_membership::api::Request::{Add, Remove};
 use raft_membership::api::{self, FIRST_MEMBERS, MOST_KEPT, Request, Response, Role};
 use simulator::{
     Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Simulation, Specification,
-    assert_kept, ms, secs, specification,
+    Time, ms, secs, specification,
 };
 
 #[allow(dead_code)]
 #[path = "../../raft-log/tests/cluster/mod.rs"]
 mod cluster;
 mod operator;
+mod promises;
 
 use cluster::{SOON, WARM_UP, assert_one_store, await_message, list, put, statuses, without};
-use operator::{
-    ALL, FINISHES, N0, N3, N4, Operator, after, answers_fit, changes_have_one_order, except,
-    is_change, reign,
-};
+use operator::{ALL, N0, N3, N4, Operator, after, except, reign};
+use promises::{any_promises, last_check, majorities_decide};
 
 /// Checks of other promises name them.
 const LIKE_ONE_MACHINE: &str = "the nodes answer like one store with one list of members";
@@ -34,15 +33,15 @@ fn contract() -> Specification<Server> {
         // Every fourth command leads to a snapshot of the whole store.
         .max_requests(200)
         .faults(all_faults())
-        .always("no term has two leaders", one_leader_per_term)
-        .safety(answers_fit)
-        .safety(changes_have_one_order)
+        .always_with("no term has two leaders", operator::one_leader_per_term)
+        .safety(operator::answers_fit)
+        .safety(operator::changes_have_one_order)
         .safety(assert_one_store)
         .deadline(at_once.only(|it| *it == Request::Store).despite_faults())
         // The other deadlines are those of a persistent client, which the operator plays.
         .eventually(ms(0), |sim| {
             let op = &mut Operator::new(sim);
-            majorities_decide(op);
+            majorities_decide(op, Time::ZERO, 2);
             last_check(op);
         })
 }
@@ -79,74 +78,6 @@ fn command_or_change(g: &mut Generator<Server>) -> Option<Request> {
         4 => Request::Command(put(&g.key().to_string())),
         _ => Request::Command(cluster::command(g.random(), number)),
     })
-}
-
-/// Compares the current leaders. The operator also remembers earlier ones.
-fn one_leader_per_term(sim: &Simulation<Server>) -> Result<(), String> {
-    let mut terms = [None; ALL.len()];
-    for (node, status) in statuses(sim).filter(|(_, it)| it.role == Role::Leader) {
-        if let Some(other) = terms.iter().position(|it| *it == Some(status.term)) {
-            return Err(format!(
-                "Expected term {} to have one leader; {} and {node} both lead in it.",
-                status.term, ALL[other]
-            ));
-        }
-        terms[node.index()] = Some(status.term);
-    }
-    Ok(())
-}
-
-/// If the answers so far show who the members are, tests one of the promises about which nodes are needed.
-fn majorities_decide(op: &mut Operator) {
-    let history = op.sim.history();
-    let changes = history.calls().filter(|it| is_change(&it.request));
-    let unanswered = Vec::from_iter(changes.filter(|it| it.outcome.response().is_none()));
-    let (mut last_answer, mut is_known) = (None, true);
-    for (call, response, at) in history.answered() {
-        if let Response::Members(members) = response {
-            // Changes that overlap can take effect in either order.
-            is_known = last_answer < Some(call.called);
-            last_answer = last_answer.max(Some(at));
-            op.members = members.iter().copied().collect();
-        }
-    }
-    if !is_known {
-        return;
-    }
-    let (members, outsiders) = (op.members.clone(), except(&ALL, &op.members));
-    match (&unanswered[..], op.random.below(16)) {
-        ([], 0) if !outsiders.is_empty() => {
-            op.keep(&members);
-            op.sim.run_for(secs(2));
-            op.newcomer_stops_nothing(outsiders[0]);
-            op.change(Add(members[0]));
-        }
-        ([], 0..4) => {
-            op.write();
-            op.half_is_not_enough();
-        }
-        ([], _) => (0..2).for_each(|_| op.a_majority_is_enough()),
-        ([change], _) => {
-            let new = after(&members, &change.request);
-            op.a_joint_majority_is_enough(&new);
-        }
-        _ => {}
-    }
-}
-
-/// A change and a command succeed. Only some runs wait for the cluster to settle, because that takes seconds.
-fn last_check(op: &mut Operator) {
-    let stays = |node: &NodeId| op.sim.calls().all(|(_, it, _)| *it != Remove(*node));
-    let member = FIRST_MEMBERS.into_iter().find(stays).unwrap_or(N0);
-    if op.random.chance(0.85) {
-        return op.recovers(member);
-    }
-    op.rest();
-    op.recovers(member);
-    match op.random.chance(0.3) {
-        true => op.settles(),
-        false => op.a_majority_is_enough(),
-    }
 }
 
 /// A scenario for a script that varies from run to run.
@@ -206,31 +137,8 @@ fn a_change_finishes_in_a_busy_cluster() {
     operate(runs(12), |op| {
         let leader = op.grow(3);
         let follower = op.others(leader)[0];
-        let change = op
-            .random
-            .pick(&[Add(N3), Add(N3), Remove(follower)])
-            .clone();
-        let mut asked = None;
-        for tick in 0..5_010 {
-            if let Some((term, leader)) = reign(op.sim, &ALL) {
-                let write = op.next_write();
-                op.sim.request(leader, write);
-                let is_due = asked
-                    .is_none_or(|(then, call)| then != term || op.sim.response(call).is_some());
-                if is_due && tick % 10 == 9 {
-                    asked = Some((term, op.sim.request(leader, change.clone())));
-                }
-            }
-            op.sim.run_for(ms(1));
-            if asked.is_some_and(|(_, call)| op.has_succeeded(call)) {
-                break;
-            }
-        }
-        assert_kept!(
-            FINISHES,
-            op.members != FIRST_MEMBERS,
-            "Expected {change:?} to succeed within 5 s, with one command per millisecond; it did not."
-        );
+        let change = op.pick(&[Add(N3), Add(N3), Remove(follower)]);
+        op.change_under_load(change);
         for key in 0..20 {
             let leader = op.leader();
             let _ = op
@@ -257,7 +165,7 @@ fn an_unreachable_newcomer_stops_nothing() {
         op.sim.run_for(secs(1));
         let leader = op.newcomer_stops_nothing(N3);
         if op.random.chance(0.7) {
-            let change = op.random.pick(&[Add(N4), Remove(follower)]).clone();
+            let change = op.pick(&[Add(N4), Remove(follower)]);
             op.change(change);
         }
         op.keep(&ALL);
@@ -292,12 +200,15 @@ fn removed_nodes_disturb_nobody() {
 
 #[test]
 fn a_leader_removes_itself() {
-    operate(runs(40), |op| {
+    operate(runs(120), |op| {
         let leader = op.grow(4);
         let others = op.others(leader);
         let reached = op.random.below(2) as usize;
-        op.keep(&[&[leader], &others[..reached]].concat());
         let call = op.sim.request(leader, Remove(leader));
+        // A change may take two entries, of which the first gets through.
+        let steps = *op.random.pick(&[0, 0, 0, 3, 3, 4]);
+        op.wait_steps(steps);
+        op.keep(&[&[leader], &others[..reached]].concat());
         op.wait(ms(40), &|sim| sim.response(call).is_some());
         if op.has_succeeded(call) {
             op.keep(&others[1..]);
@@ -359,27 +270,12 @@ fn members_survive_snapshots_and_crashes() {
 
 #[test]
 fn waiting_clients_learn_of_the_next_leader() {
-    operate(runs(5), |op| {
-        let leader = op.write();
-        let follower = op.others(leader)[0];
-        let after = reign(op.sim, &ALL).map_or(0, |(term, _)| term);
-        let calls = [(); 40].map(|()| op.sim.request(follower, Request::Leader { after }));
-        op.change(Remove(leader));
-        op.sim.run_for(secs(3));
-        let is_told = |call| matches!(op.sim.response(call), Some(Response::Leader { term, .. }) if term > after);
-        let told = calls.into_iter().filter(|call| is_told(*call)).count();
-        assert_kept!(
-            "a node names the leader once it knows one",
-            told == calls.len(),
-            "Expected {follower} to name the successor of {leader} to all {} waiting clients; it told {told}.",
-            calls.len()
-        );
-    });
+    operate(runs(5), |op| op.clients_learn_of_the_next_leader());
 }
 
 #[test]
 fn a_member_misses_changes() {
-    operate(runs(110), |op| {
+    operate(runs(770), |op| {
         let leader = op.grow(3);
         let follower = op.others(leader)[0];
         let away = *op.random.pick(&[leader, follower]);
@@ -388,6 +284,12 @@ fn a_member_misses_changes() {
         op.change(Add(N3));
         op.change(Remove(others[0]));
         op.write_some();
+        if op.random.below(7) > 0 {
+            // Only the newcomer can win, but the other node may keep outrunning its term. Few such races last for 3 s.
+            op.keep(&[away, N3]);
+            op.write();
+            return;
+        }
         let (roll, catches_up) = (op.random.below(6), op.random.chance(0.5));
         // A follower that is away for long can return with the highest term, and with a log that cannot win.
         if roll == 5 || (roll >= 3 && away == follower && !catches_up) {
@@ -436,8 +338,7 @@ fn a_lost_change_leaves_no_trace() {
         };
         // The leader commits these commands, and may take a snapshot, while the change is in its log.
         for _ in 0..in_flight {
-            let write = op.next_write();
-            op.sim.request(leader, write);
+            op.send_write(leader);
         }
         op.sim.run_for(ms(3) / 2);
         if reign(op.sim, &ALL).is_none_or(|(_, node)| node != leader) {
@@ -492,13 +393,7 @@ fn a_waiting_change_ends_with_its_term() {
         }
         op.sim.run_for(ms(200));
         op.change(Add(old));
-        assert_kept!(
-            "changes do not linger",
-            op.members == FIRST_MEMBERS,
-            "Expected the members to stay {}, because the last request for others was over 2 s ago; they are {}.",
-            list(&FIRST_MEMBERS),
-            list(&op.members)
-        );
+        op.has_members(&FIRST_MEMBERS);
     });
 }
 
@@ -553,10 +448,7 @@ fn two_leaders_each_start_a_change() {
         }
         let others = op.others(old);
         op.keep(&others);
-        let first = op
-            .random
-            .pick(&[Remove(others[0]), Remove(others[0]), Add(N4)])
-            .clone();
+        let first = op.pick(&[Remove(others[0]), Remove(others[0]), Add(N4)]);
         op.sim.request(old, first.clone());
         let new = op.leader();
         // This node has voted for the new leader, but gets none of its entries.
@@ -597,10 +489,7 @@ fn a_change_is_interrupted() {
         op.write_some();
         let leader = op.grow(size);
         let others = op.others(leader);
-        let change = op
-            .random
-            .pick(&[Add(N4), Add(N4), Remove(leader), Remove(others[0])])
-            .clone();
+        let change = op.pick(&[Add(N4), Add(N4), Remove(leader), Remove(others[0])]);
         let (old, new) = (op.members.clone(), after(&op.members, &change));
         let call = op.sim.request(leader, change.clone());
         let steps = *op.random.pick(&[0, 1, 1, 2, 2, 2, 3, 3, 4, 5]);
@@ -759,8 +648,7 @@ fn an_old_entry_can_still_be_replaced() {
         op.sim.run_for(ms(20));
         let others = op.others(old);
         op.keep(&others);
-        let write = op.next_write();
-        let call = op.sim.request(old, write);
+        let call = op.send_write(old);
         // If messages have a limited size, these keep the command apart from the empty entry of a later term.
         for key in 0..*op.random.pick(&[0, 0, 0, 70]) {
             op.sim.request(old, Request::Command(put(&key.to_string())));
@@ -794,8 +682,7 @@ fn a_snapshot_removes_no_confirmed_entry() {
         // The fast node confirms these commands, so the leader takes a snapshot. Only the slow one gets the next command.
         op.sim.run_for(ms(1));
         op.sim.cut(&[leader], &[fast]);
-        let write = op.next_write();
-        op.sim.request(leader, write);
+        op.send_write(leader);
         op.sim.run_for(ms(1));
         await_message(op.sim);
         // It reads all commands, and then the snapshot, which is the last that it hears from this leader.
@@ -809,7 +696,13 @@ fn a_snapshot_removes_no_confirmed_entry() {
 
 #[test]
 fn old_entries_are_removed() {
-    let scenario = runs(2)
+    let scenario = contract()
+        .requests(|_| Some(Request::Command(put("y"))))
+        .faults(Faults::none())
+        .standard()
+        .schedules(0)
+        .seeds(4)
+        .detours(Detours::new(Faults::none(), |_| {}).runs(0))
         .promise("what a node keeps does not grow with the number of commands or changes")
         .warm_up(WARM_UP)
         .workload(|w| {
@@ -877,15 +770,25 @@ fn nothing_is_lost_whatever_goes_wrong() {
 
 #[test]
 fn every_promise_holds_whatever_goes_wrong() {
-    contract()
-        .success(|response| *response != Response::Refused)
+    // A detour does not know which nodes the operator has removed, so it must not remove any more.
+    let detours = Detours::new(all_faults(), Simulation::recover).requests(|random, _, number| {
+        Some(any_request(random, 100 + number)).filter(|it| !matches!(it, Remove(_)))
+    });
+    let scenario = contract()
+        .success(|response| matches!(response, Response::Value(_) | Response::Members(_)))
         .standard()
         .promise(LIKE_ONE_MACHINE)
-        .warm_up(ms(200))
-        .operations(8, 30)
+        .workload(|w| {
+            // Most of these runs leave all requests to the operator, who knows the leader.
+            for number in 0..*w.random().pick(&[0, 0, 0, 0, 0, 24]) {
+                w.wait(ms(10));
+                let request = any_request(w.random(), number);
+                w.ask(number % 8, ALL[number % 3], request);
+            }
+        })
         .client_patience(SOON)
         .schedules(0)
-        .seeds(128)
-        .detours(Detours::new(all_faults(), Simulation::recover).runs(150))
-        .check(Simulation::recover);
+        .seeds(896)
+        .detours(detours.runs(150));
+    operate(scenario, any_promises);
 }

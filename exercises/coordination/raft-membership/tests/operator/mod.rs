@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use simulator::history::{Meaning, Model};
-use simulator::{NodeId, Pending, Random, Simulation, assert_kept, broken, ms, secs};
+use simulator::{Blame, NodeId, Pending, Random, Simulation, assert_kept, broken, ms, secs};
 
 use crate::Server;
 use crate::api::{Command, FIRST_MEMBERS, Request, Response, Role, Store};
@@ -15,7 +15,7 @@ pub const N3: NodeId = NodeId::new(3);
 pub const N4: NodeId = NodeId::new(4);
 pub const ALL: [NodeId; 5] = [N0, NodeId::new(1), NodeId::new(2), N3, N4];
 
-pub const FINISHES: &str = "a change finishes";
+const FINISHES: &str = "a change finishes";
 const SETTLES: &str = "the cluster settles";
 const ENOUGH: &str = "any majority of the members is enough";
 const ONE_STORE: &str = "the nodes answer like one store";
@@ -50,6 +50,24 @@ pub fn reign(sim: &Simulation<Server>, group: &[NodeId]) -> Option<(u64, NodeId)
     let leaders =
         statuses(sim).filter(|(node, it)| it.role == Role::Leader && group.contains(node));
     leaders.map(|(node, status)| (status.term, node)).max()
+}
+
+pub fn one_leader_per_term(
+    leaders: &mut Vec<(u64, NodeId)>,
+    sim: &Simulation<Server>,
+) -> Result<(), String> {
+    for (node, status) in statuses(sim).filter(|(_, it)| it.role == Role::Leader) {
+        match leaders.iter().rfind(|(term, _)| *term == status.term) {
+            None => leaders.push((status.term, node)),
+            Some((_, first)) if *first == node => {}
+            Some(&(term, first)) => {
+                return Err(Blame::wrong_step(&[node, first]).attach_to(format!(
+                    "Expected term {term} to have one leader, {first}; now {node} leads in it, too."
+                )));
+            }
+        }
+    }
+    Ok(())
 }
 
 /// The list of members, if a single machine kept it.
@@ -133,7 +151,6 @@ pub struct Operator<'s> {
     /// The nodes on the operator's side of the partition.
     group: Vec<NodeId>,
     writes: u64,
-    leaders: BTreeMap<u64, NodeId>,
     revisions: Revisions,
 }
 
@@ -146,7 +163,6 @@ impl<'s> Operator<'s> {
             members: FIRST_MEMBERS.to_vec(),
             group: ALL.to_vec(),
             writes: 0,
-            leaders: BTreeMap::new(),
             revisions: Revisions::default(),
         }
     }
@@ -164,6 +180,13 @@ impl<'s> Operator<'s> {
         for node in nodes {
             self.sim.reboot(*node);
         }
+    }
+
+    /// Reboots none of these nodes, one, or all.
+    pub fn reboot_some(&mut self, nodes: &[NodeId]) {
+        let one = [*self.random.pick(nodes)];
+        let some = *self.random.pick(&[&[], &[], &[], &one[..], nodes]);
+        self.reboot(some);
     }
 
     /// The members other than this node, in random order.
@@ -191,19 +214,7 @@ impl<'s> Operator<'s> {
 
     /// Lets time pass until the condition holds, and returns whether it did.
     pub fn wait(&mut self, within: Duration, until: &dyn Fn(&Simulation<Server>) -> bool) -> bool {
-        let watch = |sim: &Simulation<Server>| {
-            for (node, status) in statuses(sim).filter(|(_, it)| it.role == Role::Leader) {
-                let first = *self.leaders.entry(status.term).or_insert(node);
-                assert_kept!(
-                    "no term has two leaders",
-                    first == node,
-                    "Expected term {} to have one leader, {first}; now {node} leads in it, too.",
-                    status.term
-                );
-            }
-            until(sim)
-        };
-        self.sim.run_until(watch, within).is_ok()
+        self.sim.run_until(until, within).is_ok()
     }
 
     /// Lets the nodes take some steps. These are counted in writes to disks, so that they fit designs of any speed.
@@ -223,7 +234,7 @@ impl<'s> Operator<'s> {
             Some((_, leader)) => leader,
             None => broken!(
                 ENOUGH,
-                "Expected one of {} to lead within 3 s; none does. The last confirmed members are {}.",
+                Blame::no_progress(&group) => "Expected one of {} to lead within 3 s; none does. The last confirmed members are {}.",
                 list(&group),
                 list(&self.members)
             ),
@@ -234,6 +245,12 @@ impl<'s> Operator<'s> {
     pub fn next_write(&mut self) -> Request {
         self.writes += 1;
         Request::Command(Command::Put("x".to_owned(), self.writes.to_string()))
+    }
+
+    /// Sends a write without waiting for its answer.
+    pub fn send_write(&mut self, node: NodeId) -> Pending {
+        let write = self.next_write();
+        self.sim.request(node, write)
     }
 
     /// Acts as the contract's persistent client. Returns the leader that answered and its answer, or what happened instead.
@@ -294,6 +311,11 @@ impl<'s> Operator<'s> {
         })
     }
 
+    pub fn change_among_all(&mut self, change: Request) {
+        self.keep(&ALL);
+        self.change(change);
+    }
+
     /// Has a command carried out, and returns the leader that answered.
     pub fn write(&mut self) -> NodeId {
         let write = self.next_write();
@@ -325,6 +347,10 @@ impl<'s> Operator<'s> {
         Some(self.persist(group, &write, within).ok()?.0)
     }
 
+    pub fn pick(&mut self, changes: &[Request]) -> Request {
+        self.random.pick(changes).clone()
+    }
+
     /// Adds or removes a random node.
     pub fn any_change(&mut self) -> Request {
         loop {
@@ -346,7 +372,8 @@ impl Operator<'_> {
         if let Response::Members(members) = answer {
             self.members = members.into_iter().collect();
             changes_have_one_order(self.sim);
-        } else {
+        } else if answer != Response::Value(Some(self.writes.saturating_sub(1).to_string())) {
+            // The expected answer can wait for the check at the end of the run.
             assert_one_store(self.sim);
         }
     }
@@ -366,6 +393,58 @@ impl Operator<'_> {
         let own = store(self.sim, node)?;
         self.revisions.compare(node, &own);
         Some(own.revision)
+    }
+
+    /// Checks that no change has taken effect whose time was over.
+    pub fn has_members(&self, expected: &[NodeId]) {
+        assert_kept!(
+            "changes do not linger",
+            self.members == expected,
+            "Expected the members to be {}, because it is too late for any unanswered change to start; they are {}.",
+            list(expected),
+            list(&self.members)
+        );
+    }
+
+    /// Makes a change while the leader gets a command every millisecond.
+    pub fn change_under_load(&mut self, change: Request) {
+        let mut asked = None;
+        for tick in 0..5_010 {
+            if let Some((term, leader)) = reign(self.sim, &ALL) {
+                self.send_write(leader);
+                let is_due = asked
+                    .is_none_or(|(then, call)| then != term || self.sim.response(call).is_some());
+                if is_due && tick % 10 == 9 {
+                    asked = Some((term, self.sim.request(leader, change.clone())));
+                }
+            }
+            self.sim.run_for(ms(1));
+            if asked.is_some_and(|(_, call)| self.has_succeeded(call)) {
+                return;
+            }
+        }
+        broken!(
+            FINISHES,
+            "Expected {change:?} to succeed within 5 s, with one command per millisecond; it did not."
+        );
+    }
+
+    /// Removes the leader while many clients wait for its successor.
+    pub fn clients_learn_of_the_next_leader(&mut self) {
+        let leader = self.write();
+        let follower = self.others(leader)[0];
+        let after = reign(self.sim, &ALL).map_or(0, |(term, _)| term);
+        let calls = [(); 40].map(|()| self.sim.request(follower, Request::Leader { after }));
+        self.change(Request::Remove(leader));
+        self.sim.run_for(secs(3));
+        let is_told = |call| matches!(self.sim.response(call), Some(Response::Leader { term, .. }) if term > after);
+        let told = calls.into_iter().filter(|call| is_told(*call)).count();
+        assert_kept!(
+            "a node names the leader once it knows one",
+            told == calls.len(),
+            Blame::no_progress(&[follower]) => "Expected {follower} to name the successor of {leader} to all {} waiting clients; it told {told}.",
+            calls.len()
+        );
     }
 
     pub fn a_majority_is_enough(&mut self) {
@@ -479,7 +558,7 @@ impl Operator<'_> {
         let Some((term, leader)) = reign(self.sim, &members) else {
             broken!(
                 SETTLES,
-                "Expected one of the members {} to lead 2 s after the last change or fault; none does.",
+                Blame::no_progress(&members) => "Expected one of the members {} to lead 2 s after the last change or fault; none does.",
                 list(&members)
             );
         };
@@ -502,7 +581,7 @@ impl Operator<'_> {
             assert_kept!(
                 SETTLES,
                 actual == expected,
-                "Expected {node} to be at revision {expected}, like its leader {leader}, 1 s after a command; it is at {actual}."
+                Blame::no_progress(&[node]) => "Expected {node} to be at revision {expected}, like its leader {leader}, 1 s after a command; it is at {actual}."
             );
         }
         let (follower, change) = (self.others(leader)[0], Request::Add(leader));
