@@ -10,8 +10,8 @@ use simulator::{Faults, NodeId, Pending, Simulation, ms};
 mod cluster;
 
 use cluster::{
-    Record, SOON, any_command, await_message, contract, detours, divide, put, servers,
-    servers_with_clients, store, with_clients, without,
+    Record, SOON, any_command, await_message, contract, cut_off, detours, divide, in_full, put,
+    script, store, then_settles, with_clients, without,
 };
 
 /// Carries out so many commands that all of these nodes take a snapshot. If a node carried them out again, its store would change.
@@ -36,11 +36,14 @@ fn carry_out_many(
 
 #[test]
 fn old_commands_are_removed() {
-    servers_with_clients()
+    // The other nodes stay up, so that nothing depends on a saved snapshot yet.
+    let crashes = Faults::none().crashes_of(1, [NodeId::new(2)]);
+    with_clients(contract().standard())
         .promise("what a node keeps does not grow with the number of commands")
-        .faults(Faults::none().crashes(1).never_longer())
+        .faults(crashes.never_longer())
         .schedules(50)
-        .seeds(50)
+        .seeds(100)
+        .detours(detours(any_command, Record::settles).runs(0))
         .many_operations(1_000)
         .state_is_bounded_at([0, 1, 2].map(NodeId::new))
         .also_for_each_kind_of_request()
@@ -49,19 +52,15 @@ fn old_commands_are_removed() {
 
 #[test]
 fn a_node_that_missed_a_thousand_commands_catches_up() {
-    servers()
+    script()
         .promise(
             "a node that missed 1,000 commands has the same store as the others one second later",
         )
-        .workload(|_| {})
         .schedules(0)
         .seeds(3)
-        .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
-            let old = carry_out_many(&mut record, sim, &nodes, "a");
-            let others = without(&nodes, old);
-            divide(sim, &[&others, &[old]]);
+        .check(then_settles(|record, sim, nodes| {
+            let old = carry_out_many(record, sim, nodes, "a");
+            let others = cut_off(sim, old);
             // This command will be replaced.
             sim.request(old, Request::Command(put("old")));
             for burst in 0..20 {
@@ -82,98 +81,77 @@ fn a_node_that_missed_a_thousand_commands_catches_up() {
             }
             record.settles(sim);
             // The node must be as good as any other now.
-            let leader = record.await_leader(sim, &nodes);
-            let last = without(&without(&nodes, old), leader);
-            let rest = without(&nodes, last[0]);
+            let leader = record.await_leader(sim, nodes);
+            let last = without(&without(nodes, old), leader);
+            let rest = without(nodes, last[0]);
             divide(sim, &[&rest, &last]);
-            carry_out_many(&mut record, sim, &rest, "e");
-            record.settles(sim);
-        });
+            carry_out_many(record, sim, &rest, "e");
+        }));
 }
 
 #[test]
 fn a_snapshot_has_a_term() {
-    servers()
+    script()
         .promise("a node whose commands are all in its snapshot does not elect a node that lacks one of them")
-        .workload(|_| {})
         .faults(Faults::none().delay(ms(1)..ms(10)))
         .schedules(50)
         .seeds(50)
-        .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
-            let old = record.await_leader(sim, &nodes);
-            let others = without(&nodes, old);
-            divide(sim, &[&others, &[old]]);
+        .check(then_settles(|record, sim, nodes| {
+            let old = record.await_leader(sim, nodes);
+            let others = cut_off(sim, old);
             for number in 0..3 * MOST_KEPT {
                 sim.request(old, Request::Command(put(&number.to_string())));
             }
-            let new = carry_out_many(&mut record, sim, &others, "a");
-            record.hand_over(sim, old, &[&without(&nodes, new), &[new]]);
-            record.settles(sim);
-        });
+            let new = carry_out_many(record, sim, &others, "a");
+            record.replace(sim, new, old);
+        }));
 }
 
 #[test]
 fn a_snapshot_does_not_answer_clients() {
-    servers()
+    script()
         .promise("a command is not refused because a snapshot came instead of it")
-        .workload(|_| {})
-        .seeds(20)
-        .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
-            let old = record.carry_out(sim, &nodes, put("a"));
+        .check(then_settles(|record, sim, nodes| {
+            let old = record.carry_out(sim, nodes, put("a"));
             // The others get this command, but cannot confirm it.
-            let others = without(&nodes, old);
+            let others = without(nodes, old);
             sim.cut(&others, &[old]);
             sim.request(old, Request::Command(put("b")));
             record.watch(sim, ms(10));
             divide(sim, &[&others, &[old]]);
-            carry_out_many(&mut record, sim, &others, "c");
-            record.settles(sim);
-        });
+            carry_out_many(record, sim, &others, "c");
+        }));
 }
 
 #[test]
 fn a_snapshot_keeps_what_follows_it() {
-    servers()
+    script()
         .promise("a snapshot that arrives late or twice removes no newer command")
-        .workload(|_| {})
         .faults(Faults::none().duplication(0.3).delay(ms(1)..ms(10)))
         .schedules(200)
         .seeds(200)
-        .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
-            let leader = record.await_leader(sim, &nodes);
-            let away = without(&nodes, leader)[0];
-            let rest = without(&nodes, away);
-            divide(sim, &[&rest, &[away]]);
-            let leader = carry_out_many(&mut record, sim, &rest, "a");
+        .check(then_settles(|record, sim, nodes| {
+            let leader = record.await_leader(sim, nodes);
+            let away = without(nodes, leader)[0];
+            let rest = cut_off(sim, away);
+            let leader = carry_out_many(record, sim, &rest, "a");
             // The node that was away gets a snapshot and then a new command. Only it and the leader have this command.
             let last = without(&rest, leader);
             divide(sim, &[&[leader, away], &last]);
             record.carry_out(sim, &[leader, away], put("b"));
-            let others = without(&nodes, leader);
-            divide(sim, &[&others, &[leader]]);
+            let others = cut_off(sim, leader);
             record.carry_out(sim, &others, put("c"));
-            record.settles(sim);
-        });
+        }));
 }
 
 #[test]
 fn a_snapshot_removes_no_confirmed_entry() {
-    servers()
+    script()
         .promise("a node that has confirmed an entry still has it after it installs a snapshot")
-        .workload(|_| {})
-        .seeds(20)
-        .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
-            let leader = record.await_leader(sim, &nodes);
+        .check(then_settles(|record, sim, nodes| {
+            let leader = record.await_leader(sim, nodes);
             record.watch(sim, ms(10));
-            let others = without(&nodes, leader);
+            let others = without(nodes, leader);
             let (slow, fast) = (others[0], others[1]);
             sim.pause(slow);
             for number in 0..MOST_KEPT {
@@ -190,28 +168,23 @@ fn a_snapshot_removes_no_confirmed_entry() {
             sim.run_for(ms(1));
             divide(sim, &[&others, &[leader]]);
             record.carry_out(sim, &others, Command::Get("b".to_owned()));
-            record.settles(sim);
-        });
+        }));
 }
 
 #[test]
 fn a_snapshot_from_an_old_leader_changes_nothing() {
-    servers()
+    script()
         .promise("a node does not follow a replaced leader that sends it a snapshot")
-        .workload(|_| {})
-        .seeds(20)
-        .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
-            let away = without(&nodes, record.await_leader(sim, &nodes))[0];
+        .check(then_settles(|record, sim, nodes| {
+            let away = without(nodes, record.await_leader(sim, nodes))[0];
             sim.crash(away);
-            let old = carry_out_many(&mut record, sim, &without(&nodes, away), "a");
+            let old = carry_out_many(record, sim, &without(nodes, away), "a");
             // The leader pauses just before it learns what the node has missed, and is replaced.
             sim.restart(away);
             sim.request(old, Request::Command(put("b")));
             await_message(sim);
             sim.pause(old);
-            record.carry_out(sim, &without(&nodes, old), put("c"));
+            record.carry_out(sim, &without(nodes, old), put("c"));
             sim.resume(old);
             for _ in 0..3 {
                 sim.run_for(ms(1));
@@ -221,39 +194,33 @@ fn a_snapshot_from_an_old_leader_changes_nothing() {
                     record.names_leader(away, term, leader);
                 }
             }
-            record.settles(sim);
-        });
+        }));
 }
 
 #[test]
 fn late_snapshots_change_nothing() {
-    servers()
+    script()
         .promise("however late a snapshot arrives, the store does not go back")
-        .workload(|_| {})
         .faults(Faults::none().duplication(0.3).delay(ms(1)..ms(60)))
         .schedules(200)
         .seeds(100)
-        .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
-            let leader = record.await_leader(sim, &nodes);
-            let away = without(&nodes, leader)[0];
-            divide(sim, &[&without(&nodes, away), &[away]]);
-            carry_out_many(&mut record, sim, &without(&nodes, away), "a");
+        .check(then_settles(|record, sim, nodes| {
+            let leader = record.await_leader(sim, nodes);
+            let away = without(nodes, leader)[0];
+            divide(sim, &[&without(nodes, away), &[away]]);
+            carry_out_many(record, sim, &without(nodes, away), "a");
             // Now the node gets a snapshot, and soon afterward takes one of its own.
             sim.mend();
             for number in 0..2 * MOST_KEPT {
-                record.carry_out(sim, &nodes, put(&number.to_string()));
+                record.carry_out(sim, nodes, put(&number.to_string()));
             }
-            record.settles(sim);
-        });
+        }));
 }
 
 #[test]
 fn a_crash_interrupts_a_snapshot() {
-    servers()
+    script()
         .promise("a node that crashes while it takes a snapshot still has every command that it has confirmed")
-        .workload(|_| {})
         .faults(
             Faults::none()
                 .crashes(1)
@@ -263,28 +230,21 @@ fn a_crash_interrupts_a_snapshot() {
         )
         .schedules(700)
         .seeds(100)
-        .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
-            let leader = record.await_leader(sim, &nodes);
-            let away = without(&nodes, leader)[0];
-            let rest = without(&nodes, away);
-            divide(sim, &[&rest, &[away]]);
+        .check(then_settles(|record, sim, nodes| {
+            let leader = record.await_leader(sim, nodes);
+            let away = without(nodes, leader)[0];
+            let rest = cut_off(sim, away);
             // Only two nodes have these commands. Then one of them must bring them to the third.
-            let leader = carry_out_many(&mut record, sim, &rest, "a");
-            let others = without(&nodes, leader);
-            divide(sim, &[&others, &[leader]]);
+            let leader = carry_out_many(record, sim, &rest, "a");
+            let others = cut_off(sim, leader);
             record.carry_out(sim, &others, put("b"));
-            record.settles(sim);
-        });
+        }));
 }
 
 #[test]
 fn an_installed_snapshot_survives_a_crash() {
-    servers()
+    script()
         .promise("a node that crashes right after it has installed a snapshot still catches up")
-        .workload(|_| {})
-        .seeds(20)
         .check(|sim| {
             let mut record = Record::default();
             let nodes = sim.nodes();
@@ -305,97 +265,71 @@ fn an_installed_snapshot_survives_a_crash() {
 
 #[test]
 fn a_repaired_log_survives_a_crash() {
-    servers()
+    script()
         .promise("entries after a snapshot are replaced on the disk, too")
-        .workload(|_| {})
-        .seeds(20)
-        .check(|sim| {
-            let mut record = Record::default();
-            carry_out_many(&mut record, sim, &sim.nodes(), "a");
+        .check(then_settles(|record, sim, nodes| {
+            carry_out_many(record, sim, nodes, "a");
             record.crash_after_a_repair(sim);
-        });
+        }));
 }
 
 #[test]
 fn snapshots_survive_crashes() {
-    servers_with_clients()
+    with_clients(contract().scenario())
         .promise("a crash leaves a snapshot and a log that fit together")
-        .faults(
-            Faults::none()
-                .crashes(3)
-                .down_for(ms(1)..ms(50))
-                .lose_unsynced()
-                .partitions(1),
-        )
+        .faults(cluster::crashes_and_a_partition())
         .schedules(500)
         .seeds(300)
-        .check(|sim| {
-            let mut record = Record::default();
+        .check(then_settles(|record, sim, _| {
             record.watch(sim, ms(50));
             // Now no node can learn from another what it has forgotten.
             for node in sim.nodes() {
                 sim.reboot(node);
             }
-            record.settles(sim);
-        });
+        }));
 }
 
 #[test]
 fn half_of_the_nodes_cannot_carry_out_a_command() {
-    servers()
+    script()
         .nodes(4)
         .promise("a command is not carried out if only two of four nodes can have it")
-        .workload(|_| {})
         .schedules(0)
         .seeds(10)
-        .check(|sim| {
-            let mut record = Record::default();
-            record.halve(sim);
-            record.settles(sim);
-        });
+        .check(then_settles(|record, sim, _| record.halve(sim)));
 }
 
 #[test]
 fn leaders_fall_in_quick_succession() {
-    servers()
+    script()
         .promise("however quickly one leader follows another, the nodes answer like one store")
-        .workload(|_| {})
         .schedules(0)
         .seeds(1_200)
         .detours(detours(any_command, Record::settles).runs(1_700))
-        .check(|sim| {
-            let mut record = Record::default();
+        .check(then_settles(|record, sim, _| {
             match sim.random().chance(0.05) {
                 true => record.restart_a_voter(sim),
                 false => record.topple_leaders(sim, cluster::write),
             }
-            record.settles(sim);
-        });
+        }));
 }
 
 #[test]
 fn leaders_of_five_nodes_fall_in_quick_succession() {
-    servers()
+    script()
         .nodes(5)
         .promise("however quickly one leader follows another, the nodes answer like one store")
-        .workload(|_| {})
         .schedules(0)
         .seeds(1_000)
         .detours(detours(any_command, Record::settles).runs(300))
-        .check(|sim| {
-            let mut record = Record::default();
+        .check(then_settles(|record, sim, _| {
             record.topple_leaders(sim, cluster::write);
-            record.settles(sim);
-        });
+        }));
 }
 
 #[test]
 fn nothing_is_lost_whatever_goes_wrong() {
-    let contract = contract()
-        .max_requests(1_000)
-        .success(cluster::is_accepted)
-        .always("no term has two leaders", cluster::leaders_differ_in_term);
-    with_clients(contract.standard())
+    with_clients(in_full(contract()).max_requests(1_000).standard())
         .promise("whatever goes wrong, the nodes answer like one store")
         .seeds(1_000)
         .schedules(600)
