@@ -126,7 +126,15 @@ struct List {
     call: CallRecord<Request, Response>,
     /// How many lines had been said at that node.
     said: usize,
-    lines: Vec<Line>,
+}
+
+impl List {
+    fn lines(&self) -> &[Line] {
+        match self.call.outcome.response() {
+            Some(Response::Heard(lines)) => lines,
+            _ => &[],
+        }
+    }
 }
 
 /// What clients said and heard, by node, in order.
@@ -157,7 +165,8 @@ fn everything_is_heard(sim: &mut Sim) {
 }
 
 fn assert_all_heard(sim: &mut Sim) {
-    listen_at(sim, &EVERYONE).assert_has_heard_all_of(&Seen::of(sim));
+    let seen = listen_at(sim, &EVERYONE);
+    seen.assert_has_heard_all_of(&seen);
 }
 
 impl Seen {
@@ -170,9 +179,9 @@ impl Seen {
                 (Request::Say(text), Some(Response::Said) | None) => said.push((at, text.clone())),
                 // The deadline reports this.
                 _ if call.outcome.answered_at() != Some(at) => {}
-                (Request::Heard, Some(Response::Heard(lines))) => {
-                    let (call, said, lines) = (call.clone(), said.len(), lines.clone());
-                    seen.lists[node.index()].push(List { call, said, lines });
+                (Request::Heard, Some(Response::Heard(_))) => {
+                    let (call, said) = (call.clone(), said.len());
+                    seen.lists[node.index()].push(List { call, said });
                 }
                 (Request::Heard, _) => {
                     panic!("Expected {node} to answer Heard with a list; it answered Said.")
@@ -190,7 +199,7 @@ impl Seen {
 
     /// The last list that `node` has returned.
     fn heard(&self, node: NodeId) -> &[Line] {
-        self.lists[node.index()].last().map_or(&[], |it| &it.lines)
+        self.lists[node.index()].last().map_or(&[], List::lines)
     }
 
     fn blame_last_list(&self, node: NodeId) -> Blame {
@@ -204,7 +213,8 @@ impl Seen {
     fn assert_lists_grow(&self) {
         for node in EVERYONE {
             let mut before: &[Line] = &[];
-            for List { call, said, lines } in &self.lists[node.index()] {
+            for list @ List { call, said } in &self.lists[node.index()] {
+                let lines = list.lines();
                 assert_kept!(
                     "the list of a node grows only at the end",
                     lines.starts_with(before),
@@ -318,10 +328,10 @@ impl Seen {
     fn assert_no_line_waited_too_long(&self, sim: &Sim) {
         for (node, speaker) in pairs() {
             let lists = &self.lists[node.index()];
-            let count = |list: &List| of_speaker(&list.lines, speaker).count();
+            let count = |list: &List| of_speaker(list.lines(), speaker).count();
             for lists in lists.chunk_by(|one, other| count(one) == count(other)) {
                 let last = &lists[lists.len() - 1];
-                let is_ready = |list: &&List| self.ready_line(speaker, &list.lines).is_some();
+                let is_ready = |list: &&List| self.ready_line(speaker, list.lines()).is_some();
                 if let Some((said, _)) = self.said[speaker.index()].get(count(last))
                     && let Some(first) = lists.iter().find(is_ready)
                     && sim.stable_periods().iter().any(|(start, end, faults)| {
@@ -329,7 +339,7 @@ impl Seen {
                         due < last.call.called.min(*end) && faults.are_connected(node, speaker)
                     })
                 {
-                    self.assert_nothing_ready(node, speaker, &last.lines);
+                    self.assert_nothing_ready(node, speaker, last.lines());
                 }
             }
         }
