@@ -1,124 +1,102 @@
 //! How gossip-membership is graded. The suite sees what clients ask and what nodes answer, never a message between nodes, so
 //! any design that keeps the promises passes.
 
-mod cluster;
+mod promises;
 
-use std::collections::BTreeSet;
 use std::time::Duration;
 
-use cluster::Cluster;
 use gossip_membership::Member;
-use gossip_membership::api::{
-    DETECTED, FORGIVEN, HEALED, JOINED, MESSAGES_PER_SECOND, Request, Response,
+use gossip_membership::api::{self, DETECTED, FORGIVEN, HEALED, JOINED, Request};
+use simulator::{
+    Deadline, Detours, Faults, NodeId, Random, Scenario, Simulation, Specification, ms, secs,
+    specification,
 };
-use simulator::{Faults, NodeId, Random, Scenario, Simulation, Time, ms, scenario, secs};
+
+use promises::{settle, watch};
+
+type Sim = Simulation<Member>;
 
 const N0: NodeId = NodeId::new(0);
 const N1: NodeId = NodeId::new(1);
 const N2: NodeId = NodeId::new(2);
 const N3: NodeId = NodeId::new(3);
 
+fn outages() -> Faults {
+    Faults::none()
+        .crashes(2)
+        .down_for(ms(100)..2 * DETECTED)
+        .lose_unsynced()
+        .partitions(1)
+        .partition_for(ms(100)..secs(45))
+        .pauses(3)
+        .pause_for(ms(400)..FORGIVEN)
+        .never_longer()
+}
+
+fn contract() -> Specification<Member> {
+    specification(Member::new)
+        .nodes(5)
+        .max_nodes(8)
+        .reads(|_| Some(Request::Members))
+        .max_requests(60)
+        .faults(outages().loss(0.05))
+        .always_with("nodes send few messages", promises::few_messages)
+        .safety(promises::lists_follow_faults)
+        .deadline(Deadline::new("a node answers at once", ms(0)).despite_faults())
+        .eventually(HEALED, |sim| watch(sim, ms(500)))
+}
+
 fn members(nodes: usize) -> Scenario<Member> {
-    scenario(Member::new).nodes(nodes)
+    contract().nodes(nodes).scenario()
 }
 
-/// The nodes on this node's list now.
-fn list(sim: &mut Simulation<Member>, node: NodeId) -> BTreeSet<NodeId> {
-    let Some(Response::Members(list)) = sim.peek(node, Request::Members) else {
-        panic!(
-            "Expected {node} to say at {} which nodes are on its list; it did not answer at once.",
-            sim.now()
-        )
-    };
-    assert!(
-        list.contains(&node),
-        "Expected {node} to be on its own list at {}; it is not.",
-        sim.now()
-    );
-    list
+fn running(sim: &Sim) -> Vec<NodeId> {
+    let mut nodes = sim.nodes();
+    nodes.retain(|node| sim.is_up(*node));
+    nodes
 }
 
-/// The nodes that are running.
-fn running(sim: &Simulation<Member>) -> Vec<NodeId> {
-    let nodes = sim.nodes().into_iter();
-    nodes.filter(|node| sim.is_up(*node)).collect()
+fn crash(sim: &mut Sim, nodes: &[NodeId]) {
+    nodes.iter().for_each(|it| sim.crash_losing_unsynced(*it));
 }
 
-fn assert_listed(sim: &Simulation<Member>, node: NodeId, list: &BTreeSet<NodeId>, other: NodeId) {
-    assert!(
-        list.contains(&other),
-        "Expected {node} to list {other} at {}, because {other} is running; {other} is missing.",
-        sim.now()
-    );
+fn restart(sim: &mut Sim, nodes: &[NodeId]) {
+    nodes.iter().for_each(|it| sim.restart(*it));
 }
 
-fn assert_unlisted(sim: &Simulation<Member>, node: NodeId, list: &BTreeSet<NodeId>, other: NodeId) {
-    assert!(
-        !list.contains(&other),
-        "Expected {other} to be off {node}'s list at {}, because it is down or unreachable; it is listed.",
-        sim.now()
-    );
+/// Separates these nodes from all others.
+fn split(sim: &mut Sim, side: &[NodeId]) {
+    let others = sim.nodes().into_iter().filter(|it| !side.contains(it));
+    sim.partition(side, &Vec::from_iter(others));
 }
 
-/// Each of these nodes has all of them on its list, and no other node.
-fn assert_lists(sim: &mut Simulation<Member>, nodes: &[NodeId]) {
-    for &node in nodes {
-        let list = list(sim, node);
-        for &other in nodes {
-            assert_listed(sim, node, &list, other);
-        }
-        for &other in list.iter().filter(|other| !nodes.contains(other)) {
-            assert_unlisted(sim, node, &list, other);
-        }
-    }
+/// Begins a run in which no node hears of these until they restart.
+fn start_without(sim: &mut Sim, absent: &[NodeId]) {
+    crash(sim, absent);
+    split(sim, absent);
+    sim.run_for(ms(5));
+    sim.mend();
 }
 
-/// From now on, for this long, every list has all running nodes, and no others.
-fn lists_stay_right(sim: &mut Simulation<Member>, how_long: Duration) {
-    let end = sim.now() + how_long;
-    while sim.now() < end {
-        let nodes = running(sim);
-        assert_lists(sim, &nodes);
-        sim.run_for(ms(250));
-    }
+/// Pauses a node for as long as the contract forgives.
+fn pause(sim: &mut Sim, node: NodeId) {
+    sim.pause(node);
+    watch(sim, FORGIVEN);
+    sim.resume(node);
 }
 
-/// For this long, every running node is on the lists of these nodes.
-fn no_running_node_is_missed(sim: &mut Simulation<Member>, by: &[NodeId], how_long: Duration) {
-    let end = sim.now() + how_long;
-    while sim.now() < end {
-        for &node in by {
-            let list = list(sim, node);
-            for other in running(sim) {
-                assert_listed(sim, node, &list, other);
-            }
-        }
-        sim.run_for(ms(100));
-    }
-}
-
-/// Lets time pass, and checks how many messages the nodes send.
-fn few_messages(sim: &mut Simulation<Member>, how_long: Duration) {
-    let (before, start) = (sim.messages(), sim.now());
-    sim.run_for(how_long);
-    assert_few_messages(sim, running(sim).len(), before, start);
-}
-
-/// This many nodes have sent few enough messages since `start`, when `before` had been sent.
-fn assert_few_messages(sim: &Simulation<Member>, nodes: usize, before: u64, start: Time) {
-    let (sent, now) = (sim.messages() - before, sim.now());
-    let enough = nodes as u64 * MESSAGES_PER_SECOND * now.since(start).as_millis() as u64 / 1_000;
-    assert!(
-        sent <= enough,
-        "Expected {nodes} nodes to send at most {enough} messages between {start} and {now}; they sent {sent}."
-    );
+/// Separates these nodes from all others for this long.
+fn cut_off(sim: &mut Sim, side: &[NodeId], how_long: Duration) {
+    split(sim, side);
+    watch(sim, how_long);
+    sim.mend();
 }
 
 /// A node that lists every address never misses one. So scenarios end with a crash, which every list must show.
-fn a_crash_is_noticed(sim: &mut Simulation<Member>, node: NodeId) {
+fn a_crash_is_noticed(sim: &mut Sim, node: NodeId) {
     sim.crash(node);
     sim.run_for(DETECTED);
-    lists_stay_right(sim, ms(1_000));
+    watch(sim, ms(1_000));
 }
 
 #[test]
@@ -128,10 +106,9 @@ fn every_node_finds_all_the_others() {
             "soon after 16 nodes start, each has all the others on its list; they send few messages",
         )
         .check(|sim| {
-            let mut cluster = Cluster::of(sim, &[]);
-            cluster.watch(JOINED + secs(2));
-            cluster.crash(&[N3]);
-            cluster.watch(DETECTED + secs(1));
+            watch(sim, JOINED + secs(2));
+            crash(sim, &[N3]);
+            watch(sim, DETECTED + secs(1));
         });
 }
 
@@ -156,13 +133,7 @@ fn a_crashed_node_leaves_every_list() {
             } else {
                 sim.run_for(DETECTED);
             }
-            let before = running(sim);
-            for _ in 0..8 {
-                if running(sim) == before {
-                    assert_lists(sim, &before);
-                }
-                sim.run_for(ms(250));
-            }
+            watch(sim, secs(2));
         });
 }
 
@@ -175,15 +146,10 @@ fn a_briefly_silent_node_stays_on_every_list() {
         .seeds(60)
         .check(|sim| {
             sim.run_for(JOINED);
-            let nodes = sim.nodes();
-            sim.pause(N1);
-            no_running_node_is_missed(sim, &[N0, N2, N3], FORGIVEN);
-            sim.resume(N1);
-            no_running_node_is_missed(sim, &nodes, ms(3_500));
-            sim.partition(&[N2], &[N0, N1, N3, NodeId::new(4)]);
-            no_running_node_is_missed(sim, &nodes, FORGIVEN);
-            sim.mend();
-            no_running_node_is_missed(sim, &nodes, ms(3_500));
+            pause(sim, N1);
+            watch(sim, HEALED - FORGIVEN);
+            cut_off(sim, &[N2], FORGIVEN);
+            watch(sim, HEALED - FORGIVEN);
             sim.heal();
             a_crash_is_noticed(sim, N3);
         });
@@ -204,7 +170,7 @@ fn a_restarted_node_is_on_every_list_again() {
                 sim.run_for(down);
                 sim.restart(node);
                 sim.run_for(JOINED);
-                lists_stay_right(sim, ms(3_000));
+                watch(sim, ms(3_000));
             }
             a_crash_is_noticed(sim, N1);
         });
@@ -229,7 +195,7 @@ fn a_frequently_suspected_node_rejoins_after_a_crash() {
             a_crash_is_noticed(sim, N1);
             sim.restart(N1);
             sim.run_for(JOINED);
-            lists_stay_right(sim, secs(1));
+            watch(sim, secs(1));
         });
 }
 
@@ -256,10 +222,10 @@ fn late_messages_do_not_revive_a_crashed_node() {
                 sim.run_for(HEALED + DETECTED);
             } else {
                 sim.run_for(HEALED);
-                lists_stay_right(sim, ms(500));
+                watch(sim, ms(500));
                 a_crash_is_noticed(sim, N1);
             }
-            lists_stay_right(sim, secs(50));
+            (0..5).for_each(|_| watch(sim, secs(10)));
         });
 }
 
@@ -274,21 +240,12 @@ fn both_sides_of_a_partition_find_each_other_again() {
             sim.run_for(JOINED);
             // The node at the first address, which some designs always contact, is down.
             sim.crash(N0);
-            let nodes = running(sim);
-            let (one, other) = nodes.split_at(2);
-            sim.partition(one, other);
+            sim.partition(&[N1, N2], &sim.nodes()[3..]);
             sim.run_for(DETECTED);
-            // The smaller side may miss its own nodes, because messages are lost.
-            for &node in one {
-                let list = list(sim, node);
-                for &gone in other.iter().chain([&N0]) {
-                    assert_unlisted(sim, node, &list, gone);
-                }
-            }
-            assert_lists(sim, other);
+            watch(sim, ms(0));
             sim.mend();
             sim.run_for(HEALED);
-            lists_stay_right(sim, ms(3_000));
+            watch(sim, ms(3_000));
             sim.heal();
             a_crash_is_noticed(sim, N3);
         });
@@ -301,40 +258,25 @@ fn news_reaches_48_nodes_in_time_with_few_messages() {
             "48 nodes learn of everything as quickly as 5 do, without sending more messages per node",
         )
         .check(|sim| {
-            Cluster::of(sim, &[]).settle();
             let nodes = sim.nodes();
             // Long enough for needless work to add up: the number of events in a run is limited.
-            few_messages(sim, secs(18));
-            assert_lists(sim, &nodes);
-            let (one, other) = nodes.split_at(24);
+            settle(sim);
+            sim.run_for(secs(18));
             // Each side suspects the nodes of the other, and all of them have to deny it.
-            sim.partition(one, other);
-            sim.run_for(FORGIVEN);
-            sim.mend();
-            few_messages(sim, secs(1));
-            no_running_node_is_missed(sim, &nodes, ms(2_500));
-            sim.partition(one, other);
-            sim.run_for(DETECTED);
-            assert_lists(sim, one);
-            assert_lists(sim, other);
-            sim.mend();
-            sim.run_for(HEALED);
-            assert_lists(sim, &nodes);
+            cut_off(sim, &nodes[..24], FORGIVEN);
+            watch(sim, HEALED - FORGIVEN);
+            cut_off(sim, &nodes[..24], DETECTED);
+            settle(sim);
             sim.crash(N1);
-            sim.run_for(DETECTED);
-            let nodes = running(sim);
-            assert_lists(sim, &nodes);
+            watch(sim, DETECTED);
             sim.restart(N1);
-            few_messages(sim, JOINED);
-            let nodes = running(sim);
-            assert_lists(sim, &nodes);
+            settle(sim);
             // Nearly half of the nodes crash at once, including the first and the last, and restart at once.
             let many = [&nodes[..11], &nodes[37..]].concat();
-            let mut cluster = Cluster::of(sim, &[]);
-            cluster.crash(&many);
-            cluster.watch(DETECTED);
-            cluster.restart(&many);
-            cluster.watch(JOINED);
+            crash(sim, &many);
+            watch(sim, DETECTED);
+            restart(sim, &many);
+            watch(sim, JOINED);
         });
 }
 
@@ -358,64 +300,64 @@ fn some(random: &mut Random, mut nodes: Vec<NodeId>, most: usize) -> Vec<NodeId>
 }
 
 /// Nodes crash and restart, in some runs several times in a row.
-fn crashes(cluster: &mut Cluster<'_>, random: &mut Random) {
-    let running = cluster.running();
+fn crashes(sim: &mut Sim, random: &mut Random) {
+    let running = running(sim);
     let most = *random.pick(&[1, running.len() - 2]);
     let nodes = some(random, running, most);
     for _ in 0..*random.pick(&[0, 0, 1, 3]) {
-        cluster.crash(&nodes);
-        cluster.watch(moment(random));
-        cluster.restart(&nodes);
-        cluster.watch(moment(random));
+        crash(sim, &nodes);
+        watch(sim, moment(random));
+        restart(sim, &nodes);
+        watch(sim, moment(random));
     }
-    cluster.crash(&nodes);
-    cluster.watch(outage(random));
-    cluster.restart(&nodes);
+    crash(sim, &nodes);
+    watch(sim, outage(random));
+    restart(sim, &nodes);
 }
 
 /// A partition. In some runs, a node crashes, restarts or pauses during it or right after it.
-fn partition(cluster: &mut Cluster<'_>, random: &mut Random) {
-    let running = cluster.running();
+fn partition(sim: &mut Sim, random: &mut Random) {
+    let running = running(sim);
     let node = *random.pick(&running);
     let most = running.len() - 1;
-    cluster.partition(&some(random, running, most));
+    split(sim, &some(random, running, most));
     match random.below(6) {
         0 => {
-            cluster.watch(DETECTED);
-            cluster.pause(node);
-            cluster.watch(HEALED);
+            watch(sim, DETECTED);
+            pause(sim, node);
+            watch(sim, HEALED);
         }
         1 | 2 => {
-            cluster.watch(DETECTED);
-            cluster.crash(&[node]);
-            cluster.watch(outage(random));
+            watch(sim, DETECTED);
+            crash(sim, &[node]);
+            watch(sim, outage(random));
             if random.chance(0.5) {
-                cluster.restart(&[node]);
-                cluster.watch(outage(random));
+                sim.restart(node);
+                watch(sim, outage(random));
             }
         }
-        _ => cluster.watch(outage(random)),
+        _ => watch(sim, outage(random)),
     }
-    cluster.mend();
-    cluster.watch(moment(random));
-    if cluster.running().contains(&node) && random.chance(0.3) {
-        cluster.crash(&[node]);
+    sim.mend();
+    watch(sim, moment(random));
+    if sim.is_up(node) && random.chance(0.3) {
+        crash(sim, &[node]);
     }
-    if !cluster.running().contains(&node) {
-        cluster.watch(outage(random));
-        cluster.restart(&[node]);
+    if !sim.is_up(node) {
+        watch(sim, outage(random));
+        sim.restart(node);
     }
 }
 
 /// One node is silent for as long and as often as the contract forgives.
-fn silences(cluster: &mut Cluster<'_>, random: &mut Random) {
-    let node = *random.pick(&cluster.running());
+fn silences(sim: &mut Sim, random: &mut Random) {
+    let node = *random.pick(&running(sim));
     for _ in 0..*random.pick(&[1, 5]) {
         match random.below(2) {
-            0 => cluster.pause(node),
-            _ => cluster.cut_off(node),
+            0 => pause(sim, node),
+            _ => cut_off(sim, &[node], FORGIVEN),
         }
-        cluster.watch(HEALED - FORGIVEN + moment(random) / 10);
+        watch(sim, HEALED - FORGIVEN + moment(random) / 10);
     }
 }
 
@@ -428,27 +370,27 @@ fn outages_in_any_order_leave_the_lists_right() {
         .seeds(60)
         .check(|sim| {
             let mut random = sim.random();
-            let absent = match random.chance(0.5) {
-                true => some(&mut random, sim.nodes(), 6),
-                false => Vec::new(),
-            };
-            let mut cluster = Cluster::of(sim, &absent);
+            let mut absent = Vec::new();
+            if random.chance(0.5) {
+                absent = some(&mut random, sim.nodes(), 6);
+                start_without(sim, &absent);
+            }
             for _ in 0..2 {
-                cluster.settle();
-                cluster.watch(moment(&mut random));
-                match (cluster.running().len(), random.below(5)) {
-                    (3.., 0) => crashes(&mut cluster, &mut random),
-                    (4.., 1..=3) => partition(&mut cluster, &mut random),
-                    _ => silences(&mut cluster, &mut random),
+                settle(sim);
+                watch(sim, moment(&mut random));
+                match (running(sim).len(), random.below(5)) {
+                    (3.., 0) => crashes(sim, &mut random),
+                    (4.., 1..=3) => partition(sim, &mut random),
+                    _ => silences(sim, &mut random),
                 }
             }
-            cluster.settle();
-            cluster.restart(&absent);
-            cluster.settle();
+            settle(sim);
+            restart(sim, &absent);
+            settle(sim);
             // A design can become slow to notice a crash because of what it has been through.
-            let nodes = cluster.running();
-            cluster.crash(&[*random.pick(&nodes)]);
-            cluster.watch(DETECTED);
+            let nodes = running(sim);
+            crash(sim, &[*random.pick(&nodes)]);
+            watch(sim, DETECTED);
         });
 }
 
@@ -460,28 +402,45 @@ fn partitions_of_ten_minutes_heal() {
             let mut nodes = sim.nodes();
             sim.random().shuffle(&mut nodes);
             let (crashed, late, side) = (nodes[0], nodes[1], &nodes[2..4]);
-            let mut cluster = Cluster::of(sim, &nodes[1..4]);
-            cluster.settle();
+            start_without(sim, &nodes[1..4]);
+            settle(sim);
             // Neither side is a single node, which has more reason to keep searching. The first time, they have never met.
-            let split = |cluster: &mut Cluster<'_>, seconds| {
-                cluster.partition(side);
-                if !cluster.running().contains(&side[0]) {
-                    cluster.restart(side);
-                }
-                cluster.watch(secs(seconds));
-                cluster.mend();
-                cluster.settle();
+            let separate = |sim: &mut Sim, seconds| {
+                split(sim, side);
+                restart(sim, side);
+                watch(sim, secs(seconds));
+                sim.mend();
+                settle(sim);
             };
-            split(&mut cluster, 600);
-            split(&mut cluster, 45);
-            cluster.crash(&[crashed]);
-            cluster.watch(DETECTED);
-            split(&mut cluster, 600);
+            separate(sim, 600);
+            separate(sim, 45);
+            crash(sim, &[crashed]);
+            watch(sim, DETECTED);
+            separate(sim, 600);
             for node in [late, crashed] {
-                cluster.restart(&[node]);
-                cluster.settle();
+                sim.restart(node);
+                settle(sim);
             }
-            cluster.crash(&[nodes[2]]);
-            cluster.watch(DETECTED);
+            crash(sim, &[nodes[2]]);
+            watch(sim, DETECTED);
         });
+}
+
+#[test]
+fn every_promise_holds_whatever_goes_wrong() {
+    contract()
+        .standard()
+        .promise("whatever goes wrong, the lists follow in time, with few messages")
+        // A wrong list shows only while clients ask, so they keep asking.
+        .workload(|w| {
+            for number in 0..8 * w.size() {
+                w.wait(ms(500));
+                w.ask(number % 5, NodeId::new(number % 5), Request::Members);
+            }
+        })
+        .seeds(80)
+        .schedules(0)
+        // A detour could lose more than one message in ten.
+        .detours(Detours::new(outages(), Simulation::recover).runs(10))
+        .check(Simulation::recover);
 }
