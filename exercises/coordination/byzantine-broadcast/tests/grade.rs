@@ -8,9 +8,12 @@ use std::time::Duration;
 
 use byzantine_broadcast::Member;
 use byzantine_broadcast::api::{DEADLINE, Request, most_liars};
-use simulator::{Faults, NodeId, Random, Scenario, Workload, ms, scenario, secs};
+use simulator::{
+    Deadline, Detours, Faults, NodeId, Random, Scenario, Simulation, Specification, Time, Workload,
+    ms, secs, specification,
+};
 
-use judge::Judge;
+use judge::{Judge, few_messages};
 
 const FEW: usize = 3;
 /// Both copies of a liar broadcast this value, so a node can get the same vote from each.
@@ -52,28 +55,49 @@ fn broadcasts(w: &mut Workload<Request>, nodes: usize) {
     }
 }
 
-fn cluster(nodes: usize) -> Scenario<Member> {
-    scenario(Member::new)
+fn contract() -> Specification<Member> {
+    specification(Member::new)
+        .requests(|g| {
+            // Each node has its own value, which shows whether it has had its only broadcast.
+            let own = Request::Broadcast(10 * (1 + g.node().index() as u64));
+            let is_new = g.earlier().all(|it| *it != own);
+            (is_new && (g.number() == 0 || g.random().chance(0.1))).then_some(own)
+        })
+        .reads(|g| Some(Request::Delivered(NodeId::new(g.number() / 3 % 4))))
+        .max_requests(30)
+        .assuming(|sim| sim.now() <= Time::ZERO + secs(600))
+        .always("a broadcast takes at most 2,000 messages", few_messages)
+        .deadline(Deadline::new(judge::ANSWERS, ms(0)).despite_faults())
+        .eventually(ms(0), |sim| Judge::new(sim).expect_deliveries())
+}
+
+fn with_broadcasts(scenario: Scenario<Member>, nodes: usize) -> Scenario<Member> {
+    scenario
         .nodes(nodes)
         .promise("all honest nodes deliver the same value for a sender, or none")
         .operation_is_a("request")
         .lies(other_value)
+        .detours(Detours::new(Faults::none(), Simulation::recover).runs(0))
         .workload(move |w| broadcasts(w, nodes))
         .operations(1, FEW)
         .spacing(ms(3))
         .schedules(0)
 }
 
+fn cluster(nodes: usize) -> Scenario<Member> {
+    with_broadcasts(contract().scenario(), nodes)
+}
+
 /// Runs with as many liars as the contract allows. Unless `late` is zero, messages are duplicated, and up to that late.
-fn among_liars(nodes: usize, late: Duration, schedules: u64, seeds: u64) {
+fn among_liars(scenario: Scenario<Member>, nodes: usize, late: Duration, schedules: u64) {
     let mut faults = Faults::none().liars(most_liars(nodes) as u32);
     if !late.is_zero() {
-        faults = faults.duplication(0.1).delay(ms(1)..late);
+        faults = faults.duplication(0.1).delay(ms(1)..late).never_longer();
     }
-    let scenario = cluster(nodes).faults(faults).many_operations(nodes);
-    scenario
+    with_broadcasts(scenario, nodes)
+        .faults(faults)
+        .many_operations(nodes)
         .schedules(schedules)
-        .seeds(seeds)
         .check(move |sim| Judge::new(sim).outlast(late));
 }
 
@@ -128,37 +152,37 @@ fn among_fading_liars(nodes: usize, seeds: u64) {
 #[test]
 fn every_node_delivers_every_broadcast() {
     let scenario = cluster(4).operations(1, 2 * FEW).seeds(100);
-    scenario.check(|sim| Judge::new(sim).expect_deliveries());
+    scenario.check(Simulation::recover);
 }
 
 #[test]
 fn four_nodes_withstand_a_liar() {
-    among_liars(4, Duration::ZERO, 200, 300);
+    among_liars(contract().scenario().seeds(300), 4, Duration::ZERO, 200);
 }
 
 #[test]
 fn late_and_duplicated_messages_do_not_help_a_liar() {
-    among_liars(4, ms(10), 150, 800);
+    among_liars(contract().scenario().seeds(800), 4, ms(10), 150);
 }
 
 #[test]
 fn five_nodes_withstand_a_liar() {
-    among_liars(5, ms(200), 120, 300);
+    among_liars(contract().standard().seeds(600), 5, ms(200), 120);
 }
 
 #[test]
 fn six_nodes_withstand_a_liar() {
-    among_liars(6, secs(2), 150, 300);
+    among_liars(contract().scenario().seeds(300), 6, secs(2), 150);
 }
 
 #[test]
 fn seven_nodes_withstand_two_liars() {
-    among_liars(7, Duration::ZERO, 0, 500);
+    among_liars(contract().scenario().seeds(500), 7, Duration::ZERO, 0);
 }
 
 #[test]
 fn two_liars_gain_nothing_from_a_slow_network() {
-    among_liars(7, secs(60), 0, 300);
+    among_liars(contract().scenario().seeds(300), 7, secs(60), 0);
 }
 
 #[test]
@@ -178,15 +202,15 @@ fn seven_nodes_agree_as_two_liars_fall_silent() {
 
 #[test]
 fn messages_can_be_a_minute_late() {
-    among_liars(4, secs(60), 100, 400);
+    among_liars(contract().standard().seeds(800), 4, secs(60), 100);
 }
 
 #[test]
 fn unusual_and_equal_values_do_not_help_a_liar() {
-    let scenario = cluster(4).faults(Faults::none().liars(1).delay(ms(1)..ms(10)));
-    scenario
+    with_broadcasts(contract().standard(), 4)
+        .faults(Faults::none().liars(1).delay(ms(1)..ms(10)).never_longer())
         .operations(1, 3 * FEW)
-        .seeds(700)
+        .seeds(1_400)
         .check(|sim| Judge::new(sim).outlast(ms(10)));
 }
 

@@ -4,16 +4,28 @@ use std::time::Duration;
 
 use byzantine_broadcast::Member;
 use byzantine_broadcast::api::{DEADLINE, MOST_MESSAGES, Request, Response};
-use simulator::history::CallOutcome;
-use simulator::{NodeId, Simulation, Time, assert_kept, broken, ms};
+use simulator::{Blame, NodeId, Simulation, Time, broken, ms};
 
 const AGREEMENT: &str = "honest nodes never deliver different values for one sender";
 const INTEGRITY: &str = "for an honest sender, nodes deliver only its value";
 const FINALITY: &str = "a delivered value never changes";
 const VALIDITY: &str = "every honest node delivers an honest sender's value";
 const TOTALITY: &str = "if one honest node delivers a value, all do";
-const ANSWERS: &str = "an honest node answers every request at once";
-const QUIET: &str = "a broadcast takes at most 2,000 messages";
+pub const ANSWERS: &str = "an honest node answers every request at once";
+
+pub fn few_messages(sim: &Simulation<Member>) -> Result<(), String> {
+    let sent = sim.messages();
+    let broadcasts = || {
+        sim.calls()
+            .filter(|it| matches!(it.1, Request::Broadcast(_)))
+    };
+    let most = || MOST_MESSAGES * broadcasts().count().max(1) as u64;
+    let text = |most| format!("Expected at most {most} messages; the nodes sent {sent}.");
+    match sent <= MOST_MESSAGES || sent <= most() {
+        true => Ok(()),
+        false => Err(text(most())),
+    }
+}
 
 /// What is known about one sender.
 #[derive(Clone, Default)]
@@ -32,7 +44,6 @@ struct Delivery {
 
 pub struct Judge<'a> {
     pub sim: &'a mut Simulation<Member>,
-    nodes: Vec<NodeId>,
     senders: Vec<Sender>,
     /// Frequent questions find a value that is wrong for a moment. But they would help nodes that work only when asked, so
     /// most runs have few.
@@ -42,21 +53,18 @@ pub struct Judge<'a> {
 impl<'a> Judge<'a> {
     /// Judges the calls of the workload.
     pub fn new(sim: &'a mut Simulation<Member>) -> Judge<'a> {
-        let (history, nodes) = (sim.history(), sim.nodes());
+        sim.check_promises();
+        let history = sim.history();
         let mut judge = Judge {
             is_curious: sim.random().chance(0.1),
-            senders: vec![Sender::default(); nodes.len()],
-            nodes,
+            senders: vec![Sender::default(); sim.nodes().len()],
             sim,
         };
         // Within a microsecond, the history does not tell whether a question came before a broadcast.
         let mut calls = Vec::from_iter(history.calls());
         calls.sort_by_key(|call| (call.called, matches!(call.request, Request::Delivered(_))));
         for call in calls {
-            let response = match call.outcome {
-                CallOutcome::Answered { response, at } if at == call.called => Some(response),
-                _ => None,
-            };
+            let response = call.outcome.response().copied();
             judge.take(call.node, call.request, response, call.called);
         }
         judge
@@ -75,29 +83,16 @@ impl<'a> Judge<'a> {
         self.sim.lie(node, &lists[0], &lists[1]);
     }
 
-    /// Lets time pass, in steps that grow.
+    /// Lets time pass. A curious judge looks at intervals that grow.
     pub fn wait(&mut self, length: Duration) {
         let mut passed = Duration::ZERO;
-        while passed < length {
-            let step = ms(passed.as_millis() as u64 / 2)
-                .max(ms(1))
-                .min(length - passed);
+        while self.is_curious && passed < length {
+            let step = ms(1.max(passed.as_millis() as u64 / 2)).min(length - passed);
             self.sim.run_for(step);
             passed += step;
-            let broadcasts: usize = self.senders.iter().map(|it| it.broadcasts.len()).sum();
-            let (most, sent) = (
-                MOST_MESSAGES * broadcasts.max(1) as u64,
-                self.sim.messages(),
-            );
-            assert_kept!(
-                QUIET,
-                sent <= most,
-                "Expected at most {most} messages; the nodes sent {sent}."
-            );
-            if self.is_curious {
-                self.look(&self.honest(), false);
-            }
+            self.look(&self.honest(), false);
         }
+        self.sim.run_for(length - passed);
     }
 
     /// Lets messages be up to this `late` for a while, and judges the deadlines after that.
@@ -120,7 +115,7 @@ impl<'a> Judge<'a> {
             let since = self.sim.now();
             self.wait(DEADLINE);
             self.look(&self.honest(), is_first);
-            for sender in self.nodes.clone() {
+            for sender in self.sim.nodes() {
                 self.expect_delivery(sender, since);
             }
         }
@@ -136,21 +131,17 @@ impl<'a> Judge<'a> {
             return;
         };
         if !self.sim.is_liar(sender) {
-            broken!(
-                VALIDITY,
-                "Expected {late} to deliver {sender}'s value {value} within 1 s of calm; it delivered nothing."
-            );
+            broken!(VALIDITY, Blame::no_progress(&[late]) =>
+                "Expected {late} to deliver {sender}'s value {value} within 1 s of calm; it delivered nothing.");
         }
         if let Some(Delivery { node, value, .. }) = self.delivery(sender, |it| it.at <= since) {
-            broken!(
-                TOTALITY,
-                "Expected {late} to deliver the value {value} that {node} has delivered; after 1 s of calm, it still had not."
-            );
+            broken!(TOTALITY, Blame::no_progress(&[late]) =>
+                "Expected {late} to deliver the value {value} that {node} has delivered; after 1 s of calm, it still had not.");
         }
     }
 
     fn honest(&self) -> Vec<NodeId> {
-        let nodes = self.nodes.iter().copied();
+        let nodes = self.sim.nodes().into_iter();
         nodes.filter(|node| !self.sim.is_liar(*node)).collect()
     }
 
@@ -173,13 +164,15 @@ impl<'a> Judge<'a> {
         }
     }
 
-    /// Asks again, so that the story has the answers that break a promise.
-    fn show(&mut self, nodes: &[NodeId], sender: NodeId) {
+    /// Asks these nodes again, so that the story has the answers that break the promise.
+    fn fail(&mut self, promise: &'static str, nodes: &[NodeId], sender: NodeId, text: &str) -> ! {
         for &node in nodes {
-            let _ = self
-                .sim
-                .ask(node, Request::Delivered(sender), Duration::ZERO);
+            let _ = self.sim.ask(node, Request::Delivered(sender), ms(0));
         }
+        let history = self.sim.history();
+        let asked = Vec::from_iter(history.calls().skip(history.len() - nodes.len()));
+        let blame = Blame::wrong_answer(asked[nodes.len() - 1]);
+        broken!(promise, asked[..nodes.len() - 1].iter().fold(blame, |blame, call| blame.and(call)) => "{text}");
     }
 
     fn take(&mut self, node: NodeId, request: Request, response: Option<Response>, at: Time) {
@@ -196,10 +189,8 @@ impl<'a> Judge<'a> {
             (Request::Delivered(sender), _) => (format!("Delivered({sender})"), "a Value"),
         };
         let got = response.map_or("no answer".to_owned(), |it| format!("{it:?}"));
-        broken!(
-            ANSWERS,
-            "Expected {node} to answer {request} with {expected} at once; got {got} at {at}."
-        );
+        broken!(ANSWERS, Blame::no_progress(&[node]) =>
+            "Expected {node} to answer {request} with {expected} at once; got {got} at {at}.");
     }
 
     fn take_value(&mut self, node: NodeId, sender: NodeId, answer: Option<u64>, at: Time) {
@@ -209,37 +200,28 @@ impl<'a> Judge<'a> {
             // Only a reader on a board can send a second `Broadcast`, about which the contract promises nothing.
             _ => return,
         };
-        let got = || format!("{node} answered Delivered({sender}) with Value({answer:?})");
+        let text = |expected: String| {
+            format!(
+                "Expected {expected}; {node} answered Delivered({sender}) with Value({answer:?})."
+            )
+        };
         if let Some(Delivery { value, at, .. }) = self.delivery(sender, |it| it.node == node) {
             if answer != Some(value) {
-                self.show(&[node], sender);
-                broken!(
-                    FINALITY,
-                    "Expected {node} to keep {value}, which it had delivered by {at}; {}.",
-                    got()
-                );
+                let expected = format!("{node} to keep {value}, which it had delivered by {at}");
+                self.fail(FINALITY, &[node], sender, &text(expected));
             }
             return;
         }
         let Some(value) = answer else { return };
         if answer != sent && !self.sim.is_liar(sender) {
-            self.show(&[node], sender);
             let sent = sent.map_or("nothing".to_owned(), |it| it.to_string());
-            broken!(
-                INTEGRITY,
-                "Expected what {sender} has broadcast, which is {sent}; {}.",
-                got()
-            );
+            let expected = format!("what {sender} has broadcast, which is {sent}");
+            self.fail(INTEGRITY, &[node], sender, &text(expected));
         }
-        if let Some(other) = self.delivery(sender, |it| it.value != value) {
-            self.show(&[other.node, node], sender);
-            broken!(
-                AGREEMENT,
-                "Expected {node} to agree with {}, which delivered {}; {}.",
-                other.node,
-                other.value,
-                got()
-            );
+        if let Some(earlier) = self.delivery(sender, |it| it.value != value) {
+            let (other, value) = (earlier.node, earlier.value);
+            let expected = format!("{node} to agree with {other}, which delivered {value}");
+            self.fail(AGREEMENT, &[other, node], sender, &text(expected));
         }
         self.senders[sender.index()]
             .deliveries
