@@ -6,18 +6,45 @@ mod traffic;
 use std::ops::RangeInclusive;
 
 use retry_storm::Gateway;
-use retry_storm::api::{BACKEND, DEADLINE, GATEWAY, Machine, Request};
-use simulator::{Faults, Random, Scenario, Simulation, ms, scenario, secs};
+use retry_storm::api::{BACKEND, DEADLINE, GATEWAY, Machine, Request, Response};
+use simulator::{
+    Blame, Deadline, Detours, Faults, Random, Scenario, Simulation, Specification, Time,
+    assert_kept, ms, secs, specification,
+};
 
-use traffic::{Disturbance, Traffic, orders};
+use traffic::{Disturbance, Traffic, is_genuine};
 
 type Sim = Simulation<Machine<Gateway>>;
 
-fn gateway() -> Scenario<Machine<Gateway>> {
-    scenario(Machine::new)
+/// Up to eight calls can come at any time. More must keep to the contract's load, so `Traffic` makes them, and judges the rates.
+fn contract() -> Specification<Machine<Gateway>> {
+    let answers = Deadline::new("every call is answered within one second", DEADLINE);
+    specification(Machine::new)
         .names(&["gateway", "backend"])
-        .operation_is_a("call")
-        .schedules(0)
+        .requests(|g| (g.node() == GATEWAY).then(|| Request::Order(g.unique())))
+        .max_requests(8)
+        .safety(answers_are_right)
+        .deadline(answers.despite_faults())
+}
+
+fn answers_are_right(sim: &Sim) {
+    let is_quiet = sim.calls().filter(|it| it.0 == GATEWAY).nth(8).is_none()
+        && sim.fault_changes().len() == 1
+        && !sim.had_message_fault(Time::ZERO, sim.now());
+    for (call, response, at) in sim.history().answered().filter(|it| it.0.node == GATEWAY) {
+        let order = call.request;
+        if *response == Response::Unavailable {
+            assert_kept!("up to eight calls to a quiet system all succeed", !is_quiet, Blame::wrong_answer(call) =>
+                "Expected a receipt for {order:?}; got Unavailable.");
+        } else {
+            assert_kept!("every receipt is the backend's", is_genuine(sim, order, *response, at), Blame::wrong_answer(call) =>
+                "Expected the backend's receipt for {order:?}; got {response:?}, which it had not issued for this order.");
+        }
+    }
+}
+
+fn gateway() -> Scenario<Machine<Gateway>> {
+    contract().scenario().operation_is_a("call").schedules(0)
 }
 
 /// Runs with hundreds of calls, which the check makes. A run loses none, 0.5%, 1% or 2% of its messages. With more, a
@@ -57,7 +84,7 @@ fn partition(traffic: &mut Traffic) {
 fn rush(traffic: &mut Traffic) {
     let load = mostly_high(&mut traffic.random, 120..=400);
     // A long rush on a fast backend has many thousands of calls, so it is rare.
-    let longest = match traffic.job_time() >= 10 || traffic.random.chance(0.2) {
+    let longest = match traffic.job_time >= 10 || traffic.random.chance(0.2) {
         true => 10,
         false => 4,
     };
@@ -78,7 +105,9 @@ fn survives(mut traffic: Traffic, disturbances: &[fn(&mut Traffic)]) {
 
 #[test]
 fn a_few_calls_all_succeed() {
-    gateway()
+    contract()
+        .standard()
+        .operation_is_a("call")
         .promise("up to eight calls to a quiet system all succeed")
         .workload(|w| {
             let job_time = *w.random().pick(&[5, 20]);
@@ -96,20 +125,10 @@ fn a_few_calls_all_succeed() {
         })
         .operations(1, 8)
         .spacing(ms(0))
-        .client_patience(DEADLINE * 2)
-        .seeds(200)
-        .check(|sim| {
-            for order in orders(sim) {
-                if let Some(flaw) = order.flaw {
-                    panic!("{flaw}");
-                }
-                assert!(
-                    order.succeeded,
-                    "Expected a receipt for Order({}); got Unavailable.",
-                    order.number
-                );
-            }
-        });
+        .seeds(400)
+        .schedules(0)
+        .detours(Detours::new(Faults::none(), Simulation::recover).runs(0))
+        .check(Simulation::recover);
 }
 
 #[test]
@@ -140,30 +159,41 @@ fn the_outage_ends_when_the_slowdown_does() {
 
 #[test]
 fn service_returns_after_any_slowdown() {
-    with_loss(36)
+    with_loss(28)
         .promise("two seconds after a slowdown, 97% of the calls succeed again")
         .check(|sim| survives(any_traffic(sim), &[slowdown]));
 }
 
 #[test]
 fn service_returns_after_a_partition() {
-    with_loss(24)
+    with_loss(48)
         .promise("two seconds after a partition, 97% of the calls succeed again")
         .check(|sim| survives(any_traffic(sim), &[partition]));
 }
 
 #[test]
 fn calls_keep_succeeding_in_a_rush() {
-    with_loss(30)
+    with_loss(22)
         .promise("70% of the capacity is useful in a rush, and service returns afterward")
         .check(|sim| survives(any_traffic(sim), &[rush]));
 }
 
 #[test]
 fn service_returns_after_each_of_several_disturbances() {
-    with_loss(8)
+    contract()
+        .faults(Faults::none().loss(0.01))
+        .standard()
+        .operation_is_a("call")
         .promise("service returns after each disturbance, and goes on in a rush")
+        .workload(|_| ())
+        .seeds(44)
+        .schedules(0)
+        .detours(Detours::new(Faults::none(), Simulation::recover).runs(0))
         .check(|sim| {
+            // In every second run, the simulator has made its own calls, and it is too late to choose a job time.
+            if sim.now() > Time::ZERO {
+                return sim.recover();
+            }
             let mut traffic = any_traffic(sim);
             let mut disturbances = vec![slowdown as fn(&mut Traffic), partition, rush];
             disturbances.push(*traffic.random.pick(&disturbances));

@@ -19,65 +19,10 @@ const SURPRISE: Duration = secs(1);
 /// The share of the capacity that must be useful in a rush, in percent.
 const USEFUL: usize = 70;
 
-/// What became of a call to the gateway.
-pub struct Order {
-    pub number: u64,
-    pub called: Time,
-    pub succeeded: bool,
-    /// What is wrong with the answer, if it is missing, late or forged.
-    pub flaw: Option<String>,
-}
-
-/// All calls to the gateway, in the order in which they were made.
-pub fn orders(sim: &Sim) -> Vec<Order> {
-    let mut orders = Vec::new();
-    for call in sim.history().calls() {
-        let (GATEWAY, Request::Order(number)) = (call.node, call.request) else {
-            continue;
-        };
-        let called = call.called;
-        let answer = match call.outcome {
-            CallOutcome::Answered { response, at } => Some((response, at)),
-            _ => None,
-        };
-        let was_issued = |receipt, at| {
-            backend(sim)
-                .issued(number, receipt)
-                .is_some_and(|it| it <= at)
-        };
-        let expected = |what: &str, got: String| {
-            Err(format!(
-                "Expected {what} for the call at {}; {got}.",
-                moment(called)
-            ))
-        };
-        let succeeded = match answer {
-            None => expected(
-                "an answer within 1 s",
-                "got none, not even Unavailable".to_owned(),
-            ),
-            Some((_, at)) if at.since(called) > DEADLINE => expected(
-                "an answer within 1 s",
-                format!(
-                    "it took {}. Even in a disturbance, a call must get Unavailable in time",
-                    in_words(at.since(called))
-                ),
-            ),
-            Some((Response::Unavailable, _)) => Ok(false),
-            Some((Response::Done(receipt), at)) if was_issued(receipt, at) => Ok(true),
-            Some((other, _)) => expected(
-                "the backend's receipt",
-                format!("got {other:?}, which the backend had not issued for Order({number})"),
-            ),
-        };
-        orders.push(Order {
-            number,
-            called,
-            succeeded: succeeded == Ok(true),
-            flaw: succeeded.err(),
-        });
-    }
-    orders
+/// Whether the response is a receipt that the backend had issued for this order by that time.
+pub fn is_genuine(sim: &Sim, request: Request, response: Response, at: Time) -> bool {
+    matches!((request, response), (Request::Order(order), Response::Done(receipt))
+        if backend(sim).issued(order, receipt).is_some_and(|it| it <= at))
 }
 
 fn backend(sim: &Sim) -> &Backend {
@@ -114,7 +59,7 @@ pub struct Traffic<'a> {
     pub random: Random,
     sim: &'a mut Sim,
     /// The ordinary job time, in milliseconds.
-    job_time: u32,
+    pub job_time: u32,
     /// The ordinary load, in percent of the capacity.
     load: u32,
     /// The length of the backend's queue at each call so far.
@@ -138,10 +83,6 @@ impl<'a> Traffic<'a> {
             latest: None,
             quotas: Vec::new(),
         }
-    }
-
-    pub fn job_time(&self) -> u32 {
-        self.job_time
     }
 
     /// Ordinary traffic whose rate of success is not judged.
@@ -205,60 +146,50 @@ impl<'a> Traffic<'a> {
         self.warm_up(RECOVERY);
     }
 
-    /// Waits for the last answers, charts the run, and fails it at the first broken promise.
+    /// Waits for the last answers, charts the run, and fails it if too few calls have succeeded.
     pub fn judge(self) {
         let end = self.sim.now();
         self.sim.run_for(DEADLINE);
-        let orders = orders(self.sim);
-        let broken = self.first_broken(&orders);
+        // For each call, its time unless it was refused. A flawed answer is only marked here: the specification reports it.
+        let (mut successes, mut flawed) = (Vec::new(), None);
+        for call in self.sim.history().calls().filter(|it| it.node == GATEWAY) {
+            let time = call.called..call.called + DEADLINE;
+            let is_refused = call.outcome.response() == Some(&Response::Unavailable);
+            successes.push((!is_refused).then_some(call.called));
+            if !matches!(call.outcome, CallOutcome::Answered { response, at }
+                if at <= time.end && (is_refused || is_genuine(self.sim, call.request, response, at)))
+            {
+                flawed.get_or_insert(time);
+            }
+        }
+        let count = |quota: &Quota| successes[quota.calls.clone()].iter().flatten().count();
+        let missed = self.quotas.iter().find(|quota| count(quota) < quota.least);
 
-        let successes = orders.iter().filter(|order| order.succeeded);
+        let jobs = backend(self.sim).arrivals().iter().copied();
         // At most 80 buckets, however long the run.
         let bucket = ms(250) * (1 + (end.as_micros() / 20_000_000) as u32);
         let mut chart = Chart::new(bucket, end)
-            .rate("calls", "per s", orders.iter().map(|order| order.called))
-            .rate(
-                "jobs",
-                "per s",
-                backend(self.sim).arrivals().iter().copied(),
-            )
+            .rate("calls", "per s", self.queue.iter().map(|(at, _)| *at))
+            .rate("jobs", "per s", jobs)
             .level("queue", "jobs", self.queue)
-            .rate("successes", "per s", successes.map(|order| order.called));
+            .rate("successes", "per s", successes.iter().flatten().copied());
         for (title, time) in self.bands {
             chart = chart.band(&title, time);
         }
-        let first_quota = self.quotas.first().map(|quota| &quota.time);
-        if let Some(time) = broken.as_ref().map(|(time, _)| time).or(first_quota) {
-            chart = chart.judged(time.clone());
+        let quota = missed.or(self.quotas.first()).map(|it| it.time.clone());
+        if let Some(time) = flawed.or(quota) {
+            chart = chart.judged(time);
         }
         self.sim.chart(chart);
-        if let Some((_, text)) = broken {
-            panic!("{text}");
+        if let Some(quota @ Quota { least, context, .. }) = missed {
+            // A late or forged answer is reported first.
+            self.sim.check_promises();
+            let [start, end] = [quota.time.start, quota.time.end].map(moment);
+            let (calls, count) = (quota.calls.len(), count(quota));
+            panic!(
+                "Expected at least {least} of the {calls} calls from {start} to {end} to succeed; {count} did. {context}"
+            );
         }
-    }
-
-    fn first_broken(&self, orders: &[Order]) -> Option<(Range<Time>, String)> {
-        let flawed = orders.iter().find_map(|order| {
-            let flaw = order.flaw.clone()?;
-            Some((order.called..order.called + DEADLINE, flaw))
-        });
-        flawed.or_else(|| {
-            self.quotas.iter().find_map(|quota| {
-                let calls = &orders[quota.calls.clone()];
-                let successes = calls.iter().filter(|order| order.succeeded).count();
-                (successes < quota.least).then(|| {
-                    let text = format!(
-                        "Expected at least {} of the {} calls from {} to {} to succeed; {successes} did. {}",
-                        quota.least,
-                        calls.len(),
-                        moment(quota.time.start),
-                        moment(quota.time.end),
-                        quota.context,
-                    );
-                    (quota.time.clone(), text)
-                })
-            })
-        })
     }
 
     /// The number of calls so far, and the time.
