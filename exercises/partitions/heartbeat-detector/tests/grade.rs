@@ -8,13 +8,13 @@ use std::time::Duration;
 
 use heartbeat_detector::Detector;
 use heartbeat_detector::api::{
-    self, DETECTED, DETECTED_AT_THE_LATEST, FORGIVEN, MESSAGES_PER_SECOND, MISTAKES, PAUSE,
-    Request, Response, TRUSTED,
+    self, DETECTED, DETECTED_AT_THE_LATEST, FORGIVEN, MISTAKES, PAUSE, Request, Response, TRUSTED,
 };
 use simulator::{
-    Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, in_words, ms, secs,
-    specification,
+    Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, ms, secs, specification,
 };
+
+type Sim = Simulation<Detector>;
 
 const N0: NodeId = NodeId::new(0);
 const N1: NodeId = NodeId::new(1);
@@ -38,17 +38,17 @@ fn contract() -> Specification<Detector> {
     // any suspicion, so only detours have those.
     let faults = Faults::none()
         .loss(0.001)
-        .crashes(3)
+        .crashes(5)
         .lose_unsynced()
         .one_way_partitions(1)
         .partitions(8)
         .partition_for(DETECTED - ms(200)..PAUSE)
         .down_for(ms(1)..PAUSE)
         .pauses(2)
-        .pause_for(ms(100)..secs(6))
-        .never_longer();
+        .pause_for(ms(100)..secs(6));
     specification(Detector::new)
         .reads(|_| Some(Request::Suspects))
+        .max_nodes(7)
         .max_requests(300)
         .faults(faults.skew(secs(10)).drift(20_000))
         .safety(promises::suspicions_follow_silences)
@@ -62,7 +62,7 @@ fn detectors() -> Scenario<Detector> {
 }
 
 /// The nodes that this node suspects now.
-fn suspects(sim: &mut Simulation<Detector>, node: NodeId) -> BTreeSet<NodeId> {
+fn suspects(sim: &mut Sim, node: NodeId) -> BTreeSet<NodeId> {
     let answer = sim.peek(node, Request::Suspects);
     let Some(Response::Suspects(suspects)) = answer else {
         panic!("Expected {node} to answer `Suspects` at once; it did not answer.")
@@ -76,7 +76,7 @@ fn suspects(sim: &mut Simulation<Detector>, node: NodeId) -> BTreeSet<NodeId> {
 }
 
 /// This node suspects `expected` and no other node that is up. `why` says what each of `expected` has done.
-fn assert_suspects(sim: &mut Simulation<Detector>, node: NodeId, expected: &[NodeId], why: &str) {
+fn assert_suspects(sim: &mut Sim, node: NodeId, expected: &[NodeId], why: &str) {
     let suspects = suspects(sim, node);
     let now = sim.now();
     for peer in expected {
@@ -95,7 +95,7 @@ fn assert_suspects(sim: &mut Simulation<Detector>, node: NodeId, expected: &[Nod
 }
 
 /// During this time, none of these nodes suspects a node that is up.
-fn nobody_is_suspected(sim: &mut Simulation<Detector>, by: &[NodeId], how_long: Duration) {
+fn nobody_is_suspected(sim: &mut Sim, by: &[NodeId], how_long: Duration) {
     let end = sim.now() + how_long;
     loop {
         for node in by {
@@ -110,13 +110,16 @@ fn nobody_is_suspected(sim: &mut Simulation<Detector>, by: &[NodeId], how_long: 
     }
 }
 
+fn all_are_trusted(sim: &mut Sim, how_long: Duration) {
+    nobody_is_suspected(sim, &sim.nodes(), how_long);
+}
+
 /// These nodes suspect the silent ones `within` this time from now, and keep suspecting them.
-fn suspected(sim: &mut Simulation<Detector>, silent: &[NodeId], by: &[NodeId], within: Duration) {
-    let since = sim.now();
+fn suspected(sim: &mut Sim, silent: &[NodeId], by: &[NodeId], within: Duration) {
+    let why = format!("has been silent since {}", sim.now());
     sim.run_for(within);
     for _ in 0..4 {
         for node in by {
-            let why = format!("has been silent since {since}");
             assert_suspects(sim, *node, silent, &why);
         }
         sim.run_for(ms(400));
@@ -124,59 +127,29 @@ fn suspected(sim: &mut Simulation<Detector>, silent: &[NodeId], by: &[NodeId], w
 }
 
 /// A node that does nothing, or trusts every node, keeps all promises about nodes that are up. So at the end, one crashes.
-fn a_crash_is_noticed(sim: &mut Simulation<Detector>, within: Duration) {
+fn a_crash_is_noticed(sim: &mut Sim, within: Duration) {
     sim.crash(N1);
     suspected(sim, &[N1], &sim.others(N1), within);
 }
 
-/// How many times `by` begins to suspect `peer` during this time.
-fn mistakes_about(
-    sim: &mut Simulation<Detector>,
-    peer: NodeId,
-    by: NodeId,
-    how_long: Duration,
-) -> usize {
+/// Counts how often n0 begins to suspect n1 during this time. No silence so far may have been longer than `PAUSE`.
+fn few_mistakes(sim: &mut Sim, mistakes: &mut usize, how_long: Duration) {
     let end = sim.now() + how_long;
-    let mut before = suspects(sim, by).contains(&peer);
-    let mut mistakes = 0;
     while sim.now() < end {
+        let was_trusted = !suspects(sim, N0).contains(&N1);
         sim.run_for(LOOK);
-        let now = suspects(sim, by).contains(&peer);
-        mistakes += usize::from(now && !before);
-        before = now;
+        *mistakes += usize::from(was_trusted && suspects(sim, N0).contains(&N1));
+        promises::assert_few_mistakes(N0, N1, *mistakes, sim.now());
     }
-    mistakes
 }
 
-/// Lets time pass and checks how many messages are sent.
-fn few_messages(sim: &mut Simulation<Detector>, how_long: Duration) {
-    let before = sim.messages();
-    sim.run_for(how_long);
-    let sent = sim.messages() - before;
-    let nodes = sim.nodes().len();
-    let running = nodes - down(sim).len();
-    let pairs = (running * (nodes - 1)) as u64;
-    let enough = pairs * MESSAGES_PER_SECOND * how_long.as_secs();
-    assert!(
-        sent <= enough,
-        "Expected {running} running nodes to send at most {enough} messages in {}, that is, {MESSAGES_PER_SECOND} per \
-         second from each node to each of the others; they sent {sent}.",
-        in_words(how_long)
-    );
-}
-
-/// The nodes that are down.
-fn down(sim: &Simulation<Detector>) -> Vec<NodeId> {
-    let nodes = sim.nodes().into_iter();
-    nodes.filter(|node| !sim.is_up(*node)).collect()
-}
-
-/// Lets time pass until a node crashes. If none does within this time, crashes one.
-fn until_a_crash(sim: &mut Simulation<Detector>, within: Duration) {
-    if sim.run_until(|sim| !down(sim).is_empty(), within).is_err() {
-        // This prevents any further crash.
-        sim.heal();
-        sim.crash(N1);
+/// Lets time pass and checks how many messages are sent. The clocks must be right, because this has no tolerance.
+fn few_messages(sim: &mut Sim, seconds: u64) {
+    let (since, before) = (sim.now(), sim.messages());
+    sim.run_for(secs(seconds));
+    let running = sim.nodes().into_iter().filter(|it| sim.is_up(*it)).count();
+    if let Err(text) = promises::budget(sim, running, (since, before), seconds) {
+        panic!("{text}");
     }
 }
 
@@ -188,15 +161,14 @@ fn healthy_nodes_suspect_nobody_and_send_few_messages() {
             "without faults, no node is suspected; nodes send few messages, even after a crash",
         )
         .check(|sim| {
-            let nodes = sim.nodes();
-            nobody_is_suspected(sim, &nodes, secs(1));
+            all_are_trusted(sim, secs(1));
             // Long enough for an 8-bit number to wrap around.
-            few_messages(sim, secs(30));
-            nobody_is_suspected(sim, &nodes, secs(1));
+            few_messages(sim, 30);
+            all_are_trusted(sim, secs(1));
             a_crash_is_noticed(sim, DETECTED);
-            few_messages(sim, secs(10));
-            sim.partition(&[N0], &nodes[1..]);
-            few_messages(sim, secs(10));
+            few_messages(sim, 10);
+            sim.isolate(N0);
+            few_messages(sim, 10);
         });
 }
 
@@ -208,21 +180,19 @@ fn a_crashed_node_is_suspected() {
         .schedules(150)
         .seeds(150)
         .check(|sim| {
-            until_a_crash(sim, ms(1_500));
-            let (crashed, nodes) = (down(sim), sim.nodes());
-            let since = sim.now();
-            sim.run_for(DETECTED);
-            for _ in 0..4 {
-                let still_down: Vec<NodeId> = (crashed.iter().copied())
-                    .filter(|node| !sim.is_up(*node))
-                    .collect();
-                let why = format!("has been down since {since}");
-                for node in nodes.iter().filter(|node| !crashed.contains(node)) {
-                    if sim.is_up(*node) {
-                        assert_suspects(sim, *node, &still_down, &why);
-                    }
+            let down = |sim: &Sim| [N0, N1, N2].into_iter().find(|it| !sim.is_up(*it));
+            if sim.run_until(|sim| down(sim).is_some(), ms(1_500)).is_err() {
+                // This prevents any further crash.
+                sim.heal();
+                sim.crash(N1);
+            }
+            let others = sim.others(down(sim).unwrap_or(N1));
+            let why = format!("has been down since {}", sim.now());
+            for wait in [DETECTED, ms(400), ms(400), ms(400)] {
+                sim.run_for(wait);
+                for &node in &others {
+                    assert_suspects(sim, node, down(sim).as_slice(), &why);
                 }
-                sim.run_for(ms(400));
             }
         });
 }
@@ -263,18 +233,17 @@ fn a_short_silence_raises_no_suspicion() {
         .schedules(100)
         .seeds(250)
         .check(|sim| {
-            let nodes = sim.nodes();
-            nobody_is_suspected(sim, &nodes, ms(1_500));
+            all_are_trusted(sim, ms(1_500));
             sim.heal();
             sim.run_for(TRUSTED);
             sim.partition(&[N0], &[N1, N2]);
-            nobody_is_suspected(sim, &nodes, FORGIVEN);
+            all_are_trusted(sim, FORGIVEN);
             sim.mend();
-            nobody_is_suspected(sim, &nodes, TRUSTED);
+            all_are_trusted(sim, TRUSTED);
             sim.pause(N1);
             nobody_is_suspected(sim, &[N0, N2], FORGIVEN);
             sim.resume(N1);
-            nobody_is_suspected(sim, &nodes, TRUSTED);
+            all_are_trusted(sim, TRUSTED);
             // Twice, at different points between two heartbeats: a message may be the first to wait, or a timer.
             for shift in [ms(17), ms(83)] {
                 sim.pause(N0);
@@ -295,8 +264,7 @@ fn a_lost_message_raises_no_suspicion() {
         .schedules(300)
         .seeds(20)
         .check(|sim| {
-            let nodes = sim.nodes();
-            nobody_is_suspected(sim, &nodes, ms(2_000));
+            all_are_trusted(sim, ms(2_000));
             sim.heal();
             a_crash_is_noticed(sim, DETECTED);
         });
@@ -321,9 +289,8 @@ fn a_node_that_is_heard_again_is_trusted_again() {
             sim.run_for(ms(1_500));
             sim.heal();
             sim.run_for(TRUSTED);
-            let nodes = sim.nodes();
             // Long enough for any node stopped by a fault to restart: a later restart would end the crash below.
-            nobody_is_suspected(sim, &nodes, ms(2_000));
+            all_are_trusted(sim, ms(2_000));
             a_crash_is_noticed(sim, DETECTED_AT_THE_LATEST);
         });
 }
@@ -333,8 +300,7 @@ fn restarts_cause_no_extra_suspicions_and_delay_none() {
     detectors()
         .promise("a node that keeps restarting is suspected at most twice, and a restarted node suspects a crashed one in time")
         .check(|sim| {
-            let nodes = sim.nodes();
-            nobody_is_suspected(sim, &nodes, secs(4));
+            all_are_trusted(sim, secs(4));
             let mut mistakes = 0;
             for crashes in 1..=MISTAKES + 1 {
                 if crashes == 1 {
@@ -342,15 +308,10 @@ fn restarts_cause_no_extra_suspicions_and_delay_none() {
                 } else {
                     sim.crash(N1);
                 }
-                mistakes += mistakes_about(sim, N1, N0, ms(1_100));
+                few_mistakes(sim, &mut mistakes, ms(1_100));
                 sim.restart(N1);
                 sim.run_for(TRUSTED);
-                nobody_is_suspected(sim, &nodes, ms(1_500));
-                assert!(
-                    mistakes <= MISTAKES,
-                    "Expected {N0} to suspect {N1} at most {MISTAKES} times, because {N1} restarts 1.1 s \
-                     after each crash; {N0} has suspected it {mistakes} times."
-                );
+                all_are_trusted(sim, ms(1_500));
             }
             sim.crash(N0);
             sim.run_for(ms(100));
@@ -377,18 +338,17 @@ fn wrong_clocks_do_not_affect_suspicions() {
         .schedules(0)
         .seeds(800)
         .check(|sim| {
-            let nodes = sim.nodes();
-            let others = &nodes[1..];
+            let others = &sim.others(N0);
             sim.partition(&[N0], others);
-            nobody_is_suspected(sim, &nodes, FORGIVEN);
+            all_are_trusted(sim, FORGIVEN);
             sim.mend();
-            nobody_is_suspected(sim, &nodes, TRUSTED);
+            all_are_trusted(sim, TRUSTED);
             sim.partition(&[N0], others);
             suspected(sim, &[N0], others, DETECTED);
             assert_suspects(sim, N0, others, "is unreachable");
             sim.mend();
             sim.run_for(TRUSTED);
-            nobody_is_suspected(sim, &nodes, ms(500));
+            all_are_trusted(sim, ms(500));
         });
 }
 
@@ -411,8 +371,7 @@ fn an_old_message_is_not_a_sign_of_life() {
             // From here on, no message is delayed. Those already delayed can still arrive for up to six seconds.
             sim.heal();
             sim.run_for(TRUSTED);
-            let nodes = sim.nodes();
-            nobody_is_suspected(sim, &nodes, ms(200));
+            all_are_trusted(sim, ms(200));
             sim.crash(N1);
             let since = sim.now();
             sim.run_for(DETECTED_AT_THE_LATEST);
@@ -435,22 +394,19 @@ fn repeated_silences_raise_at_most_two_suspicions() {
             sim.run_for(ms(500));
             let mut mistakes = 0;
             // Longer and longer: patience that was just enough last time is not enough next time.
-            for (count, silence) in [ms(800), ms(1_000), ms(1_100), PAUSE, PAUSE].iter().enumerate() {
+            for (count, silence) in [ms(800), ms(1_000), ms(1_100), PAUSE, PAUSE]
+                .iter()
+                .enumerate()
+            {
                 if count % 2 == 0 {
                     sim.partition(&[N0], &[N1]);
                 } else {
                     sim.pause(N1);
                 }
-                mistakes += mistakes_about(sim, N1, N0, *silence);
+                few_mistakes(sim, &mut mistakes, *silence);
                 sim.mend();
                 sim.resume(N1);
-                mistakes += mistakes_about(sim, N1, N0, ms(1_000));
-                assert!(
-                    mistakes <= MISTAKES,
-                    "Expected {N0} to suspect {N1} at most {MISTAKES} times, because no silence was longer \
-                     than {}; {N0} has suspected it {mistakes} times.",
-                    in_words(PAUSE)
-                );
+                few_mistakes(sim, &mut mistakes, ms(1_000));
             }
             a_crash_is_noticed(sim, DETECTED_AT_THE_LATEST);
         });
@@ -472,7 +428,7 @@ fn a_crash_is_detected_in_time_even_after_mistakes() {
                 sim.resume(N1);
                 sim.run_for(ms(1_000));
             }
-            nobody_is_suspected(sim, &[N0, N1, N2], ms(100));
+            all_are_trusted(sim, ms(100));
             sim.crash(N2);
             suspected(sim, &[N2], &[N0], DETECTED);
             sim.crash(N1);
@@ -483,6 +439,8 @@ fn a_crash_is_detected_in_time_even_after_mistakes() {
 #[test]
 fn every_promise_holds_whatever_goes_wrong() {
     contract()
+        // This slows down every event, and the short scripts have no use for it.
+        .always_with("nodes send few messages", promises::messages_stay_few)
         .standard()
         .promise("whatever goes wrong, nodes are trusted again in time, and a silent node is suspected in time")
         // A suspicion shows only while a client asks, so one keeps asking.
@@ -499,9 +457,9 @@ fn every_promise_holds_whatever_goes_wrong() {
 }
 
 /// All nodes trust each other, and still notice when one of them falls silent.
-fn only_a_silent_node_is_suspected(sim: &mut Simulation<Detector>) {
+fn only_a_silent_node_is_suspected(sim: &mut Sim) {
     let (mut nodes, random) = (sim.nodes(), &mut sim.random());
-    nobody_is_suspected(sim, &nodes, ms(random.below(200)));
+    all_are_trusted(sim, ms(random.below(200)));
     random.shuffle(&mut nodes);
     let (silent, others) = (nodes[0], &nodes[1..]);
     // A node that restarts has suspected nobody since its start, so it has no reason to be patient.
@@ -509,13 +467,13 @@ fn only_a_silent_node_is_suspected(sim: &mut Simulation<Detector>) {
         true => {
             sim.crash(others[0]);
             sim.restart(others[0]);
-            nobody_is_suspected(sim, &nodes, TRUSTED);
+            all_are_trusted(sim, TRUSTED);
             (&others[..1], DETECTED)
         }
         false => (others, DETECTED_AT_THE_LATEST),
     };
     let kind = random.below(3);
-    let silence = |sim: &mut Simulation<Detector>| match kind {
+    let silence = |sim: &mut Sim| match kind {
         0 => sim.crash_losing_unsynced(silent),
         1 => sim.pause(silent),
         _ => sim.partition(&[silent], others),
@@ -534,5 +492,5 @@ fn only_a_silent_node_is_suspected(sim: &mut Simulation<Detector>) {
         assert_suspects(sim, silent, &[], "");
     }
     sim.run_for(TRUSTED);
-    nobody_is_suspected(sim, &nodes, LOOK);
+    all_are_trusted(sim, LOOK);
 }
