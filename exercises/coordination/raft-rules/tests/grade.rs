@@ -27,6 +27,14 @@ fn later(log: &[Term], by: Term) -> Vec<Term> {
     log.iter().map(|term| term + by).collect()
 }
 
+/// The longest logs are also tried with each entry this many times, which makes more entries than a byte can count.
+const STRETCH: usize = 50;
+
+/// The same log, with each entry so many times.
+fn stretched(log: &[Term], times: usize) -> Vec<Term> {
+    Vec::from_iter((0..log.len() * times).map(|place| log[place / times]))
+}
+
 /// The entry at this index of a log. Index 0 is what comes before the first entry.
 fn entry(log: &[Term], index: usize) -> EntryId {
     match index {
@@ -67,7 +75,7 @@ fn a_candidate_needs_an_up_to_date_log() {
         let log: Vec<Term> = entries.iter().map(|entry| entry.term).collect();
         for log in LATER.map(|by| later(&log, by)) {
             assert_vote(&log, EntryId::START);
-            for index in 1..log.len() + 3 {
+            for index in (1..log.len() + 3).chain([1 << 8, 1 << 16, 1 << 31]) {
                 for term in log.iter().copied().chain([2]) {
                     for term in term - 1..=term + 1 {
                         assert_vote(&log, EntryId { index, term: term.max(1) });
@@ -150,16 +158,18 @@ impl Message {
         let result = append(&mut log, self.previous, &self.entries);
         (result, log)
     }
+}
 
-    /// The call, as reports show it.
-    fn call(&self) -> String {
+/// The call, as reports show it.
+impl fmt::Display for Message {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Message {
             log,
             previous,
             entries,
             ..
         } = self;
-        format!("`append(&mut {log:?}, {previous:?}, &{entries:?})`")
+        write!(f, "`append(&mut {log:?}, {previous:?}, &{entries:?})`")
     }
 }
 
@@ -178,15 +188,16 @@ fn messages(stored: &[Stored]) -> Vec<Message> {
     }
     let shared = shared(&leader, &log);
     let mut messages = Vec::new();
-    for by in LATER {
-        let (leader, log) = (later(&leader, by), later(&log, by));
-        for first in 0..=leader.len() {
-            for end in first..=leader.len() {
+    let long = (stored.len() >= 8).then_some((0, STRETCH));
+    for (by, times) in LATER.map(|by| (by, 1)).into_iter().chain(long) {
+        let [leader, log] = [&leader, &log].map(|log| stretched(&later(log, by), times));
+        for first in (0..=leader.len()).step_by(times) {
+            for end in (first..=leader.len()).step_by(times) {
                 messages.push(Message {
                     log: log.clone(),
                     previous: entry(&leader, first),
                     entries: leader[first..end].to_vec(),
-                    fits: first <= shared,
+                    fits: first <= shared * times,
                 });
             }
         }
@@ -203,21 +214,20 @@ fn a_follower_refuses_entries_after_a_gap() {
         .check(|stored| {
             for message in messages(stored) {
                 let (result, log) = message.arrive();
-                let call = message.call();
                 match message.fits {
                     true => assert!(
                         result.is_some(),
-                        "Expected {call} to accept the entries, because the log has the entry before them; it returned None."
+                        "Expected {message} to accept the entries, because the log has the entry before them; it returned None."
                     ),
                     false => assert!(
                         result.is_none(),
-                        "Expected {call} to return None, because the log does not have the entry before the new ones; it \
+                        "Expected {message} to return None, because the log does not have the entry before the new ones; it \
                          returned {result:?}."
                     ),
                 }
                 assert!(
                     message.fits || log == message.log,
-                    "Expected {call} to refuse the entries and leave the log as it was; it is now {log:?}."
+                    "Expected {message} to refuse the entries and leave the log as it was; it is now {log:?}."
                 );
             }
         });
@@ -239,14 +249,14 @@ fn a_followers_log_changes_only_where_it_differs() {
                     expected.clone_from(log);
                 }
                 let (_, actual) = message.arrive();
-                let what = match expected == *log {
+                let what = || match expected == *log {
                     true => "leave the log as it is".to_owned(),
                     false => format!("make the log {expected:?}"),
                 };
                 assert!(
                     actual == expected,
-                    "Expected {} to {what}; it made it {actual:?}.",
-                    message.call()
+                    "Expected {message} to {}; it made it {actual:?}.",
+                    what()
                 );
             }
         });
@@ -264,8 +274,7 @@ fn a_follower_confirms_only_what_the_message_proves() {
                 let (actual, _) = message.arrive();
                 assert!(
                     actual == expected,
-                    "Expected {} to return {expected:?}; it returned {actual:?}.",
-                    message.call()
+                    "Expected {message} to return {expected:?}; it returned {actual:?}."
                 );
             }
         });
@@ -320,6 +329,10 @@ fn an_old_entry_is_committed_only_with_a_new_one() {
             let newest = last(&log).term;
             assert_committed(&log, newest + 1, &stored);
             assert_committed(&log, newest.max(1), &stored);
+        }
+        if log.len() >= 6 {
+            let stored = Vec::from_iter(stored.iter().map(|has| has * STRETCH));
+            assert_committed(&stretched(&log, STRETCH), last(&log).term, &stored);
         }
     });
 }
