@@ -464,7 +464,13 @@ fn compare_agrees_with_happened_before() {
             send: 2,
             receive: 2,
         };
-        execution(random, size, &processes, &all_links(&processes), &weights)
+        let mut steps = execution(random, size, &processes, &all_links(&processes), &weights);
+        if size >= 16 && random.chance(0.15) {
+            // Messages carry counts that are about to outgrow 8 or 16 bits, or are close to the contract's limit.
+            let (at, times) = (processes[0], *random.pick(&[254, 65_534, 99_950]));
+            steps.insert(random.below(6) as usize, Step::Busy { at, times });
+        }
+        steps
     })
     .promise(
         "for any two events, `compare` tells which happened before the other, or that neither did",
