@@ -303,16 +303,24 @@ impl Fleet {
             let both_busier = pairs(up.iter().filter(busier).count());
             let expected = SAMPLE * both_busier / pairs(up.len()).max(1);
             let seen: usize = up.iter().filter(busier).map(|server| picks[server.0]).sum();
-            // By chance, the count is this far off in fewer than one in 10^12 samples (Chernoff, 1952).
-            let is_close = seen.abs_diff(expected) <= SAMPLE / 8;
             assert!(
-                is_close && (expected < SAMPLE / 6 || seen >= expected / 2),
+                is_plausible(seen, both_busier as f64 / pairs(up.len()).max(1) as f64),
                 "Expected about {expected} of {SAMPLE} requests to go to servers with more than {limit} outstanding, \
                  because both servers have more in {both_busier} of {} equally likely pairs; {seen} did.\n{self}",
                 pairs(up.len()),
             );
         }
     }
+}
+
+/// Whether something with this probability can be seen so often in a sample. By chance, fewer than one count in 10^12 is
+/// rejected (Chernoff, 1952). A fixed tolerance would hide any error in a small probability.
+fn is_plausible(seen: usize, probability: f64) -> bool {
+    let surprise = |count: usize, probability: f64| match count {
+        0 => 0.0,
+        _ => count as f64 * (count as f64 / (SAMPLE as f64 * probability)).ln(),
+    };
+    surprise(seen, probability) + surprise(SAMPLE - seen, 1.0 - probability) <= 28.5
 }
 
 impl fmt::Display for Fleet {
