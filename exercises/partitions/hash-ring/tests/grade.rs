@@ -108,6 +108,13 @@ impl Fleet {
             .map_or(0, |capacity| COUNTED * capacity / total)
     }
 
+    /// The fewest and the most of the counted keys that a member may own.
+    fn bounds(&self, machine: MachineId) -> (u64, u64) {
+        let total: u64 = self.members.values().sum();
+        let share = COUNTED * self.members[&machine];
+        (share.div_ceil(2 * total), 2 * share / total)
+    }
+
     /// Makes the table for a failure, and returns the members in words. Only now is it known which of the many keys matters,
     /// so the steps are taken again.
     fn explain(&self, question: Question) -> String {
@@ -233,7 +240,10 @@ impl Question<'_> {
             Question::Share(machine) => match after.fair_share(machine) {
                 fair @ (0 | COUNTED) => fair.to_string(),
                 // The other members must get half of their shares, too.
-                fair => format!("{} to {}", fair / 2, (fair * 2).min(fair.midpoint(COUNTED))),
+                fair => {
+                    let (fewest, most) = after.bounds(machine);
+                    format!("{fewest} to {}", most.min(fair.midpoint(COUNTED)))
+                }
             },
             Question::Holders(_, 0) => cell([]),
             _ if after.members.len() < 2 => cell(after.members.keys().copied()),
@@ -589,9 +599,9 @@ fn shares_are_fair() {
                 fleet.take(*step);
             }
             for (machine, owned) in fleet.owned() {
-                let fair = fleet.fair_share(machine);
+                let (fair, (fewest, most)) = (fleet.fair_share(machine), fleet.bounds(machine));
                 assert!(
-                    (fair / 2..=fair * 2).contains(&owned),
+                    (fewest..=most).contains(&owned),
                     "Expected {machine} to own at least half and at most twice its fair share of {COUNTED} keys, which is \
                      {fair}; it owns {owned}.\n{}",
                     fleet.explain(Question::Share(machine))
