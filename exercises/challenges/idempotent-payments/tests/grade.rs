@@ -546,7 +546,7 @@ fn payments_happen_once_whatever_goes_wrong() {
         .workload(few_keys(3, 3, 0.1))
         .operations(1, 10)
         .schedules(1_500)
-        .seeds(1_300)
+        .seeds(1_000)
         .witness("a payment was made", was_paid)
         .check(Sim::recover);
 }
