@@ -48,7 +48,7 @@ pub(crate) trait Experiment {
     }
     /// Returns the titles of the promises that must hold after every event.
     #[cfg(feature = "play")]
-    fn invariants(&self) -> Vec<&str> {
+    fn invariants(&self) -> Vec<String> {
         Vec::new()
     }
     /// Returns whether the scenario tries every order of events.
@@ -96,6 +96,8 @@ pub(crate) struct Settings {
     pub bounded: Vec<NodeId>,
     /// Whether that also holds if all requests are of one kind.
     pub is_bounded_for_each_kind: bool,
+    /// If that also holds when a partition interrupts every call: how long each partition lasts.
+    pub interruption: Option<std::time::Duration>,
     pub detours: Option<DetourSettings>,
     pub limits: Limits,
     /// The suite's source file. A panic there is a broken promise; a panic elsewhere is a crash.

@@ -1,11 +1,14 @@
 //! The state of nodes must not grow with the number of operations: this module compares a run with few operations and
 //! one with many.
 
+use std::time::Duration;
+
 use super::experiment::{Cause, Failure, FaultChoice, Input, Operation, Outcome, Watch};
 use super::inquiry::{Inquiry, Stop};
 use crate::basics::memory;
 use crate::plan::Fault;
 use crate::record::{Run, Verdict};
+use crate::world::LATENCY;
 use crate::world::{Kinds, free_spare};
 use crate::{NodeId, Time};
 use formats::label::shorten;
@@ -35,6 +38,8 @@ struct Setting {
     faults: FaultChoice,
     /// The shape of all requests, if they have only one.
     shape: Option<u64>,
+    /// The length of the partitions, if one interrupts every call.
+    interruption: Option<Duration>,
 }
 
 impl Inquiry<'_> {
@@ -72,8 +77,29 @@ impl Inquiry<'_> {
         }
         let shape = None;
         let mixed = circumstances.into_iter();
-        let mixed = mixed.map(|(when, faults)| (when, Setting { faults, shape }));
-        for (when, setting) in mixed.chain(self.kinds_of_requests(few)) {
+        let mixed = mixed.map(|(when, faults)| {
+            (
+                when,
+                Setting {
+                    faults,
+                    shape,
+                    interruption: None,
+                },
+            )
+        });
+        let interrupted = settings.interruption.map(|outage| {
+            let (faults, interruption) = (FaultChoice::Given(Vec::new()), Some(outage));
+            let when = ", each interrupted by a partition".to_owned();
+            (
+                when,
+                Setting {
+                    faults,
+                    shape,
+                    interruption,
+                },
+            )
+        });
+        for (when, setting) in mixed.chain(self.kinds_of_requests(few)).chain(interrupted) {
             let held = self.held(few, &setting);
             let (less, more) = match held.and_then(|less| Ok((less, self.held(many, &setting)?))) {
                 Ok(held) => held,
@@ -122,7 +148,14 @@ impl Inquiry<'_> {
         let settings = kinds.into_iter().map(|(shape, example)| {
             let (faults, shape) = (FaultChoice::Given(Vec::new()), Some(shape));
             let when = format!(", all of them like `{}`", example.label(LONGEST));
-            (when, Setting { faults, shape })
+            (
+                when,
+                Setting {
+                    faults,
+                    shape,
+                    interruption: None,
+                },
+            )
         });
         settings.collect()
     }
@@ -185,7 +218,7 @@ impl Inquiry<'_> {
     /// Returns the input of a run with this many operations.
     fn many(&self, operations: usize, setting: &Setting) -> Input {
         let seed = self.salt.seed(300);
-        let operations = match setting.shape {
+        let mut operations = match setting.shape {
             None => self.experiment.draw(operations, seed),
             Some(shape) => {
                 let mixed = self.experiment.draw(MIXED * operations, seed).into_iter();
@@ -193,13 +226,41 @@ impl Inquiry<'_> {
                 mixed.filter(has_shape).take(operations).collect()
             }
         };
+        let faults = match setting.interruption {
+            Some(outage) => FaultChoice::Given(self.interrupt(&mut operations, outage)),
+            None => setting.faults.clone(),
+        };
         Input {
             random: self.salt.hide(seed),
             operations,
-            faults: setting.faults.clone(),
+            faults,
             check_at: None,
             detour: None,
         }
+    }
+
+    /// Spreads out the operations. Returns partitions that cut off the node of each, a few steps after its call.
+    fn interrupt(&self, operations: &mut [Operation], outage: Duration) -> Vec<Fault> {
+        let settings = self.experiment.settings();
+        let mut at = Time::from_micros(settings.warm_up);
+        let partitions = operations
+            .iter_mut()
+            .zip((0..4).cycle())
+            .map(|(operation, steps)| {
+                operation.at = at;
+                let start = at + Duration::from_micros(steps * LATENCY + LATENCY / 2);
+                at = start + 2 * outage;
+                let nodes = (0..settings.names.len()).map(NodeId::new);
+                let (from, to) = nodes.partition(|node| *node == operation.node);
+                Fault::Partition {
+                    from,
+                    to,
+                    one_way: false,
+                    start,
+                    end: start + outage,
+                }
+            });
+        partitions.collect()
     }
 
     /// Returns the size of each node's state after this many operations, or the verdict if the run failed first.

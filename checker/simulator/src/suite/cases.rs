@@ -47,6 +47,7 @@ where
             warm_up: 0,
             bounded: Vec::new(),
             is_bounded_for_each_kind: false,
+            interruption: None,
             detours: None,
             limits: Limits::default(),
             suite: tidy(Location::caller().file()),

@@ -184,8 +184,14 @@ impl<N: Node> Experiment for Ready<N> {
     }
 
     #[cfg(feature = "play")]
-    fn invariants(&self) -> Vec<&str> {
-        self.always.iter().map(|always| &*always.title).collect()
+    fn invariants(&self) -> Vec<String> {
+        let of_contract = self.contract.iter().flat_map(|it| &it.remembering);
+        let all = self
+            .always
+            .iter()
+            .cloned()
+            .chain(of_contract.map(|begin| begin()));
+        all.map(|always| always.title).collect()
     }
 
     #[cfg(feature = "play")]

@@ -59,6 +59,7 @@ fn default_settings() -> Settings {
         warm_up: 0,
         bounded: Vec::new(),
         is_bounded_for_each_kind: false,
+        interruption: None,
         detours: None,
         limits: Limits::default(),
         suite: tidy(Location::caller().file()),
@@ -251,6 +252,13 @@ impl<N: Node> Scenario<N> {
     /// writes. Requests are of one kind if they have the same variants. A node may clean up only when one kind arrives.
     pub fn also_for_each_kind_of_request(mut self) -> Self {
         self.settings.is_bounded_for_each_kind = true;
+        self
+    }
+
+    /// Also makes the comparison of [`Scenario::state_is_bounded_at`] when every call's node is cut off in the middle of the
+    /// call, for this long. A node may forget to clean up after a call that it gives up on.
+    pub fn also_with_interrupted_calls(mut self, outage: Duration) -> Self {
+        self.settings.interruption = Some(outage);
         self
     }
 

@@ -28,7 +28,7 @@ fn contract() -> Specification<Replica> {
         .requests(|g| g.random().chance(0.6).then(|| Request::Write(g.value())))
         .reads(|_| Some(Request::Read))
         .clients(12)
-        .max_requests(60)
+        .max_requests(300)
         .faults(bad_network().partitions(2).partition_for(ms(100)..ms(800)))
         .safety(together_they_are_one_register)
         .safety(only_a_minority_refuses)
@@ -154,7 +154,17 @@ fn only_a_minority_refuses(sim: &Simulation<Replica>) {
     let (changes, half) = (sim.fault_changes(), sim.nodes().len() / 2);
     for (call, response, at) in sim.history().answered() {
         let (node, request, called) = (call.node, call.request, call.called);
-        let [first, last] = [called, at].map(|time| changes.partition_point(|it| it.0 < time));
+        let count_before = |time| changes.partition_point(|it| it.0 < time);
+        let (first, mut last) = (count_before(called), count_before(at));
+        // A node that gives up early misses a partition that heals in time.
+        if first == last
+            && !is_success(response)
+            && changes
+                .get(first)
+                .is_some_and(|it| it.1.is_healthy() && it.0 + ms(101) <= called + DEADLINE)
+        {
+            last += 1;
+        }
         let (has_majority, is_cut_off) = match &changes[first.saturating_sub(1)..last] {
             [(_, faults)] => (
                 faults.connected_to(node).len() > half,
@@ -445,6 +455,7 @@ fn a_nodes_state_does_not_grow_with_refused_calls() {
         .seeds(500)
         .many_operations(100)
         .state_is_bounded_at([N0])
+        .also_with_interrupted_calls(DEADLINE)
         .check(Simulation::await_answers);
 }
 

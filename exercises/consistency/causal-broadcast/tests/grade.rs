@@ -26,7 +26,7 @@ fn basics() -> Specification<Member> {
         .nodes(NODES)
         .requests(|g| match g.value() {
             0 => Some(Request::Say(String::new())),
-            value => Some(Request::Say(value.to_string())),
+            value => Some(Request::Say(g.text(&value.to_string()))),
         })
         .reads(|_| Some(Request::Heard))
         // With a larger backlog, a timer for each line would be a message storm.

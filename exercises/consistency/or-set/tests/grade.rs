@@ -478,6 +478,7 @@ fn change(g: &mut Generator<Member>) -> Option<Request> {
         key @ 1..=4 => GOODS[key as usize - 1].to_owned(),
         key => format!("item {key}"),
     };
+    let what = g.text(&what);
     Some(match g.retry() {
         _ if g.random().chance(0.65) => Request::Add(what),
         Some(Request::Add(added)) => Request::Remove(added.clone()),
@@ -827,7 +828,7 @@ fn changes_spread_under_load(sim: &mut Simulation<Member>) {
 fn many_changes_outlast_a_partition(sim: &mut Simulation<Member>) {
     let [n0, n1, n2] = EVERYONE;
     sim.partition(&[n0], &[n1, n2]);
-    for number in 0..260 {
+    for number in 0..520 {
         ask(sim, n0, Request::Add(number.to_string()));
     }
     sim.run_for(ms(200));

@@ -31,7 +31,12 @@ fn basics() -> Specification<Replica> {
     let at_once = Deadline::new("every node answers a `Get` at once", Duration::ZERO)
         .only(|request| matches!(request, Request::Get { .. }));
     specification(Replica::new)
-        .requests(|g| (g.node() == PRIMARY).then(|| put(format!("k{}", g.key()), g.value())))
+        .requests(|g| {
+            (g.node() == PRIMARY).then(|| {
+                let key = format!("k{}", g.key());
+                put(g.text(&key), g.value())
+            })
+        })
         .reads(get_an_earlier_key)
         .success(|response| *response == Response::Stored)
         .max_requests(MANY)

@@ -12,7 +12,7 @@
 //!   sends at most 100 messages per second. (A late answer may cause one extra request.)
 //!
 //! The simulator stops a run as a message storm after 50,000 events, plus about 3,900 for each simulated second. Messages,
-//! timers and calls all count as events.
+//! timers and calls all count as events. It simulates at most 64 nodes.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,9 +1,11 @@
 //! Chooses the calls and faults of a run while it is in progress, so that they follow the timing of the code under test.
 //!
-//! This file and `rounds` have the kinds of runs. `clients` makes calls and lets time pass, and `outages` begins and ends faults. Each
-//! action gets a microsecond without any other event, so an ordinary plan repeats the run. All times are in microseconds.
+//! This file, `rounds` and `extremes` have the kinds of runs. `clients` makes calls and lets time pass, and `outages` begins and
+//! ends faults. Each action gets a microsecond without any other event, so an ordinary plan repeats the run.
+//! All times are in microseconds.
 
 mod clients;
+mod extremes;
 mod outages;
 mod rounds;
 
@@ -99,6 +101,8 @@ impl<'a> Nemesis<'a> {
     pub fn run(mut self, number: u64) {
         match number % 56 {
             32..36 => self.crash_and_start_over(),
+            52 | 53 if self.limits.requests >= 300 => self.old_messages_after_wraparound(),
+            54 if number % 448 == 54 => self.longest_outage(),
             36.. => self.interrupted_rounds(),
             9 | 13 | 17 | 21 | 25 => self.sustained_load(),
             11 | 22 | 27 => self.long_outage(),
@@ -282,72 +286,6 @@ impl<'a> Nemesis<'a> {
         self.call_all();
         self.wait(length);
         self.read_all();
-    }
-
-    /// A fault interrupts some work, and outlasts the limits that nodes may have on retries and backoff.
-    fn long_outage(&mut self) {
-        self.begin();
-        let node = self.await_rare_callback();
-        let node = self.mostly(node);
-        self.lose(node);
-        if self.random.chance(0.3) {
-            self.call_any();
-        }
-        if self.random.chance(0.5) {
-            // Another node loses its memory while it waits.
-            let other = self.call_any();
-            self.wait_up_to(&[5 * MS, 100 * MS, self.limits.longest_deadline]);
-            self.restart(other);
-        }
-        self.wait(5 * SECOND);
-        self.wait_up_to(&[2 * SECOND, 10 * SECOND, 10 * SECOND, 100 * SECOND]);
-        // If the nodes are quiet, hours cost nothing.
-        let last_event = self.target.world().events + 500;
-        for _ in 0..*self.random.pick(&[0, 100, 5_000]) {
-            if self.target.world().events < last_event {
-                self.wait(SECOND);
-            }
-        }
-        if self.random.chance(0.5) {
-            self.read_all();
-        }
-    }
-
-    /// As many calls as the contract allows arrive together, often while a fault makes them wait.
-    fn burst(&mut self) {
-        self.begin();
-        let clients = self.limits.clients.unwrap_or(self.nodes.len());
-        self.size = self.limits.requests.min(clients);
-        if self.random.chance(0.6) {
-            self.strike_any();
-        }
-        for _ in 0..2 {
-            let node = self.call_any();
-            for _ in 0..self.size {
-                self.call(node);
-            }
-            self.wait_up_to(&[5 * MS, 50 * MS, 50 * MS, self.limits.longest_deadline]);
-        }
-    }
-
-    /// The most requests that the contract allows, with a node that misses many of them, and restarts near the end.
-    fn large_run(&mut self) {
-        self.size = self.limits.requests;
-        let length = self.size as u64 * 2 * MS;
-        self.start_streams(length);
-        for percent in [self.random.below(60), 80, 85, 90, 95, 100] {
-            // The time is bounded, because a fault may block all clients.
-            for _ in 0..if self.outages.is_empty() { 500 } else { 75 } {
-                if self.target.world().calls().len() as u64 * 100 < self.size as u64 * percent {
-                    self.wait(length / 100);
-                }
-            }
-            if !self.outages.is_empty() {
-                self.end_outages();
-            } else if self.random.chance(0.6) {
-                self.strike_any();
-            }
-        }
     }
 
     fn now(&mut self) -> u64 {

@@ -10,6 +10,8 @@ use crate::world::{CallState, Status};
 use crate::{Node, NodeId, Random};
 
 const EXTREMES: [u64; 6] = [0, u64::MAX, 1 << 32, u64::MAX - 1, 1 << 63, (1 << 32) + 1];
+/// What an encoding may fail to escape, trim away, or change. They come in groups to keep stories readable.
+const SPECIAL_CHARACTERS: [&str; 4] = ["=:,;|", "/.\\#-_", "\"'É@&", "\0\t\n "];
 
 /// Draws a request without its type.
 pub(crate) type DrawRequest = Box<dyn Fn(RequestContext) -> Option<Rc<dyn Payload>>>;
@@ -64,6 +66,14 @@ impl RequestContext<'_> {
             1 => self.random.below(3),
             2 | 3 => 1 + self.random.below(self.size as u64 + 1),
             _ => self.earlier.len() as u64 + 1,
+        }
+    }
+
+    fn text(&self, plain: &str) -> String {
+        // The index is in range in one run out of eight.
+        match SPECIAL_CHARACTERS.get((combine(self.run_seed, 4) % 32) as usize) {
+            Some(special) => format!("{plain}{special}"),
+            None => plain.to_owned(),
         }
     }
 
@@ -135,6 +145,11 @@ impl<'a, N: Node> Generator<'a, N> {
     /// Returns a key. Small runs mostly share one or two, and large runs have nearly as many keys as requests.
     pub fn key(&mut self) -> u64 {
         self.context.key()
+    }
+
+    /// Returns this text. Some runs append separators, quotes or white space, the same to every text.
+    pub fn text(&self, plain: &str) -> String {
+        self.context.text(plain)
     }
 
     /// Returns the earlier requests of the run, oldest first.

@@ -49,7 +49,10 @@ pub fn all_faults() -> Faults {
 pub fn generate_command(g: &mut Generator<Server>) -> Command {
     let number = g.number();
     match g.random().chance(0.3) {
-        true => Command::Put((g.key() % 40).to_string(), number.to_string()),
+        true => {
+            let key = (g.key() % 40).to_string();
+            Command::Put(g.text(&key), number.to_string())
+        }
         false => command(g.random(), number),
     }
 }
