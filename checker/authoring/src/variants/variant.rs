@@ -14,6 +14,7 @@ use runner::stub::without_api_path;
 
 /// The kind of an implementation, which decides the result that it must have.
 #[derive(Clone, Debug)]
+#[expect(clippy::large_enum_variant, reason = "most variants are wrong ones")]
 pub enum Kind {
     /// What the reader starts from. It must earn no points.
     Stub,
