@@ -6,6 +6,7 @@ mod deadlines;
 mod detours;
 mod evidence;
 mod explored;
+mod extremes;
 mod journal;
 mod long_runs;
 mod nodes;

@@ -87,10 +87,9 @@ impl Nemesis<'_> {
     }
 
     /// The messages of a node's first calls arrive during later calls, whose numbers look the same or older in one byte.
-    pub(super) fn old_messages_after_wraparound(&mut self) {
+    pub(super) fn old_messages_after_wraparound(&mut self, distance: u64) {
         const PERIOD: u64 = 8 * LATENCY;
         const HELD: u64 = 4;
-        let distance = *self.random.pick(&[200, 256, 256]);
         let node = self.call_any();
         self.wait(PERIOD);
         let start = self.now();
@@ -108,7 +107,8 @@ impl Nemesis<'_> {
             } else {
                 if period == distance + 1 {
                     self.end_outages();
-                    if self.random.chance(0.7) {
+                    if distance == 256 && self.random.chance(0.8) {
+                        // It hears the old answers, but cannot ask for new ones.
                         self.cut(vec![node], self.others(node), true);
                     }
                 }

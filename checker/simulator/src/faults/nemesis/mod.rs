@@ -101,7 +101,8 @@ impl<'a> Nemesis<'a> {
     pub fn run(mut self, number: u64) {
         match number % 56 {
             32..36 => self.crash_and_start_over(),
-            52 | 53 if self.limits.requests >= 300 => self.old_messages_after_wraparound(),
+            52 if self.limits.requests >= 300 => self.old_messages_after_wraparound(200),
+            53 if self.limits.requests >= 300 => self.old_messages_after_wraparound(256),
             54 if number % 448 == 54 => self.longest_outage(),
             36.. => self.interrupted_rounds(),
             9 | 13 | 17 | 21 | 25 => self.sustained_load(),
