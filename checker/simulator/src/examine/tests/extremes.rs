@@ -88,7 +88,7 @@ fn contract(bug: Option<Bug>) -> Specification<Peer> {
         ..Peer::default()
     })
     .nodes(2)
-    .requests(|g| (g.node() == STUB).then(|| g.text("line")))
+    .requests(|g| (g.node() == STUB).then(|| g.text(&g.unique().to_string())))
     .one_client_per_node()
     .max_requests(300)
     .faults(Faults::none().duplication(0.1).partitions(1))
