@@ -281,7 +281,8 @@ impl<'s> Operator<'s> {
                 Some(Response::Refused) => {
                     outcome = format!("{leader} refused");
                     self.wait(pause, &is_over);
-                    pause = ms(320).min(pause * 2);
+                    // A prime, so that retries do not always meet the same phase of a periodic timer.
+                    pause = ms(313).min(pause * 2);
                 }
                 Some(answer) => return Ok((leader, answer)),
             }
