@@ -22,7 +22,7 @@ const MANY_STUBS: &[&str] = &[
 fn basics() -> Specification<Peer> {
     assert_eq!(request_reply::SERVER, SERVER);
     specification(Peer::new)
-        .max_nodes(64)
+        .max_nodes(MANY_STUBS.len())
         // The sum of all amounts must not overflow.
         .requests(|g| (g.node() != SERVER).then(|| Request::Add(g.value() % (1 << 40))))
         .one_client_per_node()
