@@ -203,8 +203,8 @@ fn right_work_gets_all_points_and_wrong_work_gets_fewer() {
     let before = readers_cache();
     office.grade("@1 --exercise request-reply --no-cache --out @grades", 0);
     assert_eq!(readers_cache(), before);
-    // That bug fails one scenario, which is worth 1 of the 11 points.
-    assert_eq!(cells(&office), ["ada,+", "bo,10"]);
+    // With this secret, that bug fails two scenarios, which are worth 3 of the 11 points.
+    assert_eq!(cells(&office), ["ada,+", "bo,8"]);
 }
 
 #[test]

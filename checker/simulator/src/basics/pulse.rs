@@ -14,7 +14,7 @@ pub(crate) fn listen(listener: impl Fn() + 'static) {
     LISTENER.set(Some(Box::new(listener)));
 }
 
-/// Gives a sign of life if one is due after this many events of a run.
+/// Gives a sign of life if one is due after this many events of a run, or steps of a search.
 #[inline]
 pub(crate) fn beat(events: u64) {
     if events.is_multiple_of(EVENTS) {

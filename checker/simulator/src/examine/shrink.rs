@@ -8,6 +8,7 @@ use super::budget::Budget;
 use super::experiment::{Cause, FaultChoice, Input, Operation, Outcome, Watch};
 use super::inquiry::Inquiry;
 use crate::Time;
+use crate::history::with_cheap_explanations;
 use crate::plan::{Detour, Fault, MessageKey};
 use crate::record::Run;
 use crate::trace::Fate;
@@ -165,9 +166,10 @@ impl Shrinker<'_, '_> {
             self.last_event = self.last_event.saturating_sub(cost);
         }
         self.inquiry.effort.shrinks += 1;
-        let outcome = self
-            .inquiry
-            .run(&candidate.input(), self.run, Watch::default());
+        let outcome = with_cheap_explanations(|| {
+            self.inquiry
+                .run(&candidate.input(), self.run, Watch::default())
+        });
         self.goal.is_reached(&outcome)
     }
 

@@ -104,6 +104,7 @@ pub use key_value_model::KeyValueMap;
 pub use model::Model;
 pub use record::{CallOutcome, CallRecord, History};
 pub use register_model::Register;
+pub(crate) use search::with_cheap_explanations;
 pub use sequential::SequentialError;
 pub use translate::{DEFAULT_STEPS, Meaning, Translated};
 pub use violation::{LinearizabilityError, Undecided, Violation};

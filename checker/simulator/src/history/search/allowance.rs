@@ -4,6 +4,8 @@
 //! reason. A string that is appended to has a state for every order of its calls: an attempt that is not sure of a
 //! dozen of them calls the model at every step, and never ends. So new states are limited, too.
 
+use std::cell::Cell;
+
 use super::transitions::{OutOfSteps, Steps, Transitions};
 
 /// The step limit of one attempt among many.
@@ -20,6 +22,20 @@ const STATES_FOR_FEW_CALLS: u64 = 10_000;
 const ATTEMPTS_WORTH_OF_STATES: u64 = 3;
 /// The number of steps between two looks at the number of states.
 const TURN: u64 = 256;
+/// The step limit of an explanation that nobody will read.
+const STEPS_IF_UNREAD: u64 = 20_000;
+
+thread_local! {
+    static MOST_STEPS: Cell<u64> = const { Cell::new(u64::MAX) };
+}
+
+/// Calls `run`, and spends little on explanations meanwhile. They can cost far more than the verdict. `run` must not panic.
+pub(crate) fn with_cheap_explanations<T>(run: impl FnOnce() -> T) -> T {
+    let before = MOST_STEPS.replace(STEPS_IF_UNREAD);
+    let result = run();
+    MOST_STEPS.set(before);
+    result
+}
 
 /// The work that is left for an explanation, and for the question that it is answering.
 pub(super) struct Allowance {
@@ -42,7 +58,7 @@ impl Allowance {
     /// Allows this many steps in all, to explain a verdict on this many calls.
     pub(super) fn new(most: u64, calls: usize, transitions: &Transitions<'_>) -> Allowance {
         Allowance {
-            most,
+            most: most.min(MOST_STEPS.get()),
             taken: 0,
             known_states: transitions.states(),
             states_per_attempt: if calls <= FEW_CALLS {
@@ -93,7 +109,8 @@ impl Allowance {
         mut turn: impl FnMut(&mut Transitions<'_>, &mut Steps) -> Result<Option<T>, OutOfSteps>,
     ) -> Option<T> {
         let left = &mut self.for_question;
-        let mut steps = Steps::at_most(self.per_attempt.steps.min(left.steps));
+        let mut steps =
+            Steps::at_most(self.per_attempt.steps.min(left.steps)).counting_comparisons();
         let states = transitions.states();
         let most_states = states + self.per_attempt.states.min(left.states);
         let outcome = loop {

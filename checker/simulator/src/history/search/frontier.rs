@@ -14,6 +14,8 @@ pub(super) struct Frontier {
     /// An open-addressing hash table. For each key, it holds the number of its first row plus one, or zero.
     table: Vec<u32>,
     keys: usize,
+    /// How many times a new row was compared with an old one.
+    pub(super) comparisons: u64,
 }
 
 #[derive(Clone, Copy)]
@@ -34,6 +36,7 @@ impl Frontier {
             links: Vec::new(),
             table: vec![0; SMALLEST_TABLE],
             keys: 0,
+            comparisons: 0,
         }
     }
 
@@ -56,6 +59,7 @@ impl Frontier {
         let mut link = self.table[slot];
         let is_new_key = link == 0;
         while link != 0 {
+            self.comparisons += 1;
             let number = link as usize - 1;
             if !self.links[number].left_out {
                 let burden = &self.raw_row(number)[self.key_words..];

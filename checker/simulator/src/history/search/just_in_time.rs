@@ -276,7 +276,7 @@ impl AlongTime {
                 shortcut: NO_SHORTCUT,
             };
             self.do_queries(&mut candidate, transitions, steps)?;
-            self.arrive(candidate, work);
+            self.arrive(candidate, work, steps);
         }
         let mut candidates = Vec::new();
         while work.next < work.reached.len() {
@@ -294,20 +294,22 @@ impl AlongTime {
                 )?;
             }
             for candidate in candidates.drain(..) {
-                self.arrive(candidate, work);
+                self.arrive(candidate, work, steps);
             }
             work.next += 1;
         }
         Ok(true)
     }
 
-    fn arrive(&self, mut candidate: Candidate, work: &mut Return) {
+    fn arrive(&self, mut candidate: Candidate, work: &mut Return, steps: &mut Steps) {
+        let before = work.explained.comparisons + work.reached.comparisons;
         if self.is_done(&candidate.row, work.call) {
             bits::remove(&mut candidate.row, self.bits[work.call]);
             work.explained.insert(&candidate.row);
         } else if work.reached.insert(&candidate.row) {
             work.shortcuts.push(candidate.shortcut);
         }
+        steps.note_comparisons(work.explained.comparisons + work.reached.comparisons - before);
     }
 
     /// Returns the overwriting calls that are worth doing now. A call that may have happened is worth doing only if

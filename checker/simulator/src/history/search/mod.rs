@@ -31,6 +31,7 @@ mod wing_gong_lowe;
 
 use std::rc::Rc;
 
+pub(crate) use allowance::with_cheap_explanations;
 use best_first::BestFirst;
 pub(super) use explanation::Explanation;
 use just_in_time::AlongTime;

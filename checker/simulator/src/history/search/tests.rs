@@ -1,16 +1,19 @@
 //! Each of the three searches, by itself, against trying every order.
 
+use std::cell::Cell;
 use std::rc::Rc;
 
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 
+use super::allowance::{Allowance, with_cheap_explanations};
 use super::best_first::BestFirst;
 use super::just_in_time::AlongTime;
 use super::problem::{Call, Problem};
 use super::transitions::{Known, Object, OutOfSteps, Step, Steps, Transitions};
 use super::{Outcome, wing_gong_lowe};
 use crate::Time;
+use crate::basics::pulse;
 
 const VALUES: u32 = 3;
 const READ: u32 = VALUES;
@@ -231,4 +234,54 @@ fn equal_writes_that_end_at_one_moment_are_not_interchangeable() {
         ];
         assert!(is_explained(&calls));
     }
+}
+
+struct Sum;
+
+impl Object for Sum {
+    fn step(&mut self, state: u32, amount: u32) -> Step {
+        Step {
+            state: state + amount,
+            answer: state + amount,
+        }
+    }
+}
+
+/// Many sets of these additions have the same sum, but none explains the only answer.
+fn equal_sums() -> Rc<Problem> {
+    let calls = (0..14).map(|amount| Call {
+        client: amount as usize,
+        called: Time::ZERO,
+        returned: (amount == 0).then(|| Time::from_micros(1)),
+        part: 0,
+        operation: amount,
+        answer: (amount == 0).then_some(1_000),
+        only_reads: false,
+        overwrites: false,
+    });
+    Rc::new(Problem::new(calls.collect()))
+}
+
+#[test]
+fn a_verdict_with_many_comparisons_gives_signs_of_life_and_an_explanation_gives_up() {
+    let signs = Rc::new(Cell::new(0));
+    let counter = Rc::clone(&signs);
+    pulse::listen(move || counter.set(counter.get() + 1));
+    let (object, known) = (&mut Sum, &mut Known::default());
+    let transitions = &mut Transitions::new(object, known);
+    let verdict = AlongTime::new(equal_sums(), None).run(transitions, &mut Steps::at_most(100_000));
+    assert_eq!(verdict, Ok(Some(Outcome::Stuck(0))));
+    assert!(signs.get() > 0);
+
+    let mut explain = |most| {
+        let mut allowance = Allowance::new(most, 14, transitions);
+        allowance.begin_hard_question();
+        let mut search = AlongTime::new(equal_sums(), None);
+        allowance.attempt(transitions, |transitions, steps| {
+            search.run(transitions, steps)
+        })
+    };
+    assert_eq!(explain(200_000), None);
+    assert_eq!(with_cheap_explanations(|| explain(20_000_000)), None);
+    assert_eq!(explain(20_000_000), Some(Outcome::Stuck(0)));
 }

@@ -5,6 +5,10 @@ use std::collections::HashMap;
 use formats::order::OrderBy;
 
 use super::super::fixed_hash::FixedState;
+use crate::basics::pulse;
+
+/// A step includes this many comparisons of configurations.
+const COMPARISONS_PER_STEP: u64 = 64;
 
 /// The effect of an operation in one state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -96,6 +100,7 @@ pub(super) struct Steps {
     most: u64,
     /// From here on, a search returns at the next point at which it can be resumed.
     end_of_turn: u64,
+    counts_comparisons: bool,
 }
 
 /// The search has no steps left.
@@ -108,6 +113,22 @@ impl Steps {
             taken: 0,
             most,
             end_of_turn: u64::MAX,
+            counts_comparisons: false,
+        }
+    }
+
+    /// Also counts comparisons beyond the usual number. If many sets of calls lead to the same state, as with a counter,
+    /// one step can take thousands of them.
+    pub(super) fn counting_comparisons(self) -> Steps {
+        Steps {
+            counts_comparisons: true,
+            ..self
+        }
+    }
+
+    pub(super) fn note_comparisons(&mut self, count: u64) {
+        if self.counts_comparisons {
+            self.spend(count.saturating_sub(COMPARISONS_PER_STEP));
         }
     }
 
@@ -125,6 +146,7 @@ impl Steps {
             return Err(OutOfSteps);
         }
         self.taken += 1;
+        pulse::beat(self.taken);
         Ok(())
     }
 
