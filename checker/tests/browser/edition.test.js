@@ -210,7 +210,7 @@ test("what the told run prints is in its story and its picture, and nothing else
   const report = graded(SHOWN, wrong(SHOWN, "carries-out-every-copy").replace("match (self, message)", printing));
   const lines = report.match(/● .*/g).map((line) => line.replace(/:\d+:\d+/, ""));
   const said = ([time, from]) => [`● printed: run at ${time} ms`, `● printed: [lib.rs] from = NodeId(${from})`];
-  assert.deepEqual(lines, [[1, 1], [21, 1], [22, 0], [223, 1], [224, 0]].flatMap(said));
+  assert.deepEqual(lines, [[1, 1], [21, 1], [22, 0]].flatMap(said));
   assert.ok(read(`${EDITION}/${report.match(/Picture\s+(\S+)/)[1]}`).includes("run at 21 ms"));
 });
 

@@ -194,6 +194,8 @@ fn a_call_is_carried_out_once() {
         .faults(faults.delay(ms(1)..ms(30)))
         .operations(1, 6)
         .check(|sim| {
+            // A story is shortest if it ends with the wrong answer.
+            sim.check_promises();
             sim.run_for(ms(200));
             ask_for_the_total(sim);
         });
