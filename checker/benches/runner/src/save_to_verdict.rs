@@ -227,6 +227,15 @@ impl Learner {
 fn copy(from: &Path, to: &Path) -> Result<()> {
     if from.is_dir() {
         fs::create_dir_all(to)?;
+        // A module that has moved since the last run would be there twice.
+        for entry in fs::read_dir(to)? {
+            let entry = entry?;
+            match (from.join(entry.file_name()).exists(), entry.path()) {
+                (true, _) => {}
+                (false, gone) if gone.is_dir() => fs::remove_dir_all(gone)?,
+                (false, gone) => fs::remove_file(gone)?,
+            }
+        }
         for entry in fs::read_dir(from)? {
             let name = entry?.file_name();
             if name != "target" {
