@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
 
+use super::failure_hints::{self, FAILURE, FailureHint};
 use super::form::{Form, ID, Value, optional, required};
 use super::id::check_id;
 use super::stages::{self, STAGES, Stages};
@@ -66,6 +67,11 @@ pub static EXERCISE: Form = Form {
             "scenario",
             Value::Tables(1, &SCENARIO),
             "The scenarios that grade it, in the order in which they are shown. Each has a test in `tests/grade.rs`.",
+        ),
+        optional(
+            "failure",
+            Value::Tables(0, &FAILURE),
+            "Hints by the broken promise and the kind of failure. The first that matches replaces the scenario's hint.",
         ),
         optional(
             "mistake",
@@ -158,12 +164,19 @@ pub struct ExerciseManifest {
 /// # Errors
 /// All problems that can be found without reading other files.
 pub fn parse(source: &Source) -> Result<ExerciseManifest, Vec<Problem>> {
-    parse_with_stages(source).map(|(manifest, _)| manifest)
+    parse_with_extras(source).map(|(manifest, _)| manifest)
 }
 
-pub(super) fn parse_with_stages(
+/// What the released types of an exercise have no fields for.
+#[derive(Default)]
+pub(super) struct Extras {
+    pub stages: Stages,
+    pub failures: Vec<FailureHint>,
+}
+
+pub(super) fn parse_with_extras(
     source: &Source,
-) -> Result<(ExerciseManifest, Stages), Vec<Problem>> {
+) -> Result<(ExerciseManifest, Extras), Vec<Problem>> {
     Reader::parse(source, Keys::Of(&EXERCISE), |top| {
         let title = top.text("title");
         let summary = top.text("summary");
@@ -196,6 +209,12 @@ pub(super) fn parse_with_stages(
             .map(|(mistake, span)| (mistake.id.as_str(), span));
         let message = |id: &str| format!("a second mistake has the id `{id}`");
         check_unique(top, ids, message, "remove or rename one of them");
+        let failures = top.tables(
+            "failure",
+            "[[failure]]",
+            Keys::Of(&FAILURE),
+            failure_hints::read,
+        );
         let hints = hints(top);
         let manifest = ExerciseManifest {
             title: title?.0,
@@ -208,7 +227,7 @@ pub(super) fn parse_with_stages(
             mistakes: mistakes.into_iter().map(|(mistake, _)| mistake).collect(),
             hints: hints?,
         };
-        Some((manifest, stages))
+        Some((manifest, Extras { stages, failures }))
     })
 }
 

@@ -4,6 +4,7 @@
 
 mod course;
 pub mod exercise;
+mod failure_hints;
 pub mod form;
 pub mod id;
 pub(crate) mod read;
@@ -17,5 +18,6 @@ pub mod unique;
 pub use course::{
     COURSE, COURSE_FORMAT, ChapterManifest, CourseManifest, STUDENTS, check_format, parse,
 };
-pub use read::read_stages;
+pub use failure_hints::FailureHint;
+pub use read::{read_failure_hints, read_stages};
 pub use stages::Stages;

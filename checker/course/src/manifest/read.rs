@@ -7,7 +7,8 @@ use std::path::Path;
 use formats::order::OrderBy;
 
 use super::course::{self, ChapterManifest, CourseManifest};
-use super::exercise::{self, ExerciseManifest};
+use super::exercise::{self, ExerciseManifest, Extras};
+use super::failure_hints::FailureHint;
 use super::root::COURSE_FILE;
 use super::stages::Stages;
 use super::table::At;
@@ -66,11 +67,20 @@ pub fn read_exercise(root: &Path, chapter: &str, id: &str) -> Result<Exercise, V
 
 /// Reads the stages of an exercise. If its manifest has become unreadable since the course was read, titles alone count.
 pub fn read_stages(exercise: &Exercise) -> Stages {
+    read_extras(exercise).stages
+}
+
+/// Reads an exercise's hints by promise and kind. There are none if its manifest has become unreadable.
+pub fn read_failure_hints(exercise: &Exercise) -> Vec<FailureHint> {
+    read_extras(exercise).failures
+}
+
+fn read_extras(exercise: &Exercise) -> Extras {
     let name = "exercise.toml";
     let source = Source::read(&exercise.folder.join(name), name, TEXT_LIMIT);
-    match source.as_ref().map(exercise::parse_with_stages) {
-        Ok(Ok((_, stages))) => stages,
-        _ => Stages::default(),
+    match source.as_ref().map(exercise::parse_with_extras) {
+        Ok(Ok((_, extras))) => extras,
+        _ => Extras::default(),
     }
 }
 
