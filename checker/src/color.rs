@@ -5,6 +5,8 @@ use std::io::{self, IsTerminal};
 
 use clap::ValueEnum;
 
+use crate::terminal::plain;
+
 /// The values of `--color`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
 pub enum When {
@@ -49,7 +51,8 @@ impl Variables {
         Variables {
             no_color: set("NO_COLOR").is_some(),
             force: set("CLICOLOR_FORCE").is_some_and(|value| value != "0"),
-            off: set("CLICOLOR").is_some_and(|value| value == "0")
+            off: plain::is_on()
+                || set("CLICOLOR").is_some_and(|value| value == "0")
                 || set("TERM").is_some_and(|value| value == "dumb"),
         }
     }

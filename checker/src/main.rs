@@ -3,10 +3,11 @@
 use std::io;
 use std::process::ExitCode;
 
-use checker::cli::{self, ClassCommand, Cli, Command, Name, RunArgs};
+use checker::cli::{self, ClassCommand, Cli, Command, Format, Name, RunArgs};
 use checker::color::Color;
 use checker::quiz::ask::at_desk;
 use checker::subcommand::{self, Package};
+use checker::terminal::plain;
 use checker::{commands, program, watch};
 use course::error::{Error, Result};
 use course::exit::Exit;
@@ -44,15 +45,18 @@ fn go_to(Name { word, typo }: Name, color: Color) -> Result<Exit> {
         exercise: Some(id),
         ..RunArgs::default()
     };
-    commands::run(&course, &args, color, &mut io::stdout().lock())
+    commands::run(&course, &args, color, &mut plain::Stdout)
 }
 
 fn carry_out(command: Option<Command>, color: Color) -> Result<Exit> {
     let course = || course::read(&course::find_root()?);
-    let out = || io::stdout().lock();
+    let out = || plain::Stdout;
     match command {
         None if watch::has_terminal() => watch::watch(&course()?, color),
         None => commands::run(&course()?, &RunArgs::default(), color, &mut out()),
+        Some(Command::Run(args)) if args.format != Format::Text => {
+            commands::run(&course()?, &args, color, &mut io::stdout())
+        }
         Some(Command::Run(args)) => commands::run(&course()?, &args, color, &mut out()),
         Some(Command::Replay(args)) => commands::replay(&course()?, &args, color, &mut out()),
         Some(Command::Live(args)) => commands::live(&course()?, &args, color),

@@ -7,6 +7,7 @@ use course::error::Result;
 use course::exit::Exit;
 
 use crate::color::{self, Color, When};
+use crate::terminal::plain;
 
 /// Runs a command, prints its error if it fails, and returns the program's exit code.
 pub fn run(color: When, carry_out: impl FnOnce(Color) -> Result<Exit>) -> ExitCode {
@@ -17,7 +18,11 @@ pub fn run(color: When, carry_out: impl FnOnce(Color) -> Result<Exit>) -> ExitCo
         Err(error) if error.is_broken_pipe() => Exit::AllPassed.into(),
         Err(error) => {
             // If this fails too, there is no way to report it.
-            let _ = writeln!(io::stderr().lock(), "{}", error.render(color.stderr));
+            let _ = writeln!(
+                io::stderr().lock(),
+                "{}",
+                plain::text(&error.render(color.stderr))
+            );
             error.exit().into()
         }
     }

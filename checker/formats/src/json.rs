@@ -2,6 +2,7 @@
 
 use serde_json::{Result, Value};
 
+use crate::analysis::Analysis;
 use crate::plan::Plan;
 use crate::record::Line;
 use crate::trace::Trace;
@@ -34,4 +35,10 @@ pub fn write_line(line: &Line) -> Result<String> {
 #[inline(never)]
 pub fn write_trace(trace: &Trace) -> Result<String> {
     serde_json::to_string(trace)
+}
+
+/// The text of an analysis.
+#[inline(never)]
+pub fn write_analysis(analysis: &Analysis) -> Result<String> {
+    serde_json::to_string(analysis)
 }

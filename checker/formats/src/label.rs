@@ -290,12 +290,6 @@ fn is_in_name(letter: char) -> bool {
     letter.is_alphanumeric() || letter == '_'
 }
 
-/// Returns the text of each field of a struct, from its `Debug` text.
-pub(crate) fn fields(mut debug: &str) -> Vec<String> {
-    let parts = Value::parse(&mut debug, DEEPEST).parts;
-    parts.iter().map(|(_, value)| value.term("")).collect()
-}
-
 /// Replaces the first `Some(value)` by its value.
 fn without_some(label: &str) -> Option<String> {
     let (before, rest) = label.split_once("Some(")?;

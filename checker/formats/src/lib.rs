@@ -4,6 +4,10 @@
 //! everything here in the package `simulator`, under the same names. Items that are hidden from the documentation serve
 //! only the course's own packages, and can change in any release.
 
+#[doc(hidden)]
+pub mod analysis;
+#[doc(hidden)]
+pub mod callbacks;
 pub mod chart;
 pub mod diagram;
 pub mod evidence;
@@ -22,6 +26,8 @@ pub mod order;
 mod plain;
 pub mod plan;
 pub mod record;
+#[doc(hidden)]
+pub mod selection;
 mod span;
 mod time;
 pub mod trace;

@@ -33,6 +33,7 @@ pub use roster::RosterArgs;
 pub use update::UpdateArgs;
 
 use crate::color::When;
+use crate::terminal::plain;
 
 /// Learn distributed systems by breaking them
 ///
@@ -40,7 +41,7 @@ use crate::color::When;
 /// name of an exercise or a chapter, goes there first.
 #[derive(Clone, Debug, PartialEq, Eq, Parser)]
 #[command(name = "checker", bin_name = "cargo checker", version, after_help = EXIT_CODES, max_term_width = 80)]
-#[command(override_usage = USAGE)]
+#[command(override_usage = USAGE, arg = plain::flag())]
 pub struct Cli {
     /// When to use color
     #[arg(long, global = true, value_enum, value_name = "WHEN", default_value_t = When::Auto)]
@@ -54,7 +55,7 @@ pub struct Cli {
 /// The command line of a program that [`crate::subcommand`] starts. This program has already parsed it and passes it on
 /// unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, Parser)]
-#[command(name = "checker", bin_name = "cargo checker")]
+#[command(name = "checker", bin_name = "cargo checker", arg = plain::flag())]
 pub struct Entered<C: Subcommand> {
     /// When to use color
     #[arg(long, global = true, value_enum, value_name = "WHEN", default_value_t = When::Auto)]

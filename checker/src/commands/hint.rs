@@ -11,7 +11,7 @@ use course::error::Result;
 use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
 use runner::grading::ScenarioResult;
-use story::text::{reflow, wrap};
+use story::text::reflow;
 
 const WIDTH: usize = 76;
 
@@ -66,25 +66,17 @@ pub fn open_hint(course: &Course, exercise: &Exercise, next: &str) -> Result<Str
 pub fn of_failure(failure: &ScenarioResult) -> String {
     match report::hint(failure) {
         "" => String::new(),
-        hint => {
-            let title = "This failure".bold();
-            format!("{title}\n--scenario {}\n\n{}\n", failure.test, body(hint))
-        }
+        hint => format!("{}\n\n{}\n", "Hint for this failure".bold(), body(hint)),
     }
 }
 
 fn of_scenario(exercise: &Exercise, scenario: &Scenario) -> String {
     let title = format!("{} · {}", exercise.title, scenario.title);
     let next = format!(
-        "See what happens: `cargo checker replay {} --scenario {}`",
+        "See what happens:\n  cargo checker replay {} --scenario {}",
         exercise.id, scenario.test
     );
-    format!(
-        "{}\n\n{}\n{}\n",
-        title.bold(),
-        body(&scenario.hint),
-        wrap(&next, 80).join("\n")
-    )
+    format!("{}\n\n{}\n{}\n", title.bold(), body(&scenario.hint), next)
 }
 
 fn body(hint: &str) -> String {

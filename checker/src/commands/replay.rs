@@ -3,6 +3,7 @@
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
+use formats::analysis::Analysis;
 use formats::trace::Trace;
 use tempfile::TempDir;
 
@@ -15,7 +16,8 @@ use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
 use course::recordings::plan;
-use runner::grading::{self, Build, Event, Graded, Outcome, ScenarioResult, Settings};
+use runner::grading::{self, Build, Event, Graded, Outcome, ScenarioResult, Settings, cancellable};
+use runner::processes::block_on;
 use story::picture::About;
 
 /// Runs one scenario and shows the story of its failure. It runs with the given seed or with a saved plan; if the
@@ -36,6 +38,7 @@ pub fn replay(
     let scan = warn(course, exercise);
     let bar = Bar::new();
     let show = |event| bar.take_in(&event);
+    let mut analysis = Analysis::default();
     let graded = match grading::build(&course.root, &exercise.id, color.stdout, &show)? {
         Build::Ready { suite } => {
             show(Event::Built {
@@ -67,6 +70,15 @@ pub fn replay(
                 }
             }
             grading::give_hints(exercise, &scan, &mut results);
+            if let Some(shown) = grading::primary_failure(exercise, &results) {
+                bar.say("Comparing the failure with other runs".to_owned());
+                analysis = block_on(cancellable::analyze(
+                    &suite,
+                    exercise,
+                    shown,
+                    &Settings::new(&course.grading),
+                ))?;
+            }
             Graded::Ran(results)
         }
         Build::DoesNotCompile { messages } => Graded::DoesNotCompile { messages },
@@ -87,7 +99,7 @@ pub fn replay(
     } else {
         Detail::Diagram
     };
-    out.write_all(report::replay(&report, detail).as_bytes())?;
+    out.write_all(report::analyzed_replay(&report, detail, &analysis).as_bytes())?;
     let is_doubtful = |file: &PathBuf| plan::read(file, "").is_ok_and(|it| plan::is_doubtful(&it));
     if grading::exit(&graded) == Exit::AllPassed && args.plan.as_ref().is_some_and(is_doubtful) {
         writeln!(out, "\n{PERHAPS_ROUNDED}")?;

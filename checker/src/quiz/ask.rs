@@ -6,6 +6,8 @@ use std::io::{self, BufRead, BufReader, IsTerminal, Write};
 
 use colored::Colorize;
 
+use crate::terminal::plain;
+
 use super::schedule::{Standing, Verdict};
 use super::select::Asked;
 use crate::terminal::Keyboard;
@@ -63,7 +65,7 @@ impl Reader {
 pub fn at_desk<T>(dialog: impl FnOnce(&mut Desk) -> T) -> T {
     dialog(&mut Desk {
         input: &mut BufReader::new(Keyboard),
-        out: &mut io::stdout(),
+        out: &mut plain::Stdout,
         reader: Reader::detect(),
         width: width(),
     })

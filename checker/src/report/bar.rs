@@ -11,6 +11,7 @@ use crossterm::execute;
 use crossterm::style::Print;
 use crossterm::terminal::{Clear, ClearType, size};
 
+use crate::terminal::plain;
 use runner::grading::{Event, Reached};
 use story::text::fit;
 
@@ -61,7 +62,7 @@ impl Bar {
         let shown = Arc::clone(&progress);
         let (wanted, dropped) = channel();
         let draw = move || draw(&shown, &dropped);
-        let drawer = io::stderr().is_terminal().then(|| thread::spawn(draw));
+        let drawer = (io::stderr().is_terminal() && !plain::is_on()).then(|| thread::spawn(draw));
         Bar {
             progress,
             drawer: drawer.map(|drawer| (wanted, drawer)),

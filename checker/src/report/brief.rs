@@ -3,9 +3,10 @@
 use colored::Colorize;
 use formats::trace::Trace;
 
-use super::layout::labeled;
-use super::story_parts::{chart_lines, colored_lines, fold_similar_faults};
-use story::timeline::{Density, Timeline};
+use super::layout::{LABELED, labeled};
+use super::story_parts::{chart_lines, fold_similar_faults, paint};
+use story::text::wrap;
+use story::timeline::Timeline;
 
 /// The parts of a failure. Any of them can be empty.
 #[derive(Default)]
@@ -131,7 +132,10 @@ impl Brief<'_> {
                 lines.iter().map(|line| line.yellow().to_string()).collect()
             }
             Part::Promise => text(self.promise.0, self.promise.1),
-            Part::Broken => text(self.broken.0, &abridged(self.broken.1, width, room)),
+            Part::Broken => text(
+                self.broken.0,
+                &abridged(self.broken.1, width.saturating_sub(LABELED), room),
+            ),
             Part::Place => text("Where", &self.place),
             Part::Faults => {
                 let label = if self.faults.len() == 1 {
@@ -163,17 +167,16 @@ impl Brief<'_> {
             let line = |line| formats::label::shorten(&format!("  {line}"), width);
             return header.iter().chain(rows).map(line).collect();
         };
-        let roomy =
-            story::timeline::lines(&timeline.rows(story::timeline::ROWS), width, Density::Roomy);
-        colored_lines(match roomy.len() <= room {
-            true => roomy,
-            false => timeline.within(width, room),
-        })
+        timeline
+            .table(width, room)
+            .iter()
+            .map(|line| paint(line))
+            .collect()
     }
 }
 
 /// The first lines. The last one says if there are more.
-fn clipped(mut lines: Vec<String>, width: usize, room: usize) -> Vec<String> {
+pub fn clipped(mut lines: Vec<String>, width: usize, room: usize) -> Vec<String> {
     if let Some(next) = lines.get(room).cloned() {
         lines.truncate(room);
         if let Some(last) = lines.last_mut() {
@@ -215,10 +218,10 @@ fn list(label: &str, items: &[String], width: usize, room: usize) -> Vec<String>
 
 /// A text without as many calls of its history as it takes to fit. The call that is marked as wrong stays, and the
 /// remark on the calls that are not listed goes first.
-fn abridged(text: &str, width: usize, room: usize) -> String {
+pub fn abridged(text: &str, width: usize, room: usize) -> String {
     let mut lines: Vec<&str> = text.lines().collect();
     let is_other_call = |line: &&str| line.starts_with(' ') && !line.trim_start().starts_with('✗');
-    while lines.len() > room || labeled("", &lines.join("\n"), width).len() > room {
+    while lines.len() > room || wrap(&lines.join("\n"), width).len() > room {
         let remark = lines.iter().position(|line| line.starts_with("The other "));
         let Some(call) = remark.or_else(|| lines.iter().position(is_other_call)) else {
             break;

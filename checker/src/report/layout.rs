@@ -9,7 +9,7 @@ use story::text::wrap;
 pub const WIDTH: usize = 80;
 
 /// The column where the text beside a label starts.
-const LABELED: usize = 12;
+pub(super) const LABELED: usize = 12;
 
 /// `left`, with `right` aligned at the end of its last line, or on a line of its own if it does not fit there.
 pub fn row(left: &str, right: &str) -> Vec<String> {
@@ -67,7 +67,8 @@ pub fn item(number: usize, of: usize, text: &str) -> Vec<String> {
     hanging(&label, &" ".repeat(label.len()), text, WIDTH)
 }
 
-fn hanging(first: &str, rest: &str, text: &str, width: usize) -> Vec<String> {
+/// A text with `first` before its first line, and `rest` before the others.
+pub fn hanging(first: &str, rest: &str, text: &str, width: usize) -> Vec<String> {
     let lines = wrap(text, width.saturating_sub(first.width().max(rest.width())));
     let indented = lines.iter().enumerate().map(|(index, line)| {
         let indentation = if index == 0 { first } else { rest };

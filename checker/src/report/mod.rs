@@ -27,6 +27,7 @@ use runner::grading::Graded;
 pub use self::story::Detail;
 pub use bar::Bar;
 pub use brief::Brief;
+pub(crate) use brief::{abridged, clipped};
 pub use debrief::debrief;
 pub use finish::{closing_page, finish};
 pub use hours::hours;
@@ -37,6 +38,8 @@ pub use listing::Listing;
 pub use outcome::{headline, hint, in_full};
 pub use reading::reading;
 pub use sabotage::sabotage;
+pub(crate) use story_parts::{paint, row_title, sentences};
+pub(crate) use text::{analyzed_failure, analyzed_replay};
 pub use text::{failure, others, pass, replay, score, styled, text, warnings};
 
 /// The contents of a report.

@@ -1,42 +1,37 @@
 //! Every outcome in words: its headline and its details.
 
+use formats::analysis::Analysis;
 use formats::record::Difference;
 
 use super::layout::{field, paragraph, verbatim};
-use super::story::{Detail, Told, told};
+use super::story::{Detail, Told, analyzed};
 use super::{Next, Report};
 use course::model::Exercise;
 use runner::grading::ScenarioResult;
 use runner::grading::outcome::{Crash, Kind, Outcome, Stuck};
 
-/// The right end of the headline: the kind of outcome, the run that showed it, or both.
+/// The right end of the headline: the kind of outcome, unless it is a broken promise.
 pub fn headline(outcome: &Outcome) -> String {
-    let run = match outcome {
-        Outcome::Broken(story) => super::story::run(story.run),
-        Outcome::Storm(story) | Outcome::Crashed(Crash::Panicked(story)) => {
-            super::story::run(story.run)
-        }
-        Outcome::NotDeterministic(difference) => difference.run.clone(),
-        Outcome::NeverReturns(stuck) => stuck.run.clone(),
-        _ => String::new(),
-    };
-    let kind = outcome.kind();
-    match kind {
-        Kind::Broken => run,
-        _ if run.is_empty() => kind.words().to_owned(),
-        _ => format!("{} · {run}", kind.words()),
+    match outcome.kind() {
+        Kind::Broken => String::new(),
+        kind => kind.words().to_owned(),
     }
 }
 
 /// The details of the outcome, without its headline.
 pub fn in_full(report: &Report<'_>, result: &ScenarioResult) -> Vec<String> {
-    in_detail(report, result, Detail::Rows)
+    in_detail(report, result, Detail::Rows, &Analysis::default())
 }
 
 /// Like [`in_full`], with more or less of the run. The story comes last, where the eye lands in a terminal.
-pub fn in_detail(report: &Report<'_>, result: &ScenarioResult, detail: Detail) -> Vec<String> {
+pub fn in_detail(
+    report: &Report<'_>,
+    result: &ScenarioResult,
+    detail: Detail,
+    analysis: &Analysis,
+) -> Vec<String> {
     let exercise = report.exercise;
-    let told = |story, about| told(exercise, story, about, report.next, detail);
+    let told = |story, about| analyzed(exercise, story, about, report.next, detail, analysis);
     let lines = match &result.outcome {
         Outcome::Passed => Vec::new(),
         Outcome::Broken(story) => told(story, Told::Promise),
@@ -174,6 +169,7 @@ fn not_deterministic(difference: &Difference) -> Vec<String> {
         paragraph("Repeating the same run gave a different result. The two runs differ here:");
     lines.extend(field("First", &difference.first));
     lines.extend(field("Second", &difference.second));
+    lines.extend(field("Run", &difference.run));
     lines.push(String::new());
     lines.extend(paragraph(NOT_DETERMINISTIC_ADVICE));
     lines

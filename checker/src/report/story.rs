@@ -1,18 +1,21 @@
 //! The story of a failure.
 
+use std::borrow::Cow;
 use std::io::{self, IsTerminal};
 
+use formats::analysis::Analysis;
 use formats::record::{Run, Story};
 use formats::{chart, diagram};
 
 use super::layout::{WIDTH, field, item, labeled, paragraph, verbatim};
-use super::story_parts::{INDENT, chart_lines, colored_lines, fold_similar_faults};
+use super::story_parts::{INDENT, chart_lines, fold_similar_faults, paint, sentences};
 use super::{Brief, Next};
+use crate::terminal::plain;
 use course::model::{Exercise, Kind};
 use runner::grading::Outcome;
 use runner::grading::outcome::Crash;
 use story::can_be_drawn;
-use story::timeline::{self, Density, ROWS, Timeline};
+use story::timeline::{ROWS, Table, Timeline};
 use story::words::lead_in;
 
 #[doc(hidden)]
@@ -85,6 +88,18 @@ pub fn told(
     next: Next,
     detail: Detail,
 ) -> Vec<String> {
+    analyzed(exercise, story, told, next, detail, &Analysis::default())
+}
+
+/// Like [`told`], with the suspects of an analysis.
+pub(super) fn analyzed(
+    exercise: &Exercise,
+    story: &Story,
+    told: Told,
+    next: Next,
+    detail: Detail,
+    analysis: &Analysis,
+) -> Vec<String> {
     let (promise, broken) = told.labels(story.run);
     let mut lines = promise.map_or_else(Vec::new, |label| field(label, &story.promise));
     lines.extend(field(broken, &story.broken));
@@ -95,6 +110,9 @@ pub fn told(
             "Where"
         };
         lines.extend(verbatim(label, &format!("{}:{}", place.file, place.line)));
+    }
+    if let Run::Seed { .. } = story.run {
+        lines.extend(field("Found by", &run(story.run)));
     }
     if story.run == Run::Answer && story.diagram.is_empty() {
         return lines;
@@ -119,10 +137,15 @@ pub fn told(
         }
         return lines;
     }
-    let timeline = story.trace.as_ref().and_then(Timeline::of);
-    if !story.diagram.is_empty() && (timeline.is_none() || detail == Detail::Diagram) {
+    let timeline = story
+        .trace
+        .as_ref()
+        .and_then(|trace| Timeline::new(Cow::Borrowed(trace), analysis));
+    if !story.diagram.is_empty()
+        && (timeline.is_none() || detail == Detail::Diagram && !plain::is_on())
+    {
         lines.push(String::new());
-        let diagram = diagram(story, width);
+        let diagram = diagram(story, width, analysis);
         lines.extend(
             diagram
                 .iter()
@@ -142,13 +165,25 @@ fn rows(
     width: usize,
     detail: Detail,
 ) -> Vec<String> {
-    let rows = match detail {
-        Detail::All => timeline.all().to_vec(),
-        Detail::Rows | Detail::Diagram => timeline.rows(ROWS),
+    let steps = match detail {
+        Detail::All => Vec::from_iter(0..timeline.step_count()),
+        Detail::Rows | Detail::Diagram => timeline.ranked().iter().copied().take(ROWS).collect(),
     };
-    let lines = colored_lines(timeline::lines(&rows, width, Density::Roomy));
+    let table = Table::whole(timeline, width, steps.into_iter());
+    let lines: Vec<String> = match plain::is_on() {
+        true => table
+            .rows
+            .keys()
+            .flat_map(|step| sentences(&timeline.details(*step), width))
+            .collect(),
+        false => table
+            .lines(timeline)
+            .iter()
+            .map(|line| paint(line))
+            .collect(),
+    };
     let mut below = Vec::new();
-    if rows.iter().any(|row| row.follows_gap) {
+    if table.has_gap(timeline) {
         let states = timeline.states().into_iter();
         let states: Vec<String> = states
             .map(|(node, state)| format!("{node}: {state}"))
@@ -190,12 +225,14 @@ const SCREEN: usize = 12;
 /// The maximum width of a report in a wide terminal, in columns.
 pub const WIDEST: usize = 120;
 
-/// The diagram as the suite drew it, or drawn again if the terminal has more room.
-fn diagram(story: &Story, width: Option<usize>) -> Vec<String> {
+/// The diagram as the suite drew it, or drawn again if the terminal has more room or there are suspects.
+fn diagram(story: &Story, width: Option<usize>, analysis: &Analysis) -> Vec<String> {
     let room = width.map_or(0, |width| width.min(WIDEST) - INDENT.len());
     match &story.trace {
-        Some(trace) if room > diagram::WIDTH && can_be_drawn(trace) => {
-            diagram::draw_within(trace, room)
+        Some(trace)
+            if (room > diagram::WIDTH || !analysis.samples.is_empty()) && can_be_drawn(trace) =>
+        {
+            diagram::draw_analyzed(trace, room, analysis)
         }
         _ => story.diagram.clone(),
     }
@@ -232,6 +269,7 @@ mod tests {
 
     #[test]
     fn a_wide_terminal_gets_a_wide_diagram_up_to_a_point() {
+        let diagram = |story: &Story, width| diagram(story, width, &Analysis::default());
         let mut story = recorded("five-nodes");
         let widest = |lines: &[String]| lines.iter().map(|line| line.chars().count()).max();
         assert_eq!(diagram(&story, None), story.diagram);

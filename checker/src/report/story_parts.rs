@@ -5,7 +5,8 @@ use formats::chart;
 use formats::record::READABLE_FAULTS;
 use formats::trace::Trace;
 
-use story::timeline::{Line, Tone};
+use super::layout::labeled;
+use story::timeline::{Details, Line, Style, Tone, hanging};
 
 /// The indentation of a diagram.
 pub const INDENT: &str = "  ";
@@ -32,6 +33,50 @@ pub fn colored_lines(lines: Vec<Line>) -> Vec<String> {
         Tone::Printed => text.cyan().to_string(),
     };
     lines.into_iter().map(colored).collect()
+}
+
+/// A line of a table. It uses only the terminal's own colors, which suit its background.
+pub fn paint(line: &[(Style, String)]) -> String {
+    let pieces = line.iter().map(|(style, text)| match style {
+        Style::Faint => text.dimmed(),
+        Style::Node => text.bold(),
+        Style::Change => text.green(),
+        Style::Output => text.cyan(),
+        Style::Fault => text.magenta(),
+        Style::Wrong => text.red(),
+        Style::Printed => text.italic(),
+        _ => text.normal(),
+    });
+    String::from_iter(pieces.map(|piece| piece.to_string()))
+        .trim_end()
+        .to_owned()
+}
+
+/// Where and when a row is.
+pub fn row_title(row: &Details) -> String {
+    let title = match row.is_wrong && row.handler.is_none() {
+        true => format!("{} at the end", row.node),
+        false => format!("{} at {}", row.node, row.at),
+    };
+    title.trim_start().to_owned()
+}
+
+/// A row with a label for each column, because a screen reader reads across the columns of a table.
+pub fn sentences(row: &Details, width: usize) -> Vec<String> {
+    let mark = if row.is_wrong { "✗ " } else { "" };
+    let mut lines = hanging(&format!("{mark}{}: {}", row_title(row), row.input), width);
+    for (label, texts) in [
+        ("Changes", &row.changes),
+        ("Output", &row.output),
+        ("Printed", &row.printed),
+    ] {
+        lines.extend(
+            labeled(label, &texts.join("; "), width)
+                .into_iter()
+                .filter(|_| !texts.is_empty()),
+        );
+    }
+    lines
 }
 
 /// If there are more faults than anybody reads, each stands for the later ones that differ only in their numbers.

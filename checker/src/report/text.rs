@@ -1,6 +1,7 @@
 //! The report for people.
 
 use colored::{Color, Colorize};
+use formats::analysis::Analysis;
 use formats::record::{Effort, Explored, Extent};
 
 use super::layout::{field, row};
@@ -28,6 +29,11 @@ plan has changed, this is a different run, and the original bug may remain.";
 
 /// The result of `replay`: the story of one run that still fails, or a note that all runs pass.
 pub fn replay(report: &Report<'_>, detail: Detail) -> String {
+    analyzed_replay(report, detail, &Analysis::default())
+}
+
+/// Like [`replay`], with the suspects of an analysis.
+pub fn analyzed_replay(report: &Report<'_>, detail: Detail, analysis: &Analysis) -> String {
     let results = match report.graded {
         Graded::DoesNotCompile { .. } => return text(report),
         Graded::Ran(results) => results,
@@ -35,7 +41,7 @@ pub fn replay(report: &Report<'_>, detail: Detail) -> String {
     let id = &report.exercise.id;
     let told = primary_failure(report.exercise, results);
     let mut lines = match told {
-        Some(told) => failure(report, told, detail),
+        Some(told) => analyzed_failure(report, told, detail, analysis),
         None => results
             .iter()
             .flat_map(|result| {
@@ -156,11 +162,21 @@ fn warned(report: &Report<'_>) -> Vec<String> {
 
 /// A failure in full, with its headline.
 pub fn failure(report: &Report<'_>, result: &ScenarioResult, detail: Detail) -> Vec<String> {
+    analyzed_failure(report, result, detail, &Analysis::default())
+}
+
+/// Like [`failure`], with the suspects of an analysis.
+pub fn analyzed_failure(
+    report: &Report<'_>,
+    result: &ScenarioResult,
+    detail: Detail,
+    analysis: &Analysis,
+) -> Vec<String> {
     let kind = result.outcome.kind();
     let title = format!("{} {} · {}", kind.mark(), report.exercise.id, result.title);
     let mut lines = styled(row(&title, &headline(&result.outcome)), kind);
     lines.push(String::new());
-    lines.extend(in_detail(report, result, detail));
+    lines.extend(in_detail(report, result, detail, analysis));
     lines
 }
 

@@ -4,10 +4,9 @@
 //! nothing to put back, however the process ends.
 
 mod diff;
-mod editor;
 mod prediction;
 mod victim;
 
-pub use editor::Editor;
+pub use crate::terminal::Editor;
 pub use prediction::Prediction;
 pub use victim::Victim;

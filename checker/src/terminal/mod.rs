@@ -1,8 +1,11 @@
 //! What all screens and dialogs need from the terminal: its size, its input, and text that fits it.
 
+mod editor;
 mod keyboard;
 pub mod markdown;
+pub mod plain;
 
+pub use editor::Editor;
 pub use keyboard::Keyboard;
 
 /// The columns and rows of the terminal. One that does not know its size counts as 80 by 24.

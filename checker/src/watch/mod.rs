@@ -3,12 +3,14 @@
 //! `session` is the event loop, and `changes` detects saves. `verdict` holds what is known so far, `screen` puts it on a
 //! `page` that fits the terminal, and `terminal` restores the reader's terminal at the end. A `game` takes
 //! over the terminal between two sessions. The `chooser` and a save `elsewhere` lead to another exercise. After a
-//! pass, `search` tries more seeds.
+//! pass, `search` tries more seeds. After a failure, an `inspection` analyzes it, and the `debugger` shows its rows.
 
 mod changes;
 mod chooser;
+mod debugger;
 mod elsewhere;
 mod game;
+mod inspection;
 mod page;
 mod play_requests;
 mod screen;

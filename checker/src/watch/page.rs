@@ -2,6 +2,36 @@
 
 use unicode_width::UnicodeWidthChar;
 
+/// Ends a full line whose command continues on the next.
+pub const CONTINUED: char = '\0';
+
+/// What surrounds a verdict, and the room for both.
+pub struct Frame {
+    pub header: Vec<String>,
+    /// Empty unless the reader is at the beginning of the exercise.
+    pub introduction: Vec<String>,
+    pub width: usize,
+    pub height: usize,
+    /// The height without a progress bar.
+    pub usual: usize,
+}
+
+impl Frame {
+    /// The header and the introduction, if there is one and it leaves this many lines.
+    pub fn above(&self, needed: usize) -> Vec<String> {
+        let gap = [String::new()];
+        let lines = Page::new(
+            &[&self.header[..], &gap, &self.introduction, &gap].concat(),
+            self.width,
+        )
+        .lines;
+        match self.introduction.is_empty() || lines.len().saturating_add(needed) > self.usual {
+            true => Vec::new(),
+            false => lines,
+        }
+    }
+}
+
 /// Lines, and the first of them that is on the screen.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Page {
@@ -16,7 +46,9 @@ impl Page {
     pub fn new(lines: &[impl AsRef<str>], width: usize) -> Page {
         let lines = lines.iter().flat_map(|text| text.as_ref().split('\n'));
         Page {
-            lines: lines.flat_map(|line| fold(line, width)).collect(),
+            lines: lines
+                .flat_map(|line| command(line, width).unwrap_or_else(|| fold(line, width)))
+                .collect(),
             ..Page::default()
         }
     }
@@ -39,6 +71,27 @@ impl Page {
     pub fn has_more(&self, height: usize) -> bool {
         self.pinned.len() + self.lines.len() > self.top + height
     }
+}
+
+/// Breaks a command exactly at the edge of the screen, so that it can be pasted whole. `None` for any other line.
+fn command(line: &str, width: usize) -> Option<Vec<String>> {
+    let is_command = line
+        .trim_start()
+        .trim_start_matches("Replay")
+        .trim_start()
+        .starts_with("cargo checker ");
+    (is_command && line.bytes().all(|byte| matches!(byte, b' '..=b'~'))).then(|| {
+        let pieces = Vec::from_iter(
+            line.as_bytes()
+                .chunks(width.max(1))
+                .map(String::from_utf8_lossy),
+        );
+        pieces
+            .join(&format!("{CONTINUED}\n"))
+            .lines()
+            .map(str::to_owned)
+            .collect()
+    })
 }
 
 /// Breaks a line into lines of at most `width` columns, at spaces if it has any. Each line has its own colors, and no other

@@ -1,14 +1,16 @@
 //! The screen of watch mode: a page that scrolls, and below it the score and the keys. It always fits the terminal.
 
 use colored::Colorize;
+use unicode_width::UnicodeWidthStr;
 
 use super::chooser::Chooser;
-use super::page::{Page, fold};
+use super::page::{CONTINUED, Frame, Page, fold};
 use super::verdict::Verdict;
 use crate::progress::{self, Progress};
 use crate::report::{self, layout::field};
 use course::model::{Course, Exercise, Kind};
 use story::text::{count, fit};
+use story::words::uncolored;
 
 /// With this many lines, a whole story fits below the introduction.
 const TALL: usize = 36;
@@ -74,22 +76,29 @@ impl Screen<'_> {
         self.rows.saturating_sub(self.footer(false).len()).max(1)
     }
 
+    /// What surrounds the verdict.
+    pub fn frame(&self) -> Frame {
+        let height = self.height();
+        // The first story of an incident is all the evidence there is, so it needs a small screen for itself.
+        let is_crowded =
+            self.exercise.kind == Kind::Incident && self.verdict.has_story() && height < TALL;
+        Frame {
+            header: self.header(),
+            introduction: match self.is_beginning() && !is_crowded {
+                true => self.introduction(),
+                false => Vec::new(),
+            },
+            width: self.width,
+            height,
+            usual: height + usize::from(self.is_busy),
+        }
+    }
+
     /// The page of the view, at its beginning.
     pub fn page(&self) -> Page {
         let (width, height) = (self.width, self.height());
         match self.view {
-            View::Verdict => {
-                // The first story of an incident is all the evidence there is, so it needs a small screen for itself.
-                let is_crowded = self.exercise.kind == Kind::Incident
-                    && self.verdict.has_story()
-                    && height < TALL;
-                let introduction = match self.is_beginning() && !is_crowded {
-                    true => self.introduction(),
-                    false => Vec::new(),
-                };
-                self.verdict
-                    .page(&self.header(), &introduction, width, height)
-            }
+            View::Verdict => self.verdict.page(&self.frame()),
             View::Aside(text) => Page::new(&[text.trim_end()], width),
             View::Skip => Page::new(&[self.header().join("\n"), format!("\n{SKIP}")], width),
             View::List(chooser) => chooser.page(width, height),
@@ -106,7 +115,9 @@ impl Screen<'_> {
         let height = self.height();
         let mut lines: Vec<String> = page.visible(height).cloned().collect();
         lines.resize(height, String::new());
-        let has_story = *self.view == View::Verdict && self.verdict.has_story();
+        lines[height - 1].retain(|letter| letter != CONTINUED);
+        let has_story =
+            *self.view == View::Verdict && self.verdict.has_story() && !self.verdict.has_table();
         let footer = self.footer(page.has_more(height) || has_story && page.top == 0);
         lines.extend(
             footer
@@ -117,7 +128,8 @@ impl Screen<'_> {
         lines
     }
 
-    fn footer(&self, has_more: bool) -> Vec<String> {
+    /// The score and the keys.
+    pub fn footer(&self, has_more: bool) -> Vec<String> {
         let mut status = match self.view {
             View::Verdict => self.verdict.status(),
             View::List(_) => vec![CHOOSE.to_owned()],
@@ -136,7 +148,12 @@ impl Screen<'_> {
         if *self.view == View::Verdict && self.is_searching {
             status.push("trying more seeds…".dimmed().to_string());
         }
-        let mut lines = vec![status.join("   ")];
+        let has_table = *self.view == View::Verdict && self.verdict.has_table();
+        let mut lines = vec![if has_table {
+            self.with_table_keys(status)
+        } else {
+            status.join("   ")
+        }];
         if *self.view == View::Verdict && self.verdict.is_pass() {
             let passed = if self.is_last { LAST } else { PASSED };
             lines.push(format!("{passed}   {}", GAMES.dimmed()));
@@ -150,9 +167,28 @@ impl Screen<'_> {
         } else {
             KEYS
         };
-        lines.push(keys.dimmed().to_string());
+        lines.extend((!has_table).then(|| keys.dimmed().to_string()));
         lines.extend(self.is_busy.then(String::new));
         lines
+    }
+
+    /// A table needs the lines, so the score shares one with as many keys as fit.
+    fn with_table_keys(&self, mut status: Vec<String>) -> String {
+        let others = status.split_off(status.len().min(1));
+        let keys = ["↑↓ row", "w why?", "h hint"]
+            .into_iter()
+            .chain(others.iter().map(String::as_str));
+        let (status, last) = (status.concat(), "  ? help  q quit");
+        let mut room = self
+            .width
+            .saturating_sub(uncolored(&status).width() + last.len());
+        let fitting = keys
+            .chain(["e edit", "d diagram", "a all rows", "o picture"])
+            .filter_map(|key| {
+                room = room.checked_sub(key.width() + 2)?;
+                Some(format!("  {key}"))
+            });
+        format!("{status}{}", (String::from_iter(fitting) + last).dimmed())
     }
 
     fn header(&self) -> Vec<String> {

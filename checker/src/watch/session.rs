@@ -2,17 +2,19 @@
 
 use std::cell::Cell;
 use std::future::Future;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::pin::Pin;
 use std::rc::Rc;
 
 use crossterm::event::{Event as Input, KeyCode, KeyEventKind, KeyModifiers};
+use formats::analysis::Analysis;
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 
 use super::changes::Changes;
 use super::chooser::Chooser;
 use super::elsewhere::Elsewhere;
 use super::game::Game;
+use super::inspection;
 use super::page::Page;
 use super::play_requests::PlayRequests;
 use super::screen::{Screen, View};
@@ -24,7 +26,7 @@ use crate::commands;
 use crate::opener;
 use crate::progress;
 use crate::report::{self, Bar, Detail};
-use crate::terminal::size;
+use crate::terminal::{Editor, plain, size};
 use course::error::{Error, Result};
 use course::model::{Course, Exercise, Scenario};
 use runner::grading::{self, Event, Graded, ScenarioResult, Settings, cancellable};
@@ -73,11 +75,17 @@ pub async fn run<'c>(
             saved = session.elsewhere.next(session.exercise) => session.offer(saved)?,
             result = finished(&mut session.job) => session.end(result)?,
             found = finished(&mut session.search) => session.end_search(found)?,
+            analysis = finished(&mut session.analysis) => session.end_analysis(analysis)?,
             Some(failure) = session.failures.recv() => session.fail(failure)?,
         };
         match step {
             Step::Stay => {}
             Step::Leave => return Ok(None),
+            Step::Edit(file, line) => {
+                inputs.stop();
+                session.edit(&file, line)?;
+                inputs = Inputs::start();
+            }
             Step::Start(pause) => {
                 inputs.stop();
                 session.terminal.show("")?;
@@ -101,6 +109,8 @@ enum Step {
     Stay,
     Leave,
     Start(Pause),
+    /// Opens the editor at this line.
+    Edit(PathBuf, u32),
 }
 
 /// A task that runs in the background. Dropping it kills the processes it has started.
@@ -129,6 +139,8 @@ struct Session<'c> {
     job: Option<Job<'c>>,
     /// The search after a pass.
     search: Option<Job<'c, Option<ScenarioResult>>>,
+    /// The analysis of the failure that is shown.
+    analysis: Option<Job<'c, Analysis>>,
     /// Whether the job is compiling the simulator.
     builds_simulator: Rc<Cell<bool>>,
     /// Whether another check must follow the job.
@@ -163,6 +175,7 @@ impl<'c> Session<'c> {
             is_last: false,
             job: None,
             search: None,
+            analysis: None,
             builds_simulator: Rc::default(),
             is_outdated: false,
             failures: unbounded_channel().1,
@@ -184,7 +197,7 @@ impl<'c> Session<'c> {
         }
         self.verdict = Verdict::new(course, exercise);
         self.offered = None;
-        self.search = None;
+        (self.search, self.analysis) = (None, None);
         let (found, failures) = unbounded_channel();
         self.failures = failures;
         // Each save would start the simulator's build over, and with automatic saves it would never end.
@@ -218,7 +231,8 @@ impl<'c> Session<'c> {
 
     /// Shows the first failure while the job goes on.
     fn fail(&mut self, failure: ScenarioResult) -> Result<Step> {
-        match self.verdict.fail(failure) && self.view == View::Verdict {
+        // In plain mode, nothing can be taken back, so only the final choice is printed.
+        match self.verdict.fail(failure) && self.view == View::Verdict && !plain::is_on() {
             true => self.show(View::Verdict),
             false => Ok(Step::Stay),
         }
@@ -241,6 +255,7 @@ impl<'c> Session<'c> {
                     self.verdict.fail(failure);
                 }
                 self.verdict.end(result.map_err(|error| error.to_string()));
+                self.analyze();
                 let limit = search::limit()?;
                 if self.verdict.is_pass() && self.verdict.failure().is_none() && !limit.is_zero() {
                     self.search = Some(Box::pin(search::search(self.course, self.exercise, limit)));
@@ -264,9 +279,38 @@ impl<'c> Session<'c> {
             return self.draw();
         };
         self.verdict.fail_after_pass(failure);
+        self.analyze();
         match self.view {
             View::Verdict => self.show(View::Verdict),
             _ => self.draw(),
+        }
+    }
+
+    /// Starts the analysis of the failure that is shown. It waits for the end of the grading, which it would slow down.
+    fn analyze(&mut self) {
+        let wanted = self
+            .verdict
+            .inspection
+            .as_ref()
+            .filter(|it| it.analysis.is_none() && self.verdict.has_ended());
+        self.analysis = wanted.map(|it| {
+            Box::pin(inspection::analyze(
+                self.course,
+                self.exercise,
+                it.failure.clone(),
+                self.settings(),
+            )) as Job<'c, Analysis>
+        });
+    }
+
+    fn end_analysis(&mut self, analysis: Analysis) -> Result<Step> {
+        self.analysis = None;
+        if let Some(inspection) = &mut self.verdict.inspection {
+            inspection.learn(self.course, self.exercise, analysis);
+        }
+        match self.view == View::Verdict && self.verdict.has_table() {
+            true => self.show(View::Verdict),
+            false => self.draw(),
         }
     }
 
@@ -286,8 +330,34 @@ impl<'c> Session<'c> {
                 _ => Ok(Step::Stay),
             };
         }
+        if self.view == View::Verdict
+            && let Some(debugger) = self.verdict.debugger()
+        {
+            if debugger.press(key.code) {
+                return self.show(View::Verdict);
+            } else if key.code == KeyCode::Char(' ') {
+                let row = debugger.pane(size().0, usize::MAX);
+                return self.show(View::Aside(row.join("\n")));
+            }
+        }
         let height = self.screen()?.height().cast_signed();
         match key.code {
+            KeyCode::Char('?') if self.view != View::Aside(HELP.to_owned()) => {
+                self.show(View::Aside(HELP.to_owned()))
+            }
+            KeyCode::Char('e') => {
+                let (file, line) = self.verdict.place();
+                Ok(Step::Edit(file, line))
+            }
+            KeyCode::Char('d') if self.view == View::Verdict && self.verdict.has_story() => {
+                self.show(View::Aside(self.verdict.whole().join("\n")))
+            }
+            KeyCode::Char('c') if self.view == View::Verdict => {
+                if let Some(chart) = self.verdict.inspection.as_mut().filter(|it| it.has_chart()) {
+                    chart.wants_call = !chart.wants_call;
+                }
+                self.show(View::Verdict)
+            }
             KeyCode::Char('q') => Ok(Step::Leave),
             KeyCode::Char('b') if self.has_passed()? => Ok(Step::Start(Pause::Game(Game::Hunt))),
             KeyCode::Char('s') if self.has_passed()? => {
@@ -322,6 +392,7 @@ impl<'c> Session<'c> {
             }
             KeyCode::Char('f') if self.view == View::Verdict => {
                 self.verdict.turn();
+                self.analyze();
                 self.show(View::Verdict)
             }
             KeyCode::Char('a') if self.view == View::Verdict => {
@@ -391,6 +462,22 @@ impl<'c> Session<'c> {
             Done::Replayed(graded.await)
         }));
         self.show(self.view.clone())
+    }
+
+    /// Opens the editor, and returns to the same row.
+    fn edit(&mut self, file: &Path, line: u32) -> Result<Step> {
+        let problem = match Editor::from_environment() {
+            Some(editor) => self
+                .terminal
+                .lend(|| editor.edit_at(file, line))?
+                .err()
+                .map(|it| it.to_string()),
+            None => Some(NO_EDITOR.to_owned()),
+        };
+        let file = self.exercise.relative(&self.course.root, file);
+        self.show(problem.map_or(View::Verdict, |problem| {
+            View::Aside(format!("{file}:{line}\n\n{problem}"))
+        }))
     }
 
     /// Opens the picture of the failure that is shown.
@@ -465,14 +552,27 @@ impl<'c> Session<'c> {
     /// Shows a view from its beginning.
     fn show(&mut self, view: View) -> Result<Step> {
         self.view = view;
-        self.page = self.screen()?.page();
+        let frame = match self.view == View::Verdict && self.verdict.has_table() {
+            true => Some(self.screen()?.frame()),
+            false => None,
+        };
+        self.page = match frame.and_then(|frame| self.verdict.table(&frame)) {
+            Some(page) => page,
+            None => self.screen()?.page(),
+        };
         self.is_complete = false;
         self.draw()
     }
 
     fn draw(&mut self) -> Result<Step> {
-        let lines = self.screen()?.draw(&self.page);
-        self.terminal.draw(&lines)?;
+        if plain::is_on() {
+            let footer = self.screen()?.footer(false);
+            self.terminal
+                .append([[&self.page.pinned[..], &self.page.lines].concat(), footer])?;
+        } else {
+            let lines = self.screen()?.draw(&self.page);
+            self.terminal.draw(&lines)?;
+        }
         Ok(Step::Stay)
     }
 }
@@ -488,6 +588,12 @@ async fn finished<T>(job: &mut Option<Job<'_, T>>) -> T {
 const NO_EXERCISE: &str = "\
 this course has no exercises yet
 Add one to a chapter's `exercises` in `course.toml`.";
+
+const HELP: &str = include_str!("keys.txt");
+
+const NO_EDITOR: &str = "\
+To open this line with e, set `EDITOR` before you start the checker, as in
+`export EDITOR=code` or `export EDITOR=vim`.";
 
 const NEXT_HINT: &str = "Press h for the next hint.";
 

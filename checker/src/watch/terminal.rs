@@ -13,19 +13,26 @@ use crossterm::terminal::{Clear, ClearType, disable_raw_mode, enable_raw_mode};
 use crossterm::{execute, queue};
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 
+use super::page::CONTINUED;
+use crate::terminal::plain;
 #[doc(hidden)]
 pub use crate::terminal::size;
 
 /// A terminal that delivers single keys instead of lines. Dropping it restores the terminal, and so does a panic.
 #[derive(Debug)]
-pub struct Terminal(());
+pub struct Terminal {
+    /// In plain mode: the page and the footer that were printed last.
+    printed: [Vec<String>; 2],
+}
 
 impl Terminal {
     /// Switches the terminal of this process to raw mode.
     pub fn borrow() -> io::Result<Terminal> {
         give_back_when_panicking();
         enable_raw_mode()?;
-        Ok(Terminal(()))
+        Ok(Terminal {
+            printed: Default::default(),
+        })
     }
 
     /// Makes the terminal announce its unread keys again, as it does whenever its mode is set.
@@ -43,21 +50,51 @@ impl Terminal {
     pub fn draw(&mut self, lines: &[String]) -> io::Result<()> {
         // In one write, and line by line: clearing the whole screen flickers, and fills the scrollback of some terminals.
         let mut frame = Vec::new();
+        for row in 0..lines.len() as u16 {
+            queue!(frame, MoveTo(0, row), Clear(ClearType::CurrentLine))?;
+        }
+        let mut wraps = false;
         for (line, row) in lines.iter().zip(0..) {
-            queue!(
-                frame,
-                MoveTo(0, row),
-                Clear(ClearType::CurrentLine),
-                Print(line)
-            )?;
+            if !wraps || line.is_empty() {
+                queue!(frame, MoveTo(0, row))?;
+            }
+            // Only a line that the terminal has wrapped itself is copied as one.
+            wraps = line.ends_with(CONTINUED);
+            queue!(frame, Print(line.trim_end_matches(CONTINUED)))?;
         }
         let mut out = io::stdout().lock();
         out.write_all(&frame)?;
         out.flush()
     }
 
+    /// For plain mode: prints a page and its footer, each only if it has changed.
+    pub(super) fn append(&mut self, parts: [Vec<String>; 2]) -> io::Result<()> {
+        for (part, printed) in parts.into_iter().zip(&mut self.printed) {
+            if part != *printed && !part.is_empty() {
+                write!(
+                    plain::Stdout,
+                    "\r\n{}\r\n",
+                    part.join("\r\n").replace(&format!("{CONTINUED}\r\n"), "")
+                )?;
+            }
+            *printed = part;
+        }
+        Ok(())
+    }
+
+    /// Restores the terminal for as long as another program needs it.
+    pub(super) fn lend<T>(&mut self, program: impl FnOnce() -> T) -> io::Result<T> {
+        self.show("")?;
+        give_back();
+        let result = program();
+        enable_raw_mode().map(|()| result)
+    }
+
     /// Replaces the contents of the screen with `text`, which may scroll.
     pub fn show(&mut self, text: &str) -> io::Result<()> {
+        if plain::is_on() {
+            return self.append([text.lines().map(str::to_owned).collect(), Vec::new()]);
+        }
         // In raw mode, a line feed moves the cursor down but not to the start of the line.
         let text = text.replace('\n', "\r\n");
         execute!(

@@ -1,17 +1,22 @@
 //! What is known about the saved code, and how it is shown.
 
+use std::path::PathBuf;
+
 use colored::Colorize;
+use formats::analysis::Analysis;
 use formats::record::Run;
 
-use super::page::{Page, fold};
+use super::debugger::{Debugger, Summary};
+use super::inspection::Inspection;
+use super::page::{Frame, Page, fold};
 use crate::commands;
 use crate::report::story::{Told, WIDEST};
 use crate::report::{self, Brief, Detail, Next, Report};
+use crate::terminal::plain;
 use course::model::{Course, Exercise};
 use runner::grading::outcome::Kind;
 use runner::grading::{self, Graded, Outcome, Scan, ScenarioResult};
 use story::text::{count, fit};
-use story::timeline::Timeline;
 use story::words::uncolored;
 
 /// The verdict on the saved code, as far as it is known.
@@ -27,6 +32,8 @@ pub struct Verdict<'c> {
     origin: &'static str,
     /// Which of the failures is shown.
     shown: usize,
+    /// That failure, if it has a run with nodes.
+    pub inspection: Option<Inspection>,
 }
 
 const ONLY_THE_PLAN: &str = "Only the plan of your last failure still fails. It does not count for points, but the bug is real.";
@@ -51,6 +58,7 @@ impl<'c> Verdict<'c> {
             early: None,
             origin: ONLY_THE_PLAN,
             shown: 0,
+            inspection: None,
         }
     }
 
@@ -60,6 +68,7 @@ impl<'c> Verdict<'c> {
         if is_first {
             grading::give_hints(self.exercise, &self.scan, std::slice::from_mut(&mut result));
             self.early = Some(result);
+            self.inspect();
         }
         is_first
     }
@@ -80,6 +89,24 @@ impl<'c> Verdict<'c> {
             // Without its picture, `o` says that there is none.
             let _ = grading::draw(&self.course.root, self.exercise, early);
         }
+        let in_use = self.inspection.as_ref().filter(|it| it.is_in_use());
+        match in_use.and_then(|it| {
+            self.failures()
+                .iter()
+                .position(|failure| failure.test == it.failure.test)
+        }) {
+            Some(shown) => self.shown = shown,
+            None => self.inspect(),
+        }
+    }
+
+    /// Begins to inspect the failure that is to be shown, unless it already is.
+    fn inspect(&mut self) {
+        let failure = self.failures().get(self.shown).copied();
+        if failure.map(|it| &it.outcome) != self.inspection.as_ref().map(|it| &it.failure.outcome) {
+            self.inspection =
+                failure.and_then(|it| Inspection::new(self.course, self.exercise, it));
+        }
     }
 
     /// Takes in what the search after a pass has found.
@@ -88,6 +115,7 @@ impl<'c> Verdict<'c> {
         // The story is valid without its files.
         let _ = grading::save(&self.course.root, self.exercise, &mut result);
         (self.early, self.origin) = (Some(result), ONLY_THE_SEARCH);
+        self.inspect();
     }
 
     fn results(&self) -> &[ScenarioResult] {
@@ -105,12 +133,18 @@ impl<'c> Verdict<'c> {
 
     /// The failure that is shown.
     pub fn failure(&self) -> Option<&ScenarioResult> {
-        self.failures().get(self.shown).copied()
+        let listed = self.failures().get(self.shown).copied();
+        let inspected = self.inspection.as_ref().map(|it| &it.failure);
+        // Only the listed one knows its picture.
+        inspected
+            .filter(|it| listed.is_none_or(|listed| listed.outcome != it.outcome))
+            .or(listed)
     }
 
     /// Shows the next failure, and after the last one the first.
     pub fn turn(&mut self) {
         self.shown = (self.shown + 1) % self.failures().len().max(1);
+        self.inspect();
     }
 
     /// Whether the grading has ended.
@@ -143,29 +177,107 @@ impl<'c> Verdict<'c> {
     /// The failure that is shown, in this detail.
     pub fn in_full(&self, detail: Detail) -> Option<Vec<String>> {
         let graded = Graded::Ran(Vec::new());
-        Some(report::failure(
+        Some(report::analyzed_failure(
             &self.report(&graded),
             self.failure()?,
             detail,
+            &self.analysis(),
         ))
+    }
+
+    /// The analysis of the failure that is shown; empty until it is known.
+    pub fn analysis(&self) -> Analysis {
+        self.inspection
+            .as_ref()
+            .and_then(|it| it.analysis.clone())
+            .unwrap_or_default()
+    }
+
+    /// Whether the failure is shown as a table with a cursor.
+    pub fn has_table(&self) -> bool {
+        self.inspection.as_ref().is_some_and(Inspection::has_table)
+    }
+
+    /// That table.
+    pub fn debugger(&mut self) -> Option<&mut Debugger> {
+        self.inspection.as_mut()?.debugger()
+    }
+
+    /// The line to edit: that of the selected row or of a `todo!()`, or else the first.
+    pub fn place(&mut self) -> (PathBuf, u32) {
+        let row = self.debugger().map(|it| it.place());
+        row.unwrap_or_else(|| match self.failure().map(|it| &it.outcome) {
+            Some(Outcome::NotImplemented { place, .. }) => {
+                (self.course.root.join(&place.file), place.line)
+            }
+            _ => (self.exercise.learner_file(), 1),
+        })
+    }
+
+    /// The screen with that table.
+    pub fn table(&mut self, frame: &Frame) -> Option<Page> {
+        let failure = self.failure()?;
+        let (story, told) = Told::of(&failure.outcome)?;
+        let is_in_use = self.inspection.as_ref()?.is_in_use();
+        let above = frame.above(if is_in_use { usize::MAX } else { FAILURE });
+        let summary = Summary {
+            header: if above.is_empty() {
+                frame.header.clone()
+            } else {
+                Vec::new()
+            },
+            title: match (told, &story.place, story.run) {
+                (Told::Promise, _, Run::Written | Run::Answer) => {
+                    format!("Task: {}", story.promise)
+                }
+                (Told::Promise, ..) => format!("Broken promise: {}", story.promise),
+                (Told::Panic, Some(place), _) => format!("Panic at {}:{}", place.file, place.line),
+                (Told::Panic, ..) => "Panic".to_owned(),
+                (Told::Storm, ..) => "Message storm".to_owned(),
+            },
+            broken: story.broken.clone(),
+            warnings: self.warnings(failure).join("\n"),
+            hint: report::hint(failure).to_owned(),
+        };
+        let [height, usual] =
+            [frame.height, frame.usual].map(|lines| lines.saturating_sub(above.len()));
+        let lines = self
+            .debugger()?
+            .screen(&summary, frame.width.min(WIDEST), height, usual);
+        let kept = if plain::is_on() { usize::MAX } else { 1 };
+        let lines = lines
+            .iter()
+            .flat_map(|line| fold(line, frame.width).into_iter().take(kept));
+        Some(Page {
+            lines: above.into_iter().chain(lines).collect(),
+            ..Page::default()
+        })
+    }
+
+    fn warnings(&self, failure: &ScenarioResult) -> Vec<String> {
+        let is_old = self.has_ended()
+            && self
+                .early
+                .as_ref()
+                .is_some_and(|early| early.test == failure.test);
+        is_old
+            .then(|| self.origin.to_owned())
+            .into_iter()
+            .chain(self.scan.warnings.clone())
+            .collect()
     }
 
     /// The first screen: as much as fits of a story, or else the beginning of a text. The `introduction` stands above a
     /// failure if there is room, and alone until there is anything to show.
-    pub fn page(
-        &self,
-        header: &[String],
-        introduction: &[String],
-        width: usize,
-        height: usize,
-    ) -> Page {
-        let gap = [String::new()];
-        let mut above = Page::new(&[header, &gap, introduction, &gap].concat(), width).lines;
-        if introduction.is_empty() || above.len() + FAILURE > height {
-            above.clear();
-        }
+    pub fn page(&self, frame: &Frame) -> Page {
+        let (header, introduction) = (&frame.header[..], &frame.introduction);
+        let (width, height, above) = (frame.width, frame.height, frame.above(FAILURE));
         let beside = if above.is_empty() { header } else { &[] };
-        if let Some(lines) = self.brief(beside, width.min(WIDEST), height - above.len()) {
+        if let Some(lines) = self.brief(
+            beside,
+            width.min(WIDEST),
+            height.saturating_sub(above.len()),
+        ) {
             return Page::new(&[above, lines].concat(), width);
         }
         if !above.is_empty() && self.failure().is_some() {
@@ -214,7 +326,7 @@ impl<'c> Verdict<'c> {
     }
 
     /// The failure in full, and one line for each other scenario.
-    fn whole(&self) -> Vec<String> {
+    pub fn whole(&self) -> Vec<String> {
         let mut lines = self.in_full(Detail::Diagram).unwrap_or_default();
         if let Some(Ok(graded)) = &self.graded {
             lines.extend(self.offer(graded));
@@ -258,24 +370,17 @@ impl<'c> Verdict<'c> {
         let failure = self.failure()?;
         let (story, told) = Told::of(&failure.outcome)?;
         let (promise, broken) = told.labels(story.run);
-        let timeline = story.trace.as_ref().and_then(Timeline::of);
         let (kind, run) = (failure.outcome.kind(), report::headline(&failure.outcome));
         let title = format!("{} {}", kind.mark(), failure.title);
         let title = match width.checked_sub(run.chars().count() + 2) {
             Some(room) if room >= title.chars().count() => format!("{}  {run}", fit(&title, room)),
             _ => fit(&title, width),
         };
-        let is_old = self.has_ended()
-            && self
-                .early
-                .as_ref()
-                .is_some_and(|early| std::ptr::eq(early, failure));
-        let old = is_old.then(|| self.origin.to_owned());
         let place = story.place.as_ref().filter(|_| told == Told::Panic);
         let brief = Brief {
             header: header.to_vec(),
             title: report::styled(vec![title], kind),
-            warnings: old.into_iter().chain(self.scan.warnings.clone()).collect(),
+            warnings: self.warnings(failure),
             promise: promise
                 .map(|label| (label, &*story.promise))
                 .unwrap_or_default(),
@@ -284,18 +389,15 @@ impl<'c> Verdict<'c> {
                 .map(|place| format!("{}:{}", place.file, place.line))
                 .unwrap_or_default(),
             faults: &story.faults,
-            inputs: if timeline.is_none() && story.run != Run::Answer {
+            inputs: if story.run != Run::Answer {
                 &story.operations
             } else {
                 &[]
             },
-            timeline: timeline.as_ref(),
+            timeline: None,
             charted: story.trace.as_ref().filter(|trace| trace.chart.is_some()),
             table: &story.diagram,
-            cause: timeline
-                .as_ref()
-                .and_then(|it| it.cause.as_ref())
-                .map_or("", |cause| &cause.words),
+            cause: "",
             hint: report::hint(failure),
         };
         // A word that is longer than a line must not push the hint off the screen.
@@ -326,13 +428,8 @@ impl<'c> Verdict<'c> {
         if let all @ 2.. = self.failures().len() {
             parts.push(format!("f failure {} of {all}", self.shown + 1));
         }
-        let story = self
-            .failure()
-            .and_then(|failure| grading::story(&failure.outcome));
-        if story.is_some_and(|story| story.chart().is_some()) {
-            parts.push("a all numbers".to_owned());
-        } else if story.is_some_and(|story| story.trace.is_some()) {
-            parts.push("a all rows".to_owned());
+        if let Some(key) = self.inspection.as_ref().and_then(Inspection::chart_key) {
+            parts.insert(parts.len().min(1), key.to_owned());
         }
         parts
     }

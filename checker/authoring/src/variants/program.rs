@@ -6,6 +6,7 @@ use std::slice;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
+use formats::analysis::Analysis;
 use tokio::time::timeout;
 
 use super::batch::Seat;
@@ -105,6 +106,19 @@ impl<'c> Program<'c> {
             self.bring_home(&mut run.result.outcome);
         }
         Ok(runs)
+    }
+
+    /// Analyzes one of its failures, as watch mode would.
+    ///
+    /// # Errors
+    /// If the reader interrupts it.
+    pub fn analyze(&self, failure: &ScenarioResult) -> Result<Analysis> {
+        block_on(cancellable::analyze(
+            &self.executable,
+            self.variant.exercise,
+            failure,
+            &self.settings,
+        ))
     }
 
     /// Like [`Program::run`], for one scenario.

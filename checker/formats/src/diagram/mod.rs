@@ -18,18 +18,18 @@
 //! # Ok::<(), serde_json::Error>(())
 //! ```
 
-mod blame;
 mod moments;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use crate::analysis::Analysis;
 pub use crate::label::condense;
 use crate::label::{fit, shorten};
+#[doc(hidden)]
+pub use crate::selection::{Cited, cited, listed_calls, singled_out};
 use crate::trace::{Fate, Trace, TraceEventKind, TraceMessage, TraceSpan, TraceSpanKind};
 use crate::{Time, chart};
-#[doc(hidden)]
-pub use blame::{Cited, cited, listed_calls, singled_out};
 use moments::{Moment, What, choose, has_ended, moments};
 
 /// The maximum width of a diagram, in columns. A report indents it by four and stays within 80.
@@ -55,12 +55,18 @@ pub fn draw(trace: &Trace) -> Vec<String> {
 /// Draws `trace` like [`draw`], in rows of at most `width` columns, but never less than [`WIDTH`]. With many nodes, a
 /// larger width leaves more room for labels.
 pub fn draw_within(trace: &Trace, width: usize) -> Vec<String> {
+    draw_analyzed(trace, width, &Analysis::default())
+}
+
+/// Like [`draw_within`], with the suspects of an analysis.
+#[doc(hidden)]
+pub fn draw_analyzed(trace: &Trace, width: usize, analysis: &Analysis) -> Vec<String> {
     if let Some(chart) = &trace.chart {
         let is_broken = trace.violation.is_some();
         return chart::draw(chart, is_broken, width.max(WIDTH), chart::HEIGHT);
     }
     let moments = moments(trace);
-    let mut chosen = choose(trace, &moments);
+    let mut chosen = choose(trace, &moments, analysis);
     let shown = shown(trace, chosen.iter().map(|index| &moments[*index]));
     let layout = Layout::new(trace, &shown, width.max(WIDTH));
     // A row shows nothing if none of its nodes has a column.

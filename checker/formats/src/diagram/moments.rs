@@ -1,14 +1,11 @@
-//! Chooses which events of a run get a row: first those that its story needs, then those that explain them.
+//! Chooses which events of a run get a row: those that its story lists, then those that the [`Selection`] ranks highest.
 
-use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use super::blame::{
-    Wrong, decisive, explaining, listed_calls, named_calls, named_nodes, rested_on, twins,
-    wrong_answer,
-};
 use crate::Time;
+use crate::analysis::Analysis;
 use crate::order::OrderBy;
+use crate::selection::{Item, Selection, listed_calls};
 use crate::trace::{Fate, Trace, TraceEventKind, TraceSpan, TraceSpanKind, is_check};
 
 /// The usual number of rows. A diagram has more only if the story needs them.
@@ -16,14 +13,7 @@ const ENOUGH: usize = 10;
 /// The maximum number of rows. Nobody would read more.
 const MOST: usize = 30;
 /// The number of rows reserved for explanations.
-const EXPLAINING: usize = 3;
-/// If there are too many rows, this many are shown from the beginning.
-const HEAD: usize = 8;
-/// A check may make a thousand calls after those of the clients. This many of the latest ones are shown.
-const LATEST_CALLS: usize = 2;
-/// If clients make more calls than this, those that repeat an earlier one can be left out.
-const FEW_CALLS: usize = 6;
-
+const EXPLAINING: usize = 5;
 /// The maximum number of nodes whose columns fit side by side. A partition of more nodes does not give each of them a
 /// column.
 const FEW: usize = 5;
@@ -189,8 +179,12 @@ pub(super) fn has_ended(trace: &Trace, span: &TraceSpan) -> bool {
 }
 
 /// Returns the places of the moments that get a row.
-pub(super) fn choose(trace: &Trace, moments: &[Moment<'_>]) -> BTreeSet<usize> {
-    let chosen = most_telling(trace, moments);
+pub(super) fn choose(
+    trace: &Trace,
+    moments: &[Moment<'_>],
+    analysis: &Analysis,
+) -> BTreeSet<usize> {
+    let chosen = most_telling(trace, moments, analysis);
     // Saying that three rows are missing takes almost as much room as showing them.
     if moments.len() <= MOST.min(chosen.len().max(ENOUGH) + 3) {
         return (0..moments.len()).collect();
@@ -198,146 +192,55 @@ pub(super) fn choose(trace: &Trace, moments: &[Moment<'_>]) -> BTreeSet<usize> {
     chosen
 }
 
-fn most_telling(trace: &Trace, moments: &[Moment<'_>]) -> BTreeSet<usize> {
-    let of_clients = trace
-        .calls
-        .iter()
-        .filter(|call| !is_check(call.client))
-        .count();
-    let wrong = wrong_answer(trace);
-    let of_check = match wrong {
-        _ if of_clients == 0 => listed_calls(trace),
-        // Events after the wrong answer did not make it wrong.
-        Wrong::Marked(_) => BTreeSet::new(),
-        _ => (0..trace.calls.len()).rev().take(LATEST_CALLS).collect(),
-    };
-    let mut seen: BTreeMap<String, usize> = BTreeMap::new();
-    let mut count = |moment| {
-        let times = seen.entry(outline(trace, moment)).or_default();
-        *times += 1;
-        *times
-    };
-    // Counts the occurrences: the first, the second, and so on.
-    let times: Vec<usize> = moments.iter().map(&mut count).collect();
-    let is_new: Vec<bool> = times.iter().map(|times| *times == 1).collect();
-    let decisive = decisive(trace, wrong);
-    let rested_on = &rested_on(trace, wrong) | &twins(trace);
-    let wrong = wrong.event();
-    let named = named_calls(trace, wrong);
+fn most_telling(trace: &Trace, moments: &[Moment<'_>], analysis: &Analysis) -> BTreeSet<usize> {
+    let selection = Selection::of(trace, analysis);
+    let mut calls = BTreeSet::from_iter(
+        (0..trace.calls.len()).filter(|call| !is_check(trace.calls[*call].client)),
+    );
+    if calls.is_empty() {
+        calls = listed_calls(trace);
+    }
+    calls.extend(&selection.blame.calls);
     let on_disk = last_on_disk(moments);
-    let is_needed = |index: &usize| match &moments[*index].what {
-        What::Event(TraceEventKind::Deliver { .. } | TraceEventKind::Timer { .. }, _)
-            if decisive.contains(&moments[*index].event) =>
-        {
-            true
-        }
+    let mut notes = BTreeSet::new();
+    let is_listed = |index: &usize| match &moments[*index].what {
         What::Event(TraceEventKind::Request { call } | TraceEventKind::Reply { call }, _) => {
-            of_check.contains(call)
-                || named.contains(call)
-                || (is_new[*index] || of_clients <= FEW_CALLS)
-                    && !is_check(trace.calls[*call].client)
+            calls.contains(call)
         }
-        What::Disk { .. } => on_disk.contains(index),
-        What::Event(TraceEventKind::Deliver { message }, _) => {
-            trace.messages[*message].delayed.is_some()
-        }
-        What::Event(TraceEventKind::Timer { .. } | TraceEventKind::Note { .. }, _) => false,
-        What::Event(..) | What::Begins(..) | What::Ends(..) => true,
-        What::Lost(message) => {
+        What::Event(TraceEventKind::Deliver { message }, _) | What::Lost(message) => {
             let message = &trace.messages[*message];
             message.fate == Fate::Lost || message.delayed.is_some()
         }
+        What::Event(TraceEventKind::Note { text }, node) => {
+            notes.len() < EXPLAINING && notes.insert((text, node))
+        }
+        What::Event(TraceEventKind::Timer { .. }, _) => false,
+        What::Disk { .. } => on_disk.contains(index),
+        What::Event(..) | What::Begins(..) | What::Ends(..) => true,
     };
-    let is_remark = |index: &usize| {
-        matches!(
-            moments[*index].what,
-            What::Event(TraceEventKind::Note { .. }, _)
-        ) && is_new[*index]
-    };
-    let mut needed: Vec<usize> = (0..moments.len()).filter(is_needed).collect();
-    // Some nodes add many notes. The last ones are the most useful.
-    let remarks = (0..moments.len()).rev().filter(is_remark);
-    needed.extend(remarks.take(MOST.saturating_sub(needed.len())));
-    needed.order_by(Ord::cmp);
-    if needed.len() > MOST {
-        let tail = needed.len() + HEAD - MOST;
-        return [&needed[..HEAD], &needed[tail..]]
-            .concat()
-            .into_iter()
-            .collect();
-    }
-    let explains = explaining(trace, wrong);
-    let accused = named_nodes(trace);
-    let mut others = Vec::new();
-    for (index, moment) in moments.iter().enumerate() {
-        if needed.binary_search(&index).is_ok() {
-            continue;
-        }
-        let explains = match moment.what {
-            What::Lost(message) => !matches!(trace.messages[message].fate, Fate::NodeDown(_)),
-            _ => explains.contains(&moment.event),
-        };
-        let is_ground = matches!(moment.what, What::Event(..)) && rested_on.contains(&moment.event);
-        // A second occurrence shows that something repeats. After that, only rows that explain something are useful.
-        if is_ground || explains || times[index] <= 2 {
-            let is_among_accused = moment
-                .nodes(trace)
-                .iter()
-                .all(|node| accused.contains(node));
-            let near = Reverse(distance(&needed, index));
-            others.push((
-                is_ground,
-                explains,
-                is_new[index],
-                is_among_accused,
-                near,
-                index,
-            ));
+    let mut chosen = BTreeSet::from_iter((0..moments.len()).rev().filter(is_listed).take(MOST));
+    let room = (chosen.len() + EXPLAINING).clamp(ENOUGH, MOST);
+    for item in &selection.ranked {
+        if let Item::Callback(number) = item
+            && chosen.len() < room
+        {
+            let callback = &selection.callbacks[*number];
+            chosen.extend(
+                moments.iter().position(|it| {
+                    it.event == callback.event && matches!(it.what, What::Event(..))
+                }),
+            );
+            // A partition drops messages that no fault names.
+            let is_lost = |it: &Moment<'_>| matches!(it.what, What::Lost(message) if callback.sent.contains(&message));
+            chosen.extend(
+                moments
+                    .iter()
+                    .position(is_lost)
+                    .filter(|_| chosen.len() < room),
+            );
         }
     }
-    others.order_by(|one, other| other.cmp(one));
-    let room = ENOUGH
-        .saturating_sub(needed.len())
-        .max(EXPLAINING)
-        .max(others.iter().filter(|(is_ground, ..)| *is_ground).count())
-        .min(MOST - needed.len());
-    let others = others.into_iter().take(room).map(|(.., index)| index);
-    needed.iter().copied().chain(others).collect()
-}
-
-/// Returns the distance to the nearest of these.
-fn distance(these: &[usize], from: usize) -> usize {
-    let after = these.partition_point(|index| *index < from);
-    let next = [after.checked_sub(1), Some(after)];
-    let next = next
-        .into_iter()
-        .flatten()
-        .filter_map(|place| these.get(place));
-    next.map(|index| index.abs_diff(from))
-        .min()
-        .unwrap_or(usize::MAX)
-}
-
-/// Returns a text that is the same for moments that only repeat each other.
-fn outline(trace: &Trace, moment: &Moment<'_>) -> String {
-    match &moment.what {
-        What::Event(TraceEventKind::Deliver { message }, _) | What::Lost(message) => {
-            let message = &trace.messages[*message];
-            format!("{} {} {}", message.from, message.to, message.label)
-        }
-        What::Event(TraceEventKind::Timer { timer }, node) => format!("{node:?} {timer}"),
-        What::Disk { node, written, .. } => format!("{node} {written:?}"),
-        What::Event(TraceEventKind::Request { call }, _) => {
-            let call = &trace.calls[*call];
-            format!("{} {}", call.node, call.request)
-        }
-        What::Event(TraceEventKind::Reply { call }, _) => {
-            let call = &trace.calls[*call];
-            format!("{} {} {:?}", call.node, call.request, call.response)
-        }
-        What::Event(TraceEventKind::Note { text }, node) => format!("{node:?} {text}"),
-        What::Event(..) | What::Begins(..) | What::Ends(..) => String::new(),
-    }
+    chosen
 }
 
 /// Returns the last disk access of each node before it crashed, by the places of the moments.

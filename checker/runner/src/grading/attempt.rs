@@ -7,6 +7,7 @@ use std::path::Path;
 use std::process::ExitStatus;
 use std::time::Duration;
 
+use formats::analysis::ANALYSIS_VARIABLE;
 use formats::record::{
     IGNORE_VARIABLE, JOURNAL_VARIABLE, MARKS_VARIABLE, MEMORY_VARIABLE, PLAN_VARIABLE,
     RECORD_VARIABLE, SCENARIO_VARIABLE, SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE,
@@ -256,6 +257,10 @@ fn orders(settings: &Settings, mode: Mode, token: &str) -> Vec<(&'static str, Os
                 .ignored_request
                 .map(OsString::from),
         ),
+        (
+            ANALYSIS_VARIABLE,
+            ProcessOptions::current().analysis.map(OsString::from),
+        ),
         (JOURNAL_VARIABLE, number(journal)),
         (THOROUGH_VARIABLE, settings.is_thorough.then(|| "1".into())),
         (UNSHRUNK_VARIABLE, (!settings.shrinks).then(|| "1".into())),
@@ -285,6 +290,7 @@ fn test(call: Call<'_>, orders: &[(&str, OsString)], record: &Path) -> Command {
         UNSHRUNK_VARIABLE,
         MARKS_VARIABLE,
         IGNORE_VARIABLE,
+        ANALYSIS_VARIABLE,
     ] {
         command.env_remove(variable);
     }

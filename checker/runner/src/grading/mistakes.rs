@@ -3,9 +3,11 @@
 //! Every wrong implementation of an exercise names the hint that helps whoever makes the same mistake. The exercise's folder holds
 //! how each of them fails, and not how it is written, so that the file can be handed out.
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
+use formats::evidence::Evidence;
 use formats::plan::Fault;
 use formats::record::Story;
 use formats::{Chart, Family, Time};
@@ -13,6 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Scan;
 use super::outcome::{Outcome, ScenarioResult, story};
+use course::manifest::read_failure_hints;
 use course::model::{Exercise, Kind};
 use story::timeline::Timeline;
 
@@ -33,6 +36,8 @@ const FROM_THE_MARK: &str = "Start at the row marked ✗, and follow its values 
     wrong, or forget one?";
 const FROM_THE_TOP: &str = "Follow the nodes that the failure names, row by row. Where does one first do something wrong, or \
     fail to do what should come next?";
+/// The same for messages or timers without end.
+const STORM: &str = "Which rows repeat? Each sends a message or sets a timer that leads to the next. What should have ended that?";
 /// The same for a chart.
 const FROM_THE_LEFT: &str = "Read the chart from left to right. Which series changes first, and what does your code do then?";
 
@@ -77,14 +82,21 @@ pub struct FailureSignature {
     /// The pattern that names its cause.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     cause: Option<String>,
-    /// The outlines of its weightiest rows, or the magnitudes in its chart. Functions have none,
+    /// The outlines of its callbacks, or the magnitudes in its chart. Functions have none,
     /// and neither have the files of `ede3515`.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     steps: BTreeSet<String>,
+    /// Whether `steps` has all of them. The files of `b1a9991` have up to eight.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    complete: bool,
 }
 
 /// The words of hints that only make sense if one of these faults is in the story.
-const MEANT: [(&[Family], &[&str]); 5] = [
+const MEANT: [(&[Family], &[&str]); 6] = [
+    (
+        &[Family::Clock],
+        &["clocks can differ", "clocks differ", "skew"],
+    ),
     (&[Family::Crash], &["crash", "restart"]),
     (&[Family::Partition], &["cut off", "partition"]),
     (&[Family::Pause], &["pause"]),
@@ -125,6 +137,7 @@ impl FailureSignature {
                 Some(chart) => magnitudes(chart),
                 None => timeline.iter().flat_map(|it| it.outlines.clone()).collect(),
             },
+            complete: timeline.is_some(),
             cause: timeline.and_then(|it| Some(it.cause?.pattern.to_owned())),
         })
     }
@@ -134,6 +147,9 @@ impl FailureSignature {
         let mut now = now.clone();
         if self.steps.is_empty() {
             (now.cause, now.steps) = (None, BTreeSet::new());
+        }
+        if !self.complete && self.steps.is_subset(&now.steps) {
+            (now.complete, now.steps) = (false, self.steps.clone());
         }
         *self == now
     }
@@ -153,7 +169,10 @@ impl FailureSignature {
             (2.0, overlap(&set(&self.said), &set(&known.said))),
             (
                 if has_steps { 4.0 } else { 0.0 },
-                overlap(&self.steps, &known.steps),
+                match self.complete && !known.complete {
+                    true => overlap(&(&self.steps & &known.steps), &known.steps),
+                    false => overlap(&self.steps, &known.steps),
+                },
             ),
             (1.0, one.min(other) as f64 / one.max(other) as f64),
             (1.0, f64::from(u8::from(is_same_scenario))),
@@ -254,15 +273,35 @@ impl Mistake {
     }
 }
 
-/// Gives each failure the hint that fits its own story. With a real clock, none does: the warning about it says more.
+/// Gives each failure a hint: that of the known mistake that clearly fails like it, or else that of its promise and kind, or else
+/// that of its scenario. With a real clock, it gets none: the warning about that says more.
 pub fn give_hints(exercise: &Exercise, scan: &Scan, results: &mut [ScenarioResult]) {
-    let known = read(exercise);
+    let (known, by_promise) = (
+        LazyCell::new(|| read(exercise)),
+        LazyCell::new(|| read_failure_hints(exercise)),
+    );
     for result in results {
         let Some(signs) = FailureSignature::of(&result.outcome) else {
             continue;
         };
         let name = signs.hint(exercise, &known, &result.test);
-        let hint = name.and_then(|name| exercise.hint(name));
+        let is_recognized = name.is_some() && name == signs.hint_by_likeness(&known, &result.test);
+        let general = match &result.outcome {
+            Outcome::Broken(story) if !is_recognized => {
+                let kind = story
+                    .trace
+                    .as_ref()
+                    .and_then(Evidence::of)
+                    .map(|it| it.kind);
+                by_promise
+                    .iter()
+                    .find(|it| it.matches(&story.promise, kind))
+                    .map(|it| &*it.hint)
+            }
+            Outcome::Storm(_) if !is_recognized && !by_promise.is_empty() => Some(STORM),
+            _ => None,
+        };
+        let hint = general.or_else(|| exercise.hint(name?));
         let hint = hint.or_else(|| way_to_read(&result.outcome));
         result.hint = hint
             .filter(|_| !scan.reads_clock)
@@ -289,7 +328,7 @@ fn way_to_read(outcome: &Outcome) -> Option<&'static str> {
         return Some(FROM_THE_LEFT);
     }
     let timeline = Timeline::of(story(outcome)?.trace.as_ref()?)?;
-    let has_mark = timeline.all().iter().any(|row| row.is_wrong);
+    let has_mark = timeline.rows(1).iter().any(|row| row.is_wrong);
     Some(if has_mark {
         FROM_THE_MARK
     } else {
@@ -385,6 +424,7 @@ mod tests {
             faults: faults.iter().copied().collect(),
             operations: 1,
             cause: None,
+            complete: !steps.is_empty(),
             steps: steps.iter().map(|step| (*step).to_owned()).collect(),
         }
     }

@@ -3,6 +3,7 @@
 //! The functions here block. Ctrl-C interrupts them and kills every child process. Watch mode uses their `async` versions in
 //! [`cancellable`]: dropping the future kills the child processes immediately.
 
+mod analysis;
 mod artifact;
 mod attempt;
 mod build;
@@ -107,6 +108,7 @@ pub fn grade(
 ///
 /// Dropping one of these futures kills every process it started, with all descendants.
 pub mod cancellable {
+    pub use super::analysis::analyze;
     pub use super::build::{build, build_with};
     pub use super::exercise::{grade, grade_scenarios};
     pub use super::scenario::run_all as run_recorded;

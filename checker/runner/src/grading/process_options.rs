@@ -1,6 +1,7 @@
 //! Rare options for the processes of suites. They apply to a future, because the released `Settings` cannot get more fields.
 
 use std::future::Future;
+use std::path::{Path, PathBuf};
 
 tokio::task_local! {
     static CURRENT: ProcessOptions;
@@ -11,6 +12,7 @@ tokio::task_local! {
 pub(super) struct ProcessOptions {
     pub has_low_priority: bool,
     pub ignored_request: Option<String>,
+    pub analysis: Option<PathBuf>,
 }
 
 impl ProcessOptions {
@@ -43,4 +45,13 @@ pub async fn ignoring_request<T>(variant: &str, future: impl Future<Output = T>)
             future,
         )
         .await
+}
+
+/// Runs the suites of `future` so that they analyze a failure instead of grading, and exchange their data in this file.
+pub(super) async fn analyzing<T>(file: &Path, future: impl Future<Output = T>) -> T {
+    let options = ProcessOptions {
+        analysis: Some(file.to_owned()),
+        ..ProcessOptions::current()
+    };
+    CURRENT.scope(options, future).await
 }

@@ -3,6 +3,7 @@
 #[cfg(feature = "allocator")]
 mod allocator;
 pub(crate) mod blame;
+pub(crate) mod call_sites;
 pub(crate) mod cut;
 pub(crate) mod fingerprint;
 #[cfg(feature = "allocator")]

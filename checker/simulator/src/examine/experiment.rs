@@ -170,6 +170,8 @@ pub(crate) struct Watch {
     pub verbatim: bool,
     /// After how many events the trace of a long run goes on.
     pub traced_from: Option<u64>,
+    /// The only period to trace, in microseconds.
+    pub traced_period: Option<(u64, u64)>,
     /// Whether to list every fault of a message. A trace always does.
     pub faults: bool,
     pub eventful: bool,

@@ -43,7 +43,7 @@ const REPEATED: u64 = 8;
 const PATIENCE: usize = 16;
 
 /// The story of a long run keeps this many events of its end.
-const LAST_EVENTS: u64 = 1_000;
+pub(super) const LAST_EVENTS: u64 = 1_000;
 
 /// An examination in progress. It counts its runs and reports on them.
 pub(crate) struct Inquiry<'a> {

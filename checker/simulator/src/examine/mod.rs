@@ -2,6 +2,7 @@
 //!
 //! Nothing here depends on the types of nodes, so it is compiled once and not with every exercise.
 
+mod analysis;
 mod budget;
 mod charted;
 mod determinism;
@@ -21,6 +22,7 @@ mod tell;
 mod tests;
 mod verdict;
 
+pub(crate) use analysis::analyze;
 #[cfg(all(feature = "play", target_family = "wasm"))]
 pub(crate) use experiment::classify_payload;
 pub(crate) use experiment::{

@@ -17,12 +17,15 @@ pub(crate) use orders::scenario_name;
 pub(crate) use reporter::Reporter;
 
 use std::io::Write;
+use std::path::Path;
+
+use formats::analysis::ANALYSIS_VARIABLE;
 
 use self::orders::{Orders, order};
 use self::reporter::Record;
 use self::rerun::{NTH_VARIABLE, Test};
 use crate::basics::{cut, ignored, marks, memory, pulse};
-use crate::examine::{Experiment, Order, Which, examine, trace};
+use crate::examine::{Experiment, Order, Which, analyze, examine, trace};
 use crate::plan::Plan;
 use crate::record::{
     Effort, IGNORE_VARIABLE, JOURNAL_VARIABLE, Line, MARK, MARKS_VARIABLE, MEMORY_VARIABLE,
@@ -59,6 +62,12 @@ pub(crate) fn conclude(experiment: &dyn Experiment) {
         note(scenario, NOT_WEIGHED);
     }
     let judge = |order: &Order, reporter: Reporter| {
+        if let Some(file) = orders::trusted_path(ANALYSIS_VARIABLE) {
+            write_analysis(experiment, order, &file);
+            // This must never count as a pass.
+            let reason = format!("nothing is graded while `{ANALYSIS_VARIABLE}` is set");
+            return (Verdict::SuiteFault(reason), Effort::default());
+        }
         examine(
             experiment,
             order,
@@ -73,6 +82,19 @@ pub(crate) fn conclude(experiment: &dyn Experiment) {
         |order| trace(experiment, order),
         Some(&replay),
     );
+}
+
+/// Replaces the features in the file with their analysis.
+fn write_analysis(experiment: &dyn Experiment, order: &Order, file: &Path) {
+    let text = std::fs::read_to_string(file).unwrap_or_default();
+    let features = text.lines().filter_map(|line| line.parse().ok());
+    analyze(experiment, order, features.collect(), &|analysis| {
+        // If this fails, the story is shown without its analysis.
+        let _ = std::fs::write(
+            file,
+            formats::json::write_analysis(analysis).unwrap_or_default(),
+        );
+    });
 }
 
 /// Reports the verdict of `judge`. If the scenario passes and a trace is wanted, it comes from `passing`.

@@ -4,6 +4,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::time::Duration;
 
+use crate::basics::call_sites;
 use crate::basics::fingerprint::fingerprint;
 use crate::basics::random::{Random, combine};
 use crate::node::disk::Disk;
@@ -201,7 +202,9 @@ impl Own {
         })
     }
 
+    #[track_caller]
     fn send(&mut self, store: &dyn Store, to: NodeId, message: Handle, contents: u64) {
+        call_sites::note("send");
         self.act(
             store,
             Action::Send {
@@ -212,15 +215,21 @@ impl Own {
         );
     }
 
+    #[track_caller]
     fn set_timer(&mut self, store: &dyn Store, after: u64, timer: Handle) {
+        call_sites::note("set_timer");
         self.act(store, Action::SetTimer { after, timer });
     }
 
+    #[track_caller]
     fn cancel_timer(&mut self, store: &dyn Store, timer: Handle) {
+        call_sites::note("cancel_timer");
         self.act(store, Action::CancelTimer { timer });
     }
 
+    #[track_caller]
     fn reply(&mut self, store: &dyn Store, call: Call, response: Rc<dyn Payload>) {
+        call_sites::note("reply");
         let index = self.responses.len();
         self.act(
             store,
@@ -277,6 +286,7 @@ impl<'a, N: Node> Context<'a, N> {
     ///
     /// A message that a node sends to itself always arrives, a moment later.
     #[inline]
+    #[track_caller]
     pub fn send(&mut self, to: NodeId, message: N::Message) {
         let contents = fingerprint(&message);
         let message = self.store.messages.put(contents, message);
@@ -284,6 +294,7 @@ impl<'a, N: Node> Context<'a, N> {
     }
 
     /// Sends `message` to every other node.
+    #[track_caller]
     pub fn broadcast(&mut self, message: N::Message) {
         let contents = fingerprint(&message);
         let peers = self.peers();
@@ -302,6 +313,7 @@ impl<'a, N: Node> Context<'a, N> {
     ///
     /// Setting a timer that equals a running one restarts it. A crash cancels all timers.
     #[inline]
+    #[track_caller]
     pub fn set_timer(&mut self, after: Duration, timer: N::Timer) {
         let after = micros(after);
         let timer = self.store.put_timer(timer);
@@ -310,12 +322,14 @@ impl<'a, N: Node> Context<'a, N> {
 
     /// Cancels the running timer that equals `timer`, if there is one.
     #[inline]
+    #[track_caller]
     pub fn cancel_timer(&mut self, timer: N::Timer) {
         let timer = self.store.put_timer(timer);
         self.own.cancel_timer(self.store, timer);
     }
 
     /// Answers a call. Only the first answer counts. Answers to calls from before a crash reach no client.
+    #[track_caller]
     pub fn reply(&mut self, call: Call, response: N::Response) {
         self.own.reply(self.store, call, Rc::new(response));
     }

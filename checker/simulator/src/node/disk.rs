@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use crate::basics::call_sites;
 use formats::order::OrderBy;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -155,7 +156,9 @@ impl Disk {
         self.write_json(key, to_json(key, value));
     }
 
+    #[track_caller]
     fn write_json(&mut self, key: &str, value: Value) {
+        call_sites::note("write");
         self.write_down(|| (key.to_owned(), Some(value.to_string())));
         self.cached.insert(key.to_owned(), Unsynced::Written(value));
     }
@@ -187,6 +190,7 @@ impl Disk {
 
     #[track_caller]
     fn append_json(&mut self, key: &str, item: Value) {
+        call_sites::note("append");
         let length = self.length(key);
         self.write_down(|| (format!("{key}[{length}]"), Some(item.to_string())));
         self.change(key, length, Some(item));
@@ -228,7 +232,9 @@ impl Disk {
     }
 
     /// Makes all writes so far durable: they survive a crash.
+    #[track_caller]
     pub fn sync(&mut self) {
+        call_sites::note("sync");
         self.syncs.push(self.actions);
         if self.crash.is_some() {
             self.crash_at_sync();

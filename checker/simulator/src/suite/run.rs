@@ -397,6 +397,7 @@ pub(crate) fn world(
         timed,
         limits: Limits {
             traced_from: watch.traced_from.unwrap_or(u64::MAX),
+            traced_period: watch.traced_period,
             ..settings.limits
         },
         trace: watch.trace,

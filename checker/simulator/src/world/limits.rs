@@ -18,6 +18,8 @@ pub(crate) struct Limits {
     pub traced_events: usize,
     /// The trace goes on after this many events of the run.
     pub traced_from: u64,
+    /// The only period in which callbacks are traced, in microseconds.
+    pub traced_period: Option<(u64, u64)>,
 }
 
 impl Default for Limits {
@@ -28,6 +30,7 @@ impl Default for Limits {
             actions: 5_000,
             traced_events: 2_000,
             traced_from: u64::MAX,
+            traced_period: None,
         }
     }
 }

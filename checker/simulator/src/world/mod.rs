@@ -653,7 +653,7 @@ impl World {
         let Some(recorder) = &mut self.recorder else {
             return;
         };
-        recorder.reach(self.events, &self.limits);
+        recorder.reach(self.events, self.now, &self.limits);
         let actor = node.and_then(|node| self.slots[node.index()].actor.as_ref());
         let state = || actor.map(|actor| actor.debug()).unwrap_or_default();
         recorder.event(at, node, what, state);
@@ -663,7 +663,7 @@ impl World {
     #[cold]
     fn miss(&mut self, node: NodeId) {
         if let Some(recorder) = &mut self.recorder {
-            recorder.reach(self.events, &self.limits);
+            recorder.reach(self.events, self.now, &self.limits);
             recorder.miss(node);
         }
     }

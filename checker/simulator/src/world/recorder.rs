@@ -1,7 +1,7 @@
 //! Records what happens, if a trace is wanted.
 
 use super::Limits;
-use crate::basics::{cut, marks, pulse};
+use crate::basics::{call_sites, cut, marks, pulse};
 use crate::node::payload::Payload;
 use crate::trace::{
     Fate, Gap, TRACE_FORMAT, Trace, TraceCall, TraceEvent, TraceEventKind, TraceMessage, TraceSpan,
@@ -85,8 +85,15 @@ impl Recorder {
     }
 
     /// The run has had this many events. Near its end, every callback is recorded.
-    pub fn reach(&mut self, events: u64, limits: &Limits) {
-        if events >= limits.traced_from && !self.is_ending {
+    pub fn reach(&mut self, events: u64, now: u64, limits: &Limits) {
+        if let Some((start, end)) = limits.traced_period {
+            self.windows_left = 0;
+            self.events_left = if (start..=end).contains(&now) {
+                limits.traced_events
+            } else {
+                0
+            };
+        } else if events >= limits.traced_from && !self.is_ending {
             self.is_ending = true;
             self.events_left = self.events_left.max(limits.traced_events);
             self.bytes_left = self.bytes_left.map(|_| BYTES);
@@ -161,6 +168,7 @@ impl Recorder {
                 event.gap = Some(Gap::Before { state });
             }
             self.nodes[node.index()].handled = Some(self.trace.events.len());
+            call_sites::enter(Some(self.trace.events.len()));
             marks::mark(&self.trace.events.len());
         } else if !is_outcome && !is_landmark {
             let is_crowded = self.events_left == 0 && event.what != Sync;
@@ -175,6 +183,7 @@ impl Recorder {
 
     /// Notes that a callback of `node` is left out.
     pub fn miss(&mut self, node: NodeId) {
+        call_sites::enter(None);
         self.bytes_left.get_or_insert(BYTES);
         let node = &mut self.nodes[node.index()];
         (node.handled, node.is_lost) = (None, true);

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use formats::selection::Blame;
 use formats::trace::{Fate, Trace, TraceEventKind};
 
-use super::blame::Blame;
 use super::row::keys;
 use super::steps::{Input, Step, timers, variant};
 
@@ -22,26 +22,27 @@ pub struct Cause {
 /// A message that comes this many times in vain is no accident.
 const OFTEN: usize = 10;
 
-/// The first pattern that fits.
-pub fn cause(trace: &Trace, steps: &[Step<'_>], blame: &Blame) -> Option<Cause> {
+/// The first pattern that fits the steps up to the failure.
+pub fn cause(trace: &Trace, steps: &[Step], blame: &Blame) -> Option<Cause> {
     trace.violation?;
-    let steps = &steps[..blame.wrong.map_or(steps.len(), |wrong| wrong + 1)];
     let run = Run {
         trace,
         steps,
         blame,
     };
-    (run.unsynced())
-        .or_else(|| run.forgotten())
-        .or_else(|| run.twice())
-        .or_else(|| run.ignored())
-        .or_else(|| run.given_up())
-        .or_else(|| run.asleep())
+    // With a crash, a partition or a pause, a node can have good reasons to repeat, ignore or wait.
+    match trace.spans.is_empty() {
+        true => run
+            .twice()
+            .or_else(|| run.ignored())
+            .or_else(|| run.given_up()),
+        false => run.unsynced(),
+    }
 }
 
 struct Run<'r> {
     trace: &'r Trace,
-    steps: &'r [Step<'r>],
+    steps: &'r [Step],
     blame: &'r Blame,
 }
 
@@ -55,22 +56,18 @@ fn found(pattern: &'static str, words: String, steps: &[usize]) -> Option<Cause>
 }
 
 impl Run<'_> {
-    fn name(&self, step: &Step<'_>) -> &str {
+    fn name(&self, step: &Step) -> &str {
         step.node.map_or("", |node| &self.trace.nodes[node])
     }
 
-    fn has_restart(&self) -> bool {
-        self.steps.iter().any(|step| step.input == Input::Restart)
-    }
-
     /// The steps of the node of step `end`, before it, from the latest.
-    fn before(&self, end: usize) -> impl Iterator<Item = (usize, &Step<'_>)> {
+    fn before(&self, end: usize) -> impl Iterator<Item = (usize, &Step)> {
         let earlier = self.steps[..end].iter().enumerate().rev();
         earlier.filter(move |(_, step)| step.node == self.steps[end].node)
     }
 
     /// What a step sent or answered, in words.
-    fn said(&self, step: &Step<'_>) -> Option<String> {
+    fn said(&self, step: &Step) -> Option<String> {
         let answer = step
             .answered
             .first()
@@ -93,7 +90,7 @@ impl Run<'_> {
                 let Input::Crash(lost) = &step.input else {
                     return None;
                 };
-                let is_lost = |key: &&str| lost.iter().any(|lost| lost == key);
+                let is_lost = |key: &String| lost.iter().any(|lost| lost == key);
                 let mut since = self.before(crash).take_while(|(_, step)| !step.is_fault());
                 let (index, writer) = since
                     .find(|(_, step)| step.has_spoken() && step.unsynced.iter().any(is_lost))?;
@@ -105,59 +102,23 @@ impl Run<'_> {
             })
     }
 
-    /// A node spoke of a change that it wrote nowhere, and restarted without it. Nodes may keep much in memory only, so this
-    /// counts only if there is little to choose from.
-    fn forgotten(&self) -> Option<Cause> {
-        let mut restarts =
-            (0..self.steps.len()).filter(|index| self.steps[*index].input == Input::Restart);
-        let (restart, None) = (restarts.next()?, restarts.next()) else {
-            return None;
-        };
-        self.blame.wrong?;
-        // No call outlives a crash.
-        let lost = self.steps[restart].changes.iter();
-        let lost = lost.filter(|change| {
-            !change
-                .before
-                .as_ref()
-                .is_some_and(|value| value.contains("Call("))
-        });
-        let fields: BTreeSet<&str> = lost.map(|change| &*change.field).collect();
-        let has_written = |step: &Step<'_>| !step.synced.is_empty() || !step.unsynced.is_empty();
-        let is_diskless = !self.before(restart).any(|(_, step)| has_written(step));
-        if fields.len() > if is_diskless { 3 } else { 1 } {
-            return None;
-        }
-        let sets_it = |step: &Step<'_>| {
-            step.changes
-                .iter()
-                .any(|change| fields.contains(&*change.field))
-        };
-        let (index, setter) = self.before(restart).find(|(_, step)| sets_it(step))?;
-        if has_written(setter) || !setter.has_spoken() {
-            return None;
-        }
-        let (node, them) = (
-            self.name(setter),
-            if fields.len() == 1 { "it" } else { "them" },
-        );
-        let fields = Vec::from_iter(fields).join("` and `");
-        let words = format!("{node} had `{fields}` in memory only, and lost {them} in the crash.");
-        found("forgotten", words, &[index, restart])
-    }
-
-    /// The same message changed the same field twice.
+    /// The same message changed the same field twice, and the only fault made it come twice.
     fn twice(&self) -> Option<Cause> {
-        let message = |step: &Step<'_>| match step.input {
+        let message = |step: &Step| match step.input {
             Input::Message(message) => Some(&self.trace.messages[message]),
             _ => None,
         };
-        let has_restart = self.has_restart();
+        let hit = self
+            .trace
+            .messages
+            .iter()
+            .filter(|it| it.fate == Fate::Lost || it.delayed.is_some());
+        let is_only_fault = hit.count() == 1;
         let mut first = BTreeMap::new();
         self.steps
             .iter()
             .enumerate()
-            .filter(|_| !has_restart)
+            .filter(|_| is_only_fault)
             .find_map(|(index, step)| {
                 let message = message(step)?;
                 let earlier = *first
@@ -168,8 +129,8 @@ impl Run<'_> {
                     .sent
                     .iter()
                     .map(|sent| self.trace.messages[*sent].fate);
-                let is_repeated = message.copy_of.is_some()
-                    || answers.any(|fate| matches!(fate, Fate::Lost | Fate::Cut(_)));
+                let is_repeated =
+                    message.copy_of.is_some() || answers.any(|fate| fate == Fate::Lost);
                 let paths = &self.steps[earlier].changes;
                 let mut changes = step
                     .changes
@@ -185,9 +146,8 @@ impl Run<'_> {
     }
 
     /// Until the end, a node does nothing about a message that comes again and again, and that was worth an answer before.
-    /// After a restart, that is more often a result of what was lost.
     fn ignored(&self) -> Option<Cause> {
-        if self.blame.wrong.is_some() || self.has_restart() {
+        if self.blame.wrong.is_some() {
             return None;
         }
         let mut answered = BTreeSet::new();
@@ -230,44 +190,6 @@ impl Run<'_> {
         found("ignored", words, &indices[..1])
     }
 
-    /// A node that began with a timer, and that the failure names, has none for most of the run.
-    fn asleep(&self) -> Option<Cause> {
-        let mut nodes = self
-            .blame
-            .nodes
-            .iter()
-            .filter(|_| self.blame.wrong.is_none());
-        nodes.find_map(|node| {
-            let mut its = self
-                .steps
-                .iter()
-                .enumerate()
-                .filter(|(_, step)| step.node == Some(*node));
-            let (_, start) = its.clone().find(|(_, step)| step.input == Input::Start)?;
-            let (index, last) = its.rfind(|(_, step)| {
-                !step.timers.is_empty()
-                    || matches!(
-                        step.input,
-                        Input::Timer(_) | Input::Crash(_) | Input::Restart
-                    )
-            })?;
-            let is_down = matches!(last.input, Input::Crash(_));
-            if start.timers.is_empty()
-                || is_down
-                || self.is_near_the_end(index)
-                || !timers(self.steps, *node)?.is_empty()
-            {
-                return None;
-            }
-            let words = format!(
-                "{} has had no timer running since {}.",
-                self.name(last),
-                last.at
-            );
-            found("asleep", words, &[index])
-        })
-    }
-
     fn is_near_the_end(&self, step: usize) -> bool {
         self.steps[step].at.as_micros() >= self.trace.end.as_micros() / 10 * 7
     }
@@ -285,9 +207,7 @@ impl Run<'_> {
             .flat_map(|(index, step)| step.sent.iter().map(move |sent| (index, *sent)));
         let (index, lost) = sent
             .map(|(index, sent)| (index, &self.trace.messages[sent]))
-            .rfind(|(_, message)| {
-                matches!(message.fate, Fate::Lost | Fate::Cut(_) | Fate::NodeDown(_))
-            })?;
+            .rfind(|(_, message)| message.fate == Fate::Lost)?;
         let mut later = self
             .trace
             .messages

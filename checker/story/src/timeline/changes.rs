@@ -48,18 +48,16 @@ pub fn changes(before: &str, after: &str) -> Vec<Change> {
     found
 }
 
-/// The fields of a state that hold something, as `term=2`.
-pub fn fields(state: &Value<'_>) -> Vec<String> {
+/// The names and values of the fields of a state. One without named fields has a single value, with an empty name.
+pub fn fields(state: &Value<'_>) -> Vec<(String, String)> {
     match state.parts.as_slice() {
         [(None, only)] if state.bracket == Some('(') => fields(only),
         parts if has_keys(state) => {
-            let named = parts.iter().map(|(key, value)| (key_of(key), value));
-            let full =
-                named.filter(|(_, value)| value.bracket.is_none() || !value.parts.is_empty());
-            full.map(|(key, value)| format!("{key}={}", text(value, &key)))
-                .collect()
+            let field = |(key, value): &Part<'_>| (key_of(key), plain(&value.term(&key_of(key))));
+            parts.iter().map(field).collect()
         }
-        _ => vec![text(state, "")],
+        _ if state.text.is_empty() => Vec::new(),
+        _ => vec![(String::new(), plain(&state.term("")))],
     }
 }
 

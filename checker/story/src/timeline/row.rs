@@ -1,4 +1,4 @@
-//! A step in words.
+//! A step in words, as reports in JSON have it.
 
 use formats::Time;
 use formats::label::{label, shorten};
@@ -7,7 +7,7 @@ use formats::trace::{Fate, Trace, TraceEventKind, TraceMessage};
 use serde::Serialize;
 
 use super::changes::elide;
-use super::steps::{Input, Step};
+use super::steps::{Input, Step, words};
 use crate::escape::visible;
 
 /// A row of a timeline: a callback and what it did, or a fault.
@@ -46,7 +46,7 @@ const WRITTEN: usize = 40;
 const LINE: usize = 200;
 
 impl Row {
-    pub(super) fn of(trace: &Trace, messages: &[String], step: &Step<'_>) -> Row {
+    pub(super) fn of(trace: &Trace, step: &Step) -> Row {
         let printed = step.notes.iter().flat_map(|note| note.lines());
         let timers = step.timers.iter().enumerate();
         let is_replaced = |index: usize| {
@@ -68,13 +68,9 @@ impl Row {
                 .node
                 .map(|node| visible(&trace.nodes[node]))
                 .unwrap_or_default(),
-            input: named(trace, &input(trace, messages, step)),
+            input: named(trace, &input(trace, step)),
             changes: some(trace, changes(step), "changes"),
-            effects: some(
-                trace,
-                effects(trace, messages, step),
-                "messages and answers",
-            ),
+            effects: some(trace, effects(trace, step), "messages and answers"),
             timers: some(trace, timers, "timers"),
             printed: some(trace, printed.map(|line| shorten(line, LINE)), "lines"),
             again: Vec::new(),
@@ -86,7 +82,7 @@ impl Row {
 }
 
 /// The changes in words. One that is in the same struct as the one before it leaves out the way there.
-fn changes(step: &Step<'_>) -> impl Iterator<Item = String> {
+fn changes(step: &Step) -> impl Iterator<Item = String> {
     let mut last = None;
     // A tight row has room only for the first.
     let (back, others): (Vec<_>, Vec<_>) = step
@@ -140,7 +136,7 @@ fn some(trace: &Trace, texts: impl IntoIterator<Item = String>, plural: &str) ->
     some
 }
 
-fn input(trace: &Trace, messages: &[String], step: &Step<'_>) -> String {
+pub(super) fn input(trace: &Trace, step: &Step) -> String {
     match &step.input {
         Input::Start => "starts".to_owned(),
         Input::Restart if step.changes.is_empty() => "restarts as it was".to_owned(),
@@ -163,13 +159,14 @@ fn input(trace: &Trace, messages: &[String], step: &Step<'_>) -> String {
             };
             format!(
                 "{} from {}{since}{remark}",
-                messages[*index], trace.nodes[message.from]
+                words(message),
+                trace.nodes[message.from]
             )
         }
     }
 }
 
-fn has_crashed_since(trace: &Trace, message: &TraceMessage, step: &Step<'_>) -> bool {
+fn has_crashed_since(trace: &Trace, message: &TraceMessage, step: &Step) -> bool {
     let between = message
         .cause
         .and_then(|cause| trace.events.get(cause..step.event));
@@ -184,9 +181,9 @@ pub(super) fn keys(keys: &[impl AsRef<str>]) -> String {
     shorten(&format!("`{}`", all.join("`, `")), 60)
 }
 
-fn effects(trace: &Trace, messages: &[String], step: &Step<'_>) -> Vec<String> {
-    let keys = |keys: &[&str]| {
-        let value = |key: &&str| match step.written.get(key) {
+fn effects(trace: &Trace, step: &Step) -> Vec<String> {
+    let keys = |keys: &[String]| {
+        let value = |key: &String| match step.written.get(key) {
             Some(value) => format!("`{key}`={}", elide(&value.replace('"', ""), WRITTEN)),
             None => format!("`{key}`"),
         };
@@ -212,11 +209,11 @@ fn effects(trace: &Trace, messages: &[String], step: &Step<'_>) -> Vec<String> {
         });
     }
     effects.dedup();
-    let mut sends: Vec<(&String, Vec<String>)> = Vec::new();
+    let mut sends: Vec<(String, Vec<String>)> = Vec::new();
     for index in &step.sent {
         let message = &trace.messages[*index];
         let (words, to) = (
-            &messages[*index],
+            words(message),
             format!("{}{}", trace.nodes[message.to], fate(message)),
         );
         match sends

@@ -1,6 +1,7 @@
 //! Groups the events of a trace into steps: one for each callback, crash, and beginning or end of a fault.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use formats::Time;
 use formats::label::{Value, compact, label};
@@ -28,40 +29,46 @@ pub enum Input {
 
 /// A callback with all that it did, or a fault.
 #[derive(Clone, Debug)]
-pub struct Step<'t> {
+pub struct Step {
     pub at: Time,
     /// The index of its first event, or of the event that follows a fault.
     pub event: usize,
     pub node: Option<usize>,
     pub input: Input,
+    /// The index of the span that it begins.
+    pub span: Option<usize>,
+    /// The step that sent its message or set its timer.
+    pub source: Option<usize>,
     pub changes: Vec<Change>,
     /// The keys that it wrote and then synced, or whose earlier writes it synced.
-    pub synced: Vec<&'t str>,
+    pub synced: Vec<String>,
     /// The keys that it wrote and left unsynced.
-    pub unsynced: Vec<&'t str>,
+    pub unsynced: Vec<String>,
     /// The last value that it wrote under each key, as JSON, if a crash makes the disk matter.
-    pub written: BTreeMap<&'t str, &'t str>,
+    pub written: BTreeMap<String, String>,
     /// Indices into the messages, without the network's duplicates.
     pub sent: Vec<usize>,
     /// Indices into the calls.
     pub answered: Vec<usize>,
-    pub notes: Vec<&'t str>,
-    pub timers: &'t [TraceTimer],
+    pub notes: Vec<String>,
+    pub timers: Vec<TraceTimer>,
     /// Whether the trace has its changes.
     pub is_whole: bool,
     /// Whether the trace lacks callbacks of its node before it.
     pub follows_gap: bool,
     /// The state of its node afterward.
-    pub state: &'t str,
+    pub state: Arc<str>,
 }
 
-impl Step<'_> {
-    fn new(at: Time, event: usize, node: Option<usize>, input: Input) -> Self {
+impl Step {
+    pub fn new(at: Time, event: usize, node: Option<usize>, input: Input) -> Self {
         Step {
             at,
             event,
             node,
             input,
+            span: None,
+            source: None,
             changes: Vec::new(),
             synced: Vec::new(),
             unsynced: Vec::new(),
@@ -69,10 +76,10 @@ impl Step<'_> {
             sent: Vec::new(),
             answered: Vec::new(),
             notes: Vec::new(),
-            timers: &[],
+            timers: Vec::new(),
             is_whole: true,
             follows_gap: false,
-            state: "",
+            state: Arc::default(),
         }
     }
 
@@ -97,17 +104,17 @@ impl Step<'_> {
 
 /// What is known about a node so far.
 #[derive(Clone, Default)]
-struct Node<'t> {
+struct Node {
     /// Its latest step.
     step: Option<usize>,
     /// Its state; empty before it has started.
-    text: &'t str,
-    unsynced: Vec<&'t str>,
+    text: Arc<str>,
+    unsynced: Vec<String>,
 }
 
 /// The steps of a trace that can be drawn, in order.
-pub fn steps(trace: &Trace) -> Vec<Step<'_>> {
-    let mut steps: Vec<Step<'_>> = Vec::new();
+pub fn steps(trace: &Trace) -> Vec<Step> {
+    let mut steps: Vec<Step> = Vec::new();
     let has_crash = trace
         .events
         .iter()
@@ -119,7 +126,7 @@ pub fn steps(trace: &Trace) -> Vec<Step<'_>> {
         };
         if let Some(input) = input(&event.what) {
             if let Some(Gap::Before { state }) = &event.gap {
-                node.text = state;
+                node.text = state.as_str().into();
             }
             if let (Input::Crash(_), Some(last)) = (&input, node.step) {
                 node.unsynced.clear();
@@ -129,10 +136,10 @@ pub fn steps(trace: &Trace) -> Vec<Step<'_>> {
             }
             node.step = Some(steps.len());
             steps.push(Step {
-                timers: &event.timers,
+                timers: event.timers.clone(),
                 is_whole: event.gap != Some(Gap::Around),
                 follows_gap: event.gap.is_some(),
-                state: node.text,
+                state: Arc::clone(&node.text),
                 ..Step::new(event.at, index, event.node, input)
             });
         }
@@ -142,13 +149,13 @@ pub fn steps(trace: &Trace) -> Vec<Step<'_>> {
         match &event.what {
             TraceEventKind::Reply { call } => step.answered.push(*call),
             // What a check's unrecorded call notes belongs to no step.
-            TraceEventKind::Note { text } if step.at == event.at => step.notes.push(text),
+            TraceEventKind::Note { text } if step.at == event.at => step.notes.push(text.clone()),
             TraceEventKind::Write { key, value } => {
                 step.written.extend(
                     value
                         .as_deref()
                         .filter(|_| has_crash)
-                        .map(|value| (&**key, value)),
+                        .map(|value| (key.clone(), value.to_owned())),
                 );
                 // An entry of a list has a key like `log[3]`, but a crash loses `log`.
                 let key = key.split('[').next().unwrap_or(key);
@@ -160,15 +167,16 @@ pub fn steps(trace: &Trace) -> Vec<Step<'_>> {
                 step.unsynced.clear();
                 node.unsynced
                     .drain(..)
-                    .for_each(|key| add(&mut step.synced, key));
+                    .for_each(|key| add(&mut step.synced, &key));
             }
             _ => {}
         }
         if let Some(text) = &event.state {
             if !node.text.is_empty() {
-                step.changes.extend(changes(node.text, text));
+                step.changes.extend(changes(&node.text, text));
             }
-            (step.state, node.text) = (text, text);
+            node.text = text.as_str().into();
+            step.state = Arc::clone(&node.text);
         }
     }
     for (index, message) in trace.messages.iter().enumerate() {
@@ -183,7 +191,7 @@ pub fn steps(trace: &Trace) -> Vec<Step<'_>> {
 }
 
 /// The timers that a node has running after these steps; `None` if some of its callbacks are missing.
-pub fn timers(steps: &[Step<'_>], node: usize) -> Option<BTreeSet<String>> {
+pub fn timers(steps: &[Step], node: usize) -> Option<BTreeSet<String>> {
     let mut running = BTreeSet::new();
     for step in steps.iter().filter(|step| step.node == Some(node)) {
         match &step.input {
@@ -192,7 +200,7 @@ pub fn timers(steps: &[Step<'_>], node: usize) -> Option<BTreeSet<String>> {
             Input::Crash(_) => running.clear(),
             _ => {}
         }
-        for TraceTimer { timer, after } in step.timers {
+        for TraceTimer { timer, after } in &step.timers {
             match after {
                 Some(_) => running.insert(label(timer)),
                 None => running.remove(&label(timer)),
@@ -203,16 +211,16 @@ pub fn timers(steps: &[Step<'_>], node: usize) -> Option<BTreeSet<String>> {
 }
 
 /// The index of the callback that begins with this event.
-pub fn at_event(steps: &[Step<'_>], event: usize) -> Option<usize> {
+pub fn at_event(steps: &[Step], event: usize) -> Option<usize> {
     let index = steps
         .partition_point(|step| step.event <= event)
         .checked_sub(1)?;
     (steps[index].event == event).then_some(index)
 }
 
-fn add<'t>(keys: &mut Vec<&'t str>, key: &'t str) {
-    if !keys.contains(&key) {
-        keys.push(key);
+fn add(keys: &mut Vec<String>, key: &str) {
+    if keys.iter().all(|known| known != key) {
+        keys.push(key.to_owned());
     }
 }
 
@@ -229,11 +237,11 @@ fn input(what: &TraceEventKind) -> Option<Input> {
 }
 
 /// The beginnings and ends of the faults that last for a while. Crashes and restarts are events.
-fn faults(trace: &Trace) -> Vec<Step<'static>> {
+fn faults(trace: &Trace) -> Vec<Step> {
     let names =
         |nodes: &[usize]| Vec::from_iter(nodes.iter().map(|node| &*trace.nodes[*node])).join(",");
     let mut steps = Vec::new();
-    for span in &trace.spans {
+    for (index, span) in trace.spans.iter().enumerate() {
         let (begins, ends) = match &span.what {
             TraceSpanKind::Down { .. } => continue,
             TraceSpanKind::Paused { .. } => ("is paused".to_owned(), Some("resumes".to_owned())),
@@ -256,7 +264,10 @@ fn faults(trace: &Trace) -> Vec<Step<'static>> {
             },
         };
         let step = |at, event, words| Step::new(at, event, span.what.node(), Input::Fault(words));
-        steps.push(step(span.from, span.events_before, begins));
+        steps.push(Step {
+            span: Some(index),
+            ..step(span.from, span.events_before, begins)
+        });
         let has_ended = span.until < trace.end || span.events_until < trace.events.len();
         steps.extend(
             ends.filter(|_| has_ended)
@@ -279,44 +290,28 @@ fn clock(offset: i64, drift: i32) -> String {
 /// The maximum length of a message in a row.
 const MESSAGE: usize = 100;
 
-/// Every message in words. The long ones are mostly sent again and again.
-pub fn messages(trace: &Trace) -> Vec<String> {
-    let mut known = BTreeMap::new();
-    let messages = trace.messages.iter();
-    messages
-        .map(|message| {
-            known
-                .entry(&message.contents)
-                .or_insert_with(|| words(message))
-                .clone()
-        })
-        .collect()
-}
-
 /// A message in words. Its label has lost what does not fit on an arrow.
-fn words(message: &TraceMessage) -> String {
-    let name = variant(&message.contents);
-    let wrapper = if variant(&message.label) == name {
-        ""
-    } else {
-        name
-    };
-    let words = plain(&compact(&message.contents, wrapper));
+pub fn words(message: &TraceMessage) -> String {
+    let words = whole_words(message);
     match words.len() > MESSAGE {
         true => elide(&words, MESSAGE) + &length(&Value::of(&message.contents)),
         false => words,
     }
 }
 
+/// Like [`words`], however long the message is.
+pub fn whole_words(message: &TraceMessage) -> String {
+    let name = variant(&message.contents);
+    let wrapper = if variant(&message.label) == name {
+        ""
+    } else {
+        name
+    };
+    plain(&compact(&message.contents, wrapper))
+}
+
 /// The first word of a label: the variant.
 pub fn variant(label: &str) -> &str {
     let word = label.split([' ', '(', '=']).next().unwrap_or_default();
     word.trim_matches(|letter: char| letter.is_ascii_digit())
-}
-
-/// The last step in which a node changes.
-pub fn last_change(steps: &[Step<'_>], node: usize) -> Option<usize> {
-    steps
-        .iter()
-        .rposition(|step| step.node == Some(node) && step.has_changed())
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use retry_storm::api::{BACKEND, Backend, DEADLINE, GATEWAY, Machine, Request, Response};
 use simulator::history::CallOutcome;
-use simulator::{Chart, Random, Time, in_words, ms, secs};
+use simulator::{Blame, Chart, Random, Time, in_words, ms, secs};
 
 use crate::Sim;
 
@@ -186,9 +186,19 @@ impl<'a> Traffic<'a> {
             self.sim.check_promises();
             let [start, end] = [quota.time.start, quota.time.end].map(moment);
             let (calls, count) = (quota.calls.len(), count(quota));
-            panic!(
+            let mut text = format!(
                 "Expected at least {least} of the {calls} calls from {start} to {end} to succeed; {count} did. {context}"
             );
+            let history = self.sim.history();
+            let judged = history
+                .calls()
+                .filter(|it| it.node == GATEWAY && quota.time.contains(&it.called));
+            let refused = judged.filter(|it| it.outcome.response() == Some(&Response::Unavailable));
+            // One from the middle is the most typical.
+            if let Some(call) = refused.take((calls - count).div_ceil(2)).last() {
+                text = Blame::wrong_answer(call).attach_to(text);
+            }
+            panic!("{text}");
         }
     }
 

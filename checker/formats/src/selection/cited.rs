@@ -1,12 +1,11 @@
-//! Finds the wrong answer in a run, and the calls and events that led to it.
+//! Finds the calls and nodes that a failure cites.
 //!
 //! It goes by the [`Evidence`]. If a check gave none, the calls and nodes are guessed from its text.
 
 use std::collections::BTreeSet;
 
 use crate::evidence::Evidence;
-use crate::label::fields;
-use crate::trace::{Fate, Trace, TraceCall, TraceEvent, TraceEventKind};
+use crate::trace::{Trace, TraceCall, TraceEventKind};
 
 /// If only the check makes calls, a story lists this many of them.
 const LISTED_CALLS: usize = 4;
@@ -82,7 +81,7 @@ pub fn cited(trace: &Trace) -> Cited {
 
 /// The event with the wrong answer, as far as it is known.
 #[derive(Clone, Copy)]
-pub(super) enum Wrong {
+enum Wrong {
     /// The check blames this event.
     Marked(usize),
     /// The last answer of the first node that the text names, or the last answer of any node.
@@ -91,7 +90,7 @@ pub(super) enum Wrong {
 }
 
 impl Wrong {
-    pub(super) fn event(self) -> Option<usize> {
+    fn event(self) -> Option<usize> {
         match self {
             Wrong::Marked(event) | Wrong::Guessed(event) => Some(event),
             Wrong::Unknown => None,
@@ -99,7 +98,7 @@ impl Wrong {
     }
 }
 
-pub(super) fn wrong_answer(trace: &Trace) -> Wrong {
+fn wrong_answer(trace: &Trace) -> Wrong {
     let replies = || {
         let events = trace.events.iter().enumerate().rev();
         events.filter_map(|(index, event)| match event.what {
@@ -128,7 +127,7 @@ pub(super) fn wrong_answer(trace: &Trace) -> Wrong {
 
 /// Returns the nodes that the text of the broken promise names. It says what was expected, then a semicolon, then
 /// what happened; the nodes of that part come first.
-pub(super) fn named_nodes(trace: &Trace) -> Vec<usize> {
+fn named_nodes(trace: &Trace) -> Vec<usize> {
     if let Some(evidence) = Evidence::of(trace).filter(|it| !it.nodes.is_empty()) {
         return evidence.nodes;
     }
@@ -165,7 +164,7 @@ fn is_named(trace: &Trace, call: &TraceCall, line: &str) -> bool {
 }
 
 /// Returns the calls that the text of the broken promise lists, and the call that got the wrong answer.
-pub(super) fn named_calls(trace: &Trace, wrong: Option<usize>) -> BTreeSet<usize> {
+fn named_calls(trace: &Trace, wrong: Option<usize>) -> BTreeSet<usize> {
     if let Some(evidence) = Evidence::of(trace) {
         return evidence.calls.into_iter().collect();
     }
@@ -184,120 +183,4 @@ fn answered_call(trace: &Trace, event: usize) -> Option<usize> {
         TraceEventKind::Reply { call } => Some(call),
         _ => None,
     }
-}
-
-/// Returns the message, timer or request that a node was handling at one of its events.
-fn handled(trace: &Trace, event: usize) -> Option<usize> {
-    let node = trace.events[event].node;
-    trace.events[..=event]
-        .iter()
-        .rposition(|event| event.node == node && is_input(event))
-}
-
-fn is_input(event: &TraceEvent) -> bool {
-    matches!(
-        event.what,
-        TraceEventKind::Deliver { .. }
-            | TraceEventKind::Timer { .. }
-            | TraceEventKind::Request { .. }
-            | TraceEventKind::Restart
-    )
-}
-
-/// Returns the event that the node was handling when it gave the wrong answer. Unless that answer is certain, adds the
-/// event that ended the run.
-pub(super) fn decisive(trace: &Trace, wrong: Wrong) -> BTreeSet<usize> {
-    let answered = wrong.event().and_then(|wrong| handled(trace, wrong));
-    let ending = trace.events.iter().rposition(is_input).filter(|last| {
-        Some(trace.events[*last].at) == trace.violation && !matches!(wrong, Wrong::Marked(_))
-    });
-    answered.into_iter().chain(ending).collect()
-}
-
-/// Returns what the wrong answer rested on. If it is not certain which answer that is, this looks at two nodes: the first
-/// one that the broken promise names, and the one that answered last.
-pub(super) fn rested_on(trace: &Trace, wrong: Wrong) -> BTreeSet<usize> {
-    if let Wrong::Marked(wrong) = wrong {
-        return last_changes(trace, trace.events[wrong].node, wrong + 1);
-    }
-    let is_reply = |event: &&TraceEvent| matches!(event.what, TraceEventKind::Reply { .. });
-    let answered = trace
-        .events
-        .iter()
-        .rfind(is_reply)
-        .and_then(|reply| reply.node);
-    let nodes = BTreeSet::from([named_nodes(trace).first().copied(), answered]);
-    let changes = |node| last_changes(trace, node, trace.events.len());
-    nodes.into_iter().flat_map(changes).collect()
-}
-
-/// Returns, for each field of a node, the last event before `end` that changed it.
-fn last_changes(trace: &Trace, node: Option<usize>, end: usize) -> BTreeSet<usize> {
-    let events = &trace.events[..end];
-    let its = events
-        .iter()
-        .enumerate()
-        .rev()
-        .filter(|(_, event)| event.node == node);
-    let mut states =
-        its.filter_map(|(index, event)| Some((index, fields(event.state.as_deref()?))));
-    let mut changes = BTreeSet::new();
-    let Some((mut later, last)) = states.next() else {
-        return changes;
-    };
-    let mut unchanged: Vec<usize> = (0..last.len()).collect();
-    for (index, state) in states {
-        let before = unchanged.len();
-        unchanged.retain(|field| state.get(*field) == last.get(*field));
-        if unchanged.len() < before {
-            changes.extend(handled(trace, later));
-        }
-        later = index;
-    }
-    changes
-}
-
-/// Returns the events that led to the wrong answer: those that changed its node, the messages that caused them, and so
-/// on.
-pub(super) fn explaining(trace: &Trace, last: Option<usize>) -> BTreeSet<usize> {
-    // For each node, the last of its events that matters.
-    let mut until: Vec<Option<usize>> = vec![None; trace.nodes.len()];
-    match last.and_then(|last| Some((last, trace.events[last].node?))) {
-        Some((last, node)) => until[node] = Some(last),
-        None => until.fill(Some(trace.events.len())),
-    }
-    let mut explaining = BTreeSet::new();
-    for (index, event) in trace.events.iter().enumerate().rev() {
-        let Some(node) = event.node else { continue };
-        let matters = until[node].is_some_and(|until| index <= until);
-        let is_cause = until[node] == Some(index);
-        if !matters || !(is_cause || event.state.is_some()) {
-            continue;
-        }
-        explaining.insert(index);
-        if let TraceEventKind::Deliver { message } = event.what {
-            let message = &trace.messages[message];
-            until[message.from] = until[message.from].max(message.cause);
-        }
-    }
-    explaining
-}
-
-/// Returns the arrivals that go with a fault: the original of each duplicate, and the first retry of each lost message.
-pub(super) fn twins(trace: &Trace) -> BTreeSet<usize> {
-    let hit = trace
-        .messages
-        .iter()
-        .filter(|hit| hit.copy_of.is_some() || hit.fate == Fate::Lost);
-    hit.filter_map(|hit| {
-        trace.events.iter().position(|event| {
-            let TraceEventKind::Deliver { message } = event.what else {
-                return false;
-            };
-            let twin = &trace.messages[message];
-            (twin.from, twin.to, &twin.contents) == (hit.from, hit.to, &hit.contents)
-                && twin.sent >= hit.sent
-        })
-    })
-    .collect()
 }

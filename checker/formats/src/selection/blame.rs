@@ -1,0 +1,115 @@
+//! Finds the callback in which a promise broke: from the failure's evidence, or else from its text.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::cited::cited;
+use crate::callbacks::Callback;
+use crate::evidence::Evidence;
+use crate::trace::{Trace, TraceEventKind};
+
+/// Where a failure points.
+pub struct Blame {
+    /// The nodes that it names, or that hold a call which it names.
+    pub nodes: Vec<usize>,
+    /// The calls that it names.
+    pub calls: BTreeSet<usize>,
+    /// The callback in which the promise broke. `None` if it broke because time ran out.
+    pub wrong: Option<usize>,
+}
+
+impl Blame {
+    /// Returns where the failure of a run points.
+    pub fn of(trace: &Trace, callbacks: &[Callback<'_>]) -> Blame {
+        let cited = cited(trace);
+        let (mut nodes, mut calls) = (cited.nodes, cited.calls);
+        let holding = |event: usize| {
+            callbacks
+                .iter()
+                .rposition(|it| it.event <= event && Some(it.node) == trace.events[event].node)
+        };
+        let answering = |call| callbacks.iter().position(|it| it.answered.contains(&call));
+        let violation =
+            trace
+                .events
+                .iter()
+                .enumerate()
+                .rev()
+                .find_map(|(index, event)| match &event.what {
+                    // Labels have no quotation marks.
+                    TraceEventKind::Violation { text } => Some((index, text.replace('"', ""))),
+                    _ => None,
+                });
+        let wrong = match (Evidence::of(trace), violation) {
+            (Some(evidence), _) => evidence.event(trace).and_then(holding),
+            (None, None) => None,
+            (None, Some((event, text))) => {
+                let prose =
+                    Vec::from_iter(text.lines().filter(|line| !line.contains(" → "))).join("\n");
+                calls.extend(quoted_calls(trace, &prose, &nodes, cited.wrong.is_none()));
+                let is_now = |number: &usize| {
+                    Some(trace.events[callbacks[*number].event].at) == trace.violation
+                };
+                let answers = calls
+                    .iter()
+                    .filter_map(|call| answering(*call))
+                    .filter(is_now);
+                let answer =
+                    answers.max_by_key(|it| (nodes.first() == Some(&callbacks[*it].node), *it));
+                let last = callbacks
+                    .len()
+                    .checked_sub(1)
+                    .filter(is_now)
+                    .filter(|last| {
+                        let last = &callbacks[*last];
+                        // A periodic timer can fire at the very moment at which time runs out.
+                        let what = |it: &Callback<'_>| &trace.events[it.event].what;
+                        let is_periodic = last
+                            .source
+                            .is_some_and(|it| what(&callbacks[it]) == what(last));
+                        last.before != last.after
+                            && !is_periodic
+                            && (nodes.is_empty() || nodes.contains(&last.node))
+                    });
+                cited
+                    .wrong
+                    .and_then(answering)
+                    .or(holding(event))
+                    .or(answer)
+                    .or(last)
+            }
+        };
+        nodes.extend(wrong.map(|it| callbacks[it].node));
+        nodes.extend(calls.iter().map(|call| trace.calls[*call].node));
+        let mut seen = BTreeSet::new();
+        nodes.retain(|node| seen.insert(*node));
+        Blame {
+            nodes,
+            calls,
+            wrong,
+        }
+    }
+}
+
+/// The calls that a text describes in prose: the last of each that it quotes, and, unless it marks a call as wrong, the
+/// open or final call to each node that it names.
+fn quoted_calls(trace: &Trace, text: &str, nodes: &[usize], is_open: bool) -> BTreeSet<usize> {
+    let mut last = BTreeMap::new();
+    for (index, call) in trace.calls.iter().enumerate() {
+        let is_named = is_open && (nodes.is_empty() || nodes.contains(&call.node));
+        let is_quoted =
+            |words: &str| words.contains(['(', ' ']) && text.contains(words.trim_end_matches('…'));
+        if is_quoted(&call.request) || is_named && call.response.as_deref().is_some_and(is_quoted) {
+            last.insert(
+                (call.node, Some((&call.request, call.answered.is_some()))),
+                index,
+            );
+        } else if is_named && (call.answered.is_none() || call.answered == trace.violation) {
+            last.insert((call.node, None), index);
+        }
+    }
+    let all: BTreeSet<usize> = last.into_values().collect();
+    all.into_iter()
+        .rev()
+        .take(if nodes.is_empty() { 2 } else { 4 })
+        .collect()
+}

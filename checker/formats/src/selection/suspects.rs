@@ -1,0 +1,167 @@
+//! Scores callbacks by what distinguishes a program's failing runs from its passing ones, and by what stands out in their own run.
+
+use std::collections::BTreeMap;
+
+use super::blame::Blame;
+use super::features::features;
+use crate::analysis::Analysis;
+use crate::callbacks::Callback;
+use crate::trace::{Fate, Trace, TraceEventKind, is_check};
+
+/// The most points for the comparison with other runs. Each of the other signs gives up to one.
+const STATISTICS: f64 = 6.0;
+/// What is left of a callback's closeness to the failure after one more message, timer or change.
+const DECAY: f64 = 0.85;
+/// What a callback loses for each earlier suspect with its kind of input, and once more if that has its shape.
+const REPETITION: f64 = 0.75;
+/// The most suspects in all, and of one shape.
+const MOST: usize = 60;
+const ALIKE: usize = 4;
+
+/// Returns the numbers of callbacks, from the highest score.
+pub fn rank(
+    trace: &Trace,
+    callbacks: &[Callback<'_>],
+    blame: &Blame,
+    analysis: &Analysis,
+) -> Vec<usize> {
+    let features = features(trace, callbacks);
+    let [toward, onward] = closeness(trace, callbacks, blame);
+    let ochiai = ochiai(analysis);
+    let (mut counts, mut latest) = (BTreeMap::<u64, usize>::new(), BTreeMap::new());
+    features
+        .iter()
+        .filter_map(|it| it.first())
+        .for_each(|shape| *counts.entry(*shape).or_default() += 1);
+    let mut scored = Vec::new();
+    for (number, (callback, features)) in callbacks.iter().zip(&features).enumerate() {
+        let Some(shape) = features.first() else {
+            continue;
+        };
+        let edges = trace
+            .spans
+            .iter()
+            .flat_map(|span| [span.events_before, span.events_until]);
+        let last_fault = edges
+            .filter(|edge| *edge <= callback.event)
+            .max()
+            .unwrap_or(0);
+        let is_new_since_fault = latest.get(shape).is_none_or(|event| *event < last_fault);
+        let (mut is_new, mut suspicion) = (false, 0.0_f64);
+        for feature in features {
+            let is_first = latest.insert(*feature, callback.event).is_none();
+            let own = analysis
+                .features
+                .binary_search(feature)
+                .map_or(0.0, |index| ochiai[index]);
+            suspicion = suspicion.max(if is_first { own } else { own * DECAY });
+            is_new |= is_first;
+        }
+        let changes = callback.before != callback.after && !callback.before.is_empty();
+        let is_quiet = !changes && callback.sent.is_empty() && !callback.has_note;
+        let signs = [
+            is_new,
+            is_new_since_fault,
+            changes,
+            is_hit(trace, callback),
+            callback.is_write_lost,
+            callback.has_note,
+        ];
+        let score = match trace.events[callback.event].what {
+            // Under load, the rows follow one call.
+            _ if analysis.failed_call.is_some() && onward[number] == 0.0 => continue,
+            TraceEventKind::Start if is_quiet && trace.events[callback.event].timers.is_empty() => {
+                continue;
+            }
+            TraceEventKind::Start => 0.0,
+            // The check only looks at the node.
+            TraceEventKind::Request { call }
+                if is_quiet
+                    && is_check(trace.calls[call].client)
+                    && !callback.answered.is_empty() =>
+            {
+                continue;
+            }
+            _ => {
+                let rarity = (counts[shape] as f64).sqrt().recip();
+                STATISTICS * suspicion * suspicion
+                    + rarity
+                    + toward[number]
+                    + onward[number]
+                    + signs.iter().filter(|it| **it).count() as f64
+            }
+        };
+        scored.push((score, &features[..2], number, 0));
+    }
+    let mut ranked = Vec::new();
+    while ranked.len() < MOST
+        && let Some(&(_, chosen, best, _)) =
+            scored.iter().min_by(|one, other| other.0.total_cmp(&one.0))
+    {
+        ranked.push(best);
+        scored.retain_mut(|(score, kind, number, alike)| {
+            *score -=
+                (f64::from(kind[0] == chosen[0]) + f64::from(kind[1] == chosen[1])) * REPETITION;
+            *alike += usize::from(*kind == chosen);
+            *number != best && *alike < ALIKE
+        });
+    }
+    ranked
+}
+
+/// Whether a fault hit the callback's input, a message that it sent, or what it wrote.
+pub fn is_hit(trace: &Trace, callback: &Callback<'_>) -> bool {
+    matches!(trace.events[callback.event].what, TraceEventKind::Deliver { message } if trace.messages[message].delayed.is_some())
+        || callback
+            .sent
+            .iter()
+            .any(|it| trace.messages[*it].fate == Fate::Lost)
+        || callback.is_write_lost
+}
+
+/// The Ochiai coefficient of each feature, summed over the samples and scaled so that the highest is 1. It is high if most
+/// failing runs have the feature, and most runs with the feature fail. The run that is shown counts as one more failing run.
+fn ochiai(analysis: &Analysis) -> Vec<f64> {
+    let mut sums = vec![0.0; analysis.features.len()];
+    for sample in &analysis.samples {
+        for (sum, counts) in sums.iter_mut().zip(&sample.with_feature) {
+            let (passed, failed) = (f64::from(counts[0]), f64::from(counts[1]) + 1.0);
+            *sum += failed / ((f64::from(sample.runs[1]) + 1.0) * (passed + failed)).sqrt();
+        }
+    }
+    let highest = sums.iter().copied().fold(f64::MIN_POSITIVE, f64::max);
+    sums.iter().map(|sum| sum / highest).collect()
+}
+
+/// How directly each callback leads to the failure, and how directly it follows from a cited call, from 0 to 1.
+fn closeness(trace: &Trace, callbacks: &[Callback<'_>], blame: &Blame) -> [Vec<f64>; 2] {
+    let (mut toward, mut onward) = (vec![0.0_f64; callbacks.len()], Vec::new());
+    for callback in callbacks {
+        onward.push(match &trace.events[callback.event].what {
+            TraceEventKind::Request { call } if blame.calls.contains(call) => 1.0,
+            _ => callback.source.map_or(0.0, |source| onward[source] * DECAY),
+        });
+    }
+    // For each node, the closeness of its state.
+    let mut states =
+        Vec::from_iter((0..trace.nodes.len()).map(|node| f64::from(blame.nodes.contains(&node))));
+    for (number, callback) in callbacks.iter().enumerate().rev() {
+        let is_cited = blame.wrong == Some(number)
+            || callback
+                .answered
+                .iter()
+                .any(|call| blame.calls.contains(call));
+        let (state, mut own) = (
+            &mut states[callback.node],
+            toward[number].max(f64::from(is_cited)),
+        );
+        if callback.before != callback.after {
+            own = own.max(std::mem::take(state) * DECAY);
+        }
+        (toward[number], *state) = (own, state.max(own));
+        if let Some(source) = callback.source {
+            toward[source] = toward[source].max(own * DECAY);
+        }
+    }
+    [toward, onward]
+}

@@ -1,0 +1,106 @@
+//! The failure that the reader is looking at, and what is found out about it after the verdict.
+
+use formats::analysis::Analysis;
+use formats::record::Story;
+
+use super::debugger::{Debugger, Sources};
+use crate::report::story::Told;
+use course::model::{Course, Exercise};
+use runner::grading::process_options::at_low_priority;
+use runner::grading::{self, Build, ScenarioResult, Settings, cancellable};
+
+/// A failure with a story. It is a copy, so that the end of the grading cannot replace it under the cursor.
+pub struct Inspection {
+    pub failure: ScenarioResult,
+    pub analysis: Option<Analysis>,
+    /// For a chart, this has the rows of one call, once they are known.
+    debugger: Option<Debugger>,
+    /// Whether the reader has left the chart for those rows.
+    pub wants_call: bool,
+}
+
+impl Inspection {
+    /// `None` if the failure has no run with nodes.
+    pub fn new(
+        course: &Course,
+        exercise: &Exercise,
+        failure: &ScenarioResult,
+    ) -> Option<Inspection> {
+        let trace = grading::story(&failure.outcome)?.trace.clone()?;
+        Some(Inspection {
+            debugger: Debugger::new(
+                trace,
+                &Analysis::default(),
+                sources(course, exercise, failure),
+            ),
+            failure: failure.clone(),
+            analysis: None,
+            wants_call: false,
+        })
+    }
+
+    pub fn has_chart(&self) -> bool {
+        grading::story(&self.failure.outcome)
+            .and_then(Story::chart)
+            .is_some()
+    }
+
+    /// The table, if that is what is shown.
+    pub fn debugger(&mut self) -> Option<&mut Debugger> {
+        let is_shown = self.has_table();
+        self.debugger.as_mut().filter(|_| is_shown)
+    }
+
+    pub fn has_table(&self) -> bool {
+        self.debugger.is_some() && (self.wants_call || !self.has_chart())
+    }
+
+    pub fn is_in_use(&self) -> bool {
+        self.wants_call || self.debugger.as_ref().is_some_and(|it| it.is_in_use)
+    }
+
+    /// What `c` does or waits for, if there is a chart.
+    pub fn chart_key(&self) -> Option<&'static str> {
+        self.has_chart()
+            .then_some(match (self.wants_call, &self.debugger, &self.analysis) {
+                (false, ..) => "c one failed call",
+                (true, Some(_), _) => "c chart",
+                (true, None, None) => "tracing a call…",
+                (true, None, Some(_)) => "no call to show",
+            })
+    }
+
+    pub fn learn(&mut self, course: &Course, exercise: &Exercise, analysis: Analysis) {
+        if let Some(debugger) = &mut self.debugger {
+            debugger.learn(&analysis);
+        } else if let Some(Ok(trace)) = analysis.failed_call.as_deref().map(serde_json::from_str) {
+            self.debugger =
+                Debugger::new(trace, &analysis, sources(course, exercise, &self.failure));
+        }
+        self.analysis = Some(analysis);
+    }
+}
+
+fn sources(course: &Course, exercise: &Exercise, failure: &ScenarioResult) -> Sources {
+    let panic = Told::of(&failure.outcome).filter(|(_, told)| *told == Told::Panic);
+    Sources {
+        root: course.root.clone(),
+        file: exercise.learner_file(),
+        panic: panic.and_then(|(story, _)| story.place.clone()),
+    }
+}
+
+/// Analyzes a failure of the saved code.
+pub async fn analyze(
+    course: &Course,
+    exercise: &Exercise,
+    failure: ScenarioResult,
+    settings: Settings,
+) -> Analysis {
+    match cancellable::build(&course.root, &exercise.id, settings.color, &|_| {}).await {
+        Ok(Build::Ready { suite }) => {
+            at_low_priority(cancellable::analyze(&suite, exercise, &failure, &settings)).await
+        }
+        _ => Analysis::default(),
+    }
+}

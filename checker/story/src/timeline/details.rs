@@ -1,0 +1,191 @@
+//! All that is known about one step, and the steps that explain it.
+
+use formats::Time;
+use formats::analysis::CallSite;
+use formats::label::Value;
+
+use super::Timeline;
+use super::cells::{Brevity, change};
+use super::changes::{elide, fields};
+use super::row::named;
+use super::steps::{Input, Step, variant, whole_words, words};
+
+/// A step in full.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Details {
+    /// When it happened.
+    pub at: Time,
+    /// The index of its first event, or of the event that follows a fault.
+    pub event: usize,
+    /// The name of its node; empty for a fault of the network.
+    pub node: String,
+    /// What came in, or what the fault does.
+    pub input: String,
+    /// What changed.
+    pub changes: Vec<String>,
+    /// What it wrote, replied and sent, and its timers.
+    pub output: Vec<String>,
+    /// What it printed or noted.
+    pub printed: Vec<String>,
+    /// Where it did that, if the timeline has an analysis.
+    pub call_sites: Vec<CallSite>,
+    /// The method that handled it, such as `on_message`, and the variant of its input.
+    pub handler: Option<(&'static str, String)>,
+    /// The step that sent its message or set its timer. For any other step, its node's last change.
+    pub source: Option<usize>,
+    /// Whether it is where the promise broke.
+    pub is_wrong: bool,
+}
+
+/// A field of a node after a step.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Field {
+    /// Its name.
+    pub name: String,
+    /// Its value.
+    pub value: String,
+    /// Whether the step changed it.
+    pub is_changed: bool,
+    /// The last earlier step that changed it, or else the start of the node. `None` if a long run leaves that step out.
+    pub writer: Option<usize>,
+}
+
+impl Timeline<'_> {
+    /// A step in full.
+    pub fn details(&self, index: usize) -> Details {
+        let (trace, step, row) = (&self.trace, &self.steps[index], self.row(index));
+        let cells = self.cells(step, &row, Brevity::Whole);
+        let mut input = if step.is_fault() {
+            cells.input + &cells.origin
+        } else {
+            row.input
+        };
+        let last_change = || {
+            self.before(index)
+                .find(|(_, it)| it.has_changed())
+                .map(|(index, _)| index)
+        };
+        let (handler, source) = match &step.input {
+            Input::Message(message) => {
+                let message = &trace.messages[*message];
+                input = input.replacen(
+                    &named(trace, &words(message)),
+                    &named(trace, &whole_words(message)),
+                    1,
+                );
+                (Some(("on_message", &*message.label)), step.source)
+            }
+            Input::Timer(timer) => (Some(("on_timer", &**timer)), step.source),
+            Input::Call(call) => (
+                Some(("on_request", &*trace.calls[*call].request)),
+                last_change(),
+            ),
+            Input::Start | Input::Restart => (Some(("on_start", "")), last_change()),
+            Input::Crash(_) | Input::Fault(_) => (None, last_change()),
+        };
+        let sites = self
+            .call_sites
+            .iter()
+            .filter(|site| self.callbacks.get(site.callback) == Some(&index));
+        Details {
+            at: step.at,
+            event: step.event,
+            node: row.node,
+            input,
+            changes: step
+                .changes
+                .iter()
+                .map(|it| named(trace, &change(it, Brevity::Whole)))
+                .collect(),
+            output: cells.output.into_iter().map(|(_, text)| text).collect(),
+            printed: row.printed,
+            call_sites: sites.cloned().collect(),
+            handler: handler.map(|(method, input)| (method, variant(input).to_owned())),
+            source,
+            is_wrong: row.is_wrong,
+        }
+    }
+
+    /// The fields of a step's node afterward. There are none if a long run leaves them out.
+    pub fn fields(&self, index: usize) -> Vec<Field> {
+        let step = &self.steps[index];
+        let field = |(name, value): (String, String)| {
+            let changes = |step: &Step| {
+                step.changes
+                    .iter()
+                    .any(|it| it.field == name || it.field.is_empty())
+            };
+            let (mut is_gap, mut writer) = (step.follows_gap, None);
+            for (earlier, other) in self.before(index).filter(|(_, it)| !it.state.is_empty()) {
+                if changes(other) || other.input == Input::Start {
+                    // Across a gap, only the same value shows that no step in between has changed it.
+                    let is_same = || {
+                        fields(&Value::of(&other.state)).contains(&(name.clone(), value.clone()))
+                    };
+                    writer = (!is_gap || is_same()).then_some(earlier);
+                    break;
+                }
+                is_gap |= other.follows_gap;
+            }
+            Field {
+                is_changed: changes(step),
+                name: named(&self.trace, if name.is_empty() { "state" } else { &name }),
+                value: named(&self.trace, &value),
+                writer,
+            }
+        };
+        let state = if step.is_whole || !step.follows_gap {
+            &step.state
+        } else {
+            ""
+        };
+        fields(&Value::of(state)).into_iter().map(field).collect()
+    }
+
+    /// The earlier steps of a step's node, from the latest.
+    fn before(&self, index: usize) -> impl Iterator<Item = (usize, &Step)> {
+        let node = self.steps[index].node;
+        self.steps[..index]
+            .iter()
+            .enumerate()
+            .rev()
+            .filter(move |(_, it)| node.is_none() || it.node == node)
+    }
+
+    /// What the nodes that the failure names knew in the end: their names and fields.
+    pub fn states(&self) -> Vec<(String, String)> {
+        const LONGEST: usize = 64;
+        let steps = &self.steps[..self
+            .wrong
+            .map_or(usize::MAX, |wrong| wrong + 1)
+            .min(self.recorded)];
+        let others = (0..self.trace.nodes.len()).filter(|node| !self.blame.nodes.contains(node));
+        let state = |node: usize| {
+            let last = steps
+                .iter()
+                .rposition(|step| step.node == Some(node) && !step.state.is_empty())?;
+            let fields = self
+                .fields(last)
+                .into_iter()
+                .filter(|it| !["[]", "{}"].contains(&&*it.value));
+            let fields = match steps[last].input {
+                Input::Crash(_) => "is down".to_owned(),
+                _ => Vec::from_iter(
+                    fields.map(|it| format!("{}={}", it.name, elide(&it.value, LONGEST))),
+                )
+                .join(" "),
+            };
+            steps[last].is_whole.then(|| (self.row(last).node, fields))
+        };
+        self.blame
+            .nodes
+            .iter()
+            .copied()
+            .chain(others)
+            .filter_map(state)
+            .take(3)
+            .collect()
+    }
+}
