@@ -264,7 +264,8 @@ fn all_agree_in_the_end(sim: &mut Simulation<Replica>) {
 fn read(sim: &mut Simulation<Replica>, node: NodeId) -> u64 {
     let Ok(Response::Value(value)) = sim.ask(node, Request::Read, AT_ONCE) else {
         answers_fit_their_requests(sim);
-        panic!("Expected {node} to answer Read at once; it did not.")
+        broken!("a node that is up answers at once", Blame::no_progress(&[node]) =>
+            "Expected {node} to answer Read at once; it did not.")
     };
     value
 }
@@ -284,7 +285,8 @@ fn all_agree(sim: &mut Simulation<Replica>) {
     }
     let writes = each_node_goes_on(sim).unwrap_or_default();
     for later in &writes.acknowledged {
-        assert!(
+        assert_kept!(
+            "an acknowledged write is not replaced by an earlier one",
             value == *later || !writes.is_later(*later, value),
             "Expected the acknowledged write of {later} not to be replaced by an earlier one; in the end all nodes show \
              {value}, which is earlier."

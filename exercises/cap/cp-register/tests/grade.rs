@@ -8,7 +8,7 @@ use cp_register::api::{DEADLINE, Request, Response};
 use simulator::history::{Meaning, Register, register};
 use simulator::{
     Blame, Deadline, Detours, Faults, NodeId, Random, Scenario, Scope, Simulation, Specification,
-    Workload, assert_kept, in_words, ms, specification,
+    Workload, assert_kept, broken, in_words, ms, specification,
 };
 
 const N0: NodeId = NodeId::new(0);
@@ -208,13 +208,15 @@ fn healed_nodes_can_be_read(sim: &mut Simulation<Replica>, nodes: &[NodeId]) {
 fn ask(sim: &mut Simulation<Replica>, node: NodeId, request: Request) -> Response {
     sim.ask(node, request, DEADLINE).unwrap_or_else(|_| {
         let deadline = in_words(DEADLINE);
-        panic!("Expected {node} to answer {request:?} within {deadline}; it did not.")
+        broken!("every call is answered by its deadline", Blame::no_progress(&[node]) =>
+            "Expected {node} to answer {request:?} within {deadline}; it did not.")
     })
 }
 
 fn must_succeed(sim: &mut Simulation<Replica>, node: NodeId, request: Request) {
     let answer = ask(sim, node, request);
-    assert!(
+    assert_kept!(
+        NO_NEEDLESS_FAILURE,
         is_success(&answer),
         "Expected {node} to complete {request:?}, because it can reach a majority; it answered {answer:?}."
     );

@@ -560,7 +560,8 @@ fn must_succeed(sim: &mut Simulation<Replica>, node: NodeId, request: Request, c
     );
     for call in calls {
         let answer = sim.response(call).ok_or(TimedOut { within });
-        assert!(
+        assert_kept!(
+            ENOUGH_NODES,
             matches!(answer, Ok(Response::Written | Response::Value(_))),
             "Expected {node} to carry out {request:?}, because it can reach enough nodes; {}.",
             told(&answer)

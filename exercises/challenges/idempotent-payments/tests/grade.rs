@@ -9,7 +9,7 @@ use idempotent_payments::api::{BANK, Bank, Machine, Payment, Request, Response, 
 use simulator::history::History;
 use simulator::{
     Blame, Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Simulation,
-    Specification, Time, Workload, broken, ms, secs, specification,
+    Specification, Time, Workload, assert_kept, broken, ms, secs, specification,
 };
 
 type Sim = Simulation<Machine<Payments>>;
@@ -151,8 +151,10 @@ fn was_paid(sim: &Sim) -> bool {
 /// Clients wait for five seconds, which must be enough even while some messages are lost.
 fn no_client_gave_up(sim: &Sim) {
     for call in sim.history().calls() {
-        assert!(
+        assert_kept!(
+            "every call is answered in time",
             call.outcome.response().is_some(),
+            Blame::missed_deadline(call) =>
             "Expected the service to answer {:?}, sent at {}; it did not answer in time.",
             call.request,
             call.called
@@ -215,7 +217,8 @@ fn the_books_agree(sim: &mut Sim) {
         }
     }
     for (payment, (charged, keys)) in books {
-        assert!(
+        assert_kept!(
+            "the bank charges once for each paid key, and for no other",
             charged == keys.len(),
             "Expected the bank to take {} from account {} once for each key that is Paid at the end ({}); it did so {}.",
             payment.amount,

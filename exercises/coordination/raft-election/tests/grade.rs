@@ -8,7 +8,7 @@ use raft_election::Server;
 use raft_election::api::{Request, Response, Role, Status};
 use simulator::{
     Blame, Deadline, Detours, Faults, NodeId, Scenario, Scope, Simulation, Specification, Time,
-    Workload, assert_kept, ms, scenario, secs, specification,
+    Workload, assert_kept, broken, ms, scenario, secs, specification,
 };
 
 type Sim = Simulation<Server>;
@@ -32,6 +32,10 @@ const LATER: Duration = secs(5);
 const CANDIDACY: Duration = ms(400);
 
 const ANSWERS: &str = "clients can ask any node who leads";
+const ONE_LEADER: &str = "a term has one leader";
+const NEEDS_MAJORITY: &str = "only a majority elects a leader";
+const SETTLES: &str = "the cluster settles";
+const LEADER_STAYS: &str = "without faults, the first leader remains the leader";
 const HAS_LEADER: &str = "there is a leader in the end";
 const WHO_LEADS: Request = Request::Leader { after: 0 };
 
@@ -111,8 +115,13 @@ fn in_words(sim: &Sim) -> String {
 }
 
 #[track_caller]
-fn fail(sim: &Sim, expected: &str) -> ! {
-    panic!("Expected {expected}; at {}, {}.", sim.now(), in_words(sim))
+fn fail(sim: &Sim, promise: &'static str, expected: &str) -> ! {
+    broken!(
+        promise,
+        "Expected {expected}; at {}, {}.",
+        sim.now(),
+        in_words(sim)
+    )
 }
 
 /// Describes a response: "term 2 with leader n5".
@@ -141,24 +150,28 @@ impl Record {
             }
             let Status { role, term } = status;
             let shown = before.map_or(0, |before| before.term);
-            assert!(
+            assert_kept!(
+                "terms never go back",
                 term >= shown,
                 "Expected the term of {node} never to decrease; it went back from {shown} to {term}."
             );
             if role != Role::Leader {
                 continue;
             }
-            assert!(
+            assert_kept!(
+                ONE_LEADER,
                 term > 0,
                 "Expected a leader's term to be greater than 0; {node} leads in term 0."
             );
             let (leader, since, source) =
                 *self.leaders.entry(term).or_insert((node, sim.now(), node));
-            assert!(
+            assert_kept!(
+                ONE_LEADER,
                 leader == node || source == leader,
                 "Expected {source} to name the true leader of term {term}; at {since} it named {leader}, but {node} leads in it."
             );
-            assert!(
+            assert_kept!(
+                ONE_LEADER,
                 leader == node,
                 "Expected term {term} to have one leader, {leader}, seen at {since}; now {node} leads in it, too."
             );
@@ -168,13 +181,15 @@ impl Record {
     /// Checks what a client was told about a leader.
     fn hear(&mut self, at: Time, node: NodeId, after: u64, told: &Response) {
         let Response::Leader { term, leader } = *told;
-        assert!(
+        assert_kept!(
+            ANSWERS,
             term > after,
             "Expected {node} to name the leader of a term after {after}; it answered {}.",
             answer_in_words(told)
         );
         let (known, since, _) = *self.leaders.entry(term).or_insert((leader, at, node));
-        assert!(
+        assert_kept!(
+            ONE_LEADER,
             leader == known,
             "Expected {node} to answer term {term} with leader {known}, seen at {since}; it answered {}.",
             answer_in_words(told)
@@ -225,11 +240,12 @@ impl Record {
         &mut self,
         sim: &mut Sim,
         during: Duration,
+        promise: &'static str,
         expected: &str,
         is_wrong: impl Fn(&Sim) -> bool,
     ) {
         if self.watch_until(sim, during, is_wrong) {
-            fail(sim, expected);
+            fail(sim, promise, expected);
         }
     }
 
@@ -238,7 +254,11 @@ impl Record {
         let before: Vec<(NodeId, Status)> = statuses(sim).collect();
         self.watch(sim, CANDIDACY + ms(1));
         if statuses(sim).any(|now| now.1.role == Role::Candidate && before.contains(&now)) {
-            fail(sim, "every candidate to move to a new term within 400 ms");
+            fail(
+                sim,
+                "candidates try again",
+                "every candidate to move to a new term within 400 ms",
+            );
         }
     }
 
@@ -254,12 +274,15 @@ impl Record {
         let began = sim.now();
         self.watch_until(sim, within, |sim| led(sim).is_some());
         led(sim).unwrap_or_else(|| {
-            panic!(
+            broken!(
+                "a majority is enough",
+                Blame::no_progress(among) =>
                 "Expected one of {} to lead in a term after {after} between {began} and {}; now {}.",
                 list(among),
                 sim.now(),
                 in_words(sim)
-)})
+            )
+        })
     }
 
     /// Checks that the nodes can elect a leader once more: the current one crashes, and they elect another. Clients of all
@@ -269,6 +292,7 @@ impl Record {
         if !self.watch_until(sim, SOON, everybody_follows_one_leader) {
             fail(
                 sim,
+                SETTLES,
                 "all nodes to follow one leader after 2 s without faults",
             );
         }
@@ -277,7 +301,9 @@ impl Record {
         let after = term - 1;
         for node in sim.nodes() {
             let Ok(told) = sim.ask(node, Request::Leader { after }, SOON) else {
-                panic!(
+                broken!(
+                    ANSWERS,
+                    Blame::no_progress(&[node]) =>
                     "Expected {node} to tell a client within 2 s that {leader} leads in term {term}; it did not. Now {}.",
                     in_words(sim)
                 );
@@ -304,6 +330,7 @@ impl Record {
             if !self.watch_until(sim, deadline - sim.now(), everybody_follows_one_leader) {
                 fail(
                     sim,
+                    SETTLES,
                     "all nodes to follow one leader after 2 s without faults",
                 );
             }
@@ -311,7 +338,11 @@ impl Record {
             if !self.watch_until(sim, QUIET, |sim| !statuses(sim).eq(agreed.iter().copied())) {
                 return self.answers_who_waits(sim, agreed[0].1.term, deadline);
             } else if sim.now() >= deadline {
-                fail(sim, "no role or term to change after 2 s without faults");
+                fail(
+                    sim,
+                    SETTLES,
+                    "no role or term to change after 2 s without faults",
+                );
             }
         }
     }
@@ -351,7 +382,7 @@ fn elections_go_on(sim: &mut Sim) {
         let term = statuses(sim).map(|(_, it)| it.term).max().unwrap_or(0);
         let expected = format!("{} to elect no leader without a majority", list(group));
         let has_won = |sim: &Sim| leader_after(sim, group, term).is_some();
-        record.never(sim, CANDIDACY, &expected, has_won);
+        record.never(sim, CANDIDACY, NEEDS_MAJORITY, &expected, has_won);
         record.candidates_try_again(sim);
     } else if kind < 3 {
         record.await_leader(sim, group, 0, SOON);
@@ -402,7 +433,7 @@ fn only_a_fault_replaces_the_leader(sim: &Sim) {
     for (call, told, _) in history.answered().filter(|(.., at)| *at <= first_fault) {
         let first = *first.get_or_insert(told);
         assert_kept!(
-            "without faults, the first leader remains the leader",
+            LEADER_STAYS,
             first == told,
             Blame::wrong_answer(call) => "Expected all clients to get the same answer, because nothing went wrong; one got {}, another got {}.",
             answer_in_words(first),
@@ -475,9 +506,9 @@ fn the_first_leader_stays() {
             };
             let mut record = Record::default();
             let expected = format!("{leader} to remain the leader in term {term}, because nothing went wrong");
-            record.never(sim, secs(1), &expected, |sim| sim.node(leader).map(Server::status) != Some(leads));
+            record.never(sim, secs(1), LEADER_STAYS, &expected, |sim| sim.node(leader).map(Server::status) != Some(leads));
             if !everybody_follows_one_leader(sim) {
-                fail(sim, &format!("all nodes to follow {leader}, which has led for 1 s"));
+                fail(sim, SETTLES, &format!("all nodes to follow {leader}, which has led for 1 s"));
             }
             record.elects_another(sim);
         });
@@ -527,11 +558,11 @@ fn half_of_the_nodes_cannot_elect_a_leader() {
                     list(&half),
                     list(&rest)
                 );
-                record.never(sim, CANDIDACY, &expected, somebody_leads);
+                record.never(sim, CANDIDACY, NEEDS_MAJORITY, &expected, somebody_leads);
                 // Then no node can reach another for a while, so that no message is in flight when the groups change.
                 cut_all_off(sim);
                 let expected = "no leader while no node can reach another";
-                record.never(sim, CANDIDACY, expected, somebody_leads);
+                record.never(sim, CANDIDACY, NEEDS_MAJORITY, expected, somebody_leads);
             }
             // However long a node is alone, it keeps trying.
             (0..8).for_each(|_| record.candidates_try_again(sim));
@@ -566,7 +597,7 @@ fn a_leader_that_nobody_hears_steps_down() {
             let cut = sim.now();
             record.await_leader(sim, &others, term, LATER);
             if !record.watch_until(sim, SOON, |sim| leader_after(sim, &[leader], 0).is_none()) {
-                fail(sim, &format!("{leader}, which no node has heard from since {cut}, to step down within 2 s of the election"));
+                fail(sim, "an old leader steps down", &format!("{leader}, which no node has heard from since {cut}, to step down within 2 s of the election"));
             }
         }));
 }
@@ -673,7 +704,7 @@ fn votes_survive_crashes() {
                 .lose_unsynced(),
         )
         .explore(Scope::new().faults(1).timeouts(2).states(60_000))
-        .always("a term has one leader", one_leader_a_term)
+        .always(ONE_LEADER, one_leader_a_term)
         .check(|sim| {
             let mut record = Record::default();
             Record::default().hear_all(sim);
@@ -702,7 +733,7 @@ fn a_stale_vote_does_not_count() {
                 let cut = sim.now();
                 let expected = format!("{candidate} not to lead in a term after {term}, because no node has heard from it since {cut}");
                 let has_won = |sim: &Sim| leader_after(sim, &[candidate], term).is_some();
-                record.never(sim, CANDIDACY, &expected, has_won);
+                record.never(sim, CANDIDACY, NEEDS_MAJORITY, &expected, has_won);
             }
         }));
 }
@@ -768,7 +799,7 @@ fn a_term_has_one_leader_whatever_goes_wrong() {
     let detours = Detours::new(all_faults(MOST_NODES as u32), Sim::recover);
     contract()
         .nodes(5)
-        .always_with("a term has one leader", look)
+        .always_with(ONE_LEADER, look)
         .standard()
         .operation_is_a("request")
         .witness(HAS_LEADER, somebody_leads)

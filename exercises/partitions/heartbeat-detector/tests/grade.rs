@@ -11,7 +11,8 @@ use heartbeat_detector::api::{
     self, DETECTED, DETECTED_AT_THE_LATEST, FORGIVEN, MISTAKES, PAUSE, Request, Response, TRUSTED,
 };
 use simulator::{
-    Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, ms, secs, specification,
+    Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, assert_kept, broken,
+    ms, secs, specification,
 };
 
 type Sim = Simulation<Detector>;
@@ -80,13 +81,15 @@ fn assert_suspects(sim: &mut Sim, node: NodeId, expected: &[NodeId], why: &str) 
     let suspects = suspects(sim, node);
     let now = sim.now();
     for peer in expected {
-        assert!(
+        assert_kept!(
+            "a silent node is suspected in time",
             suspects.contains(peer),
             "Expected {node} to suspect {peer} at {now}, because {peer} {why}; {node} does not suspect it."
         );
     }
     for peer in suspects {
-        assert!(
+        assert_kept!(
+            "a node that is not silent, or only briefly, is trusted",
             expected.contains(&peer) || !sim.is_up(peer),
             "Expected {node} not to suspect {peer} at {now}, because {peer} is not silent, or has not been for long \
              enough; {node} suspects it."
@@ -149,7 +152,7 @@ fn few_messages(sim: &mut Sim, seconds: u64) {
     sim.run_for(secs(seconds));
     let running = sim.nodes().into_iter().filter(|it| sim.is_up(*it)).count();
     if let Err(text) = promises::budget(sim, running, (since, before), seconds) {
-        panic!("{text}");
+        broken!("nodes send few messages", "{text}");
     }
 }
 

@@ -23,6 +23,7 @@ const READ_PATIENCE: Duration = secs(60);
 
 const SAME_STATES: &str =
     "a follower shows only what the leader had at the same position, and never goes back";
+const CATCH_UP: &str = "without faults, followers catch up within a second";
 const READS_WAIT: &str = "a read for a position is answered as soon as the follower has applied that position, and no earlier";
 
 type Sim = Simulation<Replica>;
@@ -34,7 +35,6 @@ fn contract() -> Specification<Replica> {
         .one_way_partitions(1);
     let at_once = Deadline::new("only a read for a position may wait", Duration::ZERO)
         .only(|it| !matches!(it, Request::Read { at_least: 1.. }));
-    let catch_up = "without faults, followers catch up within a second";
     specification(Replica::new)
         .max_nodes(MOST_NODES)
         .requests(request)
@@ -47,7 +47,7 @@ fn contract() -> Specification<Replica> {
         .safety(reads_match_the_log)
         .safety(reads_were_answered_on_time)
         .deadline(at_once.despite_faults())
-        .deadline(Deadline::new(catch_up, secs(1)))
+        .deadline(Deadline::new(CATCH_UP, secs(1)))
         .eventually(Duration::ZERO, no_lag_is_too_small)
         .eventually(secs(1), followers_have_the_log)
         .eventually(secs(1), |sim| no_lag_is_left(sim, &sim.others(LEADER)))
@@ -353,8 +353,10 @@ fn followers_have_the_log(sim: &mut Sim) {
 fn have_reached(sim: &mut Sim, followers: &[NodeId], length: u64) {
     for &follower in followers {
         let position = position(sim, follower).unwrap_or_default();
-        assert!(
+        assert_kept!(
+            CATCH_UP,
             position == length,
+            Blame::no_progress(&[follower]) =>
             "Expected {follower} to reach position {length} within 1 s after all faults ended; it is at position {position}."
         );
     }

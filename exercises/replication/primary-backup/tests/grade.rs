@@ -10,7 +10,7 @@ use primary_backup::{PRIMARY, Replica};
 use simulator::history::History;
 use simulator::{
     Blame, Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Simulation,
-    Specification, Time, Workload, ms, secs, specification,
+    Specification, Time, Workload, broken, ms, secs, specification,
 };
 
 const BACKUPS: [NodeId; 2] = [NodeId::new(1), NodeId::new(2)];
@@ -186,7 +186,8 @@ fn read(sim: &mut Sim, node: NodeId, key: &str) -> Option<Option<u64>> {
     match sim.is_up(node).then(|| sim.ask(node, get, Duration::ZERO)) {
         Some(Ok(response)) => Some(value(node, response)),
         Some(Err(_)) if sim.is_up(node) => {
-            panic!("Expected {node} to answer a `Get` at once; it did not.")
+            broken!("every node answers a `Get` at once", Blame::no_progress(&[node]) =>
+                "Expected {node} to answer a `Get` at once; it did not.")
         }
         _ => None,
     }

@@ -138,8 +138,10 @@ fn a_minority_waits(sim: &Simulation<Replica>) {
 /// Lost messages are no excuse here, unlike in the deadline. For scenarios in which no node that gets requests crashes.
 fn all_answered(sim: &mut Simulation<Replica>) {
     for call in sim.history().calls() {
-        assert!(
+        assert_kept!(
+            "a node that can reach a majority answers in time",
             call.outcome.response().is_some(),
+            Blame::missed_deadline(call) =>
             "Expected {} to answer {:?}, sent at {}; it had not answered after {}.",
             call.node,
             call.request,
@@ -151,8 +153,10 @@ fn all_answered(sim: &mut Simulation<Replica>) {
 
 /// Sends a request to a node that can reach a majority, and expects an answer.
 fn must_answer(sim: &mut Simulation<Replica>, node: NodeId, request: Request) {
-    assert!(
+    assert_kept!(
+        "a node that can reach a majority answers in time",
         sim.ask(node, request, SOON).is_ok(),
+        Blame::no_progress(&[node]) =>
         "Expected {node} to answer {request:?} within {}, because it can reach a majority; it did not answer.",
         in_words(SOON)
     );

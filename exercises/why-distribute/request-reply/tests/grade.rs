@@ -5,8 +5,8 @@ use request_reply::Peer;
 use request_reply::api::{Request, Response};
 use simulator::history::{Counter, Meaning, counter};
 use simulator::{
-    Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, Workload, ms, secs,
-    specification,
+    Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, Workload, assert_kept,
+    ms, secs, specification,
 };
 
 const SERVER: NodeId = NodeId::new(0);
@@ -158,7 +158,8 @@ fn a_silent_server_is_not_flooded(sim: &mut Simulation<Peer>) {
     // A stub that asks every 10 ms sends at both ends of a second.
     sim.run_for(secs(1) - std::time::Duration::from_micros(1));
     let sent = sim.messages() - before;
-    assert!(
+    assert_kept!(
+        "nodes send no more messages than they need",
         sent <= MOST,
         "Expected stub-a to send at most {MOST} messages per second while it gets no answer; it sent {sent}."
     );

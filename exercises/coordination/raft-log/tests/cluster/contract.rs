@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use simulator::{
     Blame, Deadline, Detours, FaultState, Faults, Generator, NodeId, Random, Simulation,
-    Specification, Time, assert_kept, ms, specification,
+    Specification, Time, assert_kept, broken, ms, specification,
 };
 
 use super::{ELECTION, MOST_NODES, Record, SOON, assert_one_store, command, divide, put, statuses};
@@ -183,7 +183,8 @@ pub fn last_check(
             Some(Response::Leader { term, leader }) if term > after => {
                 record.names_leader(node, term, leader);
             }
-            answer => panic!(
+            answer => broken!(
+                "a node names the leader once it knows one",
                 "Expected {node} to name the leader of a term after {after}, because it follows one; its answer was {answer:?}."
             ),
         }

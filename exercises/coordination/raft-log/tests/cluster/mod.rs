@@ -5,7 +5,8 @@ use std::time::Duration;
 
 use simulator::history::{Meaning, Model};
 use simulator::{
-    Blame, Faults, NodeId, Pending, Random, Scenario, Simulation, Workload, broken, ms, secs,
+    Blame, Faults, NodeId, Pending, Random, Scenario, Simulation, Workload, assert_kept, broken,
+    ms, secs,
 };
 
 mod contract;
@@ -28,6 +29,9 @@ pub const WARM_UP: Duration = ms(500);
 const MOST_NODES: usize = 5;
 /// How often the stores of the nodes are compared.
 pub const LOOK: Duration = ms(10);
+
+const SAFE_ELECTIONS: &str = "elections are safe";
+const ENOUGH: &str = "a majority is enough";
 
 /// A scenario whose check sends all requests. It begins where this is called: in a class, only the suite itself can begin one.
 #[track_caller]
@@ -260,7 +264,7 @@ impl Record {
     fn look(&mut self, sim: &mut Simulation<Server>) {
         for (node, status) in statuses(sim).filter(|(_, it)| it.role == Role::Leader) {
             let result = self.elections.add_leader(node, status.term);
-            result.unwrap_or_else(|text| panic!("{text}"));
+            result.unwrap_or_else(|text| broken!(SAFE_ELECTIONS, "{text}"));
         }
         for node in sim.nodes() {
             let Some(Store { revision, values }) = store(sim, node) else {
@@ -268,7 +272,8 @@ impl Record {
             };
             let entry = self.revisions.entry(revision);
             let (first, known) = entry.or_insert_with(|| (node, values.clone()));
-            assert!(
+            assert_kept!(
+                "all stores go through the same states",
                 *known == values,
                 "Expected all stores to go through the same states; revision {revision} was {known:?} in the store of {first}, \
                  and is {values:?} in the store of {node}."
@@ -279,7 +284,8 @@ impl Record {
     /// A node has told a client who leads in a term.
     pub fn names_leader(&mut self, node: NodeId, term: u64, named: NodeId) {
         let leader = *self.elections.leaders.entry(term).or_insert(named);
-        assert!(
+        assert_kept!(
+            "a node names the leader once it knows one",
             leader == named,
             "Expected {node} to name {leader} as the leader of term {term}; it named {named}."
         );
@@ -314,7 +320,7 @@ impl Record {
         self.watch_until(sim, ELECTION, |sim| leader(sim, among).is_some());
         leader(sim, among).unwrap_or_else(|| {
             broken!(
-                "a majority is enough",
+                ENOUGH,
                 Blame::no_progress(among) =>
                 "Expected one of {} to lead within 2 s, because they are a majority and can reach one another; none does.", list(among)
             )
@@ -418,13 +424,17 @@ impl Record {
                 Ok(other) => format!("answered {other:?}"),
                 Err(_) => "did not answer".to_owned(),
             };
-            assert!(
+            assert_kept!(
+                ENOUGH,
                 sim.node(leader).map(Server::status) != status,
+                Blame::no_progress(among) =>
                 "Expected {leader} to answer {request:?} with a value within 500 ms, because it leads a majority; it {outcome}."
             );
             // It has been replaced in the meantime.
-            assert!(
+            assert_kept!(
+                ENOUGH,
                 sim.now() < deadline,
+                Blame::no_progress(among) =>
                 "Expected {} to keep a leader that answers {request:?}, because they are a majority and can reach one \
                  another; every leader was replaced before it could do so.",
                 list(among)
@@ -481,7 +491,8 @@ impl Record {
         divide(sim, &[&half, other_half]);
         self.cannot_carry_out(sim, old, put("b"));
         let elected = self.watch_until(sim, SOON, |sim| leader(sim, other_half).is_some());
-        assert!(
+        assert_kept!(
+            SAFE_ELECTIONS,
             !elected,
             "Expected neither of {} to lead, because two of four nodes are not a majority; one does.",
             list(other_half)
@@ -499,7 +510,8 @@ impl Record {
         let is_answered =
             |sim: &mut Simulation<Server>| matches!(sim.response(call), Some(Response::Value(_)));
         let answered = self.watch_until(sim, ms(200), is_answered);
-        assert!(
+        assert_kept!(
+            "only a majority commits",
             !answered,
             "Expected {node} not to carry out {command:?}, because a majority cannot have it; it did."
         );
@@ -518,8 +530,10 @@ impl Record {
     pub fn converges(&mut self, sim: &mut Simulation<Server>, keys: BTreeSet<String>) {
         sim.heal();
         let agree = self.watch_until(sim, ELECTION, |sim| everybody_follows_one_leader(sim));
-        assert!(
+        assert_kept!(
+            "the cluster settles",
             agree,
+            Blame::no_progress(&sim.nodes()) =>
             "Expected all nodes to follow one leader within 2 s after the last fault; they do not."
         );
         let nodes = sim.nodes();
@@ -543,12 +557,15 @@ impl Record {
             let revision = store.as_ref().map_or(0, |store| store.revision);
             format!("{node} is at revision {revision}")
         });
-        assert!(
+        assert_kept!(
+            "all nodes catch up",
             caught_up,
+            Blame::no_progress(&nodes) =>
             "Expected all nodes to have the same store 1 s after {leader} answered a new command; {}.",
             Vec::from_iter(revisions).join(", ")
         );
-        assert!(
+        assert_kept!(
+            "every node shows its store at once",
             stores[0].is_some(),
             "Expected every node to answer Store at once; none does."
         );

@@ -71,7 +71,8 @@ pub fn watch(sim: &mut Sim, how_long: Duration) {
                     promises.check(node, &list, now, || Blame::no_progress(&[node]));
                 }
                 None if !sim.is_up(node) => {}
-                None => panic!("Expected {node} to answer `Members` at once at {now}; it did not."),
+                None => broken!("a node answers at once", Blame::no_progress(&[node]) =>
+                    "Expected {node} to answer `Members` at once at {now}; it did not."),
             }
         }
         let step = match now.since(start).as_secs() {
