@@ -175,7 +175,7 @@ impl Screen<'_> {
     /// A table needs the lines, so the score shares one with as many keys as fit.
     fn with_table_keys(&self, mut status: Vec<String>) -> String {
         let others = status.split_off(status.len().min(1));
-        let keys = ["↑↓ row", "w why?", "h hint"]
+        let keys = ["↑↓ row", "w why?"]
             .into_iter()
             .chain(others.iter().map(String::as_str));
         let (status, last) = (status.concat(), "  ? help  q quit");
@@ -183,7 +183,7 @@ impl Screen<'_> {
             .width
             .saturating_sub(uncolored(&status).width() + last.len());
         let fitting = keys
-            .chain(["e edit", "d diagram", "a all rows", "o picture"])
+            .chain(["h hint", "e edit", "d diagram", "a all rows", "o picture"])
             .filter_map(|key| {
                 room = room.checked_sub(key.width() + 2)?;
                 Some(format!("  {key}"))

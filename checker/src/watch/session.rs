@@ -366,7 +366,9 @@ impl<'c> Session<'c> {
             KeyCode::Char('n') if self.view == View::Skip || self.has_passed()? => self.next(),
             KeyCode::Char('n') => self.show(View::Skip),
             KeyCode::Char('h') => {
-                let own = self.verdict.failure().map(commands::of_failure);
+                let own = self.verdict.failure().map(|it| {
+                    commands::of_failure(it) + &commands::of_its_scenario(self.exercise, it)
+                });
                 let next = commands::open_hint(self.course, self.exercise, NEXT_HINT)?;
                 self.show(View::Aside(own.unwrap_or_default() + &next))
             }
@@ -421,6 +423,10 @@ impl<'c> Session<'c> {
     fn scroll(&mut self, by: isize) -> Result<Step> {
         if let View::List(chooser) = &mut self.view {
             chooser.step(by);
+            if plain::is_on() {
+                self.page = Page::new(&[chooser.chosen()], size().0);
+                return self.draw();
+            }
             return self.show(self.view.clone());
         }
         let screen = self.screen()?;

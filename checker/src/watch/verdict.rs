@@ -426,7 +426,11 @@ impl<'c> Verdict<'c> {
             Some(Ok(graded)) => vec![report::score(&self.report(graded), self.results())],
         };
         if let all @ 2.. = self.failures().len() {
-            parts.push(format!("f failure {} of {all}", self.shown + 1));
+            let number = self.shown + 1;
+            parts.push(match self.has_table() {
+                true => format!("f next ({number}/{all})"),
+                false => format!("f failure {number} of {all}"),
+            });
         }
         if let Some(key) = self.inspection.as_ref().and_then(Inspection::chart_key) {
             parts.insert(parts.len().min(1), key.to_owned());

@@ -165,7 +165,7 @@ pub fn assert_strictly_serializable<Q: Debug, R: Debug, K, V>(
                 simulator::Blame::wrong_answer(calls[violation.marked]),
                 |blame, call| blame.and(calls[*call]),
             );
-            panic!("{}", blame.attach_to(violation.to_string()))
+            simulator::broken!("transactions are strictly serializable", blame => "{violation}")
         }
         Err(SerializabilityError::Unsuited(unsuited)) => suite_is_at_fault(&unsuited),
     }

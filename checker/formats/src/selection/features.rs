@@ -10,6 +10,9 @@ use crate::hash::Fnv;
 use crate::label::Value;
 use crate::trace::{Gap, Trace, TraceEventKind};
 
+/// The feature of a callback that makes a number smaller. Most numbers in a protocol should only grow.
+pub const GOES_DOWN: u64 = 0;
+
 /// Changes are followed this many levels into a state.
 const DEPTH: usize = 5;
 
@@ -73,6 +76,8 @@ pub fn features(trace: &Trace, callbacks: &[Callback<'_>]) -> Vec<Vec<u64>> {
         let input = kind(verb, input);
         let (outputs, mut changes) = (outputs(trace, callback), Vec::new());
         compare(0, [callback.before, callback.after], DEPTH, &mut changes);
+        let goes_down = changes.contains(&GOES_DOWN);
+        changes.retain(|it| *it != GOES_DOWN);
         let changes = distinct(changes);
         let response = join(&[input, join(&outputs), u64::from(changes.is_empty())]);
         let mut features = vec![join(&[response, join(&changes)]), input, response];
@@ -87,6 +92,7 @@ pub fn features(trace: &Trace, callbacks: &[Callback<'_>]) -> Vec<Vec<u64>> {
                 .iter()
                 .flat_map(|it| [join(&[input, *it]), join(&[response, *it])]),
         );
+        features.extend(goes_down.then_some(GOES_DOWN));
         all.push(features);
     }
     all
@@ -128,7 +134,10 @@ fn compare(path: u64, texts: [&str; 2], depth: usize, changes: &mut Vec<u64>) {
     }
     let [before, after] = texts.map(Value::shallow);
     let direction = match texts.map(str::parse::<f64>) {
-        [Ok(before), Ok(after)] => u64::from(before < after),
+        [Ok(before), Ok(after)] => {
+            changes.extend((after < before).then_some(GOES_DOWN));
+            u64::from(before < after)
+        }
         _ if name(before.name) != name(after.name) && is_variant(after.name) => {
             join(&texts.map(|it| word(name(it))))
         }

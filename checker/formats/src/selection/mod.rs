@@ -68,7 +68,7 @@ impl<'t> Selection<'t> {
 }
 
 /// The first suspect that prints, because readers print what they want to see; the answer to each cited call, or else its
-/// request; and the last change at the first two nodes that the failure names.
+/// request and where that went next; and the last change at the first two nodes that the failure names.
 fn evidence(
     trace: &Trace,
     callbacks: &[Callback<'_>],
@@ -88,6 +88,12 @@ fn evidence(
             .any(|call| blame.calls.contains(call))
     });
     let requests = all().filter(|it| matches!(&trace.events[callbacks[*it].event].what, TraceEventKind::Request { call } if blame.calls.contains(call) && trace.calls[*call].answered.is_none()));
+    let requests = Vec::from_iter(requests);
+    let arrivals = requests.iter().filter_map(|request| {
+        callbacks
+            .iter()
+            .position(|it| it.source == Some(*request) && it.node != callbacks[*request].node)
+    });
     let earlier = &callbacks[..blame.wrong.unwrap_or(callbacks.len())];
     let changes = blame.nodes.iter().take(2).filter_map(|node| {
         earlier
@@ -97,8 +103,9 @@ fn evidence(
     prints
         .into_iter()
         .chain(answers)
-        .chain(requests)
-        .chain(changes)
+        .chain(requests.iter().copied())
+        .chain(arrivals)
+        .chain(changes.filter(|it| suspects.contains(it)))
         .map(Item::Callback)
         .collect()
 }

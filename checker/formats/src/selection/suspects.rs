@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::blame::Blame;
-use super::features::features;
+use super::features::{GOES_DOWN, features};
 use crate::analysis::Analysis;
 use crate::callbacks::Callback;
 use crate::trace::{Fate, Trace, TraceEventKind, is_check};
@@ -63,6 +63,7 @@ pub fn rank(
             is_new,
             is_new_since_fault,
             changes,
+            is_new && features.contains(&GOES_DOWN),
             is_hit(trace, callback),
             callback.is_write_lost,
             callback.has_note,

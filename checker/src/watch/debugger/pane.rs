@@ -18,7 +18,7 @@ type Part = (&'static str, Style, Vec<String>);
 impl Debugger {
     /// The selected row in at most `height` lines. Long values lose their middle before any part loses a line.
     pub fn pane(&self, width: usize, height: usize) -> Vec<String> {
-        let Some(room) = height.checked_sub(1) else {
+        let Some(room) = height.checked_sub(1).filter(|room| *room > 0) else {
             return Vec::new();
         };
         let row = self.timeline.details(self.cursor);
@@ -80,11 +80,11 @@ impl Debugger {
             parts
         };
         let count = |parts: &[Part]| parts.iter().map(|part| part.2.len()).sum::<usize>();
-        let fitting = [usize::MAX, 200, 60]
+        let fitting = [usize::MAX, 200, 60, 30]
             .into_iter()
             .map(parts)
             .find(|parts| count(parts) <= room);
-        let mut parts = fitting.unwrap_or_else(|| parts(24));
+        let mut parts = fitting.unwrap_or_else(|| parts(16));
         // The table already has most of the output and the changes, so those go first.
         while count(&parts) > room {
             let longest = [0, 1, 6, 2, 3, 7, 5, 4]

@@ -83,6 +83,8 @@ impl Debugger {
         }
         let (mut top, mut bottom, pane) = match usual {
             ..SMALL => (above(2), below(1 + usize::from(usual > SMALL / 2)), 0),
+            // Its rows are whole, so the pane would only repeat them.
+            _ if self.timeline.is_short() => (above(usual / 6), below(usual / 6), 0),
             _ => (
                 above(usual / 6),
                 below(usual / 8),
@@ -99,7 +101,8 @@ impl Debugger {
             .rows_from(&self.timeline, 0)
             .take(room)
             .map(|(_, lines)| lines.len());
-        let mut spare = room.saturating_sub(self.padding + rows.sum::<usize>());
+        let used = self.padding + rows.sum::<usize>();
+        let mut spare = room.saturating_sub(used);
         let mut grow = |lines: &mut Vec<String>, more: Vec<String>| {
             if let Some(left) = (spare + lines.len()).checked_sub(more.len()) {
                 (spare, *lines) = (left, more);
@@ -110,10 +113,15 @@ impl Debugger {
         grow(&mut top, [summary.header.clone(), above(ALL)].concat());
         top.push(paint(&self.table.heading()));
         let left = height.saturating_sub(top.len());
-        let room = if self.is_in_use {
-            left - PANE[1].min(left / 2)
-        } else {
-            room
+        let room = match self.is_in_use {
+            true if used <= room
+                && self.table.rows.len() <= room
+                && used + self.pane(width, PANE[1]).len() <= left =>
+            {
+                used
+            }
+            true => left - PANE[1].min(left / 2),
+            false => room,
         };
         top.extend(self.rows(room.max(1)));
         let left = height.saturating_sub(top.len() + if self.is_in_use { 0 } else { bottom.len() });

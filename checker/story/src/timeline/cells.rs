@@ -1,5 +1,7 @@
 //! Puts a step into the words of a table, at several levels of brevity.
 
+use std::collections::BTreeMap;
+
 use formats::Time;
 use formats::label::{condense, label};
 use formats::order::OrderBy;
@@ -54,6 +56,8 @@ pub const BREVITIES: [Brevity; 6] = [Whole, Compact, Unnamed, Terse, Bare, Minim
 
 /// A value of more characters than this is long.
 const LONG: usize = 12;
+/// A change is rare if a run has it at most this often.
+const RARE: usize = 2;
 /// A row has at most this many changes, and as many replies and messages.
 const MOST: usize = 12;
 
@@ -126,7 +130,7 @@ impl Timeline<'_> {
             Vec::from_iter(pieces.iter().map(|(style, text)| (*style, finish(text))))
         };
         let (mut changes, output) = (
-            all(changes(step, brevity)),
+            all(changes(step, brevity, &self.change_counts)),
             all(self.output(step, row, brevity)),
         );
         if step.is_whole
@@ -202,7 +206,9 @@ impl Timeline<'_> {
             Vec::from_iter(keys.iter().take(MOST).map(key)).join(", ")
         };
         let crashes = |it: &Step| it.node == step.node && matches!(it.input, Input::Crash(_));
-        if !step.synced.is_empty() && (brevity == Whole || self.steps.iter().any(crashes)) {
+        let shows_disk =
+            || brevity == Whole || step.changes.is_empty() || self.steps.iter().any(crashes);
+        if !step.synced.is_empty() && shows_disk() {
             output.push((
                 Style::Faint,
                 if brevity < Terse {
@@ -212,7 +218,7 @@ impl Timeline<'_> {
                 },
             ));
         }
-        if !step.unsynced.is_empty() {
+        if !step.unsynced.is_empty() && shows_disk() {
             output.push((
                 Style::Output,
                 format!("writes {} (no sync)", keys(&step.unsynced)),
@@ -335,8 +341,8 @@ fn short_numbers(text: &str) -> String {
     pieces.map(piece).collect()
 }
 
-/// What is cut off is at the end, so values that go back come first, and nested fields and removals last.
-fn changes(step: &Step, brevity: Brevity) -> Vec<Piece> {
+/// What is cut off is at the end, so a value that seldom goes back comes first, and nested fields and removals last.
+fn changes(step: &Step, brevity: Brevity, counts: &BTreeMap<String, [usize; 2]>) -> Vec<Piece> {
     let is_handle = |it: &Change| {
         it.before
             .iter()
@@ -356,7 +362,8 @@ fn changes(step: &Step, brevity: Brevity) -> Vec<Piece> {
         (
             is_bookkeeping(it),
             it.path.contains("]."),
-            !it.goes_back,
+            counts[&it.field][usize::from(it.goes_back)] > RARE || !it.goes_back,
+            it.after.is_none(),
             it.path.contains('.'),
         )
     });

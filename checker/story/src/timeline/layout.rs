@@ -179,7 +179,7 @@ impl Columns {
         let rest = lines.split_off((height - 1).min(lines.len())).concat();
         let rest = fit(
             &rest,
-            width.saturating_sub(cells.origin.width()).max(width / 2),
+            width.saturating_sub(cells.origin.width()).max(width / 4),
         );
         lines.push(fit(&format!("{}{}", rest.trim_end(), cells.origin), width));
         lines
@@ -213,9 +213,10 @@ impl Columns {
     fn side_by_side(&self, mut lines: Vec<StyledLine>, output: Vec<StyledLine>) -> Vec<StyledLine> {
         let widest = output.iter().map(|line| width(line)).max().unwrap_or(0);
         let column = (self.effects / 2).min(self.effects.saturating_sub(widest));
-        for (index, output) in output.into_iter().enumerate() {
+        let is_short = output.len() == 1;
+        for output in output {
             let shared =
-                lines.pop_if(|last| index == 0 && width(last) + 2 + width(&output) <= self.effects);
+                lines.pop_if(|last| is_short && width(last) + 2 + width(&output) <= self.effects);
             let mut line = shared.unwrap_or_default();
             line.push((
                 Style::Plain,

@@ -17,7 +17,7 @@ mod table;
 mod tests;
 
 use std::borrow::Cow;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
 
 use formats::analysis::{Analysis, CallSite};
@@ -55,6 +55,8 @@ pub struct Timeline<'t> {
     callbacks: Vec<usize>,
     /// For each step, the first that does the same kind of thing.
     shapes: Vec<usize>,
+    /// How often each field goes forward, and how often back.
+    change_counts: BTreeMap<String, [usize; 2]>,
     /// The steps that deserve a row, from the most important.
     ranked: Vec<usize>,
     call_sites: Vec<CallSite>,
@@ -114,9 +116,19 @@ impl<'t> Timeline<'t> {
             wrong = Some(recorded);
             steps.push(end);
         }
+        let mut change_counts = BTreeMap::<String, [usize; 2]>::new();
+        for change in steps.iter().flat_map(|step| &step.changes) {
+            change_counts.entry(change.field.clone()).or_default()
+                [usize::from(change.goes_back)] += 1;
+        }
         let items = selection.ranked;
         let mut timeline = Timeline {
-            shapes: repeats::shapes(&trace, &steps),
+            // Under load, what looks like a repeat belongs to another call.
+            shapes: match analysis.failed_call {
+                Some(_) => (0..steps.len()).collect(),
+                None => repeats::shapes(&trace, &steps),
+            },
+            change_counts,
             call_sites: analysis.call_sites.clone(),
             rows: OnceLock::new(),
             trace,

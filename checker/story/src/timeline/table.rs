@@ -38,15 +38,18 @@ impl Table {
             .unwrap_or_default();
         let columns = |percent| Columns::new(width, &latest, timeline.trace.nodes.iter(), percent);
         let lines = |percent: &usize| -> usize {
-            let height = |entry, brevity| {
-                columns(*percent)
-                    .height(entry, Brevity::Unnamed, brevity, 2)
-                    .min(3)
+            let columns = columns(*percent);
+            let height = |entry| match timeline.is_short() {
+                true => {
+                    columns.height(entry, Brevity::Whole, Brevity::Minimal, 0)
+                        + columns.height(entry, Brevity::Whole, Brevity::Compact, usize::MAX)
+                }
+                false => [Brevity::Minimal, Brevity::Terse]
+                    .map(|it| columns.height(entry, Brevity::Unnamed, it, 2).min(3))
+                    .iter()
+                    .sum(),
             };
-            entries
-                .iter()
-                .map(|entry| height(entry, Brevity::Minimal) + height(entry, Brevity::Terse))
-                .sum()
+            entries.iter().map(height).sum()
         };
         let best = [42, 45, 39, 48, 36]
             .into_iter()
@@ -90,13 +93,16 @@ impl Table {
                 added.push((step, entry));
             }
         }
-        for height in 2..=TALLEST {
+        for brevity in [Brevity::Terse, Brevity::Compact, Brevity::Whole] {
             for (step, entry) in &added {
                 if room == 0 {
                     return;
                 }
+                let height = columns
+                    .height(entry, brevity, brevity, usize::MAX)
+                    .min(TALLEST);
                 let more = lines(entry, height).saturating_sub(lines(entry, self.rows[step]));
-                if (1..=room).contains(&more) {
+                if (1..=room).contains(&more) && lines(entry, height) >= height {
                     room -= more;
                     self.rows.insert(*step, height);
                 }
@@ -156,6 +162,11 @@ impl Table {
 }
 
 impl Timeline<'_> {
+    /// Whether a small screen has room for all its rows in whole words.
+    pub fn is_short(&self) -> bool {
+        self.ranked.len() <= DETAILED + 1
+    }
+
     fn entry(&self, step: usize) -> Entry {
         let row = self.row(step);
         let cells = BREVITIES.map(|brevity| {
