@@ -6,9 +6,10 @@ use std::error::Error;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use formats::analysis::{Analysis, CallSite};
 use formats::record::Story;
 use serde::Deserialize;
-use story::picture::{About, Caption, PLAYER_CSS, PLAYER_JS, figure, page};
+use story::picture::{About, Caption, PLAYER_CSS, PLAYER_JS, analyzed_page, figure, page};
 
 /// A recorded story, and what it is about.
 #[derive(Deserialize)]
@@ -51,6 +52,22 @@ fn main() -> Result<(), Box<dyn Error>> {
         } = &recorded;
         let about = About::story(exercise, test, title, story, "Broken");
         fs::write(folder.join(format!("{name}.html")), page(trace, &about))?;
+        if name == "crash" {
+            // The recordings have no analysis, so this one is made up.
+            let mut analysis = Analysis::default();
+            analysis
+                .call_sites
+                .extend((0..trace.events.len()).map(|callback| CallSite {
+                    callback,
+                    method: "send".to_owned(),
+                    file: "src/lib.rs".to_owned(),
+                    line: 100 + callback as u32,
+                }));
+            fs::write(
+                folder.join("analyzed.html"),
+                analyzed_page(trace, &about, &analysis),
+            )?;
+        }
         figures.push_str(&figure(
             trace,
             &Caption {

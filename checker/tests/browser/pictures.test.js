@@ -96,6 +96,7 @@ for (const [name, story] of Object.entries(STORIES)) {
         // Every step: what is said, where the cursor is, and that it can be seen.
         const sentences = await page.locator(".fl-list li").allTextContents();
         const rows = await page.evaluate(() => JSON.parse(document.querySelector(".fl-data").textContent).rows);
+        await page.locator(".fl-stage").press("Home");
         assert.equal(await place(page), -1);
         const [sentence, node, shows] = story.step;
         const wanted = sentences.findIndex((text) => text.includes(sentence));
@@ -116,7 +117,7 @@ for (const [name, story] of Object.entries(STORIES)) {
             };
           });
           assert.equal(seen.at, row);
-          assert.equal(seen.now, sentences[row]);
+          assert.equal(seen.now, sentences[row].replaceAll("`", ""));
           assert.equal(seen.middle, rows[row][0]);
           assert.ok(seen.inSight, `row ${row}`);
           if (row === wanted) assert.match(seen.cards[node], shows);
@@ -144,12 +145,12 @@ test("keys, mouse, slider and play move the cursor", async () => {
   await stage.focus();
   await page.keyboard.press("End");
   assert.equal(await place(page), last);
-  await page.keyboard.press("ArrowDown");
+  await page.keyboard.press("ArrowRight");
   assert.equal(await place(page), last, "there is nothing after the end");
   await page.keyboard.press("Home");
-  await page.keyboard.press("ArrowUp");
+  await page.keyboard.press("ArrowLeft");
   assert.equal(await place(page), -1, "nor before the beginning");
-  await page.keyboard.press("ArrowDown");
+  await page.keyboard.press("ArrowRight");
   assert.equal(await place(page), 0);
   await page.locator('.fl-hit').nth(5).click();
   assert.equal(await place(page), 5);
@@ -200,9 +201,76 @@ test("what changed is marked, what was not synced is said to be, and open calls 
   await close();
 });
 
+const LAPTOP = { viewport: { width: 1366, height: 768 } };
+const SELECTED = ".fl-callbacks tr[aria-current]";
+const selected = (page) => page.locator(SELECTED).getAttribute("data-step").then(Number);
+const said = (page) => page.locator(".fl-now").innerText();
+const clickEvent = async (page, words) => {
+  const sentences = await page.locator(".fl-list li").allTextContents();
+  await page.locator(".fl-hit").nth(sentences.findIndex((text) => text.includes(words))).dispatchEvent("click");
+};
+
+test("a page opens on the diagram, at the failure", async () => {
+  for (const name of Object.keys(STORIES)) {
+    const { page, close } = await opened(name, LAPTOP);
+    const [stage, cursor, pane] = await Promise.all([".fl-stage", ".fl-cursor", ".fl-step"].map((part) => page.locator(part).boundingBox()));
+    assert.ok(stage.y < 768 * 0.4 && pane.y < stage.y, name);
+    assert.ok(cursor.y > stage.y && cursor.y < stage.y + stage.height, name);
+    assert.match(await page.locator(SELECTED).innerText(), /✗/, name);
+    assert.doesNotMatch((await page.locator("header, .fl-now, .fl-t-violation").allTextContents()).join(), /`/, name);
+    await close();
+  }
+});
+
+test("why goes to the sender, and back returns", async () => {
+  const { page, close } = await opened("analyzed", LAPTOP);
+  const button = (name) => () => page.getByRole("button", { name, exact: true }).click();
+  const key = (name) => () => page.keyboard.press(name);
+  await clickEvent(page, "n1 receives");
+  for (const [why, back] of [["w", "u"].map(key), ["Why?", "Back"].map(button)]) {
+    await why();
+    assert.match(await said(page), /client 0 sends .* to n0/);
+    assert.match(await page.locator(".fl-step").innerText(), /send src\/lib.rs:103/);
+    await back();
+    assert.match(await said(page), /n1 receives/);
+  }
+  await page.keyboard.press("u");
+  assert.equal(await page.getByRole("status").innerText(), "There is no jump to undo.");
+  await close();
+});
+
+test("a field goes to its last writer, and w to the one before", async () => {
+  const { page, close } = await opened("crash", LAPTOP);
+  await clickEvent(page, "n1 crashes");
+  await page.getByRole("button", { name: "copy", exact: true }).press("Enter");
+  assert.match(await said(page), /n1 receives/);
+  assert.equal(await page.locator(":focus").innerText(), "copy");
+  await page.keyboard.press("w");
+  assert.match(await page.locator(SELECTED).innerText(), /n1\s+starts/);
+  await close();
+});
+
+test("the table and the diagram select each other, and a hidden row is revealed", async () => {
+  const { page, close } = await opened("five-nodes", LAPTOP);
+  const listed = () => page.locator("tr[data-step]").evaluateAll((lines) => lines.map((line) => Number(line.dataset.step)));
+  const before = await listed(), failure = await selected(page);
+  await page.keyboard.press("ArrowUp");
+  assert.equal(await selected(page), before[before.indexOf(failure) - 1]);
+  await page.locator(".fl-stage").press("ArrowDown");
+  assert.equal(await selected(page), failure);
+  const line = page.locator("tr[data-step]", { hasText: " from n" }).first();
+  await line.click();
+  assert.ok((await said(page)).includes(`${await line.locator("td").nth(1).innerText()} receives`));
+  for (const row of await page.locator(".fl-hit").all()) await row.dispatchEvent("click");
+  const after = await listed();
+  assert.ok(after.length > before.length);
+  assert.deepEqual(after, [...new Set(after)].sort((a, b) => a - b));
+  await close();
+});
+
 test("without JavaScript everything is there to read, and no dead button", async () => {
   const { page, complaints, close } = await opened("crash", { viewport: { width: 1280, height: 900 }, javaScriptEnabled: false });
-  for (const words of ["Expected n1 to have a value under `x` at 6.001 ms, because x", "Two faults and one operation are enough:", "cargo checker replay primary-backup"])
+  for (const words of ["Expected n1 to have a value under x at 6.001 ms, because x", "Two faults and one operation are enough:", "cargo checker replay primary-backup"])
     assert.ok(await page.getByText(words).first().isVisible(), words);
   assert.equal(await page.locator("button").count(), 0);
   assert.equal(await page.locator(".fl-calls tbody tr").count(), 2);

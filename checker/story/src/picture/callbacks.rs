@@ -2,8 +2,6 @@
 
 use std::fmt::Write;
 
-use formats::trace::Trace;
-
 use super::label::one_line;
 use super::layout::milliseconds;
 use crate::escape::{html, marked};
@@ -21,10 +19,7 @@ pub enum Disclosure {
 }
 
 /// Appends the table, without an empty line.
-pub fn callbacks(text: &mut String, trace: &Trace, disclosure: Disclosure) {
-    let Some(timeline) = Timeline::of(trace) else {
-        return;
-    };
+pub fn callbacks(text: &mut String, timeline: &Timeline<'_>, disclosure: Disclosure) {
     let open = if disclosure == Disclosure::Open {
         " open"
     } else {
@@ -48,7 +43,7 @@ pub fn callbacks(text: &mut String, trace: &Trace, disclosure: Disclosure) {
     }
     text.push_str(
         "<div class=\"fl-scroll\" tabindex=\"0\"><table><thead><tr><th scope=\"col\">time</th><th scope=\"col\">node</th>\
-         <th scope=\"col\">came in</th><th scope=\"col\">changed</th><th scope=\"col\">did</th></tr></thead>\n<tbody>\n",
+         <th scope=\"col\">input</th><th scope=\"col\">changes</th><th scope=\"col\">output</th></tr></thead>\n<tbody>\n",
     );
     for row in timeline.rows(ROWS) {
         let _ = writeln!(text, "{}", line(&row));

@@ -1,12 +1,15 @@
 //! A picture with all its parts, for use on any page.
 
+use std::borrow::Cow;
 use std::fmt::Write;
 
+use formats::analysis::Analysis;
 use formats::trace::{Trace, TraceEventKind};
 use serde::Serialize;
 
 use super::callbacks::{Disclosure, callbacks};
 use super::chart::chart;
+use super::debugger::{self, Budget};
 use super::label::one_line;
 use super::lanes;
 use super::layout::{Layout, layout, milliseconds};
@@ -17,6 +20,7 @@ use super::states::{DiskEntry, States, shortened, states};
 use super::style::Status;
 use super::svg;
 use crate::escape::{html, json, visible};
+use crate::timeline::Timeline;
 use crate::validate::flaw;
 
 /// The id and title of a figure.
@@ -37,12 +41,12 @@ const BOOK: f64 = 744.0;
 /// It contains no style and no script: the page must include [`PLAYER_CSS`](super::PLAYER_CSS) and the player, once. It
 /// contains no empty lines, so it can be part of a Markdown page.
 pub fn figure(trace: &Trace, caption: &Caption<'_>) -> String {
-    figure_within(trace, caption, BOOK, Disclosure::Folded)
+    figure_within(trace, caption, BOOK, Disclosure::Folded, None)
 }
 
 /// A [`figure`] that does not name the cause of its failure.
 pub fn question(trace: &Trace, caption: &Caption<'_>) -> String {
-    figure_within(trace, caption, BOOK, Disclosure::Question)
+    figure_within(trace, caption, BOOK, Disclosure::Question, None)
 }
 
 /// The `id` of a figure's element.
@@ -51,12 +55,13 @@ pub fn anchor(caption: &Caption<'_>) -> String {
     format!("fl-{}", caption.id.replace(is_other, "-"))
 }
 
-/// A figure that is at most `room` pixels wide, if possible.
+/// A figure that is at most `room` pixels wide, if possible. With `debugging`, it has the data for `debugger.js`.
 pub fn figure_within(
     trace: &Trace,
     caption: &Caption<'_>,
     room: f64,
     disclosure: Disclosure,
+    debugging: Option<(&Analysis, Budget)>,
 ) -> String {
     let id = anchor(caption);
     let title = html(caption.title);
@@ -72,7 +77,14 @@ pub fn figure_within(
             "<figure class=\"fl fl-chart\" id=\"{id}\">\n<figcaption>{title}</figcaption>\n{contents}</figure>\n"
         );
     }
-    let moments = moments(trace);
+    let timeline = match debugging {
+        Some((analysis, _)) => Timeline::new(Cow::Borrowed(trace), analysis),
+        None => Timeline::of(trace),
+    };
+    let moments = match (&timeline, debugging) {
+        (Some(timeline), Some(_)) => debugger::moments(trace, timeline),
+        _ => moments(trace),
+    };
     let layout = layout(trace, &moments, room);
     let states = states(trace, &moments);
     let sentences: Vec<String> = moments
@@ -98,7 +110,12 @@ pub fn figure_within(
     );
     calls(&mut text, trace);
     text.push_str("</div>\n<div class=\"fl-side\"></div>\n</div>\n");
-    callbacks(&mut text, trace, disclosure);
+    if let Some(timeline) = &timeline {
+        callbacks(&mut text, timeline, disclosure);
+        if let Some((_, budget)) = debugging {
+            text.push_str(&debugger::data(trace, timeline, &moments, budget));
+        }
+    }
     text.push_str("<details class=\"fl-last\"><summary>");
     text.push_str(match trace.violation {
         Some(_) => "Every node when the broken promise was found",
@@ -332,6 +349,7 @@ fn call_rows(trace: &Trace, moments: &Moments) -> Vec<(i64, Option<i64>)> {
         let row = match place {
             Place::Before => -1,
             Place::Row(row) => *row as i64,
+            Place::Above(row) => *row as i64 - 1,
             Place::After => continue,
         };
         match event.what {

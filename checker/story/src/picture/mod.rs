@@ -4,10 +4,12 @@
 //! node, `callbacks` lists what changed it, and `page` and `figure` put it all together. Everything important is readable without JavaScript. `player.js` adds
 //! a cursor that steps through the run and shows the state of each node at that point. One player serves all figures on a
 //! page, so a book loads it only once. A run with a `chart` is drawn as that, and has no player.
+//! Only a standalone page has `debugger`, which shows the selected callback in full and jumps to the ones that led to it.
 
 mod about;
 mod callbacks;
 mod chart;
+mod debugger;
 mod faults;
 mod figure;
 mod label;
@@ -25,7 +27,7 @@ mod tests;
 
 pub use about::{About, Titled};
 pub use figure::{Caption, anchor, figure, question};
-pub use page::page;
+pub use page::{analyzed_page, page};
 
 /// The script that moves the cursor in every figure on a page. Plain JavaScript without dependencies.
 pub const PLAYER_JS: &str = include_str!("player.js");

@@ -6,7 +6,7 @@ use formats::trace::{Fate, Trace, TraceEventKind, TraceMessage, TraceSpanKind};
 
 use super::faults::{Edge, FaultPlacement, fault_style};
 
-/// The maximum number of rows in a picture.
+/// The maximum number of rows in a picture, apart from those that [`keeping`] adds.
 pub const ROWS: usize = 400;
 /// How many rows to keep after the violation, if there are too many.
 const AFTERWARDS: usize = 40;
@@ -51,10 +51,12 @@ pub struct Moment {
 /// The rows of a picture.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Moments {
-    /// The rows in order of time, at most [`ROWS`].
+    /// The rows in order of time.
     pub rows: Vec<Moment>,
     /// How many were left out before them.
     pub before: usize,
+    /// How many were left out between each row and the one above it.
+    pub gaps: Vec<usize>,
     /// How many were left out after them.
     pub after: usize,
     /// The row of each event of the trace.
@@ -68,38 +70,49 @@ pub enum Place {
     Before,
     /// In this row.
     Row(usize),
+    /// Left out, between this row and the one above it.
+    Above(usize),
     /// After the last row.
     After,
 }
 
 /// The rows of a run. If there are too many, keeps those around the violation or, without one, at the end of the run.
 pub fn moments(trace: &Trace) -> Moments {
-    let mut all = ordered(trace);
-    let mut places = vec![None; trace.events.len()];
-    for (row, moment) in all.iter().enumerate() {
+    keeping(trace, &|_| false)
+}
+
+/// Like [`moments`], but also keeps earlier rows that are important.
+pub fn keeping(trace: &Trace, is_important: &dyn Fn(&Moment) -> bool) -> Moments {
+    let all = ordered(trace);
+    let (start, end) = window(trace, &all);
+    // Only the starts of nodes have no row; they count as before the first row.
+    let mut of_event = vec![Place::Before; trace.events.len()];
+    let (mut rows, mut gaps, mut skipped) = (Vec::new(), Vec::new(), 0);
+    for (index, moment) in all.iter().enumerate() {
+        let place = if index >= end {
+            Place::After
+        } else if index >= start || is_important(moment) {
+            rows.push(*moment);
+            gaps.push(std::mem::take(&mut skipped));
+            Place::Row(rows.len() - 1)
+        } else {
+            skipped += 1;
+            match rows.len() {
+                0 => Place::Before,
+                row => Place::Above(row),
+            }
+        };
         match moment.what {
-            MomentKind::Event(event) => places[event] = Some(row),
-            MomentKind::Disk(first, last) => places[first..=last].fill(Some(row)),
+            MomentKind::Event(event) => of_event[event] = place,
+            MomentKind::Disk(first, last) => of_event[first..=last].fill(place),
             _ => {}
         }
     }
-    // Only the starts of nodes have no row; they count as before the first row.
-    let count = all.len();
-    let (start, end) = window(trace, &all);
-    let of_event = places
-        .into_iter()
-        .map(|row| match row {
-            Some(row) if row >= end => Place::After,
-            Some(row) if row >= start => Place::Row(row - start),
-            _ => Place::Before,
-        })
-        .collect();
-    all.truncate(end);
-    all.drain(..start);
     Moments {
-        rows: all,
-        before: start,
-        after: count - end,
+        rows,
+        before: gaps.first_mut().map_or(0, std::mem::take),
+        gaps,
+        after: all.len() - end,
         of_event,
     }
 }
@@ -194,7 +207,7 @@ fn last_of_callback(trace: &Trace, first: usize) -> usize {
 }
 
 /// The last event of the callback that began with this one. Its writes, replies and notes follow it.
-fn callback_end(trace: &Trace, cause: usize) -> usize {
+pub fn callback_end(trace: &Trace, cause: usize) -> usize {
     let begin = &trace.events[cause];
     let belongs = |index: &usize| {
         let event = &trace.events[*index];

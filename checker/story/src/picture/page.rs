@@ -2,9 +2,11 @@
 
 use std::fmt::Write;
 
+use formats::analysis::Analysis;
 use formats::trace::Trace;
 
 use super::callbacks::Disclosure;
+use super::debugger::Budget;
 use super::figure::{Caption, figure_within};
 use super::{About, PLAYER_CSS, PLAYER_JS};
 use crate::escape::{html, marked};
@@ -12,15 +14,28 @@ use crate::escape::{html, marked};
 /// The maximum width of the diagram beside the states of the nodes, on a screen that is 1280 pixels wide.
 const ROOM: f64 = 806.0;
 
-/// The picture of a run as one self-contained HTML document, with its story above it.
+const PAGE_CSS: &str = include_str!("page.css");
+const DEBUGGER_JS: &str = include_str!("debugger.js");
+
+/// The picture of a run as one self-contained HTML document, which opens at the failure.
 pub fn page(trace: &Trace, about: &About) -> String {
+    document(trace, about, &Analysis::default(), Budget::QUICK)
+}
+
+/// A [`page`] with the suspects and the lines of code that an analysis has found. It describes many more callbacks of a long
+/// run, and takes longer to draw.
+pub fn analyzed_page(trace: &Trace, about: &About, analysis: &Analysis) -> String {
+    document(trace, about, analysis, Budget::THOROUGH)
+}
+
+fn document(trace: &Trace, about: &About, analysis: &Analysis, budget: Budget) -> String {
     let heading = format!("{} · {}", about.exercise, about.title);
     let mut text = format!(
         "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
          <meta name=\"color-scheme\" content=\"light dark\">\n\
          <link rel=\"icon\" href=\"data:,\">\n\
-         <title>{}</title>\n<style>\n{PLAYER_CSS}</style>\n</head>\n<body class=\"fl-page\">\n<main>\n<header>\n\
+         <title>{}</title>\n<style>\n{PLAYER_CSS}{PAGE_CSS}</style>\n</head>\n<body class=\"fl-page\">\n<main>\n<header>\n\
          <p class=\"fl-kicker\">{} <span class=\"fl-outcome fl-{}\">{}</span></p>\n<h1>{}</h1>\n<dl>\n",
         html(&heading),
         html(&about.exercise),
@@ -28,28 +43,24 @@ pub fn page(trace: &Trace, about: &About) -> String {
         html(&about.outcome),
         html(&about.title),
     );
+    // The place of the check goes below the diagram, to keep the header short.
+    let mut checked = String::new();
     // Writing to a string cannot fail, here and below.
     for (label, told) in &about.told {
+        let part = if label == "Checked" {
+            &mut checked
+        } else {
+            &mut text
+        };
         let _ = writeln!(
-            text,
+            part,
             "<dt>{}</dt><dd class=\"fl-{}\">{}</dd>",
             html(label),
             class(label),
-            html(told)
+            marked(&html(told))
         );
     }
-    text.push_str("</dl>\n");
-    if !about.enough.is_empty() {
-        let _ = writeln!(text, "<p class=\"fl-enough\">{}</p>", html(&about.enough));
-    }
-    if !about.items.is_empty() {
-        text.push_str("<ol>\n");
-        for item in &about.items {
-            let _ = writeln!(text, "<li>{}</li>", marked(&html(item)));
-        }
-        text.push_str("</ol>\n");
-    }
-    text.push_str("</header>\n");
+    text.push_str("</dl>\n</header>\n");
     text.push_str(&figure_within(
         trace,
         &Caption {
@@ -61,8 +72,20 @@ pub fn page(trace: &Trace, about: &About) -> String {
         },
         ROOM,
         Disclosure::Open,
+        Some((analysis, budget)),
     ));
+    if !about.enough.is_empty() {
+        let _ = writeln!(text, "<p class=\"fl-enough\">{}</p>", html(&about.enough));
+    }
+    if !about.items.is_empty() {
+        text.push_str("<ol>\n");
+        for item in &about.items {
+            let _ = writeln!(text, "<li>{}</li>", marked(&html(item)));
+        }
+        text.push_str("</ol>\n");
+    }
     text.push_str("<footer><dl>\n");
+    text.push_str(&checked);
     for (label, command) in &about.commands {
         let _ = writeln!(
             text,
@@ -73,7 +96,7 @@ pub fn page(trace: &Trace, about: &About) -> String {
     }
     let _ = write!(
         text,
-        "</dl></footer>\n</main>\n<script>\n{PLAYER_JS}</script>\n</body>\n</html>\n"
+        "</dl></footer>\n</main>\n<script>\n{PLAYER_JS}{DEBUGGER_JS}</script>\n</body>\n</html>\n"
     );
     text
 }

@@ -152,6 +152,7 @@
       this.fit();
       // Scrolling lays out the whole page, which takes minutes if every figure of the printed book does it.
       this.mark(-1);
+      figure.player = this;
     }
 
     get last() {
@@ -297,6 +298,7 @@
     go(row) {
       this.mark(row);
       this.scroll();
+      this.figure.dispatchEvent(new Event("fl-move"));
       this.reveal();
     }
 
@@ -344,10 +346,10 @@
       else if (mark.right > view.right - 8) stage.scrollLeft += Math.min(mark.right - view.right + 8, mark.left - view.left - 8);
     }
 
-    // Scrolls the active node into view, if the list of states has its own scroll bar.
+    // Scrolls the active node into view, if the list of states has its own scroll bar and no selected row above it.
     reveal() {
       const side = this.figure.querySelector(".fl-side"), acts = side.querySelector(".fl-acts");
-      if (!acts || side.scrollHeight <= side.clientHeight) return;
+      if (!acts || side.querySelector(".fl-step") || side.scrollHeight <= side.clientHeight) return;
       const view = side.getBoundingClientRect(), box = acts.getBoundingClientRect();
       if (box.bottom > view.bottom) side.scrollTop += Math.min(box.bottom - view.bottom + 8, box.top - view.top);
       if (box.top < view.top) side.scrollTop -= view.top - box.top + 8;

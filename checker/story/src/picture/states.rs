@@ -99,17 +99,31 @@ pub fn states(trace: &Trace, moments: &Moments) -> States {
     let mut steps: Vec<Vec<Step>> = vec![Vec::new(); count];
     let mut disks: Vec<Disk> = (0..count).map(|_| Disk::default()).collect();
     let mut current: Vec<(Status, Option<usize>)> = vec![(Status::Up, None); count];
-    // First apply the events before the first row, then go row by row.
-    let before = (0..trace.events.len())
-        .filter(|event| moments.of_event[*event] == Place::Before)
-        .collect::<Vec<_>>();
-    for event in before {
-        tracker.event(trace, event, &mut current, &mut disks);
+    // The events that are left out above each row.
+    let mut omitted = vec![Vec::new(); moments.rows.len() + 1];
+    for (event, place) in moments.of_event.iter().enumerate() {
+        match place {
+            Place::Before => omitted[0].push(event),
+            Place::Above(row) => omitted[*row].push(event),
+            Place::Row(_) | Place::After => {}
+        }
     }
+    tracker.events(
+        trace,
+        &std::mem::take(&mut omitted[0]),
+        &mut current,
+        &mut disks,
+    );
     for node in 0..count {
         steps[node].push(step(-1, current[node], &disks[node]));
     }
     for (row, moment) in moments.rows.iter().enumerate() {
+        if !omitted[row].is_empty() {
+            tracker.events(trace, &omitted[row], &mut current, &mut disks);
+            for node in 0..count {
+                steps[node].push(step(row as i64, current[node], &disks[node]));
+            }
+        }
         let node = moment.what.node(trace);
         if let MomentKind::Begins(span) | MomentKind::Ends(span) = moment.what
             && let Some(node) = node
@@ -124,9 +138,12 @@ pub fn states(trace: &Trace, moments: &Moments) -> States {
             MomentKind::Disk(first, last) => (first, last),
             _ => (1, 0),
         };
-        for event in first..=last {
-            tracker.event(trace, event, &mut current, &mut disks);
-        }
+        tracker.events(
+            trace,
+            &Vec::from_iter(first..=last),
+            &mut current,
+            &mut disks,
+        );
         // A callback is one step. Its disk events have later rows, but its final state is shown immediately.
         if let (MomentKind::Event(event), Some(node)) = (moment.what, node)
             && let Some(state) = settled_in(trace, event)
@@ -191,33 +208,40 @@ struct StateTracker {
 }
 
 impl StateTracker {
-    fn event(
+    /// Applies events. Only the last state of each node is formatted, because no row shows the others.
+    fn events(
         &mut self,
         trace: &Trace,
-        event: usize,
+        events: &[usize],
         current: &mut [(Status, Option<usize>)],
         disks: &mut [Disk],
     ) {
-        let event = &trace.events[event];
-        let Some(node) = event.node.filter(|node| *node < disks.len()) else {
-            return;
-        };
-        match &event.what {
-            // If the state is not recorded, the last recorded one still applies, even from before a crash.
-            TraceEventKind::Start | TraceEventKind::Restart => current[node].0 = Status::Up,
-            TraceEventKind::Write { key, value } => {
-                disks[node].cached.insert(key.clone(), value.clone());
+        let mut latest = vec![None; disks.len()];
+        for event in events {
+            let event = &trace.events[*event];
+            let Some(node) = event.node.filter(|node| *node < disks.len()) else {
+                continue;
+            };
+            match &event.what {
+                // If the state is not recorded, the last recorded one still applies, even from before a crash.
+                TraceEventKind::Start | TraceEventKind::Restart => current[node].0 = Status::Up,
+                TraceEventKind::Write { key, value } => {
+                    disks[node].cached.insert(key.clone(), value.clone());
+                }
+                TraceEventKind::Sync => disks[node].settle(),
+                TraceEventKind::Crash { lost } => {
+                    disks[node].cached.retain(|key, _| !lost.contains(key));
+                    disks[node].settle();
+                    current[node].0 = Status::Down;
+                }
+                _ => {}
             }
-            TraceEventKind::Sync => disks[node].settle(),
-            TraceEventKind::Crash { lost } => {
-                disks[node].cached.retain(|key, _| !lost.contains(key));
-                disks[node].settle();
-                current[node].0 = Status::Down;
-            }
-            _ => {}
+            latest[node] = event.state.as_ref().or(latest[node]);
         }
-        if let Some(state) = &event.state {
-            current[node].1 = self.text(state);
+        for (node, state) in latest.into_iter().enumerate() {
+            if let Some(state) = state {
+                current[node].1 = self.text(state);
+            }
         }
     }
 

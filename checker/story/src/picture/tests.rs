@@ -363,7 +363,7 @@ fn said(name: &str) -> String {
     let html = page(&trace, &about);
     let list = html
         .split("<ol>")
-        .nth(2)
+        .nth(1)
         .unwrap()
         .split("</ol>")
         .next()
@@ -464,6 +464,62 @@ fn what_is_too_long_is_cut_around_the_violation_and_counted() {
     assert!(html.contains("⋮ 459 later events not shown"));
     assert!(html.contains("note 500") && html.contains("the promise is broken"));
     assert!(!html.contains("note 141<") && html.contains("note 142<"));
+}
+
+#[test]
+fn a_page_of_a_long_run_keeps_an_early_crash_and_describes_few_steps() {
+    let mut trace = empty(2);
+    for time in 0..1_000 {
+        let (node, what) = match time {
+            0 | 1 => (time as usize, Happens::Start),
+            10 => (1, Happens::Crash { lost: Vec::new() }),
+            _ => (
+                0,
+                Happens::Timer {
+                    timer: "Tick".to_owned(),
+                },
+            ),
+        };
+        trace.events.push(TraceEvent {
+            state: Some(format!("Node {{ ticks: {time} }}")),
+            ..event(time, Some(node), what)
+        });
+    }
+    trace.spans.push(TraceSpan {
+        from: at(10),
+        until: at(999),
+        events_before: 10,
+        events_until: 1_000,
+        what: TraceSpanKind::Down { node: 1 },
+    });
+    (trace.violation, trace.end) = (Some(at(999)), at(999));
+    let html = page(&trace, &About::default());
+    assert!(html.contains("<li>10.0 ms · n1 crashes") && html.contains("⋮ omitted"));
+    assert!(html.matches("\"source\":").count() < 100);
+
+    // A crash that has no row still takes effect, and not before its time.
+    let moments = super::moments::keeping(&trace, &|moment| moment.at == at(5));
+    let states = states(&trace, &moments);
+    assert_eq!(
+        [0, 1].map(|row| states.at(1, row).unwrap().status),
+        [Status::Up, Status::Down]
+    );
+}
+
+#[test]
+fn the_check_is_named_once_above_its_lanes() {
+    let mut trace = dense(3, 2);
+    trace.calls.iter_mut().for_each(|call| call.client = 1_000);
+    let layout = layout(&trace, &moments(&trace), 744.0);
+    assert!(layout.lanes.len() > 1);
+    assert_eq!(
+        layout
+            .names
+            .iter()
+            .filter(|it| it.text.contains("check"))
+            .count(),
+        1
+    );
 }
 
 #[test]
@@ -616,7 +672,9 @@ fn a_page_needs_nothing_from_elsewhere() {
     let (trace, story) = recording("crash");
     let about = About::story("exercise", "scenario", "title", &story, "Broken");
     let html = page(&trace, &about);
-    assert!(html.contains(&story.broken) && html.contains(&story.faults[0]));
+    assert!(
+        html.contains(&crate::escape::marked(&story.broken)) && html.contains(&story.faults[0])
+    );
     assert!(html.contains("cargo checker replay exercise --scenario scenario"));
     // Only a click on "Take over" makes this request, to watch mode on the same machine.
     let html = html.replacen("fetch(`${await address(\"watch\")}", "", 1);

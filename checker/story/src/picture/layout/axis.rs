@@ -45,12 +45,12 @@ pub(super) fn axis(moments: &Moments) -> Axis {
     let mut y = EDGE;
     let mut earlier = Time::ZERO;
     let mut written = String::new();
-    for moment in &moments.rows {
+    for (moment, &gap) in moments.rows.iter().zip(&moments.gaps) {
         let is_first = rows.is_empty();
         let silence = moment.at.since(earlier).as_micros();
         earlier = moment.at;
         // If rows before the first one were left out, there was no silence.
-        if silence >= SILENCE && !(is_first && moments.before > 0) {
+        if gap > 0 || silence >= SILENCE && !(is_first && moments.before > 0) {
             y += GAP;
             let middle = if is_first {
                 EDGE / 2.0 + 4.0
@@ -60,7 +60,10 @@ pub(super) fn axis(moments: &Moments) -> Axis {
             silences.push(middle);
             labels.push(label(
                 middle,
-                format!("⋮ {}", short_duration(silence)),
+                match gap {
+                    0 => format!("⋮ {}", short_duration(silence)),
+                    _ => "⋮ omitted".to_owned(),
+                },
                 LabelStyle::Silence,
             ));
         }

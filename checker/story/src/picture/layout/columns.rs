@@ -187,8 +187,16 @@ pub(super) fn heads(trace: &Trace, lanes: &Lanes, columns: &Columns) -> (Vec<Lab
     // A single client needs no number.
     let are_numbered = lanes.names.len() > 1 || lanes.names == ["check"];
     if are_numbered {
-        let numbers = columns.lanes.iter().zip(&lanes.names);
-        names.extend(numbers.map(|(x, number)| remark(*x, number.clone())));
+        let lanes = Vec::from_iter(columns.lanes.iter().zip(&lanes.names));
+        // The check needs several lanes for concurrent calls, but is named once.
+        names.extend(lanes.chunk_by(|a, b| a.1 == "check" && b.1 == "check").map(
+            |group| match group {
+                [(first, _), .., (last, _)] => {
+                    remark(first.midpoint(**last), "the check".to_owned())
+                }
+                _ => remark(*group[0].0, group[0].1.clone()),
+            },
+        ));
     }
     let headings: Vec<(usize, String)> = trace
         .spans

@@ -48,7 +48,9 @@ pub(super) fn phrase(trace: &Trace, what: MomentKind) -> Phrase {
             ),
             TraceEventKind::Restart => said("restart", LabelStyle::Note),
             TraceEventKind::Heal => said("all faults end", LabelStyle::Divider),
-            TraceEventKind::Violation { text } => said(&headline(text), LabelStyle::Violation),
+            TraceEventKind::Violation { text } => {
+                said(&headline(text).replace('`', ""), LabelStyle::Violation)
+            }
             // These have no row of their own.
             TraceEventKind::Start | TraceEventKind::Write { .. } | TraceEventKind::Sync => {
                 said("", LabelStyle::Note)

@@ -46,6 +46,7 @@ impl Places<'_> {
         match self.moments.of_event[event] {
             Place::Before => TOP,
             Place::Row(row) => self.rows[row],
+            Place::Above(row) => self.rows[row - 1].midpoint(self.rows[row]),
             Place::After => self.bottom,
         }
     }

@@ -1,0 +1,185 @@
+// Gives a standalone picture the navigation of the terminal's table. It runs after `player.js`, and follows its cursor.
+
+/**
+ * @typedef {object} Step A callback or a fault.
+ * @property {number} id Its number in the timeline.
+ * @property {number[]} rows The rows of the diagram that show it.
+ * @property {string} time
+ * @property {string} node
+ * @property {string} input
+ * @property {string[]} changes
+ * @property {string[]} output
+ * @property {string[]} code The lines that sent, replied or synced.
+ * @property {[name: string, value: string, isChanged: boolean, writer: number | null][]} fields
+ * @property {number | null} source The step that sent its message or set its timer, or else its node's last change.
+ * @property {boolean} wrong Whether the promise broke here.
+ *
+ * @typedef {object} Place What is selected.
+ * @property {number} row The row of the diagram, or -1.
+ * @property {Step} [step]
+ * @property {string} [field] It stays selected after a jump, so that `w` goes on to the change before.
+ *
+ * @typedef {{ at: number, mark(row: number): void, scroll(): void, stop(): void }} Player
+ */
+
+document.addEventListener("DOMContentLoaded", () => {
+  "use strict";
+
+  if (!document.querySelector(".fl-live .fl-steps")) return;
+  /** @param {string} selector */
+  const find = (selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
+  const figure = /** @type {HTMLElement & { player: Player }} */ (find(".fl-live"));
+  const { player } = figure;
+  const stage = find(".fl-stage"), table = find(".fl-callbacks .fl-scroll"), body = find(".fl-callbacks tbody");
+  /** @type {{ listed: number[], steps: Step[] }} */
+  const { listed, steps } = JSON.parse(find(".fl-steps").textContent ?? "");
+  const byId = new Map(steps.map((step) => [step.id, step]));
+  /** @type {Place[]} */
+  const jumps = [];
+  /** @type {Place} */
+  let place = { row: -1 };
+
+  /** @type {(tag: string, properties: object, ...children: (Node | string)[]) => HTMLElement} */
+  const make = (tag, properties, ...children) => {
+    const element = Object.assign(document.createElement(tag), properties);
+    element.append(...children);
+    return element;
+  };
+  /** @param {string[]} texts Backticks mark code. */
+  const paragraphs = (texts) =>
+    texts.map((text) => make("div", {}, ...text.split(/`([^`]*)`/).map((part, index) => (index % 2 ? make("code", {}, part) : part))));
+  const lines = () => [...body.querySelectorAll("tr")];
+  /** @param {HTMLElement} line */
+  const idOf = (line) => Number(line.dataset.step);
+
+  const heading = make("h4", {}), contents = make("div", {}), remark = make("p", { role: "status" });
+  const whyButton = make("button", { onclick: () => why(place.field), title: "Go to the row that led to this one (w)" }, "Why?");
+  const backButton = make("button", { onclick: back, title: "Undo the last jump (u)" }, "Back");
+  const bar = make("div", { className: "fl-actions" }, heading, whyButton, backButton);
+  const pane = make("section", { className: "fl-step", ariaLabel: "The selected row", tabIndex: -1 }, bar, remark, contents);
+
+  /** Adds a step to the table if it was hidden, and marks it. @param {Step} step */
+  function reveal(step) {
+    let line = lines().find((line) => idOf(line) === step.id);
+    if (!line) {
+      const cells = [[(step.wrong ? "✗ " : "") + step.time], [step.node], [step.input], step.changes, step.output];
+      line = document.createElement("tr");
+      line.append(...cells.map((cell) => make("td", {}, ...paragraphs(cell))));
+      line.classList.toggle("fl-is-wrong", step.wrong);
+      line.dataset.step = String(step.id);
+      body.insertBefore(line, lines().find((line) => idOf(line) > step.id) ?? null);
+    }
+    line.ariaCurrent = "step";
+    // `scrollIntoView` would also scroll the page, away from the diagram.
+    const top = line.offsetTop - body.offsetTop, bottom = line.offsetTop + line.offsetHeight - table.clientHeight;
+    table.scrollTop = Math.min(top, Math.max(table.scrollTop, bottom));
+  }
+
+  /** @param {Step} step */
+  function describe({ input, changes, output, code, fields }) {
+    const parts = Object.entries({ input: [input], changes, output, code: [...new Set(code)] }).filter(([, texts]) => texts.length);
+    const list = make("dl", {}, ...parts.flatMap(([name, texts]) => [make("dt", {}, name), make("dd", {}, ...paragraphs(texts))]));
+    const items = fields.map(([name, value, isChanged]) => {
+      const button = make("button", { name, onclick: () => why(name), ariaCurrent: String(name === place.field) }, name);
+      return make("li", {}, button, " = ", isChanged ? make("mark", {}, value) : value);
+    });
+    return items.length ? [list, make("p", { className: "fl-disk-title" }, "fields: select one to go to its previous change"), make("ul", {}, ...items)] : [list];
+  }
+
+  /** @param {Place} next */
+  function show(next) {
+    place = next;
+    const { step } = place, hadFocus = contents.contains(document.activeElement);
+    heading.textContent = step ? [step.time, step.node, step.wrong && "✗ broken"].filter(Boolean).join(" · ") : "No details for this event";
+    remark.textContent = "";
+    contents.replaceChildren(...(step ? describe(step) : []));
+    whyButton.ariaDisabled = String(!step);
+    backButton.ariaDisabled = String(!jumps.length);
+    if (hadFocus) ([...contents.querySelectorAll("button")].find(({ name }) => name === place.field) ?? pane).focus({ preventScroll: true });
+    for (const line of lines()) line.ariaCurrent = null;
+    if (step) reveal(step);
+    // The player knows the states of the other nodes only in the rows of its diagram.
+    const isUndrawn = figure.classList.toggle("fl-undrawn", Boolean(step) && place.row < 0);
+    const now = find(".fl-now"), sentence = isUndrawn ? "The diagram does not show this row." : now.textContent;
+    now.replaceChildren(...paragraphs([sentence ?? ""]));
+  }
+
+  /** @param {Place} next */
+  function go(next) {
+    player.stop();
+    player.mark(next.row);
+    show(next);
+    player.scroll();
+  }
+
+  /** @param {number} id @param {string} [field] */
+  function select(id, field) {
+    const step = byId.get(id);
+    go({ step, row: step?.rows[0] ?? -1, field });
+  }
+
+  /** @param {string} [name] The field to explain, instead of the input. */
+  function why(name) {
+    const field = place.step?.fields.find(([other]) => other === name);
+    const target = (field ? field[3] : place.step?.source) ?? null;
+    if (target === null) remark.textContent = field ? `No earlier recorded row changed ${name}.` : "No recorded row led to this one.";
+    else if (!byId.has(target)) remark.textContent = "This page leaves out that row of a long run. The table in watch mode has it.";
+    else {
+      jumps.push(place);
+      select(target, field?.[0]);
+    }
+  }
+
+  function back() {
+    const last = jumps.pop();
+    if (last) go(last);
+    else remark.textContent = "There is no jump to undo.";
+  }
+
+  /** @param {1 | -1} by */
+  function move(by) {
+    /** @param {number} id */
+    const distance = (id) => (place.step ? id - place.step.id : (byId.get(id)?.rows[0] ?? -1) - place.row);
+    const next = lines().map(idOf).filter((id) => distance(id) * by > 0).at(by > 0 ? 0 : -1);
+    if (next !== undefined) select(next);
+  }
+
+  /** @param {KeyboardEvent} event */
+  function press(event) {
+    const target = /** @type {HTMLElement} */ (event.target);
+    if (event.ctrlKey || event.altKey || event.metaKey) return;
+    // These need the arrow keys to scroll.
+    if (event.key.startsWith("Arrow") && target.matches("pre, li")) return;
+    const act = {
+      ArrowUp: () => move(-1),
+      ArrowDown: () => move(1),
+      w: () => why(target.getAttribute("name") ?? place.field),
+      u: back,
+      Escape: () => show({ ...place, field: undefined }),
+    }[event.key];
+    if (!act) return;
+    event.preventDefault();
+    act();
+  }
+
+  const inOrder = [...listed].sort((a, b) => a - b);
+  lines().forEach((line, index) => (line.dataset.step = String(inOrder[index])));
+  find(".fl-side").prepend(pane);
+  find(".fl-keys").prepend("↑ ↓ rows · w why? · u back · ");
+  find(".fl-keys").after(find(".fl-callbacks"));
+  find(".fl-callbacks summary").after(table);
+
+  // Capturing takes ↑ and ↓ before the player does.
+  document.addEventListener("keydown", press, true);
+  figure.addEventListener("fl-move", () => show({ row: player.at, step: steps.find(({ rows }) => rows.includes(player.at)) }));
+  body.addEventListener("click", ({ target }) => {
+    const line = /** @type {HTMLElement} */ (target).closest("tr");
+    if (line) select(idOf(line));
+  });
+
+  const failure = steps.find(({ wrong }) => wrong);
+  if (!failure) return show(place);
+  // Coming from below leaves the callback's output in view too.
+  stage.scrollTop = stage.scrollHeight;
+  select(failure.id);
+});

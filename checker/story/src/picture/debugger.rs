@@ -1,0 +1,171 @@
+//! The data for `debugger.js`: steps of the timeline in full, with the steps that explain them.
+
+use std::collections::VecDeque;
+
+use formats::trace::Trace;
+use serde::Serialize;
+
+use super::layout::milliseconds;
+use super::moments::{self, Moment, MomentKind, Moments, callback_end, is_violation};
+use super::states::shortened;
+use crate::escape::{json, visible};
+use crate::timeline::{Details, ROWS, Timeline};
+
+/// The maximum size of one text, in bytes.
+const TEXT: usize = 4_000;
+
+/// How much of a long run a page describes. The rows of its table are always included.
+#[derive(Clone, Copy)]
+pub struct Budget {
+    /// How many steps before the failure have priority.
+    recent: usize,
+    steps: usize,
+    bytes: usize,
+}
+
+impl Budget {
+    /// For the pages that are drawn on every save.
+    pub const QUICK: Budget = Budget {
+        recent: 0,
+        steps: 80,
+        bytes: 64 * 1024,
+    };
+    /// For a page that the reader has asked for.
+    pub const THOROUGH: Budget = Budget {
+        recent: moments::ROWS,
+        steps: 700,
+        bytes: 2 * 1024 * 1024,
+    };
+}
+
+/// `Step` in `debugger.js` explains the fields.
+#[derive(Serialize)]
+struct Step {
+    id: usize,
+    rows: Vec<usize>,
+    time: String,
+    node: String,
+    input: String,
+    changes: Vec<String>,
+    output: Vec<String>,
+    code: Vec<String>,
+    fields: Vec<(String, String, bool, Option<usize>)>,
+    source: Option<usize>,
+    wrong: bool,
+}
+
+/// The steps that the table begins with, from the most important.
+fn listed<'t>(trace: &Trace, timeline: &'t Timeline<'_>) -> &'t [usize] {
+    let ranked = timeline.ranked();
+    // `Timeline::rows` leaves out a failure at the end of the run. The script adds that row.
+    let fails_at_end = ranked.first().is_some_and(|step| {
+        let first = timeline.details(*step);
+        first.is_wrong && first.event == trace.events.len()
+    });
+    &ranked[..ranked.len().min(ROWS + usize::from(fails_at_end))]
+}
+
+/// The rows of a diagram that has all rows of the table, and the senders of their messages.
+pub fn moments(trace: &Trace, timeline: &Timeline<'_>) -> Moments {
+    let mut steps = Vec::new();
+    for step in listed(trace, timeline) {
+        let details = timeline.details(*step);
+        steps.extend(details.source.map(|source| timeline.details(source)));
+        steps.push(details);
+    }
+    let mut is_kept = vec![false; trace.events.len()];
+    for step in steps.iter().filter(|step| step.event < trace.events.len()) {
+        is_kept[step.event..=callback_end(trace, step.event)].fill(true);
+    }
+    moments::keeping(trace, &|moment| match moment.what {
+        // Without both of its ends, a fault would be drawn too long.
+        MomentKind::Begins(_) | MomentKind::Ends(_) => true,
+        _ => event(trace, moment).is_some_and(|event| is_kept[event]),
+    })
+}
+
+/// The event that a row shows, or that sent its lost message.
+fn event(trace: &Trace, moment: &Moment) -> Option<usize> {
+    match moment.what {
+        MomentKind::Event(event) | MomentKind::Disk(event, _) => Some(event),
+        MomentKind::Undelivered(message) => trace.messages[message].cause,
+        _ => None,
+    }
+}
+
+/// The rows of the diagram that show a step.
+fn rows(trace: &Trace, moments: &Moments, step: &Details) -> Vec<usize> {
+    let is_crash = step.input.starts_with("crashes");
+    let events = match step.handler.is_some() || is_crash {
+        true => step.event..callback_end(trace, step.event) + 1,
+        false => 0..0,
+    };
+    let shows = |moment: &Moment| match moment.what {
+        MomentKind::Begins(_) | MomentKind::Ends(_) => {
+            let node = moment
+                .what
+                .node(trace)
+                .map_or("", |node| &trace.nodes[node]);
+            events.is_empty() && !step.is_wrong && moment.at == step.at && node == step.node
+        }
+        _ if step.is_wrong && is_violation(trace, moment) => true,
+        _ => event(trace, moment).is_some_and(|event| events.contains(&event)),
+    };
+    (0..moments.rows.len())
+        .filter(|row| shows(&moments.rows[*row]))
+        .collect()
+}
+
+/// A `script` element with the steps that are the fewest jumps away from the rows of the table.
+pub fn data(trace: &Trace, timeline: &Timeline<'_>, moments: &Moments, budget: Budget) -> String {
+    let listed = listed(trace, timeline);
+    let first = listed.first().copied().unwrap_or(0);
+    let mut queue = VecDeque::from(listed.to_vec());
+    queue.extend((first.saturating_sub(budget.recent)..=first).rev());
+    let mut is_seen = vec![false; timeline.step_count()];
+    let (mut steps, mut bytes) = (Vec::new(), 0);
+    while let Some(id) = queue.pop_front()
+        && (steps.len() < listed.len() || steps.len() < budget.steps && bytes < budget.bytes)
+    {
+        if id >= is_seen.len() || std::mem::replace(&mut is_seen[id], true) {
+            continue;
+        }
+        let step = step(trace, timeline, moments, id);
+        queue.extend(step.source);
+        queue.extend(step.fields.iter().filter_map(|(.., writer)| *writer));
+        queue.extend([id.saturating_sub(1), id + 1]);
+        let text = json(&step);
+        bytes += text.len();
+        steps.push(text);
+    }
+    format!(
+        "<script type=\"application/json\" class=\"fl-steps\">{{\"listed\":{},\"steps\":[{}]}}</script>\n",
+        json(&listed),
+        steps.join(",")
+    )
+}
+
+fn step(trace: &Trace, timeline: &Timeline<'_>, moments: &Moments, id: usize) -> Step {
+    let details = timeline.details(id);
+    let short = |text: &String| shortened(text, TEXT);
+    let printed = details.printed.iter().map(|line| format!("● {line}"));
+    let sites = details.call_sites.iter();
+    let fields = timeline.fields(id).into_iter();
+    Step {
+        id,
+        rows: rows(trace, moments, &details),
+        time: milliseconds(details.at),
+        input: short(&details.input),
+        changes: details.changes.iter().map(short).collect(),
+        output: details.output.iter().map(short).chain(printed).collect(),
+        code: sites
+            .map(|it| visible(&format!("{} `{}:{}`", it.method, it.file, it.line)))
+            .collect(),
+        fields: fields
+            .map(|it| (it.name, short(&it.value), it.is_changed, it.writer))
+            .collect(),
+        source: details.source,
+        wrong: details.is_wrong,
+        node: details.node,
+    }
+}
