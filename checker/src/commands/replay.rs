@@ -78,6 +78,7 @@ pub fn replay(
                     shown,
                     &Settings::new(&course.grading),
                 ))?;
+                grading::draw_analyzed(&course.root, exercise, shown, &analysis);
             }
             Graded::Ran(results)
         }

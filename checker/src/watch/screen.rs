@@ -8,6 +8,7 @@ use super::page::{CONTINUED, Frame, Page, fold};
 use super::verdict::Verdict;
 use crate::progress::{self, Progress};
 use crate::report::{self, layout::field};
+use crate::terminal::plain;
 use course::model::{Course, Exercise, Kind};
 use story::text::{count, fit};
 use story::words::uncolored;
@@ -175,9 +176,16 @@ impl Screen<'_> {
     /// A table needs the lines, so the score shares one with as many keys as fit.
     fn with_table_keys(&self, mut status: Vec<String>) -> String {
         let others = status.split_off(status.len().min(1));
-        let keys = ["↑↓ row", "w why?"]
-            .into_iter()
-            .chain(others.iter().map(String::as_str));
+        let keys = [
+            if plain::is_on() {
+                "j/k row"
+            } else {
+                "↑↓ row"
+            },
+            "w why?",
+        ]
+        .into_iter()
+        .chain(others.iter().map(String::as_str));
         let (status, last) = (status.concat(), "  ? help  q quit");
         let mut room = self
             .width

@@ -491,11 +491,21 @@ impl<'c> Session<'c> {
         let picture = self
             .verdict
             .failure()
-            .and_then(|told| told.picture.as_ref());
-        let told = picture.map_or(NOTHING_TO_OPEN.to_owned(), |picture| {
-            let name = self.exercise.relative(&self.course.root, picture);
-            opener::told(&opener::open(picture), &name)
-        });
+            .filter(|_| self.verdict.has_ended())
+            .and_then(|told| {
+                grading::draw_analyzed(
+                    &self.course.root,
+                    self.exercise,
+                    told,
+                    &self.verdict.analysis(),
+                )
+            });
+        let told = picture
+            .as_ref()
+            .map_or(NOTHING_TO_OPEN.to_owned(), |picture| {
+                let name = self.exercise.relative(&self.course.root, picture);
+                opener::told(&opener::open(picture), &name)
+            });
         self.show(View::Aside(told))
     }
 

@@ -103,8 +103,8 @@ fn evidence(
     prints
         .into_iter()
         .chain(answers)
-        .chain(requests.iter().copied())
         .chain(arrivals)
+        .chain(requests.iter().copied())
         .chain(changes.filter(|it| suspects.contains(it)))
         .map(Item::Callback)
         .collect()

@@ -4,6 +4,7 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use formats::analysis::Analysis;
 use formats::record::Story;
 use formats::trace::Trace;
 
@@ -76,6 +77,22 @@ pub fn draw(root: &Path, exercise: &Exercise, result: &mut ScenarioResult) -> io
         }
         _ => remove(&saved_picture(root, &exercise.id, &result.test)),
     }
+}
+
+/// Draws a failure again, with its suspects and its lines of code. Returns the path of the picture, if it has one.
+pub fn draw_analyzed(
+    root: &Path,
+    exercise: &Exercise,
+    result: &ScenarioResult,
+    analysis: &Analysis,
+) -> Option<PathBuf> {
+    let trace = story(&result.outcome)?.trace.as_ref()?;
+    let page = picture::analyzed_page(trace, &about(root, exercise, result)?, analysis);
+    let file = saved_picture(root, &exercise.id, &result.test);
+    files::swap(&file, &page)
+        .ok()
+        .map(|()| file)
+        .or(result.picture.clone())
 }
 
 /// The text above the picture of a failure, if it has a run to show.

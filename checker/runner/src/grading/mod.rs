@@ -37,8 +37,8 @@ use course::model::{Exercise, Scenario};
 use crate::processes::block_on;
 
 pub use artifact::{
-    about, artifact_folder, draw, draw_run, last_plan, save, saved_picture, saved_plan,
-    saved_trace, slug,
+    about, artifact_folder, draw, draw_analyzed, draw_run, last_plan, save, saved_picture,
+    saved_plan, saved_trace, slug,
 };
 pub use build::{Build, CONTRACT_ADVICE};
 pub use event::{Event, Reached};

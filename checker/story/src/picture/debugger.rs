@@ -33,8 +33,8 @@ impl Budget {
     /// For a page that the reader has asked for.
     pub const THOROUGH: Budget = Budget {
         recent: moments::ROWS,
-        steps: 700,
-        bytes: 2 * 1024 * 1024,
+        steps: 400,
+        bytes: 512 * 1024,
     };
 }
 

@@ -38,11 +38,11 @@ pub enum Style {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Brevity {
     Whole,
-    /// No values on the disk, and no optional words and spaces.
+    /// No handles of calls, values on the disk, or optional words and spaces.
     Compact,
     /// No long names of the fields of messages.
     Unnamed,
-    /// No timers, bookkeeping of calls, or long former values.
+    /// No timers, removals while replying, or long former values.
     Terse,
     /// No contents of the messages that are sent.
     Bare,
@@ -353,11 +353,10 @@ fn changes(step: &Step, brevity: Brevity, counts: &BTreeMap<String, [usize; 2]>)
         (is_handle(it) || it.after.is_none()) && !step.answered.is_empty()
             || is_handle(it) && matches!(step.input, Input::Call(_))
     };
-    let mut changes = Vec::from_iter(
-        step.changes
-            .iter()
-            .filter(|it| brevity < Terse || !is_bookkeeping(it)),
-    );
+    let mut changes =
+        Vec::from_iter(step.changes.iter().filter(|it| {
+            brevity == Whole || brevity < Terse && !is_handle(it) || !is_bookkeeping(it)
+        }));
     changes.order_by_key(|it| {
         (
             is_bookkeeping(it),

@@ -49,15 +49,18 @@ pub fn changes(before: &str, after: &str) -> Vec<Change> {
 }
 
 /// The names and values of the fields of a state. One without named fields has a single value, with an empty name.
-pub fn fields(state: &Value<'_>) -> Vec<(String, String)> {
-    match state.parts.as_slice() {
-        [(None, only)] if state.bracket == Some('(') => fields(only),
-        parts if has_keys(state) => {
-            let field = |(key, value): &Part<'_>| (key_of(key), plain(&value.term(&key_of(key))));
-            parts.iter().map(field).collect()
+pub fn fields(state: &str) -> Vec<(String, &str)> {
+    let value = Value::shallow(state);
+    match value.parts.as_slice() {
+        [(None, only)] if value.bracket == Some('(') && only.text.ends_with('}') => {
+            fields(only.text)
         }
-        _ if state.text.is_empty() => Vec::new(),
-        _ => vec![(String::new(), plain(&state.term("")))],
+        parts if has_keys(&value) && !value.name.is_empty() => parts
+            .iter()
+            .map(|(key, part)| (key_of(key), part.text))
+            .collect(),
+        _ if state.is_empty() => Vec::new(),
+        _ => vec![(String::new(), state)],
     }
 }
 

@@ -1,12 +1,14 @@
 //! All that is known about one step, and the steps that explain it.
 
+use std::collections::BTreeMap;
+
 use formats::Time;
 use formats::analysis::CallSite;
 use formats::label::Value;
 
 use super::Timeline;
 use super::cells::{Brevity, change};
-use super::changes::{elide, fields};
+use super::changes::{elide, fields, plain};
 use super::row::named;
 use super::steps::{Input, Step, variant, whole_words, words};
 
@@ -50,6 +52,20 @@ pub struct Field {
     pub is_changed: bool,
     /// The last earlier step that changed it, or else the start of the node. `None` if a long run leaves that step out.
     pub writer: Option<usize>,
+}
+
+/// The steps that change each field of each node. Those that set a whole state are under the empty name.
+pub type Writers = BTreeMap<(Option<usize>, String), Vec<usize>>;
+
+pub fn writers(steps: &[Step]) -> Writers {
+    let mut writers = Writers::new();
+    for (index, step) in steps.iter().enumerate() {
+        let start = (step.input == Input::Start).then(String::new);
+        for field in step.changes.iter().map(|it| it.field.clone()).chain(start) {
+            writers.entry((step.node, field)).or_default().push(index);
+        }
+    }
+    writers
 }
 
 impl Timeline<'_> {
@@ -111,37 +127,37 @@ impl Timeline<'_> {
     /// The fields of a step's node afterward. There are none if a long run leaves them out.
     pub fn fields(&self, index: usize) -> Vec<Field> {
         let step = &self.steps[index];
-        let field = |(name, value): (String, String)| {
-            let changes = |step: &Step| {
-                step.changes
-                    .iter()
-                    .any(|it| it.field == name || it.field.is_empty())
-            };
-            let (mut is_gap, mut writer) = (step.follows_gap, None);
-            for (earlier, other) in self.before(index).filter(|(_, it)| !it.state.is_empty()) {
-                if changes(other) || other.input == Input::Start {
-                    // Across a gap, only the same value shows that no step in between has changed it.
-                    let is_same = || {
-                        fields(&Value::of(&other.state)).contains(&(name.clone(), value.clone()))
-                    };
-                    writer = (!is_gap || is_same()).then_some(earlier);
-                    break;
-                }
-                is_gap |= other.follows_gap;
-            }
-            Field {
-                is_changed: changes(step),
-                name: named(&self.trace, if name.is_empty() { "state" } else { &name }),
-                value: named(&self.trace, &value),
-                writer,
-            }
-        };
         let state = if step.is_whole || !step.follows_gap {
             &step.state
         } else {
             ""
         };
-        fields(&Value::of(state)).into_iter().map(field).collect()
+        let field = |(name, text): (String, &str)| {
+            let changes = |step: &Step| {
+                step.changes
+                    .iter()
+                    .any(|it| it.field == name || it.field.is_empty())
+            };
+            let writers = self
+                .writers
+                .get(&(step.node, name.clone()))
+                .into_iter()
+                .chain(self.writers.get(&(step.node, String::new())));
+            let last = writers
+                .filter_map(|all| all[..all.partition_point(|it| *it < index)].last().copied())
+                .max();
+            // A step that a long run leaves out may have changed it since.
+            let is_current = |writer: &usize| {
+                changes(step) || fields(&self.steps[*writer].state).contains(&(name.clone(), text))
+            };
+            Field {
+                is_changed: changes(step),
+                name: named(&self.trace, if name.is_empty() { "state" } else { &name }),
+                value: named(&self.trace, &plain(&Value::of(text).term(&name))),
+                writer: last.filter(is_current),
+            }
+        };
+        fields(state).into_iter().map(field).collect()
     }
 
     /// The earlier steps of a step's node, from the latest.

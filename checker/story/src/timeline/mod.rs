@@ -59,6 +59,7 @@ pub struct Timeline<'t> {
     change_counts: BTreeMap<String, [usize; 2]>,
     /// The steps that deserve a row, from the most important.
     ranked: Vec<usize>,
+    writers: details::Writers,
     call_sites: Vec<CallSite>,
     rows: OnceLock<Vec<Row>>,
     /// All its callbacks up to the failure, without values and without the names of fields, which every reader chooses anew.
@@ -129,6 +130,7 @@ impl<'t> Timeline<'t> {
                 None => repeats::shapes(&trace, &steps),
             },
             change_counts,
+            writers: details::writers(&steps),
             call_sites: analysis.call_sites.clone(),
             rows: OnceLock::new(),
             trace,
