@@ -20,9 +20,8 @@ use testkit::{STUB, Scratch};
 
 const DEADLINE: Duration = Duration::from_secs(120);
 
-/// The keys, by which one knows that a picture is complete.
-const KEYS: &str =
-    "n next   h hint   p page   l list   r replay   o picture   enter check   q quit";
+/// The last key, by which one knows that a picture is complete.
+const KEYS: &str = "  q quit";
 
 struct Terminal {
     master: Arc<Pty>,
@@ -443,27 +442,27 @@ fn the_rest_is_a_key_away() {
     let scratch = Scratch::new(60);
     scratch.answer("answer", "41");
     let mut terminal = Terminal::start(&scratch);
-    let first = terminal.wait_for(&["✗ the answer is right", "f failure 1 of 2", "↓ more"]);
+    let first = terminal.wait_for(&["It is even.", "f next (1/2)"]);
     assert!(
         !first.contains("it stays right") && !first.contains("Replay"),
         "{first}"
     );
     terminal.press("f");
-    terminal.wait_for(&["✗ it stays right", "Do not forget it.", "f failure 2 of 2"]);
+    terminal.wait_for(&["Do not forget it.", "f next (2/2)"]);
     terminal.press("h");
     terminal.wait_for(&[
-        "--scenario it_stays_right",
+        "Hint for this failure",
         "Do not forget it.",
         "A nudge.",
         "Press h for",
     ]);
-    terminal.press(" a");
-    terminal.wait_for(&["call Ask", "Press any other key to return."]);
+    terminal.press("  ");
+    terminal.wait_for(&["n0 at 0 ms: call Ask", "Press any other key to return."]);
     terminal.press(" ");
     terminal.resize(80, 14);
-    terminal.wait_for(&["f failure 2 of 2", KEYS]);
-    terminal.press(&"j".repeat(60));
-    terminal.wait_for(&["✗ the answer is right", "f failure 2 of 2"]);
+    terminal.wait_for(&["f next (2/2)", KEYS]);
+    terminal.press(&format!("d{}", "j".repeat(60)));
+    terminal.wait_for(&["✗ the answer is right", "Press any other key to return."]);
 }
 
 #[test]
@@ -472,8 +471,8 @@ fn a_key_and_a_resize_at_the_same_time_both_count() {
     let scratch = Scratch::new(60);
     scratch.answer("answer", "41");
     let mut terminal = Terminal::start(&scratch);
-    terminal.wait_for(&["f failure 1 of 2"]);
-    for (cols, keys) in [(60, "h hint  q quit"), (80, KEYS)].repeat(5) {
+    terminal.wait_for(&["f next (1/2)"]);
+    for (cols, keys) in [(60, "w why?  h hint  ? help"), (80, "f next (1/2)")].repeat(5) {
         // As on a busy machine, both are waiting when the checker looks next. This key draws nothing.
         terminal.signal(Signal::STOP);
         terminal.press("x");
@@ -485,7 +484,7 @@ fn a_key_and_a_resize_at_the_same_time_both_count() {
     for round in 0..400 {
         terminal.resize(80, 20 + round % 2);
         terminal.press("f");
-        terminal.wait_for(&[&format!("f failure {} of 2", 2 - round % 2)]);
+        terminal.wait_for(&[&format!("f next ({}/2)", 2 - round % 2)]);
     }
 }
 
@@ -498,15 +497,15 @@ fn the_screen_follows_a_resize_and_survives_any_size() {
     terminal.wait_for(&["it is 41", "0/5 points"]);
     for (cols, rows) in [(2, 2), (200, 3), (5, 60)] {
         terminal.resize(cols, rows);
-        terminal.press("hj lj aj ");
+        terminal.press("hj lj ajwum");
     }
     terminal.resize(40, 8);
     terminal.wait_for(&[
-        "Broken    it is 41",
+        "it is 41",
         "call Ask",
-        "Hint      It is even.",
+        "Hint: It is even.",
         "0/5 points",
-        "h hint  q quit",
+        "? help  q quit",
     ]);
     terminal.press("q");
     assert_eq!(terminal.end(), 0);

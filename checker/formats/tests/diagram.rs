@@ -205,12 +205,12 @@ fn of_many_remarks_the_last_are_shown_and_the_rest_is_counted() {
 }
 
 #[test]
-fn what_only_repeats_is_shown_twice() {
+fn what_only_repeats_is_shown_four_times() {
     let lines = draw(&only((0..50).map(|_| What::Timer {
         timer: "Beat".to_owned(),
     })));
-    assert!(lines[1].contains("Beat") && lines[2].contains("Beat"));
-    assert!(lines[3].contains("(48 rows not shown)"), "{lines:#?}");
+    assert!(lines[1].contains("Beat") && lines[4].contains("Beat"));
+    assert!(lines[5].contains("(46 rows not shown)"), "{lines:#?}");
 }
 
 /// However much happens besides: a lost message, one that is late, a crash, a restart, a partition, a pause, a call.

@@ -174,6 +174,14 @@ mod tests {
     }
 
     #[test]
+    fn a_command_is_left_for_the_terminal_to_wrap() {
+        assert_eq!(
+            Page::new(&["cargo checker replay a"], 16).lines,
+            ["cargo checker re\0", "play a"]
+        );
+    }
+
+    #[test]
     fn colors_stay_and_other_escapes_do_nothing() {
         assert_eq!(
             fold("\u{1b}[31mred red\u{1b}[0m!", 4),

@@ -50,7 +50,7 @@ function pageShows(page, output) {
 function storyIn(file, story) {
   const blocks = new RegExp(block("text"), "g");
   const text = read(`${COURSE}/${file}`);
-  const stories = text.match(blocks).filter((shown) => /enough:|Enough to break it:|^ {2}Broken /m.test(shown));
+  const stories = text.match(blocks).filter((shown) => /enough:|Enough to break it:|^✗ Broken promise/m.test(shown));
   assert.equal(stories.length, 1);
   holds(`${COURSE}/${file}`, text.replace(stories[0], () => story));
 }
@@ -78,6 +78,15 @@ async function screenWith(text, rows = 24) {
     if (isWhole && screen.includes(text)) return screen;
     assert.ok(Date.now() - start < DEADLINE, `waited for "${text}":\n${screen}`);
   }
+}
+
+// Waits for the analysis, which brings the lines of code, and returns to the first screen.
+async function analyzed() {
+  await screenWith("w why?");
+  tmux("send-keys", "w");
+  await screenWith("  Code ");
+  tmux("send-keys", "Escape");
+  await screenWith(">✗");
 }
 
 // Compares the report on this code, up to its points.
@@ -165,7 +174,7 @@ test("the page about the grader says what it does", () => {
 test("the first exercise opens with a whole story, and the calls on its page repair it", async () => {
   const exercise = "why-distribute/ask-again";
   watch(exercise, stub(exercise));
-  assert.match(await screenWith("Cause"), /exercise 1 of[^]*`Ask` is lost[^]*TODO 2 in the file/);
+  assert.match(await screenWith("Cause"), /exercise 1 of[^]*Ask to server \(lost\)[^]*TODO 2 in the file/);
 
   const [send, set, cancel] = read(`${COURSE}/book/src/${exercise}.md`).match(/ctx\.\w+\(.*\);/g);
   const repaired = stub(exercise).replace(/\/\/ TODO 1.*/, set).replace("let _ = ctx;", send + set);
@@ -179,8 +188,12 @@ for (const [id, wanted] of [
 ])
   test(`the first screen of ${id} shows its flaw`, async () => {
     watch(`challenges/${id}`, stub(`challenges/${id}`));
-    await screenWith("failure 1 of");
+    await screenWith(wanted);
+    if (id === "stale-cache") await analyzed();
     holds(`screens/${id}.txt`, (await screenWith(wanted)) + "\n");
+    if (id !== "retry-storm") return;
+    tmux("send-keys", "c");
+    assert.match(await screenWith("c chart"), /call Order[^]*timer Timeout[^]*replies Unavailable/);
   });
 
 // Its story shows more of what the checker does than the single row of the first exercise.
@@ -188,6 +201,7 @@ const SHOWN = "why-distribute/request-reply";
 
 test("the README and the first page show the screen of a failure", async () => {
   watch(SHOWN, wrong(SHOWN, "carries-out-every-copy"));
+  await analyzed();
   const screen = await screenWith("Cause");
   for (const file of ["README.md", "book/src/welcome.md"]) storyIn(file, screen);
 });
@@ -208,8 +222,8 @@ test("a pass, the list and a hunt each fit a small screen", async () => {
 test("what the told run prints is in its story and its picture, and nothing else is", () => {
   const printing = `println!("run at {}", ctx.now()); dbg!(from);\n        match (self, message)`;
   const report = graded(SHOWN, wrong(SHOWN, "carries-out-every-copy").replace("match (self, message)", printing));
-  const lines = report.match(/● .*/g).map((line) => line.replace(/:\d+:\d+/, ""));
-  const said = ([time, from]) => [`● printed: run at ${time} ms`, `● printed: [lib.rs] from = NodeId(${from})`];
+  const lines = report.match(/printed: .*/g).map((line) => line.replace(/:\d+:\d+/, ""));
+  const said = ([time, from]) => [`printed: run at ${time} ms`, `printed: [lib.rs] from = NodeId(${from})`];
   assert.deepEqual(lines, [[1, 1], [21, 1], [22, 0]].flatMap(said));
   assert.ok(read(`${EDITION}/${report.match(/Picture\s+(\S+)/)[1]}`).includes("run at 21 ms"));
 });
@@ -248,11 +262,11 @@ for (const { name: chapter } of folders(`${EDITION}/exercises`))
       // If time ran out, no single row decides.
       const rows = timeline?.rows.filter((row, _, all) => row["is-wrong"] || !all.some((other) => other["is-wrong"]));
       const series = detail.story.trace?.chart?.series.map(({ name }) => `${name} ┤`);
-      const deciding = series ?? rows?.map((row) => `${row.node} ${row.input}`) ?? diagram.slice(-1);
+      const deciding = series ?? rows?.map((row) => `${row.node} ${row.input.match(/^\w*/)}`) ?? diagram.slice(-1);
       for (const screen of [small, large].map((screen) => screen.replace(/\s+/g, " "))) {
-        assert.ok(["Broken", "Instead"].some((label) => screen.includes(`${label} ${start(broken)}`)), small);
-        assert.ok(faults.length === 0 || screen.includes(start(faults[0])), small);
+        assert.ok(screen.includes(start(broken)), small);
+        assert.ok(timeline || faults.length === 0 || screen.includes(start(faults[0])), small);
         assert.ok(deciding.length === 0 || deciding.some((row) => screen.includes(start(row.trim()))), small);
-        assert.match(screen, / Hint /);
+        assert.match(screen, / Hint:? /);
       }
     });

@@ -79,6 +79,7 @@ async function opened(url) {
 async function pictureAtCrash() {
   const { page, board } = await opened(pathToFileURL(join(course, `target/faultline/planted-${SCENARIO}.html`)).href);
   const now = page.locator(".fl-now");
+  await page.locator(".fl-stage").press("Home");
   for (let row = 0; row < 50 && !/crash/.test(await now.innerText()); row++) await page.keyboard.press("ArrowRight");
   return { page, board, now };
 }

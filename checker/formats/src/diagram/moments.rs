@@ -202,7 +202,7 @@ fn most_telling(trace: &Trace, moments: &[Moment<'_>], analysis: &Analysis) -> B
     }
     calls.extend(&selection.blame.calls);
     let on_disk = last_on_disk(moments);
-    let mut notes = BTreeSet::new();
+
     let is_listed = |index: &usize| match &moments[*index].what {
         What::Event(TraceEventKind::Request { call } | TraceEventKind::Reply { call }, _) => {
             calls.contains(call)
@@ -211,14 +211,19 @@ fn most_telling(trace: &Trace, moments: &[Moment<'_>], analysis: &Analysis) -> B
             let message = &trace.messages[*message];
             message.fate == Fate::Lost || message.delayed.is_some()
         }
-        What::Event(TraceEventKind::Note { text }, node) => {
-            notes.len() < EXPLAINING && notes.insert((text, node))
-        }
-        What::Event(TraceEventKind::Timer { .. }, _) => false,
+        What::Event(TraceEventKind::Timer { .. } | TraceEventKind::Note { .. }, _) => false,
         What::Disk { .. } => on_disk.contains(index),
         What::Event(..) | What::Begins(..) | What::Ends(..) => true,
     };
     let mut chosen = BTreeSet::from_iter((0..moments.len()).rev().filter(is_listed).take(MOST));
+    let mut notes = BTreeSet::new();
+    let is_new_note = |index: &usize| matches!(moments[*index].what, What::Event(TraceEventKind::Note { text }, node) if notes.insert((text, node)));
+    chosen.extend(
+        (0..moments.len())
+            .rev()
+            .filter(is_new_note)
+            .take(MOST - chosen.len()),
+    );
     let room = (chosen.len() + EXPLAINING).clamp(ENOUGH, MOST);
     for item in &selection.ranked {
         if let Item::Callback(number) = item

@@ -67,8 +67,9 @@ impl<'t> Selection<'t> {
     }
 }
 
-/// The first suspect that prints, because readers print what they want to see; the answer to each cited call, or else its
-/// request and where that went next; and the last change at the first two nodes that the failure names.
+/// The first suspect that prints, because readers print what they want to see. Then the answers to the cited calls, where the
+/// failing node began its last exchange, and where unanswered calls went. Then the last change at two named nodes, and a callback
+/// that ends the run.
 fn evidence(
     trace: &Trace,
     callbacks: &[Callback<'_>],
@@ -94,6 +95,17 @@ fn evidence(
             .iter()
             .position(|it| it.source == Some(*request) && it.node != callbacks[*request].node)
     });
+    let last = all().next().filter(|it| {
+        blame.wrong.is_none()
+            && Some(trace.events[callbacks[*it].event].at) == trace.violation
+            && callbacks[*it].source.is_some()
+    });
+    let chain = std::iter::successors(blame.wrong, |it| callbacks[*it].source);
+    let asked = chain.skip(1).find(|it| {
+        blame
+            .wrong
+            .is_some_and(|wrong| callbacks[wrong].node == callbacks[*it].node)
+    });
     let earlier = &callbacks[..blame.wrong.unwrap_or(callbacks.len())];
     let changes = blame.nodes.iter().take(2).filter_map(|node| {
         earlier
@@ -103,9 +115,11 @@ fn evidence(
     prints
         .into_iter()
         .chain(answers)
+        .chain(asked)
         .chain(arrivals)
         .chain(requests.iter().copied())
         .chain(changes.filter(|it| suspects.contains(it)))
+        .chain(last)
         .map(Item::Callback)
         .collect()
 }

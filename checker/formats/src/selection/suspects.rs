@@ -74,7 +74,7 @@ pub fn rank(
             TraceEventKind::Start if is_quiet && trace.events[callback.event].timers.is_empty() => {
                 continue;
             }
-            TraceEventKind::Start => 0.0,
+            TraceEventKind::Start => f64::MIN,
             // The check only looks at the node.
             TraceEventKind::Request { call }
                 if is_quiet

@@ -544,6 +544,63 @@ mod tests {
     }
 
     #[test]
+    fn a_mistake_that_was_recorded_with_only_some_rows_is_still_known() {
+        let old = FailureSignature {
+            complete: false,
+            ..signs(WRONG, &[], &["Add changes"])
+        };
+        let now = signs(WRONG, &[], &["Add changes", "Ack", "start"]);
+        assert!(old.describe(&now));
+        assert_eq!(
+            now.hint(&exercise(), &[known("counts-twice", &old)], "all_agree"),
+            Some("counts-twice")
+        );
+    }
+
+    #[test]
+    fn a_hint_follows_the_promise_and_the_kind_unless_the_mistake_is_known() {
+        use formats::evidence::FailureKind::{MissedDeadline, WrongAnswer};
+        let folder = tempfile::tempdir().unwrap();
+        let exercise = Exercise {
+            folder: folder.path().into(),
+            ..exercise()
+        };
+        let manifest =
+            include_str!("../../../tests/fixtures/course/exercises/basics/doubling/exercise.toml");
+        let tables = "[[failure]]\nkinds = ['missed-deadline']\nhint = 'Late?'\n[[failure]]\npromises = ['safe']\nhint = 'Safe?'";
+        fs::write(
+            folder.path().join("exercise.toml"),
+            format!("{manifest}\n{tables}"),
+        )
+        .unwrap();
+        let recorded: serde_json::Value = serde_json::from_str(include_str!(
+            "../../../tests/fixtures/traces/duplicate.json"
+        ))
+        .unwrap();
+        let graded = |promise: &str, kind| {
+            let mut story = Story::deserialize(&recorded["story"]).unwrap();
+            story.promise = promise.to_owned();
+            Evidence::new(kind, vec![0], vec![0]).store(story.trace.as_mut().unwrap());
+            let mut results = [ScenarioResult::new(
+                &exercise.scenarios[1],
+                Outcome::Broken(Box::new(story)),
+                Default::default(),
+            )];
+            give_hints(&exercise, &Scan::of(folder.path(), &exercise), &mut results);
+            results
+        };
+        assert_eq!(graded("safe", MissedDeadline)[0].hint, "Late?");
+        assert_eq!(graded("safe", WrongAnswer)[0].hint, "Safe?");
+        assert_eq!(
+            graded("other", WrongAnswer)[0].hint,
+            "Who has the newest value?"
+        );
+        let known = Mistake::new("counts-twice", &graded("safe", WrongAnswer));
+        fs::write(folder.path().join(FILE), text(&[known]).unwrap()).unwrap();
+        assert_eq!(graded("safe", WrongAnswer)[0].hint, "Who has answered?");
+    }
+
+    #[test]
     fn no_hint_speaks_of_a_fault_that_is_not_in_the_story() {
         let quiet = signs(WRONG, &[], &[]);
         assert_eq!(

@@ -53,6 +53,15 @@ impl Debugger {
             let warnings = text("  Warning: ", &summary.warnings, most)
                 .into_iter()
                 .map(|line| line.yellow().to_string());
+            // A proof of two calls makes no sense with one.
+            let most = most.saturating_add(usize::from(
+                summary
+                    .broken
+                    .lines()
+                    .filter(|line| line.starts_with(' '))
+                    .count()
+                    == 2,
+            ));
             let broken = abridged(&summary.broken, width.saturating_sub(2), most);
             Vec::from_iter(title.chain(text("  ", &broken, most)).chain(warnings))
         };

@@ -1,3 +1,4 @@
+// @ts-check
 // Gives a standalone picture the navigation of the terminal's table. It runs after `player.js`, and follows its cursor.
 
 /**

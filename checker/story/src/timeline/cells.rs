@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use formats::Time;
 use formats::label::{condense, label};
 use formats::order::OrderBy;
-use formats::trace::{Fate, TraceMessage};
+use formats::trace::{Fate, TraceMessage, TraceSpan, TraceSpanKind};
 
 use super::changes::{Change, elide};
 use super::row::named;
@@ -141,16 +141,8 @@ impl Timeline<'_> {
         {
             changes.push((Style::Faint, "no change, no output".to_owned()));
         }
-        if !step.is_whole && changes.is_empty() && output.is_empty() {
-            changes.push((
-                Style::Faint,
-                if step.follows_gap {
-                    "not recorded"
-                } else {
-                    "…"
-                }
-                .to_owned(),
-            ));
+        if !step.is_whole && changes.is_empty() {
+            changes.push((Style::Faint, "none recorded".to_owned()));
         }
         Cells {
             input: if step.is_fault() {
@@ -205,9 +197,9 @@ impl Timeline<'_> {
             };
             Vec::from_iter(keys.iter().take(MOST).map(key)).join(", ")
         };
-        let crashes = |it: &Step| it.node == step.node && matches!(it.input, Input::Crash(_));
+        let crashes = |it: &TraceSpan| matches!(it.what, TraceSpanKind::Down { node } if Some(node) == step.node);
         let shows_disk =
-            || brevity == Whole || step.changes.is_empty() || self.steps.iter().any(crashes);
+            || brevity == Whole || step.changes.is_empty() || trace.spans.iter().any(crashes);
         if !step.synced.is_empty() && shows_disk() {
             output.push((
                 Style::Faint,
@@ -249,7 +241,7 @@ impl Timeline<'_> {
                 format!(
                     "{} {}",
                     it.after.map_or("cancels", |_| "sets"),
-                    variant(&label(&it.timer))
+                    timer_name(&it.timer)
                 )
             });
             output.extend(timers.map(|timer| (Style::Faint, timer)));
@@ -331,6 +323,14 @@ fn phrase(text: &str, brevity: Brevity) -> String {
     condense(&Vec::from_iter(words).join(" "), LONG).replace('\0', "=")
 }
 
+/// A timer without its values, unless it has no name.
+fn timer_name(timer: &str) -> String {
+    match variant(timer) {
+        "" => format!("timer {}", label(timer)),
+        name => name.to_owned(),
+    }
+}
+
 /// Keeps only the ends of long numbers, which are mostly random ids.
 fn short_numbers(text: &str) -> String {
     let pieces = text.split_inclusive(|letter: char| !letter.is_ascii_digit());
@@ -383,7 +383,7 @@ pub fn change(change: &Change, brevity: Brevity) -> String {
         Some((_, last))
             if brevity >= Terse
                 && change.path.len() > LONG + LONG / 3
-                && (brevity == Minimal || !change.path.contains('['))
+                && !change.path.contains('[')
                 && last.starts_with(char::is_alphabetic) =>
         {
             last

@@ -65,7 +65,7 @@ impl Timeline<'_> {
         let (mut folds, mut is_gap) = (Vec::new(), false);
         let mut by_shape = BTreeMap::new();
         for (index, step) in self.steps.iter().enumerate() {
-            if step.input == Input::Restart {
+            if step.input == Input::Restart && chosen.contains(&index) {
                 // What a node does after its restart must not stand above that row.
                 by_shape.retain(|shape: &usize, _| self.steps[*shape].node != step.node);
             }

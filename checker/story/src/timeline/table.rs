@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use super::cells::{BREVITIES, Brevity, milliseconds};
 use super::layout::{Columns, Entry, Line, StyledLine};
 use super::repeats::Fold;
+use super::steps::Input;
 use super::{ROWS, Timeline};
 
 /// This many of the most important rows take a second line rather than lose changes.
@@ -30,7 +31,7 @@ impl Table {
                 .ranked
                 .iter()
                 .take(ROWS / 2)
-                .map(|step| timeline.entry(*step)),
+                .map(|step| timeline.entry(*step, &BREVITIES)),
         );
         let latest = timeline.steps[..timeline.recorded]
             .last()
@@ -81,7 +82,7 @@ impl Table {
             if room == 0 || step >= end || self.rows.contains_key(&step) {
                 continue;
             }
-            let entry = timeline.entry(step);
+            let entry = timeline.entry(step, &BREVITIES);
             let wanted = match place < DETAILED {
                 true => columns.height(&entry, Brevity::Unnamed, Brevity::Bare, usize::MAX),
                 false => columns.height(&entry, Brevity::Minimal, Brevity::Minimal, 1),
@@ -133,25 +134,27 @@ impl Table {
         folds
             .into_iter()
             .filter(move |fold| fold.step >= first)
-            .map(
-                move |Fold {
-                          step,
-                          follows_gap,
-                          repeats,
-                      }| {
-                    let mut entry = timeline.entry(step);
-                    entry.row.follows_gap = follows_gap;
-                    if repeats.len() >= OFTEN {
-                        // The count is dropped before any content is cut.
-                        let mut counted = entry.cells.clone();
-                        counted
-                            .iter_mut()
-                            .for_each(|cells| cells.origin += &format!(" ×{}", repeats.len() + 1));
-                        entry.cells.splice(..0, counted);
-                    }
-                    (step, self.columns.lines(&entry, self.rows[&step]))
-                },
-            )
+            .map(move |Fold { step, repeats, .. }| {
+                let levels = if self.rows[&step] == usize::MAX {
+                    &BREVITIES[..1]
+                } else {
+                    &BREVITIES
+                };
+                let mut entry = timeline.entry(step, levels);
+                let hidden = (0..step).rev().take_while(|it| !self.rows.contains_key(it));
+                entry.row.follows_gap |= hidden
+                    .into_iter()
+                    .any(|it| timeline.steps[it].input != Input::Start);
+                if repeats.len() >= OFTEN {
+                    // The count is dropped before any content is cut.
+                    let mut counted = entry.cells.clone();
+                    counted
+                        .iter_mut()
+                        .for_each(|cells| cells.origin += &format!(" ×{}", repeats.len() + 1));
+                    entry.cells.splice(..0, counted);
+                }
+                (step, self.columns.lines(&entry, self.rows[&step]))
+            })
     }
 
     /// The heading and all rows.
@@ -167,15 +170,15 @@ impl Timeline<'_> {
         self.ranked.len() <= DETAILED + 1
     }
 
-    fn entry(&self, step: usize) -> Entry {
+    fn entry(&self, step: usize, levels: &[Brevity]) -> Entry {
         let row = self.row(step);
-        let cells = BREVITIES.map(|brevity| {
+        let cells = levels.iter().map(|&brevity| {
             self.cells(&self.steps[step], &row, brevity)
                 .with_short_numbers()
         });
         Entry {
+            cells: cells.collect(),
             row,
-            cells: cells.into(),
         }
     }
 

@@ -42,6 +42,16 @@ pub fn run(shell: &Shell) -> Result<()> {
         "{settings}/node_modules/.bin/eslint --config {SETTINGS}/eslint.config.js --max-warnings 0"
     );
     forward_exit_code(eslint.args(&javascript))?;
+    let typed = javascript.iter().filter(|name| {
+        shell
+            .read_file(name)
+            .is_ok_and(|text| text.starts_with("// @ts-check"))
+    });
+    let tsc = cmd!(
+        shell,
+        "{settings}/node_modules/.bin/tsc --noEmit --strict --allowJs --skipLibCheck --target es2022"
+    );
+    forward_exit_code(tsc.args(typed))?;
     let ruff = cmd!(shell, "ruff check --quiet --cache-dir target/texts/ruff");
     forward_exit_code(ruff.args(&python))?;
     let mypy = cmd!(

@@ -107,3 +107,21 @@ fn a_class_sees_that_the_promise_is_broken() {
         matches!(verdict, Verdict::Broken(story) if story.trace.as_ref().unwrap().violation.is_some())
     );
 }
+
+#[test]
+fn the_analysis_traces_the_blamed_call_however_late_it_is() {
+    let experiment = loaded(|sim| {
+        let history = sim.history();
+        let blame = crate::Blame::wrong_answer(history.calls().nth(1_200).unwrap());
+        crate::broken!("calls succeed", blame => "too slow");
+    });
+    let analysis = super::analysis::analysis(&experiment, &broken(&experiment));
+    let trace = serde_json::from_str(analysis.failed_call.as_ref().unwrap()).unwrap();
+    let selection = formats::selection::Selection::of(&trace, &analysis);
+    let wrong = &selection.callbacks[selection.blame.wrong.unwrap()];
+    assert_eq!((&wrong.answered[..], wrong.sent.len()), (&[1_200][..], 1));
+    assert_ne!(
+        trace.events[wrong.event].gap,
+        Some(crate::trace::Gap::Around)
+    );
+}

@@ -1,5 +1,6 @@
 //! The examination as a whole, on nodes that are broken in ways we know.
 
+mod analysis;
 mod budgets;
 mod charts;
 mod deadlines;
