@@ -13,11 +13,7 @@ use testkit::Tmux;
 fn a_row_leads_to_its_line_in_the_editor_in_both_modes() {
     let (course, exercise) = first_course::copy("debugger");
     course.run(&["reset", "--yes", &exercise.id]);
-    let stub = course.read(&format!(
-        "exercises/{}/{}/src/lib.rs",
-        first_course::CHAPTER,
-        exercise.id
-    ));
+    let stub = course.read(&format!("exercises/debugger/{}/src/lib.rs", exercise.id));
     let line = 1 + stub
         .lines()
         .position(|line| line.trim().starts_with("ctx.send("))

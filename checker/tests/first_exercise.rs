@@ -7,11 +7,11 @@ mod first_course;
 use std::fs;
 use std::path::Path;
 
-use first_course::CHAPTER;
+const CHAPTER: &str = "first-exercise";
 
 #[test]
 fn the_stub_fails_and_the_solution_passes() {
-    let (course, exercise) = first_course::copy("first-exercise");
+    let (course, exercise) = first_course::copy(CHAPTER);
     let id = exercise.id.as_str();
     let run = |arguments: &[&str], code: i32| {
         let target = Path::new(env!("CARGO_TARGET_TMPDIR")).parent().unwrap();

@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn symbols_get_look_alikes_and_letters_their_code() {
+    fn symbols_are_replaced_and_letters_are_escaped() {
         assert_eq!(ascii("✗ 1 → 2 ├─▶ é"), "X 1 -> 2 +-> \\u{e9}");
     }
 }

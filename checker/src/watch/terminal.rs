@@ -50,17 +50,15 @@ impl Terminal {
     pub fn draw(&mut self, lines: &[String]) -> io::Result<()> {
         // In one write, and line by line: clearing the whole screen flickers, and fills the scrollback of some terminals.
         let mut frame = Vec::new();
-        for row in 0..lines.len() as u16 {
-            queue!(frame, MoveTo(0, row), Clear(ClearType::CurrentLine))?;
-        }
-        let mut wraps = false;
-        for (line, row) in lines.iter().zip(0..) {
-            if !wraps || line.is_empty() {
-                queue!(frame, MoveTo(0, row))?;
+        let mut row = 0;
+        // Only a line that the terminal has wrapped itself is copied as one.
+        for pieces in lines.chunk_by(|line, _| line.ends_with(CONTINUED)) {
+            let next = row + pieces.len() as u16;
+            for covered in (row..next).rev() {
+                queue!(frame, MoveTo(0, covered), Clear(ClearType::CurrentLine))?;
             }
-            // Only a line that the terminal has wrapped itself is copied as one.
-            wraps = line.ends_with(CONTINUED);
-            queue!(frame, Print(line.trim_end_matches(CONTINUED)))?;
+            queue!(frame, Print(pieces.concat().replace(CONTINUED, "")))?;
+            row = next;
         }
         let mut out = io::stdout().lock();
         out.write_all(&frame)?;

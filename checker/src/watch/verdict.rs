@@ -135,7 +135,7 @@ impl<'c> Verdict<'c> {
     pub fn failure(&self) -> Option<&ScenarioResult> {
         let listed = self.failures().get(self.shown).copied();
         let inspected = self.inspection.as_ref().map(|it| &it.failure);
-        // Only the listed one knows its picture.
+        // The listed one has the picture and the final hint, if it is the same run.
         inspected
             .filter(|it| listed.is_none_or(|listed| listed.outcome != it.outcome))
             .or(listed)

@@ -14,6 +14,9 @@ const ENOUGH: usize = 10;
 const MOST: usize = 30;
 /// The number of rows reserved for explanations.
 const EXPLAINING: usize = 5;
+/// If there are too many rows, this many are shown from the beginning.
+const HEAD: usize = 8;
+
 /// The maximum number of nodes whose columns fit side by side. A partition of more nodes does not give each of them a
 /// column.
 const FEW: usize = 5;
@@ -215,7 +218,9 @@ fn most_telling(trace: &Trace, moments: &[Moment<'_>], analysis: &Analysis) -> B
         What::Disk { .. } => on_disk.contains(index),
         What::Event(..) | What::Begins(..) | What::Ends(..) => true,
     };
-    let mut chosen = BTreeSet::from_iter((0..moments.len()).rev().filter(is_listed).take(MOST));
+    let listed = || (0..moments.len()).filter(is_listed);
+    let mut chosen =
+        BTreeSet::from_iter(listed().take(HEAD).chain(listed().rev().take(MOST - HEAD)));
     let mut notes = BTreeSet::new();
     let is_new_note = |index: &usize| matches!(moments[*index].what, What::Event(TraceEventKind::Note { text }, node) if notes.insert((text, node)));
     chosen.extend(

@@ -80,7 +80,7 @@ impl Debugger {
             parts
         };
         let count = |parts: &[Part]| parts.iter().map(|part| part.2.len()).sum::<usize>();
-        let fitting = [usize::MAX, 200, 60, 30]
+        let fitting = [usize::MAX, 200, 60, 30, 22]
             .into_iter()
             .map(parts)
             .find(|parts| count(parts) <= room);

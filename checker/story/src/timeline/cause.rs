@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use formats::selection::Blame;
-use formats::trace::{Fate, Trace, TraceEventKind};
+use formats::trace::{Fate, Trace, TraceEventKind, TraceSpanKind};
 
 use super::row::keys;
 use super::steps::{Input, Step, timers, variant};
@@ -30,13 +30,14 @@ pub fn cause(trace: &Trace, steps: &[Step], blame: &Blame) -> Option<Cause> {
         steps,
         blame,
     };
-    // With a crash, a partition or a pause, a node can have good reasons to repeat, ignore or wait.
-    match trace.spans.is_empty() {
-        true => run
+    // With a crash, a partition or a pause, a node can have good reasons to ignore or wait.
+    match Vec::from_iter(trace.spans.iter().map(|span| &span.what))[..] {
+        [] => run
             .twice()
             .or_else(|| run.ignored())
             .or_else(|| run.given_up()),
-        false => run.unsynced(),
+        [TraceSpanKind::Cut { .. }] => run.twice(),
+        _ => run.unsynced(),
     }
 }
 
@@ -112,7 +113,7 @@ impl Run<'_> {
             .trace
             .messages
             .iter()
-            .filter(|it| it.fate == Fate::Lost || it.delayed.is_some());
+            .filter(|it| matches!(it.fate, Fate::Lost | Fate::Cut(_)) || it.delayed.is_some());
         let is_only_fault = hit.count() == 1;
         let mut first = BTreeMap::new();
         self.steps
@@ -129,8 +130,8 @@ impl Run<'_> {
                     .sent
                     .iter()
                     .map(|sent| self.trace.messages[*sent].fate);
-                let is_repeated =
-                    message.copy_of.is_some() || answers.any(|fate| fate == Fate::Lost);
+                let is_repeated = message.copy_of.is_some()
+                    || answers.any(|fate| matches!(fate, Fate::Lost | Fate::Cut(_)));
                 let paths = &self.steps[earlier].changes;
                 let mut changes = step
                     .changes

@@ -163,12 +163,16 @@ impl<'t> Timeline<'t> {
             Item::Callback(number) => Some(self.callbacks[number]),
             Item::Span(span) => beginning(&self.trace, &self.steps, span),
         });
+        // The row of a fault says when it ends, so the end gets its own only if there is room to spare.
+        let ends = (0..self.wrong.unwrap_or(self.recorded))
+            .filter(|step| matches!(self.steps[*step].input, Input::Fault(_)));
         let mut seen = BTreeSet::new();
         self.ranked = self
             .wrong
             .into_iter()
             .chain(cited)
             .chain(selected)
+            .chain(ends)
             .filter(|step| seen.insert(*step))
             .collect();
     }

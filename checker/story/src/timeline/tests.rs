@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use formats::trace::{Fate, Trace, TraceEventKind};
+use formats::trace::{Trace, TraceEventKind};
 
 use super::changes::changes;
 use super::*;
@@ -244,6 +244,7 @@ fn nothing_is_folded_into_a_row_above_the_restart_of_its_node() {
     let before = (0..restart).rfind(is_its).unwrap();
     let after = (restart + 1..steps.len()).find(is_its).unwrap();
     timeline.shapes[after] = timeline.shapes[before];
+    timeline.wrong = None;
     let is_folded = |chosen: &[usize]| {
         let rows = timeline.folds(&chosen.iter().copied().collect());
         rows[0].repeats.contains(&after)

@@ -90,7 +90,7 @@ fn a_call_survives_lost_messages() {
             // This is every reader's first failure, so it has simpler words than the deadline's.
             assert!(
                 sim.calls().all(|(.., answer)| answer.is_some()),
-                "Expected an answer within 1 s after the network works again; the client is still waiting."
+                "Expected an answer; the client is still waiting."
             );
         });
 }

@@ -1,17 +1,17 @@
 //! The event loop of watch mode. A single thread waits for keys, saves, signals and the grading at the same time.
 
+mod keys;
+
 use std::cell::Cell;
 use std::future::Future;
 use std::path::{Path, PathBuf};
 use std::pin::Pin;
 use std::rc::Rc;
 
-use crossterm::event::{Event as Input, KeyCode, KeyEventKind, KeyModifiers};
 use formats::analysis::Analysis;
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 
 use super::changes::Changes;
-use super::chooser::Chooser;
 use super::elsewhere::Elsewhere;
 use super::game::Game;
 use super::inspection;
@@ -314,132 +314,6 @@ impl<'c> Session<'c> {
         }
     }
 
-    fn input(&mut self, input: &Input) -> Result<Step> {
-        let key = match input {
-            Input::Key(key) if key.kind == KeyEventKind::Press => key,
-            Input::Resize(..) => {
-                self.terminal.announce_keys();
-                return self.show(self.view.clone());
-            }
-            _ => return Ok(Step::Stay),
-        };
-        // In raw mode, the terminal does not turn Ctrl-C into a signal.
-        if key.modifiers.contains(KeyModifiers::CONTROL) {
-            return match key.code {
-                KeyCode::Char('c' | 'd') => Ok(Step::Leave),
-                _ => Ok(Step::Stay),
-            };
-        }
-        if self.view == View::Verdict
-            && let Some(debugger) = self.verdict.debugger()
-        {
-            if debugger.press(key.code) {
-                return self.show(View::Verdict);
-            } else if key.code == KeyCode::Char(' ') {
-                let row = debugger.pane(size().0, usize::MAX);
-                return self.show(View::Aside(row.join("\n")));
-            }
-        }
-        let height = self.screen()?.height().cast_signed();
-        match key.code {
-            KeyCode::Char('?') if self.view != View::Aside(HELP.to_owned()) => {
-                self.show(View::Aside(HELP.to_owned()))
-            }
-            KeyCode::Char('e') => {
-                let (file, line) = self.verdict.place();
-                Ok(Step::Edit(file, line))
-            }
-            KeyCode::Char('d') if self.view == View::Verdict && self.verdict.has_story() => {
-                self.show(View::Aside(self.verdict.whole().join("\n")))
-            }
-            KeyCode::Char('c') if self.view == View::Verdict => {
-                if let Some(chart) = self.verdict.inspection.as_mut().filter(|it| it.has_chart()) {
-                    chart.wants_call = !chart.wants_call;
-                }
-                self.show(View::Verdict)
-            }
-            KeyCode::Char('q') => Ok(Step::Leave),
-            KeyCode::Char('b') if self.has_passed()? => Ok(Step::Start(Pause::Game(Game::Hunt))),
-            KeyCode::Char('s') if self.has_passed()? => {
-                Ok(Step::Start(Pause::Game(Game::Sabotage)))
-            }
-            KeyCode::Char('n') if self.view == View::Skip || self.has_passed()? => self.next(),
-            KeyCode::Char('n') => self.show(View::Skip),
-            KeyCode::Char('h') => {
-                let own = self.verdict.failure().map(|it| {
-                    commands::of_failure(it) + &commands::of_its_scenario(self.exercise, it)
-                });
-                let next = commands::open_hint(self.course, self.exercise, NEXT_HINT)?;
-                self.show(View::Aside(own.unwrap_or_default() + &next))
-            }
-            KeyCode::Char('l') => {
-                let progress = progress::read(&self.course.root)?;
-                self.show(View::List(Chooser::new(
-                    self.course,
-                    &progress,
-                    self.exercise,
-                )))
-            }
-            KeyCode::Char('i') => self.show(View::Introduction),
-            KeyCode::Char('p') => {
-                let closing =
-                    report::closing_page(self.course).filter(|_| self.view == View::Finish);
-                let page = closing
-                    .map(PathBuf::from)
-                    .or_else(|| self.exercise.page.clone());
-                Ok(Step::Start(Pause::Book(page)))
-            }
-            KeyCode::Char('y') if self.offered.is_some() => {
-                self.switch(self.offered.unwrap_or(self.exercise))
-            }
-            KeyCode::Char('f') if self.view == View::Verdict => {
-                self.verdict.turn();
-                self.analyze();
-                self.show(View::Verdict)
-            }
-            KeyCode::Char('a') if self.view == View::Verdict => {
-                match self.verdict.in_full(Detail::All) {
-                    Some(lines) => self.show(View::Aside(lines.join("\n"))),
-                    None => Ok(Step::Stay),
-                }
-            }
-            KeyCode::Char('r') => self.replay(),
-            KeyCode::Char('o') => self.open(),
-            KeyCode::Enter => match &self.view {
-                View::List(chooser) => self.switch(course::select(self.course, chooser.chosen())?),
-                _ => self.check(),
-            },
-            KeyCode::Down | KeyCode::Char('j') => self.scroll(1),
-            KeyCode::Up | KeyCode::Char('k') => self.scroll(-1),
-            KeyCode::PageDown => self.scroll(height),
-            KeyCode::PageUp => self.scroll(-height),
-            KeyCode::End => self.scroll(isize::MAX),
-            KeyCode::Home => self.scroll(isize::MIN),
-            _ if self.view == View::Verdict => Ok(Step::Stay),
-            _ => self.show(View::Verdict),
-        }
-    }
-
-    fn scroll(&mut self, by: isize) -> Result<Step> {
-        if let View::List(chooser) = &mut self.view {
-            chooser.step(by);
-            if plain::is_on() {
-                self.page = Page::new(&[chooser.chosen()], size().0);
-                return self.draw();
-            }
-            return self.show(self.view.clone());
-        }
-        let screen = self.screen()?;
-        let (width, height) = (screen.width, screen.height());
-        if self.view == View::Verdict && !std::mem::replace(&mut self.is_complete, true) {
-            self.page
-                .lines
-                .extend(Page::new(&self.verdict.rest(), width).lines);
-        }
-        self.page.scroll(by, height);
-        self.draw()
-    }
-
     /// The scenario of the failure that is shown.
     fn failed(&self) -> Option<&'c Scenario> {
         self.exercise.scenario(&self.verdict.failure()?.test)
@@ -605,13 +479,9 @@ const NO_EXERCISE: &str = "\
 this course has no exercises yet
 Add one to a chapter's `exercises` in `course.toml`.";
 
-const HELP: &str = include_str!("keys.txt");
-
 const NO_EDITOR: &str = "\
 To open this line with e, set `EDITOR` before you start the checker, as in
 `export EDITOR=code` or `export EDITOR=vim`.";
-
-const NEXT_HINT: &str = "Press h for the next hint.";
 
 const NOTHING_TO_REPLAY: &str = "\
 There is no failure to replay: nothing has failed, or grading is still running.
