@@ -472,11 +472,13 @@ fn a_key_and_a_resize_at_the_same_time_both_count() {
     scratch.answer("answer", "41");
     let mut terminal = Terminal::start(&scratch);
     terminal.wait_for(&["f next (1/2)"]);
-    for (cols, keys) in [(60, "w why?  h hint  ? help"), (80, "f next (1/2)")].repeat(5) {
+    let widths = [(60, "w why?  h hint  ? help"), (80, "f next (1/2)")].repeat(5);
+    // The end of the analysis can draw a size before its resize is noticed, so no size comes twice.
+    for ((cols, keys), rows) in widths.into_iter().zip(24..) {
         // As on a busy machine, both are waiting when the checker looks next. This key draws nothing.
         terminal.signal(Signal::STOP);
         terminal.press("x");
-        terminal.resize(cols, 24);
+        terminal.resize(cols, rows);
         terminal.signal(Signal::CONT);
         terminal.wait_for(&[keys]);
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::Time;
 use crate::analysis::Analysis;
 use crate::order::OrderBy;
-use crate::selection::{Item, Selection, listed_calls};
+use crate::selection::{Item, Selection, cited, listed_calls};
 use crate::trace::{Fate, Trace, TraceEventKind, TraceSpan, TraceSpanKind, is_check};
 
 /// The usual number of rows. A diagram has more only if the story needs them.
@@ -16,6 +16,8 @@ const MOST: usize = 30;
 const EXPLAINING: usize = 5;
 /// If there are too many rows, this many are shown from the beginning.
 const HEAD: usize = 8;
+/// If there are too many rows, only this many calls keep theirs, and those that the failure cites.
+const FEW_CALLS: usize = 6;
 
 /// The maximum number of nodes whose columns fit side by side. A partition of more nodes does not give each of them a
 /// column.
@@ -203,10 +205,10 @@ fn most_telling(trace: &Trace, moments: &[Moment<'_>], analysis: &Analysis) -> B
     if calls.is_empty() {
         calls = listed_calls(trace);
     }
-    calls.extend(&selection.blame.calls);
+
     let on_disk = last_on_disk(moments);
 
-    let is_listed = |index: &usize| match &moments[*index].what {
+    let is_listed = |calls: &BTreeSet<usize>, index: &usize| match &moments[*index].what {
         What::Event(TraceEventKind::Request { call } | TraceEventKind::Reply { call }, _) => {
             calls.contains(call)
         }
@@ -218,9 +220,25 @@ fn most_telling(trace: &Trace, moments: &[Moment<'_>], analysis: &Analysis) -> B
         What::Disk { .. } => on_disk.contains(index),
         What::Event(..) | What::Begins(..) | What::Ends(..) => true,
     };
-    let listed = || (0..moments.len()).filter(is_listed);
-    let mut chosen =
-        BTreeSet::from_iter(listed().take(HEAD).chain(listed().rev().take(MOST - HEAD)));
+    let list = |calls: BTreeSet<usize>| {
+        Vec::from_iter((0..moments.len()).filter(|index| is_listed(&calls, index)))
+    };
+    let mut listed = list(&calls | &selection.blame.calls);
+    if listed.len() > MOST {
+        // Calls must not crowd out faults.
+        listed = list(
+            calls
+                .into_iter()
+                .take(FEW_CALLS)
+                .chain(cited(trace).calls)
+                .collect(),
+        );
+    }
+    let ends = listed
+        .iter()
+        .take(HEAD)
+        .chain(listed.iter().rev().take(MOST - HEAD));
+    let mut chosen = BTreeSet::from_iter(ends.copied());
     let mut notes = BTreeSet::new();
     let is_new_note = |index: &usize| matches!(moments[*index].what, What::Event(TraceEventKind::Note { text }, node) if notes.insert((text, node)));
     chosen.extend(
