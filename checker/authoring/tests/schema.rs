@@ -125,7 +125,8 @@ fn samples() -> [Sample; 3] {
                 .replace("kind =", "continues = \"counter\"\nkind =")
                 .replacen("\ntest =", "\nformerly = [\"an_old_name\"]\ntest =", 1)
                 .replace("\ntest =", "\nstage = 1\ntest =")
-                + "\n[[mistake]]\nid = \"counts-twice\"\nhint = \"Who has answered?\"\n",
+                + "\n[[mistake]]\nid = \"counts-twice\"\nhint = \"Who has answered?\"\n"
+                + "\n[[failure]]\npromises = [\"it counts\"]\nkinds = [\"wrong-answer\"]\nhint = \"Why?\"\n",
             accepts: |source| exercise::parse(source).is_ok(),
             bound: &["stage"],
             free: &[],
