@@ -14,10 +14,11 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 /// The released commits, oldest first. `add-release` extends the list.
-pub const RELEASES: [&str; 3] = [
+pub const RELEASES: [&str; 4] = [
     "4a2e31e", // 0.1.0
     "ede3515", // 0.1.1
     "b1a9991", // 0.1.2
+    "9b7d623", // 0.1.3
 ];
 
 /// The first release whose points and hidden seeds must stay.
