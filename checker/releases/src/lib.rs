@@ -1,6 +1,7 @@
 //! What the tests of releases share: the released commits, their files, and today's programs.
 
 pub mod commands;
+pub mod decisions;
 pub mod source;
 pub mod term;
 pub mod values;

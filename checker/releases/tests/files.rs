@@ -8,6 +8,7 @@ use checker::progress::{self, Day};
 use checker::quiz::schedule::{Standing, standing};
 use course::book::expand::Expansion;
 use course::model::Course;
+use course::recordings::debrief::Comparison;
 use course::source::Source;
 use course::{hunt, quiz};
 use releases::{RELEASES, fixture, keeps, released, root, today};
@@ -110,8 +111,8 @@ fn plans_and_records_open_whole() {
 }
 
 #[test]
-fn traces_mistakes_and_hunts_open_whole() {
-    let mut opened = [0; 3];
+fn traces_mistakes_hunts_and_costs_open_whole() {
+    let mut opened = [0; 4];
     for release in RELEASES {
         let (_folder, course) = released(release);
         let traces = releases::files(release, "book/traces");
@@ -132,6 +133,12 @@ fn traces_mistakes_and_hunts_open_whole() {
                 let read = hunt::read(&course.root, exercise).unwrap();
                 assert_whole(read, &json(&stored)["cases"], &exercise.id);
                 opened[2] += 1;
+            }
+            if let Ok(stored) = stored("debrief.json") {
+                let experiments = course::manifest::read_experiments(exercise);
+                let read = Comparison::read(&course.root, exercise, &experiments).unwrap();
+                assert_whole(read, &json(&stored), &exercise.id);
+                opened[3] += 1;
             }
         }
     }

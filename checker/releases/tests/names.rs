@@ -61,6 +61,18 @@ fn every_list_of_releases_has_the_same_versions() {
     }
 }
 
+#[test]
+fn the_table_of_exceptions_is_closed() {
+    let rows = |page: String| {
+        let rows = page.lines().filter(|line| line.starts_with("| 0."));
+        // The table of versions has only two columns.
+        rows.filter(|row| row.matches('|').count() > 3).count()
+    };
+    let page = "docs/compatibility.md";
+    let now = std::fs::read_to_string(releases::root().join(page)).unwrap();
+    assert_eq!(rows(now), rows(releases::show("9b7d623", page)));
+}
+
 /// `sessions.rs` sees the program return the others.
 #[test]
 fn no_verdict_keeps_its_exit_code() {

@@ -8,7 +8,8 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use releases::{
-    ALL_FIXTURES_SINCE, GRADING_SINCE, RELEASES, fixture, program, root, show, since, term,
+    ALL_FIXTURES_SINCE, GRADING_SINCE, RELEASES, decisions, fixture, program, root, show, since,
+    term,
 };
 use serde_json::Value;
 use toml_edit::{Array, DocumentMut, value};
@@ -296,6 +297,23 @@ fn the_results_of_a_term_give_the_same_reports() {
             release,
             "term/gradescope/ada.json",
         );
+    }
+}
+
+#[test]
+fn an_owners_table_and_decisions_give_the_same_grades() {
+    for release in since(decisions::SINCE) {
+        let folder = tempfile::tempdir().unwrap();
+        let class = decisions::Class::new(|| program("class"), release, folder.path()).unwrap();
+        let grades = folder.path().join("grades");
+        for name in decisions::FILES {
+            fs::copy(fixture(release, "decided").join(name), grades.join(name)).unwrap();
+        }
+        class.grade(&[]).unwrap();
+        for name in ["grades.csv", "decisions.csv"] {
+            let then = stored(release, &format!("decided/{name}"));
+            assert_eq!(text(grades.join(name)), then);
+        }
     }
 }
 

@@ -7,7 +7,8 @@ use std::process::{Command, Stdio};
 
 use releases::source::library_options;
 use releases::{
-    ALL_FIXTURES_SINCE, RELEASES, commands, fixture, program_in, root, run, term, values, write,
+    ALL_FIXTURES_SINCE, RELEASES, commands, decisions, fixture, program_in, root, run, term,
+    values, write,
 };
 use runner::cargo::tool;
 use tempfile::TempDir;
@@ -46,12 +47,11 @@ pub fn write_all(clone: &Path, commit: &str) -> Result {
     if clone.join("checker/live").exists() {
         release.live()?;
     }
-    if git(
-        &root(),
-        &["merge-base", "--is-ancestor", ALL_FIXTURES_SINCE, commit],
-    )
-    .is_ok()
-    {
+    let is_since = |first| git(&root(), &["merge-base", "--is-ancestor", first, commit]).is_ok();
+    if is_since(decisions::SINCE) {
+        release.decisions()?;
+    }
+    if is_since(ALL_FIXTURES_SINCE) {
         release.values()?;
         release.term()?;
         release.export()?;
@@ -231,6 +231,18 @@ impl Release<'_> {
             self.keep_file(
                 &format!("term/work/{}", entry.file_name().display()),
                 &entry.path(),
+            )?;
+        }
+        Ok(())
+    }
+
+    fn decisions(&self) -> Result {
+        let folder = self.scratch.path().join("decided");
+        decisions::Class::new(|| self.checker(""), self.commit, &folder)?.decide()?;
+        for name in decisions::FILES.into_iter().chain(["grades.csv"]) {
+            self.keep_file(
+                &format!("decided/{name}"),
+                &folder.join("grades").join(name),
             )?;
         }
         Ok(())
