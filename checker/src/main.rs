@@ -1,5 +1,7 @@
 //! `cargo checker`: watches the current exercise, or runs one of the commands that `--help` lists.
 
+mod lints_table;
+
 use std::io;
 use std::process::ExitCode;
 
@@ -17,6 +19,10 @@ use course::exit::Exit;
 
 fn main() -> ExitCode {
     let (Cli { color, command }, name) = cli::parse();
+    // `update` must see the files as they were. It then starts the new checker, which gets here.
+    if !matches!(command, Some(Command::Update(_))) {
+        lints_table::add_where_missing();
+    }
     program::run(color, |color| match name {
         Some(name) => go_to(name, color),
         None => carry_out(command, color),

@@ -75,13 +75,20 @@ impl Inherited {
     }
 }
 
-const DEPENDENCIES: &str = "[dependencies]\nserde.workspace = true\nsimulator.workspace = true\n";
+/// The empty table tells cargo that the package does not want the workspace's lints. Without it, cargo warns.
+const DEPENDENCIES_AND_LINTS: &str = "\
+[dependencies]
+serde.workspace = true
+simulator.workspace = true
+
+[lints]
+";
 
 /// The manifest of the exercise.
 pub fn exercise(names: &Names, inherited: &Inherited) -> String {
     let title = names.title.replace(['"', '\\'], "");
     let package = inherited.package(names.exercise, Some(&title));
-    format!("{package}\n[[test]]\nname = \"grade\"\n\n{DEPENDENCIES}")
+    format!("{package}\n[[test]]\nname = \"grade\"\n\n{DEPENDENCIES_AND_LINTS}")
 }
 
 /// The manifest of the solution, which is graded by the exercise's suite.
@@ -93,6 +100,6 @@ pub fn solution(names: &Names, inherited: &Inherited) -> String {
     let library = exercise.replace('-', "_");
     format!(
         "{package}\n[lib]\nname = \"{library}\"\ntest = false\ndoctest = false\n\n[[test]]\nname = \"grade\"\n\
-         path = \"../../../exercises/{chapter}/{exercise}/tests/grade.rs\"\n\n{DEPENDENCIES}"
+         path = \"../../../exercises/{chapter}/{exercise}/tests/grade.rs\"\n\n{DEPENDENCIES_AND_LINTS}"
     )
 }
