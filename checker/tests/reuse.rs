@@ -3,6 +3,8 @@
 
 use std::fs::{self, File};
 use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::time::SystemTime;
 
 use testkit::Scratch;
@@ -11,12 +13,12 @@ const PASSED: i32 = 0;
 const BROKEN: i32 = 1;
 const EXERCISE: &str = "exercises/basics/answer";
 
-/// A course that logs which programs start. The reader's answer comes from a module.
-struct Observed(Scratch);
+/// A course that logs which programs start. The reader's answer comes from a module. The path replaces the checker.
+struct Observed(Scratch, Option<PathBuf>);
 
 impl Observed {
     fn new() -> Observed {
-        let course = Observed(Scratch::new(60));
+        let course = Observed(Scratch::new(60), None);
         let log = course.0.root().join("log");
         let script = format!(
             "#!/bin/sh\necho cargo >> {log:?}\nexec {:?} \"$@\"\n",
@@ -77,6 +79,9 @@ impl Observed {
         let before = changed();
         while changed() == before {}
         let mut command = self.0.checker(&["run", "answer"]);
+        if let Some(program) = &self.1 {
+            command = with_program(&command, program);
+        }
         command
             .args(options)
             .env("CARGO", self.0.root().join("cargo"));
@@ -103,6 +108,19 @@ impl Observed {
     }
 }
 
+fn with_program(original: &Command, program: &Path) -> Command {
+    let mut command = Command::new(program);
+    command.args(original.get_args());
+    command.current_dir(original.get_current_dir().unwrap());
+    for (name, value) in original.get_envs() {
+        match value {
+            Some(value) => command.env(name, value),
+            None => command.env_remove(name),
+        };
+    }
+    command
+}
+
 #[test]
 fn a_changed_module_or_suite_is_compiled_without_cargo() {
     let course = Observed::new();
@@ -117,6 +135,26 @@ fn a_changed_module_or_suite_is_compiled_without_cargo() {
     assert!(plan.exists());
     course.replace("tests/grade.rs", ", 42)", ", 41)");
     course.expect(PASSED, "suite");
+}
+
+/// On macOS, cargo replaces the checker with a copy before every command.
+#[test]
+#[ignore = "slow: builds a course"]
+fn a_copy_of_the_checker_reuses_a_verdict_and_another_checker_does_not() {
+    let mut course = Observed::new();
+    let folder = tempfile::tempdir().unwrap();
+    let copy = folder.path().join("checker");
+    course.1 = Some(copy.clone());
+    // Both have the same size, and each time the same date.
+    for (ending, started) in [("a", "cargo suite"), ("a", ""), ("b", "cargo suite")] {
+        let _ = fs::remove_file(&copy);
+        // If this process wrote the file, another test's child could inherit it, and it would be too busy to start.
+        let script = r#"cp "$0" "$1" && printf "$2" >>"$1" && touch -t 202601010000 "$1""#;
+        let mut shell = Command::new("sh");
+        shell.args(["-c", script, env!("CARGO_BIN_EXE_checker")]);
+        assert!(shell.arg(&copy).arg(ending).status().unwrap().success());
+        course.expect(PASSED, started);
+    }
 }
 
 #[test]

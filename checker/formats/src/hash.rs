@@ -1,6 +1,6 @@
 //! The 64-bit FNV-1a hash. Stored files contain its values, and the standard library's hasher can change with the compiler.
 
-use std::hash::Hasher;
+use std::hash::{DefaultHasher, Hasher};
 
 /// An FNV-1a hash in progress. For a value that is stored, use only [`Hasher::write`]: what `Hash` writes can differ between machines.
 #[derive(Clone, Copy, Debug)]
@@ -27,6 +27,14 @@ impl Hasher for Fnv {
 /// The hash of `bytes`.
 pub fn fnv(bytes: &[u8]) -> u64 {
     let mut hasher = Fnv::default();
+    hasher.write(bytes);
+    hasher.finish()
+}
+
+/// A faster hash for megabytes, which must not be stored for another program. It is here because this package is optimized.
+#[inline(never)]
+pub fn unstable(bytes: &[u8]) -> u64 {
+    let mut hasher = DefaultHasher::new();
     hasher.write(bytes);
     hasher.finish()
 }

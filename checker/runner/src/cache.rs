@@ -1,14 +1,15 @@
 //! Results that are kept between commands, each with a key that covers all that it was computed from.
 //!
-//! An entry that is missing, damaged or cannot be written only costs time. Every key covers this program's own file, so no
-//! other version reads an entry, and entries need no format number.
+//! An entry that is missing, damaged or cannot be written only costs time. Every checksum covers this program's own bytes, so
+//! no other version reads an entry, and entries need no format number.
 
 use std::hash::{Hash, Hasher};
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 use std::time::SystemTime;
 use std::{env, fs};
 
-use formats::hash::{Fnv, fnv};
+use formats::hash::{self, Fnv, fnv};
 use walkdir::WalkDir;
 
 use crate::files;
@@ -30,12 +31,10 @@ pub struct Key {
 
 impl Default for Key {
     fn default() -> Key {
-        let mut key = Key {
+        Key {
             hasher: Fnv::default(),
             latest_change: SystemTime::UNIX_EPOCH,
-        };
-        key.file(&env::current_exe().unwrap_or_default());
-        key
+        }
     }
 }
 
@@ -123,13 +122,15 @@ impl Entry {
     pub fn read(&self, key: &Key) -> Option<String> {
         let stored = fs::read_to_string(&self.0).ok()?;
         let (first, text) = stored.split_once('\n')?;
-        (first == checksum(key, text)).then(|| text.to_owned())
+        (first == self.checksum(key, text)?).then(|| text.to_owned())
     }
 
     /// Replaces its text.
     pub fn write(&self, key: &Key, text: &str) {
         self.create_folder();
-        let _ = files::swap(&self.0, &format!("{}\n{text}", checksum(key, text)));
+        if let Some(checksum) = self.checksum(key, text) {
+            let _ = files::swap(&self.0, &format!("{checksum}\n{text}"));
+        }
     }
 
     /// Its text for this key, which is computed and written if necessary.
@@ -156,8 +157,32 @@ impl Entry {
     fn create_folder(&self) {
         let _ = self.0.parent().map(fs::create_dir_all);
     }
+
+    /// `None` if this program cannot read its own file.
+    fn checksum(&self, key: &Key, text: &str) -> Option<String> {
+        static PROGRAM: OnceLock<Option<String>> = OnceLock::new();
+        let program = PROGRAM.get_or_init(|| {
+            let program = env::current_exe().ok()?;
+            hash_of_program(&program, self.0.parent()?)
+        });
+        let mut key = key.clone();
+        key.text(program.as_ref()?).text(text);
+        Some(format!("{:016x}", key.value()))
+    }
 }
 
-fn checksum(key: &Key, text: &str) -> String {
-    format!("{:016x}", key.clone().text(text).value())
+/// Identifies a program by its bytes, because on macOS, `cargo run` replaces it with a new copy each time. The hash is
+/// remembered in `folder` for as long as the file stays the same.
+fn hash_of_program(program: &Path, folder: &Path) -> Option<String> {
+    let memo = folder.join(program.file_name()?).with_extension("program");
+    let stamp = format!("{:016x} ", Key::default().file(program).value());
+    let remembered = fs::read_to_string(&memo).unwrap_or_default();
+    if let Some(hash) = remembered.strip_prefix(&stamp) {
+        return Some(hash.to_owned());
+    }
+
+    let hash = format!("{:016x}", hash::unstable(&fs::read(program).ok()?));
+    let _ = fs::create_dir_all(folder);
+    let _ = files::swap(&memo, &format!("{stamp}{hash}"));
+    Some(hash)
 }
