@@ -12,9 +12,7 @@
 use std::fs;
 use std::io;
 #[cfg(unix)]
-use std::os::unix::fs::symlink;
-#[cfg(windows)]
-use std::os::windows::fs::symlink_dir as symlink;
+use std::os::unix::fs::symlink as link_to_folder;
 use std::path::{Path, PathBuf};
 
 use course::diagnostics::problem::{Code, Problem};
@@ -22,6 +20,9 @@ use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 use course::rust_source::modules::{self, relative};
+// Unlike a symbolic link, a junction needs no privilege.
+#[cfg(windows)]
+use junction::create as link_to_folder;
 use toml_edit::{Array, DocumentMut, Item, Table, TableLike, value};
 use walkdir::WalkDir;
 
@@ -195,13 +196,15 @@ impl Workspace {
         // Link the topmost folder, because one library can lie in another, as the simulator does in the checker.
         let top = place.iter().next().filter(|top| *top != "packages")?;
         let (link, original) = (self.root.join(top), root.join(top));
-        if fs::read_link(&link).ok().as_ref() != Some(&original) {
+        let is_linked = || link.canonicalize().is_ok_and(|target| target == original);
+        if !is_linked() {
             fs::create_dir_all(&self.root).ok()?;
             // This follows no links.
             let _ = fs::remove_dir_all(&link);
-            symlink(&original, &link).ok()?;
+            link_to_folder(&original, &link).ok()?;
         }
-        Some(self.root.join(place))
+        // Under Wine, making a link can report success and do nothing.
+        is_linked().then(|| self.root.join(place))
     }
 
     /// Waits until no other process has locked the workspace, and locks it until the file is dropped.

@@ -65,7 +65,7 @@ impl Editor {
     }
 
     fn run(&self, arguments: &[OsString], advice: &str) -> Result<()> {
-        let error = match self.in_shell().args(arguments).status() {
+        let error = match self.in_shell(arguments).status() {
             Ok(status) if status.success() => return Ok(()),
             Ok(status) => io::Error::other(status.to_string()),
             Err(error) => error,
@@ -74,12 +74,33 @@ impl Editor {
     }
 
     /// By convention, these variables hold a shell command, which can have arguments and quotes.
-    fn in_shell(&self) -> Command {
-        let mut shell = Command::new(if cfg!(windows) { "cmd" } else { "sh" });
-        match cfg!(windows) {
-            true => shell.arg("/C").args(self.0.split_whitespace()),
-            false => shell.args(["-c", &format!("{} \"$@\"", self.0), "sh"]),
+    #[cfg(not(windows))]
+    fn in_shell(&self, arguments: &[OsString]) -> Command {
+        let mut shell = Command::new("sh");
+        shell.args(["-c", &format!("{} \"$@\"", self.0), "sh"]);
+        shell.args(arguments);
+        shell
+    }
+
+    /// cmd does not understand the way in which Rust escapes quotes, so it gets the line as a user would type it. With `/S`,
+    /// it removes only the outermost quotes.
+    #[cfg(windows)]
+    fn in_shell(&self, arguments: &[OsString]) -> Command {
+        use std::os::windows::process::CommandExt;
+
+        // PowerShell's quotes are not part of the value, so a path with spaces often has none.
+        let mut line = if Path::new(&self.0).is_file() {
+            OsString::from(format!("\"\"{}\"", self.0))
+        } else {
+            OsString::from(format!("\"{}", self.0))
         };
+        for argument in arguments {
+            line.extend([" \"".as_ref(), argument.as_os_str(), "\"".as_ref()]);
+        }
+        line.push("\"");
+
+        let mut shell = Command::new("cmd");
+        shell.args(["/S", "/C"]).raw_arg(line);
         shell
     }
 }

@@ -86,7 +86,7 @@ pub(crate) async fn call_with_warnings(
             said.push_str(line);
             said.push('\n');
         }),
-        group.wait(),
+        group.wait_for_build(),
     );
     output.succeeded = status.map_err(cannot_start)?.success();
     output.said = said;

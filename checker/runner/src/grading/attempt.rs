@@ -145,7 +145,7 @@ pub async fn attempt(
 
     let begun = Instant::now();
     let mut last_progress = begun;
-    let mut used = cpu_time::used(process(&group));
+    let mut used = cpu_time::used(group.id());
     let mut is_starting = matches!(call.settings.launch, Launch::Test);
     let mut sleep = Sleep::start();
     let mut reported = Reached::default();
@@ -171,7 +171,7 @@ pub async fn attempt(
                 if record.read_on()? {
                     is_starting = false;
                     last_progress = Instant::now();
-                    used = cpu_time::used(process(&group));
+                    used = cpu_time::used(group.id());
                 }
                 if last_progress.elapsed() >= PERMIT_TIMEOUT {
                     *permit = None;
@@ -185,13 +185,13 @@ pub async fn attempt(
                 }
                 let silence = last_progress.elapsed();
                 if silence >= call.settings.patience && (!is_starting || silence >= START_TIMEOUT) {
-                    let now = cpu_time::used(process(&group));
+                    let now = cpu_time::used(group.id());
                     let meanwhile = now.zip(used).map(|(now, used)| now.saturating_sub(used));
                     if cpu_time::is_timed_out(silence, meanwhile, call.settings.patience, call.settings.idle) {
                         break End::Silent;
                     }
                 }
-                if let Some(limit) = call.settings.sleep && sleep.total(process(&group)) > limit {
+                if let Some(limit) = call.settings.sleep && sleep.total(group.id()) > limit {
                     break End::Overslept(limit);
                 }
                 // Silence has its own limit, in processor time, which can take much longer on a busy machine.
@@ -356,18 +356,6 @@ fn limit_memory(group: &Group, memory: u64) {
 /// Other systems cannot limit another process, so the suite's own allocator is the only limit.
 #[cfg(not(target_os = "linux"))]
 fn limit_memory(_group: &Group, _memory: u64) {}
-
-/// The process whose processor time can be looked up.
-#[cfg(target_os = "linux")]
-fn process(group: &Group) -> Option<u32> {
-    group.id()
-}
-
-/// Other systems do not support this.
-#[cfg(not(target_os = "linux"))]
-fn process(_group: &Group) -> Option<u32> {
-    None
-}
 
 /// Reads some bytes. At the end of the stream it never returns, so that `select!` continues with the other branches.
 async fn read(from: &mut Option<impl AsyncRead + Unpin>, buffer: &mut [u8]) -> usize {

@@ -19,8 +19,70 @@ pub fn used(id: Option<u32>) -> Option<Duration> {
     Some(Duration::from_millis(milliseconds))
 }
 
+/// The processor time that the process `id` has used, if the system provides it.
+#[cfg(windows)]
+pub fn used(id: Option<u32>) -> Option<Duration> {
+    use std::os::windows::io::{AsRawHandle, HandleOrNull, OwnedHandle};
+
+    use windows_sys::Win32::Foundation::FILETIME;
+    use windows_sys::Win32::System::Threading::{
+        GetProcessTimes, OpenProcess, PROCESS_QUERY_LIMITED_INFORMATION,
+    };
+
+    // SAFETY: the call returns null, or a new handle that nothing else owns.
+    let process = unsafe {
+        HandleOrNull::from_raw_handle(OpenProcess(PROCESS_QUERY_LIMITED_INFORMATION, 0, id?))
+    };
+    let process = OwnedHandle::try_from(process).ok()?;
+
+    let mut times = [FILETIME::default(); 4];
+    let [created, exited, system, own] = &mut times;
+    // SAFETY: the handle is open, and the pointers are valid for the call.
+    let succeeded =
+        unsafe { GetProcessTimes(process.as_raw_handle(), created, exited, system, own) } != 0;
+
+    // A tick is 100 nanoseconds.
+    let ticks =
+        |time: &FILETIME| u64::from(time.dwHighDateTime) << 32 | u64::from(time.dwLowDateTime);
+    succeeded.then(|| Duration::from_nanos((ticks(own) + ticks(system)) * 100))
+}
+
+/// The processor time that the process `id` has used, if the system provides it.
+#[cfg(target_os = "macos")]
+pub fn used(id: Option<u32>) -> Option<Duration> {
+    // The declaration in `libc` is deprecated.
+    unsafe extern "C" {
+        fn mach_timebase_info(ratio: &mut [u32; 2]) -> i32;
+    }
+
+    let id = i32::try_from(id?).ok()?;
+    let mut task = std::mem::MaybeUninit::<libc::proc_taskinfo>::uninit();
+    let size = size_of::<libc::proc_taskinfo>() as i32;
+    // SAFETY: the buffer has that size, and is read only if the call has filled it.
+    let task = unsafe {
+        let filled = libc::proc_pidinfo(
+            id,
+            libc::PROC_PIDTASKINFO,
+            0,
+            task.as_mut_ptr().cast(),
+            size,
+        );
+        (filled == size).then(|| task.assume_init())?
+    };
+
+    // The times are in ticks, which are nanoseconds only on Intel processors.
+    let mut ratio = [0; 2];
+    // SAFETY: the function writes two 32-bit numbers. If it fails, the denominator stays 0.
+    unsafe { mach_timebase_info(&mut ratio) };
+    let [numerator, denominator] = ratio.map(u64::from);
+    let ticks = task.pti_total_user + task.pti_total_system;
+    (ticks * numerator)
+        .checked_div(denominator)
+        .map(Duration::from_nanos)
+}
+
 /// On other systems, only wall time is available.
-#[cfg(not(target_os = "linux"))]
+#[cfg(not(any(target_os = "linux", target_os = "macos", windows)))]
 pub fn used(_id: Option<u32>) -> Option<Duration> {
     None
 }
@@ -58,7 +120,7 @@ mod tests {
         assert!(is_timed_out(3 * second, None, patience, 4));
     }
 
-    #[cfg(target_os = "linux")]
+    #[cfg(any(target_os = "linux", target_os = "macos", windows))]
     #[test]
     fn the_system_tells_how_much_was_used() {
         let before = used(Some(std::process::id())).unwrap();

@@ -55,7 +55,6 @@ impl Group {
     }
 
     /// The child's process id, while it runs.
-    #[cfg(unix)]
     pub fn id(&self) -> Option<u32> {
         self.child.id()
     }
@@ -71,6 +70,17 @@ impl Group {
         self.kill();
         self.ended = true;
         Ok(status)
+    }
+
+    /// Like [`Group::wait`], for a compiler. On Windows, it spares what a finished build leaves running: Microsoft's linker
+    /// starts `mspdbsrv.exe`, which the linkers of other programs, such as an editor, may be using.
+    pub(crate) async fn wait_for_build(&mut self) -> io::Result<ExitStatus> {
+        if cfg!(windows) {
+            let status = self.child.wait().await?;
+            self.ended = true;
+            return Ok(status);
+        }
+        self.wait().await
     }
 
     /// Kills the child and its descendants immediately. Does nothing if they have already exited.
@@ -152,8 +162,13 @@ mod system {
             Ok((Child(child), pipes))
         }
 
+        pub fn id(&self) -> Option<u32> {
+            self.0.id()
+        }
+
+        /// Waits for the process itself. The job's own `wait` can also wait for its descendants.
         pub async fn wait(&mut self) -> io::Result<ExitStatus> {
-            self.0.wait().await
+            self.0.inner_mut().wait().await
         }
 
         pub fn kill_all(&mut self) {

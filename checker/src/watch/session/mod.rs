@@ -510,6 +510,12 @@ const NO_EXERCISE: &str = "\
 this course has no exercises yet
 Add one to a chapter's `exercises` in `course.toml`.";
 
+#[cfg(windows)]
+const NO_EDITOR: &str = "\
+To open this line with e, set `EDITOR` before you start the checker:
+`$env:EDITOR = \"code\"` in PowerShell, or `set EDITOR=code` in cmd.";
+
+#[cfg(not(windows))]
 const NO_EDITOR: &str = "\
 To open this line with e, set `EDITOR` before you start the checker, as in
 `export EDITOR=code` or `export EDITOR=vim`.";
