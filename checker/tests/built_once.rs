@@ -79,10 +79,10 @@ impl<'p> Built<'p> {
 
 const ENABLE: &str = "enable them in checker/Cargo.toml, too";
 
-/// The rooms that must reuse the checker's packages. `live` does not run on Windows. There, `class` needs more of `syn` 2 and
+/// The rooms that must reuse the checker's packages. On Windows, `class` needs more of `syn` 2 and
 /// `windows-sys`, and only `submit` would gain if every reader waited for that. No room builds the checker's program.
 fn rooms(is_windows: bool) -> impl Iterator<Item = &'static str> {
-    let shares = move |room: &&str| !(is_windows && matches!(*room, "class" | "live"));
+    let shares = move |room: &&str| !(is_windows && *room == "class");
     ROOMS.into_iter().filter(shares)
 }
 

@@ -3,27 +3,24 @@
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::hash::{BuildHasher, RandomState};
-use std::os::fd::OwnedFd;
-use std::os::unix::net::UnixStream;
-use std::os::unix::process::{CommandExt, ExitStatusExt};
+use std::io::PipeWriter;
 use std::path::PathBuf;
 use std::process::{Child, Command};
 use std::sync::mpsc::{Receiver, TryRecvError, channel};
 use std::{env, io, thread};
 
 use course::error::{Error, Result};
-use rustix::process::{Pid, Signal, kill_process};
 use simulator::NodeId;
 
 use crate::clock::Clock;
 use crate::control::{self, Order, Report, SETUP_VARIABLE, Setup, Stop};
-use crate::{Job, NODES, Ports};
+use crate::{Job, NODES, Ports, system};
 
 /// The ports and the folder of a run. The folder is named after the ports, so no other run uses it.
 pub struct Site {
     pub ports: Ports,
     pub folder: PathBuf,
-    /// A link to this program, so that a node restarts with the same code even if the reader has built another by then.
+    /// A duplicate of this program, so that a node restarts with the same code even if the reader has built another by then.
     program: PathBuf,
 }
 
@@ -31,12 +28,11 @@ impl Site {
     pub fn new(job: Job, usual_port: u16) -> Result<Site> {
         let ports = Ports::take(job.args.port, usual_port)?;
         let folder = job.course.root.join(format!("target/live/{}", ports.first));
-        let program = folder.with_extension("node");
+        let program = folder.with_extension(format!("node{}", env::consts::EXE_SUFFIX));
         let link = || {
             fs::create_dir_all(&folder)?;
             let _ = fs::remove_file(&program);
-            let own = env::current_exe()?;
-            fs::hard_link(&own, &program).or_else(|_| fs::copy(&own, &program).map(drop))
+            system::duplicate_program(&env::current_exe()?, &program)
         };
         link().map_err(cannot_write)?;
         Ok(Site {
@@ -76,7 +72,7 @@ pub enum Event {
 /// A node's process. Dropping it is `kill -9`.
 struct Process {
     child: Child,
-    orders: UnixStream,
+    orders: PipeWriter,
     reports: Receiver<Report>,
     state: State,
     leads: Option<u64>,
@@ -140,14 +136,14 @@ impl<'a> Cluster<'a> {
             .create(true)
             .append(true)
             .open(control::file(&setup.folder, id, "output"))?;
-        let (orders, theirs) = UnixStream::pair()?;
-        let mut lines = control::read_lines(orders.try_clone()?);
-        let child = Command::new(&self.site.program)
+        let (their_orders, orders) = io::pipe()?;
+        let (reports, their_reports) = io::pipe()?;
+        let mut lines = control::read_lines(reports);
+        let child = system::detach_from_terminal(&mut Command::new(&self.site.program))
             .env(SETUP_VARIABLE, serde_json::to_string(&setup)?)
-            .stdin(OwnedFd::from(theirs))
-            .stdout(output.try_clone()?)
+            .stdin(their_orders)
+            .stdout(their_reports)
             .stderr(output)
-            .process_group(0)
             .spawn()?;
         let (sender, reports) = channel();
         thread::spawn(move || lines.try_for_each(|report| sender.send(report)));
@@ -169,14 +165,14 @@ impl<'a> Cluster<'a> {
         let Some(process) = &mut self.processes[node.index()] else {
             return;
         };
-        let (signal, state) = match (process.state, is_paused) {
-            (State::Up, true) => (Signal::STOP, State::Paused),
-            (State::Paused, false) => (Signal::CONT, State::Up),
+        process.state = match (process.state, is_paused) {
+            (State::Up, true) => State::Paused,
+            (State::Paused, false) => State::Up,
             _ => return,
         };
-        // If the process has died, its next event says so.
-        let _ = kill_process(Pid::from_child(&process.child), signal);
-        process.state = state;
+        if !system::set_suspended(&process.child, is_paused) {
+            self.order(node, &Order::Paused(is_paused));
+        }
     }
 
     /// Cuts the links between `node` and `others`.
@@ -275,14 +271,14 @@ impl Process {
                 Err(TryRecvError::Empty) => return None,
                 Err(TryRecvError::Disconnected) => {
                     let status = self.child.try_wait().ok()??;
-                    return Some(match status.signal() {
-                        Some(libc::SIGKILL | libc::SIGTERM) => Event::Killed,
-                        _ => Event::Stopped(Stop::system(
-                            "keep the node running",
-                            status,
-                            "See what it printed, in `target/live`.",
-                        )),
-                    });
+                    if system::was_killed(status) {
+                        return Some(Event::Killed);
+                    }
+                    return Some(Event::Stopped(Stop::system(
+                        "keep the node running",
+                        status,
+                        "See what it printed, in `target/live`.",
+                    )));
                 }
             }
         }

@@ -8,8 +8,6 @@ use std::thread;
 use checker::watch::{self, terminal::Terminal};
 use course::error::{Error, Result};
 use course::exit::Exit;
-use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
-use signal_hook::iterator::Signals;
 use simulator::{NodeId, ms};
 
 use crate::cluster::{Cluster, Event, Site, State};
@@ -17,7 +15,7 @@ use crate::contract::is_repeatable;
 use crate::control::{Order, Stop};
 use crate::dashboard::{self, Dashboard};
 use crate::net::proxy;
-use crate::{Contract, Job, Kill, NODES};
+use crate::{Contract, Job, Kill, NODES, system};
 
 const USUAL_PORT: u16 = 7001;
 const CTRL_C: u8 = 3;
@@ -87,8 +85,11 @@ fn attend(site: &Site, dashboard: Dashboard, kills: [Kill; 3]) -> Result<Exit> {
 /// The reader's keys. The end of the input and a request to terminate count as `q`.
 fn keys() -> io::Result<Receiver<u8>> {
     let (typed, keys) = channel();
-    let (signaled, mut signals) = (typed.clone(), Signals::new([SIGHUP, SIGINT, SIGTERM])?);
-    thread::spawn(move || signals.forever().try_for_each(|_| signaled.send(b'q')));
+    let signaled = typed.clone();
+    system::on_termination(move || {
+        // If the run has already ended, there is nothing to quit.
+        let _ = signaled.send(b'q');
+    })?;
     thread::spawn(move || {
         let bytes = io::stdin().lock().bytes().map_while(io::Result::ok);
         bytes.chain([b'q']).try_for_each(|key| typed.send(key))

@@ -1,5 +1,5 @@
-//! What the supervisor and a node tell each other: lines of JSON, on a socket that is the node's standard input. Standard
-//! output stays free for the learner's `println!`.
+//! What the supervisor and a node tell each other: lines of JSON, on the node's standard input and output. The node
+//! redirects the learner's `println!` to its standard error.
 
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::path::{Path, PathBuf};
@@ -35,6 +35,8 @@ pub enum Order {
     /// Die in the next sync, before anything of it is on the disk. A signal would hardly ever hit that moment, and the
     /// kernel finishes the write of a killed process, which it does not in a power cut.
     DieInSync,
+    /// Stop before the next callback, or continue. This is for systems that cannot suspend a process.
+    Paused(bool),
 }
 
 /// From a node to the supervisor.

@@ -2,7 +2,6 @@
 //!
 //! An exercise implements [`Contract`] in its `live.rs`, and a generated program calls [`main`] with it. That program is the
 //! supervisor, and starts itself once more for each node.
-#![cfg(unix)]
 
 mod clock;
 mod cluster;
@@ -16,6 +15,7 @@ mod ports;
 mod recording;
 pub mod resp;
 mod storm;
+mod system;
 mod wire;
 
 use std::env;

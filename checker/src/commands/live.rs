@@ -17,9 +17,6 @@ pub const LIVE_FILE: &str = "live.rs";
 /// If the exercise does not exist or cannot run live, or if the course does not build.
 pub fn live(course: &Course, args: &LiveArgs, color: Color) -> Result<Exit> {
     let exercise = course::select(course, &args.exercise)?;
-    if cfg!(not(unix)) {
-        return Err(Error::Usage(NEEDS_UNIX.to_owned()));
-    }
     let contract = exercise.folder.join(LIVE_FILE);
     if !contract.exists() {
         return Err(Error::Usage(not_live(course, exercise)));
@@ -59,7 +56,3 @@ fn main() -> std::process::ExitCode {
     live::main::<contract::Live>()
 }
 ";
-
-const NEEDS_UNIX: &str = "\
-`live` needs Unix signals to kill and pause nodes
-On Windows, run it in WSL.";

@@ -13,6 +13,7 @@ use super::decoder::{Decoder, Frame};
 use super::session::{About, Session, Step};
 use super::{Command, MESSAGE, is_internal};
 use crate::Reply;
+use crate::system::SHORT_READ_DRAINS;
 
 /// When this many bytes wait for a peer, messages to it are lost.
 const PEER_BACKLOG: usize = 1 << 20;
@@ -96,7 +97,10 @@ impl Connection {
     }
 
     pub fn notice(&mut self, event: &Event) {
-        self.is_readable = !self.has_ended;
+        // On Windows, a read that would block causes another event for writing, so that alone must not cause a read.
+        if event.is_readable() || event.is_read_closed() || event.is_error() {
+            self.is_readable = !self.has_ended;
+        }
         self.is_ending |= event.is_read_closed();
     }
 
@@ -122,8 +126,10 @@ impl Connection {
         if self.can_read(turn.reads_ahead) {
             let count = unless_blocked(self.stream.read(turn.buffer))?;
             self.has_ended = count == Some(0);
-            self.is_readable = count
-                .is_some_and(|count| count == turn.buffer.len() || count > 0 && self.is_ending);
+            self.is_readable = match count {
+                None | Some(0) => false,
+                Some(count) => count == turn.buffer.len() || self.is_ending || !SHORT_READ_DRAINS,
+            };
             if let (Some(count), State::Open | State::Busy) = (count, self.state) {
                 self.input.extend_from_slice(&turn.buffer[..count]);
                 self.has_input = true;
@@ -199,11 +205,13 @@ impl Connection {
         if matches!(self.role, Role::Surplus(since) if since.elapsed() > GRACE) {
             self.close(&Reply::error(FULL));
         }
-        if !self.output.is_empty() {
-            let Ok(count) = unless_blocked(self.stream.write(&self.output)) else {
-                return false;
+        // On Windows, only a write that would block causes an event when there is room again.
+        while !self.output.is_empty() {
+            match unless_blocked(self.stream.write(&self.output)) {
+                Ok(Some(count @ 1..)) => self.output.drain(..count),
+                Ok(_) => break,
+                Err(_) => return false,
             };
-            self.output.drain(..count.unwrap_or(0));
         }
         match self.state {
             _ if self.has_ended && self.role == Role::Peer => false,

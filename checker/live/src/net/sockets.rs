@@ -8,15 +8,14 @@ use std::time::{Duration, Instant};
 
 use mio::net::{TcpListener, TcpStream};
 use mio::{Events, Interest, Poll, Token, Waker};
-use rustix::process::{Resource, getrlimit, setrlimit};
 use simulator::NodeId;
 
 use super::Command;
 use super::connection::{Connection, FULL, Role, Turn};
 use super::relay::{Errand, Relay};
 use super::session::About;
-use crate::Reply;
 use crate::ports::address;
+use crate::{Reply, system};
 
 const LISTENER: Token = Token(0);
 const WAKER: Token = Token(1);
@@ -202,13 +201,6 @@ impl Sockets {
 
 /// Asks the system for enough file descriptors, and returns how many clients they allow.
 fn most_clients() -> usize {
-    let wanted = MOST_CLIENTS + RESERVE;
-    let mut limit = getrlimit(Resource::Nofile);
-    if limit.current.is_some_and(|current| current < wanted) {
-        limit.current = Some(wanted.min(limit.maximum.unwrap_or(wanted)));
-        // If this fails, there is room for fewer clients.
-        let _ = setrlimit(Resource::Nofile, limit);
-    }
-    let granted = getrlimit(Resource::Nofile).current.unwrap_or(wanted);
+    let granted = system::raise_file_limit(MOST_CLIENTS + RESERVE);
     granted.saturating_sub(RESERVE).clamp(16, MOST_CLIENTS) as usize
 }

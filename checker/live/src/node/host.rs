@@ -2,13 +2,11 @@
 
 use std::fs::File;
 use std::io;
-use std::os::unix::net::UnixStream;
 use std::sync::mpsc::{Receiver, channel};
 use std::time::Duration;
 use std::{process, thread};
 
 use mio::Token;
-use rustix::process::{Signal, getpid, kill_process};
 use simulator::driver::Changes;
 use simulator::{NodeId, Time, ms};
 
@@ -18,7 +16,7 @@ use crate::control::{self, Order, Report, Setup, Stop};
 use crate::net::{Command, Errand, Sockets};
 use crate::ports::address;
 use crate::recording::{self, Callback};
-use crate::{NODES, Reply};
+use crate::{NODES, Reply, system};
 
 /// How often a node reports to the supervisor.
 const REPORT_EVERY: Duration = ms(100);
@@ -35,7 +33,7 @@ pub struct Host<'a> {
     pub log: Log,
     pub outbox: Outbox<Changes, Output>,
     sockets: Sockets,
-    supervisor: &'a UnixStream,
+    supervisor: &'a File,
     orders: Receiver<Order>,
     recording: Option<File>,
     dies_in_sync: bool,
@@ -46,7 +44,7 @@ pub struct Host<'a> {
 impl<'a> Host<'a> {
     pub fn new(
         setup: Setup,
-        supervisor: &'a UnixStream,
+        supervisor: &'a File,
         commands: &'static [&'static str],
     ) -> Result<Host<'a>, Stop> {
         let file = |kind| control::file(&setup.folder, setup.id, kind);
@@ -104,14 +102,29 @@ impl<'a> Host<'a> {
         let commands = self
             .sockets
             .receive(until.min(self.next_report) - self.now());
-        for order in self.orders.try_iter() {
+        self.follow_orders();
+        commands
+    }
+
+    /// Returns once no order is waiting and the node is not paused.
+    fn follow_orders(&mut self) {
+        let mut is_paused = false;
+        loop {
+            let order = if is_paused {
+                self.orders.recv().ok()
+            } else {
+                self.orders.try_recv().ok()
+            };
             match order {
-                Order::Unreachable(nodes) => self.setup.unreachable = nodes,
-                Order::Leader(leader) => self.sockets.about.ports = ports(&self.setup, leader),
-                Order::DieInSync => self.dies_in_sync = true,
+                Some(Order::Unreachable(nodes)) => self.setup.unreachable = nodes,
+                Some(Order::Leader(leader)) => {
+                    self.sockets.about.ports = ports(&self.setup, leader)
+                }
+                Some(Order::DieInSync) => self.dies_in_sync = true,
+                Some(Order::Paused(wanted)) => is_paused = wanted,
+                None => return,
             }
         }
-        commands
     }
 
     /// In a recorded run, writes down a callback and then carries out its effects. So a crash always falls into the last
@@ -146,10 +159,7 @@ impl<'a> Host<'a> {
     fn carry_out(&mut self, steps: Vec<Step<Changes, Output>>) -> Result<(), Stop> {
         for step in steps {
             match step {
-                Step::Commit(_) if self.dies_in_sync => {
-                    let _ = kill_process(getpid(), Signal::KILL);
-                    process::abort();
-                }
+                Step::Commit(_) if self.dies_in_sync => system::kill_self(),
                 // After a failed sync, nobody knows what is on the disk. The node must not go on.
                 Step::Commit(syncs) => self
                     .log
@@ -186,7 +196,7 @@ fn ports(setup: &Setup, leader: Option<NodeId>) -> Vec<u16> {
 }
 
 fn out_of_files(error: &io::Error) -> Option<&'static str> {
-    matches!(error.raw_os_error(), Some(libc::EMFILE | libc::ENFILE))
+    system::is_out_of_files(error)
         .then_some("Allow more open files, as with `ulimit -n 1024`, and start a new run.")
 }
 

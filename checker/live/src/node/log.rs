@@ -5,18 +5,21 @@
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
-use std::io::{self, Write};
-use std::os::unix::fs::FileExt;
-use std::path::PathBuf;
+use std::io::{self, Seek, SeekFrom, Write};
+use std::path::{Path, PathBuf};
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use simulator::driver::{Changes, Unsynced};
 
+use crate::system;
+
 const FORMAT: u32 = 1;
 /// The minimum room for further records, in bytes.
 const ROOM: usize = 1 << 20;
+/// The extension of a new log, until it is complete.
+const DRAFT: &str = "new";
 
 /// All that has been synced.
 #[derive(Serialize, Deserialize)]
@@ -39,9 +42,10 @@ impl State {
 pub struct Log {
     pub state: State,
     path: PathBuf,
+    /// Its position is where the zeros begin.
     file: File,
-    /// The part of the file that is still zeros.
-    free: std::ops::Range<usize>,
+    /// The number of zeros.
+    free: usize,
 }
 
 impl Log {
@@ -59,7 +63,8 @@ impl Log {
             bytes => recover(&bytes?)?,
         };
         // Start a new file, so that the rest of a torn record cannot turn up behind a shorter one.
-        let (file, free) = rewrite(&path, &state)?;
+        let (file, free) = write_draft(&path, &state)?;
+        publish_draft(&path, &file)?;
         Ok((
             Log {
                 state,
@@ -76,12 +81,13 @@ impl Log {
         drop_overwritten(&mut syncs);
         let record = encode(&syncs)?;
         self.state.apply(syncs);
-        if record.len() > self.free.len() {
-            (self.file, self.free) = rewrite(&self.path, &self.state)?;
-            return Ok(());
+        if record.len() > self.free {
+            // This closes the old file first, because Windows may refuse to replace an open one.
+            (self.file, self.free) = write_draft(&self.path, &self.state)?;
+            return publish_draft(&self.path, &self.file);
         }
-        self.file.write_all_at(&record, self.free.start as u64)?;
-        self.free.start += record.len();
+        self.file.write_all(&record)?;
+        self.free -= record.len();
         self.file.sync_data()
     }
 }
@@ -98,20 +104,25 @@ fn drop_overwritten(syncs: &mut [Changes]) {
     }
 }
 
-fn rewrite(path: &std::path::Path, state: &State) -> io::Result<(File, std::ops::Range<usize>)> {
+/// Writes the whole state beside the log, and returns that file and the number of its zeros.
+fn write_draft(path: &Path, state: &State) -> io::Result<(File, usize)> {
     let record = encode(state)?;
     let zeros = vec![0; ROOM.max(4 * record.len())];
-    let new = path.with_extension("new");
-    let mut file = File::create(&new)?;
+    let mut file = File::create(path.with_extension(DRAFT))?;
     file.write_all(&record)?;
     // Page by page: after one large write, Linux caches the file in large pieces, and each sync has more to go through.
     zeros
         .chunks(4_096)
         .try_for_each(|page| file.write_all(page))?;
     file.sync_all()?;
-    fs::rename(new, path)?;
-    File::open(path.parent().unwrap_or(path))?.sync_all()?;
-    Ok((file, record.len()..record.len() + zeros.len()))
+    file.seek(SeekFrom::Start(record.len() as u64))?;
+    Ok((file, zeros.len()))
+}
+
+/// Replaces the log with its draft.
+fn publish_draft(path: &Path, draft: &File) -> io::Result<()> {
+    fs::rename(path.with_extension(DRAFT), path)?;
+    system::sync_rename(draft, path)
 }
 
 /// Only the last record can be torn: each of the others was synced before the next one was written.

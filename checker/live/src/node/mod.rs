@@ -7,10 +7,8 @@ mod log;
 mod outbox;
 
 use std::collections::{BTreeMap, VecDeque};
-use std::os::fd::AsFd;
-use std::os::unix::net::UnixStream;
 use std::process::ExitCode;
-use std::{io, thread};
+use std::thread;
 
 use simulator::driver::{Driver, Effect, Input, LATENCY, LOOPBACK, timer_hash};
 use simulator::{Node, NodeId, Time};
@@ -23,20 +21,15 @@ use crate::contract::{Request, Response};
 use crate::control::{self, Report, Setup, Stop};
 use crate::net::MESSAGE;
 use crate::recording::{self, Callback, Cause, Did, Origin};
-use crate::{Contract, NODES, resp, wire};
+use crate::{Contract, NODES, resp, system, wire};
 
 type Message<C> = <<C as Contract>::Node as Node>::Message;
 type Timer<C> = <<C as Contract>::Node as Node>::Timer;
 
 /// Runs a node until it is killed or cannot go on.
 pub fn run<C: Contract>(setup: Setup) -> ExitCode {
-    // A paused node cannot notice that the supervisor is gone. Elsewhere, it gets the SIGHUP for orphaned process groups.
-    #[cfg(target_os = "linux")]
-    let _ = rustix::process::set_parent_process_death_signal(Some(rustix::process::Signal::KILL));
-    if let Ok(supervisor) = io::stdin()
-        .as_fd()
-        .try_clone_to_owned()
-        .map(UnixStream::from)
+    system::die_with_parent();
+    if let Ok(supervisor) = system::take_stdout()
         && let Err(stop) = Host::new(setup, &supervisor, C::COMMANDS)
             .and_then(|host| Runtime::<C>::new(host).serve())
     {
