@@ -31,7 +31,7 @@ pub struct Change {
     pub name: String,
     /// How it is now.
     pub found: Found,
-    contents: Vec<u8>,
+    pub(super) contents: Vec<u8>,
 }
 
 impl Change {

@@ -5,6 +5,7 @@
 //! `{{#play …}}` also needs its designs as WebAssembly (`modules`). The questions of an exercise's `hunt`, with the `reason`
 //! against each wrong answer, how its `mistakes` fail, and the results for its `debrief` go into its own folder.
 
+mod comparison;
 mod debrief;
 mod files;
 mod hunt;

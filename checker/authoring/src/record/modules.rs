@@ -4,8 +4,8 @@
 //! each scenario that is played. One module links the designs of an exercise, so that a page loads only what it shows.
 //!
 //! A module's bytes change with the compiler and with every line of the simulator, and each version stays in the repository
-//! for good. So a module is built only if its *fingerprint* has changed, which covers what the module does: the code of its
-//! designs without comments and layout, and the runs that its boards show.
+//! for good. So a module is built only if its *fingerprint* has changed, which covers the code of its designs without comments
+//! and layout, and the runs that its boards show. Even then, the old module stays if [it plays like the new one](comparison).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
@@ -24,9 +24,9 @@ use runner::scratch::{Workspace, write_if_changed};
 use story::text::count;
 use toml_edit::{Array, Value};
 
-use super::Mode;
 use super::files::{Change, Found, Texts, failed};
 use super::wanted::Runs;
+use super::{Mode, comparison};
 use crate::variants::{Files, Variant, suite_files};
 
 /// The designs of an exercise: the name of each crate, and its sources. They keep their paths in the course, because suites
@@ -82,6 +82,14 @@ pub fn changes(course: &Course, runs: &Runs, recorded: &Texts, mode: Mode) -> Re
         true => Vec::new(),
         false => build(course, &stale)?,
     };
+    if mode == Mode::Write {
+        for (change, (exercise, _)) in changes.iter_mut().zip(&stale) {
+            let plans = comparison::plans(exercise, runs, recorded);
+            if change.found == Found::Differs && comparison::plays_alike(course, change, &plans) {
+                change.found = Found::Same;
+            }
+        }
+    }
     // Last, so that no fingerprint is newer than its module.
     changes.extend(fingerprints);
     Ok(changes)
@@ -102,6 +110,7 @@ fn fingerprint(designs: &Designs, exercise: &Exercise, runs: &Runs, recorded: &T
     format!("{:08x}\n", sum.sum())
 }
 
+/// Returns a change for each module, in the same order.
 fn build(course: &Course, modules: &[(&Exercise, Designs)]) -> Result<Vec<Change>> {
     let root = course.root.join("target/faultline/designs");
     for (exercise, designs) in modules {
