@@ -1,3 +1,4 @@
+# This does nothing until you set the variable FAULTLINE_PAGES and enable Pages: see "Publishing" in docs/book.md.
 name: Book
 
 on:
@@ -16,14 +17,20 @@ concurrency:
 
 jobs:
   publish:
+    if: vars.FAULTLINE_PAGES == 'true'
     runs-on: ubuntu-latest
     environment:
       name: github-pages
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
       - uses: actions/checkout@v7
+      - id: pages
+        uses: actions/configure-pages@v6
       - run: cargo install mdbook --version 0.5.2 --locked
       - run: mdbook build book --dest-dir "$RUNNER_TEMP/book"
+        env:
+          # The page for a missing address needs this to find its styles.
+          MDBOOK_OUTPUT__HTML__SITE_URL: ${{ steps.pages.outputs.base_path }}/
       - uses: actions/upload-pages-artifact@v5
         with:
           path: ${{ runner.temp }}/book

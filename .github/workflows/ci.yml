@@ -1,3 +1,4 @@
+# Forks and copies get this file, but not the repository's variables, so it does nothing there: see docs/testing.md.
 name: CI
 
 on:
@@ -14,6 +15,7 @@ env:
 
 jobs:
   everything:
+    if: vars.FAULTLINE_CI == 'true'
     name: All jobs, part ${{ matrix.shard }} (Linux)
     strategy:
       fail-fast: false
@@ -33,6 +35,7 @@ jobs:
       - run: cargo xtask ci --all --keep-going --shard ${{ matrix.shard }}/${{ strategy.job-total }}
 
   stable:
+    if: vars.FAULTLINE_CI == 'true'
     name: Stable Rust (Linux)
     runs-on: ubuntu-latest
     timeout-minutes: 60
@@ -44,6 +47,7 @@ jobs:
       - run: cargo xtask ci --keep-going cargo-test authoring-smoke class-smoke live-smoke
 
   oldest:
+    if: vars.FAULTLINE_CI == 'true'
     name: The oldest Rust (Linux)
     runs-on: ubuntu-latest
     timeout-minutes: 60
@@ -58,6 +62,7 @@ jobs:
       - run: cargo test
 
   readers:
+    if: vars.FAULTLINE_CI == 'true'
     name: What readers use (${{ matrix.os }})
     strategy:
       fail-fast: false
@@ -70,6 +75,7 @@ jobs:
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update
         shell: bash
       - run: cargo test --package formats --package simulator-tests --package story --package course --package runner
+      - run: cargo test --package live --lib
       - run: cargo test --package checker --test built_once --test line_breaks -- --include-ignored
       - name: The first exercise is graded
         shell: bash

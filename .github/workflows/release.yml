@@ -1,4 +1,5 @@
 # Attaches the package that docs/installing.md explains to a release.
+# Forks and copies get this file, but not the repository's variables, so it does nothing there: see docs/testing.md.
 name: Release
 
 on:
@@ -10,6 +11,7 @@ permissions:
 
 jobs:
   package:
+    if: vars.FAULTLINE_CI == 'true'
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v7

@@ -68,6 +68,10 @@ fn pack(root: &Path) -> Result<Vec<u8>> {
     let commit = commit.as_deref().and_then(|id| id.get(..7));
     let mut pack = format!("{}\n", commit.unwrap_or("unknown")).into_bytes();
     for (name, (is_executable, contents)) in files {
+        // Our workflows and issue forms do not belong in a reader's repository.
+        if name.starts_with(".github/") {
+            continue;
+        }
         if name.contains(['\n', '\r']) {
             return Err(format!("{name:?} has a line break in its name\nRename it.").into());
         }
