@@ -26,16 +26,16 @@ jobs:
         # From 1 to SHARDS.
         shard: [1, 2, 3, 4, 5]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           repository: ${{ vars.SUBMISSIONS }}
           token: ${{ secrets.SUBMISSIONS_TOKEN }}
           persist-credentials: false
           path: class
       # The results of an earlier attempt. A saved cache never changes, so each attempt has its own.
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with:
           path: grades
           key: grades-${{ github.run_id }}-${{ matrix.shard }}-${{ github.run_attempt }}
@@ -50,11 +50,11 @@ jobs:
           cargo checker grade class/* --course-secret "$RUNNER_TEMP/secret" \
             --shard "$SHARD/$SHARDS" --out "grades/shard-$SHARD"
       - if: always()
-        uses: actions/cache/save@v4
+        uses: actions/cache/save@v5
         with:
           path: grades
           key: grades-${{ github.run_id }}-${{ matrix.shard }}-${{ github.run_attempt }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: shard-${{ matrix.shard }}
           path: grades/shard-${{ matrix.shard }}
@@ -64,10 +64,10 @@ jobs:
     needs: shard
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
       # Each artifact becomes a folder with the same name.
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: shard-*
           path: grades
@@ -78,7 +78,7 @@ jobs:
           (umask 077; printf %s "$COURSE_SECRET" >"$RUNNER_TEMP/secret")
           unset COURSE_SECRET
           cargo checker grade merge grades/shard-* --course-secret "$RUNNER_TEMP/secret" --out grades
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: grades
           path: grades

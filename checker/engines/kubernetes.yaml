@@ -3,12 +3,16 @@
 #   kubectl create namespace grading
 #   kubectl -n grading create secret generic course-secret --from-file=secret=SECRET
 #   kubectl -n grading apply -f checker/engines/kubernetes.yaml
-#   … copy the submissions to the volume, as /class/submissions/STUDENT …
+#   kubectl -n grading wait --for=condition=ready pod/files
+#   kubectl -n grading cp SUBMISSIONS files:/class/submissions
 #   kubectl -n grading patch job grade --patch '{"spec":{"suspend":false}}'
 #   kubectl -n grading wait --for=condition=complete --timeout=4h job/grade
 #   kubectl -n grading patch job grade-merge --patch '{"spec":{"suspend":false}}'
+#   kubectl -n grading wait --for=condition=complete --timeout=1h job/grade-merge
+#   kubectl -n grading cp files:/class/grades grades
 #
-# Both Jobs start suspended, because Kubernetes cannot run Jobs in order. Results are in /class/grades on the volume.
+# SUBMISSIONS is a folder with one folder or zip archive per student. Both Jobs start suspended, because Kubernetes cannot run
+# Jobs in order.
 # Build the image with checker/engines/Containerfile. Fields: https://kubernetes.io/docs/concepts/workloads/controllers/job/
 apiVersion: v1
 kind: PersistentVolumeClaim
@@ -20,6 +24,38 @@ spec:
   resources:
     requests:
       storage: 10Gi
+---
+# `kubectl cp` needs a running pod that mounts the volume.
+apiVersion: v1
+kind: Pod
+metadata:
+  name: files
+spec:
+  automountServiceAccountToken: false
+  securityContext:
+    runAsNonRoot: true
+    runAsUser: 1000
+    runAsGroup: 1000
+    fsGroup: 1000
+    seccompProfile:
+      type: RuntimeDefault
+  containers:
+    - name: files
+      image: REGISTRY/faultline
+      command: [sleep, infinity]
+      resources:
+        requests: {cpu: 100m, memory: 64Mi}
+        limits: {memory: 256Mi}
+      securityContext:
+        allowPrivilegeEscalation: false
+        capabilities:
+          drop: [ALL]
+      volumeMounts:
+        - {name: class, mountPath: /class}
+  volumes:
+    - name: class
+      persistentVolumeClaim:
+        claimName: class
 ---
 apiVersion: batch/v1
 kind: Job
