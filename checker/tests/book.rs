@@ -333,7 +333,10 @@ fn passes_are_read_anew_for_every_request() {
     let course = course();
     let file = ".faultline/progress.toml";
     course.write(file, "<<<<<<< HEAD\n");
-    let server = Server::of(&course);
+    let mut command = book(&course, &["--port", "0"]);
+    // Its warning would appear in the output of `cargo test`, as if it were about the reader's own progress.
+    command.stderr(Stdio::null());
+    let server = Server::start(command);
     assert_has(
         &run(&course, &[]),
         &["exit code 0", "progress cannot be read"],
