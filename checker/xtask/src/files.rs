@@ -1,8 +1,10 @@
 //! Finds and copies files.
 
 use anyhow::{Context, Result};
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf, absolute};
+use walkdir::WalkDir;
 use xshell::{Shell, cmd};
 
 /// The folder that cargo builds the course into.
@@ -20,6 +22,27 @@ pub fn unignored(shell: &Shell) -> Result<Vec<String>> {
     .read()?;
     let exists = |name: &&str| shell.current_dir().join(name).is_file();
     Ok(names.split('\0').filter(exists).map(Into::into).collect())
+}
+
+/// Makes `copy` equal to the checkout, apart from its folder `target`. Equal files are not written, so cargo does not rebuild them.
+pub fn mirror(checkout: &Shell, copy: &Path) -> Result<()> {
+    let names = BTreeSet::from_iter(unignored(checkout)?.into_iter().map(PathBuf::from));
+    for name in &names {
+        let (original, file) = (checkout.current_dir().join(name), copy.join(name));
+        if fs::read(&file).ok() != Some(fs::read(&original)?) {
+            self::copy(&original, &file)?;
+        }
+    }
+
+    let target = copy.join("target");
+    let entries = WalkDir::new(copy).into_iter();
+    for entry in entries.filter_entry(|entry| entry.path() != target) {
+        let entry = entry?;
+        if entry.file_type().is_file() && !names.contains(entry.path().strip_prefix(copy)?) {
+            fs::remove_file(entry.path())?;
+        }
+    }
+    Ok(())
 }
 
 /// The files below `folder` that match a glob pattern, in alphabetical order.

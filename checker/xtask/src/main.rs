@@ -3,6 +3,7 @@
 mod ci;
 mod commands;
 mod files;
+mod reader;
 mod skip;
 mod tasks;
 

@@ -28,7 +28,8 @@ pub fn within_budget<'a>(
     commit: usize,
     has_passed: impl Fn(&Job) -> bool,
 ) -> Plan<'a> {
-    let (core, mut rotation): (Vec<_>, Vec<_>) = jobs.iter().partition(|job| job.core);
+    let budgeted = jobs.iter().filter(|job| !job.is_on_request);
+    let (core, mut rotation): (Vec<_>, Vec<_>) = budgeted.partition(|job| job.core);
     let count = rotation.len().max(1);
     rotation.rotate_left(commit % count * STRIDE % count);
 

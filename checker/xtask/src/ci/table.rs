@@ -43,6 +43,9 @@ pub struct Job {
     pub stages: Vec<String>,
     #[serde(default)]
     pub core: bool,
+    /// Whether a run with a budget leaves it out.
+    #[serde(default, rename = "on-request")]
+    pub is_on_request: bool,
     pub cost: u64,
     #[serde(default)]
     pub needs: Vec<String>,
@@ -132,7 +135,7 @@ impl Table {
         for job @ Job { name, .. } in &self.jobs {
             ensure!(names.insert(name), "two jobs are called `{name}`");
             ensure!(
-                job.core || job.cost <= rotation,
+                job.core || job.is_on_request || job.cost <= rotation,
                 "`{name}` does not fit into the rotation's {rotation} s; split it"
             );
             for tool in &job.needs {

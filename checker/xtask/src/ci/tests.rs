@@ -54,7 +54,8 @@ fn every_run_fits_the_budget_and_the_rotation_reaches_every_job() {
         assert!(plan[..core].iter().all(|(job, _)| job.core));
         reached.extend(names(&plan));
     }
-    assert_eq!(reached.len(), PROJECT.jobs.len());
+    let budgeted = PROJECT.jobs.iter().filter(|job| !job.is_on_request);
+    assert_eq!(reached, budgeted.map(|job| &*job.name).collect());
 }
 
 #[test]

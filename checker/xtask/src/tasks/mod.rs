@@ -2,13 +2,16 @@
 
 mod cross_check;
 mod edition;
+mod growth;
 mod lint_scripts;
+mod newest_rust;
 mod oldest_rust;
 mod package;
 mod regenerate;
 mod share_build;
 mod tikv_raft;
 mod try_installer;
+mod wine;
 
 use crate::commands::forward_exit_code;
 use anyhow::Result;
@@ -39,6 +42,10 @@ pub enum Task {
         #[arg(long, value_name = "FOLDER")]
         toolchain: Option<PathBuf>,
     },
+    /// Check that a reader sees no warning with the newest Rust that can be installed
+    NewestRust,
+    /// Report how much a clone has grown since the last release
+    Growth,
     /// Run shellcheck, eslint, ruff and mypy on the project's scripts
     LintScripts,
     /// Give a copy of the course the libraries that are already built here
@@ -71,6 +78,12 @@ pub enum Task {
         /// The system, such as aarch64-apple-darwin
         target: String,
     },
+    /// Use the course as a reader on Windows does, under Wine
+    Wine {
+        /// Run this instead, in the Windows copy of the course; for example, `wine cargo checker list`
+        #[arg(allow_hyphen_values = true)]
+        command: Vec<String>,
+    },
 }
 
 impl Task {
@@ -90,6 +103,8 @@ impl Task {
             Task::OldestRust { all, toolchain } => {
                 oldest_rust::run(shell, all, toolchain.map(absolute).transpose()?)
             }
+            Task::NewestRust => newest_rust::run(shell),
+            Task::Growth => growth::run(shell),
             Task::LintScripts => lint_scripts::run(shell),
             Task::ShareBuild { folder } => share_build::run(shell, &absolute(folder)?),
             Task::Edition { only } => edition::run(shell, only.as_deref()),
@@ -99,6 +114,7 @@ impl Task {
             Task::TryInstaller { share_build } => try_installer::run(shell, share_build),
             Task::TikvRaft => tikv_raft::run(shell),
             Task::CrossCheck { target } => cross_check::run(shell, &target),
+            Task::Wine { command } => wine::run(shell, &command),
         }
     }
 }

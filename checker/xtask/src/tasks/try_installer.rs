@@ -4,6 +4,7 @@
 use super::{package, share_build};
 use crate::commands::{expect, path_with};
 use crate::files;
+use crate::reader::{SOLUTION, STUB, as_answer};
 use crate::skip::Skipped;
 use anyhow::{Context, Result, ensure};
 use std::collections::BTreeSet;
@@ -12,8 +13,6 @@ use std::path::{Path, PathBuf};
 use xshell::{Cmd, Shell, cmd};
 
 const COURSE: &str = "Zoë's course";
-const STUB: &str = "exercises/why-distribute/ask-again/src/lib.rs";
-const SOLUTION: &str = "solutions/why-distribute/ask-again/src/lib.rs";
 const LIBRARIES: [&str; 8] = [
     "checker",
     "consistency",
@@ -72,7 +71,11 @@ pub fn run(checkout: &Shell, share_build: bool) -> Result<()> {
     commit_and_install(shell, &from_git)?;
     let init = cmd!(shell, "faultline init {work}/{COURSE}");
     expect(0, "cargo checker", from_git.runs(init))?;
-    equals_course(shell, "source", &["-x.git", "-x.faultline"])?;
+    equals_course(shell, "source", &["-x.git", "-x.faultline", "-x.github"])?;
+    ensure!(
+        !shell.path_exists(format!("{COURSE}/.github")),
+        "a reader's course has our workflows"
+    );
 
     println!("-- the libraries' packages have a README and both licenses");
     check_libraries(shell)?;
@@ -100,9 +103,7 @@ pub fn run(checkout: &Shell, share_build: bool) -> Result<()> {
     }
     let grade = || from_git.runs(cmd!(shell, "cargo checker run ask-again"));
     expect(1, "✗", grade())?;
-    let solution = shell.read_file(SOLUTION)?;
-    let lines = solution.split_inclusive('\n');
-    let answer: String = lines.filter(|it| !it.starts_with("#[path")).collect();
+    let answer = as_answer(&shell.read_file(SOLUTION)?);
     shell.write_file(STUB, &answer)?;
     expect(0, "✓", grade())?;
     cmd!(shell, "cmp Cargo.lock ../source/Cargo.lock").run()?;
@@ -226,5 +227,9 @@ fn update_to_newer(shell: &Shell, reader: &Reader, answer: &str) -> Result<()> {
     );
     shell.write_file("../source/CHANGELOG.md", changelog)?;
     shell.write_file(format!("../source/{STUB}"), answer)?;
-    Ok(cmd!(shell, "diff -r -x.git -x.faultline -xtarget ../source .").run()?)
+    Ok(cmd!(
+        shell,
+        "diff -r -x.git -x.github -x.faultline -xtarget ../source ."
+    )
+    .run()?)
 }

@@ -1,0 +1,149 @@
+//! Runs the first commands of a reader and an instructor with the newest Rust that can be installed, and accepts no warning.
+
+use super::share_build;
+use crate::commands::{expect, path_with, succeeds};
+use crate::files;
+use crate::reader::{self, STUB};
+use crate::skip::Skipped;
+use anyhow::{Result, ensure};
+use std::env::consts::EXE_EXTENSION;
+use std::path::{Path, PathBuf};
+use xshell::{Cmd, Shell, cmd};
+
+/// Cargo's announced defaults. A version in which one is stable ignores its variable.
+const PREVIEWS: [(&str, &str); 3] = [
+    ("RUSTC_BOOTSTRAP", "1"),
+    ("CARGO_UNSTABLE_CARGO_LINTS", "true"),
+    ("CARGO_UNSTABLE_BUILD_DIR_NEW_LAYOUT", "true"),
+];
+
+/// The programs that a reader's commands build.
+const PROGRAMS: [&str; 4] = ["checker", "class", "live", "play"];
+
+pub fn run(checkout: &Shell) -> Result<()> {
+    let work = files::target(checkout)?.join("newest-rust");
+    let toolchain = install(checkout, &work)?;
+    files::mirror(checkout, &work.join("clone"))?;
+
+    let shell = &Shell::new()?;
+    shell.change_dir(work.join("clone"));
+    shell.set_var("PATH", path_with([toolchain.join("bin")])?);
+    for program in ["cargo", "rustc"] {
+        let path = toolchain.join("bin").join(program);
+        shell.set_var(program.to_uppercase(), path.with_extension(EXE_EXTENSION));
+    }
+    shell.set_var("CARGO_TARGET_DIR", work.join("clone/target"));
+    for (name, value) in PREVIEWS {
+        shell.set_var(name, value);
+    }
+    cmd!(shell, "cargo --version").run()?;
+
+    println!("-- a clone");
+    // Not through the alias, which hides lints: our code must be free of those that are known.
+    let packages = PROGRAMS.map(|name| format!("--package={name}"));
+    silent(0, "", cmd!(shell, "cargo build {packages...}"))?;
+    take_first_exercise(shell)?;
+    for manifest in ["book/preprocessor", "checker/installer"] {
+        let check = cmd!(shell, "cargo check --manifest-path {manifest}/Cargo.toml");
+        silent(0, "", check)?;
+    }
+
+    println!("-- every exercise and solution");
+    silent(0, "", cmd!(shell, "cargo check").args(exercises(shell)?))?;
+
+    println!("-- a new exercise, and one from an earlier release");
+    add_exercises(shell)?;
+
+    println!("-- an export");
+    let export = work.join("export");
+    shell.remove_path(&export)?;
+    silent(
+        0,
+        "",
+        cmd!(shell, "cargo checker export --students {export}"),
+    )?;
+    share_build::run(shell, &export)?;
+    shell.change_dir(&export);
+    shell.set_var("CARGO_TARGET_DIR", export.join("target"));
+    silent(0, "ask-again", cmd!(shell, "cargo checker list"))?;
+    silent(0, "", cmd!(shell, "cargo fetch"))?;
+    println!("-- no warnings");
+    Ok(())
+}
+
+/// Returns the folder of the toolchain. It leaves this machine's own toolchains as they are.
+fn install(shell: &Shell, work: &Path) -> Result<PathBuf> {
+    let rustup = |command: Cmd<'_>| {
+        let command = command.env("RUSTUP_HOME", work.join("rustup"));
+        command.ignore_stderr().read()
+    };
+    let install = cmd!(
+        shell,
+        "rustup toolchain install stable --profile minimal --no-self-update"
+    );
+    if rustup(install).is_ok() {
+        return Ok(rustup(cmd!(shell, "rustup run stable rustc --print sysroot"))?.into());
+    }
+
+    let prefix = work.join("conda");
+    let verb = if prefix.exists() { "update" } else { "create" };
+    let install = cmd!(
+        shell,
+        "micromamba {verb} --yes --prefix {prefix} --channel conda-forge rust"
+    );
+    let reason = "neither rustup nor micromamba can install Rust here";
+    ensure!(succeeds(install), Skipped(reason.to_owned()));
+    Ok(prefix)
+}
+
+/// Like [`expect`], and fails if the command prints a warning.
+fn silent(code: i32, text: &str, command: Cmd) -> Result<()> {
+    let printed = expect(code, text, command)?;
+    let warns = printed.lines().any(|line| line.starts_with("warning"));
+    ensure!(!warns, "expected no warning, got:\n{printed}");
+    Ok(())
+}
+
+fn take_first_exercise(shell: &Shell) -> Result<()> {
+    silent(0, "ask-again", cmd!(shell, "cargo checker list"))?;
+    silent(1, "0/3 points", cmd!(shell, "cargo checker"))?;
+    let stub = shell.read_file(STUB)?;
+    shell.write_file(STUB, reader::as_answer(&shell.read_file(reader::SOLUTION)?))?;
+    silent(0, "3/3 points", cmd!(shell, "cargo checker run ask-again"))?;
+    silent(0, "passed", cmd!(shell, "cargo test --package ask-again"))?;
+    Ok(shell.write_file(STUB, stub)?)
+}
+
+/// The options that select them. Cargo looks for unused dependencies only in selected packages.
+fn exercises(shell: &Shell) -> Result<Vec<String>> {
+    let mut options = Vec::new();
+    for manifest in files::matching(&shell.current_dir(), "exercises/*/*/Cargo.toml")? {
+        let id = files::name(files::parent(&manifest));
+        options.extend([
+            format!("--package={id}"),
+            format!("--package={id}-solution"),
+        ]);
+    }
+    Ok(options)
+}
+
+fn add_exercises(shell: &Shell) -> Result<()> {
+    for id in ["a-new-one", "an-old-one"] {
+        silent(0, id, cmd!(shell, "cargo checker new replication/{id}"))?;
+    }
+    silent(0, "a-new-one", cmd!(shell, "cargo checker list"))?;
+
+    // Up to 0.1.3, `new` wrote no such table. `cargo new` inherits the lints, which must keep working.
+    for (top, lints) in [
+        ("exercises", ""),
+        ("solutions", "[lints]\nworkspace = true\n"),
+    ] {
+        let manifest = format!("{top}/replication/an-old-one/Cargo.toml");
+        let text = shell.read_file(&manifest)?.replace("[lints]\n", lints);
+        shell.write_file(manifest, text)?;
+    }
+    // Before 1.98, the alias does not hide cargo's own lints, so this first command can still warn.
+    let list = || cmd!(shell, "cargo checker list");
+    expect(0, "exercises/replication/an-old-one/Cargo.toml", list())?;
+    silent(0, "an-old-one", list())
+}
