@@ -145,7 +145,6 @@ pub use world::{FaultState, WhatIf};
 // For the checker, `grade`, `play` and `live`.
 #[doc(hidden)]
 pub use formats::{diagram, record};
-#[cfg(unix)]
 #[doc(hidden)]
 pub use harness::graded::graded;
 #[doc(hidden)]

@@ -74,6 +74,7 @@ fn prepare(tests: &[(&str, fn())], suite: &'static str) -> Option<fn()> {
 }
 
 /// Returns the file behind an inherited descriptor, under a new number that no child process inherits.
+#[cfg(unix)]
 fn inherited(descriptor: i32) -> Option<File> {
     use std::os::fd::{FromRawFd, OwnedFd};
     if descriptor < 3 {
@@ -88,4 +89,10 @@ fn inherited(descriptor: i32) -> Option<File> {
         std::mem::forget(given);
     }
     Some(File::from(copy.ok()?))
+}
+
+/// Elsewhere, a suite cannot inherit its record. `submit` still compiles this program, but never runs it.
+#[cfg(not(unix))]
+fn inherited(_descriptor: i32) -> Option<File> {
+    None
 }

@@ -3,7 +3,6 @@
 
 pub mod driver;
 mod failure;
-#[cfg(unix)]
 pub(crate) mod graded;
 pub(crate) mod orders;
 mod picture;

@@ -49,8 +49,6 @@ pub(crate) struct Handed {
 }
 
 /// Hands over the orders for the one scenario that will run.
-// Only systems on which a suite can inherit an open record need this.
-#[cfg_attr(not(unix), allow(dead_code))]
 pub(crate) fn hand_over(orders: Handed) {
     UNTRUSTED.store(true, Ordering::SeqCst);
     *unpoisoned() = Some(orders);

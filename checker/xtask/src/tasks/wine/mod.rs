@@ -50,9 +50,16 @@ pub fn run(checkout: &Shell, command: &[String]) -> Result<()> {
     println!("-- live keeps a value across killed nodes");
     live(shell, prefix)?;
 
-    println!("-- the tests of the code that starts processes");
+    println!("-- submit accepts both solutions");
+    expect(
+        0,
+        "✓ quorum-register compiles",
+        prefix.checker("submit ask-again quorum-register"),
+    )?;
+
+    println!("-- the unit tests of the checker and the runner");
     // Under Wine, a stack overflow ends only its thread.
-    let tests = "test --package runner --package checker --lib -- grading:: cache:: --skip what_takes_the_process_down";
+    let tests = "test --package runner --package checker --lib -- --include-ignored --skip what_takes_the_process_down";
     prefix.cargo(tests).run()?;
     println!("-- all is well");
     Ok(())
