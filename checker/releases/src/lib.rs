@@ -10,6 +10,9 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::{fs, io};
 
+// Only the tests use these. They are not dev-dependencies, so that `add-release` shares the checker's build.
+use checker as _;
+use consistency as _;
 use course::model::Course;
 use serde_json::Value;
 use tempfile::TempDir;

@@ -43,13 +43,17 @@ pub fn run(checkout: &Shell) -> Result<()> {
     let packages = PROGRAMS.map(|name| format!("--package={name}"));
     silent(0, "", cmd!(shell, "cargo build {packages...}"))?;
     take_first_exercise(shell)?;
-    for manifest in ["book/preprocessor", "checker/installer"] {
-        let check = cmd!(shell, "cargo check --manifest-path {manifest}/Cargo.toml");
-        silent(0, "", check)?;
-    }
+    let preprocessor = "--manifest-path=book/preprocessor/Cargo.toml";
+    silent(0, "", cmd!(shell, "cargo check {preprocessor}"))?;
 
-    println!("-- every exercise and solution");
-    silent(0, "", cmd!(shell, "cargo check").args(exercises(shell)?))?;
+    println!("-- an installed course");
+    let installed = work.join("installed");
+    install_course(shell, &installed)?;
+    open_copy(shell, &installed)?;
+
+    println!("-- every package");
+    // Cargo looks for unused dependencies only in the selected packages.
+    silent(0, "", cmd!(shell, "cargo check --workspace"))?;
 
     println!("-- a new exercise, and one from an earlier release");
     add_exercises(shell)?;
@@ -62,11 +66,7 @@ pub fn run(checkout: &Shell) -> Result<()> {
         "",
         cmd!(shell, "cargo checker export --students {export}"),
     )?;
-    share_build::run(shell, &export)?;
-    shell.change_dir(&export);
-    shell.set_var("CARGO_TARGET_DIR", export.join("target"));
-    silent(0, "ask-again", cmd!(shell, "cargo checker list"))?;
-    silent(0, "", cmd!(shell, "cargo fetch"))?;
+    open_copy(shell, &export)?;
     println!("-- no warnings");
     Ok(())
 }
@@ -114,22 +114,44 @@ fn take_first_exercise(shell: &Shell) -> Result<()> {
     Ok(shell.write_file(STUB, stub)?)
 }
 
-/// The options that select them. Cargo looks for unused dependencies only in selected packages.
-fn exercises(shell: &Shell) -> Result<Vec<String>> {
-    let mut options = Vec::new();
-    for manifest in files::matching(&shell.current_dir(), "exercises/*/*/Cargo.toml")? {
-        let id = files::name(files::parent(&manifest));
-        options.extend([
-            format!("--package={id}"),
-            format!("--package={id}-solution"),
-        ]);
+fn install_course(shell: &Shell, folder: &Path) -> Result<()> {
+    // The installer contains the last commit.
+    shell.remove_path(".git")?;
+    for words in [
+        "init --quiet",
+        "add --all",
+        "commit --quiet --message=Publish",
+    ] {
+        let git = cmd!(
+            shell,
+            "git -c user.name=a -c user.email=a@example.org -c commit.gpgsign=false -c gc.auto=0"
+        );
+        git.args(words.split(' ')).quiet().run()?;
     }
-    Ok(options)
+    shell.remove_path(folder)?;
+    let init = cmd!(
+        shell,
+        "cargo run --manifest-path checker/installer/Cargo.toml -- init --nested {folder}"
+    );
+    silent(0, "cargo checker", init)
+}
+
+/// Runs the first commands in a course that was made from the clone.
+fn open_copy(clone: &Shell, folder: &Path) -> Result<()> {
+    share_build::run(clone, folder)?;
+    let shell = &clone.clone();
+    shell.change_dir(folder);
+    shell.set_var("CARGO_TARGET_DIR", folder.join("target"));
+    silent(0, "ask-again", cmd!(shell, "cargo checker list"))?;
+    // This lints the manifests without the alias.
+    silent(0, "", cmd!(shell, "cargo check --package ask-again"))
 }
 
 fn add_exercises(shell: &Shell) -> Result<()> {
-    for id in ["a-new-one", "an-old-one"] {
-        silent(0, id, cmd!(shell, "cargo checker new replication/{id}"))?;
+    for (id, kind) in [("a-new-one", "function"), ("an-old-one", "node")] {
+        let new = cmd!(shell, "cargo checker new replication/{id} --kind {kind}");
+        silent(0, id, new)?;
+        silent(0, "", cmd!(shell, "cargo check --package {id}"))?;
     }
     silent(0, "a-new-one", cmd!(shell, "cargo checker list"))?;
 

@@ -314,3 +314,6 @@ impl<S: Debug> Debug for Machine<S> {
         }
     }
 }
+
+// Only the suite needs this crate. Without this line, cargo would warn that it is unused.
+use consistency as _;

@@ -78,3 +78,6 @@ impl Client {
         }
     }
 }
+
+// Only the suite needs this crate. Without this line, cargo would warn that it is unused.
+use consistency as _;

@@ -42,3 +42,6 @@ impl fmt::Debug for ProcessId {
         write!(f, "p{}", self.0)
     }
 }
+
+// Only the suite needs this crate. Without this line, cargo would warn that it is unused.
+use simulator as _;

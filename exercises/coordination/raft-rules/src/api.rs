@@ -44,3 +44,6 @@ impl EntryId {
     /// A placeholder that precedes the first entry. Every log has it, and it is the last entry of an empty log.
     pub const START: EntryId = EntryId { index: 0, term: 0 };
 }
+
+// Only the suite needs this crate. Without this line, cargo would warn that it is unused.
+use simulator as _;

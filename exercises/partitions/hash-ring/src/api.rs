@@ -59,3 +59,6 @@ impl fmt::Debug for MachineId {
         fmt::Display::fmt(self, f)
     }
 }
+
+// Only the suite needs this crate. Without this line, cargo would warn that it is unused.
+use simulator as _;

@@ -8,3 +8,6 @@
 
 /// The number of a message. The first message has the number 1.
 pub type Number = u64;
+
+// Only the suite needs this crate. Without this line, cargo would warn that it is unused.
+use simulator as _;
