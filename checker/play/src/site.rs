@@ -106,6 +106,12 @@ impl Site<'_> {
         })?;
         writeln!(file, "{}", serde_json::to_string_pretty(&plan)?)?;
         let path = self.exercise.relative(self.root, &folder.join(&name));
+        // PowerShell and cmd have no common way to set a variable, so there cargo sets it.
+        let cargo_test = if cfg!(windows) {
+            format!("cargo test \"--config=env.{PLAN_VARIABLE}='{name}'\"")
+        } else {
+            format!("{PLAN_VARIABLE}={name} cargo test")
+        };
         let commands = [
             (
                 "Replay it",
@@ -117,7 +123,7 @@ impl Site<'_> {
             ),
             (
                 "Run it as a test",
-                format!("{PLAN_VARIABLE}={name} cargo test -p {id} -- --exact {test}"),
+                format!("{cargo_test} -p {id} -- --exact {test}"),
             ),
         ];
         Ok(json!({ "path": path, "commands": commands }).to_string())
