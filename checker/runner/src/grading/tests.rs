@@ -13,7 +13,7 @@ use formats::record::{Effort, Place, Run};
 use super::attempt::Call;
 use super::outcome::{Crash, Outcome, Stuck};
 use super::scenario::{ScenarioRun, run};
-use super::{Event, Reached, Settings, cancellable, run_recorded};
+use super::{Event, Reached, Settings, run_recorded};
 use course::model::{Grading, Scenario};
 
 use crate::processes::block_on;
@@ -496,7 +496,7 @@ fn dropping_the_future_kills_the_whole_group() {
             }
         };
         tokio::select! {
-            _ = cancellable::run_recorded(&wrapper, folder, &scenarios, &settings, &|_| {}) => panic!("it hangs"),
+            _ = super::cancellable::run_recorded(&wrapper, folder, &scenarios, &settings, &|_| {}) => panic!("it hangs"),
             () = started => {}
         }
     })
