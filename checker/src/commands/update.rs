@@ -1,6 +1,7 @@
 //! `update`: takes a newer course.
 
-use std::io::Write;
+use std::collections::BTreeSet;
+use std::io::{self, Write};
 use std::path::Path;
 use std::process::Command;
 use std::{env, fs};
@@ -11,8 +12,9 @@ use crate::progress;
 use crate::update::{Journal, lock, prepare, up_to_date};
 use course::error::{Error, Result};
 use course::exit::Exit;
-use runner::cargo::tool;
+use runner::cargo::{Folders, tool};
 use runner::processes::failed;
+use walkdir::WalkDir;
 
 /// Updates the course, which may be too damaged to be read. First finishes an update that was interrupted.
 ///
@@ -58,14 +60,9 @@ const GRADING: &str =
 
 /// Starts the new checker: this one may not understand the new course.
 fn grade(root: &Path, color: Color) -> Result<Exit> {
-    // Windows lets cargo replace a running program only after it has been renamed. If the target folder is outside the
-    // course, the package that cargo has started shows that this is the course's program.
-    let package = env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default();
-    if let Ok(program) = env::current_exe()
-        && cfg!(windows)
-        && (program.starts_with(root) || Path::new(&package).starts_with(root))
-    {
-        let _ = fs::rename(&program, program.with_extension("old"));
+    if cfg!(windows) {
+        // If this fails, cargo reports the file that it cannot replace.
+        let _ = move_program_aside(root);
     }
     let status = Command::new(tool("cargo"))
         .current_dir(root)
@@ -84,7 +81,7 @@ fn grade(root: &Path, color: Color) -> Result<Exit> {
         Some(0 | 1 | 3) => Ok(Exit::AllPassed),
         None => Err(Error::Interrupted),
         Some(code) => {
-            let _ = writeln!(std::io::stderr(), "\n{NOT_GRADED}");
+            let _ = writeln!(io::stderr(), "\n{NOT_GRADED}");
             Ok(if code == 4 {
                 Exit::CourseBroken
             } else {
@@ -92,6 +89,26 @@ fn grade(root: &Path, color: Color) -> Result<Exit> {
             })
         }
     }
+}
+
+/// Windows lets cargo replace a running program only after it has been renamed. The program has two names: the one that cargo
+/// starts is a hard link to the linker's output, whose place depends on cargo's version and settings.
+fn move_program_aside(root: &Path) -> io::Result<()> {
+    let program = env::current_exe()?;
+    let stamp = |metadata: fs::Metadata| (metadata.len(), metadata.modified().ok());
+    let own = stamp(program.metadata()?);
+
+    // If another course has built this program, these folders do not have it.
+    let Folders { target, build } = Folders::of(root);
+    let folders = BTreeSet::from_iter(build.into_iter().chain([target]));
+    for entry in folders.into_iter().flat_map(WalkDir::new).flatten() {
+        let path = entry.path();
+        let is_program = path.extension() == program.extension();
+        if is_program && path.metadata().is_ok_and(|other| stamp(other) == own) {
+            fs::rename(path, path.with_extension("old"))?;
+        }
+    }
+    Ok(())
 }
 
 const NOT_GRADED: &str = "\

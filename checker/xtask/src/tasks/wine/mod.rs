@@ -61,6 +61,9 @@ pub fn run(checkout: &Shell, command: &[String]) -> Result<()> {
     // Under Wine, a stack overflow ends only its thread.
     let tests = "test --package runner --package checker --lib -- --include-ignored --skip what_takes_the_process_down";
     prefix.cargo(tests).run()?;
+
+    println!("-- update replaces the checker while it runs");
+    update(checkout, prefix)?;
     println!("-- all is well");
     Ok(())
 }
@@ -84,6 +87,22 @@ fn watch(shell: &Shell, prefix: &Prefix) -> Result<()> {
     shell.write_file(STUB, format!("\u{feff}{answer}"))?;
     terminal.wait_for("3/3")?;
     terminal.quit()
+}
+
+fn update(checkout: &Shell, prefix: &Prefix) -> Result<()> {
+    let newer = prefix.drive().join("newer");
+    files::mirror(checkout, &newer)?;
+    let main = newer.join("checker/src/main.rs");
+    checkout.write_file(&main, checkout.read_file(&main)? + "// Newer.\n")?;
+
+    let update = prefix.checker(r"update --from C:\newer");
+    let printed = expect(0, "Your work is kept", update)?;
+    let passes = |line: &str| line.contains('✓') && line.contains("ask-again");
+    ensure!(
+        printed.lines().any(passes),
+        "expected ask-again to pass after the update, got:\n{printed}"
+    );
+    Ok(())
 }
 
 fn live(shell: &Shell, prefix: &Prefix) -> Result<()> {
