@@ -34,12 +34,18 @@ pub fn mirror(checkout: &Shell, copy: &Path) -> Result<()> {
         }
     }
 
-    let target = copy.join("target");
-    let entries = WalkDir::new(copy).into_iter();
-    for entry in entries.filter_entry(|entry| entry.path() != target) {
-        let entry = entry?;
-        if entry.file_type().is_file() && !names.contains(entry.path().strip_prefix(copy)?) {
-            fs::remove_file(entry.path())?;
+    let wanted = BTreeSet::from_iter(names.iter().flat_map(|name| name.ancestors()));
+    let mut entries = WalkDir::new(copy).into_iter();
+    while let Some(entry) = entries.next().transpose()? {
+        let name = entry.path().strip_prefix(copy)?;
+        if wanted.contains(name) {
+            continue;
+        }
+        if entry.file_type().is_dir() {
+            entries.skip_current_dir();
+        }
+        if name != Path::new("target") {
+            checkout.remove_path(entry.path())?;
         }
     }
     Ok(())

@@ -11,13 +11,15 @@ use story::text::count;
 /// A line with fewer words is a key, a label or code, which a finished exercise has, too.
 const WORDS: usize = 5;
 
-/// The beginnings of lines that are meant to stay: headings, attributes, folds, and a contract's title and limit on events.
-const FRAME: [&str; 5] = [
+/// The beginnings of lines that are meant to stay: headings, attributes, folds, and a contract's title, its limit on events and
+/// its note on the suite's crate.
+const FRAME: [&str; 6] = [
     "#",
     "<",
     "//! The contract:",
     "//! The simulator stops a run",
     "//! timers and calls all count",
+    "// Only the suite needs this crate.",
 ];
 
 /// A warning for each of the page, the manifest and the contract of an exercise that has such text.

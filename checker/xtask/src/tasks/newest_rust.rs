@@ -99,7 +99,7 @@ fn install(shell: &Shell, work: &Path) -> Result<PathBuf> {
 /// Like [`expect`], and fails if the command prints a warning.
 fn silent(code: i32, text: &str, command: Cmd) -> Result<()> {
     let printed = expect(code, text, command)?;
-    let warns = printed.lines().any(|line| line.starts_with("warning"));
+    let warns = printed.contains("warning:") || printed.contains("warning[");
     ensure!(!warns, "expected no warning, got:\n{printed}");
     Ok(())
 }
@@ -116,7 +116,6 @@ fn take_first_exercise(shell: &Shell) -> Result<()> {
 
 fn install_course(shell: &Shell, folder: &Path) -> Result<()> {
     // The installer contains the last commit.
-    shell.remove_path(".git")?;
     for words in [
         "init --quiet",
         "add --all",
