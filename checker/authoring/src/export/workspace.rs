@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use toml_edit::{DocumentMut, Item, Table, value};
+use toml_edit::{DocumentMut, Item, Table, TableLike, value};
 
 use super::gather::PACKAGES;
 use super::{Files, lock};
@@ -38,8 +38,8 @@ pub fn rewrite(title: &str, files: &mut Files) -> Result<()> {
     files.insert("README.md".to_owned(), readme.into_bytes());
     if files.contains_key("Cargo.lock") {
         let packages = lock::prune(files)?;
-        rewrite_file(files, "Cargo.toml", &|manifest, _| {
-            settings(manifest, &packages)
+        rewrite_file(files, "Cargo.toml", &|manifest, files| {
+            settings(manifest, &packages, &inherited(files))
         })?;
     }
     Ok(())
@@ -103,17 +103,41 @@ fn fits(pattern: &str, file: &str) -> bool {
             .all(|(pattern, name)| pattern == "*" || pattern == name)
 }
 
-/// Keeps only the settings for these packages, because cargo warns about profiles for any others.
-fn settings(manifest: &mut DocumentMut, packages: &BTreeSet<String>) {
-    for path in [
-        &["workspace", "dependencies"][..],
-        &["profile", "dev", "package"],
+/// The names of the dependencies that some exported manifest takes from the workspace.
+fn inherited(files: &Files) -> BTreeSet<String> {
+    fn collect(table: &dyn TableLike, names: &mut BTreeSet<String>) {
+        for (name, item) in table.iter() {
+            if item.get("workspace").and_then(Item::as_bool) == Some(true) {
+                names.insert(name.to_owned());
+            } else if let Some(inner) = item.as_table_like() {
+                collect(inner, names);
+            }
+        }
+    }
+
+    let mut names = BTreeSet::new();
+    for (_, contents) in files
+        .iter()
+        .filter(|(name, _)| name.ends_with("/Cargo.toml"))
+    {
+        if let Ok(manifest) = String::from_utf8_lossy(contents).parse::<DocumentMut>() {
+            collect(manifest.as_table(), &mut names);
+        }
+    }
+    names
+}
+
+/// Keeps only the profiles of these packages, and the dependencies that are inherited. Cargo warns about any others.
+fn settings(manifest: &mut DocumentMut, packages: &BTreeSet<String>, inherited: &BTreeSet<String>) {
+    for (path, kept) in [
+        (&["workspace", "dependencies"][..], inherited),
+        (&["profile", "dev", "package"], packages),
     ] {
         let table = path.iter().try_fold(manifest.as_item_mut(), |item, key| {
             item.as_table_like_mut()?.get_mut(key)
         });
         if let Some(table) = table.and_then(Item::as_table_mut) {
-            table.retain(|name, _| name == "*" || packages.contains(name));
+            table.retain(|name, _| name == "*" || kept.contains(name));
         }
     }
 }

@@ -58,13 +58,16 @@ pub fn run(checkout: &Shell) -> Result<()> {
     println!("-- a new exercise, and one from an earlier release");
     add_exercises(shell)?;
 
-    println!("-- an export");
+    println!("-- an export, in which some libraries have no user");
     let export = work.join("export");
     shell.remove_path(&export)?;
     silent(
         0,
         "",
-        cmd!(shell, "cargo checker export --students {export}"),
+        cmd!(
+            shell,
+            "cargo checker export --through request-reply --students {export}"
+        ),
     )?;
     open_copy(shell, &export)?;
     println!("-- no warnings");
