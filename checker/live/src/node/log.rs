@@ -13,8 +13,6 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use simulator::driver::{Changes, Unsynced};
 
-use crate::system;
-
 const FORMAT: u32 = 1;
 /// The minimum room for further records, in bytes.
 const ROOM: usize = 1 << 20;
@@ -119,10 +117,15 @@ fn write_draft(path: &Path, state: &State) -> io::Result<(File, usize)> {
     Ok((file, zeros.len()))
 }
 
-/// Replaces the log with its draft.
+/// Durably replaces the log with its draft.
 fn publish_draft(path: &Path, draft: &File) -> io::Result<()> {
     fs::rename(path.with_extension(DRAFT), path)?;
-    system::sync_rename(draft, path)
+    // Windows cannot sync a folder. There, flushing a file also flushes its metadata.
+    if cfg!(windows) {
+        draft.sync_all()
+    } else {
+        File::open(path.parent().unwrap_or(path))?.sync_all()
+    }
 }
 
 /// Only the last record can be torn: each of the others was synced before the next one was written.

@@ -81,11 +81,6 @@ pub fn on_termination(notify: impl Fn() + Send + 'static) -> io::Result<()> {
     Ok(())
 }
 
-/// Makes the renaming of a file durable.
-pub fn sync_rename(_file: &File, path: &Path) -> io::Result<()> {
-    File::open(path.parent().unwrap_or(path))?.sync_all()
-}
-
 /// Asks the system to allow this many open files and sockets, and returns how many it allows.
 pub fn raise_file_limit(wanted: u64) -> u64 {
     let mut limit = getrlimit(Resource::Nofile);

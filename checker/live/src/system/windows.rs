@@ -70,11 +70,6 @@ pub fn on_termination(_notify: impl Fn() + Send + 'static) -> io::Result<()> {
     Ok(())
 }
 
-/// Flushing a file also flushes its metadata.
-pub fn sync_rename(file: &File, _path: &Path) -> io::Result<()> {
-    file.sync_all()
-}
-
 /// A process can have millions of handles.
 pub fn raise_file_limit(wanted: u64) -> u64 {
     wanted
