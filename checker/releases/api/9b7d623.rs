@@ -1,13 +1,4 @@
 // What 9b7d623 offers in addition to earlier releases. Written by `list-api`; see tests/api.rs.
-const _: () = { use simulator::callbacks; };
-const _: () = { use simulator::callbacks::Callback; };
-const _: () = { fn f<'t>(it: &simulator::callbacks::Callback<'t>) { if let simulator::callbacks::Callback { event, node, source, before, after, sent, answered, is_synced, is_write_lost, has_note } = it { let _: &usize = event; let _: &usize = node; let _: &std::option::Option<usize> = source; let _: &&'t str = before; let _: &&'t str = after; let _: &std::vec::Vec<usize> = sent; let _: &std::vec::Vec<usize> = answered; let _: &std::option::Option<bool> = is_synced; let _: &bool = is_write_lost; let _: &bool = has_note; } } };
-const _: () = { fn f<'t>(event: usize, node: usize, source: std::option::Option<usize>, before: &'t str, after: &'t str, sent: std::vec::Vec<usize>, answered: std::vec::Vec<usize>, is_synced: std::option::Option<bool>, is_write_lost: bool, has_note: bool) -> simulator::callbacks::Callback<'t> { simulator::callbacks::Callback { event, node, source, before, after, sent, answered, is_synced, is_write_lost, has_note } } };
-const _: () = { fn f<'t>(a: simulator::callbacks::Callback<'t>) -> impl std::clone::Clone + std::fmt::Debug + std::default::Default { a } };
-const _: () = { use simulator::callbacks::beginning_at; };
-const _: () = { fn f(a: &[simulator::callbacks::Callback<'_>], b: usize) -> std::option::Option<usize> { simulator::callbacks::beginning_at(a, b) } };
-const _: () = { use simulator::callbacks::callbacks; };
-const _: () = { fn f(a: &simulator::trace::Trace) -> std::vec::Vec<simulator::callbacks::Callback<'_>> { simulator::callbacks::callbacks(a) } };
 const _: () = { use simulator::evidence; };
 const _: () = { use simulator::evidence::Evidence; };
 const _: () = { fn f(it: &simulator::evidence::Evidence) { if let simulator::evidence::Evidence { kind, calls, nodes, .. } = it { let _: &simulator::evidence::FailureKind = kind; let _: &std::vec::Vec<usize> = calls; let _: &std::vec::Vec<usize> = nodes; } } };
@@ -256,8 +247,6 @@ const _: () = { fn f<'de, E>(a: contracts::rolling_upgrade::api::Message<E>) -> 
 const _: () = { use contracts::rolling_upgrade::api::PRIMARY; };
 const _: () = { fn f() { let _: &simulator::NodeId = &contracts::rolling_upgrade::api::PRIMARY; } };
 const _: () = { use contracts::rolling_upgrade::api::Payload; };
-const _: () = { struct It<T>(T); impl<T: contracts::rolling_upgrade::api::Payload> contracts::rolling_upgrade::api::Payload for It<T> where Self: std::clone::Clone + std::fmt::Debug + serde::ser::Serialize + serde::de::DeserializeOwned + 'static {  } };
-const _: () = { struct It<T>(T); impl<T: contracts::rolling_upgrade::api::Payload> contracts::rolling_upgrade::api::Payload for It<T> where Self: std::clone::Clone + std::fmt::Debug + serde::ser::Serialize + serde::de::DeserializeOwned + 'static {  } };
 const _: () = { use contracts::rolling_upgrade::api::Request; };
 const _: () = { fn f(it: &contracts::rolling_upgrade::api::Request) { if let contracts::rolling_upgrade::api::Request::Set(_0, _1) = it { let _: &u64 = _0; let _: &contracts::rolling_upgrade::api::Currency = _1; } } };
 const _: () = { fn f(_0: u64, _1: contracts::rolling_upgrade::api::Currency) -> contracts::rolling_upgrade::api::Request { contracts::rolling_upgrade::api::Request::Set(_0, _1) } };
