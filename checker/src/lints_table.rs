@@ -20,6 +20,10 @@ pub fn add_where_missing() {
     if !is_checker_of(&root) {
         return;
     }
+    let workspace = fs::read_to_string(root.join("Cargo.toml")).unwrap_or_default();
+    if !workspace.contains("[workspace.lints") {
+        return;
+    }
 
     for name in add_below(&root) {
         // A failure to print does not affect the command.

@@ -11,6 +11,7 @@ const PACKAGE: &str = "[package]\nname = \"answer\"";
 fn after(command: &str, is_own_checker: bool, manifest: &str) -> (String, bool) {
     let course = Scratch::new(60);
     course.write(MANIFEST, manifest);
+    course.write("Cargo.toml", "[workspace.lints.rust]\n");
     course.write("checker/Cargo.toml", "");
     let mut checker = course.checker(&[command]);
     if is_own_checker {
