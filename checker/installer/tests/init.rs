@@ -106,13 +106,14 @@ impl Drop for Paused {
     }
 }
 
-/// The last commit's files and the record, as [`Desk::files`] lists them.
+/// The last commit's files without `.github`, and the record, as [`Desk::files`] lists them.
 static COURSE: LazyLock<Vec<String>> = LazyLock::new(|| {
     let mut git = Command::new("git");
     git.current_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../.."));
     let listed = git.args(["ls-tree", "-rz", "HEAD"]).output().unwrap();
     let listed = String::from_utf8(listed.stdout).unwrap();
     let entries = listed.split('\0').filter_map(|it| it.split_once('\t'));
+    let entries = entries.filter(|(_, name)| !name.starts_with(".github/"));
     let name = |(mode, name): (&str, &str)| match mode.starts_with("100755") {
         true => format!("{name}*"),
         false => name.to_owned(),
