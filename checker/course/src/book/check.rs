@@ -8,6 +8,7 @@ use std::path::Path;
 use formats::order::OrderBy;
 use pulldown_cmark::{Event, Tag, TagEnd};
 
+use super::buildable;
 use super::expand::Expansion;
 use super::lessons::FORWARDED;
 use super::links::{
@@ -24,6 +25,8 @@ use crate::diagnostics::source::Source;
 pub fn check(root: &Path) -> Result<(), Vec<Problem>> {
     let mut problems = Vec::new();
     let pages = read_pages(root, &mut problems);
+    problems.extend(pages.get(SUMMARY).into_iter().flat_map(buildable::summary));
+    problems.extend(buildable::settings(root));
     let mut expansion = Expansion::without_drawings(root);
     let mut anchors = BTreeMap::new();
     for (path, page) in &pages {

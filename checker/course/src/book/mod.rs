@@ -6,6 +6,7 @@
 //! The [`map`] and the [`lessons`] need `course.toml`, too.
 
 mod api;
+mod buildable;
 pub mod check;
 mod costs;
 pub mod debrief;
