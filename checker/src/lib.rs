@@ -20,6 +20,8 @@ pub mod program;
 pub mod progress;
 pub mod quiz;
 mod released;
+#[doc(hidden)]
+pub mod rename;
 pub mod report;
 pub mod sabotage;
 pub mod stub;

@@ -9,7 +9,6 @@ mod git;
 mod ids;
 pub mod record;
 pub mod rename;
-mod rustfmt;
 pub mod scaffold;
 pub mod schema;
 pub mod variants;

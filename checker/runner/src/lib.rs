@@ -15,5 +15,6 @@ pub mod outdated;
 pub mod pool;
 pub mod processes;
 pub mod rustc;
+pub mod rustfmt;
 pub mod scratch;
 pub mod stub;

@@ -13,7 +13,7 @@ use course::error::{Error, Result};
 use runner::files;
 use walkdir::WalkDir;
 
-use super::plan::Plan;
+use super::Plan;
 
 /// The folder of a change that has not ended, in `.faultline`.
 const UNFINISHED: &str = "unfinished-change";

@@ -1,25 +1,23 @@
 //! `rename` and `remove`: the name of an exercise or a chapter changes, or goes, everywhere at once.
 //!
-//! [`names`] finds out what is meant, and [`change`] which folders and pages are named after it. [`plan()`] finds what
-//! names them, in every text of the course (`references`) and in files with an order (`course_file`, `summary`, `lock`).
-//! Only then does [`carry_out()`] change anything, as a whole or not at all.
+//! [`names`] finds out what is meant, and [`plan()`] what that does to which files. Only then does [`carry_out()`] change
+//! anything, as a whole or not at all.
 
 mod carry_out;
-pub mod change;
-mod course_file;
-mod cut;
-pub(crate) mod edits;
-mod lock;
 pub mod names;
-mod order;
-mod plan;
-mod progress;
-mod references;
-mod routes;
-mod summary;
-mod toml_text;
+
+use std::path::Path;
+
+use course::error::Result;
 
 pub use carry_out::{carry_out, recover};
-pub use plan::{PROGRESS, Plan, plan};
-pub use references::Kind;
-pub use summary::end_of_chapter;
+pub(crate) use checker::rename::edits;
+pub use checker::rename::{Kind, PROGRESS, Plan, change, end_of_chapter};
+
+/// Plans a change. An exercise that returns to its chapter gets the place that it had in the last commit.
+///
+/// # Errors
+/// If a file cannot be read, or if `course.toml` or the progress file is malformed.
+pub fn plan(root: &Path, change: &change::Change) -> Result<Plan> {
+    checker::rename::plan(root, change, &|file| crate::git::committed(root, file))
+}

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::lines::{edits, lines};
-use crate::rustfmt::formatted;
 use course::rust_source::lexer::{Kind, tokens};
+use runner::rustfmt::formatted;
 
 /// Names and their new names. String literals count as names, because a key on a disk is often renamed with its field.
 #[derive(Clone, Debug)]

@@ -3,7 +3,7 @@
 use std::io::Write;
 use std::process::{Command, Stdio};
 
-use runner::cargo::tool;
+use crate::cargo::tool;
 
 /// The text as rustfmt formats it. `None` if rustfmt cannot be used, or cannot read the text.
 pub fn formatted(text: &str) -> Option<String> {

@@ -4,20 +4,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 
-use checker::progress;
 use course::COURSE_FILE;
 use course::book::SEARCH_INDEX;
 use course::diagnostics::source::TEXT_LIMIT;
 use course::error::{Error, Result};
+use runner::rustfmt::formatted;
 use walkdir::{DirEntry, WalkDir};
 
 use super::change::{Change, Subject};
 use super::cut::{SUMMARY, cut, empty_tables};
 use super::edits::{Edit, apply, line_after};
 use super::references::{Found, Kind, find};
+use super::selection::{self, SELECTION_FILE};
 use super::{course_file, lock, progress as records, summary};
-use crate::git;
-use crate::rustfmt::formatted;
+use crate::progress;
 
 /// What a change does.
 #[derive(Debug, Default)]
@@ -42,11 +42,14 @@ const SKIPPED: [&str; 6] = [".git", ".faultline", "target", "class", "grades", "
 /// The checker's own sources. The names in its tests and examples are not changed, so that it can be updated.
 const CHECKER: &str = "checker/";
 
+/// Returns the text of a file in the last commit, if there is one.
+type Committed<'c> = &'c dyn Fn(&str) -> Option<String>;
+
 /// Plans a change.
 ///
 /// # Errors
 /// If a file cannot be read, or if `course.toml` or the progress file is malformed.
-pub fn plan(root: &Path, change: &Change) -> Result<Plan> {
+pub fn plan(root: &Path, change: &Change, committed: Committed) -> Result<Plan> {
     let mut plan = Plan {
         folders: change.folders.clone(),
         ..Plan::default()
@@ -68,7 +71,7 @@ pub fn plan(root: &Path, change: &Change) -> Result<Plan> {
             let with_lf = text.replace("\r\n", "\n");
             let has_crlf = with_lf.replace('\n', "\r\n") == text;
             let text = if has_crlf { &with_lf } else { &text };
-            plan.add(root, change, &file, &after, text)?;
+            plan.add(root, change, &file, &after, text, committed)?;
             if let Some(new) = plan.edits.get_mut(&file).filter(|_| has_crlf) {
                 *new = new.replace("\r\n", "\n").replace('\n', "\r\n");
             }
@@ -87,13 +90,14 @@ impl Plan {
         file: &str,
         after: &str,
         text: &str,
+        committed: Committed,
     ) -> Result<()> {
         let new = match file {
             COURSE_FILE => {
-                let committed = git::committed(root, COURSE_FILE);
-                course_file::edited(text, &change.subject, committed.as_deref())?
+                course_file::edited(text, &change.subject, committed(COURSE_FILE).as_deref())?
             }
             SEARCH_INDEX => return Ok(()),
+            SELECTION_FILE => selection::edited(text, &change.names),
             LOCK => lock::edited(text, &change.names),
             _ => {
                 let found = find(root, change, file, text);
@@ -112,7 +116,7 @@ impl Plan {
                 if file == SUMMARY && old.chapter != place.chapter =>
             {
                 let page = format!("{}/{}.md", place.chapter, place.id);
-                summary::relocated(&new, &page, git::committed(root, SUMMARY).as_deref())
+                summary::relocated(&new, &page, committed(SUMMARY).as_deref())
             }
             // The empty lines above and below a chapter that is gone.
             Subject::Chapter(_, None) if file == SUMMARY => new.replace("\n\n\n", "\n\n"),
