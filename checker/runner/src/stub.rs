@@ -9,6 +9,8 @@ use course::error::{Error, Result};
 use course::model::{Course, Edition, Exercise};
 use course::rust_source::markers::{self, Earlier};
 
+use crate::rustfmt::formatted;
+
 /// The stub of an exercise, generated from its solution. In the students' edition, the stub that is included.
 ///
 /// # Errors
@@ -79,7 +81,7 @@ pub fn without_api_path(code: &str) -> String {
     lines.iter().enumerate().map(line).collect()
 }
 
-/// Whether the reader's file has exactly this code, ignoring the kind of line breaks.
+/// Whether the reader's file has this code, in the sense of [`is_same_code`].
 ///
 /// # Errors
 /// If the file exists but cannot be read.
@@ -106,7 +108,16 @@ pub fn read_if_exists(path: &Path) -> Result<Option<Vec<u8>>> {
     }
 }
 
-/// Whether `text` is this code, ignoring the kind of line breaks.
+/// Whether `text` is this code, ignoring the kind of line breaks. The code as rustfmt formats it counts, too, because
+/// `cargo checker stub` writes a stub that way.
 pub fn is_same_code(text: &[u8], code: &str) -> bool {
-    text == code.as_bytes() || String::from_utf8_lossy(text).replace("\r\n", "\n") == code
+    let text = String::from_utf8_lossy(text).replace("\r\n", "\n");
+    // Formatting only moves white space and adds or removes this punctuation, so rustfmt rarely has to be started.
+    let is_content = |char: &char| !char.is_whitespace() && !",;{}".contains(*char);
+    let may_be_formatted = || {
+        text.chars()
+            .filter(is_content)
+            .eq(code.chars().filter(is_content))
+    };
+    text == code || may_be_formatted() && formatted(code).is_some_and(|code| code == text)
 }

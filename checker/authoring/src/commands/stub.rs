@@ -7,7 +7,8 @@ use checker::stub::{Written, write_stub};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
-use runner::stub::{has_code, stub_of};
+use runner::rustfmt::formatted;
+use runner::stub::{has_code, is_same_code, stub_of};
 use story::text::count;
 
 /// Writes the stub of one exercise or of all. With `--check`, only reports which would change.
@@ -63,7 +64,9 @@ fn check(course: &Course, stubs: &[(&Exercise, String)], out: &mut dyn Write) ->
 fn write(course: &Course, stubs: &[(&Exercise, String)], out: &mut dyn Write) -> Result<Exit> {
     for (exercise, stub) in stubs {
         let file = exercise.relative(&course.root, &exercise.learner_file());
-        match write_stub(course, exercise, stub)? {
+        // Leaving a region out can shorten a line enough for rustfmt to join it with the next.
+        let tidy = formatted(stub).filter(|tidy| is_same_code(tidy.as_bytes(), stub));
+        match write_stub(course, exercise, tidy.as_ref().unwrap_or(stub))? {
             Written::Unchanged => writeln!(out, "✓ same     {file}")?,
             Written::Created => writeln!(out, "✓ created  {file}")?,
             Written::Replaced { backup } => {

@@ -14,7 +14,7 @@ use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::Error;
 use course::model::{Course, Exercise};
 use course::rust_source::markers::Earlier;
-use runner::stub::generated;
+use runner::stub::{generated, is_same_code};
 use story::text::count;
 
 /// The minimum number of wrong implementations, to show that a suite can tell right from wrong.
@@ -162,7 +162,7 @@ fn earlier<'c>(course: &Course, exercise: &'c Exercise, before: &Exercise) -> Ve
 
 fn first_difference(committed: &str, stub: &str) -> Option<usize> {
     let committed = committed.replace("\r\n", "\n");
-    if committed == stub {
+    if is_same_code(committed.as_bytes(), stub) {
         return None;
     }
     let same = committed

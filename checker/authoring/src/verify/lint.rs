@@ -41,8 +41,9 @@ fn unformatted(course: &Course, exercise: &Exercise) -> Result<Vec<String>> {
         let rustfmt = "rustfmt --edition 2024";
         if *name == stub {
             return format!(
-                "the generated `{name}` is not formatted; find the place with `{rustfmt} --check {name}`, and change the \
-                 solution's markers there"
+                "the generated `{name}` is not formatted; run `cargo checker stub {}`. If that does not help, find the \
+                 place with `{rustfmt} --check {name}`, and change the solution's markers there",
+                exercise.id
             );
         }
         format!("`{name}` is not formatted; run `{rustfmt} {name}`")
