@@ -2,7 +2,7 @@
 
 mod lints_table;
 
-use std::io;
+use std::io::{self, Write};
 use std::process::ExitCode;
 
 use checker::cli::{
@@ -19,14 +19,27 @@ use course::exit::Exit;
 
 fn main() -> ExitCode {
     let (Cli { color, command }, name) = cli::parse();
-    // `update` must see the files as they were. It then starts the new checker, which gets here.
-    if !matches!(command, Some(Command::Update(_))) {
-        lints_table::add_where_missing();
-    }
-    program::run(color, |color| match name {
-        Some(name) => go_to(name, color),
-        None => carry_out(command, color),
+    program::run(color, |color| {
+        // `update` must see the files as they were. It then starts the new checker, which gets here.
+        if !matches!(command, Some(Command::Update(_))) {
+            migrate()?;
+            lints_table::add_where_missing();
+        }
+        match name {
+            Some(name) => go_to(name, color),
+            None => carry_out(command, color),
+        }
     })
+}
+
+/// Completes an update that an earlier release's checker is carrying out.
+fn migrate() -> Result<()> {
+    if let Ok(root) = course::find_root()
+        && let Some(report) = checker::update::migrate(&root)?
+    {
+        writeln!(io::stderr(), "{report}")?;
+    }
+    Ok(())
 }
 
 /// Makes the named exercise the current one, and does what `cargo checker` does.

@@ -214,7 +214,8 @@ fn the_damage_of_an_earlier_update_can_be_repaired() {
     push(&reader);
     world.at("").git(&["clone", "-q", "reader", "scratch"]);
     let scratch = world.at("scratch");
-    scratch.update(&["--from", "origin"]);
+    // The reader's exercise is not listed, so the course does not load.
+    assert_eq!(told(&mut scratch.updater(&["--from", "origin"])).0, 4);
     let path = world.at("reader").0.display().to_string();
     reader.write(RECORD, &scratch.read(RECORD).replace(&path, "origin"));
     assert_has(&reader.read(RECORD), "NOTES.md");

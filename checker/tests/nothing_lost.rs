@@ -7,7 +7,7 @@
 mod updating;
 
 use std::collections::BTreeSet;
-use std::env;
+use std::{env, fs};
 
 use updating::{Folder, World, code, file, kill_before, told};
 
@@ -100,6 +100,12 @@ impl Term {
         if changes & 8 > 0 && number > 1 {
             course.remove(&file(&format!("week{}", number - 1), ""));
         }
+        let mut ids: Vec<String> = fs::read_dir(course.0.join("exercises/basics"))
+            .unwrap()
+            .map(|entry| entry.unwrap().file_name().into_string().unwrap())
+            .collect();
+        ids.sort();
+        course.list(&Vec::from_iter(ids.iter().map(String::as_str)));
         course.commit();
         self.world.archive(&format!("zip{number}"));
         self.world.clone(&format!("mirror{number}"));
@@ -190,6 +196,10 @@ impl Term {
         assert!(was_committed.is_subset(&committed()), "git has lost work");
         let record = now.get(".faultline/course.json");
         assert!(record.is_none_or(|it| !it.contains("/own")), "{record:?}");
+        // A reader's own exercise is not listed, which an update that brings nothing has to report.
+        let loads = course::read(&reader.0).is_ok();
+        assert!(loads || !text.contains("is updated") && !text.contains("up to date"));
+        let exit = if exit == 4 && !loads { 0 } else { exit };
         match (exit, from) {
             (0, Some((_, offered))) => assert_eq!(version(reader), had.max(offered)),
             (0, None) => {}

@@ -9,7 +9,7 @@ use std::{env, fs};
 use crate::cli::UpdateArgs;
 use crate::color::Color;
 use crate::progress;
-use crate::update::{Journal, lock, prepare, up_to_date};
+use crate::update::{Journal, lock, migrate, prepare, up_to_date};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use runner::cargo::{Folders, tool};
@@ -31,6 +31,11 @@ pub fn update(args: &UpdateArgs, color: Color, out: &mut dyn Write) -> Result<Ex
     // The interruption may have been weeks ago.
     let exit = finish(&root, &prepare(&root, args)?, color, out)?;
     if exit.is_none() && resumed.flatten().is_none() {
+        // There is no new checker to start, so this one decides whether the course loads.
+        if let Err(error) = course::read(&root) {
+            writeln!(out, "There is nothing new, but the course does not load.\n")?;
+            return Err(error);
+        }
         writeln!(out, "{}", up_to_date(&root))?;
     }
     Ok(exit.or(resumed.flatten()).unwrap_or(Exit::AllPassed))
@@ -44,9 +49,10 @@ fn finish(
     out: &mut dyn Write,
 ) -> Result<Option<Exit>> {
     journal.carry_out(root)?;
+    let migrated = migrate(root)?.unwrap_or_default();
     let mut exit = None;
     if !journal.summary.is_empty() {
-        writeln!(out, "{}\n{GRADING}", journal.summary.text(root))?;
+        writeln!(out, "{}{migrated}\n{GRADING}", journal.summary.text(root))?;
         out.flush()?;
         exit = Some(grade(root, color)?);
     }
@@ -81,12 +87,13 @@ fn grade(root: &Path, color: Color) -> Result<Exit> {
         Some(0 | 1 | 3) => Ok(Exit::AllPassed),
         None => Err(Error::Interrupted),
         Some(code) => {
-            let _ = writeln!(io::stderr(), "\n{NOT_GRADED}");
-            Ok(if code == 4 {
-                Exit::CourseBroken
+            let (advice, exit) = if code == 4 {
+                (BROKEN, Exit::CourseBroken)
             } else {
-                Exit::NoVerdict
-            })
+                (NOT_GRADED, Exit::NoVerdict)
+            };
+            let _ = writeln!(io::stderr(), "\n{advice}");
+            Ok(exit)
         }
     }
 }
@@ -110,6 +117,10 @@ fn move_program_aside(root: &Path) -> io::Result<()> {
     }
     Ok(())
 }
+
+const BROKEN: &str = "\
+The files are updated, but the course does not load or build. Fix the problem
+above, then run `cargo checker run --all`.";
 
 const NOT_GRADED: &str = "\
 The course is updated, but not all of your work was graded. Fix the problem

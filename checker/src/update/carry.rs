@@ -13,7 +13,7 @@ const TABLES: [&str; 2] = ["dependencies", "dev-dependencies"];
 /// build the checker. Without the second, it would need the network, and might choose other versions.
 pub fn crates(own: &Tree, new: &Tree, replaced: &Stamps) -> io::Result<()> {
     let mut wanted = Vec::new();
-    for folder in own.exercises() {
+    for folder in own.packages() {
         let name = format!("{folder}/Cargo.toml");
         if !replaced.contains_key(&name) && own.stamps.get(&name) != new.stamps.get(&name) {
             let manifest = own.toml(&name);

@@ -53,16 +53,15 @@ impl Git {
         self.ask(&["config", &format!("branch.{branch}.{key}")])
     }
 
-    /// The output of `git log`, whatever the reader has configured.
+    /// The output of `git log`, whatever the reader has configured; `None` if it fails.
     pub fn log(&self, arguments: &[&str]) -> Option<String> {
-        self.ask(
-            &[
-                &["log", "--no-show-signature", "--no-color"],
-                arguments,
-                &["--"],
-            ]
-            .concat(),
-        )
+        self.try_log(arguments).ok()
+    }
+
+    /// Like [`Git::log`], with git's error.
+    pub fn try_log(&self, arguments: &[&str]) -> io::Result<String> {
+        let log = ["log", "--no-show-signature", "--no-color"];
+        self.run(&[&log, arguments, &["--"]].concat())
     }
 
     /// The same repository with `folder` as its work tree, and with an index beside that folder.

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::finish::{FOLDER, stamp};
 use super::git::{Difference, Git};
-use super::known::Known;
+use super::known::{Known, Owner};
 use super::plan::Plan;
 use super::version::{Version, message};
 
@@ -44,7 +44,7 @@ pub fn prepare(
     let is_merged = !is_commit || git.leads_to(course, &from);
     let to = if is_commit && git.leads_to(&from, course) {
         course.to_owned()
-    } else if (is_merged || known.is_taken) && plan.summary.files == 0 {
+    } else if (is_merged || known.evidence.is_taken) && plan.summary.files == 0 {
         return Ok(None);
     } else {
         let tree = tree(root, git, course, known, plan)?;
@@ -118,8 +118,11 @@ fn tree(root: &Path, git: &Git, course: &str, known: &Known, plan: &Plan) -> io:
     let folder = root.join(FOLDER).join("head");
     git.unpack("HEAD", &folder)?;
     let is_taken = |file: &&Difference| {
+        if plan.adapted.contains(file.name) {
+            return false;
+        }
         // The last commit may have a later version than `course`.
-        if known.is_taken && !plan.touches(file.name) {
+        if known.evidence.is_taken && !plan.touches(file.name) {
             return false;
         }
         let Ok(committed) = fs::read(folder.join(file.name)) else {
@@ -127,7 +130,7 @@ fn tree(root: &Path, git: &Git, course: &str, known: &Known, plan: &Plan) -> io:
         };
         // A solution stays committed even if the reader has since reset the exercise.
         let is_code = file.name.starts_with("exercises/") && file.name.ends_with("/src/lib.rs");
-        let is_old = known.is_untouched(file.name, &stamp(&committed))
+        let is_old = known.owner(file.name, &stamp(&committed)) == Owner::Course
             || !is_code && known.has_blob(file.name, file.before);
         // Where the folder keeps its file, the commit does, too.
         let stays = !plan.touches(file.name) && is_removal(file) && root.join(file.name).exists();
@@ -143,7 +146,40 @@ fn tree(root: &Path, git: &Git, course: &str, known: &Known, plan: &Plan) -> io:
         .collect();
     let git = git.working_in(&folder)?;
     git.feed(UPDATE_INDEX, &entries)?;
+
+    for name in plan.adapted.iter().filter(|name| plan.touches(name)) {
+        let committed = fs::read(folder.join(name)).ok().map(|bytes| stamp(&bytes));
+        let shipped = files.iter().find(|file| file.name == name);
+        if committed.as_ref() == known.own.stamps.get(name) {
+            // Without uncommitted changes, the commit gets what the folder gets.
+            git.feed(UPDATE_INDEX, &staged_entry(&git, name, known, plan)?)?;
+        } else if let Some(shipped) = shipped
+            && committed.is_none_or(|stamp| known.owner(name, &stamp) == Owner::Course)
+        {
+            // All of the instructor's changes are uncommitted, and stay so.
+            git.feed(UPDATE_INDEX, &shipped.entry())?;
+        }
+    }
     git.run(&["write-tree"])
+}
+
+/// The entry for `update-index` that does to a file what the plan does.
+fn staged_entry(git: &Git, name: &str, known: &Known, plan: &Plan) -> io::Result<String> {
+    let path = known.new.root.join(name);
+    let (mode, contents) = if plan.put.contains_key(name) {
+        let store = [
+            "hash-object",
+            "-w",
+            "--path",
+            name,
+            "--",
+            &path.to_string_lossy(),
+        ];
+        ("100644", git.run(&store)?)
+    } else {
+        ("0", git.run(&["rev-parse", "HEAD"])?)
+    };
+    Ok(format!("{mode} {contents}\t{name}\0"))
 }
 
 fn is_removal(file: &Difference) -> bool {
@@ -157,6 +193,11 @@ fn difference(git: &Git, to: &str) -> io::Result<String> {
 }
 
 impl Move {
+    /// The commits before and after the move.
+    pub fn commits(&self) -> (&str, &str) {
+        (&self.from, &self.to)
+    }
+
     /// Moves the branch, unless that is done, or the reader has moved it since. Can be repeated.
     pub fn carry_out(&self, git: &Git) -> io::Result<()> {
         if git.run(&["rev-parse", "HEAD"])? == self.from {

@@ -45,6 +45,9 @@ pub struct Journal {
     /// What to tell the reader.
     pub summary: Summary,
     git: Option<Move>,
+    /// Whether the update carries an instructor's changes over. Those of 0.1.3 and earlier did not.
+    #[serde(default)]
+    carries_over: bool,
 }
 
 impl Journal {
@@ -64,6 +67,17 @@ impl Journal {
                  Move the folder `{FOLDER}` away, then run the command again."
             ))
         })
+    }
+
+    /// Whether an earlier release wrote it, and has moved all files.
+    pub(super) fn needs_migration(&self, root: &Path) -> bool {
+        let is_done = |list| !root.join(FOLDER).join(list).exists();
+        !self.carries_over && LISTS.into_iter().all(is_done)
+    }
+
+    /// The move of the reader's branch, if there is one.
+    pub(super) fn git_move(&self) -> Option<&Move> {
+        self.git.as_ref()
     }
 
     /// Writes the plan to disk.
@@ -105,6 +119,7 @@ impl Journal {
             format: FORMAT,
             summary: plan.summary,
             git,
+            carries_over: true,
         };
         files::replace(&folder.join(FILE), &serde_json::to_string(&journal)?)?;
         Ok(journal)

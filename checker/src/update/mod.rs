@@ -3,23 +3,31 @@
 //! [`prepare`] fetches the course into `.faultline/update`, decides about every file, and writes a [`Journal`]. Only then
 //! does anything else change, in steps that can be repeated. `docs/updating.md` has the rules.
 
+mod action;
 mod carry;
 pub mod conflicts;
+mod customization;
+mod evidence;
 mod finish;
 mod git;
 mod history;
 mod installed;
 mod journal;
 mod known;
+mod merge;
 mod origin;
 mod plan;
+mod published;
 mod record;
 mod source;
+mod successor;
 mod summary;
 mod suspect;
 mod tree;
 mod version;
 
+#[doc(hidden)]
+pub use customization::migration::migrate;
 pub use journal::Journal;
 pub use record::Record;
 
@@ -32,10 +40,11 @@ use course::error::{Error, Result};
 
 use crate::cli::UpdateArgs;
 use crate::program::meanwhile;
+use customization::{Ancestor, Own, clashes};
+use evidence::Sources;
 use git::Git;
 use known::Known;
 use origin::{NAME_THE_COURSE, Origin};
-use plan::Plan;
 use record::RECORD;
 use source::Fetched;
 use tree::{Links, Tree};
@@ -121,8 +130,20 @@ fn try_to_prepare(root: &Path, args: &UpdateArgs) -> Result<Journal> {
     // A repository that holds only the reader's own files has nothing to learn from an update.
     let tracked = format!("HEAD:{COURSE_FILE}");
     let tracking = git.filter(|git| git.ask(&["cat-file", "-e", &tracked]).is_some());
-    let known = Known::gather((&own, &new), &record, tracking, &fetched, args.force);
-    let known = known.map_err(&failed)?;
+    let sources = Sources {
+        own: &own,
+        new: &new,
+        fetched: &fetched,
+        record: &record,
+        git: tracking,
+    };
+    let evidence = sources.gather(args.force);
+    let evidence = evidence.map_err(|error| Error::system(COMPARE, error, UNREADABLE))?;
+    let known = Known {
+        evidence: &evidence,
+        own: &own,
+        new: &new,
+    };
     if let Origin::Unconfirmed(remote) = &origin
         && !is_confirmed
         && !origin::suits_a_script(&new, &known, &fetched)
@@ -140,6 +161,20 @@ fn try_to_prepare(root: &Path, args: &UpdateArgs) -> Result<Journal> {
              Nothing was changed. To use it anyway, add `--force`. Your work is kept."
         )));
     }
+
+    let edited = |name: &str| own.text(name).filter(|_| !known.is_untouched(name));
+    let changes = Own {
+        tree: &own,
+        edited: &edited,
+    };
+    let ancestor = Ancestor::find(evidence.baselines.first(), &changes, &new.root);
+    let ancestor = ancestor.map_err(&failed)?;
+    if !args.force
+        && let Some(clashes) = clashes::report(&changes, &ancestor, &known)
+    {
+        return Err(Error::Usage(clashes));
+    }
+
     let decide = || {
         let history = fetched.history().filter(|_| fetched.is_in_own_repository);
         // This comes before the plan, which puts the reader's files among the new ones.
@@ -148,7 +183,8 @@ fn try_to_prepare(root: &Path, args: &UpdateArgs) -> Result<Journal> {
             (Some(git), None) => Some((git, history::store(git, &new.root)?)),
             (None, _) => None,
         };
-        let mut plan = Plan::make(&own, &new, &known)?;
+        let adapted = customization::adapt(&changes, ancestor, &known)?;
+        let mut plan = adapted.plan()?;
         // The time of a commit that may be the reader's says nothing about the course's.
         let version = fetched.version.clone().map(|version| Version {
             time: version.time.filter(|_| is_confirmed),
@@ -156,7 +192,7 @@ fn try_to_prepare(root: &Path, args: &UpdateArgs) -> Result<Journal> {
         });
         let moved = course.map(|(git, id)| {
             let course = (id.as_str(), history.is_some());
-            history::prepare(root, git, course, version.as_ref(), &known, &plan)
+            history::prepare(root, git, course, version.as_ref(), &adapted.known(), &plan)
         });
         if is_confirmed {
             let text = record.next(known.base(), &new, &fetched)?;
@@ -206,6 +242,11 @@ pub fn up_to_date(root: &Path) -> String {
 }
 
 const PREPARE: &str = "prepare the update";
+
+const COMPARE: &str = "compare your files with the course's history";
+
+const UNREADABLE: &str = "\
+Nothing was changed. Check that the disk is not full, and run `git fsck`.";
 
 const CANNOT_SIGN: &str = "\
 Nothing was changed. Your git signs every commit, but cannot sign this one.

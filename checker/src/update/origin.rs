@@ -6,9 +6,9 @@ use std::io::{self, IsTerminal, Write};
 
 use course::error::{Error, Result};
 
+use super::action::is_work;
 use super::git::Git;
 use super::known::Known;
-use super::plan::is_work;
 use super::record::Record;
 use super::source::Fetched;
 use super::tree::{EXPORT, Tree, split};

@@ -1,13 +1,14 @@
 //! Decides what happens to each file. Changes nothing outside the update's own folder.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::{fs, io};
 
-use course::diagnostics::source::Source;
-
+use super::action::{self, Action, is_contract, is_work};
 use super::carry;
+use super::customization::Carried;
 use super::finish::stamp;
-use super::known::Known;
+use super::known::{Known, Owner};
+use super::successor::{Marks, only_match};
 use super::summary::Summary;
 use super::tree::{Stamps, Tree, code, id, split};
 use super::version::VERSION_FILE;
@@ -26,15 +27,18 @@ pub struct Plan {
     pub put: Stamps,
     /// What to tell the reader.
     pub summary: Summary,
+    /// The files that differ between the course as it is shipped, and as it is adapted to the instructor's changes.
+    pub adapted: BTreeSet<String>,
 }
 
 impl Plan {
     /// Compares the reader's course with the new one.
-    pub fn make(own: &Tree, new: &Tree, known: &Known) -> io::Result<Plan> {
+    pub fn make(known: &Known, carried: &Carried) -> io::Result<Plan> {
+        let Known { own, new, evidence } = known;
         let mut plan = Plan::default();
         let (before, after) = (own.packages(), new.packages());
         let mut added = &new.exercises() - &own.exercises();
-        added.retain(|folder| !known.deleted.contains(&code(folder)));
+        added.retain(|folder| !evidence.deleted.contains(&code(folder)));
         let released = course::manifest::releases::read(&new.root).unwrap_or_default();
         let is_named = |folder: &str| {
             let mut releases = released.iter();
@@ -50,8 +54,8 @@ impl Plan {
         for (name, stamp) in &new.stamps {
             match own.stamps.get(name).filter(|_| !is_gone(name)) {
                 Some(same) if same == stamp => {}
-                Some(_) => plan.replace(name, own, new, known)?,
-                None if known.deleted.contains(name) => {}
+                Some(_) => plan.act(action::choose(name, known, &carried.merged), name, known)?,
+                None if evidence.deleted.contains(name) => {}
                 None => {
                     if !is_gone(name) {
                         plan.summary.backed_up.extend(obstacle(name, own, known));
@@ -86,10 +90,28 @@ impl Plan {
         if plan.remove.is_empty() && plan.put.keys().eq([VERSION_FILE]) {
             plan.put.clear();
         }
+        plan.summary.is_blind = known.is_blind();
+        plan.summary.choices = carried.choices.clone();
+
+        super::customization::repair::lists(&mut plan, own, new)?;
         let in_course = plan.put.keys().filter(|name| !name.starts_with(BESIDE));
         plan.summary.files = in_course.count() + plan.remove.len();
-        plan.summary.is_blind = known.is_blind();
         Ok(plan)
+    }
+
+    /// Makes this the new text of a file that has both the instructor's entries and the course's.
+    pub fn put_merged(&mut self, name: &str, text: &str, own: &Tree, new: &Tree) -> io::Result<()> {
+        stage(new, name, text.as_bytes())?;
+        self.adapted.insert(name.to_owned());
+        self.summary.merged.retain(|merged| merged != name);
+
+        if own.stamps.get(name) == Some(&stamp(text.as_bytes())) {
+            self.put.remove(name);
+        } else {
+            self.put.insert(name.to_owned(), BACK_UP.to_owned());
+            self.summary.merged.push(name.to_owned());
+        }
+        Ok(())
     }
 
     /// Whether the update replaces or removes this file.
@@ -101,30 +123,23 @@ impl Plan {
                 .any(|it| self.remove.contains_key(*it))
     }
 
-    /// A file that differs from the new course's.
-    fn replace(&mut self, name: &str, own: &Tree, new: &Tree, known: &Known) -> io::Result<()> {
-        let is_outdated = known.is_published(name) || name == VERSION_FILE;
-        if known.is_own_untouched(name) || name == VERSION_FILE {
-            // Otherwise it is the stub of a solution that the reader has changed, or has a later version of.
-            if is_outdated || known.before(name) != new.stamps.get(name) {
+    /// Adds the steps for a file that differs from the new course's.
+    fn act(&mut self, action: Action, name: &str, known: &Known) -> io::Result<()> {
+        let Known { own, new, .. } = known;
+        match action {
+            Action::Keep => {}
+            Action::KeepAndOffer => self.put_beside(name, own, new, known)?,
+            Action::Replace => {
                 self.put.insert(name.to_owned(), own.stamps[name].clone());
             }
-            return Ok(());
-        }
-        let is_damaged = Source::new(name, &own.text(name).unwrap_or_default())
-            .conflict()
-            .is_some();
-        // Without a list of the old files, one that differs in an exercise that was never begun is just old.
-        let is_work = split(name).is_some_and(|(folder, _)| {
-            is_work(name) && (!known.is_blind() || known.is_started(folder))
-        });
-        if is_work || is_setting(name) {
-            if known.has_changed(name) {
-                self.put_beside(name, own, new, known)?;
+            Action::BackUpAndReplace => {
+                self.put.insert(name.to_owned(), BACK_UP.to_owned());
+                self.summary.backed_up.push(name.to_owned());
             }
-        } else if known.has_changed(name) || is_damaged {
-            self.put.insert(name.to_owned(), BACK_UP.to_owned());
-            self.summary.backed_up.push(name.to_owned());
+            Action::BackUpAndMerge => {
+                self.put.insert(name.to_owned(), BACK_UP.to_owned());
+                self.summary.merged.push(name.to_owned());
+            }
         }
         Ok(())
     }
@@ -141,7 +156,7 @@ impl Plan {
         if there.as_ref() != Some(&contents) {
             stage(new, &beside, &contents)?;
             let stamp = there.map(|it| stamp(&it));
-            let stamp = stamp.filter(|stamp| known.is_untouched(name, stamp));
+            let stamp = stamp.filter(|stamp| known.owner(name, stamp) == Owner::Course);
             self.put
                 .insert(beside.clone(), stamp.unwrap_or(BACK_UP.into()));
             self.summary.beside.push(beside);
@@ -161,7 +176,7 @@ impl Plan {
             Some(module) => format!("{module}.rs"),
             None => format!("{}/mod.rs", name.trim_end_matches(".rs")),
         };
-        if known.had(name) && known.is_own_untouched(name) {
+        if known.had(name) && known.is_untouched(name) {
             self.remove.insert(name.to_owned(), stamp.to_owned());
         } else if is_program && (known.had(name) || new.stamps.contains_key(&twin)) {
             self.remove.insert(name.to_owned(), BACK_UP.to_owned());
@@ -179,9 +194,7 @@ impl Plan {
         new: &Tree,
         known: &Known,
     ) -> io::Result<()> {
-        let edited = own
-            .files_in(folder)
-            .filter(|it| !known.is_own_untouched(it));
+        let edited = own.files_in(folder).filter(|it| !known.is_untouched(it));
         let edited: Vec<&String> = edited.collect();
         if edited.is_empty() {
             for name in own.files_in(folder) {
@@ -215,7 +228,7 @@ impl Plan {
 
 /// What the reader has where the new file `name` or one of its folders belongs.
 fn obstacle(name: &str, own: &Tree, known: &Known) -> Option<String> {
-    let is_own = |file: &str| own.stamps.contains_key(file) && !known.is_own_untouched(file);
+    let is_own = |file: &str| own.stamps.contains_key(file) && !known.is_untouched(file);
     let mut above = name.match_indices('/').map(|(end, _)| &name[..end]);
     let folder = own.files_in(name).any(|it| is_own(it)).then_some(name);
     above.find(|it| is_own(it)).or(folder).map(str::to_owned)
@@ -237,44 +250,10 @@ fn successor<'n>(
     added: &BTreeSet<&'n str>,
 ) -> Option<&'n str> {
     let marks = |tree: &Tree, folder: &str| {
-        let manifest = tree.toml(&format!("{folder}/exercise.toml"));
-        let title = manifest.get("title")?.as_str()?.to_owned();
-        let scenarios = manifest.get("scenario")?.as_array_of_tables()?.iter();
-        let tests = scenarios.filter_map(|scenario| scenario.get("test")?.as_str());
-        Some([id(folder), title, tests.collect()])
+        Marks::of(&id(folder), &tree.text(&format!("{folder}/exercise.toml"))?)
     };
-    let own_marks = marks(own, folder)?;
-    let all = |tree, folders: &BTreeSet<&str>| -> BTreeMap<String, [String; 3]> {
-        let marked = |folder: &&str| Some((folder.to_string(), marks(tree, folder)?));
-        folders.iter().filter_map(marked).collect()
-    };
-    let (gone, candidates) = (all(own, gone), all(new, added));
-    (0..own_marks.len()).find_map(|mark| {
-        let fits = |(_, marks): &(&String, &[String; 3])| marks[mark] == own_marks[mark];
-        let found: Vec<_> = candidates.iter().filter(fits).collect();
-        match (&found[..], gone.iter().filter(fits).count()) {
-            ([(folder, _)], 1) => added.get(folder.as_str()).copied(),
-            _ => None,
-        }
-    })
-}
-
-/// Whether the file says what the reader's code must do.
-fn is_contract(name: &str) -> bool {
-    split(name).is_some_and(|(_, file)| file == "src/api.rs" || file.starts_with("src/given/"))
-}
-
-/// Whether the file is part of a reader's answer, which may not compile without it.
-pub fn is_work(name: &str) -> bool {
-    let is_source = |(_, file): (_, &str)| file == "Cargo.toml" || file.starts_with("src/");
-    name.starts_with("exercises/") && split(name).is_some_and(is_source) && !is_contract(name)
-}
-
-/// Whether the file holds a reader's preferences.
-fn is_setting(name: &str) -> bool {
-    matches!(name, ".gitattributes" | ".gitignore" | "rust-analyzer.toml")
-        || matches!(
-            name.split_once('/'),
-            Some((".cargo" | ".helix" | ".vscode" | ".zed", _))
-        )
+    let gone: Vec<Marks> = gone.iter().filter_map(|it| marks(own, it)).collect();
+    let added = added.iter().filter_map(|it| Some((*it, marks(new, it)?)));
+    let added: Vec<(&str, Marks)> = added.collect();
+    only_match(&marks(own, folder)?, &Vec::from_iter(&gone), &added).copied()
 }

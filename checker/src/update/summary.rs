@@ -32,7 +32,11 @@ pub struct Summary {
     pub beside: Vec<String>,
     /// Edited files and folders that are moved to the backups.
     pub backed_up: Vec<String>,
-    /// The folder for these.
+    /// Edited files that get the changes of both sides. They are backed up, too.
+    pub merged: Vec<String>,
+    /// The instructor's renames and removals that still apply, in words.
+    pub choices: Vec<String>,
+    /// The folder for the backups.
     pub backups: String,
     /// Whether the update could not tell edited files from old ones.
     pub is_blind: bool,
@@ -44,10 +48,15 @@ impl Summary {
         self.files == 0 && self.beside.is_empty()
     }
 
-    /// The text for the reader.
+    /// The text for the reader. It promises nothing unless the course is known to load.
     pub fn text(&self, root: &Path) -> String {
         let files = count(self.files as u64, "file");
-        let mut text = format!("The course is updated: {files} changed. Your work is kept.\n");
+        let mut text = if course::read(root).is_ok() {
+            format!("The course is updated: {files} changed. Your work is kept.\n")
+        } else {
+            format!("{files} changed. The new checker will tell whether the course loads.\n")
+        };
+        text += &self.carried_over();
         let mut list = |heading: &str, lines: &[String]| {
             if !lines.is_empty() {
                 text += &format!("\n{heading}\n");
@@ -84,6 +93,7 @@ impl Summary {
         if backed_up.is_empty() {
             // The reader may have edited something while the update was interrupted.
             backed_up = names(&root.join(&self.backups), Links::Skip).unwrap_or_default();
+            backed_up.retain(|name| !self.merged.contains(name));
         }
         // The reader's code matters most.
         backed_up.order_by_key(|name| !name.ends_with('/') || self.is_renamed(name));
@@ -99,6 +109,23 @@ impl Summary {
             &format!("{why}\nBackups are in {}:", self.backups),
             &backed_up,
         );
+        text
+    }
+
+    /// The paragraphs about the instructor's changes; empty if there are none.
+    pub fn carried_over(&self) -> String {
+        let indented = |lines: &[String]| -> String {
+            lines.iter().map(|line| format!("  {line}\n")).collect()
+        };
+        let mut text = String::new();
+        if !self.choices.is_empty() {
+            text += "\nAs in your course before:\n";
+            text += &indented(&self.choices);
+        }
+        if !self.merged.is_empty() {
+            text += "\nThese files now have both your changes and the course's:\n";
+            text += &indented(&self.merged);
+        }
         text
     }
 

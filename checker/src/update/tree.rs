@@ -13,12 +13,16 @@ use walkdir::WalkDir;
 use super::finish::stamp;
 use course::model::GIVEN_FILE;
 use course::rust_source::markers::{self, Earlier};
+use runner::stub::is_same_code;
 
 /// Stamps, by the paths of their files.
 pub type Stamps = BTreeMap<String, String>;
 
 /// The list that `export` writes into a students' edition.
 pub const EXPORT: &str = ".faultline-export";
+
+/// The stamp of a file that cannot be read. It matches no file's.
+pub const UNREADABLE: &str = "?";
 
 /// Names that are never part of a course, wherever they are.
 const NOWHERE: [&str; 5] = [".git", ".DS_Store", "__MACOSX", "node_modules", "target"];
@@ -35,6 +39,7 @@ pub enum Links {
 }
 
 /// A folder with a course.
+#[derive(Clone)]
 pub struct Tree {
     /// The folder.
     pub root: PathBuf,
@@ -46,7 +51,8 @@ impl Tree {
     /// Reads every file that can belong to a course. One that cannot be read gets a stamp that matches nothing.
     pub fn read(root: &Path, links: Links) -> io::Result<Tree> {
         let stamped = |name: String| {
-            let stamp = fs::read(root.join(&name)).map_or("?".to_owned(), |bytes| stamp(&bytes));
+            let stamp =
+                fs::read(root.join(&name)).map_or(UNREADABLE.to_owned(), |bytes| stamp(&bytes));
             (name, stamp)
         };
         Ok(Tree {
@@ -81,7 +87,7 @@ impl Tree {
     }
 
     /// The files in a folder.
-    pub fn files_in(&self, folder: &str) -> impl Iterator<Item = &String> {
+    pub fn files_in(&self, folder: &str) -> impl Iterator<Item = &String> + use<'_> {
         // `0` is the character after `/`.
         let range = self
             .stamps
@@ -105,7 +111,11 @@ impl Tree {
         };
         let solution = Source::new(&name, &solution);
         let earlier = manifest.get("continues").map(|_| Earlier::Kept);
-        Some(stamp(markers::stub(&solution, earlier).ok()?.as_bytes()))
+        let stub = markers::stub(&solution, earlier).ok()?;
+        // The exercise may have the stub as rustfmt formats it.
+        let written = self.text(&code(folder));
+        let written = written.filter(|text| is_same_code(text.as_bytes(), &stub));
+        Some(stamp(written.unwrap_or(stub).as_bytes()))
     }
 
     /// Whether the exercise's code is its stub. `None` if that cannot be told.

@@ -1,0 +1,224 @@
+//! Completes an update by the checker of 0.1.2 or 0.1.3.
+//!
+//! Those checkers move an instructor's `course.toml`, table of contents and quizzes to the backups, and restore the exercises
+//! that the instructor has removed. Then they start the new checker, while their scratch folder still exists. The new checker
+//! plans a second update from the same files, in which the backups count as the instructor's versions.
+
+use std::path::Path;
+use std::{fs, io};
+
+use course::error::{Error, Result};
+
+use super::{Ancestor, Own, adapt, copy};
+use crate::update::evidence::{Baseline, Evidence, differences};
+use crate::update::finish::{FOLDER, NEW, stamp};
+use crate::update::git::Git;
+use crate::update::history::{self, Move};
+use crate::update::known::Known;
+use crate::update::merge::is_mergeable;
+use crate::update::plan::Plan;
+use crate::update::summary::Summary;
+use crate::update::tree::{Links, Stamps, Tree, id, names};
+use crate::update::version::Version;
+use crate::update::{Journal, Record};
+
+/// An update adds the reader's crates to these, and cargo rewrites the lock file, so they may differ from the shipped ones.
+const REWRITTEN: [&str; 2] = ["Cargo.toml", "Cargo.lock"];
+
+/// Carries the instructor's changes over, if such an update has just moved its files. Returns what to tell the instructor, or
+/// `None` if there was nothing to do.
+///
+/// # Errors
+/// If a file cannot be read or written.
+pub fn migrate(root: &Path) -> Result<Option<String>> {
+    if !Journal::exists(root) {
+        return Ok(None);
+    }
+    let earlier = Journal::read(root).ok();
+    let Some(earlier) = earlier.filter(|journal| journal.needs_migration(root)) else {
+        return Ok(None);
+    };
+
+    let mut replaced = Vec::new();
+    let planned = plan(root, &earlier, &mut replaced).map_err(|error| {
+        let backups = &earlier.summary.backups;
+        let advice = format!("Your versions of the replaced files are in `{backups}`.");
+        Error::system("carry your changes over to the new course", error, advice)
+    })?;
+    if let Some(journal) = &planned {
+        journal.carry_out(root)?;
+    }
+    if let Some(id) = replaced.first() {
+        return Err(Error::Usage(format!(
+            "the update has replaced your exercise `{id}` with a new one of ours\n\
+             Your files are in `{}`. Go back to the course as it was\n\
+             before the update, run `cargo checker rename {id} my-{id}`, and update again.",
+            earlier.summary.backups
+        )));
+    }
+
+    Ok(planned.map(|journal| {
+        let details = journal.summary.carried_over();
+        format!("\nThe new checker has carried your changes over to the new course.\n{details}")
+    }))
+}
+
+/// Writes the journal of the second update; `None` if that would change nothing. Notes the instructor's exercises that the
+/// first update has `replaced`, because the new course uses their ids.
+fn plan(root: &Path, earlier: &Journal, replaced: &mut Vec<String>) -> io::Result<Option<Journal>> {
+    let own = Tree::read(root, Links::Follow)?;
+    let git = Git::of(root).zip(earlier.git_move());
+    let Some(new) = shipped_course(&own, git.as_ref())? else {
+        return Ok(None);
+    };
+
+    // Each file is now as one of the two versions shipped it, or is the instructor's.
+    let before = unpacked_baseline(&own)?;
+    let after = Baseline {
+        stamps: new.stamps.clone(),
+        folder: None,
+    };
+    let evidence = Evidence {
+        baselines: before.iter().cloned().chain([after]).collect(),
+        ..Evidence::default()
+    };
+    let known = Known {
+        evidence: &evidence,
+        own: &own,
+        new: &new,
+    };
+
+    let backups = root.join(&earlier.summary.backups);
+    let edited = |name: &str| {
+        let backup = fs::read_to_string(backups.join(name)).ok();
+        backup.or_else(|| own.text(name).filter(|_| !known.is_untouched(name)))
+    };
+    let changes = Own {
+        tree: &own,
+        edited: &edited,
+    };
+    let ancestor = Ancestor::find(before.as_ref(), &changes, &new.root)?;
+
+    if before.is_some() {
+        let shipped = ancestor.exercises();
+        let backed_up = own.exercises().into_iter();
+        let backed_up = backed_up.filter(|it| backups.join(it).join("exercise.toml").exists());
+        replaced.extend(
+            backed_up
+                .map(id)
+                .filter(|id| shipped.iter().all(|it| it.id != *id)),
+        );
+    }
+
+    // The plan puts the instructor's files among the new ones, so git must see them first.
+    let git = git.filter(|(git, moved)| were_committed(git, moved, &backups));
+    let tree = git.as_ref().map(|(git, _)| history::store(git, &new.root));
+    let tree = tree.transpose()?;
+
+    let adapted = adapt(&changes, ancestor, &known)?;
+    let mut plan = only_adaptations(adapted.plan()?);
+    if plan.put.is_empty() && plan.remove.is_empty() {
+        return Ok(None);
+    }
+    plan.summary.files = plan.put.len() + plan.remove.len();
+
+    let mut moved = None;
+    if let Some(((git, earlier), tree)) = git.zip(tree) {
+        let version = Version::brought_by(&git, earlier.commits().1);
+        let course = (tree.as_str(), false);
+        moved = history::prepare(
+            root,
+            &git,
+            course,
+            version.as_ref(),
+            &adapted.known(),
+            &plan,
+        )?;
+    }
+    Journal::write(root, &new, plan, moved).map(Some)
+}
+
+/// Drops the steps that do not come from the instructor's changes, because the earlier update has decided about those files.
+fn only_adaptations(mut plan: Plan) -> Plan {
+    let adapted = &plan.adapted;
+    plan.put.retain(|name, _| adapted.contains(name));
+    plan.remove.retain(|name, _| {
+        let folder = format!("{name}/");
+        adapted
+            .iter()
+            .any(|it| it == name || it.starts_with(&folder))
+    });
+
+    plan.summary = Summary {
+        merged: plan.summary.merged,
+        choices: plan.summary.choices,
+        ..Summary::default()
+    };
+    plan
+}
+
+/// Puts the new course together again in the scratch folder, which still has the files that the update did not need. `None` if
+/// nothing tells which files the course has.
+fn shipped_course(own: &Tree, git: Option<&(Git, &Move)>) -> io::Result<Option<Tree>> {
+    let folder = own.root.join(FOLDER).join(NEW);
+    fs::create_dir_all(&folder)?;
+    let left = Tree::read(&folder, Links::Skip)?;
+
+    let recorded = Record::read(&own.root).unwrap_or_default().files;
+    if describes(&recorded, own, &left) {
+        let is_moved = |name: &&String| !left.stamps.contains_key(*name);
+        copy(recorded.keys().filter(is_moved), &own.root, &folder)?;
+    } else if let Some((git, moved)) = git {
+        // An update from a remote that nobody has confirmed writes no record.
+        let (_, to) = moved.commits();
+        let brought = Version::brought_by(git, to).map(|version| version.commit);
+        let merged = || git.ask(&["rev-parse", "--verify", &format!("{to}^2")]);
+        let commit = brought.or_else(merged).unwrap_or(to.to_owned());
+        if git.unpack(&commit, &folder).is_err() {
+            return Ok(None);
+        }
+    } else {
+        return Ok(None);
+    }
+    Tree::read(&folder, Links::Skip).map(Some)
+}
+
+/// Whether a list is that of the new course: each of its files is in the reader's folder, or was left in the scratch folder.
+fn describes(list: &Stamps, own: &Tree, left: &Tree) -> bool {
+    let is_found = |(name, stamp): (&String, &String)| {
+        let found = left.stamps.get(name).or(own.stamps.get(name));
+        found.is_some_and(|found| found == stamp || REWRITTEN.contains(&name.as_str()))
+    };
+    !list.is_empty() && list.iter().all(is_found)
+}
+
+/// The old version, if the earlier update has unpacked it from git. It names such a folder after the commit.
+fn unpacked_baseline(own: &Tree) -> io::Result<Option<Baseline>> {
+    let mut baselines = Vec::new();
+    for entry in fs::read_dir(own.root.join(FOLDER))? {
+        let entry = entry?;
+        if entry.path().is_dir() && Version::parse(&entry.file_name().to_string_lossy()).is_some() {
+            baselines.push(Baseline::read(entry.path())?);
+        }
+    }
+    Ok(baselines
+        .into_iter()
+        .min_by_key(|baseline| differences(&baseline.stamps, own)))
+}
+
+/// Whether the backed-up files were committed as they were. Otherwise, the merged files stay uncommitted, too.
+fn were_committed(git: &Git, moved: &Move, backups: &Path) -> bool {
+    let (before, _) = moved.commits();
+    let was_committed = |name: &String| {
+        let committed = git.ask(&["show", &format!("{before}:{name}")]);
+        let backup = fs::read_to_string(backups.join(name)).ok();
+        let [committed, backup] =
+            [committed, backup].map(|text| text.map(|it| stamp(it.trim_end().as_bytes())));
+        committed == backup
+    };
+    let names = names(backups, Links::Skip).unwrap_or_default();
+    names
+        .iter()
+        .filter(|it| is_mergeable(it))
+        .all(was_committed)
+}
