@@ -4,7 +4,7 @@ use std::io;
 use std::process::ExitCode;
 
 use authoring::{commands, rename};
-use checker::cli::{AuthoringCommand, Entered};
+use checker::cli::{AuthoringCommand, Entered, added_flags};
 use checker::program;
 use clap::Parser;
 
@@ -25,7 +25,9 @@ fn main() -> ExitCode {
             AuthoringCommand::Wrong { command } => commands::wrong(&course, &command, out),
             AuthoringCommand::Record(args) => commands::record(&course, &args, out),
             AuthoringCommand::Schema(args) => commands::schema(&course, &args, out),
-            AuthoringCommand::Export(args) => commands::export(&course, &args, out),
+            AuthoringCommand::Export(args) => {
+                commands::export_with(&course, &args, &added_flags(), out)
+            }
             AuthoringCommand::Verify(args) => commands::verify(&course, &args, out),
         }
     })

@@ -79,3 +79,15 @@ pub struct ExperimentArgs {
     #[arg(long, conflicts_with = "costs")]
     pub what_if: bool,
 }
+
+/// More flags of `export`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
+#[non_exhaustive]
+pub struct SelectionArgs {
+    /// Store this selection in `export.toml`, for later exports that select nothing
+    #[arg(long)]
+    pub remember: bool,
+    /// Export the whole course, even if a selection is remembered
+    #[arg(long, conflicts_with_all = ["through", "chapter", "exercise"])]
+    pub all: bool,
+}

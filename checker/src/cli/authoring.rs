@@ -4,6 +4,8 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand, ValueEnum};
 
+use super::added::{self, SelectionArgs};
+
 /// Commands for authors. They need the solutions.
 #[derive(Clone, Debug, PartialEq, Eq, Subcommand)]
 pub enum AuthoringCommand {
@@ -26,6 +28,7 @@ pub enum AuthoringCommand {
     /// For authors: generate the schemas that let editors complete manifest keys
     Schema(SchemaArgs),
     /// For authors: export the course without solutions, for students
+    #[command(args = added::flags::<SelectionArgs>())]
     Export(ExportArgs),
     /// For authors: check that exercises are sound
     Verify(VerifyArgs),
@@ -197,7 +200,7 @@ pub struct ExportArgs {
     /// The folder to write to: a new one, an empty one, or an earlier export
     #[arg(long, value_name = "DIR")]
     pub students: PathBuf,
-    /// Export the course up to and including this exercise or chapter [default: the whole course]
+    /// Export the course up to and including this exercise or chapter [default: the remembered selection, or the whole course]
     #[arg(long, value_name = "EXERCISE|CHAPTER")]
     pub through: Option<String>,
     /// Export this chapter, and omit anything that no option selects; can be repeated

@@ -17,7 +17,9 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
 
-pub use added::{DebugArgs, DebuggerName, DiffArgs, ExperimentArgs, MissedArgs, TextArgs};
+pub use added::{
+    DebugArgs, DebuggerName, DiffArgs, ExperimentArgs, MissedArgs, SelectionArgs, TextArgs,
+};
 pub use authoring::{
     AuthoringCommand, ExportArgs, NewArgs, NewKind, RecordArgs, RemoveArgs, RenameArgs, SchemaArgs,
     StubArgs, VerifyArgs, VerifyPart, WrongAddArgs, WrongCommand, WrongEditArgs, WrongRecordArgs,

@@ -1,11 +1,13 @@
 //! `export`: the course without solutions.
 
 use std::io::Write;
+use std::path::Path;
 
-use crate::export::{self, Files, Withheld};
+use crate::export::{self, Files, Selection, Withheld};
 use crate::scaffold::placeholders;
 use crate::verify::check::warn;
-use checker::cli::ExportArgs;
+use checker::cli::{ExportArgs, SelectionArgs};
+use checker::rename::SELECTION_FILE;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
@@ -16,6 +18,46 @@ use story::text::count;
 /// # Errors
 /// If a file of the course cannot be read, or if the folder cannot be used for an export.
 pub fn export(course: &Course, args: &ExportArgs, out: &mut dyn Write) -> Result<Exit> {
+    export_with(course, args, &SelectionArgs::default(), out)
+}
+
+/// Where the selection of an export comes from.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Source {
+    /// `--through`, `--chapter` or `--exercise`.
+    Options,
+    /// `export.toml`.
+    Remembered,
+    /// `--all`, or nothing at all.
+    WholeCourse,
+}
+
+/// The arguments, with the remembered selection if they make none.
+fn completed(course: &Course, args: &ExportArgs, all: bool) -> Result<(ExportArgs, Source)> {
+    let mut args = args.clone();
+    if args.through.is_some() || !args.chapter.is_empty() || !args.exercise.is_empty() {
+        return Ok((args, Source::Options));
+    }
+    if !all && let Some(selection) = Selection::read(course)? {
+        args.exercise = selection.exercises;
+        args.chapter = selection.chapters;
+        args.reveal.extend(selection.reveal);
+        return Ok((args, Source::Remembered));
+    }
+    Ok((args, Source::WholeCourse))
+}
+
+/// Like [`export`], and remembers the selection or ignores the remembered one.
+///
+/// # Errors
+/// As for [`export`]; all problems of `export.toml`.
+pub fn export_with(
+    course: &Course,
+    args: &ExportArgs,
+    options: &SelectionArgs,
+    out: &mut dyn Write,
+) -> Result<Exit> {
+    let (args, source) = completed(course, args, options.all)?;
     let revealed = args.reveal.iter().map(|name| {
         let exercise = course::select(course, name)?;
         let is_continued = |next: &Exercise| next.continues.as_ref() == Some(&exercise.id);
@@ -28,29 +70,62 @@ pub fn export(course: &Course, args: &ExportArgs, out: &mut dyn Write) -> Result
             ))),
         }
     });
-    let revealed = revealed.collect::<Result<Vec<_>>>()?;
+    let mut revealed = revealed.collect::<Result<Vec<_>>>()?;
+    revealed.sort_by_key(|exercise| &exercise.id);
+    revealed.dedup();
     let through = args.through.as_deref();
     let withheld = Withheld::all_but(course, through, &args.chapter, &args.exercise)?;
     let files = export::files(course, &withheld, &revealed)?;
+    let is_unselected = source == Source::WholeCourse && !options.all;
+    let widened = widened(course, &args.students).filter(|_| is_unselected);
     let changed = export::put(&course.root, &args.students, &files)?;
+    if options.remember {
+        Selection::of(course, &withheld, &revealed).write(course)?;
+    }
 
     let released = || course.exercises().filter(|it| !withheld.exercise(&it.id));
     let warnings = released().flat_map(|exercise| placeholders(course, exercise));
     let alone = released().filter_map(|it| without_earlier(course, it, &withheld, &revealed));
     let conflicts = conflicts(&changed, &files);
-    warn(warnings.chain(alone).chain(conflicts), out)?;
+    warn(warnings.chain(alone).chain(conflicts).chain(widened), out)?;
 
     let mut exercises = count(course.exercises().count() as u64, "exercise");
     if !withheld.exercises.is_empty() {
         exercises = format!("{} of {exercises}", released().count());
     }
     let files = count(files.len() as u64, "file");
+    let selection = match (options.remember, source) {
+        (true, _) => {
+            format!("\n           The selection is stored in {SELECTION_FILE}. Commit that file.")
+        }
+        (false, Source::Remembered) => {
+            format!("\n           The selection comes from {SELECTION_FILE}.")
+        }
+        (false, Source::Options) => {
+            "\n           To make this selection the default, add `--remember`.".to_owned()
+        }
+        (false, Source::WholeCourse) => String::new(),
+    };
     writeln!(
         out,
-        "✓ written  {}\n           {exercises}, {files}\n{CONTENTS}",
+        "✓ written  {}\n           {exercises}, {files}{selection}\n{CONTENTS}",
         args.students.display()
     )?;
     Ok(Exit::AllPassed)
+}
+
+/// The warning for an export of the whole course into a folder that holds only a part of it.
+fn widened(course: &Course, folder: &Path) -> Option<String> {
+    let is_there = |exercise: &&Exercise| folder.join(export::folder(exercise)).is_dir();
+    let before = course.exercises().filter(is_there).count();
+    let added = course.exercises().count() - before;
+    (before > 0 && added > 0).then(|| {
+        format!(
+            "This export selects nothing, so it adds {} to the last one. If students should not get \
+             the whole course, export again with your selection and `--remember`.",
+            count(added as u64, "exercise")
+        )
+    })
 }
 
 /// The warning about an exercise for which students have neither their own earlier code nor ours.
@@ -100,7 +175,7 @@ fn conflicts(changed: &[String], files: &Files) -> impl Iterator<Item = String> 
 
 const CONTENTS: &str = "
 Every exercise starts from its stub. Left out are solutions, right and wrong
-implementations, the checker's own tests, notes for authors, the instructors'
-guide, and all progress. The answers to the quizzes are included, because the
-checker needs them.
+implementations, the checker's own tests, notes for authors, the pages for
+instructors, and all progress. The answers to the quizzes are included, because
+the checker needs them.
 Hand out that folder, not a clone of this one: its history has the solutions.";

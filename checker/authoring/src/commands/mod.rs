@@ -12,7 +12,7 @@ mod wrong;
 use course::error::Result;
 use course::model::{Course, Exercise};
 
-pub use export::export;
+pub use export::{export, export_with};
 pub use new::new;
 pub use record::record;
 pub use rename::{remove, rename};

@@ -6,6 +6,7 @@ use crate::git;
 use crate::rename::change::{Change, Subject};
 use crate::rename::{Kind, PROGRESS, Plan, carry_out, names, plan};
 use checker::cli::{RemoveArgs, RenameArgs};
+use checker::rename::SELECTION_FILE;
 use course::COURSE_FILE;
 use course::error::{Error, Result};
 use course::exit::Exit;
@@ -67,7 +68,30 @@ pub fn remove(course: &Course, args: &RemoveArgs, out: &mut dyn Write) -> Result
         "These lines are now incomplete or refer to what was removed. Review them:",
         out,
     )?;
+    shortened_routes(course, &change, out)?;
     Ok(Exit::AllPassed)
+}
+
+/// Names the routes that have lost an exercise and stay, because their summaries may still promise it.
+fn shortened_routes(course: &Course, change: &Change, out: &mut dyn Write) -> Result<()> {
+    let is_removed = |id: &String| {
+        change
+            .names
+            .iter()
+            .any(|it| it.is_exercise && it.old == *id)
+    };
+    let shortened = course.routes.iter().filter(|route| {
+        route.exercises.iter().any(is_removed) && !route.exercises.iter().all(is_removed)
+    });
+    let ids: Vec<&str> = shortened.map(|route| route.id.as_str()).collect();
+    if !ids.is_empty() {
+        let lines = wrap(&ids.join(", "), WIDTH - 2).join("\n  ");
+        writeln!(
+            out,
+            "\nThese routes are now shorter. Review their summaries in {COURSE_FILE}:\n  {lines}"
+        )?;
+    }
+    Ok(())
 }
 
 fn check_committed(course: &Course, plan: &Plan) -> Result<()> {
@@ -97,7 +121,7 @@ fn check_committed(course: &Course, plan: &Plan) -> Result<()> {
 
 /// One line per kind of change to what stays.
 fn changes(plan: &Plan, what: &str, out: &mut dyn Write) -> Result<()> {
-    for file in [COURSE_FILE, "Cargo.lock"] {
+    for file in [COURSE_FILE, SELECTION_FILE, "Cargo.lock"] {
         if plan.edits.contains_key(file) {
             writeln!(out, "{what} {file}")?;
         }

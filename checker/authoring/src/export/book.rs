@@ -1,4 +1,4 @@
-//! Takes what is withheld out of the book, so that the rest builds and has no dead link.
+//! Takes the pages for instructors, and what is withheld, out of the book, so that the rest builds and has no dead link.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -10,17 +10,37 @@ use course::book::expand::Expansion;
 use course::book::lessons::Lessons;
 use course::book::links::{self, Link, PAGES};
 use course::book::pages::{costs, directives, figure_folders, questions};
+use course::diagnostics::problem::{Code, Problem};
 use course::diagnostics::source::Source;
 use course::model::{Course, Exercise};
 use course::quiz::model::file as quiz_file;
 
 const SUMMARY: &str = "SUMMARY.md";
 
+/// The pages of the instructors' guide. They explain how to see solutions and how to write them.
+const GUIDE: [&str; 3] = [
+    "instructors-guide.md",
+    "designing-exercises.md",
+    "writing-suites.md",
+];
+
+/// The other pages for instructors. A link to one of them becomes plain text.
+const FOR_INSTRUCTORS: [&str; 7] = [
+    "decisions.md",
+    "feedback.md",
+    "grading-a-class.md",
+    "owners.md",
+    "rosters.md",
+    "submissions.md",
+    "writing-figures.md",
+];
+
 /// The pages by their paths in the book, each with its references.
 type Pages = BTreeMap<String, (Source, Vec<Link>)>;
 
-/// Removes the pages of what is withheld, the files that only they need, and the links and directives that name it.
-pub fn cut(course: &Course, withheld: &Withheld, files: &mut Files) {
+/// Removes the pages of what is withheld, the files that only they need, and the links and directives that name it. Returns
+/// a problem for each page that stays and links to the instructors' guide.
+pub fn cut(course: &Course, withheld: &Withheld, files: &mut Files) -> Vec<Problem> {
     let mut pages = Pages::new();
     for path in paths(files).filter(|path| path.ends_with(".md")) {
         let name = name(path);
@@ -75,6 +95,18 @@ pub fn cut(course: &Course, withheld: &Withheld, files: &mut Files) {
             files.insert(name(path), apply(&page.text, &mut edits).into_bytes());
         }
     }
+
+    let links_to_guide = |links: &[Link]| links.iter().any(|it| GUIDE.contains(&it.path.as_str()));
+    let linking = pages
+        .iter()
+        .filter(|(path, (_, links))| *path != SUMMARY && links_to_guide(links));
+    linking.map(|(path, _)| guide_problem(name(path))).collect()
+}
+
+fn guide_problem(name: String) -> Problem {
+    let message = format!("`{name}` links to the instructors' guide");
+    let problem = Problem::new(Code::Link, message).in_file(name);
+    problem.help("remove the link: students do not get that page")
 }
 
 fn name(path: &str) -> String {
@@ -100,6 +132,12 @@ fn gone(course: &Course, withheld: &Withheld, files: &Files, pages: &Pages) -> B
             .is_some_and(|it| withheld.chapter(it.0))
     };
     let mut gone: BTreeSet<String> = paths(files).filter(in_chapter).map(Into::into).collect();
+    gone.extend(
+        GUIDE
+            .iter()
+            .chain(&FOR_INSTRUCTORS)
+            .map(|page| page.to_string()),
+    );
     gone.extend(withheld.exercises.iter().filter_map(|it| page(it)));
     let released = course.exercises().filter(|it| !withheld.exercise(&it.id));
     for page in released.filter_map(page) {

@@ -51,16 +51,6 @@ pub const FOLDERS: [&str; 4] = [
     "book/traces",
 ];
 
-const BOOK: &str = "book/src/";
-const SUMMARY: &str = "book/src/SUMMARY.md";
-
-/// The pages of the instructors' guide. They explain how to see solutions and how to write them.
-const GUIDE: [&str; 3] = [
-    "instructors-guide.md",
-    "designing-exercises.md",
-    "writing-suites.md",
-];
-
 /// The files of a course that were collected so far, and the problems found with them.
 pub struct Gatherer<'c> {
     root: &'c Path,
@@ -161,31 +151,6 @@ impl<'c> Gatherer<'c> {
                 self.required(&below);
             }
         }
-    }
-
-    /// Removes the instructors' guide from the book.
-    pub fn without_guide(&mut self) {
-        for page in GUIDE {
-            self.files.remove(&format!("{BOOK}{page}"));
-        }
-        let names_guide = |text: &str| GUIDE.iter().any(|page| text.contains(page));
-        if let Some(summary) = self.get(SUMMARY) {
-            let others = summary.split_inclusive('\n');
-            let others: String = others.filter(|line| !names_guide(line)).collect();
-            self.insert(SUMMARY, others);
-        }
-        let pages = self.files.iter().filter(|(name, _)| name.ends_with(".md"));
-        let linking = pages.filter(|(name, contents)| {
-            name.starts_with(BOOK) && names_guide(&String::from_utf8_lossy(contents))
-        });
-        let problems: Vec<Problem> = linking
-            .map(|(name, _)| {
-                let message = format!("`{name}` links to the instructors' guide");
-                let problem = Problem::new(Code::Link, message).in_file(name.clone());
-                problem.help("remove the link: students do not get that page")
-            })
-            .collect();
-        self.problems.extend(problems);
     }
 
     /// The path of `name`, if neither it nor any folder above it is a symbolic link.

@@ -39,7 +39,8 @@ pub fn cut(course: &Course, withheld: &Withheld, files: &mut Files) -> Result<()
     })
 }
 
-/// Shortens every route to the exercises that students get, and leaves it out if it has none of them.
+/// Shortens every route to the exercises that students get, and leaves it out if it has none of them. A shortened route
+/// loses its summary, which may promise what is missing.
 fn cut_routes(course: &Course, withheld: &Withheld, manifest: &mut DocumentMut) {
     let left = |id: &str| -> Vec<&str> {
         let its = course.routes.iter().filter(|route| route.id == id);
@@ -48,7 +49,18 @@ fn cut_routes(course: &Course, withheld: &Withheld, manifest: &mut DocumentMut) 
     };
     retain(manifest.get_mut("route"), |id| !left(id).is_empty());
     for route in tables(manifest.get_mut("route")) {
-        let left = left(route.get("id").and_then(Item::as_str).unwrap_or_default());
+        let id = route.get("id").and_then(Item::as_str).unwrap_or_default();
+        let its = course.routes.iter().filter(|route| route.id == id);
+        let all: usize = its.map(|route| route.exercises.len()).sum();
+        let left = left(id);
+        if left.len() < all
+            && let Some(summary) = route.get_mut("summary")
+        {
+            *summary = value(format!(
+                "A part of a longer route: this course has {} of its {all} exercises.",
+                left.len()
+            ));
+        }
         // The list is written anew, because it need not name an exercise that a withheld one continues.
         if let Some(exercises) = route.get_mut("exercises") {
             *exercises = value(Array::from_iter(left));

@@ -13,6 +13,7 @@ mod modules;
 mod place;
 mod questions;
 mod recordings;
+mod selection;
 mod withheld;
 mod workspace;
 
@@ -31,6 +32,7 @@ use runner::grading::mistakes;
 use runner::stub::generated;
 
 pub use place::put;
+pub(crate) use selection::Selection;
 pub use withheld::Withheld;
 
 /// The contents of files by their paths, with `/` on every system.
@@ -112,7 +114,6 @@ pub fn gathered(course: &Course, withheld: &Withheld, revealed: &[&Exercise]) ->
             modules::gather(&mut gatherer, &folders, &ungraded);
         }
     }
-    gatherer.without_guide();
     let (mut files, found) = gatherer.finish();
     problems.extend(found);
     // They are only there if the book has been built.
@@ -124,8 +125,8 @@ pub fn gathered(course: &Course, withheld: &Withheld, revealed: &[&Exercise]) ->
     for exercise in course.exercises().filter(|it| !withheld.exercise(&it.id)) {
         given::add(&folder(exercise), &mut files);
     }
+    problems.extend(book::cut(course, withheld, &mut files));
     if !withheld.is_nothing() {
-        book::cut(course, withheld, &mut files);
         recordings::cut(course, withheld, &mut files);
         problems.extend(lists::cut(course, withheld, &mut files).err());
     }

@@ -1,4 +1,4 @@
-//! Rewrites the files that list others: `course.toml`, every `Cargo.toml`, `Cargo.lock`, cargo's aliases and the README.
+//! Rewrites the files that list others: `course.toml`, every `Cargo.toml`, `Cargo.lock`, `book.toml`, cargo's aliases and the README.
 
 use std::collections::BTreeSet;
 
@@ -13,8 +13,10 @@ use course::error::Result;
 use course::manifest::STUDENTS;
 
 const README: &str = include_str!("../../templates/students.md");
+/// The title that the book is shipped with.
+const OUR_TITLE: &str = "Faultline";
 
-/// Rewrites these files for an edition without solutions. The README gets the course's `title`.
+/// Rewrites these files for an edition without solutions. The README and the book get the course's `title`.
 ///
 /// # Errors
 /// All files that are not valid TOML; packages that cargo cannot resolve.
@@ -29,6 +31,7 @@ pub fn rewrite(title: &str, files: &mut Files) -> Result<()> {
     for package in PACKAGES {
         edit(&format!("{package}/Cargo.toml"), &without_tests);
     }
+    edit("book/book.toml", &|settings, _| entitle(settings, title));
     edit("Cargo.toml", &members);
     edit(".cargo/config.toml", &without_xtask);
     if !problems.is_empty() {
@@ -67,6 +70,16 @@ pub fn rewrite_file(
     change(&mut document, files);
     files.insert(name.to_owned(), document.to_string().into_bytes());
     Ok(())
+}
+
+/// Gives the book the course's title, unless the instructor has given it one.
+fn entitle(settings: &mut DocumentMut, title: &str) {
+    let book = settings.get_mut("book").and_then(Item::as_table_like_mut);
+    if let Some(known) = book.and_then(|book| book.get_mut("title"))
+        && known.as_str() == Some(OUR_TITLE)
+    {
+        *known = value(title);
+    }
 }
 
 /// Removes the alias of `xtask`, which is not exported.
