@@ -4,6 +4,7 @@ use std::io::Write;
 
 use crate::scaffold::{Kind, Wanted, scaffold};
 use checker::cli::{NewArgs, NewKind};
+use checker::rename::SELECTION_FILE;
 use course::error::Result;
 use course::exit::Exit;
 use course::model::Course;
@@ -38,18 +39,22 @@ pub fn new(course: &Course, args: &NewArgs, out: &mut dyn Write) -> Result<Exit>
     };
     let next = NEXT.replace("{solution}", solution);
     writeln!(out, "\n{}", next.replace("EXERCISE", &written.id))?;
+    if course.root.join(SELECTION_FILE).exists() {
+        writeln!(out, "To hand it out, add its id to {SELECTION_FILE}.")?;
+    }
     Ok(Exit::AllPassed)
 }
 
 const NEXT: &str = "\
-This small exercise is already complete and sound. Make it yours in this order,
-and run `cargo checker verify EXERCISE` after each step:
-  1. src/api.rs          the requests, the responses and the promises
-  2. the solution        {solution}
-  3. tests/grade.rs      one scenario per promise; list it in exercise.toml
-  4. the stub            run `cargo checker stub EXERCISE`
-  5. wrong/*.patch       add a bug to the solution, then run
-                         `cargo checker wrong add SLUG --bug \"…\"`
-  6. right/, zero/       another design that must pass; code that must earn nothing
-  7. the page, the hints, the minutes
-`cargo checker verify EXERCISE --watch` verifies it again every time you save.";
+This small exercise is already complete and sound. Make it yours in this order:
+  1. src/api.rs       the requests, the responses and the promises
+  2. the solution     {solution}
+  3. tests/grade.rs   one scenario per promise; list it in exercise.toml
+  4. the stub         run `cargo checker stub EXERCISE`
+  5. wrong/, right/   delete the examples, which no longer fit
+  6. wrong/*.patch    add a bug to the solution, then run
+                      `cargo checker wrong add SLUG --bug \"…\"`, five times
+  7. right/, zero/    another design that must pass; code that must earn nothing
+  8. the page, the hints, the minutes
+From step 5 on, `cargo checker verify EXERCISE --watch` lists what
+is still missing every time you save.";

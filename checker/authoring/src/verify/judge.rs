@@ -1,5 +1,7 @@
 //! Judges each kind of variant by what it must do.
 
+use std::collections::BTreeSet;
+
 use simulator::record::{Effort, READABLE_FAULTS, Story};
 
 use super::check::{Line, failed, line};
@@ -21,6 +23,24 @@ const MESSAGE_LINES: usize = 24;
 /// They share the suite and the contract, and most are made from the solution. So if the solution does not compile, its
 /// errors are not repeated for the others.
 pub fn all(mine: &[(&Built, &Option<Observed>)], is_shrunk: bool) -> Vec<Line> {
+    all_with(mine, is_shrunk, ShortStories::InEveryScenario)
+}
+
+/// Where a wrong implementation must fail with a story that readers can follow.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum ShortStories {
+    /// In each scenario that its patch names.
+    InEveryScenario,
+    /// In at least one of them. An author cannot make the simulator shrink a run further.
+    InOneScenario,
+}
+
+/// Like [`all`], with a choice of how long stories may be.
+pub(super) fn all_with(
+    mine: &[(&Built, &Option<Observed>)],
+    is_shrunk: bool,
+    short: ShortStories,
+) -> Vec<Line> {
     let is_solution = |it: &Rejected| matches!(it.variant.kind, Kind::Solution);
     let rejected = mine.iter().filter_map(|(built, _)| built.as_ref().err());
     let errors = rejected
@@ -37,9 +57,12 @@ pub fn all(mine: &[(&Built, &Option<Observed>)], is_shrunk: bool) -> Vec<Line> {
             {
                 lines.push(wrong_unshrunk(&program.variant, observed))
             }
-            (Ok(program), Some(observed)) => {
-                lines.push(judge(&program.variant, &program.warnings, observed))
-            }
+            (Ok(program), Some(observed)) => lines.push(judge_with(
+                &program.variant,
+                &program.warnings,
+                observed,
+                short,
+            )),
             (Ok(_), None) => lines.push(failed(variant_of(built).name(), "its suite was not run")),
             (Err(it), _) if !is_solution(it) && it.messages.iter().all(is_known) => same += 1,
             (Err(rejected), _) => lines.push(does_not_compile(rejected)),
@@ -65,6 +88,15 @@ fn without_place(error: &str) -> String {
 
 /// Judges a variant by its runs.
 pub fn judge(variant: &Variant, warnings: &[String], observed: &Observed) -> Line {
+    judge_with(variant, warnings, observed, ShortStories::InOneScenario)
+}
+
+fn judge_with(
+    variant: &Variant,
+    warnings: &[String],
+    observed: &Observed,
+    short: ShortStories,
+) -> Line {
     let (reasons, what) = match &variant.kind {
         Kind::Stub if runs(variant, observed) => (
             running_stub(warnings, observed),
@@ -80,6 +112,7 @@ pub fn judge(variant: &Variant, warnings: &[String], observed: &Observed) -> Lin
         Kind::Wrong(_) | Kind::Mutant(_) => wrong(
             observed,
             variant.patch().is_some_and(|it| it.has_long_story),
+            short,
         ),
         Kind::Right => (
             all_pass(&observed.first),
@@ -230,7 +263,14 @@ fn not_caught(result: &ScenarioResult) -> String {
     format!("`{}` should catch it, but {}", result.test, words(result))
 }
 
-fn wrong(observed: &Observed, has_long_story: bool) -> (Vec<String>, String) {
+fn wrong(observed: &Observed, has_long_story: bool, short: ShortStories) -> (Vec<String>, String) {
+    let is_short = |story: &Story| {
+        story.faults.len() <= READABLE_FAULTS && story.operations.len() <= OPERATIONS
+    };
+    let has_short_story = |run: &ScenarioRun| matches!(caught(&run.result.outcome), Caught::With(story) if is_short(story));
+    let allows_long =
+        short == ShortStories::InOneScenario && observed.first.iter().any(has_short_story);
+
     let mut reasons = Vec::new();
     let mut sizes = Vec::new();
     let mut others: Vec<&str> = Vec::new();
@@ -242,7 +282,7 @@ fn wrong(observed: &Observed, has_long_story: bool) -> (Vec<String>, String) {
                 if has_long_story {
                     continue;
                 }
-                if faults > READABLE_FAULTS || operations > OPERATIONS {
+                if !is_short(story) && !allows_long {
                     reasons.push(format!(
                         "the counterexample of `{}` has {} and {}, but readers can follow at most {READABLE_FAULTS} and {OPERATIONS}; \
                          if the bug needs a long run, add `Long-story: REASON` to its header",
@@ -362,4 +402,27 @@ pub(super) fn words(result: &ScenarioResult) -> String {
         Outcome::NoVerdict { reason } => format!("there is no verdict: {reason}"),
         Outcome::CourseFault { reason } => format!("the suite is at fault: {reason}"),
     }
+}
+
+/// A warning for each scenario whose failures show its test's name, because it states no promise.
+pub(super) fn unstated_promises(mine: &[(&Built, &Option<Observed>)]) -> BTreeSet<String> {
+    let mut warnings = BTreeSet::new();
+    for (built, observed) in mine {
+        let exercise = variant_of(built).exercise;
+        for ScenarioRun { result, .. } in observed.iter().flat_map(|it| &it.first) {
+            let title = exercise
+                .scenario(&result.test)
+                .map(|it| it.title.to_lowercase());
+            if let Outcome::Broken(story) = &result.outcome
+                && story.promise == result.test.replace('_', " ")
+                && title.as_ref() != Some(&story.promise)
+            {
+                warnings.insert(format!(
+                    "in `{}`, the scenario `{}` states no promise, so its failures show the test's name; add `.promise(\"…\")`",
+                    exercise.id, result.test
+                ));
+            }
+        }
+    }
+    warnings
 }

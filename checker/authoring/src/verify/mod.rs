@@ -32,6 +32,7 @@ pub use self::options::Options;
 
 use self::check::{Checks, Found, Line, failed};
 use self::counterexamples::Counterexamples;
+use self::judge::ShortStories;
 use self::runs::Observed;
 use crate::export::{self, Files, Withheld};
 use crate::scaffold::placeholders;
@@ -62,12 +63,12 @@ pub fn verify(
     let (mut checks, mut variants) = variants(course, exercises);
     variants.retain(|variant| options.builds(&variant.kind));
     let built = variants::build(course, variants, options.sharing)?;
-    let counterexamples = check_programs(course, &built, options, &mut checks)?;
+    let mut warnings = Vec::new();
+    let counterexamples = check_programs(course, &built, options, &mut checks, &mut warnings)?;
 
     let [mut quizzes, mut book, mut export, mut left] = [const { Vec::new() }; 4];
-    let mut warnings = Vec::new();
     if options.includes(VerifyPart::Verdicts) {
-        warnings = check_silence(&built, options.strict, &mut checks)?;
+        warnings.extend(check_silence(&built, options.strict, &mut checks)?);
     }
     if options.includes(VerifyPart::Files) {
         let edition = export::gathered(course, &Withheld::default(), &[]);
@@ -139,6 +140,7 @@ fn check_programs(
     built: &[Built],
     options: Options,
     checks: &mut [Checks],
+    warnings: &mut Vec<String>,
 ) -> Result<Counterexamples> {
     let [verdicts, stories] =
         [VerifyPart::Verdicts, VerifyPart::Stories].map(|part| options.includes(part));
@@ -167,7 +169,13 @@ fn check_programs(
     for Checks { exercise, lines } in checks {
         let mut mine = all.clone();
         mine.retain(|(built, _)| variants::variant_of(built).exercise.id == exercise.id);
-        lines.extend(judge::all(&mine, stories));
+        let short = if options.strict {
+            ShortStories::InEveryScenario
+        } else {
+            ShortStories::InOneScenario
+        };
+        lines.extend(judge::all_with(&mine, stories, short));
+        warnings.extend(judge::unstated_promises(&mine));
         if stories {
             let programs: Vec<&Program> = mine.iter().flat_map(|(built, _)| *built).collect();
             lines.extend(hints::check(exercise, &programs, options.strict)?);

@@ -8,6 +8,9 @@ use __CRATE__::api::{Request, Response};
 use simulator::{Deadline, Faults, NodeId, Simulation, Specification, ms, secs, specification};
 
 /// The contract of `src/api.rs`. Every run checks all of its promises.
+///
+/// To crash nodes, too, add `.crashes(2).lose_unsynced()` to the faults. Nodes then need `ctx.disk()` and `on_start`: see
+/// "How do I test crash recovery?" in the book's page "Writing suites".
 fn contract() -> Specification<Replica> {
     specification(Replica::new)
         .requests(|g| Some(Request::Tell(g.value())))
