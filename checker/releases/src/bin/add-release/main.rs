@@ -96,6 +96,12 @@ fn add(source: &str, version: Option<&str>) -> Result {
     }
     println!("Building {commit} and writing its fixtures.");
     fixtures::write_all(&clone, &commit)?;
+    // `update` merges with these if a copy of this release has no git history.
+    for name in ["course.toml", "book/book.toml", "book/src/SUMMARY.md"] {
+        let file = name.rsplit('/').next().unwrap_or(name);
+        let path = root.join(format!("checker/outlines/{commit}/{file}.txt"));
+        releases::write(&path, &releases::show(&commit, name))?;
+    }
     for (name, text) in lists {
         releases::write(&root.join(name), &text)?;
     }
