@@ -68,9 +68,10 @@ pub fn plan(root: &Path, change: &Change, committed: Committed) -> Result<Plan> 
         let bytes = fs::read(path).map_err(|error| unreadable(path, error))?;
         if let Ok(text) = String::from_utf8(bytes) {
             // The edits look for LF, and a file that has CRLF throughout gets it back.
-            let with_lf = text.replace("\r\n", "\n");
-            let has_crlf = with_lf.replace('\n', "\r\n") == text;
-            let text = if has_crlf { &with_lf } else { &text };
+            let with_lf = text.contains('\r').then(|| text.replace("\r\n", "\n"));
+            let with_lf = with_lf.filter(|with_lf| with_lf.replace('\n', "\r\n") == text);
+            let has_crlf = with_lf.is_some();
+            let text = with_lf.as_ref().unwrap_or(&text);
             plan.add(root, change, &file, &after, text, committed)?;
             if let Some(new) = plan.edits.get_mut(&file).filter(|_| has_crlf) {
                 *new = new.replace("\r\n", "\n").replace('\n', "\r\n");

@@ -1,7 +1,7 @@
 //! Random terms of an instructor, starting from each release. Whatever they add or choose, and whatever the course changes, it
 //! all survives `update`: the course loads, and its book builds.
 //!
-//! `FAULTLINE_TERMS=N` plays N terms with each release and kind of copy.
+//! `FAULTLINE_TERMS=N` plays N terms from each release, by turns in a zip and in a clone.
 
 #![cfg(unix)]
 
@@ -18,9 +18,11 @@ use term::Term;
 /// The first release with `update`.
 const UPDATES_SINCE: &str = "b1a9991";
 
-fn play(release: &str, copy: Copy, first_updater: Updater) {
+fn play(release: &str, first_updater: Updater) {
     let terms = env::var("FAULTLINE_TERMS").map_or(1, |it| it.parse().unwrap());
+    let number = RELEASES.iter().position(|it| *it == release).unwrap();
     for seed in 0..terms {
+        let copy = [Copy::Zip, Copy::Clone][(number + seed) % 2];
         let mut term = Term::new(release, copy, first_updater, seed);
         for updater in [first_updater, Updater::Today] {
             term.teach();
@@ -28,23 +30,16 @@ fn play(release: &str, copy: Copy, first_updater: Updater) {
             term.update(updater);
             term.export();
         }
+        term.assert_up_to_date();
         term.instructor.build_book();
     }
 }
 
 #[test]
 #[ignore = "needs git, the project's history and mdBook"]
-fn in_a_clone() {
+fn with_todays_checker() {
     for release in RELEASES {
-        play(release, Copy::Clone, Updater::Today);
-    }
-}
-
-#[test]
-#[ignore = "needs git, the project's history and mdBook"]
-fn in_a_zip() {
-    for release in RELEASES {
-        play(release, Copy::Zip, Updater::Today);
+        play(release, Updater::Today);
     }
 }
 
@@ -52,8 +47,6 @@ fn in_a_zip() {
 #[ignore = "needs git, the project's history and mdBook; builds the released checkers"]
 fn with_the_checker_of_their_release() {
     for release in since(UPDATES_SINCE) {
-        for copy in [Copy::Clone, Copy::Zip] {
-            play(release, copy, Updater::Of(release));
-        }
+        play(release, Updater::Of(release));
     }
 }

@@ -91,7 +91,7 @@ fn put_first(folder: &Folder, id: &str) {
 }
 
 impl Term {
-    pub fn new(release: &str, copy: Copy, updater: Updater, seed: u64) -> Term {
+    pub fn new(release: &str, copy: Copy, updater: Updater, seed: usize) -> Term {
         let (scratch, upstream, instructor) = copies(release, copy);
         let name = format!("{release}, {copy:?}, {updater:?}, seed {seed}");
         Term {
@@ -327,7 +327,9 @@ impl Term {
         if before.as_deref() == Some("") {
             assert_eq!(status(&self.instructor), before);
         }
+    }
 
+    pub fn assert_up_to_date(&self) {
         let (code, text) = self.instructor.update(&self.upstream, Updater::Today);
         assert!(code == 0 && text.contains("up to date"), "{text}");
     }

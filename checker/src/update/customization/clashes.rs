@@ -181,17 +181,24 @@ impl Search<'_> {
         let files: Vec<&String> = files.into_iter().filter(|name| is_quiz(name)).collect();
         let questions = |text: Option<String>| tables(&text.unwrap_or_default(), QUESTIONS);
 
+        let new_quizzes = Vec::from_iter(files.iter().map(|file| questions(new.text(file))));
+        let theirs: BTreeMap<&String, &Item> = new_quizzes.iter().flatten().collect();
+
         let mut shipped = BTreeSet::new();
-        let mut theirs = BTreeMap::new();
         for file in &files {
-            let in_new = questions(new.text(file));
-            // If the old file is unknown, each question that both have may have been in it.
-            if self.ancestor.text(file).is_none() {
-                let in_own = questions(own.text(file)).into_keys();
-                shipped.extend(in_own.filter(|id| in_new.contains_key(id)));
+            if let Some(text) = self.ancestor.text(file) {
+                shipped.extend(tables(&text, QUESTIONS).into_keys());
+                continue;
             }
-            shipped.extend(questions(self.ancestor.text(file)).into_keys());
-            theirs.extend(in_new);
+            // The old file is unknown, and its chapter may be renamed. It was one of ours if they share several questions.
+            let in_own = questions(own.text(file));
+            for quiz in &new_quizzes {
+                let shared = in_own.keys().filter(|id| quiz.contains_key(*id));
+                let shared: Vec<String> = shared.cloned().collect();
+                if shared.len() > 1 {
+                    shipped.extend(shared);
+                }
+            }
         }
 
         let mut clashes = Vec::new();
