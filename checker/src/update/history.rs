@@ -145,7 +145,7 @@ fn tree(root: &Path, git: &Git, course: &str, known: &Known, plan: &Plan) -> io:
         .map(Difference::entry)
         .collect();
     let git = git.working_in(&folder)?;
-    git.feed(UPDATE_INDEX, &entries)?;
+    git.feed(UPDATE_INDEX, &(entries + &plan.recommitted))?;
 
     for name in plan.adapted.iter().filter(|name| plan.touches(name)) {
         let committed = fs::read(folder.join(name)).ok().map(|bytes| stamp(&bytes));

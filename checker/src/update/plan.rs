@@ -29,6 +29,8 @@ pub struct Plan {
     pub summary: Summary,
     /// The files that differ between the course as it is shipped, and as it is adapted to the instructor's changes.
     pub adapted: BTreeSet<String>,
+    /// Entries for `git update-index` with files that the commit gets back.
+    pub recommitted: String,
 }
 
 impl Plan {

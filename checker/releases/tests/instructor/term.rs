@@ -90,6 +90,21 @@ fn put_first(folder: &Folder, id: &str) {
     folder.write("course.toml", &outline.to_string());
 }
 
+/// The instructor's own pages may link to headings that the course has since reworded.
+#[track_caller]
+fn assert_book_is_sound(course: &Course) {
+    let mut problems = course::book::check::check(&course.root)
+        .err()
+        .unwrap_or_default();
+    problems
+        .retain(|it| !(it.to_string().contains("has no anchor") && it.key().0.contains("/mine-")));
+    assert!(
+        problems.is_empty(),
+        "{}",
+        course::error::Error::from(problems)
+    );
+}
+
 impl Term {
     pub fn new(release: &str, copy: Copy, updater: Updater, seed: usize) -> Term {
         let (scratch, upstream, instructor) = copies(release, copy);
@@ -379,9 +394,7 @@ impl Term {
                 "{text} is lost"
             );
         }
-        if let Err(problems) = course::book::check::check(&course.root) {
-            panic!("{}", course::error::Error::from(problems));
-        }
+        assert_book_is_sound(&course);
     }
 
     /// Exports the remembered selection, or makes one.
@@ -403,8 +416,6 @@ impl Term {
         assert_eq!(Some(ids.collect()), self.selection);
         let title = format!("title = \"{}\"", self.title);
         assert!(students.read("book/book.toml").contains(&title));
-        if let Err(problems) = course::book::check::check(&course.root) {
-            panic!("{}", course::error::Error::from(problems));
-        }
+        assert_book_is_sound(&course);
     }
 }

@@ -112,15 +112,6 @@ fn successors(
     new: &Path,
 ) -> Vec<(String, Place)> {
     let manifest = |place: &Place| format!("{}/exercise.toml", folder(place));
-    let lost = shipped.iter().filter(|it| listed.place(&it.id).is_none());
-    let lost: Vec<(&Place, Marks)> = lost
-        .filter_map(|place| {
-            let newer = || fs::read_to_string(new.join(manifest(place))).ok();
-            let text = ancestor.text(&manifest(place)).or_else(newer)?;
-            Some((place, Marks::of(&place.id, &text)?))
-        })
-        .collect();
-
     let is_added = |place: &Place| shipped.iter().all(|it| it.id != place.id);
     let added: Vec<(Place, Marks)> = (listed.places().filter(is_added))
         .filter_map(|place| {
@@ -128,6 +119,24 @@ fn successors(
             Some((place, marks))
         })
         .collect();
+
+    // If the old manifest is unknown, the new one stands in for it, with the scenarios of the release that fits.
+    let releases = course::manifest::releases::read(new).unwrap_or_default();
+    let marks_of = |place: &Place| {
+        if let Some(text) = ancestor.text(&manifest(place)) {
+            return Marks::of(&place.id, &text);
+        }
+        let newer = Marks::of(
+            &place.id,
+            &fs::read_to_string(new.join(manifest(place))).ok()?,
+        )?;
+        let released = releases.iter().filter_map(|it| it.exercises.get(&place.id));
+        let mut earlier = released.map(|names| newer.with_scenarios(names));
+        let fitting = earlier.find(|it| added.iter().any(|(_, own)| own.has_scenarios_of(it)));
+        Some(fitting.unwrap_or(newer))
+    };
+    let lost = shipped.iter().filter(|it| listed.place(&it.id).is_none());
+    let lost: Vec<(&Place, Marks)> = lost.filter_map(|it| Some((it, marks_of(it)?))).collect();
 
     let all_lost: Vec<&Marks> = lost.iter().map(|(_, marks)| marks).collect();
     let mut found: Vec<(String, Place)> = Vec::new();

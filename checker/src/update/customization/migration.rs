@@ -7,12 +7,14 @@
 use std::path::Path;
 use std::{fs, io};
 
+use course::COURSE_FILE;
 use course::error::{Error, Result};
 
+use super::outline::Outline;
 use super::{Ancestor, Own, adapt, copy};
 use crate::update::evidence::{Baseline, Evidence, differences};
 use crate::update::finish::{FOLDER, NEW, stamp};
-use crate::update::git::Git;
+use crate::update::git::{Difference, Git};
 use crate::update::history::{self, Move};
 use crate::update::known::Known;
 use crate::update::merge::is_mergeable;
@@ -66,6 +68,9 @@ pub fn migrate(root: &Path) -> Result<Option<String>> {
 /// Writes the journal of the second update; `None` if that would change nothing. Notes the instructor's exercises that the
 /// first update has `replaced`, because the new course uses their ids.
 fn plan(root: &Path, earlier: &Journal, replaced: &mut Vec<String>) -> io::Result<Option<Journal>> {
+    let backups = root.join(&earlier.summary.backups);
+    restore_own_exercises(root, &backups)?;
+
     let own = Tree::read(root, Links::Follow)?;
     let git = Git::of(root).zip(earlier.git_move());
     let Some(new) = shipped_course(&own, git.as_ref())? else {
@@ -88,7 +93,6 @@ fn plan(root: &Path, earlier: &Journal, replaced: &mut Vec<String>) -> io::Resul
         new: &new,
     };
 
-    let backups = root.join(&earlier.summary.backups);
     let edited = |name: &str| {
         let backup = fs::read_to_string(backups.join(name)).ok();
         backup.or_else(|| own.text(name).filter(|_| !known.is_untouched(name)))
@@ -126,6 +130,7 @@ fn plan(root: &Path, earlier: &Journal, replaced: &mut Vec<String>) -> io::Resul
     if let Some(((git, earlier), tree)) = git.zip(tree) {
         let version = Version::brought_by(&git, earlier.commits().1);
         let course = (tree.as_str(), false);
+        plan.recommitted = dropped_from_git(&git, earlier, &own)?;
         moved = history::prepare(
             root,
             &git,
@@ -136,6 +141,42 @@ fn plan(root: &Path, earlier: &Journal, replaced: &mut Vec<String>) -> io::Resul
         )?;
     }
     Journal::write(root, &new, plan, moved).map(Some)
+}
+
+/// Copies the instructor's exercises back. Without git, 0.1.2 takes them for exercises that the course has removed.
+fn restore_own_exercises(root: &Path, backups: &Path) -> io::Result<()> {
+    let text = fs::read_to_string(backups.join(COURSE_FILE));
+    let text = text.or_else(|_| fs::read_to_string(root.join(COURSE_FILE)))?;
+    let released = course::manifest::releases::read(root).unwrap_or_default();
+    let is_ours = |id: &String| released.iter().any(|it| it.exercises.contains_key(id));
+
+    let listed = Outline::parse(&text);
+    let own = listed.iter().flat_map(Outline::places);
+    for place in own.filter(|place| !is_ours(&place.id)) {
+        for top in ["exercises", "solutions"] {
+            let folder = format!("{top}/{}/{}", place.chapter, place.id);
+            let (from, to) = (backups.join(&folder), root.join(&folder));
+            if from.is_dir() && !to.exists() {
+                // Half a copy must not look like a whole one.
+                let scratch = root.join(FOLDER).join("restored").join(&folder);
+                copy(&names(&from, Links::Skip)?, &from, &scratch)?;
+                fs::create_dir_all(to.parent().unwrap_or(root))?;
+                fs::rename(scratch, to)?;
+            }
+        }
+    }
+    Ok(())
+}
+
+/// The index entries of the files that the earlier update's commit has dropped, although the folder keeps them. 0.1.2 does that
+/// to the stubs of an instructor's exercises.
+fn dropped_from_git(git: &Git, moved: &Move, own: &Tree) -> io::Result<String> {
+    let (before, after) = moved.commits();
+    let added = ["diff-tree", "-r", "-z", "--no-renames", "--diff-filter=A"];
+    let raw = git.run(&[&added[..], &[after, before, "--"]].concat())?;
+    let mut files = Difference::all(&raw);
+    files.retain(|file| own.stamps.contains_key(file.name));
+    Ok(files.iter().map(Difference::entry).collect())
 }
 
 /// Drops the steps that do not come from the instructor's changes, because the earlier update has decided about those files.
