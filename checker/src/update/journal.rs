@@ -3,6 +3,7 @@
 use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::Path;
+use std::time::SystemTime;
 
 use course::error::{Error, Result};
 use formats::order::OrderBy;
@@ -73,6 +74,11 @@ impl Journal {
     pub(super) fn needs_migration(&self, root: &Path) -> bool {
         let is_done = |list| !root.join(FOLDER).join(list).exists();
         !self.carries_over && LISTS.into_iter().all(is_done)
+    }
+
+    /// When the journal was written.
+    pub(super) fn written_at(root: &Path) -> io::Result<SystemTime> {
+        fs::metadata(root.join(FOLDER).join(FILE))?.modified()
     }
 
     /// The move of the reader's branch, if there is one.

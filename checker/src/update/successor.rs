@@ -16,17 +16,6 @@ impl Marks {
             scenarios(&manifest)?.concat(),
         ]))
     }
-
-    /// The same marks, with the scenarios that the exercise had in another version.
-    pub fn with_scenarios(&self, names: &[String]) -> Marks {
-        let [id, title, _] = self.0.clone();
-        Marks([id, title, names.concat()])
-    }
-
-    /// Whether both have the same scenarios.
-    pub fn has_scenarios_of(&self, other: &Marks) -> bool {
-        self.0[2] == other.0[2]
-    }
 }
 
 /// The names of the scenarios in an `exercise.toml`.

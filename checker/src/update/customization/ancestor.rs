@@ -70,6 +70,13 @@ impl Ancestor {
         self.stamps.get(name)
     }
 
+    /// Whether it has this file. Where its own version is unknown, the new course's counts, too.
+    pub(super) fn has(&self, name: &str, wanted: &str) -> bool {
+        let in_folder = || fs::read(self.folder.join(name)).map(|bytes| stamp(&bytes));
+        self.stamp(name).is_some_and(|known| known == wanted)
+            || in_folder().is_ok_and(|found| found == wanted)
+    }
+
     /// The text of a file, if it is known.
     pub fn text(&self, name: &str) -> Option<String> {
         let name = self.texts.get(name)?;

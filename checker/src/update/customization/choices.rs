@@ -9,9 +9,9 @@ use std::{fs, io};
 
 use course::COURSE_FILE;
 
+use super::Ancestor;
 use super::outline::{Outline, folder};
-use super::{Ancestor, copy};
-use crate::rename::change::{Change, Place, Subject, of_exercise};
+use crate::rename::change::{Change, Place, Subject};
 use crate::rename::plan;
 use crate::update::action::is_work;
 use crate::update::successor::{Marks, only_match};
@@ -120,20 +120,10 @@ fn successors(
         })
         .collect();
 
-    // If the old manifest is unknown, the new one stands in for it, with the scenarios of the release that fits.
-    let releases = course::manifest::releases::read(new).unwrap_or_default();
+    // If the old manifest is unknown, the new one stands in for it.
     let marks_of = |place: &Place| {
-        if let Some(text) = ancestor.text(&manifest(place)) {
-            return Marks::of(&place.id, &text);
-        }
-        let newer = Marks::of(
-            &place.id,
-            &fs::read_to_string(new.join(manifest(place))).ok()?,
-        )?;
-        let released = releases.iter().filter_map(|it| it.exercises.get(&place.id));
-        let mut earlier = released.map(|names| newer.with_scenarios(names));
-        let fitting = earlier.find(|it| added.iter().any(|(_, own)| own.has_scenarios_of(it)));
-        Some(fitting.unwrap_or(newer))
+        let newer = || fs::read_to_string(new.join(manifest(place))).ok();
+        Marks::of(&place.id, &ancestor.text(&manifest(place)).or_else(newer)?)
     };
     let lost = shipped.iter().filter(|it| listed.place(&it.id).is_none());
     let lost: Vec<(&Place, Marks)> = lost.filter_map(|it| Some((it, marks_of(it)?))).collect();
@@ -163,25 +153,35 @@ pub fn repeat(
     }
 
     for choice in choices {
-        if let Some((change, edited)) = choice.apply(ancestor.folder())? {
-            ancestor.note(&change, &edited)?;
-        }
+        choice.apply_to(ancestor)?;
+
+        // An exercise that the instructor has renamed and also edited is theirs, and may never have been a copy of ours. Our newer
+        // pages must not rely on its scenarios, so ours counts as removed.
+        let removal;
+        let choice = match choice {
+            Choice::Move { id, to } if *id != to.id && is_edited(to, own, ancestor) => {
+                Choice::Remove { id: to.id.clone() }.apply_to(ancestor)?;
+                removal = Choice::Remove { id: id.clone() };
+                &removal
+            }
+            choice => choice,
+        };
+
         if choice.apply(new)?.is_some() {
             repeated.push(choice.in_words());
-        }
-    }
-
-    for choice in choices {
-        if let Choice::Move { id, to } = choice
-            && *id != to.id
-        {
-            keep_if_edited(to, own, ancestor, new)?;
         }
     }
     Ok(repeated)
 }
 
 impl Choice {
+    fn apply_to(&self, ancestor: &mut Ancestor) -> io::Result<()> {
+        match self.apply(ancestor.folder())? {
+            Some((change, edited)) => ancestor.note(&change, &edited),
+            None => Ok(()),
+        }
+    }
+
     /// Changes the course in `root`, and returns the change and the rewritten files. `None` if there is nothing to change.
     fn apply(&self, root: &Path) -> io::Result<Option<(Change, Vec<String>)>> {
         let text = fs::read_to_string(root.join(COURSE_FILE))?;
@@ -251,25 +251,10 @@ impl Choice {
     }
 }
 
-/// An exercise that the instructor has renamed and also edited is theirs, and may never have been a copy of ours. The new course
-/// gets the instructor's files in place of its own, so that the update leaves them alone.
-fn keep_if_edited(place: &Place, own: &Tree, ancestor: &Ancestor, new: &Path) -> io::Result<()> {
-    let paths = of_exercise(place);
-    let files_at = |path: &String| {
-        own.files_in(path)
-            .chain(own.stamps.get_key_value(path).map(|it| it.0))
-    };
-    let files: Vec<&String> = paths.iter().flat_map(files_at).collect();
-
-    let is_edited =
-        |name: &&String| !is_work(name) && ancestor.stamp(name) != own.stamps.get(*name);
-    if files.iter().any(is_edited) {
-        for path in &paths {
-            remove(&new.join(path))?;
-        }
-        copy(files, &own.root, new)?;
-    }
-    Ok(())
+/// Whether the instructor has changed the contract, the suite or the manifest of a renamed exercise.
+fn is_edited(place: &Place, own: &Tree, ancestor: &Ancestor) -> bool {
+    let mut files = own.files_in(&folder(place));
+    files.any(|name| !is_work(name) && !ancestor.has(name, &own.stamps[name]))
 }
 
 /// Moves a file or a folder. Files that are already there are replaced, and others in the same folder stay.

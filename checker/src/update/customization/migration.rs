@@ -12,6 +12,7 @@ use course::error::{Error, Result};
 
 use super::outline::Outline;
 use super::{Ancestor, Own, adapt, copy};
+use crate::update::Journal;
 use crate::update::evidence::{Baseline, Evidence, differences};
 use crate::update::finish::{FOLDER, NEW, stamp};
 use crate::update::git::{Difference, Git};
@@ -20,12 +21,8 @@ use crate::update::known::Known;
 use crate::update::merge::is_mergeable;
 use crate::update::plan::Plan;
 use crate::update::summary::Summary;
-use crate::update::tree::{Links, Stamps, Tree, id, names};
+use crate::update::tree::{Links, Tree, id, names};
 use crate::update::version::Version;
-use crate::update::{Journal, Record};
-
-/// An update adds the reader's crates to these, and cargo rewrites the lock file, so they may differ from the shipped ones.
-const REWRITTEN: [&str; 2] = ["Cargo.toml", "Cargo.lock"];
 
 /// Carries the instructor's changes over, if such an update has just moved its files. Returns what to tell the instructor, or
 /// `None` if there was nothing to do.
@@ -69,13 +66,11 @@ pub fn migrate(root: &Path) -> Result<Option<String>> {
 /// first update has `replaced`, because the new course uses their ids.
 fn plan(root: &Path, earlier: &Journal, replaced: &mut Vec<String>) -> io::Result<Option<Journal>> {
     let backups = root.join(&earlier.summary.backups);
+    let new = shipped_course(root)?;
     restore_own_exercises(root, &backups)?;
 
     let own = Tree::read(root, Links::Follow)?;
     let git = Git::of(root).zip(earlier.git_move());
-    let Some(new) = shipped_course(&own, git.as_ref())? else {
-        return Ok(None);
-    };
 
     // Each file is now as one of the two versions shipped it, or is the instructor's.
     let before = unpacked_baseline(&own)?;
@@ -198,39 +193,21 @@ fn only_adaptations(mut plan: Plan) -> Plan {
     plan
 }
 
-/// Puts the new course together again in the scratch folder, which still has the files that the update did not need. `None` if
-/// nothing tells which files the course has.
-fn shipped_course(own: &Tree, git: Option<&(Git, &Move)>) -> io::Result<Option<Tree>> {
-    let folder = own.root.join(FOLDER).join(NEW);
-    fs::create_dir_all(&folder)?;
-    let left = Tree::read(&folder, Links::Skip)?;
-
-    let recorded = Record::read(&own.root).unwrap_or_default().files;
-    if describes(&recorded, own, &left) {
-        let is_moved = |name: &&String| !left.stamps.contains_key(*name);
-        copy(recorded.keys().filter(is_moved), &own.root, &folder)?;
-    } else if let Some((git, moved)) = git {
-        // An update from a remote that nobody has confirmed writes no record.
-        let (_, to) = moved.commits();
-        let brought = Version::brought_by(git, to).map(|version| version.commit);
-        let merged = || git.ask(&["rev-parse", "--verify", &format!("{to}^2")]);
-        let commit = brought.or_else(merged).unwrap_or(to.to_owned());
-        if git.unpack(&commit, &folder).is_err() {
-            return Ok(None);
-        }
-    } else {
-        return Ok(None);
-    }
-    Tree::read(&folder, Links::Skip).map(Some)
-}
-
-/// Whether a list is that of the new course: each of its files is in the reader's folder, or was left in the scratch folder.
-fn describes(list: &Stamps, own: &Tree, left: &Tree) -> bool {
-    let is_found = |(name, stamp): (&String, &String)| {
-        let found = left.stamps.get(name).or(own.stamps.get(name));
-        found.is_some_and(|found| found == stamp || REWRITTEN.contains(&name.as_str()))
+/// Puts the new course together again in the scratch folder, which still has the files that the update did not need. The update
+/// has dated each file that it moved out of there, so those are the files that are not older than its journal.
+fn shipped_course(root: &Path) -> io::Result<Tree> {
+    let folder = root.join(FOLDER).join(NEW);
+    let began = Journal::written_at(root)?;
+    let was_moved = |name: &String| {
+        let changed = fs::metadata(root.join(name)).and_then(|it| it.modified());
+        changed.is_ok_and(|changed| changed >= began) && !folder.join(name).exists()
     };
-    !list.is_empty() && list.iter().all(is_found)
+
+    let mut moved = names(root, Links::Skip)?;
+    moved.retain(was_moved);
+    fs::create_dir_all(&folder)?;
+    copy(&moved, root, &folder)?;
+    Tree::read(&folder, Links::Skip)
 }
 
 /// The old version, if the earlier update has unpacked it from git. It names such a folder after the commit.
