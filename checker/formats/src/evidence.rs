@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::trace::{Trace, TraceEventKind};
+use crate::trace::{Trace, TraceEvent, TraceEventKind};
 
 /// The calls and nodes that a failure is about. Stories choose their rows by it.
 ///
@@ -70,6 +70,36 @@ impl Evidence {
                 }
                 _ => false,
             })
+    }
+}
+
+/// Says that the failure breaks a safety promise. This is only for the story of a submission, whose trace has no events:
+/// neither [`Trace`] nor [`Story`](crate::record::Story) can get another field.
+#[doc(hidden)]
+pub fn mark_as_unsafe(trace: &mut Trace) {
+    trace.events = vec![unsafe_mark(trace)];
+}
+
+/// Removes that mark, and returns whether the trace had it.
+#[doc(hidden)]
+pub fn take_unsafe_mark(trace: &mut Trace) -> bool {
+    let is_marked = trace.events == [unsafe_mark(trace)];
+    if is_marked {
+        trace.events.clear();
+    }
+    is_marked
+}
+
+fn unsafe_mark(trace: &Trace) -> TraceEvent {
+    TraceEvent {
+        at: trace.end,
+        node: None,
+        what: TraceEventKind::Violation {
+            text: "safety".to_owned(),
+        },
+        state: None,
+        timers: Vec::new(),
+        gap: None,
     }
 }
 

@@ -5,6 +5,7 @@ use serde_json::{Result, Value};
 use crate::analysis::Analysis;
 use crate::plan::Plan;
 use crate::record::Line;
+use crate::sample::SampledRun;
 use crate::trace::Trace;
 
 /// Parses any JSON.
@@ -41,4 +42,16 @@ pub fn write_trace(trace: &Trace) -> Result<String> {
 #[inline(never)]
 pub fn write_analysis(analysis: &Analysis) -> Result<String> {
     serde_json::to_string(analysis)
+}
+
+/// A sampled run, as a line of a record.
+#[inline(never)]
+pub fn write_sample(run: &SampledRun) -> Result<String> {
+    serde_json::to_string(run)
+}
+
+/// Parses such a line.
+#[inline(never)]
+pub fn read_sample(text: &str) -> Result<SampledRun> {
+    serde_json::from_str(text)
 }

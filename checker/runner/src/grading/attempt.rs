@@ -14,6 +14,7 @@ use formats::record::{
     RECORD_VARIABLE, SCENARIO_VARIABLE, SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE,
     THOROUGH_VARIABLE, TOKEN_VARIABLE, TRACE_VARIABLE, UNSHRUNK_VARIABLE,
 };
+use formats::sample::SAMPLE_VARIABLE;
 #[cfg(target_os = "linux")]
 use rustix::process::{Pid, Resource, Rlimit, prlimit};
 use tokio::io::AsyncRead;
@@ -218,7 +219,12 @@ pub async fn attempt(
 }
 
 /// Starts the suite with its orders.
-async fn start(call: Call<'_>, mode: Mode, record: &Path, token: &str) -> io::Result<Group> {
+pub(super) async fn start(
+    call: Call<'_>,
+    mode: Mode,
+    record: &Path,
+    token: &str,
+) -> io::Result<Group> {
     let orders = orders(call.settings, mode, token);
     match &call.settings.launch {
         Launch::Test => Group::spawn(test(call, &orders, record), None).await,
@@ -277,6 +283,10 @@ fn orders(settings: &Settings, mode: Mode, token: &str) -> Vec<(&'static str, Os
             COSTS_VARIABLE,
             ProcessOptions::current().costs.map(OsString::from),
         ),
+        (
+            SAMPLE_VARIABLE,
+            ProcessOptions::current().samples.then(|| "1".into()),
+        ),
         (JOURNAL_VARIABLE, number(journal)),
         (THOROUGH_VARIABLE, settings.is_thorough.then(|| "1".into())),
         (UNSHRUNK_VARIABLE, (!settings.shrinks).then(|| "1".into())),
@@ -307,6 +317,7 @@ fn test(call: Call<'_>, orders: &[(&str, OsString)], record: &Path) -> Command {
         MARKS_VARIABLE,
         IGNORE_VARIABLE,
         ANALYSIS_VARIABLE,
+        SAMPLE_VARIABLE,
         formats::breakpoint::BREAKPOINT_VARIABLE,
     ] {
         command.env_remove(variable);

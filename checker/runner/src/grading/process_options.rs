@@ -14,6 +14,7 @@ pub(super) struct ProcessOptions {
     pub ignored_request: Option<String>,
     pub analysis: Option<PathBuf>,
     pub costs: Option<PathBuf>,
+    pub samples: bool,
 }
 
 impl ProcessOptions {
@@ -61,6 +62,15 @@ pub(super) async fn analyzing<T>(file: &Path, future: impl Future<Output = T>) -
 pub(crate) async fn measuring<T>(file: &Path, future: impl Future<Output = T>) -> T {
     let options = ProcessOptions {
         costs: Some(file.to_owned()),
+        ..ProcessOptions::current()
+    };
+    CURRENT.scope(options, future).await
+}
+
+/// Runs the suites of `future` so that they add the run of their seed to their record.
+pub(super) async fn sampling<T>(future: impl Future<Output = T>) -> T {
+    let options = ProcessOptions {
+        samples: true,
         ..ProcessOptions::current()
     };
     CURRENT.scope(options, future).await

@@ -1,5 +1,8 @@
 //! Cuts texts that the code under test can make as long as it likes.
 
+use formats::evidence::mark_as_unsafe;
+
+use super::safety;
 use crate::record::Verdict;
 
 /// The maximum length of a text, in bytes. Checks write far less.
@@ -25,6 +28,9 @@ pub(crate) fn verdict(mut verdict: Verdict) -> Verdict {
                 trace.calls.clear();
                 // A chart stays, and must not call the promise kept.
                 trace.violation.take_if(|_| trace.chart.is_none());
+                if safety::is_broken_by(&story.broken) {
+                    mark_as_unsafe(trace);
+                }
             }
             let lists = [&mut story.faults, &mut story.operations, &mut story.diagram];
             lists

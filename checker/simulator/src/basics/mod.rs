@@ -17,4 +17,5 @@ pub(crate) mod panics;
 pub(crate) mod promise;
 pub(crate) mod pulse;
 pub(crate) mod random;
+pub(crate) mod safety;
 pub(crate) mod salt;

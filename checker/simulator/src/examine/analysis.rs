@@ -2,14 +2,16 @@
 
 use formats::analysis::{Analysis, CallSite, Sample};
 use formats::callbacks::{beginning_at, callbacks};
+use formats::sample::SampledRun;
 use formats::selection::features_of_run;
 
 use super::experiment::{Cause, Experiment, Outcome, Watch};
 use super::inquiry::{LAST_EVENTS, Order, Which, seeded};
-use super::repeat::planned;
+use super::repeat::{planned, trace};
 use crate::basics::panics::tidy;
 use crate::basics::{call_sites, pulse};
 use crate::evidence::{Evidence, FailureKind};
+use crate::record::Verdict;
 use crate::trace::Trace;
 
 /// A sample tries this many runs, or fewer if they have this many events in all.
@@ -59,6 +61,24 @@ pub(crate) fn analyze(
             .push(sample(experiment, order, &analysis.features));
         report(&analysis);
     }
+}
+
+/// Repeats the run that this verdict on one seed is about, and notes its call sites.
+pub(crate) fn sampled_run(
+    experiment: &dyn Experiment,
+    order: &Order,
+    verdict: &Verdict,
+) -> Option<SampledRun> {
+    let which = match verdict {
+        Verdict::Passed => order.which.clone(),
+        Verdict::Broken(story) | Verdict::Crashed(story) => Which::Plan(story.plan.clone()),
+        _ => return None,
+    };
+    let order = Order { which, ..*order };
+    let (trace, sites) = call_sites::record(|| trace(experiment, &order));
+    let trace = trace?;
+    let call_sites = by_callback(&trace, &sites);
+    Some(SampledRun::new(trace, call_sites))
 }
 
 /// Traces the same parts of a run with this many events as its story would.

@@ -24,7 +24,7 @@ mod tell;
 mod tests;
 mod verdict;
 
-pub(crate) use analysis::analyze;
+pub(crate) use analysis::{analyze, sampled_run};
 pub(crate) use breakpoint::run_to_breakpoint;
 #[cfg(all(feature = "play", target_family = "wasm"))]
 pub(crate) use experiment::classify_payload;

@@ -20,12 +20,15 @@ use std::path::Path;
 
 use formats::analysis::ANALYSIS_VARIABLE;
 use formats::breakpoint::BREAKPOINT_VARIABLE;
+use formats::sample::SAMPLE_VARIABLE;
 
 use self::orders::{Orders, order};
 use self::reporter::Record;
 use self::rerun::{NTH_VARIABLE, Test};
-use crate::basics::{cut, ignored, marks, memory, pulse};
-use crate::examine::{Experiment, Order, Which, analyze, examine, run_to_breakpoint, trace};
+use crate::basics::{cut, ignored, marks, memory, pulse, safety};
+use crate::examine::{
+    Experiment, Order, Which, analyze, examine, run_to_breakpoint, sampled_run, trace,
+};
 use crate::plan::Plan;
 use crate::record::{
     Effort, IGNORE_VARIABLE, JOURNAL_VARIABLE, Line, MARK, MARKS_VARIABLE, MEMORY_VARIABLE,
@@ -82,12 +85,11 @@ pub(crate) fn conclude(experiment: &dyn Experiment) {
             reporter.journal(),
         )
     };
-    let replay = |order: &Order| examine(experiment, order, &mut |_| {}, None).0;
     report_with(
         scenario,
         judge,
         |order| trace(experiment, order),
-        Some(&replay),
+        Some(experiment),
     );
 }
 
@@ -122,12 +124,12 @@ pub(crate) fn report(
     report_with(scenario, judge, passing, None);
 }
 
-/// Like [`report`]. If the scenario can replay plans, `replay` does that.
+/// Like [`report`]. If the scenario is an `experiment`, its plans can be replayed and its runs sampled.
 fn report_with(
     scenario: &str,
     judge: impl FnOnce(&Order, Reporter) -> (Verdict, Effort),
     passing: impl FnOnce(&Order) -> Option<Trace>,
-    replay: Option<&dyn Fn(&Order) -> Verdict>,
+    experiment: Option<&dyn Experiment>,
 ) {
     let (orders, record) = Orders::take(scenario);
     let is_alone = !orders::is_untrusted() && orders.path(RECORD_VARIABLE).is_none();
@@ -141,6 +143,9 @@ fn report_with(
     let _reuse = crate::basics::free_lists::BlockReuse::start();
     memory::limit(orders.number(MEMORY_VARIABLE).unwrap_or(USUAL_MEMORY));
     ignored::set(orders.get(IGNORE_VARIABLE));
+    if orders::is_untrusted() {
+        safety::listen();
+    }
     let record = Record::new(record);
     let token = orders.get(TOKEN_VARIABLE).unwrap_or_default();
     record.write(&Line::Started {
@@ -164,6 +169,11 @@ fn report_with(
             };
             let examined = judge(&order, reporter);
             write_trace(&orders, &examined.0, || passing(&order));
+            if let Some(experiment) = experiment.filter(|_| orders.get(SAMPLE_VARIABLE).is_some())
+                && let Some(run) = sampled_run(experiment, &order, &examined.0)
+            {
+                record.write_sample(&run);
+            }
             examined
         }
         Err(problem) => (Verdict::SuiteFault(problem), Default::default()),
@@ -182,11 +192,12 @@ fn report_with(
     }
     if let Some(test) = test.filter(|_| !passed) {
         let fails = |plan: Plan| {
-            let Some((replay, order)) = replay.zip(order(&orders).ok()) else {
+            let Some((experiment, order)) = experiment.zip(order(&orders).ok()) else {
                 return false;
             };
             let which = Which::Plan(plan);
-            story(&replay(&Order { which, ..order })).is_some()
+            let (verdict, _) = examine(experiment, &Order { which, ..order }, &mut |_| {}, None);
+            story(&verdict).is_some()
         };
         failure::follow_up(&test, &verdict, &fails);
     }

@@ -6,6 +6,8 @@ use std::io::Write;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
+use formats::sample::SampledRun;
+
 use crate::examine::MakeJournal;
 use crate::record::Line;
 use crate::world::Announcement;
@@ -70,11 +72,19 @@ impl Record {
     }
 
     pub fn write(&self, line: &Line) {
-        let Some(file) = &self.0 else { return };
-        if let Ok(mut text) = formats::json::write_line(line) {
-            text.push('\n');
+        if self.is_open() {
+            self.append(formats::json::write_line(line).ok());
+        }
+    }
+
+    pub fn write_sample(&self, run: &SampledRun) {
+        self.append(formats::json::write_sample(run).ok());
+    }
+
+    fn append(&self, line: Option<String>) {
+        if let (Some(file), Some(line)) = (&self.0, line) {
             // If a line is lost, there is no verdict, which the checker notices.
-            let _ = file.borrow_mut().write_all(text.as_bytes());
+            let _ = file.borrow_mut().write_all((line + "\n").as_bytes());
         }
     }
 

@@ -10,6 +10,8 @@ use super::cluster_size::resized;
 use super::simulation::{Always, Check, Contract};
 use crate::basics::json::from_json;
 use crate::basics::panics::catch;
+use crate::basics::safety::{self, Property};
+use crate::evidence::Evidence;
 use crate::examine::{
     Cause, Experiment, Explorable, Failure, FaultChoice, Input, Journaling, Operation, Outcome,
     Settings, Watch, classify,
@@ -446,7 +448,8 @@ fn nemesis_plan(
 
 /// Returns the outcome of the run in `world`.
 pub(crate) fn finish(mut world: World, failure: Option<Failure>) -> Outcome {
-    Outcome {
+    let checked = safety::take_checked();
+    let outcome = Outcome {
         happened: world.standing().happened.clone(),
         scripted: world.standing().scripted.clone(),
         kinds: world.standing().kinds,
@@ -464,5 +467,16 @@ pub(crate) fn finish(mut world: World, failure: Option<Failure>) -> Outcome {
         replay: None,
         trace: world.into_trace(failure.as_ref().map(|failure| failure.text.clone())),
         failure,
+    };
+
+    // Only a run with a trace becomes a story.
+    if let (Some(failure), Some(trace)) = (&outcome.failure, &outcome.trace) {
+        let blamed = || Evidence::of(trace).map(|evidence| evidence.kind);
+        match failure.cause {
+            Cause::Always(..) => safety::note(&failure.text, Some(Property::Safety), blamed),
+            Cause::Assertion(..) => safety::note(&failure.text, checked, blamed),
+            _ => {}
+        }
     }
+    outcome
 }

@@ -7,6 +7,7 @@ use std::rc::Rc;
 
 use self::deadline::Rule;
 use self::generator::{DrawRequest, Earlier, RequestContext};
+use crate::basics::safety::{Property, checking};
 use crate::examine::{Operation, Settings};
 use crate::faults::LoadLimits;
 use crate::node::payload::Payload;
@@ -169,10 +170,10 @@ impl ClientRules {
     pub(super) fn check_deadlines(&self, world: &World) -> Option<u64> {
         // An exploration has no log, because its messages can take any time.
         let log = world.fault_log.as_ref()?;
-        self.deadlines
-            .iter()
-            .filter_map(|rule| rule.check(world, log))
-            .min()
+        let rules = self.deadlines.iter();
+        checking(Property::Liveness, || {
+            rules.filter_map(|rule| rule.check(world, log)).min()
+        })
     }
 
     /// Returns whether a call of the workload has succeeded. The check's own calls count only in a run without a workload.

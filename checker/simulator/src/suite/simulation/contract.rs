@@ -7,6 +7,7 @@ use formats::micros::micros;
 
 use super::{Check, Remembering};
 use crate::basics::panics::suite_is_at_fault;
+use crate::basics::safety::{Property, checking};
 use crate::suite::clients::ClientRules;
 use crate::world::{Caller, FaultLog, FaultState, LATENCY, UNSEEN, World};
 use crate::{Node, Simulation, Time};
@@ -38,7 +39,7 @@ impl<N: Node> Simulation<N> {
         let idle_since = last_activity(&self.world);
         for (within, check) in &contract.eventually {
             self.pass_until((idle_since + micros(*within)).max(self.world.now));
-            check(self);
+            checking(Property::Liveness, || check(self));
         }
         let mut random = self.random();
         for node in self.nodes() {
@@ -80,7 +81,7 @@ impl<N: Node> Simulation<N> {
     pub fn check_promises(&self) {
         let contract = self.contract();
         for check in &contract.safety {
-            check(self);
+            checking(Property::Safety, || check(self));
         }
         contract.clients.check_deadlines(&self.world);
     }
