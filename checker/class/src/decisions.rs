@@ -1,4 +1,4 @@
-//! What an instructor has decided: overrides, deadlines, extensions and groups.
+//! What an instructor has decided: overrides, deadlines, extensions, groups, and caps for unsafe code.
 //!
 //! Decisions are the rows of a CSV file among the results, which every run reads. They never change a sealed line, so deleting
 //! a row brings back what the checker found.
@@ -15,7 +15,7 @@ use crate::register::{Member, Register};
 use crate::sanitize::name;
 use crate::sender::Sender;
 use crate::table::{Cells, Table, damage, refusal};
-use crate::time::{self, Round};
+use crate::time::{Moment, Round};
 use checker::cli::Count;
 use course::error::{Error, Result};
 use course::model::Course;
@@ -27,6 +27,12 @@ pub const DECISIONS: &str = "decisions.csv";
 pub const COLUMNS: [&str; 7] = [
     "student", "exercise", "points", "due", "count", "group", "reason",
 ];
+
+/// One more column, which a file has only if it is used.
+const SAFETY_CAP: &str = "safety-cap";
+
+/// The cap, in percent, that is the same as none.
+pub(crate) const FULL_CAP: u8 = 100;
 
 /// All decisions; none by default.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -51,13 +57,15 @@ struct Decision {
     due: Option<String>,
     count: Option<Count>,
     group: Option<String>,
+    /// In percent of the exercise's points.
+    safety_cap: Option<u8>,
     reason: String,
 }
 
 /// One student's deadline for one exercise.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Deadline {
-    /// The time, if there is one.
+    /// The time, if there is one, as in `2026-10-01 23:59:59`. An offset or the name of a zone may follow.
     pub due: Option<String>,
     /// Whether it is the student's own.
     pub is_extended: bool,
@@ -68,10 +76,26 @@ pub struct Deadline {
 impl Deadline {
     /// Whether an attempt is late, if that is known. Canvas gives no time, so its word holds unless there is an extension.
     pub fn is_late(&self, sender: &Sender) -> Option<bool> {
-        match sender.time().zip(self.due.as_deref()) {
-            Some((time, due)) => Some(time > due),
+        self.is_late_at(sender, None)
+    }
+
+    /// Like [`Deadline::is_late`], for a sender whose time has this offset from UTC. Unless both times have a zone, they are
+    /// compared as they are written.
+    pub(crate) fn is_late_at(&self, sender: &Sender, utc_offset: Option<&str>) -> Option<bool> {
+        match sender.time().zip(self.moment()) {
+            Some((time, due)) => Some(Moment::stamp(time, utc_offset).compare(&due).is_gt()),
             None => sender.late.filter(|_| !self.is_extended),
         }
+    }
+
+    /// Whether the attempt of a result is late, if that is known.
+    pub(crate) fn is_result_late(&self, line: &Line) -> Option<bool> {
+        self.is_late_at(line.sender.as_ref()?, line.utc_offset())
+    }
+
+    /// The time, if there is one.
+    pub(crate) fn moment(&self) -> Option<Moment> {
+        Moment::read(self.due.as_deref()?, Round::Up).ok()
     }
 }
 
@@ -93,7 +117,8 @@ impl Decision {
                  Give the exercise's points. The import scales them to the platform's."
             )),
         });
-        let due = row.get("due").map(|text| time::read(text, Round::Up));
+        let due = row.get("due").map(|text| Moment::read(text, Round::Up));
+        let safety_cap = row.get(SAFETY_CAP).map(read_percent);
         let count = row.get("count").map(|text| {
             let count = Count::from_str(text, true);
             count.map_err(|_| {
@@ -103,9 +128,14 @@ impl Decision {
         if group.is_some() && student.is_none() {
             return Err(row.error("a group needs a student\nGive each member a row."));
         }
-        if points.is_none() && due.is_none() && count.is_none() && group.is_none() {
+        if points.is_none()
+            && due.is_none()
+            && count.is_none()
+            && group.is_none()
+            && safety_cap.is_none()
+        {
             return Err(row.error(
-                "it has nothing in the columns `points`, `due`, `count` and `group`\nRestore these headers, or delete the row.",
+                "it has nothing in the columns `points`, `due`, `count`, `group` and `safety-cap`\nRestore these headers, or delete the row.",
             ));
         }
         let refused = |problem: String| row.error(&problem);
@@ -116,7 +146,8 @@ impl Decision {
             exercise: exercise.map(|exercise| exercise.id.clone()),
             points: points.transpose().map_err(refused)?,
             possible,
-            due: due.transpose().map_err(refused)?,
+            due: due.transpose().map_err(refused)?.map(|due| due.to_string()),
+            safety_cap: safety_cap.transpose().map_err(refused)?,
             count: count.transpose().map_err(refused)?,
             group: group.map(|name| name.nfkc().collect::<String>().to_lowercase()),
             reason: reason.unwrap_or_default().to_owned(),
@@ -150,7 +181,30 @@ impl Decisions {
     /// If it makes no sense.
     pub fn add(&mut self, cells: [&str; 7], course: &Course) -> Result<()> {
         let cells: Vec<(&str, &str)> = COLUMNS.into_iter().zip(cells).collect();
-        self.table.push(&cells);
+        self.add_cells(&cells, course)
+    }
+
+    /// Adds a row with a cap. An empty `student` or `exercise` stands for all.
+    pub(crate) fn add_safety_cap(
+        &mut self,
+        student: &str,
+        exercise: &str,
+        percent: u8,
+        reason: &str,
+        course: &Course,
+    ) -> Result<()> {
+        let percent = percent.to_string();
+        let cells = COLUMNS
+            .into_iter()
+            .zip([student, exercise, "", "", "", "", reason]);
+        self.add_cells(
+            &Vec::from_iter(cells.chain([(SAFETY_CAP, &*percent)])),
+            course,
+        )
+    }
+
+    fn add_cells(&mut self, cells: &[(&str, &str)], course: &Course) -> Result<()> {
+        self.table.push(cells);
         let row = self.table.rows().last();
         let decision = row.map(|row| Decision::read(row, course)).transpose();
         // The row is not in the file yet, so its number would mislead.
@@ -174,14 +228,23 @@ impl Decisions {
     pub fn adopt(&mut self, other: &Decisions, course: &Course) -> Result<(bool, bool)> {
         let (before, mut has_others) = (self.all.len(), false);
         for row in other.table.rows() {
-            let cells =
-                |row: Cells<'_>| COLUMNS.map(|name| row.get(name).unwrap_or_default().to_owned());
+            let cells = |row: Cells<'_>| -> Vec<(&str, String)> {
+                let names = COLUMNS
+                    .into_iter()
+                    .chain(row.get(SAFETY_CAP).map(|_| SAFETY_CAP));
+                names
+                    .map(|name| (name, row.get(name).unwrap_or_default().to_owned()))
+                    .collect()
+            };
             let wanted = cells(row);
             if self.table.rows().any(|own| cells(own) == wanted) {
                 continue;
             }
             match row.get("student") {
-                None => self.add(wanted.each_ref().map(String::as_str), course)?,
+                None => {
+                    let wanted = wanted.iter().map(|(name, cell)| (*name, cell.as_str()));
+                    self.add_cells(&Vec::from_iter(wanted), course)?;
+                }
                 Some(_) => has_others = true,
             }
         }
@@ -253,10 +316,37 @@ impl Decisions {
         Some((decision.points?, &decision.reason))
     }
 
-    /// The points that count for a line, unless there is no verdict yet.
+    /// A student's cap in percent, if there is one. The empty name stands for the class.
+    pub(crate) fn safety_cap(&self, student: &str, exercise: &str) -> Option<u8> {
+        let decision = self.holding(student, exercise, |one| one.safety_cap.is_some())?;
+        decision.safety_cap.filter(|cap| *cap < FULL_CAP)
+    }
+
+    /// The points of a line that is above its cap and has no override, whether or not it broke a safety promise.
+    fn points_if_capped(&self, line: &Line) -> Option<Points> {
+        let percent = self.safety_cap(&line.student, &line.exercise)?;
+        let cap = Points::percent_of(percent, line.possible);
+        let is_above = Points::from(line.final_points()?) > cap;
+        (is_above && self.overriding(line).is_none()).then_some(cap)
+    }
+
+    /// The points to which a cap lowers a line, if it does.
+    pub(crate) fn capped(&self, line: &Line) -> Option<Points> {
+        self.points_if_capped(line)
+            .filter(|_| !line.unsafe_scenarios().is_empty())
+    }
+
+    /// Whether a cap might lower a line if today's checker had graded it.
+    pub(crate) fn may_escape_cap(&self, line: &Line) -> bool {
+        line.may_hide_unsafe_scenarios() && self.points_if_capped(line).is_some()
+    }
+
+    /// The points that count for a line, unless there is no verdict yet: its override, or else what a cap leaves, or else the
+    /// checker's.
     pub fn points(&self, line: &Line) -> Option<Points> {
         let set = self.overriding(line).map(|(points, _)| points);
-        set.or_else(|| line.final_points().map(Points::from))
+        set.or_else(|| self.capped(line))
+            .or_else(|| line.final_points().map(Points::from))
     }
 
     /// A student's deadline. `due` is the one that this run was given for the class.
@@ -301,8 +391,9 @@ impl Decisions {
         let mut all = BTreeMap::new();
         for mut line in lines.iter().cloned() {
             let deadline = self.deadline(&line.student, &line.exercise, None);
+            let is_late = deadline.is_result_late(&line);
             if let Some(sender) = line.sender.as_mut().filter(|_| deadline.is_extended) {
-                sender.late = deadline.is_late(sender);
+                sender.late = is_late;
             }
             all.insert(cell(&line), line);
         }
@@ -334,6 +425,15 @@ impl Decisions {
         }
         all.into_values().collect()
     }
+}
+
+/// Reads `50`, or `50%` as a spreadsheet may write it. `0.5` could be meant as either.
+fn read_percent(text: &str) -> std::result::Result<u8, String> {
+    let number = crate::identity::key(text.trim_end_matches('%'));
+    let percent = number.parse().ok().filter(|percent| *percent <= FULL_CAP);
+    percent.ok_or_else(|| {
+        format!("`{text}` is not a whole number from 0 to 100\nGive the cap in percent of the exercise's points, such as 50.")
+    })
 }
 
 /// The student whom an instructor means by a cell; `None` if it is nobody who is known.

@@ -23,6 +23,7 @@ mod file_names;
 mod given;
 pub mod gradebook;
 pub mod identity;
+mod interview;
 pub mod judge;
 pub mod ledger;
 pub mod line;

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 pub use crate::confine::Level;
 use crate::identity::Identity;
 use crate::sender::sender_of;
+use crate::time::Moment;
 use runner::grading::outcome::Kind;
 
 // Released paths.
@@ -81,6 +82,12 @@ pub struct Origin {
     /// The student's ids and names that the sender lacks, such as an address from the roster.
     #[serde(skip_serializing_if = "Identity::is_empty")]
     pub identity: Identity,
+    /// The offset of the attempt's time from UTC, such as `-04:00`, if the download or the instructor gives one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub utc_offset: Option<String>,
+    /// The scenarios in which the work broke a safety promise. This belongs to the finding, whose types cannot get more fields.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unsafe_scenarios: Vec<String>,
 }
 
 /// The maximum number of ignored paths to list.
@@ -239,8 +246,45 @@ impl Line {
         let senders = self.sender.as_ref().zip(other.sender.as_ref());
         senders.is_some_and(|(own, later)| {
             let kind = |sender: &Sender| (sender.platform, sender.time().is_some());
-            kind(own) == kind(later) && own.attempt.is_some() && own.order() < later.order()
+            let is_earlier = match (self.stamp(), other.stamp()) {
+                (Some(own), Some(later)) => own.compare(&later).is_lt(),
+                _ => own.order() < later.order(),
+            };
+            kind(own) == kind(later) && own.attempt.is_some() && is_earlier
         }) && !other.is_empty_handed()
+    }
+
+    /// When the attempt was handed in, if that is known.
+    pub(crate) fn stamp(&self) -> Option<Moment> {
+        Some(Moment::stamp(
+            self.sender.as_ref()?.time()?,
+            self.utc_offset(),
+        ))
+    }
+
+    /// The offset of that time from UTC, if it has one.
+    pub(crate) fn utc_offset(&self) -> Option<&str> {
+        self.origin.as_ref()?.utc_offset.as_deref()
+    }
+
+    /// The scenarios in which the work was seen to break a safety promise.
+    pub(crate) fn unsafe_scenarios(&self) -> &[String] {
+        self.origin.as_ref().map_or(&[], |it| &it.unsafe_scenarios)
+    }
+
+    /// Records them.
+    pub(crate) fn set_unsafe_scenarios(&mut self, tests: Vec<String>) {
+        if self.origin.is_some() || !tests.is_empty() {
+            self.origin.get_or_insert_default().unsafe_scenarios = tests;
+        }
+    }
+
+    /// Whether the work failed with a checker that did not record [`Line::unsafe_scenarios`] yet. Up to 0.1.2, the checker's
+    /// version was 0.1.0.
+    pub(crate) fn may_hide_unsafe_scenarios(&self) -> bool {
+        let version = self.basis.checker.split('+').next();
+        let has_failed = matches!(self.finding, Finding::Ran { .. }) && !self.is_full();
+        has_failed && matches!(version, Some("0.1.0" | "0.1.3"))
     }
 
     /// Whether this has the result of an earlier grading of the same file. Another version of the course or the compiler

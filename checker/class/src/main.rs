@@ -3,7 +3,7 @@
 use std::io;
 use std::process::ExitCode;
 
-use checker::cli::{ClassCommand, Entered};
+use checker::cli::{ClassCommand, Entered, added_flags};
 use checker::program;
 use clap::Parser;
 use class::cli::Command;
@@ -14,9 +14,12 @@ fn main() -> ExitCode {
     program::run(color, |_| {
         let out = &mut io::stdout().lock();
         match command {
-            Command::Class(ClassCommand::Grade(args)) => {
-                commands::grade(&course::read(&course::find_root()?)?, &args, out)
-            }
+            Command::Class(ClassCommand::Grade(args)) => commands::grade_with(
+                &course::read(&course::find_root()?)?,
+                &args,
+                &added_flags(),
+                out,
+            ),
             Command::Class(ClassCommand::Submit(args)) => {
                 commands::submit(&course::read(&course::find_root()?)?, &args, out)
             }

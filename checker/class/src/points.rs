@@ -22,6 +22,12 @@ impl Points {
         is_plain.then_some(Points { hundredths })
     }
 
+    /// This percentage of whole points.
+    pub(crate) fn percent_of(percent: u8, points: u32) -> Points {
+        let hundredths = u64::from(percent) * u64::from(points);
+        Points { hundredths }
+    }
+
     /// The number.
     pub fn number(self) -> f64 {
         self.hundredths as f64 / 100.0

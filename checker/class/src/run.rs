@@ -221,7 +221,9 @@ impl<'c> Run<'_, 'c> {
         }
         line.running_stub =
             found.is_stub && matches!(line.finding, Finding::Ran { .. }) && !line.is_unwritten();
+        let unsafe_scenarios = line.unsafe_scenarios().to_vec();
         (line.sender, line.origin, line.ignored) = (found.sender, found.origin, found.ignored);
+        line.set_unsafe_scenarios(unsafe_scenarios);
         if let Some(identity) = line
             .origin
             .as_mut()
@@ -279,7 +281,7 @@ impl<'c> Run<'_, 'c> {
 }
 
 /// The name for exercises that are graded together. One alone needs none.
-fn assignment(ids: &[&str]) -> String {
+pub(crate) fn assignment(ids: &[&str]) -> String {
     match ids {
         [] | [_] => String::new(),
         [_, _] | [_, _, _] => ids.join("+"),

@@ -91,3 +91,15 @@ pub struct SelectionArgs {
     #[arg(long, conflicts_with_all = ["through", "chapter", "exercise"])]
     pub all: bool,
 }
+
+/// More flags of `grade`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
+#[non_exhaustive]
+pub struct AssessmentArgs {
+    /// Award at most this share of the points to code that breaks a safety promise; kept for these exercises [default: as before, at first 100]
+    #[arg(long, value_name = "PERCENT", value_parser = clap::value_parser!(u8).range(..=100))]
+    pub safety_cap: Option<u8>,
+    /// Also write three questions for each student about runs of their own code, and a separate key
+    #[arg(long, conflicts_with = "dry_run")]
+    pub interviews: bool,
+}

@@ -7,12 +7,14 @@ use std::str::FromStr;
 
 use clap::{Args, Subcommand, ValueEnum};
 
+use super::added::{self, AssessmentArgs};
 use super::{Level, RosterArgs};
 
 /// Commands for a class.
 #[derive(Clone, Debug, PartialEq, Eq, Subcommand)]
 pub enum ClassCommand {
     /// For instructors: grade a class in isolation, with hidden seeds
+    #[command(args = added::flags::<AssessmentArgs>())]
     Grade(Box<GradeArgs>),
     /// Pack your work into one file to hand in, and check it against the submission rules
     Submit(SubmitArgs),
@@ -79,7 +81,7 @@ pub struct GradeArgs {
     /// The CSV file that maps submissions to students; `--dry-run` creates it or adds missing rows
     #[arg(long, value_name = "FILE")]
     pub owners: Option<PathBuf>,
-    /// Mark later attempts as late: "2026-10-01 23:59", in the time zone of the download
+    /// Mark later attempts as late: "2026-10-01 23:59 America/New_York", with a zone or an offset like -04:00
     #[arg(long, value_name = "TIME", value_parser = time)]
     pub due: Option<String>,
     /// Which attempt counts; the choice and `--due` are kept for these exercises [default: as before, at first the latest]
@@ -118,20 +120,35 @@ impl fmt::Display for Count {
     }
 }
 
-/// Reads a time, and fills in the end of its day or minute.
+/// Reads a time, and fills in the end of its day or minute. A zone may follow. It is checked by `class`, which knows the zones.
 fn time(text: &str) -> Result<String, String> {
+    const FIRST: &str = "0000-01-01 00:00:00";
     const LAST: &str = "9999-12-31 23:59:59";
-    let time = text.replace('T', " ") + LAST.get(text.len()..).unwrap_or_default();
     let fields =
         |time: &str| -> Vec<String> { time.split(['-', ' ', ':']).map(str::to_owned).collect() };
-    let fits = |(field, last): (&String, String)| {
-        field.len() == last.len() && field.parse::<u16>().is_ok() && *field <= last
+    let is_time = |time: &str| {
+        let bounds = fields(FIRST).into_iter().zip(fields(LAST));
+        let fits = |(field, (first, last)): (&String, (String, String))| {
+            let is_number = field.bytes().all(|digit| digit.is_ascii_digit());
+            is_number && field.len() == last.len() && (first..=last).contains(field)
+        };
+        fields(time).len() == 6 && fields(time).iter().zip(bounds).all(fits)
     };
-    let is_whole = [10, 16, 19].contains(&text.len()) && fields(&time).len() == 6;
-    match is_whole && fields(&time).iter().zip(fields(LAST)).all(fits) {
-        true => Ok(time),
-        false => Err("write a date or a time, like 2026-10-01 or \"2026-10-01 23:59\"".to_owned()),
-    }
+
+    // The lengths of a time with seconds, of one without, and of a date.
+    let read = [19, 16, 10].into_iter().find_map(|length| {
+        let (time, zone) = text.split_at_checked(length)?;
+        let time = time.replace('T', " ") + &LAST[length..];
+        let zone = zone.trim();
+        let starts_zone = |sign: char| sign.is_ascii_alphabetic() || "+-\u{2212}[".contains(sign);
+        let is_zone =
+            zone.starts_with(starts_zone) && (length > 10 || text[length..].starts_with(' '));
+        (is_time(&time) && (zone.is_empty() || is_zone)).then(|| format!("{time} {zone}"))
+    });
+    read.map(|time| time.trim_end().to_owned()).ok_or_else(|| {
+        "write a date or a time, like 2026-10-01 or \"2026-10-01 23:59 America/New_York\""
+            .to_owned()
+    })
 }
 
 /// Other commands for grades.
@@ -158,12 +175,15 @@ pub struct DecideArgs {
     /// Award these points, overriding the checker's result
     #[arg(long, value_name = "POINTS", group = "decision", requires_all = ["students", "exercise", "reason"])]
     pub points: Option<String>,
-    /// Give the students a deadline of their own, like "2026-10-08 23:59"
+    /// Give the students a deadline of their own, like "2026-10-08 23:59 America/New_York"
     #[arg(long, value_name = "TIME", value_parser = time, group = "decision", requires = "students")]
     pub due: Option<String>,
     /// Put the students into this group, in which one member's work counts for all
     #[arg(long, value_name = "NAME", group = "decision", requires = "students")]
     pub group: Option<String>,
+    /// Award at most this share of the points to code that breaks a safety promise; 100 lifts the cap [default: for the whole class]
+    #[arg(long, value_name = "PERCENT", group = "decision", value_parser = clap::value_parser!(u8).range(..=100))]
+    pub safety_cap: Option<u8>,
     /// The reason for the decision; students do not see it
     #[arg(long, value_name = "TEXT", requires = "decision")]
     pub reason: Option<String>,
@@ -261,8 +281,22 @@ mod tests {
     fn a_deadline_ends_with_its_day_or_minute() {
         assert_eq!(time("2026-10-01").unwrap(), "2026-10-01 23:59:59");
         assert_eq!(time("2026-10-01T12:00").unwrap(), "2026-10-01 12:00:59");
+        for (text, read) in [
+            (
+                "2026-10-01 Europe/Berlin",
+                "2026-10-01 23:59:59 Europe/Berlin",
+            ),
+            ("2026-10-01T12:00-04:00", "2026-10-01 12:00:59 -04:00"),
+            ("2026-10-01 12:00:30Z", "2026-10-01 12:00:30 Z"),
+        ] {
+            assert_eq!(time(text).unwrap(), read);
+        }
         for text in [
             "",
+            "2026-00-01",
+            "2026-10-00",
+            "2026-10-01T",
+            "2026-10-01 24:00",
             "10/01/2026",
             "2026-13-01",
             "2026-10-01 9:00",

@@ -18,7 +18,8 @@ use clap::{Args, Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
 
 pub use added::{
-    DebugArgs, DebuggerName, DiffArgs, ExperimentArgs, MissedArgs, SelectionArgs, TextArgs,
+    AssessmentArgs, DebugArgs, DebuggerName, DiffArgs, ExperimentArgs, MissedArgs, SelectionArgs,
+    TextArgs,
 };
 pub use authoring::{
     AuthoringCommand, ExportArgs, NewArgs, NewKind, RecordArgs, RemoveArgs, RenameArgs, SchemaArgs,

@@ -20,8 +20,8 @@ pub fn decide(course: &Course, args: &DecideArgs, out: &mut dyn Write) -> Result
     let secret = Secret::read(&args.course_secret)?;
     let lines = term::lines(&args.out)?;
     let level = lines.iter().map(|line| line.basis.level).min();
-    // Deadlines and groups can come before the first grade.
-    if level.is_none() && args.due.is_none() && args.group.is_none() {
+    // Deadlines, groups and caps can come before the first grade.
+    if level.is_none() && args.due.is_none() && args.group.is_none() && args.safety_cap.is_none() {
         return Err(Error::Usage(format!(
             "`{}` has no results\nName the folder with the results with `--out`.",
             args.out.display()
@@ -66,16 +66,29 @@ pub fn decide(course: &Course, args: &DecideArgs, out: &mut dyn Write) -> Result
             .map(|cell| cell.as_deref().unwrap_or_default());
         for id in &ids {
             let student = lasting.unwrap_or(student);
-            term.decisions
-                .add([student, id, points, due, "", group, reason], course)?;
+            match args.safety_cap {
+                Some(cap) => term
+                    .decisions
+                    .add_safety_cap(student, id, cap, reason, course)?,
+                None => term
+                    .decisions
+                    .add([student, id, points, due, "", group, reason], course)?,
+            }
         }
         students.push(member.map_or_else(|| student.clone(), |member| member.row));
     }
+    let mut names: Vec<String> = students.iter().map(|student| name(student)).collect();
+    if let Some(cap) = args.safety_cap.filter(|_| students.is_empty()) {
+        let reason = args.reason.as_deref().unwrap_or_default();
+        for id in &ids {
+            term.decisions.add_safety_cap("", id, cap, reason, course)?;
+        }
+        names.push("the whole class".to_owned());
+    }
     let notes = term.decisions.resolve(&mut register)?;
     let mut said = Vec::new();
-    if !students.is_empty() {
+    if !names.is_empty() {
         term.decisions.save()?;
-        let names: Vec<String> = students.iter().map(|student| name(student)).collect();
         let file = args.out.join(DECISIONS);
         say(
             &mut said,

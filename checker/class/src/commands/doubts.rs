@@ -43,6 +43,7 @@ pub fn doubts(discovered: &Submissions, out: &mut dyn Write) -> io::Result<bool>
             ),
         )?;
     }
+    zones(discovered, out)?;
     let unowned: BTreeSet<&str> = discovered.unowned().map(|entry| entry.path()).collect();
     let mut advice = None;
     for entry in &discovered.entries {
@@ -70,4 +71,34 @@ pub fn doubts(discovered: &Submissions, out: &mut dyn Write) -> io::Result<bool>
         .iter()
         .try_for_each(|advice| writeln!(out, "{advice}"))?;
     Ok(!unowned.is_empty())
+}
+
+const DEADLINE_LACKS_ZONE: &str = "\
+These times have an offset, but the deadline has no zone, so the offsets were
+ignored. Add the deadline's zone, as in \"2026-10-01 23:59 America/New_York\".";
+
+const STAMPS_LACK_ZONE: &str = "\
+These times have no zone, so they were read as times in the deadline's zone.
+If the platform uses another zone, give the deadline in that one.";
+
+/// Names each attempt whose lateness depends on a zone that was not given.
+fn zones(discovered: &Submissions, out: &mut dyn Write) -> io::Result<()> {
+    for (has_offset, advice) in [(true, DEADLINE_LACKS_ZONE), (false, STAMPS_LACK_ZONE)] {
+        let mut attempts = Vec::new();
+        for submission in &discovered.submissions {
+            let mut stamps = submission.stamps_that_depend_on_zone();
+            stamps.retain(|stamp| stamp.offset().is_some() == has_offset);
+            let student = name(&submission.student);
+            attempts.extend(stamps.iter().map(|stamp| format!("  {student}: {stamp}")));
+        }
+
+        if !attempts.is_empty() {
+            writeln!(
+                out,
+                "Warning: whether these attempts are late depends on a time zone:"
+            )?;
+            writeln!(out, "{}\n{advice}", attempts.join("\n"))?;
+        }
+    }
+    Ok(())
 }

@@ -25,7 +25,10 @@ pub fn dry_run(
 ) -> Result<Exit> {
     let mut unclear = 0_u64;
     for submission in submissions {
-        let about = submission.sender().as_ref().map(about).unwrap_or_default();
+        let about = submission
+            .sender()
+            .map(|it| about(&it, submission.utc_offset()));
+        let about = about.unwrap_or_default();
         say(out, &format!("{}{about}", name(&submission.student)))?;
         let found = submission.take(finder);
         let is_unclear =
@@ -95,14 +98,15 @@ pub fn dry_run(
     })
 }
 
-fn about(sender: &Sender) -> String {
+fn about(sender: &Sender, utc_offset: Option<&str>) -> String {
+    let offset = utc_offset.map(|it| format!(" {it}")).unwrap_or_default();
     let mut words = vec![name(&sender.words())];
     words.retain(|_| sender.platform != Platform::Other);
     words.extend(
         sender
             .attempt
             .iter()
-            .map(|attempt| format!("attempt {}", name(attempt))),
+            .map(|attempt| format!("attempt {}{offset}", name(attempt))),
     );
     words.extend((sender.late == Some(true)).then(|| "late".to_owned()));
     format!(" ({})", words.join(", "))

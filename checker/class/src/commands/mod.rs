@@ -12,5 +12,5 @@ mod summary;
 mod term;
 
 pub use confined::{confined, probe};
-pub use grade::grade;
+pub use grade::{grade, grade_with};
 pub use submit::submit;

@@ -15,6 +15,7 @@ use crate::line::Line;
 use crate::register::Register;
 use crate::report::About;
 use crate::roster::{self, Results, Roster};
+use crate::sanitize::name;
 use crate::seal::Secret;
 use crate::write::{self, GRADES};
 use course::error::{Error, Result};
@@ -101,6 +102,11 @@ impl<'a> Term<'a> {
             };
             roster.fill(results, self.folder, out)?;
         }
+        let is_meant = |line: &&Line| {
+            students.is_none_or(|all| all.contains(&*line.student))
+                && (graded.is_empty() || graded.iter().any(|it| it.id == line.exercise))
+        };
+        tell_caps(lines.iter().filter(is_meant), &self.decisions, out)?;
         if let Some(copy) = write::write(&lines, &about, self.folder)? {
             let edited = format!(
                 "grades.csv had been edited, and has been regenerated. Your version is `{}`. To change points permanently, use `grade decide`.",
@@ -110,4 +116,37 @@ impl<'a> Term<'a> {
         }
         Ok(lines)
     }
+}
+
+/// Names the results that a cap lowers, and those that are too old to tell.
+fn tell_caps<'l>(
+    lines: impl Iterator<Item = &'l Line>,
+    decisions: &Decisions,
+    out: &mut dyn Write,
+) -> Result<()> {
+    let mut unknown = BTreeSet::new();
+    for line in lines {
+        if let Some(cap) = decisions.capped(line) {
+            let (student, exercise, points) = (name(&line.student), &line.exercise, line.points);
+            say(
+                out,
+                &format!(
+                    "Capped: {student}, {exercise}: {cap} points instead of {points}, for breaking a safety promise"
+                ),
+            )?;
+        } else if decisions.may_escape_cap(line) {
+            unknown.insert(name(&line.student));
+        }
+    }
+
+    if !unknown.is_empty() {
+        let students = Vec::from_iter(unknown).join("; ");
+        say(
+            out,
+            &format!(
+                "Not capped, because an earlier version has graded them: {students}. Run `grade --regrade`."
+            ),
+        )?;
+    }
+    Ok(())
 }

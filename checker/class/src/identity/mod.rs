@@ -121,7 +121,7 @@ impl Fit {
         match self {
             Fit::Name => "name alone",
             Fit::Ending => "the end of its name alone",
-            Fit::Mailbox => "the part before the @ alone",
+            Fit::Mailbox | Fit::Username => "the part before the @ alone",
             _ => "id",
         }
     }

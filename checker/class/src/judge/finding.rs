@@ -1,5 +1,6 @@
 //! Turns the results of a submission's scenarios into a finding.
 
+use formats::evidence::take_unsafe_mark;
 use formats::plan::Fault;
 
 use crate::line::{Finding, Scenario, cut};
@@ -39,6 +40,19 @@ pub struct Examined {
     pub is_thorough: bool,
     /// Whether it passed with an exploration that stopped too early.
     pub is_early: bool,
+}
+
+/// The scenarios in which the suite has marked the failure as a broken safety promise. Removes the marks from the stories.
+pub fn take_unsafe_scenarios(examined: &mut [Examined]) -> Vec<String> {
+    let mut tests = Vec::new();
+    for Examined { result, .. } in examined {
+        if let Outcome::Broken(story) = &mut result.outcome
+            && story.trace.as_mut().is_some_and(take_unsafe_mark)
+        {
+            tests.push(result.test.clone());
+        }
+    }
+    tests
 }
 
 pub fn found(course: &Course, exercise: &Exercise, examined: &[Examined]) -> Finding {

@@ -4,6 +4,7 @@
 mod control;
 mod finding;
 mod reach;
+mod sample;
 mod scratch;
 
 use std::collections::BTreeMap;
@@ -14,9 +15,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 use tempfile::TempDir;
 
 use self::control::Control;
-use self::finding::{Examined, found};
+use self::finding::{Examined, found, take_unsafe_scenarios};
 pub use self::finding::{FURTHER_ON, ON_HIDDEN_SEEDS, STOPPED_EARLY};
 use self::reach::Reach;
+pub(crate) use self::sample::Sampled;
 pub use self::scratch::scratch;
 use super::compile::{Build, Contract, Program, Stop};
 use super::line::{Basis, Finding, LINE_FORMAT, Line};
@@ -138,7 +140,8 @@ impl<'c> Grader<'c> {
     /// # Errors
     /// If files cannot be written or programs cannot be started. Then there is no finding.
     pub fn grade(&self, task: &Task<'_>, student: &str, taken: &Taken) -> Result<Line> {
-        let finding = self.find(task, student, taken)?;
+        let mut unsafe_scenarios = Vec::new();
+        let finding = self.find(task, student, taken, &mut unsafe_scenarios)?;
         let points = match &finding {
             Finding::Ran { scenarios } => scenarios.iter().map(|scenario| scenario.points).sum(),
             _ => 0,
@@ -163,11 +166,21 @@ impl<'c> Grader<'c> {
             fingerprint,
             seal: String::new(),
         };
+        if line.is_judged() {
+            line.set_unsafe_scenarios(unsafe_scenarios);
+        }
         line.seal = self.secret.seal(&line);
         Ok(line)
     }
 
-    fn find(&self, task: &Task<'_>, student: &str, taken: &Taken) -> Result<Finding> {
+    /// Also notes the scenarios in which the work breaks a safety promise.
+    fn find(
+        &self,
+        task: &Task<'_>,
+        student: &str,
+        taken: &Taken,
+        unsafe_scenarios: &mut Vec<String>,
+    ) -> Result<Finding> {
         let work = match taken.clone() {
             Taken::Missing => return Ok(Finding::Missing),
             Taken::Refused(reason) => return Ok(Finding::Refused { reason }),
@@ -176,10 +189,10 @@ impl<'c> Grader<'c> {
             Taken::Work(work) => work,
         };
         let control = self.control(task)?;
-        let mut finding = self.try_with(false, task, student, &work)?;
+        let mut finding = self.try_with(false, task, student, &work, unsafe_scenarios)?;
         if matches!(finding, Finding::NoVerdict { .. }) {
             // In a quick build, honest code can be so slow that it seems stuck.
-            finding = self.try_with(true, task, student, &work)?;
+            finding = self.try_with(true, task, student, &work, unsafe_scenarios)?;
         }
         if let Finding::Ran { scenarios } = &finding {
             let mut crashes = scenarios
@@ -199,6 +212,7 @@ impl<'c> Grader<'c> {
         task: &Task<'_>,
         student: &str,
         work: &Work,
+        unsafe_scenarios: &mut Vec<String>,
     ) -> Result<Finding> {
         let (contract, mut tree) = (self.contract(task)?, scratch(self.course)?);
         let build = |tree: &TempDir| {
@@ -222,7 +236,11 @@ impl<'c> Grader<'c> {
             _ => {}
         }
         match built {
-            Ok(program) => self.run(task, student, &program),
+            Ok(program) => {
+                let mut examined = self.run(task, student, &program)?;
+                *unsafe_scenarios = take_unsafe_scenarios(&mut examined);
+                Ok(found(self.course, task.exercise, &examined))
+            }
             Err(Stop::Failed(messages) | Stop::Exhausted(messages)) => {
                 let messages = runner::outdated::with_advice(messages);
                 Ok(Finding::DoesNotCompile { messages })
@@ -256,7 +274,7 @@ impl<'c> Grader<'c> {
         Ok(Arc::clone(known.insert(Arc::new(contract))))
     }
 
-    fn run(&self, task: &Task<'_>, student: &str, program: &Program) -> Result<Finding> {
+    fn run(&self, task: &Task<'_>, student: &str, program: &Program) -> Result<Vec<Examined>> {
         let exercise = task.exercise;
         let hidden = self.secret.seeds(&exercise.id, student);
         let mut all = Vec::new();
@@ -271,7 +289,7 @@ impl<'c> Grader<'c> {
             }
             all.push(examined);
         }
-        Ok(found(self.course, exercise, &all))
+        Ok(all)
     }
 
     /// Runs a scenario. If its exploration does not get as far as the solution's, the search is thorough from then on, and

@@ -59,7 +59,7 @@ pub fn csv(lines: &[Line], about: &About) -> String {
 
 /// One row per line: who handed in what. It begins with a byte order mark, without which Excel garbles accents.
 pub fn submissions(lines: &[Line], about: &About) -> String {
-    let header = "student name id exercise points possible status attempt late file graded reason";
+    let header = "student name id exercise points possible status attempt late file graded reason utc-offset";
     let row = |line: &Line| {
         let sender = line.sender.as_ref();
         let status = match line.finding {
@@ -71,6 +71,13 @@ pub fn submissions(lines: &[Line], about: &About) -> String {
             Finding::Ran { .. } | Finding::NoVerdict { .. } => "no-verdict",
         };
         let late = sender.and_then(|sender| sender.late);
+        let reason = match about.decisions.overriding(line) {
+            Some((_, reason)) => reason,
+            None if about.decisions.capped(line).is_some() => "capped: breaks a safety promise",
+            None => "",
+        };
+        // A spreadsheet would take `-04:00` for a formula.
+        let offset = line.utc_offset().map(|offset| format!("UTC{offset}"));
         let cells = [
             line.student.as_str(),
             sender.map_or("", |sender| &sender.name),
@@ -85,7 +92,8 @@ pub fn submissions(lines: &[Line], about: &About) -> String {
             late.map_or("", |late| if late { "yes" } else { "no" }),
             line.path.as_deref().unwrap_or(""),
             &number(line.final_points().map(Points::from)),
-            about.decisions.overriding(line).unwrap_or_default().1,
+            reason,
+            offset.as_deref().unwrap_or(""),
         ];
         cells.map(cell).to_vec()
     };

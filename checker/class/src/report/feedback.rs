@@ -6,6 +6,7 @@
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
 use super::about::About;
+use super::monospace::aligned;
 use super::verdict::{Row, Verdict, is_late, rows, whole};
 use crate::line::Line;
 use crate::points::Points;
@@ -26,13 +27,31 @@ pub fn feedback(lines: &[Line], about: &About, is_shared: bool) -> String {
             .filter(|_| !is_shared)
             .map(|(points, _)| points)
     };
-    let points = |line: &&Line| set(line).or(line.final_points().map(Points::from));
+    let capped = |line: &Line| about.decisions.capped(line);
+    let points = |line: &&Line| {
+        set(line)
+            .or(capped(line))
+            .or(line.final_points().map(Points::from))
+    };
     let total: Option<Points> = lines.iter().map(points).sum();
     let possible: u32 = lines.iter().map(|line| line.possible).sum();
     let student = lines
         .first()
         .filter(|_| !is_shared)
         .map(|line| name(&line.student));
+    let body = html! {
+        header {
+            p.quiet { (name(&about.course)) }
+            h1 { "Feedback for " bdi { (student.as_deref().unwrap_or("your group")) } }
+            @if lines.len() > 1 { p { "Total: " (score(total, possible)) } }
+        }
+        main { @for line in &lines { (exercise(line, set(line), capped(line), about)) } }
+    };
+    page(&about.course, "feedback", body)
+}
+
+/// A whole page for one student, which can load and run nothing.
+pub(super) fn page(course: &str, title: &str, body: Markup) -> String {
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -40,17 +59,10 @@ pub fn feedback(lines: &[Line], about: &About, is_shared: bool) -> String {
                 meta charset="utf-8";
                 meta http-equiv="Content-Security-Policy" content=(POLICY);
                 meta name="viewport" content="width=device-width, initial-scale=1";
-                title { (name(&about.course)) " · feedback" }
+                title { (name(course)) " · " (title) }
                 style { (PreEscaped(STYLE)) }
             }
-            body {
-                header {
-                    p.quiet { (name(&about.course)) }
-                    h1 { "Feedback for " bdi { (student.as_deref().unwrap_or("your group")) } }
-                    @if lines.len() > 1 { p { "Total: " (score(total, possible)) } }
-                }
-                main { @for line in &lines { (exercise(line, set(line), about)) } }
-            }
+            body { (body) }
         }
     };
     page.into_string() + "\n"
@@ -63,7 +75,7 @@ fn score(points: Option<Points>, possible: u32) -> Markup {
     } } }
 }
 
-fn exercise(line: &Line, set: Option<Points>, about: &About) -> Markup {
+fn exercise(line: &Line, set: Option<Points>, capped: Option<Points>, about: &About) -> Markup {
     let title = about
         .exercise(&line.exercise)
         .map(|(_, asked)| &asked.title);
@@ -71,14 +83,15 @@ fn exercise(line: &Line, set: Option<Points>, about: &About) -> Markup {
     html! { section {
         h2 { (name(title.unwrap_or(&line.exercise))) }
         p {
-            (score(set.or(found), line.possible))
+            (score(set.or(capped).or(found), line.possible))
             @if set.is_some() { ", set by your instructor" }
-            @if let Some(found) = found.filter(|_| set.is_some()) { ". The checker gave " (found) }
+            @if capped.is_some() { ", the most that your instructor gives to code that breaks a safety promise" }
+            @if let Some(found) = found.filter(|_| set.or(capped).is_some()) { ". The checker gave " (found) }
             "."
         }
         p.quiet {
             "Exercise " code { (name(&line.exercise)) }
-            @if let Some(time) = line.sender.as_ref().and_then(|sender| sender.time()) { ", handed in " (name(time)) }
+            @if let Some(time) = line.stamp() { ", handed in " (name(&time.to_string())) }
             @if is_late(line) { ", late" }
             "."
         }
@@ -87,20 +100,24 @@ fn exercise(line: &Line, set: Option<Points>, about: &About) -> Markup {
             (Some(Verdict::Missing), _) => p { "No work on this exercise was found." },
             (Some(verdict), Some(first)) => {
                 h3.failed { @if verdict == Verdict::Refused { "✗ Your submission was refused" } @else { "✗ Your code does not compile" } }
-                pre tabindex="0" { (first.shown()) }
+                pre tabindex="0" { (aligned(&first.shown())) }
             },
-            _ => @for row in &rows { (scenario(row)) },
+            _ => @for row in &rows {
+                @let is_unsafe = line.unsafe_scenarios().iter().any(|test| test == row.test);
+                (scenario(row, is_unsafe && capped.is_some()))
+            },
         }
     } }
 }
 
-fn scenario(row: &Row<'_>) -> Markup {
+fn scenario(row: &Row<'_>, causes_cap: bool) -> Markup {
     let (class, mark) = match row.verdict {
         Verdict::Passed => ("passed", "✓ "),
         _ => ("failed", "✗ "),
     };
     html! {
         h3 class=(class) { (mark) (name(&row.title)) " " small { (row.points) " of " (row.possible) } }
-        @if row.is_told() { pre tabindex="0" { (row.shown()) } }
+        @if causes_cap { p { "This failure breaks a safety promise." } }
+        @if row.is_told() { pre tabindex="0" { (aligned(&row.shown())) } }
     }
 }

@@ -107,7 +107,13 @@ fn summary(lines: &[&Line], about: &About) -> String {
                 format!("{points}/{} points, set by your instructor", line.possible)
             }
             (_, Finding::Unclear { .. }) => format!("not graded yet\n  {UNCLEAR}"),
-            _ => format!("{}/{} points{why}", line.points, line.possible),
+            _ => match about.decisions.capped(line) {
+                Some(cap) => format!(
+                    "{cap}/{} points, the most for code that breaks a safety promise",
+                    line.possible
+                ),
+                None => format!("{}/{} points{why}", line.points, line.possible),
+            },
         };
         text.push_str(&format!("{}: {result}\n", line.exercise));
         if let Some(path) = &line.path {

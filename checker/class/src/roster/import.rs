@@ -110,6 +110,14 @@ pub fn fill<'a>(
         .chain([target.column.maximum.as_str()]);
     let has_commas = sheet.kind == Kind::Blackboard
         && exported.any(|cell| cell.contains(',') && number(cell).is_some());
+    if !has_commas {
+        // A spreadsheet may have saved the maximum and earlier grades with decimal commas.
+        for cell in rows.iter_mut().map(|row| &mut row[target.column.index]) {
+            if let Some(value) = number(cell).filter(|_| cell.contains(',')) {
+                *cell = value.to_string();
+            }
+        }
+    }
     for (place, (person, lines)) in sheet.people.iter().zip(&own).enumerate() {
         let cell = &mut rows[person.row][target.column.index];
         let students = lines.iter().copied().filter(is_work);

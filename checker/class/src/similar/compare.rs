@@ -119,12 +119,38 @@ fn of_exercise(lines: &[&Line], least: f64) -> Vec<Pair> {
             }
         }
     }
+    add_same_code(lines, &mut pairs);
     pairs.sort_by(|first, second| {
         let order = second.share.total_cmp(&first.share);
         order.then_with(|| (&first.first, &first.second).cmp(&(&second.first, &second.second)))
     });
     pairs.truncate(MOST);
     pairs
+}
+
+/// Pairs each file with the first that has the same fingerprint, however many others have its numbers. Most of a class can share
+/// a part of the code by chance, but not all of a long file.
+fn add_same_code(lines: &[&Line], pairs: &mut Vec<Pair>) {
+    let mut first_with: HashMap<&[u32], &Line> = HashMap::new();
+    for line in lines.iter().filter(|line| !is_too_short(line)) {
+        let first = *first_with.entry(&line.fingerprint).or_insert(line);
+        let is_known = |pair: &Pair| pair.first == first.student && pair.second == line.student;
+        if first.student != line.student && !pairs.iter().any(is_known) {
+            pairs.push(Pair {
+                exercise: line.exercise.clone(),
+                first: first.student.clone(),
+                second: line.student.clone(),
+                share: 1.0,
+                shared: line.fingerprint.len(),
+                identical: line.basis.file.is_some() && line.basis.file == first.basis.file,
+            });
+        }
+    }
+}
+
+/// Whether a file adds so little to the stub that even the same code could be chance.
+pub(crate) fn is_too_short(line: &Line) -> bool {
+    (line.fingerprint.len() as u64) < EVIDENCE
 }
 
 /// The binary logarithm in units of 1/256, with linear interpolation between powers of two. It is an integer, so
@@ -218,6 +244,14 @@ mod tests {
         let found = pairs(&lines, LEAST);
         assert_eq!(found.len(), 1);
         assert!(found[0].identical && found[0].share == 1.0);
+    }
+
+    #[test]
+    fn the_same_code_is_found_even_if_the_whole_class_has_most_of_it() {
+        let near = (0..7).map(|other| line(&format!("z{other}"), (0..60).chain([100 + other])));
+        let same = ["a", "b", "c"].map(|student| line(student, 0..60));
+        let lines: Vec<Line> = same.into_iter().chain(near).collect();
+        assert_eq!(told(&lines, LEAST), ["a b 100 % of 60", "a c 100 % of 60"]);
     }
 
     #[test]

@@ -11,5 +11,6 @@ mod compare;
 mod fingerprint;
 mod tokens;
 
+pub(crate) use compare::is_too_short;
 pub use compare::{LEAST, Pair, pairs};
 pub use fingerprint::{GRAM, LIMIT, WINDOW, fingerprint, fingerprint_without, grams};

@@ -11,6 +11,7 @@ use crate::decisions::Deadline;
 use crate::file_names::uncopied;
 use crate::line::Origin;
 use crate::sender::{Platform, Sender};
+use crate::time::Moment;
 
 /// Why work is refused if only attempts before the deadline count.
 pub const TOO_LATE: &str = "it was handed in after the deadline";
@@ -43,6 +44,17 @@ pub(super) struct Attempt {
 }
 
 impl Attempt {
+    fn stamp(&self) -> Option<Moment> {
+        Some(Moment::stamp(
+            self.time.as_ref()?,
+            self.origin.utc_offset.as_deref(),
+        ))
+    }
+
+    fn is_late(&self, deadline: &Deadline) -> Option<bool> {
+        deadline.is_late_at(self.sender.as_ref()?, self.origin.utc_offset.as_deref())
+    }
+
     fn is_joined_by(&self, other: &Attempt) -> bool {
         let is_canvas = |attempt: &Attempt| {
             let sender = attempt.sender.as_ref();
@@ -60,7 +72,7 @@ impl Attempt {
             && self.time.is_none()
         {
             true => other.parts.iter().all(is_new),
-            false => (self.number, &self.time) == (other.number, &other.time),
+            false => (self.number, self.stamp()) == (other.number, other.stamp()),
         }
     }
 
@@ -103,7 +115,18 @@ impl Attempt {
 
 /// Sorts attempts, the latest first. Those whose order is unknown stay as they are.
 pub(super) fn sort(attempts: &mut [Attempt]) {
-    attempts.sort_by_cached_key(|attempt| Reverse((attempt.number, attempt.time.clone())));
+    // Instants give an order only if every time has a zone.
+    let has_instants = attempts
+        .iter()
+        .filter_map(Attempt::stamp)
+        .all(|it| it.instant().is_some());
+    attempts.sort_by_cached_key(|attempt| {
+        let instant = attempt
+            .stamp()
+            .filter(|_| has_instants)
+            .and_then(|it| it.instant());
+        Reverse((attempt.number, instant, attempt.time.clone()))
+    });
 }
 
 /// Joins the hand-ins that belong to one attempt.
@@ -129,13 +152,34 @@ pub(super) fn joined(mut hand_ins: Vec<Attempt>) -> Vec<Attempt> {
 impl Submission {
     /// What the platform says about the latest attempt.
     pub fn sender(&self) -> Option<Sender> {
-        let mut sender = self.attempts.first()?.sender.clone()?;
-        let late = self
-            .deadlines
-            .values()
-            .map(|deadline| deadline.is_late(&sender));
+        let latest = self.attempts.first()?;
+        let mut sender = latest.sender.clone()?;
+        let late = self.deadlines.values().map(|it| latest.is_late(it));
         sender.late = late.max().flatten();
         Some(sender)
+    }
+
+    /// The offset of the latest attempt's time from UTC, if it has one.
+    pub(crate) fn utc_offset(&self) -> Option<&str> {
+        self.attempts.first()?.origin.utc_offset.as_deref()
+    }
+
+    /// The times of the attempts that may or may not be late, because either they or their deadline have no zone.
+    pub(crate) fn stamps_that_depend_on_zone(&self) -> Vec<Moment> {
+        let mut stamps = Vec::new();
+        for attempt in &self.attempts {
+            let mut deadlines = self.deadlines.iter();
+            let stamp = attempt.stamp().filter(|stamp| {
+                deadlines.any(|(exercise, deadline)| {
+                    attempt.exercise.as_ref().is_none_or(|own| own == exercise)
+                        && deadline
+                            .moment()
+                            .is_some_and(|due| stamp.depends_on_zone(&due))
+                })
+            });
+            stamps.extend(stamp.filter(|stamp| !stamps.contains(stamp)));
+        }
+        stamps
     }
 
     /// The student's deadline for an exercise.
@@ -155,11 +199,8 @@ impl Submission {
     /// Whether there is a deadline, and nothing that says whether the latest attempt has met it.
     pub fn lacks_time(&self) -> bool {
         let is_known = |deadline: &Deadline| {
-            let sender = self
-                .attempts
-                .first()
-                .and_then(|attempt| attempt.sender.as_ref());
-            sender.and_then(|sender| deadline.is_late(sender)).is_some()
+            let latest = self.attempts.first();
+            latest.and_then(|it| it.is_late(deadline)).is_some()
         };
         let mut deadlines = self.deadlines.values();
         deadlines
@@ -200,7 +241,7 @@ impl Submission {
                 let mut found =
                     read.get_or_init(|| attempt.find(&self.student, finder))[index].clone();
                 if let Some(sender) = &mut found.sender {
-                    sender.late = deadline.is_late(sender);
+                    sender.late = attempt.is_late(&deadline);
                 }
                 found
             });

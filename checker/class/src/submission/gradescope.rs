@@ -11,6 +11,7 @@ use crate::file_names::shown;
 use crate::identity::Kind;
 use crate::sender::Platform;
 use crate::sender::patterns::sender;
+use crate::time::Moment;
 
 pub const FILE: &str = "submission_metadata.yml";
 
@@ -21,7 +22,7 @@ const LIMIT: u64 = 1 << 30;
 pub fn authors(part: &Part) -> io::Result<BTreeMap<String, Vec<Author>>> {
     let mut text = String::new();
     part.parcel.read()?.take(LIMIT).read_to_string(&mut text)?;
-    let mut found = BTreeMap::<String, (Option<String>, Vec<BTreeMap<_, _>>)>::new();
+    let mut found = BTreeMap::<String, (Option<Moment>, Vec<BTreeMap<_, _>>)>::new();
     // The library's own tree would copy everything that an alias names, without a limit.
     let mut parser = Parser::new_from_str(text.trim_start_matches('\u{feff}'));
     let mut people = BTreeMap::new();
@@ -38,8 +39,7 @@ pub fn authors(part: &Part) -> io::Result<BTreeMap<String, Vec<Author>>> {
         match (&event, &keys[..]) {
             (Event::StreamEnd, _) => break,
             (Event::Scalar(time, ..), [folder, "created_at"]) => {
-                let time = time.get(..19).map(|time| time.replace('T', " "));
-                found.entry((*folder).to_owned()).or_default().0 = time;
+                found.entry((*folder).to_owned()).or_default().0 = stamp(time);
             }
             (Event::MappingStart(anchor, _), [_, "submitters", ""]) => person.0 = *anchor,
             (Event::Scalar(value, ..), [_, "submitters", "", key]) if !key.is_empty() => {
@@ -78,13 +78,14 @@ pub fn authors(part: &Part) -> io::Result<BTreeMap<String, Vec<Author>>> {
             _ => {}
         }
     }
-    let members = |(folder, (time, members)): (String, (Option<String>, Vec<_>))| {
+    let members = |(folder, (time, members)): (String, (Option<Moment>, Vec<_>))| {
         let member = |fields: &BTreeMap<String, String>| {
             let field = |key: &str| fields.get(key).filter(|value| !value.is_empty());
             let id = field("email").or(field("sid")).or(field("name"))?;
             let mut sender = sender(Platform::Gradescope, field("name").unwrap_or(id), id);
-            sender.attempt.clone_from(&time);
+            sender.attempt = time.as_ref().map(|time| time.local.clone());
             let mut author = Author::new(sender, None);
+            author.utc_offset = time.as_ref().and_then(Moment::offset);
             if let Some(number) = field("sid") {
                 author.identity = author.identity.with(Kind::Number, number);
             }
@@ -93,4 +94,11 @@ pub fn authors(part: &Part) -> io::Result<BTreeMap<String, Vec<Author>>> {
         (folder, members.iter().filter_map(member).collect())
     };
     Ok(found.into_iter().map(members).collect())
+}
+
+/// Reads a time like `2026-10-01 23:59:30.000000000 -04:00`. The offset can also be `Z`, or be missing.
+fn stamp(text: &str) -> Option<Moment> {
+    let (local, rest) = text.split_at_checked(19)?;
+    let offset = rest.trim_start_matches(|sign: char| sign == '.' || sign.is_ascii_digit());
+    Some(Moment::stamp(&local.replace('T', " "), Some(offset.trim())))
 }

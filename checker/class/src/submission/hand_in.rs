@@ -26,6 +26,8 @@ pub struct Author {
     pub identity: Identity,
     /// The path under which the platform's bulk upload takes their feedback.
     pub feedback: Option<String>,
+    /// The offset of the sender's time from UTC, if the platform gives one.
+    pub utc_offset: Option<String>,
 }
 
 impl Author {
@@ -34,6 +36,7 @@ impl Author {
             identity: Identity::sent(&sender),
             sender,
             feedback,
+            utc_offset: None,
         }
     }
 }

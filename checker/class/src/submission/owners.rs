@@ -13,7 +13,7 @@ use crate::file_names::join;
 use crate::identity::{Fit, key};
 use crate::stored;
 use crate::table::{Cells, Table, damage, refusal};
-use crate::time::{self, Round};
+use crate::time::{self, Moment, Round};
 use course::error::{Error, Result};
 
 /// The file among the results with the rows that an instructor has changed.
@@ -302,8 +302,10 @@ fn add(told: &mut Option<OwnerRow>, row: Cells<'_>, hand_in: &HandIn) -> Result<
                 own == time || (time.ends_with(":00") && own.get(..16) == time.get(..16))
             })
         };
-        if !time::meanings(cell, Round::Down).iter().any(is_own) {
-            told.time = Some(time::read(cell, Round::Down).map_err(|why| row.error(&why))?);
+        let time = Moment::read(cell, Round::Down);
+        let has_zone = time.as_ref().is_ok_and(|time| time.offset().is_some());
+        if has_zone || !time::meanings(cell, Round::Down).iter().any(is_own) {
+            told.time = Some(time.map_err(|why| row.error(&why))?.to_string());
         }
     }
     Ok(())

@@ -11,6 +11,7 @@ use crate::line::Origin;
 use crate::register::{Claim, Member, Register, Seat};
 use crate::sender::{Platform, Sender, patterns};
 use crate::table::refusal;
+use crate::time::{Moment, Round};
 use course::error::Result;
 
 /// How the members of a group are found whose folder has only the group's name.
@@ -31,6 +32,7 @@ pub struct OwnerRow {
     /// The cells that name its students.
     pub students: Vec<String>,
     pub attempt: Option<u64>,
+    /// As a [`Moment`] is written. It has a zone only if the instructor gave one.
     pub time: Option<String>,
 }
 
@@ -47,7 +49,7 @@ pub struct Ownership {
     pub doubt: Option<String>,
     pub(super) shares: Vec<Share>,
     attempt: Option<u64>,
-    time: Option<String>,
+    time: Option<Moment>,
     pub(super) is_skipped: bool,
     /// Whether there is a table, and it has no row for this.
     pub is_unlisted: bool,
@@ -101,7 +103,13 @@ impl Ownership {
             is_by_name: false,
             students: students.map(str::to_owned).collect(),
             attempt: self.attempt,
-            time: self.time.clone(),
+            time: self.time.as_ref().map(|time| {
+                if Some(time) == platform_time(&self.hand_in).as_ref() {
+                    time.local.clone()
+                } else {
+                    time.to_string()
+                }
+            }),
         }
     }
 
@@ -121,7 +129,7 @@ impl Ownership {
                 format!("{} id", sender.platform.words())
             }),
             attempt: sender.and_then(|sender| sender.attempt.as_ref()?.parse().ok()),
-            time: sender.and_then(Sender::time).map(str::to_owned),
+            time: platform_time(&hand_in),
             is_guess: sender.is_none() && hand_in.plain.is_some(),
             doubt: own
                 .is_empty()
@@ -168,9 +176,11 @@ impl Ownership {
                 listed.fit,
                 is_moodle && register.enrolled.is_current,
             ) {
-                entry.time.clone_from(&person.time);
+                entry.time = person.time.as_deref().map(|time| Moment::stamp(time, None));
             }
-            let on_roster = listed.fit.filter(|fit| fit.is_weak()).zip(person);
+            // A username that only begins an address counts as an id, but the instructor should see that match, too.
+            let is_shown = |fit: &Fit| fit.is_weak() || *fit == Fit::Username;
+            let on_roster = listed.fit.filter(is_shown).zip(person);
             let on_roster =
                 on_roster.map(|(fit, person)| (fit, claim.name.clone(), person.label.clone()));
             entry.weak = on_roster
@@ -263,9 +273,14 @@ impl Ownership {
         if names.is_empty() && !self.is_skipped {
             self.doubt = Some("its row names no student".to_owned());
         }
+        // A table shows the platform's time without its offset.
+        let is_shown = |time: &String| self.time.as_ref().is_some_and(|own| own.local == *time);
+        let time = told.time.filter(|time| !is_shown(time));
+        let time = time
+            .map(|time| Moment::read(&time, Round::Down).map_err(|why| refusal(&told.place, &why)));
         let (attempt, time) = (
             told.attempt.or(self.attempt),
-            told.time.or(self.time.clone()),
+            time.transpose()?.or(self.time.clone()),
         );
         self.is_changed |= (attempt, &time) != (self.attempt, &self.time);
         (self.attempt, self.time, self.place, self.is_guess) =
@@ -326,12 +341,12 @@ impl Ownership {
             .as_ref()
             .map(|author| &author.sender)
             .or(share.member.sender.as_ref());
+        let time = self.time.as_ref().map(|time| time.local.clone());
         Attempt {
             sender: sent(
                 &share.member.row,
                 sender,
-                self.time
-                    .clone()
+                time.clone()
                     .or(self.attempt.map(|number| number.to_string())),
                 first.and_then(|author| author.sender.late),
             ),
@@ -341,16 +356,26 @@ impl Ownership {
                 feedback: feedback.and_then(|author| author.feedback.clone()),
                 shared: self.shares.len() > self.hand_in.authors.len().max(1),
                 identity: share.member.identity.clone(),
+                utc_offset: self.time.as_ref().and_then(Moment::offset),
                 ..Origin::default()
             },
             parts: vec![self.hand_in.part.clone()],
             number: self.attempt,
-            time: self.time.clone(),
+            time,
             exercise: None,
             is_guess: self.is_guess,
             is_alone,
         }
     }
+}
+
+/// When a platform's download says that this was handed in.
+fn platform_time(hand_in: &HandIn) -> Option<Moment> {
+    let author = hand_in.authors.first()?;
+    Some(Moment::stamp(
+        author.sender.time()?,
+        author.utc_offset.as_deref(),
+    ))
 }
 
 /// Why the instructor should look at a seat, if they should.

@@ -32,6 +32,8 @@ pub struct Work<'a> {
     pub grade: Grade,
     /// The points that the instructor has set, and why.
     pub set: Option<(Points, &'a str)>,
+    /// The points to which a cap lowers it.
+    pub capped: Option<Points>,
 }
 
 /// The overall result of one student's work on one exercise.
@@ -161,8 +163,8 @@ impl Student<'_> {
         let works = self.works.iter().flatten();
         works
             .map(|work| {
-                work.set
-                    .map_or(work.line.points.into(), |(points, _)| points)
+                let set = work.set.map(|(points, _)| points);
+                set.or(work.capped).unwrap_or(work.line.points.into())
             })
             .sum()
     }
@@ -192,6 +194,7 @@ impl<'a> Work<'a> {
             rows,
             grade,
             set,
+            capped: about.decisions.capped(line),
         })
     }
 

@@ -4,6 +4,7 @@ use maud::{Markup, html};
 
 use super::class::{Class, Work};
 use super::{name, paths};
+use crate::report::monospace::aligned;
 use crate::report::verdict::{Row, Verdict, is_late, whole};
 use crate::sanitize::shown;
 
@@ -49,6 +50,9 @@ fn work(work: &Work<'_>, room: &mut usize) -> Markup {
             }
         }
         @if let Some((points, reason)) = work.set { p.cl-note { "Override: " (points) " of " (line.possible) " points. " (shown(reason)) } }
+        @if let Some(points) = work.capped { p.cl-note {
+            "Capped at " (points) " of " (line.possible) " points. It breaks a safety promise in: " (name(&line.unsafe_scenarios().join(", ")))
+        } }
         @if let Some(path) = &line.path { p.cl-quiet { "File: " code { (name(path)) } } }
         @match (whole(line), work.rows.first()) {
             (Some(Verdict::Missing), _) => {},
@@ -80,7 +84,7 @@ fn row(row: &Row<'_>, room: &mut usize) -> Markup {
 
 /// A text as it was written, if there is still room for it.
 fn pre(told: &str, room: &mut usize) -> Markup {
-    let pre = html! { pre tabindex="0" { (told) } };
+    let pre = html! { pre tabindex="0" { (aligned(told)) } };
     *room = room.saturating_sub(pre.0.len());
     match room {
         0 => {

@@ -8,8 +8,10 @@ use super::class::{Class, Grade, Work};
 use super::groups::Group;
 use super::numbers::counted;
 use super::{commas, head, name, paths};
-use crate::line::{Finding, Level};
+use crate::line::{Finding, Level, Line};
+use crate::report::Asked;
 use crate::report::verdict::{Row, Verdict};
+use crate::similar::is_too_short;
 
 /// The maximum length of a list.
 const MOST: usize = 200;
@@ -48,8 +50,24 @@ pub fn section(class: &Class<'_>, groups: &[Group<'_>]) -> Markup {
         section #look {
             h2 { "Needs attention" }
             @if parts.0.is_empty() { p { "Nothing." } } @else { (parts) }
+            (too_short(class))
         }
     }
+}
+
+/// The exercises in which most files are too short for copies to stand out.
+fn too_short(class: &Class<'_>) -> Markup {
+    let is_mostly_short = |asked: &&Asked| {
+        let works = class.all().map(|(_, _, work)| work.line);
+        let lines = works.filter(|line| line.exercise == asked.id && line.points > 0);
+        let (short, long): (Vec<&Line>, Vec<&Line>) = lines.partition(|line| is_too_short(line));
+        short.len() > long.len().max(1)
+    };
+    let exercises = class.about.exercises.iter().filter(is_mostly_short);
+    let ids: Vec<String> = exercises.map(|asked| name(&asked.id)).collect();
+    html! { @if !ids.is_empty() { p.cl-quiet {
+        "Copies may go unnoticed in " (ids.join(", ")) ", where most students added only a few lines to the stub."
+    } } }
 }
 
 /// Students and cells without a line.

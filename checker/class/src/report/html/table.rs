@@ -40,19 +40,27 @@ pub fn section(class: &Class<'_>) -> Markup {
 
 fn cell(student: usize, exercise: usize, work: Option<&Work<'_>>) -> Markup {
     let Some(Work {
-        line, grade, set, ..
+        line,
+        grade,
+        set,
+        capped,
+        ..
     }) = work
     else {
         return html! { td data-by="-3" {} };
     };
     let (shown, by) = shown(*grade, line.points);
-    let (shown, by) = set.map_or((shown, by.to_string()), |(points, _)| {
-        (points.to_string(), points.to_string())
-    });
+    let (shown, by) = set
+        .map(|(points, _)| points)
+        .or(*capped)
+        .map_or((shown, by.to_string()), |points| {
+            (points.to_string(), points.to_string())
+        });
     html! {
         td data-by=(by) {
             @if is_late(line) { small { "late" } " " }
             @if set.is_some() { small { "override" } " " }
+            @if capped.is_some() { small { "capped" } " " }
             a class={ "cl-" (grade.class()) } href={ "#s" (student) "-e" (exercise) } title=(grade.words()) { (shown) }
         }
     }

@@ -1,4 +1,10 @@
-//! Reads times as platforms and spreadsheets write them. They are kept as `2026-10-01 12:00:00`, which sorts as text.
+//! Reads times as platforms and spreadsheets write them. They are kept as `2026-10-01 12:00:00`, which sorts as text. A
+//! [`Moment`] adds the zone.
+
+mod calendar;
+mod moment;
+
+pub use moment::Moment;
 
 use std::collections::BTreeSet;
 

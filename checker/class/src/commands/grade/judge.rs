@@ -1,0 +1,130 @@
+//! The second phase of `grade`: grades the submissions into the gradebook, which stays in memory.
+//!
+//! If this phase is interrupted, `grades.jsonl` is as it was, and the ledger has the results so far.
+
+use std::io::{self, IsTerminal, Write};
+
+use indicatif::{ProgressBar, ProgressStyle};
+
+use super::discover::Class;
+use crate::commands::isolation::isolated;
+use crate::gradebook::{self, Gradebook, Offer};
+use crate::judge::{Grader, Task};
+use crate::ledger::Ledger;
+use crate::line::Line;
+use crate::run::{Cache, Run};
+use crate::sanitize::name;
+use crate::seal::Secret;
+use checker::cli::GradeArgs;
+use course::error::Result;
+use course::model::Course;
+use runner::pool;
+use story::text::count;
+
+/// A class that has been graded.
+pub struct Judged<'c> {
+    /// Keeps other runs out of the folder of results, as long as it lives.
+    pub ledger: Ledger,
+    /// The gradebook with the new results.
+    pub book: Gradebook,
+    /// Each new result, and whether the gradebook took it.
+    pub offers: Vec<Offer>,
+    /// What to tell the instructor after the summary.
+    pub notes: Vec<String>,
+    /// What has graded it.
+    pub grader: Grader<'c>,
+    /// The exercises, ready to be graded.
+    pub tasks: Vec<Task<'c>>,
+}
+
+pub fn judge<'c>(
+    course: &'c Course,
+    args: &GradeArgs,
+    class: &Class<'c>,
+    secret: Secret,
+    out: &mut dyn Write,
+) -> Result<Judged<'c>> {
+    isolated(args.isolation, out)?;
+    let (ledger, mut book) = class.term.open(&secret)?;
+    // Now, because the instructor may edit the file while the class is graded.
+    if class.has_new_decisions {
+        class.term.decisions.save()?;
+    }
+    let notes = withdraw_misplaced(&mut book, class, &secret);
+
+    let grader = Grader::new(course, &class.exercises, secret, args.isolation)?;
+    let tasks = class.exercises.iter().map(|exercise| grader.task(exercise));
+    let tasks = tasks.collect::<Result<Vec<_>>>()?;
+
+    let bar = progress_bar(class.submissions.len() * tasks.len());
+    let run = Run {
+        grader: &grader,
+        tasks: &tasks,
+        ledger: &ledger,
+        cache: if args.no_cache {
+            Cache::Ignored
+        } else {
+            Cache::Used
+        },
+        jobs: args.jobs.unwrap_or_else(pool::processors),
+        folder: &args.out,
+        on_line: &|| bar.inc(1),
+    };
+    run.check(&book, &class.submissions, args.regrade)?;
+    let offers = run.grade(&mut book, &class.submissions, &class.finder, args.regrade)?;
+    bar.finish_and_clear();
+
+    Ok(Judged {
+        ledger,
+        book,
+        offers,
+        notes,
+        grader,
+        tasks,
+    })
+}
+
+/// Takes results on this run's exercises out of the rows of students whose work they turn out not to be. Returns what the
+/// instructor must know about that.
+fn withdraw_misplaced(book: &mut Gradebook, class: &Class, secret: &Secret) -> Vec<String> {
+    let exercises = class.finder.ids();
+    let is_misplaced = |line: &&Line| {
+        let code = || Some(gradebook::kept(&book.folder, line.basis.file.as_ref()?)?.root);
+        exercises.contains(&&*line.exercise) && class.discovered.is_misplaced(line, code)
+    };
+    let misplaced: Vec<Line> = book.lines().filter(is_misplaced).cloned().collect();
+
+    let mut notes = Vec::new();
+    for line in misplaced {
+        book.withdraw(&line, secret);
+
+        let (student, exercise) = (name(&line.student), &line.exercise);
+        if class.discovered.decisions.overriding(&line).is_some() {
+            notes.push(format!(
+                "The override of {student} in {exercise} stays in that row. If it belongs with the work, change its student \
+                 in decisions.csv."
+            ));
+        }
+        if line.is_judged() && !line.is_empty_handed() {
+            notes.push(format!(
+                "Withdrawn: {student}, {exercise}: {}, for work that no longer counts as theirs. If you have imported \
+                 them, correct that on the platform.",
+                count(line.points, "point")
+            ));
+        }
+    }
+    notes
+}
+
+/// A bar on standard error, if that is a terminal.
+pub fn progress_bar(length: usize) -> ProgressBar {
+    if !io::stderr().is_terminal() {
+        return ProgressBar::hidden();
+    }
+    let style = ProgressStyle::with_template("{bar:30} {pos} of {len}  {eta} left");
+    let bar = ProgressBar::new(length as u64);
+    match style {
+        Ok(style) => bar.with_style(style),
+        Err(_) => bar,
+    }
+}

@@ -1,0 +1,69 @@
+//! `grade`: grades a class, in three phases. `discover` finds out who handed in what, and changes no result. `judge` grades that
+//! work into the gradebook. `publish` writes the gradebook and all reports.
+
+mod audit;
+mod discover;
+mod judge;
+mod merge;
+mod publish;
+
+use std::io::Write;
+
+use super::decide::decide;
+use super::dry_run::dry_run;
+use crate::seal::Secret;
+use checker::cli::{AssessmentArgs, GradeArgs, GradeCommand};
+use course::error::Result;
+use course::exit::Exit;
+use course::model::Course;
+
+/// Grades a class, merges the results of several machines, grades a sample again, or records a decision.
+///
+/// # Errors
+/// If something on the command line does not exist, the course does not build, the isolation is not available, or files
+/// cannot be read or written.
+pub fn grade(course: &Course, args: &GradeArgs, out: &mut dyn Write) -> Result<Exit> {
+    grade_with(course, args, &AssessmentArgs::default(), out)
+}
+
+/// Like [`grade`], and also caps points or writes the sheets for interviews.
+///
+/// # Errors
+/// As for [`grade`].
+pub fn grade_with(
+    course: &Course,
+    args: &GradeArgs,
+    assessment: &AssessmentArgs,
+    out: &mut dyn Write,
+) -> Result<Exit> {
+    match &args.command {
+        Some(GradeCommand::Merge(args)) => merge::merge(course, args, out),
+        Some(GradeCommand::Audit(args)) => audit::audit(course, args, out),
+        Some(GradeCommand::Decide(args)) => decide(course, args, out),
+        None => grade_class(course, args, assessment, out),
+    }
+}
+
+fn grade_class(
+    course: &Course,
+    args: &GradeArgs,
+    assessment: &AssessmentArgs,
+    out: &mut dyn Write,
+) -> Result<Exit> {
+    let class = discover::discover(course, args, assessment, out)?;
+
+    // The command line needs a secret unless this is a dry run.
+    let Some(secret) = args.course_secret.as_ref().filter(|_| !args.dry_run) else {
+        let table = args.owners.as_deref().zip(class.added_rows);
+        return dry_run(
+            &class.discovered,
+            &class.submissions,
+            &class.finder,
+            table,
+            out,
+        );
+    };
+
+    let judged = judge::judge(course, args, &class, Secret::read(secret)?, out)?;
+    publish::publish(course, args, assessment, class, judged, out)
+}

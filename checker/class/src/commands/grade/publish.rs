@@ -1,0 +1,87 @@
+//! The last phase of `grade`: writes the gradebook and all reports, and tells the instructor what needs a look.
+
+use std::collections::BTreeSet;
+use std::io::Write;
+
+use super::discover::Class;
+use super::judge::{Judged, progress_bar};
+use crate::commands::doubts::doubts;
+use crate::commands::print::say;
+use crate::commands::summary::summary;
+use crate::interview::Interviews;
+use checker::cli::{AssessmentArgs, GradeArgs};
+use course::error::Result;
+use course::exit::Exit;
+use course::model::Course;
+use runner::pool;
+
+/// Returns [`Exit::NoVerdict`] if a hand-in has no owner, or if a result has neither a verdict nor an override. Failed work is
+/// still [`Exit::AllPassed`], because it was graded.
+pub fn publish(
+    course: &Course,
+    args: &GradeArgs,
+    assessment: &AssessmentArgs,
+    class: Class,
+    judged: Judged,
+    out: &mut dyn Write,
+) -> Result<Exit> {
+    let Class {
+        exercises,
+        mut term,
+        owners,
+        discovered,
+        ..
+    } = class;
+    let Judged {
+        ledger: _lock,
+        book,
+        offers,
+        notes,
+        grader,
+        tasks,
+    } = judged;
+
+    owners.remember(&discovered.entries, &args.out)?;
+    term.decisions = discovered.decisions.clone();
+    if args.shard.of > 1 {
+        // A shard has only a part of the roster's students, so it is for the merge to fill it in.
+        term.roster = None;
+    }
+
+    // The students whom this run is about. `--regrade` without submissions is about all.
+    let graded: BTreeSet<&str> = offers.iter().map(|offer| &*offer.line.student).collect();
+    let students = (!args.submissions.is_empty()).then_some(&graded);
+
+    // Every grade is written before anything is printed, because printing ends the program if nobody reads it.
+    let mut about_reports = Vec::new();
+    let lines = term.finish(
+        course,
+        book,
+        &exercises,
+        args.isolation,
+        students,
+        &mut about_reports,
+    )?;
+
+    let exit = summary(&offers, exercises.len(), &lines, &term, out)?;
+    notes.iter().try_for_each(|note| say(out, note))?;
+    out.write_all(&about_reports)?;
+    let has_unowned_work = doubts(&discovered, out)?;
+
+    if assessment.interviews {
+        let interviews = Interviews {
+            grader: &grader,
+            tasks: &tasks,
+            jobs: args.jobs.unwrap_or_else(pool::processors),
+            folder: &args.out,
+        };
+        let report = interviews.write(&lines, students, &progress_bar)?;
+        report.iter().try_for_each(|line| say(out, line))?;
+    }
+
+    Ok(if has_unowned_work {
+        Exit::NoVerdict
+    } else {
+        exit
+    })
+}

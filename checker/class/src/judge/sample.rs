@@ -1,0 +1,61 @@
+//! Makes single runs of a submission, in the same isolation as grading.
+
+use std::ops::Range;
+
+use formats::sample::SampledRun;
+
+use super::{Grader, Task, scratch};
+use crate::compile::Stop;
+use crate::submission::Work;
+use course::error::Result;
+use runner::grading::{self, Settings};
+
+/// A run, and how to repeat it.
+pub(crate) struct Sampled {
+    pub scenario: String,
+    pub seed: u64,
+    pub run: SampledRun,
+}
+
+impl Grader<'_> {
+    /// The runs of every scenario with these public seeds. There are none if the work does not build.
+    ///
+    /// # Errors
+    /// If files cannot be written or programs cannot be started.
+    pub(crate) fn sample(
+        &self,
+        task: &Task<'_>,
+        work: &Work,
+        seeds: Range<u64>,
+    ) -> Result<Vec<Sampled>> {
+        let (contract, tree) = (self.contract(task)?, scratch(self.course)?);
+        let program = match self.build(task, &tree).submission(&contract, work) {
+            Ok(program) => program,
+            Err(Stop::System(error)) => return Err(error),
+            Err(_) => return Ok(Vec::new()),
+        };
+
+        let mut runs = Vec::new();
+        for scenario in &task.exercise.scenarios {
+            for seed in seeds.clone() {
+                let settings = Settings {
+                    seed: Some(seed),
+                    ..self.settings(&program.suite)
+                };
+                // Code that never returns takes long to give up on, and would do so with the next seed, too.
+                let Some(run) =
+                    grading::sample(&program.suite, &program.folder, &scenario.test, &settings)?
+                else {
+                    break;
+                };
+                let scenario = scenario.test.clone();
+                runs.push(Sampled {
+                    scenario,
+                    seed,
+                    run,
+                });
+            }
+        }
+        Ok(runs)
+    }
+}

@@ -1,0 +1,38 @@
+//! What needs a calendar or the rules of time zones. A students' edition builds this package only for `submit`, so it goes
+//! without the library, and knows neither.
+
+#[cfg(feature = "time-zones")]
+use jiff::civil::DateTime;
+#[cfg(feature = "time-zones")]
+use jiff::tz::{AmbiguousOffset, Offset, TimeZone};
+
+/// The Unix time at which a clock in UTC shows `local`; `None` if there is no such day.
+#[cfg(feature = "time-zones")]
+pub fn seconds(local: &str) -> Option<i64> {
+    let local: DateTime = local.parse().ok()?;
+    Some(Offset::UTC.to_timestamp(local).ok()?.as_second())
+}
+
+/// The offsets in seconds with which the clocks in a zone show `local`, the earlier instant first. There is none if a change of
+/// the clocks skips that time, and there are two if it repeats it. `None` if the zone or the day is unknown.
+#[cfg(feature = "time-zones")]
+pub fn offsets(zone: &str, local: &str) -> Option<Vec<i32>> {
+    let instants = TimeZone::get(zone)
+        .ok()?
+        .to_ambiguous_timestamp(local.parse().ok()?);
+    Some(match instants.offset() {
+        AmbiguousOffset::Unambiguous { offset } => vec![offset.seconds()],
+        AmbiguousOffset::Fold { before, after } => vec![before.seconds(), after.seconds()],
+        AmbiguousOffset::Gap { .. } => Vec::new(),
+    })
+}
+
+#[cfg(not(feature = "time-zones"))]
+pub fn seconds(_local: &str) -> Option<i64> {
+    None
+}
+
+#[cfg(not(feature = "time-zones"))]
+pub fn offsets(_zone: &str, _local: &str) -> Option<Vec<i32>> {
+    None
+}
