@@ -352,6 +352,30 @@ fn stub_writes_what_differs_and_check_writes_nothing() {
 }
 
 #[test]
+fn a_stub_is_formatted_even_if_a_region_shortens_a_literal() {
+    let course = Course::new();
+    let solution = "solutions/basics/doubts/src/lib.rs";
+    let literal = "
+/// A range.
+pub fn all() -> std::ops::Range<u8> {
+    std::ops::Range {
+        start: 0,
+        // BEGIN SOLUTION
+        // STUB: end: 0,
+        end: 9,
+        // END SOLUTION
+    }
+}
+";
+    course.write(solution, course.read(solution) + literal);
+    course.run(&["stub", "doubts"]);
+    let stub = course.read("exercises/basics/doubts/src/lib.rs");
+    assert!(stub.contains("Range { start: 0, end: 0 }"), "{stub}");
+    let checked = course.run(&["stub", "--check", "doubts"]);
+    assert!(checked.starts_with("exit code 0"), "{checked}");
+}
+
+#[test]
 fn a_save_is_verified_again() {
     let course = Course::new();
     let mut command = course.command(&["verify", "doubling", "--watch"]);

@@ -1,5 +1,6 @@
 //! The students' edition: what is in it and what is not, where it may be written, and what works in it.
 
+mod own_course;
 mod weeks;
 
 use std::collections::BTreeMap;

@@ -292,6 +292,38 @@ fn a_deprecated_item_is_mentioned_but_fails_no_check() {
 }
 
 #[test]
+fn one_short_story_is_enough_unless_verify_is_strict() {
+    let course = Course::new();
+    let patch = format!("solutions/basics/doubling/{ADDS}");
+    course.replace(
+        &patch,
+        ANSWER,
+        "FACTOR * 0 + if number < 100 { 1007 } else { 1001 }",
+    );
+    let told = course.run(&["verify", "doubling"]);
+    assert!(told.contains("✓ wrong/adds"), "{told}");
+    let told = course.run(&["verify", "doubling", "--strict"]);
+    assert!(told.contains("`small_numbers` has 7 faults"), "{told}");
+}
+
+#[test]
+fn a_scenario_that_states_no_promise_is_mentioned() {
+    let course = Course::new();
+    course.replace(
+        "exercises/basics/doubling/tests/grade.rs",
+        "{number} is multiplied by {FACTOR}",
+        "small numbers",
+    );
+    let told = course.run(&["verify", "doubling"]);
+    let told = Vec::from_iter(told.split_whitespace()).join(" ");
+    assert!(told.contains("`small_numbers` states no promise"), "{told}");
+    assert!(
+        !told.contains("`large_numbers` states no promise"),
+        "{told}"
+    );
+}
+
+#[test]
 fn pages_that_readers_cannot_find_are_told() {
     let course = Course::new();
     course

@@ -196,6 +196,7 @@ impl Table {
     }
 
     fn column(&self, name: &str) -> Option<usize> {
+        let name = folded(name);
         self.header.iter().position(|header| folded(header) == name)
     }
 }

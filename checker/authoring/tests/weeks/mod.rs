@@ -67,7 +67,14 @@ fn are_whole<'c>(
         }
         assert_eq!(course::quiz::load(&read).problems(), [], "{case}");
         let routes = course.routes.iter().cloned().filter_map(|mut route| {
+            let all = route.exercises.len();
             route.exercises.retain(|id| !withheld.exercise(id));
+            let left = route.exercises.len();
+            if left < all {
+                route.summary = format!(
+                    "A part of a longer route: this course has {left} of its {all} exercises."
+                );
+            }
             (!route.exercises.is_empty()).then_some(route)
         });
         assert_eq!(read.routes, Vec::from_iter(routes), "{case}");

@@ -298,3 +298,16 @@ fn a_deadline_lasts_through_a_merge_and_can_be_moved() {
     office.ask("@1 @2", 0);
     assert_eq!(office.grades(), ["ada,3"]);
 }
+
+#[test]
+fn a_damaged_history_stops_the_run_and_changes_nothing() {
+    let office = Office::new();
+    office.write("ada/lib.rs", broken("first"));
+    office.ask("@ada", 0);
+    let before = office.read("grades/grades.jsonl");
+
+    office.write("ada/lib.rs", broken("second"));
+    office.write("grades/replaced.jsonl", "<<<<<<< HEAD\n");
+    assert_says(&office.ask("@ada", 2), "replaced.jsonl:1 is not a valid");
+    assert_eq!(office.read("grades/grades.jsonl"), before);
+}

@@ -4,10 +4,12 @@
 #[path = "../grading/mod.rs"]
 mod grading;
 
+mod assessment;
 mod classes;
 mod decisions;
 mod feedback;
 mod owners;
+mod time_zones;
 mod uploads;
 
 use std::io::{Cursor, Write};

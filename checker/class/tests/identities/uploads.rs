@@ -381,3 +381,59 @@ fn what_is_guessed_about_a_layout_is_said() {
         );
     }
 }
+
+#[test]
+fn a_folder_that_only_begins_an_address_is_matched_and_listed() {
+    let office = Office::new();
+    office.write("nora/lib.rs", broken(""));
+    office.write("roster.csv", worksheet(&["7,Nora Lind,nora@example.edu,"]));
+    let said = office.ask("@nora --roster @roster.csv", 0);
+    assert_says(&said, "before the @ alone: nora → Nora Lind");
+    assert_eq!(office.imported("Grade"), ["0"]);
+}
+
+#[test]
+fn an_import_from_a_spreadsheet_has_one_decimal_separator() {
+    let office = Office::new();
+    office.write("aquill/lib.rs", full());
+    office.write(
+        "roster.csv",
+        "Student;ID;SIS User ID;SIS Login ID;Section;Lab 1 (77)\n    Points Possible;;;;;12,50\n\
+         Quill, Ada;1001;s1;aquill;A;\nMarsh, Bo;1002;s2;bmarsh;A;\n",
+    );
+    office.ask("@aquill --roster @roster.csv --column Lab~1", 0);
+    let rows = office.table("grades/import.csv");
+    let cells = Vec::from_iter(rows.iter().skip(1).map(|row| row[5].as_str()));
+    assert_eq!(cells, ["12.5", "12.5", ""]);
+}
+
+#[test]
+fn canvas_rows_that_are_no_students_survive_and_a_dropped_student_is_named() {
+    let office = Office::new();
+    office.write("1/quillada_1001_1_lib.rs", full());
+    office.write("1/marshbo_1002_2_lib.rs", full());
+    let roster = canvas(&[
+        "\"Quill, Ada\",1001,s1,aquill,A,",
+        "\"Student, Test\",1099,,abcdef,A,",
+    ]);
+    let manual = roster.replacen('\n', "\n,,,,,Manual Posting\n", 1);
+    office.write("roster.csv", manual);
+    let said = office.ask("@1 --roster @roster.csv --column Lab~1", 0);
+    assert_says(&said, "so not filled in: marshbo_1002");
+    assert_eq!(office.imported("Lab 1"), ["Manual Posting", "10", ""]);
+}
+
+#[test]
+fn a_worksheet_without_names_is_matched_by_participant() {
+    let office = Office::new();
+    office.write("1/Participant_3001_assignsubmission_file/lib.rs", full());
+    office.write("1/Participant_3002_assignsubmission_file/lib.rs", full());
+    office.write(
+        "1.csv",
+        "Identifier,Status,Grade,Maximum grade,Last modified (submission),Last modified (grade)\n\
+         Participant 3001,Submitted,,100.00,\"Thursday, 1 October 2026, 9:02 AM\",-\n\
+         Participant 3002,Submitted,,100.00,\"Friday, 2 October 2026, 9:02 AM\",-\n",
+    );
+    office.ask("@1 --roster @1.csv --due 2026-10-01 --count on-time", 0);
+    assert_eq!(office.imported("Grade"), ["100", "0"]);
+}

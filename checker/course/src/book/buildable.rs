@@ -244,6 +244,7 @@ mod tests {
             ),
             ("[book]\ntitle = 'A'\ntitle = 'B'", "not valid TOML"),
             ("[book]\ntitel = 'A'", "does not know"),
+            // For this one, mdBook logs an error and builds the book without any of its HTML settings.
             ("[output.html]\ncurly-quotes = true", "does not know"),
             (
                 "[output.html]\nadditional-css = ['gone.css']",
