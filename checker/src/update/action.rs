@@ -44,8 +44,8 @@ pub fn choose(name: &str, known: &Known, merged: &BTreeSet<String>) -> Action {
     }
 
     if known.is_untouched(name) {
-        // An untouched file can differ from an unchanged one: it is the stub of a solution that the reader has changed, or
-        // has a later version of.
+        // Usually, the file differs because the course has changed it. But an instructor who edits a solution gets another
+        // stub, which counts as untouched, too. That stub must stay with its solution.
         let is_outdated =
             known.is_published(name) || known.before(name) != known.new.stamps.get(name);
         return if is_outdated {

@@ -113,7 +113,8 @@ impl Known<'_> {
         self.had(name) || self.new.stamps.contains_key(name) || self.is_blind()
     }
 
-    /// The stamp of the reader's stub, if `name` is an exercise's `src/lib.rs` and its stub is known.
+    /// The stamp of the reader's stub, if `name` is an exercise's `src/lib.rs` and its stub is known. The stub is generated
+    /// from the solution in the reader's folder.
     fn stub_of(&self, name: &str) -> Option<String> {
         let (folder, file) = split(name)?;
         if file != "src/lib.rs" || !folder.starts_with("exercises/") {

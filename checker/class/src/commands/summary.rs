@@ -139,6 +139,13 @@ pub fn summary(
     {
         let who = format!("{}, {}", name(&line.student), line.exercise);
         let Some(before) = before.map(|points| count(points, "point")) else {
+            // The cell has no points, but the instructor must not think that this work has filled it.
+            if let Some(why) = declined.filter(|_| !line.is_empty_handed()) {
+                say(
+                    out,
+                    &format!("Kept: {who}: a result without points, because {why}"),
+                )?;
+            }
             continue;
         };
         match declined {

@@ -7,8 +7,8 @@ use crate::line::Line;
 
 /// Why the old result stays. The first row that fits applies.
 ///
-/// *Work* is anything but a missing file or an untouched stub. The policy is *strict* with `--count on-time`. An attempt without
-/// a time, and without a platform's word on it, is neither late nor on time.
+/// *Work* is anything but a missing file or an untouched stub, even if it is unclear. The policy is *strict* with
+/// `--count on-time`. An attempt without a time, and without a platform's word on it, is neither late nor on time.
 ///
 /// | reason | the old result | the new result | policy |
 /// |---|---|---|---|
@@ -18,7 +18,7 @@ use crate::line::Line;
 /// | `LatenessIsUnknown` | is late | comes from a platform, and is neither late nor on time | strict |
 /// | `OlderAttempt` | has work | is an earlier attempt on the same platform | any, except as below |
 /// | `NoNewVerdict` | has more than 0 points | is unclear, or could not be graded | any |
-/// | `AlreadyCorrected` | has work that did not come from a platform | is other work from a platform, which had been in this cell before | any |
+/// | `AlreadyCorrected` | has work that did not come from a platform | is other work from a platform, and it or a later attempt had been in this cell before | any |
 ///
 /// The exception: under the strict policy, an earlier attempt that is not late does replace a late one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -160,7 +160,7 @@ impl Contest<'_> {
         let replaces_late_work = self.deadline.is_strict
             && self.old_timing() == Timing::Late
             && self.new_timing() != Timing::Late;
-        self.new.is_before(self.old) && !replaces_late_work
+        has_work(self.old) && self.new.is_before(self.old) && !replaces_late_work
     }
 
     fn has_no_new_verdict(&self) -> bool {
@@ -169,16 +169,18 @@ impl Contest<'_> {
 
     /// Grading a download again must not undo a correction that the student has sent since.
     fn is_already_corrected(&self) -> bool {
-        let is_new_result = |earlier: &Line| {
-            (&earlier.student, &earlier.exercise) == (&self.new.student, &self.new.exercise)
-                && earlier.basis.file == self.new.basis.file
-                && attempt(earlier) == attempt(self.new)
+        let covers_new = |earlier: &Line| {
+            let is_same_cell =
+                (&earlier.student, &earlier.exercise) == (&self.new.student, &self.new.exercise);
+            let is_same_attempt =
+                earlier.basis.file == self.new.basis.file && attempt(earlier) == attempt(self.new);
+            is_same_cell && (is_same_attempt || self.new.is_before(earlier))
         };
         has_work(self.old)
             && Channel::of(self.old) == Channel::Direct
             && Channel::of(self.new) == Channel::Platform
             && self.old.basis.file != self.new.basis.file
-            && self.replaced.iter().any(is_new_result)
+            && self.replaced.iter().any(covers_new)
     }
 }
 
@@ -273,6 +275,11 @@ mod tests {
             (
                 &emailed("a"),
                 &uploaded("corrected", EARLY),
+                [Some(AlreadyCorrected); 2],
+            ),
+            (
+                &emailed("a"),
+                &uploaded("b", "2026-09-01 10:00:00"),
                 [Some(AlreadyCorrected); 2],
             ),
             (&emailed("a"), &uploaded("corrected", PUNCTUAL), [None; 2]),

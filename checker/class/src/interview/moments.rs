@@ -46,8 +46,8 @@ pub struct Question {
     pub situation: String,
     /// The node's fields before the callback; for a restart, before the crash.
     pub state: Vec<Field>,
-    /// Whether the callback is a restart.
-    pub is_restart: bool,
+    /// If the callback is a restart: the node's fields after it.
+    pub restored: Option<Vec<Field>>,
     /// The earlier steps that the situation mentions.
     pub earlier: Vec<Details>,
     /// The callback. Its changes and its output are the answer.
@@ -55,9 +55,17 @@ pub struct Question {
     /// The student's lines that handled it.
     pub source: Vec<Excerpt>,
     occasion: Occasion,
+    /// Whether the node's state is still as it was when the node first started.
+    is_fresh: bool,
 }
 
 impl Question {
+    /// Whether the question could be answered without knowing the code: a node that has nothing to lose restarts, or a request
+    /// or message meets no state that it could depend on, and changes none.
+    fn is_obvious(&self) -> bool {
+        self.is_fresh && self.step.changes.is_empty()
+    }
+
     fn has_effect(&self) -> bool {
         !self.step.output.is_empty() || !self.step.changes.is_empty()
     }
@@ -94,13 +102,14 @@ pub fn choose(mut candidates: Vec<Question>, wanted: usize) -> Vec<Question> {
             (
                 repeats(&|other| other.exercise == question.exercise),
                 repeats(&|other| other.has_handler_of(question)),
+                question.is_obvious(),
                 // One question may be about ignoring an input, but a sheet of them would be easy to guess.
                 is_trivial && chosen.iter().any(|other| !other.has_effect()),
                 question.size() > SMALL_STATE,
                 repeats(&|other| other.occasion == question.occasion),
                 question.occasion,
-                // Restoring something says more than restoring nothing.
-                is_trivial || question.is_restart && question.step.changes.is_empty(),
+                // A restart that loses something says more than one that keeps everything.
+                is_trivial || question.step.changes.is_empty() && question.restored.is_some(),
             )
         };
         let best = (0..candidates.len()).min_by_key(|index| key(&candidates[*index]));
@@ -125,8 +134,10 @@ pub fn find(exercise: &Exercise, work: &Work, runs: &[Sampled]) -> Vec<Question>
 
     let mut questions = Vec::new();
     for run in &runs {
+        // The instructor must be able to find the answer in the picture that `replay` opens.
+        let is_drawn = story::picture::is_drawn(run.trace, &run.timeline);
         for (index, step) in run.steps.iter().enumerate() {
-            if own_nodes.is_empty() || own_nodes.contains(&*step.node) {
+            if (own_nodes.is_empty() || own_nodes.contains(&*step.node)) && is_drawn(step) {
                 questions.extend(run.question(index, exercise, &code));
             }
         }
@@ -184,13 +195,17 @@ impl<'r> Run<'r> {
         }
         .unwrap_or((Occasion::Ordinary, String::new(), Vec::new()));
 
+        let state = self.timeline.fields(self.previous_callback(index)?);
+        let at_start = self.timeline.fields(self.earlier_callbacks(index).last()?);
+        let values = |fields: &[Field]| Vec::from_iter(fields.iter().map(|it| it.value.clone()));
         let question = Question {
             exercise: exercise.id.clone(),
             scenario: self.sampled.scenario.clone(),
             seed: self.sampled.seed,
             situation,
-            state: self.timeline.fields(self.previous_callback(index)?),
-            is_restart: occasion == Occasion::Restart,
+            is_fresh: values(&state) == values(&at_start),
+            state,
+            restored: (occasion == Occasion::Restart).then(|| self.timeline.fields(index)),
             earlier: earlier
                 .into_iter()
                 .map(|it| self.steps[it].clone())
@@ -256,13 +271,17 @@ impl<'r> Run<'r> {
         })
     }
 
-    /// A timer that sends to a node to which the last message was lost.
+    /// A timer that sends a message again: the last one to that node was of the same kind, and was lost.
     fn loss(&self, index: usize) -> Option<Situation> {
         self.sent_by(index).find_map(|again| {
             let (earlier, last) = self.earlier_callbacks(index).find_map(|earlier| {
                 let sent = self.sent_by(earlier).filter(|it| it.to == again.to);
                 Some((earlier, sent.last()?))
             })?;
+            if kind_of(last) != kind_of(again) {
+                return None;
+            }
+
             let (from, to) = (&self.trace.nodes[last.from], &self.trace.nodes[last.to]);
             let why = match last.fate {
                 Fate::Lost => "The network loses it".to_owned(),
@@ -331,6 +350,11 @@ impl<'r> Run<'r> {
         );
         Some((Occasion::Overtaken, words, vec![step]))
     }
+}
+
+/// The name of a message's variant.
+fn kind_of(message: &TraceMessage) -> Option<&str> {
+    message.label.split([' ', '(']).next()
 }
 
 fn quoted(message: &TraceMessage) -> String {

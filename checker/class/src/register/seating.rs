@@ -157,6 +157,7 @@ impl Register<'_> {
             rows.retain(|row| self.rows[*row].taken_from.is_none());
         }
 
+        // `Respelled` is the weakest fit that is still an id, such as the same username in another case.
         let is_by_id = candidate.similar_rows.fit >= Some(Fit::Respelled);
         match rows[..] {
             _ if !is_by_id => None,

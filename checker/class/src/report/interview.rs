@@ -50,7 +50,7 @@ fn asked(index: usize, question: &Question) -> Markup {
     html! {
         h2 { "Question " (index + 1) " " small { (name(&question.exercise)) } }
         @if !question.situation.is_empty() { p { (with_code(&question.situation)) } }
-        @if question.is_restart {
+        @if question.restored.is_some() {
             p { "Before the crash, " (node) " has this state:" }
             (state(&question.state))
             p { strong { "At " (at.to_string()) ", " (node) " restarts. What does it remember, what does it do, and why?" } }
@@ -87,6 +87,10 @@ fn answer(question: &Question) -> Markup {
                 @for step in &question.earlier { tr.quiet { (row(step)) } }
                 tr.answer { (row(&question.step)) }
             }
+        }
+        @if let Some(fields) = &question.restored {
+            p { "After the restart, it has this state:" }
+            (state(fields))
         }
         @for excerpt in &question.source { (source(excerpt)) }
         p.quiet {

@@ -311,3 +311,16 @@ fn a_damaged_history_stops_the_run_and_changes_nothing() {
     assert_says(&office.ask("@ada", 2), "replaced.jsonl:1 is not a valid");
     assert_eq!(office.read("grades/grades.jsonl"), before);
 }
+
+#[test]
+fn an_older_attempt_that_leaves_a_cell_empty_is_named() {
+    let office = Office::new();
+    let unclear = zipped(&[("a.rs", broken("a")), ("b.rs", broken("b"))]);
+    office.write("2/marshbo_1002_900_work.zip", unclear);
+    office.write("1/marshbo_1002_700_lib.rs", broken(""));
+    office.ask("@2", 5);
+    assert_says(
+        &office.ask("@1", 0),
+        "Kept: marshbo_1002, ask-again: a result without points",
+    );
+}

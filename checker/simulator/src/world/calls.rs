@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use super::queue::Event;
 use super::{Callback, World};
-use crate::basics::ignored;
+use crate::basics::{call_sites, ignored};
 use crate::node::payload::Payload;
 use crate::trace::{DETOUR, SCRIPT, TraceEventKind};
 use crate::{Call, NodeId, Time, in_words};
@@ -203,6 +203,9 @@ impl World {
         }
         if self.recorder.is_some() && is_seen {
             self.note(Some(node), TraceEventKind::Request { call: traced });
+        } else if self.recorder.is_some() {
+            // The lines that answer a check's question do not belong to the callback before it.
+            call_sites::enter(None);
         }
         self.imprint(5, node, index as u64);
         if self.journal.is_some() {

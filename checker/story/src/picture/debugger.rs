@@ -116,6 +116,15 @@ pub fn rows(trace: &Trace, moments: &Moments, step: &Details) -> Vec<usize> {
         .collect()
 }
 
+/// Returns a test for whether the diagram of a run shows a step. The diagram of a long run leaves out most.
+pub fn is_drawn<'t>(
+    trace: &'t Trace,
+    timeline: &Timeline<'_>,
+) -> impl Fn(&Details) -> bool + use<'t> {
+    let moments = moments(trace, timeline);
+    move |step| !rows(trace, &moments, step).is_empty()
+}
+
 /// A `script` element with the steps that are the fewest jumps away from the rows of the table.
 pub fn data(trace: &Trace, timeline: &Timeline<'_>, moments: &Moments, budget: Budget) -> String {
     let listed = listed(trace, timeline);

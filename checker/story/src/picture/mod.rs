@@ -30,6 +30,8 @@ mod svg;
 mod tests;
 
 pub use about::{About, Titled};
+#[doc(hidden)]
+pub use debugger::is_drawn;
 pub use excerpt::{Excerpt, ExcerptError};
 pub use figure::{Caption, anchor, figure, question};
 pub use page::{analyzed_page, page};

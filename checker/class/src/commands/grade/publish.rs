@@ -15,8 +15,8 @@ use course::exit::Exit;
 use course::model::Course;
 use runner::pool;
 
-/// Returns [`Exit::NoVerdict`] if a hand-in has no owner, or if a result has neither a verdict nor an override. Failed work is
-/// still [`Exit::AllPassed`], because it was graded.
+/// Returns [`Exit::NoVerdict`] if a hand-in has no owner, or if work of this run has neither a verdict nor an override.
+/// Failed work is still [`Exit::AllPassed`], because it was graded.
 pub fn publish(
     course: &Course,
     args: &GradeArgs,
