@@ -37,8 +37,14 @@ fn play(release: &str, first_updater: Updater) {
 
 #[test]
 #[ignore = "needs git, the project's history and mdBook"]
-fn with_todays_checker() {
-    for release in RELEASES {
+fn from_the_last_release() {
+    play(RELEASES.last().unwrap(), Updater::Today);
+}
+
+#[test]
+#[ignore = "needs git, the project's history and mdBook"]
+fn from_earlier_releases() {
+    for release in RELEASES.split_last().unwrap().1 {
         play(release, Updater::Today);
     }
 }
