@@ -254,7 +254,7 @@ fn canvas_may_have_semicolons_decimal_commas_and_two_columns_for_the_name() {
                       Points Possible;;;;;5,50\nQuill;Ada;1001;aquill;A;\nMarsh;Bo;1002;bm;A;1,25\n";
     let (import, _) = Term::new(roster, &[REPLY], &[]).fill(&[line("Ada Quill", 5)]);
     let expected = "LastName,FirstName,ID,SIS Login ID,Section,request-reply (5)\n\
-                    Points Possible,,,,,\"5,50\"\nQuill,Ada,1001,aquill,A,2.5\nMarsh,Bo,1002,bm,A,\"1,25\"\n";
+                    Points Possible,,,,,5.5\nQuill,Ada,1001,aquill,A,2.5\nMarsh,Bo,1002,bm,A,1.25\n";
     assert_eq!(import, expected);
 }
 

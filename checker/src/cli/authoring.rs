@@ -200,7 +200,7 @@ pub struct ExportArgs {
     /// The folder to write to: a new one, an empty one, or an earlier export
     #[arg(long, value_name = "DIR")]
     pub students: PathBuf,
-    /// Export the course up to and including this exercise or chapter [default: the remembered selection, or the whole course]
+    /// Export the course up to and including this exercise or chapter [default: the whole course]
     #[arg(long, value_name = "EXERCISE|CHAPTER")]
     pub through: Option<String>,
     /// Export this chapter, and omit anything that no option selects; can be repeated

@@ -5,7 +5,6 @@ use std::{fs, io};
 
 use super::action::{self, Action, is_contract, is_work};
 use super::carry;
-use super::customization::Carried;
 use super::finish::stamp;
 use super::known::{Known, Owner};
 use super::successor::{Marks, only_match};
@@ -35,7 +34,7 @@ pub struct Plan {
 
 impl Plan {
     /// Compares the reader's course with the new one.
-    pub fn make(known: &Known, carried: &Carried) -> io::Result<Plan> {
+    pub fn make(known: &Known, merged: &BTreeSet<String>) -> io::Result<Plan> {
         let Known { own, new, evidence } = known;
         let mut plan = Plan::default();
         let (before, after) = (own.packages(), new.packages());
@@ -56,7 +55,7 @@ impl Plan {
         for (name, stamp) in &new.stamps {
             match own.stamps.get(name).filter(|_| !is_gone(name)) {
                 Some(same) if same == stamp => {}
-                Some(_) => plan.act(action::choose(name, known, &carried.merged), name, known)?,
+                Some(_) => plan.act(action::choose(name, known, merged), name, known)?,
                 None if evidence.deleted.contains(name) => {}
                 None => {
                     if !is_gone(name) {
@@ -93,12 +92,13 @@ impl Plan {
             plan.put.clear();
         }
         plan.summary.is_blind = known.is_blind();
-        plan.summary.choices = carried.choices.clone();
-
-        super::customization::repair::lists(&mut plan, own, new)?;
-        let in_course = plan.put.keys().filter(|name| !name.starts_with(BESIDE));
-        plan.summary.files = in_course.count() + plan.remove.len();
         Ok(plan)
+    }
+
+    /// How many of the course's files the plan changes.
+    pub fn changed_files(&self) -> usize {
+        let in_course = self.put.keys().filter(|name| !name.starts_with(BESIDE));
+        in_course.count() + self.remove.len()
     }
 
     /// Makes this the new text of a file that has both the instructor's entries and the course's.

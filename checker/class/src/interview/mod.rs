@@ -4,6 +4,7 @@
 //! that the student can replay. `moments` finds the callbacks that are worth asking about, and `source` the lines behind them.
 
 mod moments;
+mod pages;
 mod source;
 
 use std::collections::BTreeSet;
@@ -21,11 +22,9 @@ use crate::report;
 use crate::run::assignment;
 use crate::sanitize::name;
 use course::error::Result;
+use moments::Question;
 use runner::pool;
 use story::text::count;
-
-pub use moments::Question;
-pub use source::Excerpt;
 
 const QUESTIONS: usize = 3;
 /// The folders among the results. They are apart, so that handing out one does not hand out the other.
@@ -97,12 +96,9 @@ impl Interviews<'_, '_> {
             let course = &self.grader.course.title;
             put(
                 &sheets.join(&file),
-                &report::interview_sheet(course, student, questions),
+                &pages::sheet(course, student, questions),
             )?;
-            put(
-                &keys.join(&file),
-                &report::interview_key(course, student, questions),
-            )?;
+            put(&keys.join(&file), &pages::key(course, student, questions))?;
             written += 1;
             if questions.len() < QUESTIONS {
                 short.push(name(student));

@@ -18,7 +18,7 @@ const SMALL_STATE: usize = 400;
 /// Only this many steps of a run are searched. Later ones repeat them, with larger states.
 const FIRST_STEPS: usize = 300;
 /// The maximum length of a message in a sentence.
-const MESSAGE: usize = 120;
+const QUOTED_MESSAGE: usize = 120;
 
 /// Why a callback is worth a question, the best reason first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -358,5 +358,8 @@ fn kind_of(message: &TraceMessage) -> Option<&str> {
 }
 
 fn quoted(message: &TraceMessage) -> String {
-    format!("`{}`", shorten(&message.label, MESSAGE).replace('`', "'"))
+    format!(
+        "`{}`",
+        shorten(&message.label, QUOTED_MESSAGE).replace('`', "'")
+    )
 }

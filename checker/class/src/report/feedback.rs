@@ -51,7 +51,7 @@ pub fn feedback(lines: &[Line], about: &About, is_shared: bool) -> String {
 }
 
 /// A whole page for one student, which can load and run nothing.
-pub(super) fn page(course: &str, title: &str, body: Markup) -> String {
+pub(crate) fn page(course: &str, title: &str, body: Markup) -> String {
     let page = html! {
         (DOCTYPE)
         html lang="en" {

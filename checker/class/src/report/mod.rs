@@ -10,7 +10,6 @@ mod csv;
 mod feedback;
 mod gradescope;
 mod html;
-mod interview;
 mod junit;
 mod monospace;
 mod verdict;
@@ -23,9 +22,9 @@ use super::line::Line;
 pub use about::{About, Asked, Check};
 pub use csv::{csv, submissions};
 pub use feedback::feedback;
+pub(crate) use feedback::page;
 pub use gradescope::gradescope;
 pub use html::html;
-pub(crate) use interview::{interview_key, interview_sheet};
 pub use junit::junit;
 
 /// The format of the reports, for those that can contain it. It increases when something in them is renamed, removed or

@@ -9,7 +9,7 @@ mod choices;
 pub mod clashes;
 pub mod migration;
 mod outline;
-pub mod repair;
+mod repair;
 
 pub use ancestor::Ancestor;
 
@@ -37,11 +37,11 @@ pub struct Own<'o> {
 
 /// What has been carried over.
 #[derive(Default)]
-pub struct Carried {
+struct Carried {
     /// The files whose new version now has the instructor's changes.
-    pub merged: BTreeSet<String>,
+    merged: BTreeSet<String>,
     /// The renames and removals that were repeated, in words.
-    pub choices: Vec<String>,
+    choices: Vec<String>,
 }
 
 /// The new course with the instructor's changes.
@@ -90,7 +90,11 @@ impl Adapted<'_> {
 
     /// Plans the update to the adapted course.
     pub fn plan(&self) -> io::Result<Plan> {
-        let mut plan = Plan::make(&self.known(), &self.carried)?;
+        let mut plan = Plan::make(&self.known(), &self.carried.merged)?;
+        repair::lists(&mut plan, self.own, &self.new)?;
+        plan.summary.choices = self.carried.choices.clone();
+        plan.summary.files = plan.changed_files();
+
         let (shipped, new) = (&self.shipped.stamps, &self.new.stamps);
         let names = shipped.keys().chain(new.keys());
         let differing = names.filter(|name| shipped.get(*name) != new.get(*name));

@@ -1,12 +1,12 @@
 //! The sheet for one student's interview, and its key. Like the feedback, they have no script, and `maud` escapes every text.
 
 use maud::{Markup, html};
-use story::timeline::{Details, Field};
+use story::timeline::{Details, Field, elide};
 
-use super::feedback::page;
-use crate::interview::{Excerpt, Question};
+use super::moments::Question;
+use super::source::Excerpt;
+use crate::report::page;
 use crate::sanitize::{name, shown};
-use story::timeline::elide;
 
 /// The maximum length of a value or a line of code.
 const LONGEST: usize = 400;
@@ -14,7 +14,7 @@ const LONGEST: usize = 400;
 const MOST: usize = 16;
 
 /// The page with the questions.
-pub fn interview_sheet(course: &str, student: &str, questions: &[Question]) -> String {
+pub fn sheet(course: &str, student: &str, questions: &[Question]) -> String {
     let body = html! {
         (header(course, "Interview with ", student))
         p { "These moments come from runs of your own code. Answer with your code in front of you, but without running it." }
@@ -24,7 +24,7 @@ pub fn interview_sheet(course: &str, student: &str, questions: &[Question]) -> S
 }
 
 /// The page with the questions and their answers.
-pub fn interview_key(course: &str, student: &str, questions: &[Question]) -> String {
+pub fn key(course: &str, student: &str, questions: &[Question]) -> String {
     let body = html! {
         (header(course, "Key for the interview with ", student))
         p {
