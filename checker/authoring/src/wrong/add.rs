@@ -127,8 +127,7 @@ pub fn save(course: &Course, bug: &Bug, header_for: &dyn Fn(&[&str]) -> String) 
     ));
     let mut observed = runs::observe(&program)?;
     // A scenario is named in the patch only if it catches the bug both times.
-    let rest = &program.variant.scenarios()[observed.again.len()..];
-    observed.again.extend(program.run(rest, |_| {})?);
+    observed.again = program.run(&program.variant.scenarios(), |_| {})?;
     let is_caught = |run: &ScenarioRun| !matches!(judge::caught(&run.result.outcome), Caught::Not);
     let observed = only(observed, |first, again| {
         is_caught(first) && is_caught(again)
