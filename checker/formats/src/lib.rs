@@ -30,6 +30,8 @@ mod plain;
 pub mod plan;
 pub mod record;
 #[doc(hidden)]
+pub mod run_kinds;
+#[doc(hidden)]
 pub mod sample;
 #[doc(hidden)]
 pub mod selection;

@@ -60,6 +60,9 @@ pub const MARKS_VARIABLE: &str = "FAULTLINE_MARKS";
 pub const MARK: &str = "\u{1e}faultline ";
 /// Names a variant of the requests that nodes never get, although clients send it. A sound suite then fails.
 pub const IGNORE_VARIABLE: &str = "FAULTLINE_IGNORE";
+/// The value of [`IGNORE_VARIABLE`] with which a node that has restarted rejects every request.
+#[doc(hidden)]
+pub const AFTER_A_RESTART: &str = "after a restart";
 /// Sets how many bytes the suite may have allocated at any one time.
 pub const MEMORY_VARIABLE: &str = "FAULTLINE_MEMORY";
 

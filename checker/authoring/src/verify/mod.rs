@@ -124,6 +124,7 @@ fn check_silence(built: &[Built], strict: bool, checks: &mut [Checks]) -> Result
         let Some(solution) = built.iter().flatten().find(is_solution) else {
             continue;
         };
+        warnings.extend(silence::unnoticed_refusals(solution)?);
         for problem in silence::unnoticed(solution)? {
             match strict {
                 true => lines.push(failed("silence", problem)),

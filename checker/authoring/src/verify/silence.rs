@@ -1,4 +1,4 @@
-//! Checks that a suite notices a node that ignores one kind of request.
+//! Checks that a suite notices a node that ignores one kind of request, or rejects all.
 
 use std::fs;
 
@@ -6,6 +6,7 @@ use crate::variants::Program;
 use course::error::Result;
 use course::model::Kind;
 use course::rust_source::lexer::tokens;
+use formats::record::AFTER_A_RESTART;
 
 /// The variants of a contract's `Request`, except those that its own code handles: they may be for a given node.
 fn request_variants(contract: &str) -> Vec<String> {
@@ -45,6 +46,33 @@ pub fn unnoticed(solution: &Program) -> Result<Vec<String>> {
         problems.push(format!("in `{}`, a node that ignores every `{variant}` gets all points; send that request, and give it a `Deadline`", exercise.id));
     }
     Ok(problems)
+}
+
+/// A warning if the solution could reject every request after a restart without failing a scenario.
+///
+/// # Errors
+/// If the reader interrupts it.
+pub fn unnoticed_refusals(solution: &Program) -> Result<Option<String>> {
+    let exercise = solution.variant.exercise;
+    let suite = fs::read_to_string(exercise.folder.join("tests/grade.rs")).unwrap_or_default();
+    let words = Vec::from_iter(tokens(&suite).map(|token| &suite[token.span]));
+    let calls = |method: &str| words.windows(3).any(|it| it == [".", method, "("]);
+    // Only a specification with `success` says which responses are rejections.
+    if !calls("success") || !calls("crashes") && !calls("crashes_of") {
+        return Ok(None);
+    }
+
+    // The scenarios with crashes are usually the last.
+    for scenario in exercise.scenarios.iter().rev() {
+        if !solution.passes_ignoring(scenario, AFTER_A_RESTART)? {
+            return Ok(None);
+        }
+    }
+    Ok(Some(format!(
+        "in `{}`, a node that rejects every request after a restart gets all points; say which node must serve which \
+         request, with `must_serve`",
+        exercise.id
+    )))
 }
 
 #[cfg(test)]

@@ -14,6 +14,7 @@ use formats::record::{
     RECORD_VARIABLE, SCENARIO_VARIABLE, SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE,
     THOROUGH_VARIABLE, TOKEN_VARIABLE, TRACE_VARIABLE, UNSHRUNK_VARIABLE,
 };
+use formats::run_kinds::ONLY_VARIABLE;
 use formats::sample::SAMPLE_VARIABLE;
 #[cfg(target_os = "linux")]
 use rustix::process::{Pid, Resource, Rlimit, prlimit};
@@ -287,6 +288,10 @@ fn orders(settings: &Settings, mode: Mode, token: &str) -> Vec<(&'static str, Os
             SAMPLE_VARIABLE,
             ProcessOptions::current().samples.then(|| "1".into()),
         ),
+        (
+            ONLY_VARIABLE,
+            ProcessOptions::current().run_kind.map(OsString::from),
+        ),
         (JOURNAL_VARIABLE, number(journal)),
         (THOROUGH_VARIABLE, settings.is_thorough.then(|| "1".into())),
         (UNSHRUNK_VARIABLE, (!settings.shrinks).then(|| "1".into())),
@@ -318,6 +323,7 @@ fn test(call: Call<'_>, orders: &[(&str, OsString)], record: &Path) -> Command {
         IGNORE_VARIABLE,
         ANALYSIS_VARIABLE,
         SAMPLE_VARIABLE,
+        ONLY_VARIABLE,
         formats::breakpoint::BREAKPOINT_VARIABLE,
     ] {
         command.env_remove(variable);

@@ -15,6 +15,7 @@ pub(super) struct ProcessOptions {
     pub analysis: Option<PathBuf>,
     pub costs: Option<PathBuf>,
     pub samples: bool,
+    pub run_kind: Option<String>,
 }
 
 impl ProcessOptions {
@@ -47,6 +48,16 @@ pub async fn ignoring_request<T>(variant: &str, future: impl Future<Output = T>)
             future,
         )
         .await
+}
+
+/// Runs the suites of `future` so that they make only one kind of run.
+#[doc(hidden)]
+pub async fn with_only<T>(run_kind: &str, future: impl Future<Output = T>) -> T {
+    let options = ProcessOptions {
+        run_kind: Some(run_kind.to_owned()),
+        ..ProcessOptions::current()
+    };
+    CURRENT.scope(options, future).await
 }
 
 /// Runs the suites of `future` so that they analyze a failure instead of grading, and exchange their data in this file.

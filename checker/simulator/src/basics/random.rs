@@ -78,6 +78,18 @@ impl Random {
         range.start + self.below(range.end - range.start)
     }
 
+    /// Returns a number from `least` to `most`. Each doubling of the range is about as likely as any other, and so is `most` itself.
+    pub(crate) fn at_any_scale(&mut self, least: u64, most: u64) -> u64 {
+        let least = least.clamp(1, most.max(1));
+        let doublings = u64::from((most / least).max(1).ilog2()) + 1;
+        let choice = self.below(doublings + 1);
+        if choice == doublings {
+            return most;
+        }
+        let start = least << choice;
+        self.within(start..start.saturating_mul(2)).min(most)
+    }
+
     /// Returns `true` with the given probability.
     pub fn chance(&mut self, probability: f64) -> bool {
         self.next_u64() < threshold(probability)

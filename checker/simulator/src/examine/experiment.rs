@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::scope::Scope;
 use crate::basics::panics::{AlwaysBroken, Caught, SuiteAtFault, tidy};
 use crate::basics::promise::Broken;
-use crate::faults::Faults;
+use crate::faults::{Faults, LoadLimits, Pattern};
 use crate::node::payload::Payload;
 use crate::node::storm::Storm;
 use crate::plan::{Detour, Fault, MessageKey};
@@ -45,6 +45,10 @@ pub(crate) trait Experiment {
     /// Returns whether the scenario has the standard runs of a specification.
     fn is_standard(&self) -> bool {
         false
+    }
+    /// Returns what its specification allows clients to do, if it has the standard runs.
+    fn load_limits(&self) -> Option<LoadLimits> {
+        None
     }
     /// Returns the faults of the only run if learners write the plan that is judged.
     fn written_plan(&self) -> Option<Vec<Fault>> {
@@ -103,6 +107,8 @@ pub(crate) struct Settings {
     /// If that also holds when a partition interrupts every call: how long each partition lasts.
     pub interruption: Option<std::time::Duration>,
     pub detours: Option<DetourSettings>,
+    /// How much longer than usual a link may steadily take without that counting as a fault, in microseconds.
+    pub tolerated_delay: u64,
     pub what_if: Option<crate::world::WhatIf>,
     pub limits: Limits,
     /// The suite's source file. A panic there is a broken promise; a panic elsewhere is a crash.
@@ -161,8 +167,8 @@ pub(crate) struct Input {
 pub(crate) enum FaultChoice {
     /// Faults drawn from this seed, as declared.
     Seeded(u64),
-    /// The calls and faults that the nemesis chooses in its run with this number.
-    Nemesis { seed: u64, number: u64 },
+    /// The calls and faults that the nemesis chooses in a run of this kind.
+    Nemesis { seed: u64, pattern: Pattern },
     /// Exactly these faults.
     Given(Vec<Fault>),
 }

@@ -6,6 +6,7 @@ use super::experiment::{
 };
 use crate::basics::marks;
 use crate::basics::salt::Salt;
+use crate::faults::Pattern;
 use crate::plan::Plan;
 use crate::record::{Effort, Explored, Extent, Line, Place, Run, Verdict, signature};
 use crate::world::{Eventful, Journal, Kinds};
@@ -363,13 +364,15 @@ pub(crate) fn in_words(run: Run) -> String {
 
 /// Returns the input of the run with this seed.
 pub(super) fn seeded(experiment: &dyn Experiment, salt: Salt, seed: u64) -> Input {
-    if experiment.is_standard() && seed.is_multiple_of(2) {
+    if let Some(limits) = experiment.load_limits()
+        && seed.is_multiple_of(2)
+    {
         return Input {
             random: salt.part(seed, 30),
             operations: Vec::new(),
             faults: FaultChoice::Nemesis {
                 seed: salt.part(seed, 31),
-                number: seed / 2,
+                pattern: Pattern::of(seed / 2, &experiment.settings().faults, limits),
             },
             check_at: None,
             detour: None,

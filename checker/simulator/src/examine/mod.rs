@@ -10,8 +10,10 @@ mod determinism;
 mod detours;
 mod experiment;
 mod explore;
+mod generated;
 mod growth;
 mod inquiry;
+mod one_kind;
 mod plan_flaws;
 mod repeat;
 mod schedules;
@@ -33,5 +35,6 @@ pub(crate) use experiment::{
     Operation, Outcome, Settings, Watch, classify,
 };
 pub(crate) use inquiry::{MakeJournal, Order, Which, in_words, without_story};
+pub(crate) use one_kind::limit_to;
 pub(crate) use repeat::{planned, trace};
 pub(crate) use verdict::examine;

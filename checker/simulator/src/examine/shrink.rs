@@ -12,7 +12,7 @@ use crate::history::with_cheap_explanations;
 use crate::plan::{Detour, Fault, MessageKey};
 use crate::record::Run;
 use crate::trace::Fate;
-use crate::world::Kinds;
+use crate::world::{Kinds, is_every_message};
 
 /// The maximum number of runs for shrinking.
 const BUDGET: u64 = 4_000;
@@ -282,6 +282,7 @@ impl Shrinker<'_, '_> {
         for index in 0..best.faults.len() {
             let mut candidate = best.clone();
             match &mut candidate.faults[index] {
+                Fault::Delay { message, .. } if is_every_message(*message) => continue,
                 Fault::Delay { extra, .. } | Fault::Late { extra, .. } if *extra < MUCH_LATER => {
                     *extra = MUCH_LATER;
                 }

@@ -6,7 +6,7 @@ use super::repeat::{matched, planned, scripted};
 use super::search::search;
 use super::shrink::{Goal, shrink};
 use super::tell::{Finding, tell};
-use super::{charted, determinism, detours, plan_flaws};
+use super::{charted, determinism, detours, generated, one_kind, plan_flaws};
 use crate::basics::map_order;
 use crate::basics::panics::catch;
 use crate::plan::{Plan, UNFIT};
@@ -61,6 +61,11 @@ fn unfit(flaw: &str) -> Verdict {
 
 impl Inquiry<'_> {
     fn verdict(&mut self, which: &Which, seeds: u64) -> Verdict {
+        if matches!(which, Which::All { .. } | Which::UntilFound)
+            && let Some(ending) = one_kind::search(self, seeds)
+        {
+            return self.conclude(ending);
+        }
         let ending = match which {
             Which::Plan(plan) => return self.replay_saved(plan),
             Which::Shrunk(plan) => return self.replay(plan, true),
@@ -74,15 +79,19 @@ impl Inquiry<'_> {
             Err(Stop::Differed(run, input)) => determinism::explain(self, run, &input),
             Ok(()) if matches!(which, Which::Seed(_)) => self.one_passed(),
             Ok(()) => match self.sum_up() {
-                Verdict::Passed => self.detours(),
+                Verdict::Passed => {
+                    // These come last: they have the longest stories, and must not delay any other failure.
+                    let ending =
+                        detours::search(self).and_then(|()| generated::search(self, seeds));
+                    self.conclude(ending)
+                }
                 failed => failed,
             },
         }
     }
 
-    /// Detours come last: they have the longest stories, and must not delay any other failure.
-    fn detours(&mut self) -> Verdict {
-        match detours::search(self) {
+    fn conclude(&mut self, ending: Ending) -> Verdict {
+        match ending {
             Err(Stop::Failed(found)) => self.judge(*found),
             Ok(()) | Err(Stop::Differed(..)) => Verdict::Passed,
         }

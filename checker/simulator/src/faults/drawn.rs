@@ -6,7 +6,7 @@ use super::Faults;
 use super::placed::are_apart;
 use crate::basics::random::{Random, combine, threshold};
 use crate::plan::Fault;
-use crate::world::Odds;
+use crate::world::{LATENCY, Odds, slow_link};
 use crate::{NodeId, Time};
 
 /// A fault longer than any constant that a learner would choose, in microseconds: ten minutes.
@@ -117,6 +117,29 @@ impl Faults {
             (*offset, *drift) != (0, 0)
         });
         clocks
+    }
+
+    /// Returns links that are slow throughout a run: in most runs none, and otherwise all, or those of one node. The contract
+    /// counts up to `tolerated` extra microseconds as no fault.
+    pub(crate) fn slow_links(&self, seed: u64, nodes: usize, tolerated: u64) -> Vec<Fault> {
+        let mut random = Random::from_seed(combine(seed, 6));
+        let Some(delay) = self.delay.as_ref().filter(|_| random.chance(0.2)) else {
+            return Vec::new();
+        };
+        // A delay that the contract tolerates tests the deadlines, too.
+        let longest = if tolerated > 0 { tolerated } else { delay.end };
+        let extra = random.at_any_scale(LATENCY.min(longest), longest);
+        let slow_node = random
+            .chance(0.3)
+            .then(|| random.below(nodes as u64) as usize);
+
+        let mut links = Vec::new();
+        for (from, to) in (0..nodes).flat_map(|from| (0..nodes).map(move |to| (from, to))) {
+            if from != to && slow_node.is_none_or(|slow| slow == from || slow == to) {
+                links.push(slow_link(NodeId::new(from), NodeId::new(to), extra));
+            }
+        }
+        links
     }
 
     fn partition(

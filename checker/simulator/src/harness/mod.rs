@@ -20,6 +20,7 @@ use std::path::Path;
 
 use formats::analysis::ANALYSIS_VARIABLE;
 use formats::breakpoint::BREAKPOINT_VARIABLE;
+use formats::run_kinds::ONLY_VARIABLE;
 use formats::sample::SAMPLE_VARIABLE;
 
 use self::orders::{Orders, order};
@@ -143,6 +144,7 @@ fn report_with(
     let _reuse = crate::basics::free_lists::BlockReuse::start();
     memory::limit(orders.number(MEMORY_VARIABLE).unwrap_or(USUAL_MEMORY));
     ignored::set(orders.get(IGNORE_VARIABLE));
+    crate::examine::limit_to(orders.get(ONLY_VARIABLE));
     if orders::is_untrusted() {
         safety::listen();
     }

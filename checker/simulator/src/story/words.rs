@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use crate::basics::fingerprint::{fingerprint, rounded};
 use crate::plan::{Fault, MessageKey, TimerKey};
 use crate::trace::{Fate, Trace, TraceEventKind, TraceMessage, TraceSpan, TraceSpanKind};
+use crate::world::{LATENCY, is_every_message};
 use crate::{NodeId, Time};
 use formats::label::label;
 use formats::micros::micros_in_words;
@@ -50,6 +51,7 @@ impl Names<'_> {
     /// Returns when the fault begins, so that faults can be listed in time order.
     pub fn begins(&self, fault: &Fault) -> Time {
         match fault {
+            Fault::Delay { message, .. } if is_every_message(*message) => Time::ZERO,
             Fault::Lose { message }
             | Fault::Duplicate { message, .. }
             | Fault::Delay { message, .. } => self
@@ -107,6 +109,12 @@ impl Names<'_> {
                 self.arrival(*message, *extra),
                 micros_in_words(*extra),
                 which(*message)
+            ),
+            Fault::Delay { message, extra } if is_every_message(*message) => format!(
+                "{} → {}: every message takes {}",
+                self.node(message.from),
+                self.node(message.to),
+                micros_in_words(extra.saturating_add(LATENCY))
             ),
             Fault::Delay { message, extra } => {
                 let (named, late, which) = (
@@ -362,7 +370,7 @@ impl Names<'_> {
         let sent = self
             .message(key)
             .map_or(0, |message| message.sent.as_micros());
-        Time::from_micros(sent + crate::world::LATENCY + extra)
+        Time::from_micros(sent + LATENCY + extra)
     }
 }
 

@@ -128,6 +128,7 @@ where
             is_bounded_for_each_kind: false,
             interruption: None,
             detours: None,
+            tolerated_delay: 0,
             what_if: None,
             limits: Limits::default(),
             suite: tidy(Location::caller().file()),

@@ -8,6 +8,7 @@ use serde_json::Value;
 
 use super::cluster_size::resized;
 use super::simulation::{Always, Check, Contract};
+use crate::basics::ignored;
 use crate::basics::json::from_json;
 use crate::basics::panics::catch;
 use crate::basics::safety::{self, Property};
@@ -16,7 +17,7 @@ use crate::examine::{
     Cause, Experiment, Explorable, Failure, FaultChoice, Input, Journaling, Operation, Outcome,
     Settings, Watch, classify,
 };
-use crate::faults::Nemesis;
+use crate::faults::{LoadLimits, Nemesis, Pattern};
 use crate::node::payload::Payload;
 use crate::node::store::{Store, Typed};
 use crate::plan::Fault;
@@ -65,7 +66,7 @@ impl<N: Node> Ready<N> {
         }
         // A board only replays plans, so this keeps the nemesis out of the book's modules.
         if !cfg!(target_family = "wasm")
-            && let FaultChoice::Nemesis { seed, number } = input.faults
+            && let FaultChoice::Nemesis { seed, pattern } = input.faults
             && let Some(Contract { clients, .. }) = self.standard()
         {
             let target = &mut (&mut *sim, clients);
@@ -76,7 +77,7 @@ impl<N: Node> Ready<N> {
                 self.patience,
                 seed,
             )
-            .run(number);
+            .run(pattern);
             sim.world.sightings = None;
             sim.world.nemesis_ended = Some(sim.world.now);
             sim.pass_until(sim.world.now);
@@ -190,6 +191,10 @@ impl<N: Node> Experiment for Ready<N> {
         self.standard().is_some()
     }
 
+    fn load_limits(&self) -> Option<LoadLimits> {
+        Some(self.standard()?.clients.limits)
+    }
+
     #[cfg(feature = "play")]
     fn invariants(&self) -> Vec<String> {
         let of_contract = self.contract.iter().flat_map(|it| &it.remembering);
@@ -243,6 +248,7 @@ impl<N: Node> Experiment for Ready<N> {
             always,
         );
         sim.world.lies.clone_from(&self.lies);
+        sim.world.slow_links.tolerated = settings.tolerated_delay;
         sim.contract.clone_from(&self.contract);
         if self.contract.is_some() {
             sim.world.start_fault_log();
@@ -276,6 +282,9 @@ impl<N: Node> Experiment for Ready<N> {
                 .fold(0, |bits, (index, _)| bits | 1 << index);
             (witnessed, Vec::new())
         });
+        if let Some(contract) = &self.contract {
+            ignored::learn_refusal(&|| contract.clients.first_refusal(&sim.world));
+        }
         match result {
             Ok((witnessed, held)) => Outcome {
                 witnessed,
@@ -284,10 +293,9 @@ impl<N: Node> Experiment for Ready<N> {
                 ..finish(sim.world, None)
             },
             Err(_)
-                if self
-                    .contract
-                    .as_ref()
-                    .is_some_and(|it| !(it.assumption)(&sim)) =>
+                if self.contract.as_ref().is_some_and(|it| {
+                    !(it.assumption)(&sim) || !it.clients.keeps_rates(&sim.world)
+                }) =>
             {
                 finish(sim.world, None)
             }
@@ -375,9 +383,13 @@ pub(crate) fn world(
 ) -> World {
     let (weather, timed) = match &input.faults {
         FaultChoice::Given(faults) => (Weather::Planned(Treatments::new(faults)), faults.clone()),
-        FaultChoice::Nemesis { seed, .. } => {
-            let clocks = settings.faults.clocks(*seed, settings.names.len());
-            (Weather::Planned(Treatments::new(&[])), clocks)
+        FaultChoice::Nemesis { seed, pattern } => {
+            let (faults, nodes) = (&settings.faults, settings.names.len());
+            let mut lasting = faults.clocks(*seed, nodes);
+            if *pattern == Pattern::Generated {
+                lasting.extend(faults.slow_links(*seed, nodes, settings.tolerated_delay));
+            }
+            (Weather::Planned(Treatments::new(&[])), lasting)
         }
         FaultChoice::Seeded(seed) => {
             let last = input

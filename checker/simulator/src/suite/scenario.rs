@@ -61,6 +61,7 @@ fn default_settings() -> Settings {
         is_bounded_for_each_kind: false,
         interruption: None,
         detours: None,
+        tolerated_delay: 0,
         what_if: None,
         limits: Limits::default(),
         suite: tidy(Location::caller().file()),

@@ -9,12 +9,14 @@ use formats::micros::micros;
 use super::clients::ClientRules;
 use super::clients::deadline::Deadline;
 use super::clients::generator::{DrawRequest, Generator};
+use super::clients::rate::Rate;
+use super::clients::service::Service;
 use super::simulation::{Contract, remembering};
 use crate::basics::promise::break_promise_at;
 use crate::faults::Target;
 use crate::node::payload::{Payload, view};
 use crate::trace::SCRIPT;
-use crate::world::World;
+use crate::world::{LATENCY, World};
 use crate::{
     Blame, Detours, Faults, Node, NodeId, Random, Scenario, Simulation, in_words, scenario, secs,
 };
@@ -137,6 +139,49 @@ impl<N: Node> Specification<N> {
     /// if at least half of its runs have a success. Default: all responses.
     pub fn success(mut self, is_success: fn(&N::Response) -> bool) -> Self {
         self.contract.clients.is_success = Box::new(move |response| is_success(view(response)));
+        self
+    }
+
+    /// Adds the promise that these nodes serve these requests: if there is no fault during such a call, its response must be a
+    /// [`success`](Self::success). Without it, a node that rejects everything meets every deadline. Default: none must.
+    #[track_caller]
+    pub fn must_serve(mut self, applies: fn(NodeId, &N::Request) -> bool) -> Self {
+        self.contract.clients.service = Some(Service {
+            must_serve: Box::new(move |node, request| applies(node, view(request))),
+            place: Location::caller(),
+        });
+        self
+    }
+
+    /// Limits clients to `most` of these requests in any `period`. Standard runs reach the limit, and a run that exceeds it does
+    /// not fail. Default: no limit.
+    ///
+    /// # Panics
+    /// If `most` is 0.
+    #[track_caller]
+    pub fn max_rate(
+        mut self,
+        most: usize,
+        period: Duration,
+        applies: fn(&N::Request) -> bool,
+    ) -> Self {
+        assert!(most > 0, "`max_rate` takes at least 1 request");
+        let shortest = &mut self.contract.clients.limits.shortest_period;
+        let between = micros(period).div_ceil(most as u64).max(1);
+        *shortest = Some(shortest.map_or(between, |other| other.min(between)));
+
+        self.contract.clients.rates.push(Rate {
+            most,
+            period: micros(period),
+            applies_to: Box::new(move |request| applies(view(request))),
+        });
+        self
+    }
+
+    /// Sets how long every message on a link may take without that counting as a fault, so that deadlines still hold. If
+    /// [`Faults::delay`] is declared, some standard runs have such links. Default: 1 ms.
+    pub fn max_latency(mut self, most: Duration) -> Self {
+        self.scenario.settings.tolerated_delay = micros(most).saturating_sub(LATENCY);
         self
     }
 
@@ -284,6 +329,9 @@ impl<N: Node> Specification<N> {
     /// | [`max_requests`](Self::max_requests) requests, with faults | a counter that wraps |
     /// | a long outage | backoff without a limit |
     ///
+    /// Then comes one *generated* run for every four seeds: steady trains of requests at any pace, faults of any length that
+    /// overlap them, simultaneous calls, and slow links.
+    ///
     /// You can change any setting, such as [`Scenario::seeds`] (default: 640). End it with `.check(Simulation::recover)`.
     pub fn standard(mut self) -> Scenario<N> {
         self.contract.is_standard = true;
@@ -331,5 +379,10 @@ impl<N: Node> Target for (&mut Simulation<N>, &ClientRules) {
 
     fn is_success(&self, response: &dyn Payload) -> bool {
         (self.1.is_success)(response)
+    }
+
+    fn is_within_rate(&self, request: &dyn Payload) -> bool {
+        let mut rates = self.1.rates.iter();
+        rates.all(|rate| rate.allows(&self.0.world, request))
     }
 }

@@ -214,6 +214,12 @@ impl World {
         if ignored::contains(&|| request.debug()) {
             return;
         }
+        if let Some(refusal) = ignored::refusal()
+            && let Some(log) = &self.fault_log
+            && log.periods().any(|(_, faults)| faults.is_down(node))
+        {
+            return self.reply(node, Call::new(index), refusal);
+        }
         // A check that calls a node knows whether it is up, and relies on an answer that needs nothing else.
         let is_check = self.clients.calls[index].client >= SCRIPT && !self.is_on_detour();
         let disk = &mut self.slots[node.index()].own.disk;

@@ -142,6 +142,11 @@ impl World {
                     offset,
                     drift,
                 } => self.skew(node, offset, drift),
+                Fault::Delay { message, extra } if super::is_every_message(message) => {
+                    self.slow_links.add(message, extra);
+                    self.standing.kinds.add(Kinds::DELAY);
+                    self.standing.happened.push(Fault::Delay { message, extra });
+                }
                 Fault::Lie { at, .. } if at > Time::ZERO => {
                     self.queue
                         .push(at.as_micros(), Event::Begin { fault: index });
@@ -490,6 +495,7 @@ impl World {
         if self.away.is_none() {
             self.standing.healed = true;
             self.network.weather = Weather::Calm;
+            self.slow_links.clear();
             self.note(None, TraceEventKind::Heal);
         }
         self.mend();

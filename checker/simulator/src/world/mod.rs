@@ -22,6 +22,7 @@ mod network;
 mod queue;
 mod recorder;
 mod sightings;
+mod slow_links;
 #[cfg(feature = "play")]
 pub(crate) mod snapshot;
 #[cfg(test)]
@@ -48,6 +49,7 @@ pub(crate) use limits::Limits;
 pub(crate) use network::{Network, Odds, Treatments, Weather};
 pub(crate) use queue::{LATEST, MOST_EVENTS, Place};
 pub(crate) use sightings::{Sent, Sighting, Sightings};
+pub(crate) use slow_links::{is_every_message, slow_link};
 pub use what_if::WhatIf;
 
 use crate::Blame;
@@ -130,6 +132,7 @@ pub(crate) struct World {
     liars: Vec<Liar>,
     pub lies: Option<Lies>,
     network: Network,
+    pub slow_links: slow_links::SlowLinks,
     clients: Clients,
     timed: Vec<Fault>,
     lateness: Option<Lateness>,
@@ -314,6 +317,7 @@ impl World {
             liars: Vec::new(),
             lies: None,
             network: Network::new(setup.weather, spare.copies),
+            slow_links: Default::default(),
             clients: Clients::default(),
             timed: Vec::new(),
             lateness: None,
@@ -567,13 +571,15 @@ impl World {
             self.keys.push((key, traced));
         }
         self.standing.hit_message(key, treatment);
+        let slowness = self.slow_links.extra(from, to);
+        let latency = LATENCY.saturating_add(slowness);
         if let Some(log) = &mut self.fault_log
-            && treatment != Treatment::default()
+            && (treatment != Treatment::default() || slowness > self.slow_links.tolerated)
         {
             let extra = treatment.delay.max(treatment.copy_after.unwrap_or(0));
             // A plan does not list the delay of a lost message.
             let extra = if treatment.lost { 0 } else { extra };
-            log.add_unreliable(self.now..self.now + LATENCY + extra);
+            log.add_unreliable(self.now..self.now + latency + extra);
         }
         if treatment.lost {
             self.set_fate(traced, Fate::Lost);
@@ -594,7 +600,7 @@ impl World {
             {
                 traced.delayed = Some(treatment.delay);
             }
-            let at = self.now + LATENCY + treatment.delay;
+            let at = self.now + latency + treatment.delay;
             let delivery = Event::Deliver(Delivery {
                 from: sender,
                 to,
@@ -603,7 +609,7 @@ impl World {
                 traced,
                 passes_cuts: false,
             });
-            if treatment.delay == 0 {
+            if treatment.delay == 0 && slowness == 0 {
                 self.queue.push_in_line(Line::Messages, at, delivery);
             } else {
                 self.queue.push(at, delivery);
@@ -625,7 +631,7 @@ impl World {
                     passes_cuts: self.away.is_some(),
                 };
                 self.queue
-                    .push(self.now + LATENCY + after, Event::Deliver(delivery));
+                    .push(self.now + latency + after, Event::Deliver(delivery));
             }
         }
     }

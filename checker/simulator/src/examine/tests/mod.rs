@@ -9,6 +9,7 @@ mod edited_plans;
 mod evidence;
 mod explored;
 mod extremes;
+mod generated;
 mod journal;
 mod long_runs;
 mod nodes;

@@ -39,9 +39,8 @@ impl Nemesis<'_> {
         }
     }
 
-    /// Makes a call, unless the node takes none or the contract allows no more. Returns its index.
-    fn try_call(&mut self, node: NodeId, wanted: Wanted) -> Option<usize> {
-        self.collect_answers();
+    /// Returns a client that can call this node, unless the contract allows no more calls now.
+    pub(super) fn idle_client(&mut self, node: NodeId) -> Option<usize> {
         let calls = self.target.world().calls();
         let index = Some(calls.len()).filter(|index| *index < self.limits.requests)?;
         let is_idle = |client: &usize| {
@@ -49,10 +48,17 @@ impl Nemesis<'_> {
                 .iter()
                 .all(|call| calls[*call].client != *client)
         };
-        let client = match self.limits.clients {
+        match self.limits.clients {
             Some(count) => (index..index + count).map(|it| it % count).find(is_idle),
             None => Some(node.index()).filter(is_idle),
-        }?;
+        }
+    }
+
+    /// Makes a call, unless the node takes none or the contract allows no more. Returns its index.
+    fn try_call(&mut self, node: NodeId, wanted: Wanted) -> Option<usize> {
+        self.collect_answers();
+        let client = self.idle_client(node)?;
+        let index = self.target.world().calls().len();
         let mut draw = || {
             self.target
                 .request(&mut self.random, node, self.size, wanted == Wanted::Read)
@@ -63,6 +69,9 @@ impl Nemesis<'_> {
                 Wanted::Like(shape) if shape != request.shape() => request = draw()?,
                 _ => break,
             }
+        }
+        if !self.target.is_within_rate(&*request) {
+            return None;
         }
         let at = self.next_free_moment();
         self.target
@@ -220,6 +229,7 @@ impl Nemesis<'_> {
             for index in 0..self.streams.len() {
                 until = until.min(self.serve_stream(index).unwrap_or(end));
             }
+            until = until.min(self.serve_trains());
             if !self.target.step(until) {
                 self.target.world().now = until.max(self.now());
             }

@@ -1,19 +1,26 @@
 //! Chooses the calls and faults of a run while it is in progress, so that they follow the timing of the code under test.
 //!
-//! This file, `rounds` and `extremes` have the kinds of runs. `clients` makes calls and lets time pass, and `outages` begins and
-//! ends faults. Each action gets a microsecond without any other event, so an ordinary plan repeats the run.
+//! `pattern` lists the kinds of runs, which are in this file, `rounds`, `extremes` and `generated`. `clients` and `trains` make
+//! calls and let time pass, and `outages` begins and ends faults.
+//! Each action gets a microsecond without any other event, so an ordinary plan repeats the run.
 //! All times are in microseconds.
 
 mod clients;
 mod extremes;
+mod generated;
 mod outages;
+mod pattern;
 mod rounds;
+mod trains;
+
+pub(crate) use pattern::Pattern;
 
 use std::collections::HashMap;
 use std::rc::Rc;
 
 use self::clients::Stream;
 use self::outages::Outage;
+use self::trains::Train;
 use super::Faults;
 use crate::node::payload::Payload;
 use crate::world::{LATENCY, World};
@@ -38,6 +45,8 @@ pub(crate) trait Target {
         is_read: bool,
     ) -> Option<Rc<dyn Payload>>;
     fn is_success(&self, response: &dyn Payload) -> bool;
+    /// Returns whether the contract's limits on rates allow this request now.
+    fn is_within_rate(&self, request: &dyn Payload) -> bool;
 }
 
 /// What a contract allows clients to do.
@@ -49,6 +58,8 @@ pub(crate) struct LoadLimits {
     pub requests: usize,
     /// The longest time that the contract gives the nodes for anything.
     pub longest_deadline: u64,
+    /// The time between requests at the highest rate, if the contract limits one.
+    pub shortest_period: Option<u64>,
 }
 
 /// The adversary of one run.
@@ -61,6 +72,7 @@ pub(crate) struct Nemesis<'a> {
     nodes: Vec<NodeId>,
     size: usize,
     streams: Vec<Stream>,
+    trains: Vec<Train>,
     /// The calls that nodes may still answer.
     waiting: Vec<usize>,
     /// The node that last answered a call with success, such as a leader.
@@ -89,6 +101,7 @@ impl<'a> Nemesis<'a> {
             random: Random::from_seed(seed),
             size: SMALL,
             streams: Vec::new(),
+            trains: Vec::new(),
             waiting: Vec::new(),
             server: None,
             outages: Vec::new(),
@@ -97,22 +110,22 @@ impl<'a> Nemesis<'a> {
         }
     }
 
-    /// Makes the run with this number, and ends its faults. Short runs come first, because they have the best stories.
-    pub fn run(mut self, number: u64) {
-        match number % 56 {
-            32 | 33 if self.faults.delay_but_never_lose() => self.overtaken_messages(),
-            32..36 => self.crash_and_start_over(),
-            52 if self.limits.requests >= 300 => self.old_messages_after_wraparound(200),
-            53 if self.limits.requests >= 300 => self.old_messages_after_wraparound(256),
-            54 if number % 448 == 54 => self.longest_outage(),
-            36.. => self.interrupted_rounds(),
-            9 | 13 | 17 | 21 | 25 => self.sustained_load(),
-            11 | 22 | 27 => self.long_outage(),
-            15 | 31 => self.burst(),
-            19 => self.large_run(),
-            2 | 7 | 12 | 23 | 28 => self.old_messages(),
-            4 | 8 | 14 | 18 | 24 | 30 => self.fault_during_recovery(),
-            _ => self.faults_at_rare_callbacks(),
+    /// Makes a run of this kind, and ends its faults.
+    pub fn run(mut self, pattern: Pattern) {
+        match pattern {
+            Pattern::FaultsAtRareCallbacks => self.faults_at_rare_callbacks(),
+            Pattern::FaultDuringRecovery => self.fault_during_recovery(),
+            Pattern::InterruptedRounds => self.interrupted_rounds(),
+            Pattern::CrashAndStartOver => self.crash_and_start_over(),
+            Pattern::OldMessages => self.old_messages(),
+            Pattern::OldMessagesAfterWraparound(calls) => self.old_messages_after_wraparound(calls),
+            Pattern::OvertakenMessages => self.overtaken_messages(),
+            Pattern::SustainedLoad => self.sustained_load(),
+            Pattern::Burst => self.burst(),
+            Pattern::LargeRun => self.large_run(),
+            Pattern::LongOutage => self.long_outage(),
+            Pattern::LongestOutage => self.longest_outage(),
+            Pattern::Generated => self.generated(),
         }
         self.streams.clear();
         self.end_outages();

@@ -2,11 +2,15 @@
 
 pub(crate) mod deadline;
 pub(crate) mod generator;
+pub(crate) mod rate;
+pub(crate) mod service;
 
 use std::rc::Rc;
 
 use self::deadline::Rule;
 use self::generator::{DrawRequest, Earlier, RequestContext};
+use self::rate::Rate;
+use self::service::Service;
 use crate::basics::safety::{Property, checking};
 use crate::examine::{Operation, Settings};
 use crate::faults::LoadLimits;
@@ -23,6 +27,8 @@ pub(crate) struct ClientRules {
     pub(super) reads: DrawRequest,
     pub(super) is_success: IsSuccess,
     pub(super) deadlines: Vec<Rule>,
+    pub(super) rates: Vec<Rate>,
+    pub(super) service: Option<Service>,
     pub limits: LoadLimits,
 }
 
@@ -33,10 +39,13 @@ impl Default for ClientRules {
             reads: Box::new(|_| None),
             is_success: Box::new(|_| true),
             deadlines: Vec::new(),
+            rates: Vec::new(),
+            service: None,
             limits: LoadLimits {
                 clients: Some(32),
                 requests: 1_000,
                 longest_deadline: 1_000_000,
+                shortest_period: None,
             },
         }
     }
@@ -172,7 +181,25 @@ impl ClientRules {
         let log = world.fault_log.as_ref()?;
         let rules = self.deadlines.iter();
         checking(Property::Liveness, || {
+            if let Some(service) = &self.service {
+                service.check(world, log, &self.is_success);
+            }
             rules.filter_map(|rule| rule.check(world, log)).min()
+        })
+    }
+
+    /// Returns whether a run has kept to the limits on rates.
+    pub(super) fn keeps_rates(&self, world: &World) -> bool {
+        self.rates.iter().all(|rate| rate.is_kept(world))
+    }
+
+    /// Returns the first response of a run that is not a success.
+    pub(super) fn first_refusal(&self, world: &World) -> Option<Rc<dyn Payload>> {
+        world.calls().iter().find_map(|call| match &call.status {
+            Status::Answered { response, .. } if !(self.is_success)(&**response) => {
+                Some(Rc::clone(response))
+            }
+            _ => None,
         })
     }
 
