@@ -15,7 +15,7 @@ use course::error::Result;
 use course::model::{Course, Exercise, Scenario};
 use runner::grading::deep::{self, DeepFailure, Depth};
 use runner::grading::outcome::Crash;
-use runner::grading::process_options::ignoring_request;
+use runner::grading::process_options::{ignoring_request, with_only};
 use runner::grading::{self, Outcome, ScenarioResult, ScenarioRun, Settings, cancellable};
 use runner::processes::block_on;
 
@@ -177,6 +177,22 @@ impl<'c> Program<'c> {
         // One useless message would get a node past this complaint.
         let only_lacks_messages = matches!(&outcome, Outcome::Broken(story) if story.broken.starts_with("the nodes sent no messages"));
         Ok(outcome == Outcome::Passed || only_lacks_messages)
+    }
+
+    /// Runs a standard scenario with only one of its kinds of runs.
+    ///
+    /// # Errors
+    /// If the reader interrupts it.
+    #[doc(hidden)]
+    pub fn run_only(&self, scenario: &Scenario, run_kind: &str) -> Result<ScenarioResult> {
+        let settings = Settings {
+            shrinks: false,
+            ..self.settings.clone()
+        };
+        let (folder, scenarios) = (&self.variant.exercise.folder, slice::from_ref(scenario));
+        let run =
+            cancellable::run_recorded(&self.executable, folder, scenarios, &settings, &|_| {});
+        Ok(block_on(with_only(run_kind, run))?.remove(0).result)
     }
 
     /// Searches on one processor for a failure that the usual seeds miss, for up to `limit`.

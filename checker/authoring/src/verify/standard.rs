@@ -32,7 +32,12 @@ fn standard_tests(source: &str) -> Vec<String> {
         .collect()
 }
 
-fn standard_scenarios(exercise: &Exercise) -> Result<Vec<Scenario>> {
+/// The scenarios of an exercise that have the standard runs.
+///
+/// # Errors
+/// If the suite cannot be read.
+#[doc(hidden)]
+pub fn standard_scenarios(exercise: &Exercise) -> Result<Vec<Scenario>> {
     let source =
         std::fs::read_to_string(exercise.folder.join("tests/grade.rs")).map_err(|error| {
             Error::system(
