@@ -10,7 +10,7 @@ use signed_requests::api::*;
 use signed_requests::{Bank, Shop};
 use simulator::history::CallRecord;
 use simulator::{AnyNode, Blame, Deadline, Faults, Generator, NodeId, Simulation, Specification};
-use simulator::{Workload, broken, ms, specification};
+use simulator::{Workload, broken, ms, secs, specification};
 
 type Machine = AnyNode<Message, Request, Response>;
 type Call = CallRecord<Request, Response>;
@@ -28,7 +28,8 @@ fn contract() -> Specification<Machine> {
         .names(&["shop", "attacker", "bank"])
         .requests(|g| request(g, 0.0))
         .max_requests(200)
-        .faults(crashes())
+        .max_rate(200, secs(1), |it| matches!(it, Seal { .. }))
+        .faults(crashes().skew(MAX_SKEW))
         .safety(responses_are_right)
         .deadline(deadline.only(|it| !matches!(it, Deliver(..))))
 }
@@ -40,6 +41,13 @@ fn crashes() -> Faults {
 /// Draws a request, given how likely the operator is to change a key.
 fn request(g: &mut Generator<Machine>, rotation: f64) -> Option<Request> {
     if g.node() == ATTACKER {
+        // In a large run, the deliveries follow the refunds in step, or the bank would see only a part of them.
+        if g.size() > 200
+            && g.random().chance(0.7)
+            && let Some(id) = next_undelivered(g)
+        {
+            return Some(Deliver(id, Intact));
+        }
         let id = (0..8).find_map(|_| match g.retry()? {
             Seal { id, .. } | Deliver(id, _) => Some(*id),
             _ => None,
@@ -56,6 +64,19 @@ fn request(g: &mut Generator<Machine>, rotation: f64) -> Option<Request> {
         true => Some(*g.random().pick(&[AddKey(key), AddKey(key), Retire(key)])),
         false => (g.node() == SHOP).then_some(Seal { id, amount }),
     }
+}
+
+/// Returns the oldest recent refund whose envelope the attacker has not delivered intact.
+fn next_undelivered(g: &Generator<Machine>) -> Option<u64> {
+    let (mut delivered, mut oldest) = (Vec::new(), None);
+    for request in g.earlier().rev().take(40) {
+        match *request {
+            Deliver(id, Intact) => delivered.push(id),
+            Seal { id, .. } if !delivered.contains(&id) => oldest = Some(id),
+            _ => {}
+        }
+    }
+    oldest
 }
 
 /// Seals refunds at a steady rate. Some are held back, and envelopes of every age are delivered.
@@ -158,7 +179,9 @@ fn reboot_and_replay(sim: &mut Simulation<Machine>) {
 
 #[test]
 fn only_genuine_refunds_are_paid_once() {
-    let scenario = contract().faults(Faults::none()).standard();
+    // With this many requests, the highest rate lasts for longer than an envelope is fresh.
+    let contract = contract().max_requests(1_000);
+    let scenario = contract.faults(Faults::none().skew(MAX_SKEW)).standard();
     scenario.check(Simulation::recover);
 }
 

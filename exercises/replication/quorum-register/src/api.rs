@@ -9,7 +9,8 @@
 //!   moment between the request and the response (the register is *linearizable*). A write that gets no response may take
 //!   effect later, or never.
 //! - Any *majority* (more than half of all nodes) is enough. While a node can exchange messages with a majority, itself
-//!   included, it answers every call within five seconds, even if some messages are lost.
+//!   included, it answers every call within five seconds, even if some messages are lost, and even if every message
+//!   takes 50 ms.
 //! - While a node can reach at most half of all nodes, itself included, new calls to it wait. It answers them no later
 //!   than five seconds after it can reach a majority again.
 //! - Without faults, three nodes send at most 16 messages per call on average.
