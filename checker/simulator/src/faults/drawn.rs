@@ -126,6 +126,11 @@ impl Faults {
         let Some(delay) = self.delay.as_ref().filter(|_| random.chance(0.2)) else {
             return Vec::new();
         };
+        if self.are_short {
+            // Another delay on such a link could exceed the contract's bound.
+            return Vec::new();
+        }
+
         // A delay that the contract tolerates tests the deadlines, too.
         let longest = if tolerated > 0 { tolerated } else { delay.end };
         let extra = random.at_any_scale(LATENCY.min(longest), longest);

@@ -26,7 +26,7 @@ use formats::sample::SAMPLE_VARIABLE;
 use self::orders::{Orders, order};
 use self::reporter::Record;
 use self::rerun::{NTH_VARIABLE, Test};
-use crate::basics::{cut, ignored, marks, memory, pulse, safety};
+use crate::basics::{cut, marks, memory, pulse, safety};
 use crate::examine::{
     Experiment, Order, Which, analyze, examine, run_to_breakpoint, sampled_run, trace,
 };
@@ -36,6 +36,7 @@ use crate::record::{
     RECORD_FORMAT, RECORD_VARIABLE, Story, TOKEN_VARIABLE, TRACE_VARIABLE, Verdict,
 };
 use crate::trace::Trace;
+use crate::world::ignored;
 
 /// The default memory limit of a suite, in bytes.
 pub(crate) const USUAL_MEMORY: usize = 1 << 30;

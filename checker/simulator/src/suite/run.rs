@@ -8,7 +8,6 @@ use serde_json::Value;
 
 use super::cluster_size::resized;
 use super::simulation::{Always, Check, Contract};
-use crate::basics::ignored;
 use crate::basics::json::from_json;
 use crate::basics::panics::catch;
 use crate::basics::safety::{self, Property};
@@ -22,7 +21,9 @@ use crate::node::payload::Payload;
 use crate::node::store::{Store, Typed};
 use crate::plan::Fault;
 use crate::trace::SCRIPT;
-use crate::world::{Copying, Eventful, Lies, Limits, Make, Setup, Treatments, Weather, World};
+use crate::world::{
+    Copying, Eventful, Lies, Limits, Make, Setup, Treatments, Weather, World, ignored,
+};
 use crate::{Detours, Node, NodeId, Random, Scope, Simulation, Time, Workload, secs};
 
 /// How long after the last operation a fault can still begin, in microseconds.

@@ -179,7 +179,7 @@ impl<N: Node> Specification<N> {
     }
 
     /// Sets how long every message on a link may take without that counting as a fault, so that deadlines still hold. If
-    /// [`Faults::delay`] is declared, some standard runs have such links. Default: 1 ms.
+    /// [`Faults::delay`] is declared, and [`Faults::never_longer`] is not, some standard runs have such links. Default: 1 ms.
     pub fn max_latency(mut self, most: Duration) -> Self {
         self.scenario.settings.tolerated_delay = micros(most).saturating_sub(LATENCY);
         self

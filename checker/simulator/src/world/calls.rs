@@ -4,8 +4,8 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use super::queue::Event;
-use super::{Callback, World};
-use crate::basics::{call_sites, ignored};
+use super::{Callback, World, ignored};
+use crate::basics::call_sites;
 use crate::node::payload::Payload;
 use crate::trace::{DETOUR, SCRIPT, TraceEventKind};
 use crate::{Call, NodeId, Time, in_words};

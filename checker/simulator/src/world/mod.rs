@@ -14,6 +14,7 @@ mod eventful;
 mod evidence;
 mod fault_log;
 mod fork;
+pub(crate) mod ignored;
 mod inject;
 mod lateness;
 mod liars;

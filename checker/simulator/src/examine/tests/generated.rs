@@ -5,9 +5,9 @@ use std::collections::VecDeque;
 use serde::{Deserialize, Serialize};
 
 use super::{broken, replay, verdict};
-use crate::basics::ignored;
 use crate::examine::{Experiment, limit_to};
 use crate::record::{AFTER_A_RESTART, Verdict};
+use crate::world::ignored;
 use crate::{
     Call, Context, Deadline, Faults, Node, NodeId, Simulation, Specification, Time, ms, secs,
     specification,

@@ -25,7 +25,7 @@ pub struct Deadline<N> {
     node: PhantomData<N>,
 }
 
-type Predicate = Box<dyn Fn(&dyn Payload) -> bool>;
+pub(super) type Predicate = Box<dyn Fn(&dyn Payload) -> bool>;
 type EarliestStart = Box<dyn Fn(&World) -> Option<Time>>;
 
 /// A deadline without its types. Times are in microseconds.

@@ -1,5 +1,6 @@
 //! A contract's limit on how fast clients send some kind of request.
 
+use super::deadline::Predicate;
 use crate::node::payload::Payload;
 use crate::world::{CallState, World};
 
@@ -7,7 +8,7 @@ use crate::world::{CallState, World};
 pub(crate) struct Rate {
     pub most: usize,
     pub period: u64,
-    pub applies_to: Box<dyn Fn(&dyn Payload) -> bool>,
+    pub applies_to: Predicate,
 }
 
 impl Rate {
