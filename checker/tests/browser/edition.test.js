@@ -152,7 +152,7 @@ test("the page about the grader says what it does", () => {
   const file = `book/src/${page}.md`;
   const counts = [...graded(exercise, solution(exercise)).matchAll(/(\d+) runs/g)];
   const runs = counts.reduce((sum, [, count]) => sum + Number(count), 0).toLocaleString("en-US");
-  holds(`${COURSE}/${file}`, read(`${COURSE}/${file}`).replace(/(?<=passes after\s)[\d,]+/, runs));
+  holds(`${COURSE}/${file}`, read(`${COURSE}/${file}`).replace(/(?<=a total of\s)[\d,]+/, runs));
   assert.ok(read(`${COURSE}/${file}`).includes(runs));
 
   const example = code(page, "rust").replace("version > self.version", "version > 0");
