@@ -47,10 +47,10 @@ fn completed(course: &Course, args: &ExportArgs, all: bool) -> Result<(ExportArg
     Ok((args, Source::WholeCourse))
 }
 
-/// Like [`export`], and remembers the selection or ignores the remembered one.
+/// Like [`export()`], and remembers the selection or ignores the remembered one.
 ///
 /// # Errors
-/// As for [`export`]; all problems of `export.toml`.
+/// As for [`export()`]; all problems of `export.toml`.
 pub fn export_with(
     course: &Course,
     args: &ExportArgs,
