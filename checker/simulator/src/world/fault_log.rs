@@ -106,6 +106,11 @@ impl FaultLog {
             .any(|gap| gap.start <= to && from <= gap.end)
     }
 
+    /// Returns how often a crash, a pause or a partition has begun or ended.
+    pub fn changes(&self) -> usize {
+        self.states.len() - 1
+    }
+
     /// Returns when the last fault began or ended. That is in the future while a late message is in flight.
     pub fn last_change(&self) -> u64 {
         let state = self.states.last().map_or(0, |(since, _)| *since);

@@ -741,6 +741,10 @@ impl World {
         self.cluster
     }
 
+    pub fn liar_count(&self) -> usize {
+        self.liars.len()
+    }
+
     pub fn names(&self) -> Rc<[String]> {
         Rc::clone(&self.names)
     }

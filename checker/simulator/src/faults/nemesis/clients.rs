@@ -49,6 +49,8 @@ impl Nemesis<'_> {
                 .all(|call| calls[*call].client != *client)
         };
         match self.limits.clients {
+            // Each waiting call has a client of its own.
+            Some(count) if self.waiting.len() >= count => None,
             Some(count) => (index..index + count).map(|it| it % count).find(is_idle),
             None => Some(node.index()).filter(is_idle),
         }
@@ -83,11 +85,13 @@ impl Nemesis<'_> {
     }
 
     pub(super) fn collect_answers(&mut self) {
-        for call in std::mem::take(&mut self.waiting) {
-            match self.has_succeeded(call) {
-                None => self.waiting.push(call),
-                Some(true) => self.server = Some(self.target.world().calls()[call].node),
-                Some(false) => {}
+        let calls = self.target.world().calls();
+        let ended = self
+            .waiting
+            .extract_if(.., |call| calls[*call].ended.is_some());
+        for call in Vec::from_iter(ended) {
+            if self.has_succeeded(call) == Some(true) {
+                self.server = Some(self.target.world().calls()[call].node);
             }
         }
     }

@@ -130,15 +130,19 @@ impl Rule {
         self.recovery + self.within
     }
 
-    fn calls<'w>(&self, world: &'w World) -> impl Iterator<Item = (u64, &'w CallState)> {
+    /// Returns the calls from the index `first` on that have this deadline, and when they were made.
+    fn calls<'w>(
+        &self,
+        world: &'w World,
+        first: usize,
+    ) -> impl Iterator<Item = (u64, &'w CallState)> {
         let is_meant = |call: &&CallState| {
             call.client != UNSEEN
                 && call.node.index() < world.node_count()
                 && !world.is_liar(call.node)
                 && (self.applies_to)(&*call.request)
         };
-        world
-            .calls()
+        world.calls()[first..]
             .iter()
             .filter(is_meant)
             .filter_map(|call| Some((call.called?.as_micros(), call)))
@@ -148,7 +152,7 @@ impl Rule {
     fn start(&self, world: &World, call: &CallState, mut start: u64) -> u64 {
         while self.allows_starvation && start + self.within < call.ended.unwrap_or(u64::MAX) {
             let rivals = self
-                .calls(world)
+                .calls(world, 0)
                 .filter(|(_, other)| other.node != call.node);
             let ends = rivals.filter_map(|(_, other)| other.ended);
             match ends
@@ -162,19 +166,24 @@ impl Rule {
         start
     }
 
-    /// Fails if a call has missed the deadline. Otherwise, returns the earliest time at which a waiting call could.
-    pub fn check(&self, world: &World, log: &FaultLog) -> Option<u64> {
+    /// Fails if a call from the index `first` on has missed the deadline. Otherwise, returns the earliest time at which a
+    /// waiting call could.
+    pub fn check(&self, world: &World, log: &FaultLog, first: usize) -> Option<u64> {
+        let needs_a_look = |(called, call): &(u64, &CallState)| {
+            self.expected.is_some() || call.ended.unwrap_or(u64::MAX) - called > self.within
+        };
+        let mut calls = self.calls(world, first).filter(needs_a_look).peekable();
+        // Usually, every call was answered quickly.
+        calls.peek()?;
+
         let earliest = match &self.earliest_start {
             Some(start) => start(world)?.as_micros(),
             None => 0,
         };
         let stable = log.stable_periods();
         let mut next = None;
-        for (called, call) in self.calls(world) {
+        for (called, call) in calls {
             let ended = call.ended.unwrap_or(u64::MAX);
-            if ended - called <= self.within && self.expected.is_none() {
-                continue;
-            }
             for period in self.periods(log, &stable, call.node, called..ended) {
                 let start = self.start(world, call, called.max(period.start).max(earliest));
                 let due = start + self.within;

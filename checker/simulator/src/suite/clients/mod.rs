@@ -175,8 +175,9 @@ impl ClientRules {
         operations
     }
 
-    /// Fails if a call has missed a deadline. Otherwise, returns the earliest time at which a waiting call could.
-    pub(super) fn check_deadlines(&self, world: &World) -> Option<u64> {
+    /// Fails if a call has missed a deadline. Otherwise, returns the earliest time at which a waiting call could. The calls
+    /// before the index `first` are known to have met their deadlines.
+    pub(super) fn check_deadlines(&self, world: &World, first: usize) -> Option<u64> {
         // An exploration has no log, because its messages can take any time.
         let log = world.fault_log.as_ref()?;
         let rules = self.deadlines.iter();
@@ -184,7 +185,7 @@ impl ClientRules {
             if let Some(service) = &self.service {
                 service.check(world, log, &self.is_success);
             }
-            rules.filter_map(|rule| rule.check(world, log)).min()
+            rules.filter_map(|rule| rule.check(world, log, first)).min()
         })
     }
 

@@ -26,6 +26,29 @@ pub(crate) struct Contract<N: Node> {
     pub is_standard: bool,
 }
 
+/// How far a run has come. It differs after anything that a promise can depend on.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct Progress {
+    now: u64,
+    events: u64,
+    calls: usize,
+    fault_changes: usize,
+    liars: usize,
+}
+
+impl Progress {
+    /// Returns `None` in an exploration, which keeps no log of faults.
+    fn of(world: &World) -> Option<Progress> {
+        Some(Progress {
+            now: world.now,
+            events: world.events,
+            calls: world.calls().len(),
+            fault_changes: world.fault_log.as_ref()?.changes(),
+            liars: world.liar_count(),
+        })
+    }
+}
+
 /// These methods need a scenario that was made from a [`Specification`](crate::Specification).
 impl<N: Node> Simulation<N> {
     /// Ends all faults, and checks every promise of the specification: it waits for the answers that are due, runs the
@@ -63,9 +86,14 @@ impl<N: Node> Simulation<N> {
         self.pass_until(self.world.now);
         // Random faults that go on could start a deadline over forever.
         let end = last_activity(&self.world) + 30 * contract.clients.limits.longest_deadline;
-        while let Some(due) = contract.clients.check_deadlines(&self.world)
+        let mut first_waiting = 0;
+        while let Some(due) = contract.clients.check_deadlines(&self.world, first_waiting)
             && due <= end
         {
+            // A call that has ended in time cannot become late.
+            let calls = self.world.calls()[first_waiting..].iter();
+            first_waiting += calls.take_while(|call| call.ended.is_some()).count();
+
             let before = self.world.calls_changed;
             while self.world.calls_changed == before && self.step(due) {}
             self.pass_until(if self.world.calls_changed == before {
@@ -80,10 +108,17 @@ impl<N: Node> Simulation<N> {
     /// at the wrong answer.
     pub fn check_promises(&self) {
         let contract = self.contract();
+        // Most runs end with this twice in a row, and large histories take long to check.
+        let progress = Progress::of(&self.world);
+        if progress.is_some() && self.checked.get() == progress {
+            return;
+        }
+
         for check in &contract.safety {
             checking(Property::Safety, || check(self));
         }
-        contract.clients.check_deadlines(&self.world);
+        contract.clients.check_deadlines(&self.world, 0);
+        self.checked.set(progress);
     }
 
     /// Returns the periods so far in which no fault began or ended, and no message was lost, late or duplicated. Each has

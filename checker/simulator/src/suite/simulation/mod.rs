@@ -2,11 +2,12 @@
 
 mod contract;
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::time::Duration;
 
 pub(super) use self::contract::Contract;
+use self::contract::Progress;
 use super::histories::{by_arrival, history_of};
 use crate::basics::panics::AlwaysBroken;
 use crate::basics::random::combine;
@@ -76,6 +77,8 @@ pub struct Simulation<N: Node> {
     always: Rc<[Always<N>]>,
     pub(crate) chart: Option<Chart>,
     pub(super) contract: Option<Rc<Contract<N>>>,
+    /// Where the run was when it was last found to keep the contract's promises.
+    checked: Cell<Option<Progress>>,
 }
 
 /// Judges a run, and panics if it broke a promise.
@@ -146,6 +149,7 @@ impl<N: Node> Simulation<N> {
             always,
             chart: None,
             contract: None,
+            checked: Cell::new(None),
         }
     }
 
