@@ -130,6 +130,7 @@ pub use suite::cases::{Cases, cases};
 pub use suite::clients::deadline::Deadline;
 pub use suite::clients::generator::Generator;
 pub use suite::costs::Cost;
+#[doc(hidden)]
 pub use suite::detours::Detours;
 #[doc(hidden)]
 #[allow(deprecated)]

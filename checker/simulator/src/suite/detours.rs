@@ -59,6 +59,8 @@ pub struct Detours<N: Node> {
     pub(super) settings: DetourSettings,
     pub(super) requests: Option<Requests<N>>,
     pub(super) always: Vec<Remembering<N>>,
+    /// Whether they come from a specification, whose requests they then use.
+    pub(super) is_derived: bool,
     check: Check<N>,
 }
 
@@ -81,6 +83,7 @@ impl<N: Node> Detours<N> {
             },
             requests: None,
             always: Vec::new(),
+            is_derived: false,
             check: Box::new(check),
         }
     }

@@ -170,13 +170,13 @@ impl<N: Node> Experiment for Ready<N> {
         node: NodeId,
         earlier: &[Operation],
     ) -> Option<Rc<dyn Payload>> {
-        match &self.detours.as_ref()?.requests {
-            Some(draw) => Some(Rc::new(draw(random, node, earlier.len())?)),
-            None => self
-                .standard()?
-                .clients
-                .detour_request(earlier, random, node),
+        let detours = self.detours.as_ref()?;
+        if let Some(draw) = &detours.requests {
+            return Some(Rc::new(draw(random, node, earlier.len())?));
         }
+        let contract = self.contract.as_deref();
+        let contract = contract.filter(|it| it.is_standard || detours.is_derived)?;
+        contract.clients.detour_request(earlier, random, node)
     }
 
     fn most_nodes(&self) -> usize {

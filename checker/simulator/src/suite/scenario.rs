@@ -298,7 +298,22 @@ impl<N: Node> Scenario<N> {
         self
     }
 
-    /// Adds runs that leave the scenario at rare callbacks. They come after all others have passed. Default: none.
+    /// Sets the number of *detours*: runs that leave the scenario where the nodes do something rare, and go on with any faults
+    /// and requests that the [`Specification`](crate::Specification) allows. Each ends with [`Simulation::recover`]. They come
+    /// after all other runs have passed. Default: 300 in a standard scenario, and otherwise none.
+    ///
+    /// # Panics
+    /// If the scenario was not made from a specification.
+    #[track_caller]
+    pub fn detour_runs(mut self, count: u64) -> Self {
+        let Some(detours) = self.detours.take() else {
+            panic!("`detour_runs` needs a specification; begin with `specification(..).scenario()`")
+        };
+        self.detours(detours.runs(count))
+    }
+
+    /// Replaces the detours with hand-built ones. New suites use [`Scenario::detour_runs`].
+    #[doc(hidden)]
     pub fn detours(mut self, detours: Detours<N>) -> Self {
         self.settings.detours = Some(detours.settings.clone());
         self.detours = Some(detours);

@@ -115,7 +115,7 @@ impl<N: Node> Specification<N> {
         self
     }
 
-    /// Sets every fault that the contract allows. In standard runs, as in [detours](Detours::new), the number of crashes says
+    /// Sets every fault that the contract allows. In standard runs, as in [detours](Scenario::detour_runs), the number of crashes says
     /// how many nodes may be down at once, and lengths count only with [`Faults::never_longer`]. Default: none.
     pub fn faults(mut self, faults: Faults) -> Self {
         self.faults = faults;
@@ -307,8 +307,9 @@ impl<N: Node> Specification<N> {
     pub fn scenario(mut self) -> Scenario<N> {
         let contract = Rc::new(self.contract);
         self.scenario.contract = Some(Rc::clone(&contract));
-        // It takes no detours, but can replay a saved one if the suite has moved them to its standard scenario.
-        let detours = Detours::new(self.faults, Simulation::recover).runs(0);
+        // Even without runs, it can replay a saved detour.
+        let mut detours = Detours::new(self.faults, Simulation::recover).runs(0);
+        detours.is_derived = true;
         self.scenario
             .detours(detours)
             .witness("a request succeeded", move |sim| {
@@ -343,13 +344,12 @@ impl<N: Node> Specification<N> {
         limits.rate *= 4;
         let mut scenario = self.scenario();
         scenario.settings.has_workload = true;
-        let detours = Detours::new(faults.clone(), Simulation::recover).runs(300);
         scenario
             .faults(faults)
             .client_patience(patience)
             .seeds(640)
             .schedules(400)
-            .detours(detours)
+            .detour_runs(300)
     }
 }
 
