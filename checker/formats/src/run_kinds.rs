@@ -4,16 +4,13 @@
 pub const ONLY_VARIABLE: &str = "FAULTLINE_ONLY";
 
 /// The names of all kinds.
-pub const RUN_KINDS: [&str; 16] = [
+pub const RUN_KINDS: [&str; 13] = [
     "systematic",
     "random",
     "rare-callbacks",
-    "recovery",
     "interrupted-rounds",
     "start-over",
-    "old-messages",
     "wraparound",
-    "overtaken",
     "sustained-load",
     "burst",
     "large-run",

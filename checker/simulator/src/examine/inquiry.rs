@@ -372,7 +372,7 @@ pub(super) fn seeded(experiment: &dyn Experiment, salt: Salt, seed: u64) -> Inpu
             operations: Vec::new(),
             faults: FaultChoice::Nemesis {
                 seed: salt.part(seed, 31),
-                pattern: Pattern::of(seed / 2, &experiment.settings().faults, limits),
+                pattern: Pattern::of(seed / 2, limits),
             },
             check_at: None,
             detour: None,

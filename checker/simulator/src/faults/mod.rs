@@ -263,13 +263,6 @@ impl Faults {
         self.delay.clone().unwrap_or(self.duplicates_after.clone())
     }
 
-    /// Returns whether every message arrives, but may take any length of time.
-    fn delay_but_never_lose(&self) -> bool {
-        let declared = self.declared();
-        let losses = [Kinds::LOSS, Kinds::PARTITION, Kinds::CRASH];
-        self.delay.is_some() && !self.are_short && !losses.into_iter().any(|it| declared.has(it))
-    }
-
     /// Returns whether this node may crash.
     pub(crate) fn may_crash(&self, node: NodeId) -> bool {
         let named = self.crash_of.as_ref();

@@ -323,7 +323,7 @@ impl<N: Node> Specification<N> {
     /// | run | finds, for example |
     /// |---|---|
     /// | faults right after rare callbacks, which may end and return, with reads at every node | a stale read during a failover |
-    /// | messages that are held across a restart, a change of role or hundreds of calls | a request number that is used twice |
+    /// | a restart in the middle of a call, or messages that are held across hundreds of calls | a request number that is used twice |
     /// | attempts that are interrupted halfway, in changing majorities | a vote that is not saved |
     /// | periodic or closed-loop load for longer than every deadline | a timer that every request resets |
     /// | a burst from all [`clients`](Self::clients) | a table of waiting calls that overflows |

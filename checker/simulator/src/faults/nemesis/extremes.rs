@@ -66,27 +66,6 @@ impl Nemesis<'_> {
         }
     }
 
-    /// The messages of one call are delayed while every node stays busy, so that many later ones overtake them.
-    ///
-    /// If the network loses nothing, nodes need no retries, and a full reorder buffer loses a message permanently.
-    pub(super) fn overtaken_messages(&mut self) {
-        self.begin();
-        self.size = self.limits.requests;
-        let rounds = self.size.div_ceil(self.nodes.len()) as u64;
-        let arrival = self.now() + rounds * LATENCY;
-        self.delay_messages(rounds * LATENCY);
-        self.call_any();
-        self.end_outages();
-        // The calls that are left over can observe the result.
-        for _ in 0..rounds * 9 / 10 {
-            self.call_all();
-            self.wait(LATENCY);
-        }
-        let left = arrival.saturating_sub(self.now());
-        self.wait(left + LATENCY);
-        self.observe();
-    }
-
     /// A node is cut off in the middle of a call, for minutes even if it keeps retrying. This is too costly to do often.
     pub(super) fn longest_outage(&mut self) {
         let node = self.call_any();

@@ -114,12 +114,9 @@ impl<'a> Nemesis<'a> {
     pub fn run(mut self, pattern: Pattern) {
         match pattern {
             Pattern::FaultsAtRareCallbacks => self.faults_at_rare_callbacks(),
-            Pattern::FaultDuringRecovery => self.fault_during_recovery(),
             Pattern::InterruptedRounds => self.interrupted_rounds(),
             Pattern::CrashAndStartOver => self.crash_and_start_over(),
-            Pattern::OldMessages => self.old_messages(),
             Pattern::OldMessagesAfterWraparound(calls) => self.old_messages_after_wraparound(calls),
-            Pattern::OvertakenMessages => self.overtaken_messages(),
             Pattern::SustainedLoad => self.sustained_load(),
             Pattern::Burst => self.burst(),
             Pattern::LargeRun => self.large_run(),
@@ -180,36 +177,6 @@ impl<'a> Nemesis<'a> {
         }
     }
 
-    /// The others move on without a node. A second fault interrupts its return, and then it is needed.
-    fn fault_during_recovery(&mut self) {
-        self.begin();
-        let (away, long) = (self.call_any(), self.limits.longest_deadline / 2);
-        self.wait_up_to(&[5 * MS, 50 * MS]);
-        self.lose(away);
-        self.wait(long);
-        self.call_all();
-        self.wait_up_to(&[20 * MS]);
-        self.end_outages();
-        // What was common before the fault has a new meaning now.
-        self.seen.clear();
-        let node = self.run_for(long, 0.25).unwrap_or(away);
-        if self.random.chance(0.5) {
-            // What it has just sent arrives, but it gets no answer.
-            self.cut(self.others(node), vec![node], true);
-            self.wait(LATENCY);
-            self.cut(vec![node], self.others(node), true);
-        } else {
-            self.strike(node);
-        }
-        if self.random.chance(0.3) {
-            self.restart(node);
-        }
-        self.wait_up_to(&[MS, long]);
-        self.lose_the_server();
-        self.wait(long);
-        self.read_all();
-    }
-
     /// Replaces all faults with the loss of the next node to serve a call, before it can tell the others.
     fn lose_the_server(&mut self) {
         self.collect_answers();
@@ -236,41 +203,6 @@ impl<'a> Nemesis<'a> {
         }
         self.read_all();
         self.wait(5 * LATENCY);
-    }
-
-    /// The messages of some calls arrive much later, when a node has restarted or been replaced, and handles similar calls.
-    fn old_messages(&mut self) {
-        self.begin();
-        let age = *self
-            .random
-            .pick(&[20 * MS, 100 * MS, self.limits.longest_deadline]);
-        let arrival = self.now() + age;
-        self.hold_messages(age);
-        let node = self.call_any();
-        self.wait_up_to(&[3 * LATENCY, 8 * LATENCY, age / 2]);
-        self.end_outages();
-        let victim = self.mostly(node);
-        self.lose(victim);
-        self.wait(age / 3);
-        self.call_all();
-        self.wait(5 * LATENCY);
-        if self.random.chance(0.5) {
-            self.end_outages();
-        }
-        if self.random.chance(0.5) {
-            self.restart(node);
-        }
-        let left = arrival.saturating_sub(self.now());
-        self.wait(left + LATENCY / 2);
-        self.end_outages();
-        if self.random.chance(0.5) {
-            // It hears the old answers, but cannot ask for new ones.
-            self.cut(vec![node], self.others(node), true);
-        }
-        self.call(node);
-        self.read_all();
-        self.probes = 3;
-        self.observe();
     }
 
     /// Clients compete for longer than every deadline: without a fault, after one, or during one.

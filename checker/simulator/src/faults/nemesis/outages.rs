@@ -209,15 +209,6 @@ impl Nemesis<'_> {
         self.begin_message_faults(odds);
     }
 
-    /// Makes all of the next messages arrive this much later. The caller checks that such delays are declared.
-    pub(super) fn delay_messages(&mut self, extra: u64) {
-        self.begin_message_faults(Odds {
-            delay: u64::MAX,
-            extra: (extra, extra),
-            ..Odds::default()
-        });
-    }
-
     fn begin_message_faults(&mut self, odds: Odds) -> bool {
         self.target.world().set_weather(Weather::Drawn(odds));
         self.outages.push(Outage {

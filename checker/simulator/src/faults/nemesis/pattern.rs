@@ -1,19 +1,15 @@
 //! The kinds of runs that the nemesis makes, and their shares of the seeds.
 
 use super::LoadLimits;
-use crate::faults::Faults;
 
 /// A kind of run. Each has a method of the same name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Pattern {
     FaultsAtRareCallbacks,
-    FaultDuringRecovery,
     InterruptedRounds,
     CrashAndStartOver,
-    OldMessages,
     /// The messages are this many calls old.
     OldMessagesAfterWraparound(u64),
-    OvertakenMessages,
     SustainedLoad,
     Burst,
     LargeRun,
@@ -25,9 +21,8 @@ pub(crate) enum Pattern {
 
 impl Pattern {
     /// Returns the pattern of the run with this number. Short runs come first, because they have the best stories.
-    pub fn of(number: u64, faults: &Faults, limits: LoadLimits) -> Pattern {
+    pub fn of(number: u64, limits: LoadLimits) -> Pattern {
         match number % 56 {
-            32 | 33 if faults.delay_but_never_lose() => Pattern::OvertakenMessages,
             32..36 => Pattern::CrashAndStartOver,
             52 if limits.requests >= 300 => Pattern::OldMessagesAfterWraparound(200),
             53 if limits.requests >= 300 => Pattern::OldMessagesAfterWraparound(256),
@@ -37,8 +32,7 @@ impl Pattern {
             11 | 22 | 27 => Pattern::LongOutage,
             15 | 31 => Pattern::Burst,
             19 => Pattern::LargeRun,
-            2 | 7 | 12 | 23 | 28 => Pattern::OldMessages,
-            4 | 8 | 14 | 18 | 24 | 30 => Pattern::FaultDuringRecovery,
+            other if other % 4 == 0 => Pattern::InterruptedRounds,
             _ => Pattern::FaultsAtRareCallbacks,
         }
     }
@@ -47,12 +41,9 @@ impl Pattern {
     pub fn name(self) -> &'static str {
         match self {
             Pattern::FaultsAtRareCallbacks => "rare-callbacks",
-            Pattern::FaultDuringRecovery => "recovery",
             Pattern::InterruptedRounds => "interrupted-rounds",
             Pattern::CrashAndStartOver => "start-over",
-            Pattern::OldMessages => "old-messages",
             Pattern::OldMessagesAfterWraparound(_) => "wraparound",
-            Pattern::OvertakenMessages => "overtaken",
             Pattern::SustainedLoad => "sustained-load",
             Pattern::Burst => "burst",
             Pattern::LargeRun => "large-run",
