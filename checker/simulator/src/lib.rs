@@ -3,23 +3,23 @@
 //! | to | start with |
 //! |---|---|
 //! | write a node | [`Node`], [`Context`], [`Disk`] |
-//! | state its contract, and test it with standard runs | [`Specification`], [`Deadline`] |
-//! | write a scenario of your own | [`scenario()`], [`Workload`], [`Faults`] |
-//! | run nodes of several types together | [`AnyNode`] |
+//! | state its contract, and test it with standard runs | [`Specification`], [`Deadline`], [`Faults`] |
+//! | test one idea in a scenario of your own | [`Specification::scenario`], [`Scenario`], [`Workload`] |
 //! | script a run, or inspect it | [`Simulation`] |
+//! | run nodes of several types together | [`AnyNode`] |
 //! | check that responses are linearizable | [`history`] |
 //! | measure costs, or break an assumption | [`Scenario::measure`], [`Scenario::what_if`] |
 //! | test a protocol outside the course | [In your own crate](#in-your-own-crate) |
 //!
 //! Everything runs on one thread, with one event queue and virtual time, and every choice comes from a seed: the same
-//! code under the same [`plan`] always behaves the same. A suite describes a [`scenario()`]: its nodes, the requests
-//! that clients send, the faults that may occur ([`Faults`]), and the promise that must hold anyway. The simulator then
-//! looks for a run that breaks the promise. It first tries every place for a few faults on tiny workloads, then many
-//! random faults. It shrinks the run that it finds until nothing more can be removed.
+//! code under the same [`plan`] always behaves the same. A suite begins with a [`Specification`]: the nodes, the requests
+//! that clients may send, the faults that may occur, and the promises that must hold anyway. From that, the simulator
+//! derives thousands of runs, and looks for one that breaks a promise. It shrinks the run that it finds until nothing more
+//! can be removed.
 //!
 //! ```
 //! use serde::{Deserialize, Serialize};
-//! use simulator::{Call, Context, Faults, Node, NodeId, scenario, ms};
+//! use simulator::{Call, Context, Deadline, Faults, Node, NodeId, Simulation, ms, specification};
 //!
 //! /// A counter on one node. It answers each request with its total.
 //! #[derive(Debug, Default)]
@@ -47,21 +47,21 @@
 //!     fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, (): ()) {}
 //! }
 //!
-//! let zero = NodeId::new(0);
-//! scenario(|_| Counter::default())
+//! fn totals_grow(sim: &Simulation<Counter>) {
+//!     let history = sim.history_by_arrival();
+//!     let totals: Vec<u64> = history.answered().map(|(_, total, _)| *total).collect();
+//!     assert!(totals.is_sorted(), "Expected the totals to grow; got {totals:?}.");
+//! }
+//!
+//! specification(|_| Counter::default())
 //!     .nodes(1)
-//!     .promise("totals only grow")
-//!     .workload(move |w| {
-//!         for _ in 0..w.size() {
-//!             let amount = 1 + w.random().below(9);
-//!             w.ask(0, zero, Request::Add(amount));
-//!         }
-//!     })
-//!     .witness("something was added", |sim| sim.history().answered().count() > 0)
-//!     .check(|sim| {
-//!         let totals: Vec<u64> = sim.history().answered().map(|(_, total, _)| *total).collect();
-//!         assert!(totals.is_sorted(), "the totals were {totals:?}");
-//!     });
+//!     .requests(|g| Some(Request::Add(g.random().below(10))))
+//!     // Try `crashes(1)` instead: the total is not on the disk.
+//!     .faults(Faults::none().pauses(1))
+//!     .safety(totals_grow)
+//!     .deadline(Deadline::new("every call is answered in time", ms(100)))
+//!     .standard()
+//!     .check(Simulation::recover);
 //! ```
 //!
 //! # In your own crate
@@ -78,7 +78,7 @@
 //! opt-level = 3
 //! ```
 //!
-//! Implement [`Node`] for your protocol, put a scenario like the one above into a `#[test]`, and run `cargo test`. A failure
+//! Implement [`Node`] for your protocol, put a specification like the one above into a `#[test]`, and run `cargo test`. A failure
 //! prints its story, saves its plan and picture in your target folder, and ends with a command that replays it:
 //!
 //! ```text

@@ -302,6 +302,9 @@ impl<N: Node> Scenario<N> {
     /// and requests that the [`Specification`](crate::Specification) allows. Each ends with [`Simulation::recover`]. They come
     /// after all other runs have passed. Default: 300 in a standard scenario, and otherwise none.
     ///
+    /// [`Generator::unique`](crate::Generator::unique) knows nothing of the numbers in a workload or a script. If numbers must
+    /// not repeat, use those that it leaves free.
+    ///
     /// # Panics
     /// If the scenario was not made from a specification.
     #[track_caller]

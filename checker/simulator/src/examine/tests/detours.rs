@@ -10,7 +10,10 @@ use super::{broken, replay, verdict};
 use crate::plan::{Fault, Plan};
 use crate::record::{Run, Verdict};
 use crate::world::Kinds;
-use crate::{Call, Context, Detours, Faults, Node, NodeId, Scenario, Simulation, ms, scenario};
+use crate::{
+    Call, Context, Detours, Faults, Node, NodeId, Scenario, Simulation, Specification, ms,
+    scenario, specification,
+};
 
 const OWNER: NodeId = NodeId::new(0);
 const MIRROR: NodeId = NodeId::new(1);
@@ -321,4 +324,62 @@ fn a_node_with_unsynced_writes_is_asked_and_then_crashes() {
     let hasty = scenario(|_| Hasty::default()).nodes(2).detours(detours);
     let story = broken(&hasty.ready(|sim| sim.run_for(ms(5))));
     assert!(story.broken.contains("the count went back"), "{story}");
+}
+
+fn contract(bug: Bug) -> Specification<Copier> {
+    specification(move |_| Copier {
+        bug,
+        version: 0,
+        value: 0,
+        unanswered: 0,
+    })
+    .nodes(2)
+    .requests(|g| (g.node() == OWNER).then_some(()))
+    .faults(Faults::none().partitions(1).crashes(1).lose_unsynced())
+    .eventually(ms(0), catches_up)
+}
+
+#[test]
+fn derived_detours_have_the_faults_requests_and_checks_of_the_specification() {
+    // The script has one request and no fault, but the bug needs two requests that the mirror misses, and then a crash.
+    let one_request = |sim: &mut Simulation<Copier>| {
+        sim.request(OWNER, ());
+        sim.run_for(ms(30));
+    };
+    let with = |bug, runs| {
+        contract(bug)
+            .scenario()
+            .detour_runs(runs)
+            .ready(one_request)
+    };
+
+    let story = broken(&with(Bug::RepairsInHalves, 1_000));
+    assert_eq!(story.broken, "the mirror is behind");
+    assert!(matches!(story.run, Run::Detour { .. }));
+
+    assert_eq!(verdict(&with(Bug::RepairsInHalves, 0)).0, Verdict::Passed);
+    assert_eq!(verdict(&with(Bug::None, 1_000)).0, Verdict::Passed);
+}
+
+#[test]
+#[should_panic(expected = "`detour_runs` needs a specification")]
+fn detours_cannot_be_derived_without_a_specification() {
+    let _ = copiers(Bug::None).detour_runs(10);
+}
+
+#[test]
+fn promises_are_checked_again_after_a_restart_that_takes_no_time() {
+    let scenario = contract(Bug::ForgetsTheVersion)
+        .safety(|sim| {
+            let mirror = sim.node(MIRROR).unwrap();
+            assert!(mirror.version == mirror.value, "the version is lost");
+        })
+        .scenario()
+        .ready(|sim| {
+            sim.request(OWNER, ());
+            sim.run_for(ms(30));
+            sim.check_promises();
+            sim.reboot(MIRROR);
+        });
+    assert_eq!(broken(&scenario).broken, "the version is lost");
 }
