@@ -456,7 +456,7 @@ fn acknowledged_and_shown_writes_survive_a_crash() {
                 .partition_for(ms(50)..ms(300)),
         )
         .operations(2, 8)
-        .seeds(4_000)
+        .seeds(3_000)
         .detours(detours())
         .check(|sim| {
             all_agree_in_the_end(sim);

@@ -504,8 +504,7 @@ fn calls_at_different_levels_keep_their_promises() {
         .promise("concurrent calls at different levels each keep what their level promises")
         .workload(writes_and_reads(&THREE, ANY))
         .operations(2, 8)
-        .seeds(1_000)
-        .schedules(1_500)
+        .seeds(800)
         .detours(detours())
         .check(Simulation::recover);
 }

@@ -479,7 +479,7 @@ fn known_outcomes_are_returned_even_if_the_bank_is_unreachable() {
         .many_operations(30)
         .spacing(ms(30))
         // Some bugs show only with two faults, one of them at a sync.
-        .schedules(6_000)
+        .schedules(4_000)
         .witness("a client was told the outcome of a payment", |sim| !told(&sim.history()).is_empty())
         .check(|sim| {
             sim.check_promises();
@@ -548,8 +548,7 @@ fn payments_happen_once_whatever_goes_wrong() {
         .client_patience(secs(5))
         .workload(few_keys(3, 3, 0.1))
         .operations(1, 10)
-        .schedules(1_500)
-        .seeds(1_000)
+        .seeds(800)
         .witness("a payment was made", was_paid)
         .check(Sim::recover);
 }

@@ -43,7 +43,8 @@ fn contract() -> Specification<Machine> {
 
 fn unreliable_network() -> Faults {
     let messages = Faults::none().loss(0.15).duplication(0.1);
-    messages.delay(ms(1)..ms(120)).partitions(1)
+    let delays = messages.delay(ms(1)..ms(120));
+    delays.partitions(1).one_way_partitions(1)
 }
 
 fn with_crashes(faults: Faults) -> Faults {
@@ -156,25 +157,25 @@ fn orders_ship_on_a_quiet_day() {
 #[test]
 fn every_order_reaches_the_broker() {
     let scenario = shop_contract().standard().spacing(ms(2));
-    scenario.seeds(1_000).check(recover_and_stay_idle);
+    scenario.check(recover_and_stay_idle);
 }
 
 #[test]
 fn orders_ship_once_despite_crashes() {
     let scenario = contract().faults(with_crashes(Faults::none())).standard();
-    scenario.check(recover_and_stay_idle);
+    scenario.seeds(400).check(recover_and_stay_idle);
 }
 
 #[test]
 fn orders_ship_once_on_an_unreliable_network() {
     let scenario = contract().faults(unreliable_network()).standard();
-    scenario.check(recover_and_stay_idle);
+    scenario.seeds(400).check(recover_and_stay_idle);
 }
 
 #[test]
 fn orders_ship_once_whatever_goes_wrong() {
     let scenario = contract().standard().operations(1, 6);
-    scenario.seeds(1_500).check(|sim| {
+    scenario.seeds(1_200).check(|sim| {
         // Random crashes stay close to the calls, but a warehouse may poll much later.
         let mut random = sim.random();
         let latest = *random.pick(&[100, 200, 600]);

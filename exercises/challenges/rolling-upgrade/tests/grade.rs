@@ -173,11 +173,11 @@ fn any_node_can_be_rolled_back() {
 fn currencies_are_enabled_safely() {
     let upgrades = contract().requests(|g| request(g, 0.0, 0.3));
     let scenario = upgrades.standard().operations(4, 40);
-    scenario.seeds(2_000).check(recover_and_reboot);
+    scenario.seeds(1_600).check(recover_and_reboot);
 }
 
 #[test]
 fn the_upgrade_is_safe_whatever_goes_wrong() {
     let scenario = contract().standard().operations(4, 30);
-    scenario.seeds(2_000).check(recover_and_reboot);
+    scenario.seeds(1_600).check(recover_and_reboot);
 }

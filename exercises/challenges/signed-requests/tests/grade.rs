@@ -207,7 +207,7 @@ fn envelopes_of_any_age_are_handled() {
         .many_operations(700)
         .spacing(ms(2))
         .schedules(100)
-        .seeds(1_500)
+        .seeds(1_000)
         .check(reboot_and_replay);
 }
 

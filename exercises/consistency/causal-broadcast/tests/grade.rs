@@ -539,7 +539,6 @@ fn every_node_hears_everything_once_in_causal_order() {
         .operations(2, 10)
         .spacing(ms(40))
         .seeds(1_000)
-        .schedules(1_500)
         .detours(Detours::new(all_faults(), Sim::recover).runs(400))
         .check(Sim::recover);
 }

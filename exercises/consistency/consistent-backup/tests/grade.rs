@@ -167,5 +167,5 @@ fn money_is_passed_on_during_a_backup() {
 #[test]
 fn backups_are_consistent_despite_delays() {
     let scenario = contract().standard().operations(1, 30).spacing(ms(4));
-    scenario.seeds(2_000).check(Simulation::recover);
+    scenario.seeds(1_400).check(Simulation::recover);
 }

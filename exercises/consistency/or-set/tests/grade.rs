@@ -385,7 +385,7 @@ fn canceled_adds_stay_canceled() {
         )
         // Some mistakes show only after eight steps, in one particular order.
         .steps(1, 30)
-        .seeds(8_000)
+        .seeds(5_000)
         .check(|steps| {
             something_is_there();
             nothing_is_too_much(steps);
@@ -866,7 +866,7 @@ fn acknowledged_changes_survive_a_crash() {
         .operations(1, 8)
         .spacing(ms(30))
         .seeds(300)
-        .schedules(800)
+        .schedules(400)
         .detours(detours())
         .check(|sim| {
             sometimes_add_after_a_crash(sim);

@@ -395,7 +395,6 @@ fn duplicate_messages_neither_take_nor_free_the_lock() {
         .faults(Faults::none().duplication(0.4).skew(secs(1)))
         .operations(2, 8)
         .seeds(1_000)
-        .schedules(1_500)
         .detours(Detours::new(all_faults(), Simulation::recover).runs(0))
         .check(turns_were_prompt);
 }

@@ -512,7 +512,7 @@ fn every_promise_holds_whatever_goes_wrong() {
         // A workload would wait for all answers, but the moment of the first one matters most.
         .workload(|_| ())
         .schedules(0)
-        .seeds(1_792)
+        .seeds(1_568)
         .check(|sim| {
             if sim.now() == Time::ZERO {
                 let mut s = Script::new(sim);

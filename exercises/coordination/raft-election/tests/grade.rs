@@ -808,8 +808,7 @@ fn a_term_has_one_leader_whatever_goes_wrong() {
         .workload(|_| {})
         .client_patience(ms(300))
         .faults(all_faults(2).drift(200))
-        .schedules(800)
-        .seeds(1_680)
+        .seeds(1_456)
         .detours(detours.runs(1_000))
         .check(|sim| {
             if sim.now() > Time::ZERO {

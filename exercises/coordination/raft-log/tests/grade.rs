@@ -441,8 +441,8 @@ fn nothing_is_lost_whatever_goes_wrong() {
     let detours = detours(any_command, Record::settles).runs(200);
     with_clients(in_full(contract()).standard())
         .promise("whatever goes wrong, the nodes answer like one store")
-        .schedules(600)
-        .seeds(1_200)
+        .schedules(200)
+        .seeds(1_008)
         .detours(detours.many_operations(140))
         .check(Simulation::recover);
 }

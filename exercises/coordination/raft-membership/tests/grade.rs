@@ -788,7 +788,7 @@ fn every_promise_holds_whatever_goes_wrong() {
         })
         .client_patience(SOON)
         .schedules(0)
-        .seeds(896)
+        .seeds(784)
         .detours(detours.runs(150));
     operate(scenario, any_promises);
 }

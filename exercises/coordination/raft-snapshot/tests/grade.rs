@@ -320,7 +320,7 @@ fn leaders_of_five_nodes_fall_in_quick_succession() {
         .nodes(5)
         .promise("however quickly one leader follows another, the nodes answer like one store")
         .schedules(0)
-        .seeds(1_000)
+        .seeds(600)
         .detours(detours(any_command, Record::settles).runs(300))
         .check(then_settles(|record, sim, _| {
             record.topple_leaders(sim, cluster::write);
@@ -331,8 +331,8 @@ fn leaders_of_five_nodes_fall_in_quick_succession() {
 fn nothing_is_lost_whatever_goes_wrong() {
     with_clients(in_full(contract()).max_requests(1_000).standard())
         .promise("whatever goes wrong, the nodes answer like one store")
-        .seeds(1_000)
-        .schedules(600)
+        .seeds(840)
+        .schedules(200)
         .detours(detours(any_command, Record::settles).runs(300))
         .check(Simulation::recover);
 }

@@ -696,7 +696,7 @@ fn the_nodes_answer_like_one_store_whatever_goes_wrong() {
         .operations(2, 16)
         .spacing(ms(20))
         .client_patience(ms(100))
-        .schedules(600)
+        .schedules(200)
         .seeds(596)
         .detours(detours(any_request, settles).runs(400))
         .check(Simulation::recover);

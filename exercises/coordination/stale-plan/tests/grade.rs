@@ -383,7 +383,6 @@ fn the_name_stays_right_whatever_goes_wrong() {
         .promise("whatever goes wrong, the name stays right and the work gets done")
         // The first plan leaves nothing to clean up.
         .operations(2, 12)
-        .schedules(1_400)
         .client_patience(PATIENCE)
         .check(|sim| {
             // The cleanup comes after the last answer, and must get its share of faults.

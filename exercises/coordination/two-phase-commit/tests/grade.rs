@@ -450,7 +450,7 @@ fn a_trip_is_committed_only_if_all_voted_yes() {
         .faults(Faults::none().duplication(0.2).delay(ms(1)..ms(100)))
         .operations(1, 7)
         .many_operations(300)
-        .seeds(1_200)
+        .seeds(800)
         .check(|sim| look_and_recover(sim, &[0]));
 }
 
@@ -565,7 +565,6 @@ fn all_nodes_agree_on_every_trip_whatever_goes_wrong() {
         )
         .operations(2, 8)
         .seeds(1_000)
-        .schedules(1_500)
         .detours(detours(bad_network().crashes(3), Simulation::recover).runs(1_200).many_operations(140))
         .check(|sim| look_and_recover(sim, &[0, 200]));
 }

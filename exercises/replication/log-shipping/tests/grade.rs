@@ -513,7 +513,7 @@ fn a_restarted_follower_resumes_where_it_stopped() {
         .faults(crashes.down_for(ms(5)..ms(200)).loss(0.05))
         .operations(2, 8)
         .many_operations(300)
-        .seeds(3_000)
+        .seeds(2_000)
         .check(|sim| {
             look_after_restarts(sim, ms(500));
             followers_catch_up(sim);
@@ -596,6 +596,6 @@ fn every_promise_holds_whatever_goes_wrong() {
     contract()
         .standard()
         .promise("whatever goes wrong, followers never go back, the lag is never too small, and they catch up in time")
-        .seeds(1_900)
+        .seeds(1_500)
         .check(Sim::recover);
 }

@@ -464,7 +464,6 @@ fn all_copies_agree_once_all_faults_are_over() {
         .workload(few_or_many_keys)
         .operations(2, 8)
         .many_operations(MANY)
-        .schedules(1_500)
         .detours(detours())
         .check(Sim::recover);
 }

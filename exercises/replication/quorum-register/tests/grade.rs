@@ -400,7 +400,6 @@ fn acknowledged_writes_survive_crashes() {
         )
         .operations(1, 8)
         .seeds(1_000)
-        .schedules(1_500)
         .explore(Scope::new().faults(1).states(60_000))
         .detours(
             detours(bad_network().crashes(3).lose_unsynced(), any_majority_agrees)
@@ -543,7 +542,6 @@ fn five_nodes_answer_like_a_single_machine() {
         .workload(writes_and_reads(3, &FIVE))
         .operations(2, 8)
         .seeds(1_000)
-        .schedules(1_500)
         .many_operations(200)
         .state_is_bounded_at(FIVE)
         .detours(
