@@ -1,6 +1,6 @@
 //! A register that refuses and works in rounds. A node sends the newest version that it knows to all others. Each of
-//! them adopts it if it is newer, and answers with the version that it then has. The last round of a read is the one in
-//! which a majority has the same version.
+//! them adopts it if it is newer, and answers with the version that it then has. A read needs a second round only if the
+//! answers to its first one differ.
 //!
 //! There is one kind of request between nodes, and one timer per operation, which counts how often the node has asked.
 
@@ -54,6 +54,8 @@ struct Operation {
     answers: BTreeMap<NodeId, Version>,
     /// Whether this is a write that has its version.
     written: bool,
+    /// Whether this is a read in its second round, which spreads the newest version that the first one found.
+    is_repairing: bool,
     ticks: u32,
 }
 
@@ -94,8 +96,14 @@ impl Replica {
             }
             // Even if another node had a newer version: that one was written later.
             Request::Write(_) => Response::Written,
-            Request::Read if agreed => Response::Value(operation.proposed.2),
-            Request::Read => return self.begin_round(ctx, operation),
+            // Under a steady stream of writes, the answers may never agree.
+            Request::Read if agreed || operation.is_repairing => {
+                Response::Value(operation.proposed.2)
+            }
+            Request::Read => {
+                operation.is_repairing = true;
+                return self.begin_round(ctx, operation);
+            }
         };
         ctx.reply(operation.call, response);
         ctx.cancel_timer(Tick(operation.call));
@@ -130,6 +138,7 @@ impl Node for Replica {
             proposed: self.version,
             answers: BTreeMap::new(),
             written: false,
+            is_repairing: false,
             ticks: 0,
         };
         self.begin_round(ctx, operation);
