@@ -7,8 +7,8 @@ use cp_register::Replica;
 use cp_register::api::{DEADLINE, Request, Response};
 use simulator::history::{Meaning, Register, register};
 use simulator::{
-    Blame, Deadline, Faults, NodeId, Random, Scenario, Scope, Simulation, Specification, Workload,
-    assert_kept, broken, in_words, ms, specification,
+    Blame, Deadline, Detours, Faults, NodeId, Random, Scenario, Scope, Simulation, Specification,
+    Workload, assert_kept, broken, in_words, ms, specification,
 };
 
 const N0: NodeId = NodeId::new(0);
@@ -509,17 +509,30 @@ fn two_writes_at_one_node_have_one_winner() {
 #[test]
 fn every_call_is_answered_by_its_deadline() {
     contract()
-        .eventually(Duration::ZERO, last_check)
         .standard()
         .witness("a write was acknowledged", has_written)
         .nodes(5)
         .promise("whatever happens to the network, every call gets a true answer by its deadline")
+        .workload(writes_and_reads(3, &FIVE))
         .operations(2, 8)
         .seeds(1_000)
         .many_operations(200)
         .state_is_bounded_at(FIVE)
-        .detour_runs(160)
+        .detours(detours())
         .check(Simulation::recover);
+}
+
+/// Detours with every fault that the contract allows.
+fn detours() -> Detours<Replica> {
+    Detours::new(bad_network(), last_check)
+        // Few calls are writes: they hide what earlier writes have left. The numbers differ from the values of workloads.
+        .requests(|random, _, number| {
+            Some(match random.chance(0.3) {
+                true => Request::Write(1_000 + number as u64),
+                false => Request::Read,
+            })
+        })
+        .runs(160)
 }
 
 fn last_check(sim: &mut Simulation<Replica>) {
