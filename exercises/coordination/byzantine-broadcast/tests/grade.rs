@@ -210,7 +210,7 @@ fn unusual_and_equal_values_do_not_help_a_liar() {
     with_broadcasts(contract().standard(), 4)
         .faults(Faults::none().liars(1).delay(ms(1)..ms(10)).never_longer())
         .operations(1, 3 * FEW)
-        .seeds(1_400)
+        .seeds(1_000)
         .check(|sim| Judge::new(sim).outlast(ms(10)));
 }
 

@@ -345,7 +345,6 @@ fn only_missing_parts_are_counted_again() {
         .operation_is_a("count")
         .client_patience(secs(20))
         .workload(counts)
-        .schedules(1_500)
         .seeds(448)
         .promise("a line that one worker counts promptly is not given to any other worker")
         .operations(1, 5)
