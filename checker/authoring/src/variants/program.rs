@@ -163,13 +163,7 @@ impl<'c> Program<'c> {
     /// # Errors
     /// If the reader interrupts it.
     pub fn passes_ignoring(&self, scenario: &Scenario, variant: &str) -> Result<bool> {
-        let settings = Settings {
-            shrinks: false,
-            ..self.settings.clone()
-        };
-        let (folder, scenarios) = (&self.variant.exercise.folder, slice::from_ref(scenario));
-        let run =
-            cancellable::run_recorded(&self.executable, folder, scenarios, &settings, &|_| {});
+        let run = self.run_unshrunk(scenario);
         let outcome = block_on(ignoring_request(variant, run))?
             .remove(0)
             .result
@@ -185,14 +179,18 @@ impl<'c> Program<'c> {
     /// If the reader interrupts it.
     #[doc(hidden)]
     pub fn run_only(&self, scenario: &Scenario, run_kind: &str) -> Result<ScenarioResult> {
+        let run = self.run_unshrunk(scenario);
+        Ok(block_on(with_only(run_kind, run))?.remove(0).result)
+    }
+
+    /// Runs a scenario only to learn whether it fails.
+    async fn run_unshrunk(&self, scenario: &Scenario) -> Vec<ScenarioRun> {
         let settings = Settings {
             shrinks: false,
             ..self.settings.clone()
         };
         let (folder, scenarios) = (&self.variant.exercise.folder, slice::from_ref(scenario));
-        let run =
-            cancellable::run_recorded(&self.executable, folder, scenarios, &settings, &|_| {});
-        Ok(block_on(with_only(run_kind, run))?.remove(0).result)
+        cancellable::run_recorded(&self.executable, folder, scenarios, &settings, &|_| {}).await
     }
 
     /// Searches on one processor for a failure that the usual seeds miss, for up to `limit`.
