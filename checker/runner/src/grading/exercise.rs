@@ -1,5 +1,6 @@
 //! Grades an exercise.
 
+use std::cell::RefCell;
 use std::path::Path;
 use std::slice;
 use std::time::Duration;
@@ -14,12 +15,21 @@ use super::mistakes::give_hints;
 use super::outcome::{Graded, ScenarioResult, story};
 use super::reuse::VerdictCache;
 use super::scenario::{announce, run_all};
+use super::steps::{FailureGate, Steps};
 use super::{Scan, Settings, artifact, start_order};
 use course::error::{Error, Result};
 use course::model::{Exercise, Scenario};
 
 /// How long the scenarios wait for the plan that failed last, so that it has the processors to itself.
 const HEAD_START: Duration = Duration::from_millis(300);
+
+/// What the reader is waiting for. By default, that is the whole result, so the longest scenarios start first.
+#[derive(Default)]
+struct Focus<'s> {
+    /// The scenario that failed last.
+    last: Option<&'s Scenario>,
+    steps: Steps,
+}
 
 /// Builds and runs all scenarios of an exercise. See [`super::grade`].
 ///
@@ -31,21 +41,17 @@ pub async fn grade(
     settings: &Settings,
     on_event: &dyn Fn(Event),
 ) -> Result<Graded> {
-    grade_scenarios(
-        root,
-        exercise,
-        &exercise.scenarios,
-        None,
-        settings,
-        on_event,
-    )
-    .await
+    let (all, focus) = (&exercise.scenarios, Focus::default());
+    build_and_run(root, exercise, all, &focus, settings, on_event).await
 }
 
 /// Like [`grade`], but only some of the scenarios.
 ///
 /// `last` is one of them that failed before. It runs first, after its saved plan. If that plan still fails, only an
 /// [`Event::Failed`] says so: the result does not depend on it.
+///
+/// In an exercise with [`Steps`], the step of `last` runs first. A failure of a later step is reported only after all steps
+/// before it have finished.
 ///
 /// # Errors
 /// If cargo cannot be started, or if the course does not build.
@@ -54,6 +60,21 @@ pub async fn grade_scenarios(
     exercise: &Exercise,
     scenarios: &[Scenario],
     last: Option<&Scenario>,
+    settings: &Settings,
+    on_event: &dyn Fn(Event),
+) -> Result<Graded> {
+    let focus = Focus {
+        last,
+        steps: Steps::read(exercise),
+    };
+    build_and_run(root, exercise, scenarios, &focus, settings, on_event).await
+}
+
+async fn build_and_run(
+    root: &Path,
+    exercise: &Exercise,
+    scenarios: &[Scenario],
+    focus: &Focus<'_>,
     settings: &Settings,
     on_event: &dyn Fn(Event),
 ) -> Result<Graded> {
@@ -79,7 +100,7 @@ pub async fn grade_scenarios(
             results
         }
         None => {
-            let results = run(root, exercise, &suite, scenarios, last, settings, on_event).await;
+            let results = run(root, exercise, &suite, scenarios, focus, settings, on_event).await;
             if let Some(cache) = &cache {
                 cache.write(&results);
             }
@@ -94,17 +115,23 @@ pub async fn grade_scenarios(
     Ok(Graded::Ran(results))
 }
 
-/// Runs the scenarios, beginning with `last`. The results are in the order of `scenarios`.
+/// Runs the scenarios, beginning with those in `focus`. The results are in the order of `scenarios`.
 async fn run(
     root: &Path,
     exercise: &Exercise,
     suite: &Path,
     scenarios: &[Scenario],
-    last: Option<&Scenario>,
+    focus: &Focus<'_>,
     settings: &Settings,
     on_event: &dyn Fn(Event),
 ) -> Vec<ScenarioResult> {
-    let in_order = start_order::arrange(root, exercise, scenarios, last);
+    let Focus { last, steps } = focus;
+    let current = last.and_then(|it| steps.of(&it.test));
+    let mut in_order = start_order::arrange(root, exercise, scenarios, *last);
+    steps.arrange(&mut in_order, current);
+
+    let gate = RefCell::new(FailureGate::new(steps, &in_order, current));
+    let through_gate = |event| gate.borrow_mut().forward(event, on_event);
     let replayed = Notify::new();
     let ((), runs) = tokio::join!(
         async {
@@ -115,9 +142,10 @@ async fn run(
         },
         async {
             let _ = timeout(HEAD_START, replayed.notified()).await;
-            run_all(suite, &exercise.folder, &in_order, settings, on_event).await
+            run_all(suite, &exercise.folder, &in_order, settings, &through_gate).await
         }
     );
+
     let mut results: Vec<ScenarioResult> = runs.into_iter().map(|run| run.result).collect();
     results.order_by_key(|result| scenarios.iter().position(|it| it.test == result.test));
     start_order::remember(root, exercise, &results);

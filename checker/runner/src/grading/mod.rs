@@ -27,6 +27,7 @@ mod secret;
 mod settings;
 mod sleep;
 mod start_order;
+mod steps;
 #[cfg(test)]
 mod tests;
 
@@ -52,6 +53,7 @@ pub use scenario::ScenarioRun;
 pub use score::{earned, exit, is_regression, points};
 pub use secret::fresh_secret;
 pub use settings::{Confine, Launch, SWITCH_VARIABLE, Settings};
+pub use steps::{Step, Steps};
 
 /// Builds the suite of `package`, a member of the workspace in `root`.
 ///

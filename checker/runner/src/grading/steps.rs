@@ -1,0 +1,205 @@
+//! The steps of a long exercise: its stages, as the reader counts them.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+use course::manifest::read_stages;
+use course::model::{Exercise, Scenario};
+use formats::order::OrderBy;
+
+use super::event::Event;
+use super::outcome::{Outcome, ScenarioResult};
+
+/// A step, which is displayed as `step 2 of 5`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub struct Step {
+    number: usize,
+    total: usize,
+}
+
+impl fmt::Display for Step {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "step {} of {}", self.number, self.total)
+    }
+}
+
+/// The step of each scenario. Default: no steps.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Steps {
+    by_test: BTreeMap<String, Step>,
+}
+
+impl Steps {
+    /// Reads the exercise's manifest. With fewer than two stages, there are no steps.
+    pub fn read(exercise: &Exercise) -> Steps {
+        let stages = read_stages(exercise);
+        let scenarios = exercise.scenarios.iter();
+        let staged = scenarios.filter_map(|it| Some((&*it.test, stages.of(&it.test, &it.title)?)));
+        Steps::new(&Vec::from_iter(staged))
+    }
+
+    fn new(stage_by_test: &[(&str, u64)]) -> Steps {
+        let stages = BTreeSet::from_iter(stage_by_test.iter().map(|(_, stage)| *stage));
+        let total = stages.len();
+        if total < 2 {
+            return Steps::default();
+        }
+
+        // An author may leave gaps between stages, as in 10, 20, 30.
+        let steps = stage_by_test.iter().map(|&(test, stage)| {
+            let number = stages.range(..=stage).count();
+            (test.to_owned(), Step { number, total })
+        });
+        Steps {
+            by_test: steps.collect(),
+        }
+    }
+
+    /// The step of the scenario with this test.
+    pub fn of(&self, test: &str) -> Option<Step> {
+        self.by_test.get(test).copied()
+    }
+
+    /// The failure that comes first in the earliest step that has one.
+    pub fn earliest_failure<'r>(
+        &self,
+        results: &'r [ScenarioResult],
+    ) -> Option<&'r ScenarioResult> {
+        let failures = results.iter().filter(|it| it.outcome != Outcome::Passed);
+        failures.min_by_key(|it| self.of(&it.test))
+    }
+
+    /// Puts the `current` step first, and the others in order. The order within a step stays.
+    pub(super) fn arrange(&self, scenarios: &mut [Scenario], current: Option<Step>) {
+        scenarios.order_by_key(|it| {
+            let step = self.of(&it.test);
+            (step != current, step)
+        });
+    }
+}
+
+/// Holds back a failure beyond the current step until all earlier steps have finished. Code that is not written yet fails
+/// fastest, so its failure would otherwise be the first that the reader sees.
+pub(super) struct FailureGate<'s> {
+    steps: &'s Steps,
+    current: Option<Step>,
+    /// The steps of the scenarios that have not finished, by the index that their events carry.
+    unfinished: BTreeMap<usize, Option<Step>>,
+    held: Vec<ScenarioResult>,
+}
+
+impl<'s> FailureGate<'s> {
+    pub fn new(steps: &'s Steps, scenarios: &[Scenario], current: Option<Step>) -> FailureGate<'s> {
+        let unfinished = scenarios.iter().map(|it| steps.of(&it.test)).enumerate();
+        FailureGate {
+            steps,
+            current,
+            unfinished: unfinished.collect(),
+            held: Vec::new(),
+        }
+    }
+
+    /// Takes in an event, and passes on all that are due.
+    pub fn forward(&mut self, event: Event, on_event: &dyn Fn(Event)) {
+        match event {
+            Event::Failed(failure) => self.held.push(*failure),
+            Event::Finished { scenario } => {
+                self.unfinished.remove(&scenario);
+                on_event(event);
+            }
+            _ => return on_event(event),
+        }
+
+        self.held.order_by_key(|it| self.steps.of(&it.test));
+        let due = self.held.partition_point(|it| self.is_due(it));
+        for failure in self.held.drain(..due) {
+            on_event(Event::Failed(Box::new(failure)));
+        }
+    }
+
+    fn is_due(&self, failure: &ScenarioResult) -> bool {
+        let step = self.steps.of(&failure.test);
+        // The steps before the current one passed last time, so waiting for them would only slow down every save.
+        step <= self.current || self.unfinished.values().all(|other| *other >= step)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::RefCell;
+
+    use super::super::scenario::announce;
+    use super::*;
+
+    const STAGES: [(&str, u64); 4] = [("a", 10), ("b", 30), ("c", 20), ("d", 20)];
+
+    fn scenarios() -> [Scenario; 4] {
+        STAGES.map(|(test, _)| Scenario {
+            test: test.to_owned(),
+            formerly: Vec::new(),
+            title: String::new(),
+            points: 1,
+            hint: String::new(),
+        })
+    }
+
+    /// Lets the scenarios fail in this order, and returns the failures that are reported after each.
+    fn reported(steps: &Steps, current: Option<Step>, order: [usize; 4]) -> [String; 4] {
+        let scenarios = scenarios();
+        let gate = RefCell::new(FailureGate::new(steps, &scenarios, current));
+        let seen = RefCell::new(String::new());
+        let note = |event| {
+            if let Event::Failed(failure) = event {
+                seen.borrow_mut().push_str(&failure.test);
+            }
+        };
+
+        order.map(|index| {
+            let outcome = Outcome::NoVerdict {
+                reason: String::new(),
+            };
+            let result = ScenarioResult::new(&scenarios[index], outcome, Default::default());
+            announce(&result, index, &|event| {
+                gate.borrow_mut().forward(event, &note)
+            });
+            seen.take()
+        })
+    }
+
+    #[test]
+    fn steps_are_counted_without_gaps() {
+        assert_eq!(
+            Steps::new(&STAGES).of("c").unwrap().to_string(),
+            "step 2 of 3"
+        );
+        assert_eq!(Steps::new(&STAGES[2..]).of("c"), None);
+    }
+
+    #[test]
+    fn the_current_step_starts_first() {
+        let steps = Steps::new(&STAGES);
+        for (current, expected) in [(None, "acdb"), (steps.of("d"), "cdab")] {
+            let mut scenarios = scenarios();
+            steps.arrange(&mut scenarios, current);
+            assert_eq!(scenarios.map(|it| it.test).concat(), expected);
+        }
+    }
+
+    #[test]
+    fn a_later_failure_waits_for_earlier_steps() {
+        let steps = Steps::new(&STAGES);
+        assert_eq!(reported(&steps, None, [1, 2, 0, 3]), ["", "", "ac", "db"]);
+    }
+
+    #[test]
+    fn a_failure_in_the_current_step_or_without_steps_never_waits() {
+        let (steps, order) = (Steps::new(&STAGES), [1, 2, 3, 0]);
+        assert_eq!(reported(&steps, steps.of("d"), order), ["", "c", "d", "ab"]);
+        assert_eq!(
+            reported(&Steps::default(), None, order),
+            ["b", "c", "d", "a"]
+        );
+    }
+}
