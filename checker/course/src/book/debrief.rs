@@ -14,13 +14,15 @@ use crate::model::Exercise;
 
 const LESSON: &str = "<details class=\"debrief\">";
 const PREDICT: &str = "**Predict";
+/// Marks a box whose prediction is still ahead of a reader who has just passed.
+const PREDICT_LATER: &str = "**Predict after you pass";
 
 /// What a reader is told after passing an exercise. All texts are Markdown.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Debrief {
     /// What the exercise has shown, in a few lines.
     pub lesson: Option<String>,
-    /// The *predict* boxes of the page, in order.
+    /// The *predict* boxes of the page, in order, except for those that are meant for after the pass.
     pub predictions: Vec<Prediction>,
 }
 
@@ -64,7 +66,7 @@ fn parse(page: &Source) -> Result<Debrief, Problem> {
     Ok(debrief)
 }
 
-/// The quote at `span`, if it is a *predict* box.
+/// The quote at `span`, if it is a *predict* box that the debrief may answer.
 fn prediction(page: &Source, span: Range<usize>) -> Result<Option<Prediction>, Problem> {
     let lines: Vec<&str> = page.text[span.clone()].lines().map(unquoted).collect();
     let quote = lines.join("\n");
@@ -80,6 +82,10 @@ fn prediction(page: &Source, span: Range<usize>) -> Result<Option<Prediction>, P
                 "end it with `<details>`, `<summary>Answer</summary>`, the answer and `</details>`",
             )
     })?;
+    if quote.contains(PREDICT_LATER) {
+        return Ok(None);
+    }
+
     let question = question.trim().to_owned();
     Ok(Some(Prediction { question, answer }))
 }

@@ -87,6 +87,8 @@ pub struct Experiments {
     pub costs: Option<Costs>,
     /// The assumptions to break.
     pub what_ifs: Vec<WhatIf>,
+    /// Whether the first of these tables in the manifest is a `[[what-if]]`.
+    pub begins_with_what_if: bool,
 }
 
 impl Experiments {
@@ -142,13 +144,19 @@ pub(super) fn read(top: &Table) -> Experiments {
         |test: &str| format!("a second `[[what-if]]` has the test `{test}`"),
         "remove or rename one of them",
     );
+
+    let (costs, costs_span) = top
+        .table("costs", "[costs]", Keys::Of(&COSTS), costs)
+        .unzip();
+    let costs_start = costs_span.map_or(usize::MAX, |span| span.start);
     Experiments {
-        costs: top.table("costs", "[costs]", Keys::Of(&COSTS), costs),
+        costs,
+        begins_with_what_if: what_ifs.iter().any(|(_, span)| span.start < costs_start),
         what_ifs: what_ifs.into_iter().map(|(it, _)| it).collect(),
     }
 }
 
-fn costs(table: &Table) -> Option<Costs> {
+fn costs(table: &Table) -> Option<At<Costs>> {
     let [workload, target, column] = ["workload", "target", "column"].map(|key| table.text(key));
     let at_most = table.number("at-most", LIMITS);
     let advice = "add a line like `designs.solution = \"What it trades.\"` for each design";
@@ -159,13 +167,16 @@ fn costs(table: &Table) -> Option<Costs> {
             found.order_by_key(|(start, _)| *start);
             Some(found.into_iter().map(|(_, design)| design).collect())
         });
-    Some(Costs {
-        workload: workload?.0,
+
+    let (workload, span) = workload?;
+    let costs = Costs {
+        workload,
         target: target?.0,
         column: column?.0,
         at_most: at_most?.0,
         designs: designs?,
-    })
+    };
+    Some((costs, span))
 }
 
 fn what_if(table: &Table) -> Option<At<WhatIf>> {
