@@ -69,3 +69,17 @@ fn a_clean_solution_has_all_its_code_and_no_markers() {
         assert_eq!(words(&clean), words(&code), "{}", exercise.id);
     }
 }
+
+#[test]
+fn the_closing_page_lists_only_what_the_reader_has_passed() {
+    let passed = ["why-distribute/ask-again.md", "cap/ap-register.md"].map(PathBuf::from);
+    let text = text::read_closing(&root(), Path::new("closing.md"), &[], &passed).unwrap();
+    assert_eq!(
+        Vec::from_iter(text.lines().filter(|line| line.starts_with("* "))),
+        [
+            "* A message is lost. Retry after a timeout. ([Ask again](why-distribute/ask-again.md))",
+            "* The network partitions. Either reject requests, or accept them and merge the results later. \
+             ([an AP register](cap/ap-register.md))",
+        ]
+    );
+}

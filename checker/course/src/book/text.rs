@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::ops::Range;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use pulldown_cmark::{Event, Tag, TagEnd};
 use story::picture::Excerpt;
@@ -25,6 +25,50 @@ use crate::recordings::read_trace;
 /// # Errors
 /// If the page cannot be read.
 pub fn read(root: &Path, page: &Path, open: &[usize]) -> Result<String, Problem> {
+    read_with(root, page, open, &table)
+}
+
+/// Like [`read`], for the closing page. A table whose last column is `exercise` becomes a list of what the reader did: the
+/// rows that link to one of the `passed` pages.
+///
+/// # Errors
+/// If the page cannot be read.
+pub fn read_closing(
+    root: &Path,
+    page: &Path,
+    open: &[usize],
+    passed: &[PathBuf],
+) -> Result<String, Problem> {
+    read_with(root, page, open, &|rows| match rows {
+        [head, body @ ..] if head.last() == Some(&"exercise") => body
+            .iter()
+            .filter_map(|row| achievement(row, passed))
+            .collect(),
+        _ => table(rows),
+    })
+}
+
+/// A row as an item of a list, with only those exercises that have passed. `None` if none has.
+fn achievement(row: &[&str], passed: &[PathBuf]) -> Option<String> {
+    let (exercises, sentences) = row.split_last()?;
+    let links = events(exercises).filter_map(|(event, span)| {
+        let Event::Start(Tag::Link { dest_url, .. }) = event else {
+            return None;
+        };
+        let page = PathBuf::from(dest_url.split('#').next()?);
+        passed.contains(&page).then(|| &exercises[span])
+    });
+
+    let links = Vec::from_iter(links).join(", ");
+    (!links.is_empty()).then(|| format!("* {} ({links})\n", sentences.join(" ")))
+}
+
+fn read_with(
+    root: &Path,
+    page: &Path,
+    open: &[usize],
+    table: &impl Fn(&[Vec<&str>]) -> String,
+) -> Result<String, Problem> {
     let path = root.join(PAGES).join(page);
     let source = Source::read(&path, &format!("{PAGES}/{}", page.display()), TEXT_LIMIT)?;
     let mut text = String::new();
