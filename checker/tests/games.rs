@@ -161,13 +161,7 @@ fn watch_mode_starts_both_games() {
         scratch.root(),
         &["VISUAL=sh editor", "FAULTLINE_TODAY=2026-01-31"],
     );
-    assert!(
-        tmux.press(
-            &[],
-            "sabotage\nn next   h hint   p page   l list   r replay   o picture   enter check   q quit"
-        )
-        .contains("   b bug hunt   s sabotage\n")
-    );
+    tmux.press(&[], "? more to try   q quit");
     tmux.press(&["b"], "One answer, 1-3:");
     tmux.press(&["1", "Enter"], "q and Enter to quit:");
     insta::assert_snapshot!("tmux-hunt", tmux.press(&["q", "Enter"], "to return:"));
@@ -178,11 +172,6 @@ fn watch_mode_starts_both_games() {
     tmux.press(&["2", "Enter"], "q quits:");
     insta::assert_snapshot!("tmux-sabotage", tmux.press(&["q", "Enter"], "to return:"));
     tmux.press(&["Enter"], "q quit");
-    for (key, flag) in [("c", "--costs"), ("w", "--what-if")] {
-        let screen = tmux.press(&[key], "to return:");
-        assert!(screen.contains(&format!("not offer `{flag}`")), "{screen}");
-        tmux.press(&["Enter"], "q quit");
-    }
     tmux.press(&["q"], "exit code 0");
 }
 

@@ -472,7 +472,7 @@ fn a_key_and_a_resize_at_the_same_time_both_count() {
     scratch.answer("answer", "41");
     let mut terminal = Terminal::start(&scratch);
     terminal.wait_for(&["f next (1/2)"]);
-    let widths = [(60, "w why?  h hint  ? help"), (80, "f next (1/2)")].repeat(5);
+    let widths = [(60, "points  f next (1/2)  h hint"), (80, "w why?  f next")].repeat(5);
     // The end of the analysis can draw a size before its resize is noticed, so no size comes twice.
     for ((cols, keys), rows) in widths.into_iter().zip(24..) {
         // As on a busy machine, both are waiting when the checker looks next. This key draws nothing.
@@ -599,4 +599,107 @@ fn the_search_goes_on_after_a_pass_and_takes_no_points() {
             .contains("more seeds")
     );
     Terminal::searching(&scratch, "soon").wait_for(&["not a whole number"]);
+}
+
+#[test]
+#[ignore = "slow: builds a course"]
+fn steps_are_graded_in_order() {
+    let scratch = Scratch::new(600);
+    let manifest = "exercises/basics/answer/exercise.toml";
+    let text = std::fs::read_to_string(scratch.root().join(manifest)).unwrap();
+    let text = text.replace("points = 3", "stage = 2\npoints = 3");
+    scratch.write(
+        manifest,
+        &text.replace("points = 2", "stage = 1\npoints = 2"),
+    );
+
+    // The first step ends only when it is told to, after the second has failed.
+    let go = scratch.root().join("go");
+    let answer = |first: u32, second: u32| {
+        let body = format!(
+            "if !std::env::args().any(|it| it == \"it_stays_right\") {{ return {second}; }}
+            while !std::fs::exists({go:?}).unwrap() {{ std::thread::yield_now(); }}
+            {first}"
+        );
+        scratch.answer("answer", &body);
+    };
+    answer(11, 21);
+    let mut terminal = Terminal::start(&scratch);
+    terminal.wait_for(&["1/2 scenarios"]);
+    scratch.write("go", "");
+    terminal.wait_for(&["it is 11", "step 1 of 2: 0/5 points", "h hint"]);
+    assert!(!terminal.saw("it is 21"));
+
+    // Looking ahead does not make the second step the current one.
+    terminal.press("f");
+    terminal.wait_for(&["it is 21", "step 2 of 2: 0/5 points"]);
+    std::fs::remove_file(&go).unwrap();
+    answer(12, 22);
+    terminal.wait_for(&["1/2 scenarios"]);
+    scratch.write("go", "");
+    terminal.wait_for(&["it is 12", "step 1 of 2: 0/5 points"]);
+    assert!(!terminal.saw("it is 22"));
+
+    answer(42, 23);
+    terminal.wait_for(&["it is 23", "step 2 of 2: 2/5 points"]);
+    let report = scratch.run(&["run"]).stdout;
+    assert!(
+        report.contains("You are on step 2 of 2.\nanswer: 2/5 points"),
+        "{report}"
+    );
+}
+
+#[test]
+#[ignore = "slow: builds a course"]
+fn help_explains_the_screen_that_is_showing_and_returns_to_it() {
+    let scratch = Scratch::new(60);
+    let mut terminal = Terminal::start(&scratch);
+    terminal.wait_for(&["0/5 points"]);
+    let screens = [
+        (Some("41 +"), "does not compile", "Fix the first error"),
+        (Some("todo!()"), "0/5 points", "yet to write"),
+        (Some("41"), "f next", "undo the last jump"),
+        (Some("42"), "Passed.", "cargo checker play answer"),
+        (None, "enter open", "choose an exercise"),
+    ];
+
+    for (code, screen, help) in screens {
+        match code {
+            Some(code) => scratch.answer("answer", code),
+            None => terminal.press("l"),
+        }
+        terminal.wait_for(&[screen, "h hint", KEYS]);
+        terminal.press("?");
+        terminal.wait_for(&[help, "Press esc to return."]);
+        terminal.press("?");
+        terminal.wait_for(&[screen, KEYS]);
+    }
+}
+
+#[test]
+#[ignore = "slow: builds a course"]
+fn a_key_for_something_that_the_exercise_lacks_causes_no_error() {
+    let scratch = Scratch::new(60);
+    scratch.answer("answer", "42");
+    let mut terminal = Terminal::start(&scratch);
+
+    for keys in ["c", "w", "b", "?c"] {
+        terminal.wait_for(&["Passed.", KEYS]);
+        terminal.press(keys);
+        terminal.wait_for(&["Only some exercises have", "any other key"]);
+        terminal.press(" ");
+    }
+    assert!(!terminal.saw("error"));
+}
+
+#[test]
+#[ignore = "slow: builds a course"]
+fn drawing_does_not_read_the_progress_file() {
+    let scratch = Scratch::new(60);
+    let mut terminal = Terminal::start(&scratch);
+    terminal.wait_for(&["0/5 points", KEYS]);
+
+    scratch.write(".faultline/progress.toml", "not TOML");
+    terminal.press("i");
+    terminal.wait_for(&["exercise 1 of 2", "Press any other key to return."]);
 }

@@ -6,7 +6,7 @@ mod server;
 mod site;
 mod text;
 
-pub(crate) use text::TextPage;
+pub(crate) use text::{LoadedPage, TextPage};
 
 use std::env;
 use std::fs::{self, File};

@@ -7,9 +7,7 @@ use course::model::{Course, Exercise};
 use crate::cli::LiveArgs;
 use crate::color::Color;
 use crate::linked::Program;
-
-/// The file of an exercise that says how its nodes run live.
-pub const LIVE_FILE: &str = "live.rs";
+pub use crate::report::activities::LIVE_FILE;
 
 /// Builds the program that runs the nodes, and replaces this process with it.
 ///

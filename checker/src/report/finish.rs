@@ -2,6 +2,7 @@
 
 use colored::Colorize;
 
+use super::activities::{Activities, Activity};
 use super::layout::{WIDTH, field, verbatim};
 use crate::progress::Progress;
 use course::model::{Course, Edition, Exercise, Route};
@@ -31,6 +32,7 @@ pub fn finish(course: &Course, progress: &Progress) -> Vec<String> {
         count(sum(&|it| it.scenarios.len()), "scenario"),
     );
     let mut lines = vec![title.green().bold().to_string(), totals, String::new()];
+
     // What comes next stands first, because the rest may have to scroll.
     if let Some(page) = closing_page(course) {
         lines.extend(verbatim("Read", &format!("book/src/{page}")));
@@ -38,6 +40,7 @@ pub fn finish(course: &Course, progress: &Progress) -> Vec<String> {
     if course.edition == Edition::Authors {
         lines.extend(verbatim("Compare", "cargo checker solution EXERCISE"));
     }
+    lines.extend(things_to_try(course, &built));
     if route.is_some() {
         let open = |it: &Route| {
             it.exercises
@@ -54,22 +57,43 @@ pub fn finish(course: &Course, progress: &Progress) -> Vec<String> {
             &format!("{more}: cargo checker list --route {id}"),
         ));
     }
-    let heading = match built.len() <= FEW {
-        true => "What you built, and what it had to do",
-        false => "What you built",
+
+    lines.push(String::new());
+    lines.extend(what_was_built(&built));
+    lines
+}
+
+/// The commands that have no key in watch mode, each for the last exercise that offers it.
+fn things_to_try(course: &Course, built: &[&Exercise]) -> Vec<String> {
+    let line = |activity: Activity| {
+        let exercise = built.iter().rfind(|it| {
+            let activities = Activities::read(&course.root, course.edition, it);
+            activities.offered.contains(&activity)
+        })?;
+        Some(verbatim(activity.label(), &activity.command(exercise)))
     };
-    lines.extend([String::new(), heading.bold().to_string()]);
+
+    let wanted = [Activity::Live, Activity::Play, Activity::Quiz];
+    wanted.into_iter().filter_map(line).flatten().collect()
+}
+
+fn what_was_built(built: &[&Exercise]) -> Vec<String> {
+    if built.len() <= FEW {
+        let mut lines = vec!["What you built, and what it had to do".bold().to_string()];
+        lines.extend(built.iter().flat_map(in_detail));
+        return lines;
+    }
+
+    let mut lines = vec!["What you built".bold().to_string()];
     for chapter in built.chunk_by(|one, other| one.chapter == other.chapter) {
-        lines.extend(match built.len() <= FEW {
-            true => chapter.iter().flat_map(in_detail).collect(),
-            false => ticked(&Vec::from_iter(chapter.iter().map(|it| &*it.title)).join(" · ")),
-        });
+        let titles = Vec::from_iter(chapter.iter().map(|it| &*it.title));
+        lines.extend(ticked(&titles.join(" · ")));
     }
     lines
 }
 
-/// Up to this many exercises fit on a screen with their summaries.
-const FEW: usize = 6;
+/// Up to this many exercises are listed with their summaries, which takes at most two screens.
+const FEW: usize = 12;
 
 fn in_detail(exercise: &&Exercise) -> Vec<String> {
     ticked(&format!("{} · {}", exercise.title, exercise.summary))

@@ -1,5 +1,6 @@
 //! Reports the result of grading an exercise, for people and for programs.
 
+pub(crate) mod activities;
 mod bar;
 mod brief;
 mod costs;
@@ -28,6 +29,7 @@ use course::model::{Edition, Exercise};
 use runner::grading::Graded;
 
 pub use self::story::Detail;
+pub(crate) use activities::{Activities, Activity};
 pub use bar::Bar;
 pub use brief::Brief;
 pub(crate) use brief::{abridged, clipped};
@@ -44,7 +46,7 @@ pub(crate) use reading::entry as summary_entry;
 pub use reading::reading;
 pub use sabotage::sabotage;
 pub(crate) use story_parts::{paint, row_title, sentences};
-pub(crate) use text::{analyzed_failure, analyzed_replay, text_with_warnings};
+pub(crate) use text::{analyzed_failure, analyzed_replay, score_of, text_with_warnings};
 pub use text::{failure, others, pass, replay, score, styled, text, warnings};
 pub(crate) use warnings::CompilerWarnings;
 

@@ -4,9 +4,11 @@
 //! `page` that fits the terminal, and `terminal` restores the reader's terminal at the end. A `game` takes
 //! over the terminal between two sessions. The `chooser` and a save `elsewhere` lead to another exercise. After a
 //! pass, `search` tries more seeds. After a failure, an `inspection` analyzes it, and the `debugger` shows its rows.
+//! The `context` holds what the screen needs from files.
 
 mod changes;
 mod chooser;
+mod context;
 mod debugger;
 mod elsewhere;
 mod game;
@@ -16,6 +18,7 @@ mod play_requests;
 mod screen;
 mod search;
 mod session;
+mod table_footer;
 pub mod terminal;
 mod verdict;
 

@@ -1,38 +1,33 @@
 //! The screen of watch mode: a page that scrolls, and below it the score and the keys. It always fits the terminal.
 
 use colored::Colorize;
-use unicode_width::UnicodeWidthStr;
 
 use super::chooser::Chooser;
+use super::context::Context;
 use super::page::{CONTINUED, Frame, Page, fold};
+use super::table_footer;
 use super::verdict::Verdict;
-use crate::book::TextPage;
-use crate::progress::{self, Progress};
-use crate::report::{self, layout::field};
-use crate::terminal::plain;
+use crate::book::LoadedPage;
+use crate::report::{Activity, layout::field};
 use course::model::{Course, Exercise, Kind};
-use story::text::{count, fit};
-use story::words::uncolored;
+use story::text::{count, fit, wrap};
 
 /// With this many lines, a whole story fits below the introduction.
 const TALL: usize = 36;
 
 /// The keys and their actions.
-const KEYS: &str =
-    "n next   h hint   p page   l list   r replay   o picture   enter check   q quit";
+const KEYS: &str = "n next   h hint   p page   l list   r replay   o picture   ? help   q quit";
 /// The same for a narrow terminal.
-const FEW_KEYS: &str = "h hint  q quit  n next  p page  l list  r replay  o picture";
+const FEW_KEYS: &str = "h hint  ? help  q quit  n next  p page  l list";
+/// The same after a pass.
+const PASS_KEYS: &str = "n next   h hint   p page   l list   ? more to try   q quit";
 
-/// The keys that a pass adds.
-const GAMES: &str = "games:   b bug hunt   s sabotage";
-const COSTS: &str = "c what does your design cost?";
-const WHAT_IF: &str = "w what if an assumption breaks?";
 const PASSED: &str = "Passed. Press n for the next exercise.";
 const LAST: &str = "All passed. Press n to see what you built.";
 
 const CHOOSE: &str = "↑ ↓ choose   enter open   esc return";
 
-const BOOK_KEYS: &str = "esc return  1-9 unfold  ← → other pages  b full book in a browser";
+const BOOK_KEYS: &str = "esc return  1-9 unfold  ← → other pages  b browser  h hint  ? help";
 
 const SKIP: &str = "\
 You have not passed this exercise yet.
@@ -48,24 +43,26 @@ pub enum View {
     /// The list of exercises, likewise.
     List(Chooser),
     /// A page of the book, likewise.
-    Book(TextPage),
+    Book(LoadedPage),
     /// The goal of the exercise and what to read, likewise.
     Introduction,
     /// The last screen of a route or of the course, likewise.
-    Finish,
+    Finish(Vec<String>),
     /// The question whether to skip an exercise that has not passed.
     Skip,
+    /// The explanation of the view `behind`, which was scrolled to the line `top`.
+    Help {
+        text: String,
+        behind: Box<View>,
+        top: usize,
+    },
 }
 
 /// All that the screen depends on.
 pub struct Screen<'p> {
     pub course: &'p Course,
     pub exercise: &'p Exercise,
-    pub progress: Progress,
-    /// What to read for the exercise.
-    pub reading: &'p [String],
-    /// Whether all exercises on the reader's path pass.
-    pub is_last: bool,
+    pub context: &'p Context,
     /// Another exercise that the reader has saved.
     pub offered: Option<&'p Exercise>,
     pub verdict: &'p Verdict<'p>,
@@ -107,20 +104,15 @@ impl Screen<'_> {
         let (width, height) = (self.width, self.height());
         match self.view {
             View::Verdict => self.verdict.page(&self.frame()),
-            View::Aside(text) => Page::new(&[text.trim_end()], width),
+            View::Aside(text) | View::Help { text, .. } => Page::new(&[text.trim_end()], width),
             View::Skip => Page::new(&[self.header().join("\n"), format!("\n{SKIP}")], width),
-            View::Book(page) => Page::new(
-                &page
-                    .lines(&self.course.root, width)
-                    .unwrap_or_else(|error| vec![error.to_string()]),
-                width,
-            ),
+            View::Book(page) => Page::new(&page.lines(width), width),
             View::List(chooser) => chooser.page(width, height),
             View::Introduction => {
                 let gap = vec![String::new()];
                 Page::new(&[self.header(), gap, self.introduction()].concat(), width)
             }
-            View::Finish => Page::new(&report::finish(self.course, &self.progress), width),
+            View::Finish(lines) => Page::new(lines, width),
         }
     }
 
@@ -151,87 +143,111 @@ impl Screen<'_> {
                 .chain(self.is_busy.then(String::new))
                 .collect();
         }
-        let mut status = match self.view {
-            View::Verdict => self.verdict.status(),
-            View::List(_) => vec![CHOOSE.to_owned()],
-            View::Skip => Vec::new(),
-            View::Finish if report::closing_page(self.course).is_some() => {
-                vec!["Press p to open the closing page, or any other key to return.".to_owned()]
-            }
-            _ => vec!["Press any other key to return.".to_owned()],
-        };
-        if has_more {
-            status.insert(status.len().min(1), "↓ more".to_owned());
-        }
-        if *self.view != View::Verdict && !self.verdict.has_ended() {
-            status.extend(self.verdict.status());
-        }
-        if *self.view == View::Verdict && self.is_searching {
-            status.push("trying more seeds…".dimmed().to_string());
-        }
-        let has_table = *self.view == View::Verdict && self.verdict.has_table();
+
+        let is_verdict = *self.view == View::Verdict;
+        let has_table = is_verdict && self.verdict.has_table();
+        let status = self.status(has_more);
         let mut lines = vec![if has_table {
-            self.with_table_keys(status)
+            table_footer::line(&status, self.width)
         } else {
             status.join("   ")
         }];
-        if *self.view == View::Verdict && self.verdict.is_pass() {
-            let passed = if self.is_last { LAST } else { PASSED };
-            lines.push(format!("{passed}   {}", GAMES.dimmed()));
-            let experiments = course::manifest::read_experiments(self.exercise);
-            let keys = [
-                experiments.costs.map(|_| COSTS),
-                experiments.what_ifs.first().map(|_| WHAT_IF),
-            ];
-            let keys = Vec::from_iter(keys.into_iter().flatten()).join("   ");
-            lines.extend((!keys.is_empty()).then_some(keys));
+
+        if is_verdict && self.verdict.is_pass() {
+            lines.extend(self.next_action());
         }
         if let Some(Exercise { id, .. }) = self.offered {
             let offer = format!("You saved {id}. Press y to switch to it.");
             lines.push(offer.yellow().to_string());
         }
-        let keys = if self.width < KEYS.len() {
-            FEW_KEYS
-        } else {
-            KEYS
-        };
-        lines.extend((!has_table).then(|| keys.dimmed().to_string()));
+
+        lines.extend((!has_table).then(|| self.keys().dimmed().to_string()));
         lines.extend(self.is_busy.then(String::new));
         lines
     }
 
-    /// A table needs the lines, so the score shares one with as many keys as fit.
-    fn with_table_keys(&self, mut status: Vec<String>) -> String {
-        let others = status.split_off(status.len().min(1));
-        let keys = [
-            if plain::is_on() {
-                "j/k row"
-            } else {
-                "↑↓ row"
-            },
-            "w why?",
-        ]
-        .into_iter()
-        .chain(others.iter().map(String::as_str));
-        let (status, last) = (status.concat(), "  ? help  q quit");
-        let mut room = self
-            .width
-            .saturating_sub(uncolored(&status).width() + last.len());
-        let fitting = keys
-            .chain(["h hint", "e edit", "d diagram", "a all rows", "o picture"])
-            .filter_map(|key| {
-                room = room.checked_sub(key.width() + 2)?;
-                Some(format!("  {key}"))
-            });
-        format!("{status}{}", (String::from_iter(fitting) + last).dimmed())
+    /// The parts of the footer's first line.
+    fn status(&self, has_more: bool) -> Vec<String> {
+        let mut status = match self.view {
+            View::Verdict => self.verdict.status(&self.subject()),
+            View::List(_) => vec![CHOOSE.to_owned()],
+            View::Skip => Vec::new(),
+            View::Help { .. } => vec!["Press esc to return.".to_owned()],
+            View::Finish(_) if self.context.closing_page.is_some() => {
+                vec!["Press p to open the closing page, or any other key to return.".to_owned()]
+            }
+            _ => vec!["Press any other key to return.".to_owned()],
+        };
+
+        if has_more {
+            status.insert(status.len().min(1), "↓ more".to_owned());
+        }
+        if *self.view != View::Verdict && !self.verdict.has_ended() {
+            status.extend(self.verdict.status(&self.subject()));
+        }
+        if *self.view == View::Verdict && self.is_searching {
+            status.push("trying more seeds…".dimmed().to_string());
+        }
+        status
+    }
+
+    /// The step of the failure that is shown, or else the exercise's id. Both together would leave no room for the keys.
+    fn subject(&self) -> String {
+        let failure = self.verdict.failure().filter(|_| !self.verdict.is_pass());
+        match failure.and_then(|it| self.context.steps.of(&it.test)) {
+            Some(step) => step.to_string(),
+            None => self.exercise.id.clone(),
+        }
+    }
+
+    /// The one thing to do after a pass.
+    fn next_action(&self) -> Vec<String> {
+        if self.context.is_last {
+            return vec![LAST.to_owned()];
+        }
+        // A bug that was found after the pass matters more, and its table has other uses for the keys.
+        let suggestion = self.context.activities.suggestion.as_ref();
+        let Some(suggestion) = suggestion.filter(|_| self.shows_debrief()) else {
+            return vec![PASSED.to_owned()];
+        };
+
+        let how = match suggestion.activity {
+            Activity::Costs => "Press c to see how close your design is.".to_owned(),
+            Activity::WhatIf => {
+                "Press w to make your prediction, and then see what happens.".to_owned()
+            }
+            other => format!(
+                "In another terminal, run `{}`.",
+                other.command(self.exercise)
+            ),
+        };
+        let invitation = format!("Passed. {}", suggestion.invitation);
+        [wrap(&invitation, self.width), wrap(&how, self.width)].concat()
+    }
+
+    fn keys(&self) -> &'static str {
+        let keys = if self.shows_debrief() {
+            PASS_KEYS
+        } else {
+            KEYS
+        };
+        if self.width < keys.len() {
+            FEW_KEYS
+        } else {
+            keys
+        }
+    }
+
+    fn shows_debrief(&self) -> bool {
+        *self.view == View::Verdict && self.verdict.is_pass() && self.verdict.failure().is_none()
     }
 
     fn header(&self) -> Vec<String> {
         let Screen {
             course, exercise, ..
         } = self;
-        let path = self.progress.path(course);
-        let (all, route) = match self.progress.route(course) {
+        let path = self.context.progress.path(course);
+        let (all, route) = match self.context.progress.route(course) {
             Some(route) if path.contains(exercise) => (path, format!("{} route,", route.id)),
             _ => (course.exercises().collect(), "exercise".to_owned()),
         };
@@ -257,7 +273,7 @@ impl Screen<'_> {
             None => "Press i to see these lines again.",
         };
         let mut lines = field("Goal", &self.exercise.summary);
-        lines.extend_from_slice(self.reading);
+        lines.extend_from_slice(&self.context.reading);
         if *self.view == View::Verdict {
             lines.extend(field("", keys).iter().map(|line| line.dimmed().to_string()));
         }
@@ -266,9 +282,9 @@ impl Screen<'_> {
 
     /// Whether the reader is at the beginning of the exercise.
     fn is_beginning(&self) -> bool {
-        let is_first = self.progress.record(&self.exercise.id).attempts == 0;
+        let is_first = self.context.progress.record(&self.exercise.id).attempts == 0;
         is_first && self.verdict.is_blank()
             || self.verdict.is_unwritten()
-            || progress::is_untouched(self.course, self.exercise)
+            || self.context.is_untouched
     }
 }

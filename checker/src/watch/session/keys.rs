@@ -1,13 +1,13 @@
 //! What each key does in watch mode.
 
-use std::path::PathBuf;
+use std::path::Path;
 
 use crossterm::event::{Event as Input, KeyCode, KeyEventKind, KeyModifiers};
 
 use super::{Pause, Session, Step};
 use crate::book::{TextPage, mdbook};
 use crate::cli::ExperimentArgs;
-use crate::report::{self, Detail};
+use crate::report::{Activity, Detail};
 use crate::terminal::{plain, size};
 use crate::watch::chooser::Chooser;
 use crate::watch::game::Game;
@@ -17,9 +17,11 @@ use crate::{commands, debug, opener, progress};
 use course::error::Result;
 use runner::grading;
 
-const HELP: &str = include_str!("keys.txt");
-
 const NEXT_HINT: &str = "Press h for the next hint.";
+
+const NOT_OFFERED: &str = "\
+Only some exercises have costs (c), a what-if (w) or a bug hunt (b).
+To see what this one offers, press ? on the screen that shows your pass.";
 
 impl Session<'_> {
     pub(super) fn input(&mut self, input: &Input) -> Result<Step> {
@@ -40,6 +42,9 @@ impl Session<'_> {
                 _ => Ok(Step::Stay),
             };
         }
+        if self.close_help(key.code)? {
+            return Ok(Step::Stay);
+        }
         if self.view == View::Verdict
             && let Some(debugger) = self.verdict.debugger()
         {
@@ -50,7 +55,7 @@ impl Session<'_> {
                 return self.show(View::Aside(row.join("\n")));
             }
         }
-        let height = self.screen()?.height().cast_signed();
+        let height = self.screen().height().cast_signed();
         if let Some(step) = self.in_book(key.code, height) {
             return step;
         }
@@ -68,9 +73,7 @@ impl Session<'_> {
                         .unwrap_or("There are no compiler warnings to show.".to_owned()),
                 ))
             }
-            KeyCode::Char('?') if self.view != View::Aside(HELP.to_owned()) => {
-                self.show(View::Aside(HELP.to_owned()))
-            }
+            KeyCode::Char('?') => self.open_help(),
             KeyCode::Char('e') => {
                 let (file, line) = self.verdict.place();
                 Ok(Step::Edit(file, line))
@@ -81,11 +84,11 @@ impl Session<'_> {
             KeyCode::Char(letter @ ('c' | 'w'))
                 if self.view == View::Verdict && self.verdict.is_pass() =>
             {
-                let wanted = ExperimentArgs {
-                    costs: letter == 'c',
-                    what_if: letter == 'w',
-                };
-                Ok(Step::Start(Pause::Game(Game::Experiment(wanted))))
+                self.experiment(if letter == 'c' {
+                    Activity::Costs
+                } else {
+                    Activity::WhatIf
+                })
             }
             KeyCode::Char('c') if self.view == View::Verdict => {
                 if let Some(chart) = self.verdict.inspection.as_mut().filter(|it| it.has_chart()) {
@@ -94,7 +97,9 @@ impl Session<'_> {
                 self.show(View::Verdict)
             }
             KeyCode::Char('q') => Ok(Step::Leave),
-            KeyCode::Char('b') if self.has_passed()? => Ok(Step::Start(Pause::Game(Game::Hunt))),
+            KeyCode::Char('b') if self.has_passed()? => {
+                self.start_if_offered(Activity::Hunt, Game::Hunt)
+            }
             KeyCode::Char('s') if self.has_passed()? => {
                 Ok(Step::Start(Pause::Game(Game::Sabotage)))
             }
@@ -116,21 +121,7 @@ impl Session<'_> {
                 )))
             }
             KeyCode::Char('i') => self.show(View::Introduction),
-            KeyCode::Char(letter @ ('p' | 't')) => {
-                let closing =
-                    report::closing_page(self.course).filter(|_| self.view == View::Finish);
-                let page = closing
-                    .map(PathBuf::from)
-                    .or_else(|| self.exercise.page.clone());
-                match page {
-                    Some(page)
-                        if letter == 't' || !opener::has_browser() || mdbook::find().is_err() =>
-                    {
-                        self.show(View::Book(TextPage::new(&page)))
-                    }
-                    page => Ok(Step::Start(Pause::Book(page))),
-                }
-            }
+            KeyCode::Char(letter @ ('p' | 't')) => self.open_page(letter == 't'),
             KeyCode::Char('y') if self.offered.is_some() => {
                 self.switch(self.offered.unwrap_or(self.exercise))
             }
@@ -162,25 +153,69 @@ impl Session<'_> {
         }
     }
 
+    fn experiment(&mut self, activity: Activity) -> Result<Step> {
+        let wanted = ExperimentArgs {
+            costs: activity == Activity::Costs,
+            what_if: activity == Activity::WhatIf,
+        };
+        self.start_if_offered(activity, Game::Experiment(wanted))
+    }
+
+    /// A key that worked in another exercise is not a mistake, so it gets a plain answer instead of an error.
+    fn start_if_offered(&mut self, activity: Activity, game: Game) -> Result<Step> {
+        if self.context.activities.offered.contains(&activity) {
+            Ok(Step::Start(Pause::Game(game)))
+        } else {
+            self.show(View::Aside(NOT_OFFERED.to_owned()))
+        }
+    }
+
+    /// Opens the exercise's page, or from the last screen the closing page.
+    fn open_page(&mut self, as_text: bool) -> Result<Step> {
+        // This one is always text, because a browser does not know what the reader has passed.
+        if let (View::Finish(_), Some(closing)) = (&self.view, self.context.closing_page) {
+            let progress = progress::read(&self.course.root)?;
+            let passed = self
+                .course
+                .exercises()
+                .filter(|it| progress.record(&it.id).passed());
+            let pages = passed.filter_map(|it| it.page.clone()).collect();
+            return self.show_page(TextPage::closing(Path::new(closing), pages), 0);
+        }
+
+        match self.exercise.page.clone() {
+            Some(page) if as_text || !opener::has_browser() || mdbook::find().is_err() => {
+                self.show_page(TextPage::new(&page), 0)
+            }
+            page => Ok(Step::Start(Pause::Book(page))),
+        }
+    }
+
+    fn show_page(&mut self, page: TextPage, top: usize) -> Result<Step> {
+        self.show_from(View::Book(page.load(&self.course.root)), top)
+    }
+
     /// `None` unless a page of the book is shown, and this is one of its keys.
     fn in_book(&mut self, key: KeyCode, height: isize) -> Option<Result<Step>> {
-        let View::Book(page) = &mut self.view else {
+        let View::Book(loaded) = &self.view else {
             return None;
         };
+        let mut page = loaded.page.clone();
+
         Some(match key {
-            KeyCode::Char('b') => Ok(Step::Start(Pause::Book(Some(page.path.clone())))),
+            KeyCode::Char('b') => Ok(Step::Start(Pause::Book(Some(page.path)))),
             // These work as in a pager.
             KeyCode::Char(' ') => self.scroll(height),
             KeyCode::Enter => self.scroll(1),
             KeyCode::Char('q') => self.show(View::Verdict),
             KeyCode::Char(digit) => {
                 page.toggle(digit.to_digit(10)? as usize);
-                self.show_again()
+                self.show_page(page, self.page.top)
             }
             KeyCode::Left | KeyCode::Right => {
                 let neighbor =
                     page.neighbor(&self.course.root, if key == KeyCode::Left { -1 } else { 1 });
-                neighbor.map_or(Ok(Step::Stay), |page| self.show(View::Book(page)))
+                neighbor.map_or(Ok(Step::Stay), |page| self.show_page(page, 0))
             }
             _ => return None,
         })
@@ -214,7 +249,7 @@ impl Session<'_> {
             }
             return self.show(self.view.clone());
         }
-        let screen = self.screen()?;
+        let screen = self.screen();
         let (width, height) = (screen.width, screen.height());
         if self.view == View::Verdict && !std::mem::replace(&mut self.is_complete, true) {
             self.page

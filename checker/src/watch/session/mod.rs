@@ -1,5 +1,6 @@
 //! The event loop of watch mode. A single thread waits for keys, saves, signals and the grading at the same time.
 
+mod help;
 mod keys;
 
 use std::cell::Cell;
@@ -12,6 +13,7 @@ use formats::analysis::Analysis;
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 
 use super::changes::Changes;
+use super::context::Context;
 use super::elsewhere::Elsewhere;
 use super::game::Game;
 use super::inspection;
@@ -140,9 +142,7 @@ struct Session<'c> {
     elsewhere: Elsewhere<'c>,
     /// Another exercise that the reader has saved since this one.
     offered: Option<&'c Exercise>,
-    /// What to read for the exercise, and whether its pass ends the reader's path. Both take too long to find out at every key.
-    reading: Vec<String>,
-    is_last: bool,
+    context: Context,
     job: Option<Job<'c>>,
     /// The search after a pass.
     search: Option<Job<'c, Option<ScenarioResult>>>,
@@ -156,6 +156,8 @@ struct Session<'c> {
     failures: UnboundedReceiver<ScenarioResult>,
     /// The scenario of the last story that was shown.
     last: Option<&'c Scenario>,
+    /// A scenario of the earliest step in which the saved code is known to fail.
+    earliest: Option<&'c Scenario>,
     verdict: Verdict<'c>,
     view: View,
     page: Page,
@@ -178,8 +180,7 @@ impl<'c> Session<'c> {
             changes: Changes::in_folder(&exercise.folder),
             elsewhere: Elsewhere::new(course),
             offered: None,
-            reading: report::reading(course, exercise, &progress::read(&course.root)?),
-            is_last: false,
+            context: Context::read(course, exercise, progress::read(&course.root)?),
             job: None,
             search: None,
             analysis: None,
@@ -187,6 +188,7 @@ impl<'c> Session<'c> {
             is_outdated: false,
             failures: unbounded_channel().1,
             last: None,
+            earliest: None,
             verdict: Verdict::new(course, exercise),
             view: View::Verdict,
             page: Page::default(),
@@ -199,9 +201,8 @@ impl<'c> Session<'c> {
     /// Cancels the current job and grades the current contents.
     fn check(&mut self) -> Result<Step> {
         let (course, exercise, settings) = (self.course, self.exercise, self.settings());
-        if self.verdict.has_story() {
-            self.last = self.failed();
-        }
+        self.choose_first_scenario();
+        self.context.before_grading(course, exercise);
         self.verdict = Verdict::new(course, exercise);
         self.offered = None;
         (self.search, self.analysis) = (None, None);
@@ -236,12 +237,32 @@ impl<'c> Session<'c> {
         self.show(View::Verdict)
     }
 
+    /// The next grading starts with the story that is shown, unless the reader has only looked ahead to a later step.
+    fn choose_first_scenario(&mut self) {
+        if self.verdict.has_story() {
+            self.last = self.failed();
+        }
+
+        let step = |scenario: &Scenario| self.context.steps.of(&scenario.test);
+        if let Some(earliest) = self.earliest.take()
+            && self.last.and_then(step) != step(earliest)
+        {
+            self.last = Some(earliest);
+        }
+    }
+
     /// Shows the first failure while the job goes on.
     fn fail(&mut self, failure: ScenarioResult) -> Result<Step> {
+        if !self.verdict.fail(failure) {
+            return Ok(Step::Stay);
+        }
+        self.earliest = self.failed();
+
         // In plain mode, nothing can be taken back, so only the final choice is printed.
-        match self.verdict.fail(failure) && self.view == View::Verdict && !plain::is_on() {
-            true => self.show(View::Verdict),
-            false => Ok(Step::Stay),
+        if self.view == View::Verdict && !plain::is_on() {
+            self.show(View::Verdict)
+        } else {
+            Ok(Step::Stay)
         }
     }
 
@@ -256,8 +277,14 @@ impl<'c> Session<'c> {
                 if let Ok(graded) = &result {
                     commands::remember(self.course, self.exercise, graded, stamp)?;
                     let progress = commands::switch_to(self.course, &self.exercise.id)?;
-                    self.is_last = progress.after(self.course, self.exercise).is_none();
+                    self.context
+                        .after_grading(self.course, self.exercise, progress);
                 }
+                if let Ok(Graded::Ran(results)) = &result {
+                    let earliest = self.context.steps.earliest_failure(results);
+                    self.earliest = earliest.and_then(|it| self.exercise.scenario(&it.test));
+                }
+
                 if let Ok(failure) = self.failures.try_recv() {
                     self.verdict.fail(failure);
                 }
@@ -404,17 +431,18 @@ impl<'c> Session<'c> {
 
     /// Moves to the next exercise on the reader's path, or at its end to the last screen.
     fn next(&mut self) -> Result<Step> {
-        match progress::read(&self.course.root)?.after(self.course, self.exercise) {
+        let progress = progress::read(&self.course.root)?;
+        match progress.after(self.course, self.exercise) {
             Some(next) => self.switch(next),
-            None => self.show(View::Finish),
+            None => self.show(View::Finish(report::finish(self.course, &progress))),
         }
     }
 
     /// Watches this exercise from now on.
     fn switch(&mut self, exercise: &'c Exercise) -> Result<Step> {
         let progress = commands::switch_to(self.course, &exercise.id)?;
-        self.reading = report::reading(self.course, exercise, &progress);
-        (self.exercise, self.last) = (exercise, None);
+        self.context = Context::read(self.course, exercise, progress);
+        (self.exercise, self.last, self.earliest) = (exercise, None, None);
         self.verdict = Verdict::new(self.course, exercise);
         self.changes = Changes::in_folder(&exercise.folder);
         self.elsewhere = Elsewhere::new(self.course);
@@ -440,14 +468,12 @@ impl<'c> Session<'c> {
         }
     }
 
-    fn screen(&self) -> Result<Screen<'_>> {
+    fn screen(&self) -> Screen<'_> {
         let (width, rows) = size();
-        Ok(Screen {
+        Screen {
             course: self.course,
             exercise: self.exercise,
-            progress: progress::read(&self.course.root)?,
-            reading: &self.reading,
-            is_last: self.is_last,
+            context: &self.context,
             offered: self.offered,
             verdict: &self.verdict,
             view: &self.view,
@@ -455,43 +481,49 @@ impl<'c> Session<'c> {
             is_busy: self.job.is_some(),
             width,
             rows,
-        })
+        }
     }
 
     /// Shows a view from its beginning.
     fn show(&mut self, view: View) -> Result<Step> {
+        self.lay_out(view);
+        self.draw()
+    }
+
+    /// Shows a view from this line on, as far as it has that many.
+    fn show_from(&mut self, view: View, top: usize) -> Result<Step> {
+        self.lay_out(view);
+        self.page.top = 0;
+        self.page.scroll(top.cast_signed(), self.screen().height());
+        self.draw()
+    }
+
+    fn lay_out(&mut self, view: View) {
         self.view = view;
-        let frame = match self.view == View::Verdict && self.verdict.has_table() {
-            true => Some(self.screen()?.frame()),
-            false => None,
-        };
+        let has_table = self.view == View::Verdict && self.verdict.has_table();
+        let frame = has_table.then(|| self.screen().frame());
         self.page = match frame.and_then(|frame| self.verdict.table(&frame)) {
             Some(page) => page,
-            None => self.screen()?.page(),
+            None => self.screen().page(),
         };
         self.is_complete = false;
-        self.draw()
     }
 
     /// Lays out the view anew. A page of the book keeps its place.
     fn show_again(&mut self) -> Result<Step> {
-        if !matches!(self.view, View::Book(_)) {
-            return self.show(self.view.clone());
+        match self.view {
+            View::Book(_) => self.show_from(self.view.clone(), self.page.top),
+            _ => self.show(self.view.clone()),
         }
-        let screen = self.screen()?;
-        let mut page = screen.page();
-        page.scroll(self.page.top.cast_signed(), screen.height());
-        self.page = page;
-        self.draw()
     }
 
     fn draw(&mut self) -> Result<Step> {
         if plain::is_on() {
-            let footer = self.screen()?.footer(false);
+            let footer = self.screen().footer(false);
             self.terminal
                 .append([[&self.page.pinned[..], &self.page.lines].concat(), footer])?;
         } else {
-            let lines = self.screen()?.draw(&self.page);
+            let lines = self.screen().draw(&self.page);
             self.terminal.draw(&lines)?;
         }
         Ok(Step::Stay)

@@ -1,0 +1,204 @@
+//! What a reader can do after a pass, and the one thing that the checker suggests.
+
+use std::path::Path;
+
+use course::manifest::debrief::Experiments;
+use course::manifest::read_experiments;
+use course::model::{Edition, Exercise};
+use course::quiz;
+use story::text::wrap;
+
+use super::layout::{WIDTH, field, verbatim};
+
+/// The file of an exercise that says how its nodes run live.
+pub const LIVE_FILE: &str = "live.rs";
+
+/// Something to try after a pass.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Activity {
+    Costs,
+    WhatIf,
+    Hunt,
+    Sabotage,
+    Live,
+    Play,
+    Quiz,
+    Compare,
+}
+
+impl Activity {
+    /// Its key in watch mode.
+    pub fn key(self) -> Option<char> {
+        match self {
+            Activity::Costs => Some('c'),
+            Activity::WhatIf => Some('w'),
+            Activity::Hunt => Some('b'),
+            Activity::Sabotage => Some('s'),
+            Activity::Live | Activity::Play | Activity::Quiz | Activity::Compare => None,
+        }
+    }
+
+    pub fn label(self) -> &'static str {
+        match self {
+            Activity::Costs => "Costs",
+            Activity::WhatIf => "What if",
+            Activity::Hunt => "Hunt",
+            Activity::Sabotage => "Sabotage",
+            Activity::Live => "Live",
+            Activity::Play => "Play",
+            Activity::Quiz => "Quiz",
+            Activity::Compare => "Compare",
+        }
+    }
+
+    pub fn description(self) -> &'static str {
+        match self {
+            Activity::Costs => "Measure your design, and compare it with others.",
+            Activity::WhatIf => "Break an assumption, and predict whether your code fails.",
+            Activity::Hunt => "Read the story of a failure, and name its bug.",
+            Activity::Sabotage => "Break a copy of your code, and predict what fails.",
+            Activity::Live => "Run your nodes as real processes, and kill or partition them.",
+            Activity::Play => "Deliver or drop your nodes' messages yourself, in a browser.",
+            Activity::Quiz => "Answer the chapter's questions.",
+            Activity::Compare => "Add `--diff` to see only how it differs from your code.",
+        }
+    }
+
+    pub fn command(self, exercise: &Exercise) -> String {
+        let Exercise { id, chapter, .. } = exercise;
+        match self {
+            Activity::Costs => format!("cargo checker debrief {id} --costs"),
+            Activity::WhatIf => format!("cargo checker debrief {id} --what-if"),
+            Activity::Hunt => format!("cargo checker hunt {id}"),
+            Activity::Sabotage => format!("cargo checker sabotage {id}"),
+            Activity::Live => format!("cargo checker live {id}"),
+            Activity::Play => format!("cargo checker play {id}"),
+            Activity::Quiz => format!("cargo checker quiz {chapter}"),
+            Activity::Compare => format!("cargo checker solution {id}"),
+        }
+    }
+
+    /// Its command, and below it the description.
+    pub fn lines(self, exercise: &Exercise) -> Vec<String> {
+        [
+            verbatim(self.label(), &self.command(exercise)),
+            field("", self.description()),
+        ]
+        .concat()
+    }
+}
+
+/// The activity that teaches most about an exercise.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Suggestion {
+    pub activity: Activity,
+    /// Says what to try, in whole sentences.
+    pub invitation: String,
+}
+
+/// All that an exercise offers after a pass.
+pub(crate) struct Activities {
+    pub offered: Vec<Activity>,
+    /// `None` if the reader should simply go on to the next exercise.
+    pub suggestion: Option<Suggestion>,
+}
+
+impl Activities {
+    pub fn read(root: &Path, edition: Edition, exercise: &Exercise) -> Activities {
+        let experiments = read_experiments(exercise);
+        let runs_live = exercise.folder.join(LIVE_FILE).exists();
+        let has_quiz = root.join(quiz::model::file(&exercise.chapter)).exists();
+
+        let offered = [
+            experiments.costs.as_ref().map(|_| Activity::Costs),
+            experiments.what_ifs.first().map(|_| Activity::WhatIf),
+            exercise
+                .folder
+                .join(quiz::hunt::FILE)
+                .exists()
+                .then_some(Activity::Hunt),
+            Some(Activity::Sabotage),
+            runs_live.then_some(Activity::Live),
+            exercise.kind.has_nodes().then_some(Activity::Play),
+            has_quiz.then_some(Activity::Quiz),
+            (edition == Edition::Authors).then_some(Activity::Compare),
+        ];
+        let live = runs_live.then(|| Suggestion {
+            activity: Activity::Live,
+            invitation: "Next, run your nodes as real processes, and try to break them.".to_owned(),
+        });
+
+        Activities {
+            offered: offered.into_iter().flatten().collect(),
+            suggestion: live.or_else(|| first_experiment(&experiments)),
+        }
+    }
+
+    /// The last lines that `run` prints after a pass.
+    pub fn after_run(&self, exercise: &Exercise) -> Vec<String> {
+        let mut lines = verbatim("More", &format!("cargo checker debrief {}", exercise.id));
+        lines.push(String::new());
+
+        match &self.suggestion {
+            Some(Suggestion {
+                activity,
+                invitation,
+            }) => {
+                lines.extend(wrap(&format!("Passed. {invitation}"), WIDTH));
+                lines.push(format!("Run `{}`.", activity.command(exercise)));
+            }
+            None => lines.push("Passed. Continue with `cargo checker`.".to_owned()),
+        }
+        lines
+    }
+}
+
+/// The experiment that the author has put first in the manifest.
+fn first_experiment(experiments: &Experiments) -> Option<Suggestion> {
+    if experiments.begins_with_what_if {
+        experiments.what_ifs.first().map(|what_if| Suggestion {
+            activity: Activity::WhatIf,
+            invitation: format!("Next question: {}", what_if.title),
+        })
+    } else {
+        experiments.costs.as_ref().map(|costs| Suggestion {
+            activity: Activity::Costs,
+            invitation: format!("Optional target: {}", costs.target),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pass_ends_with_the_one_action_that_fits_the_exercise() {
+        let course = course::read(&testkit::root()).unwrap();
+        let ending = |id| {
+            let exercise = course::select(&course, id).unwrap();
+            let activities = Activities::read(&course.root, course.edition, exercise);
+            activities.after_run(exercise)[2..].join("\n")
+        };
+
+        assert_eq!(
+            ending("request-reply"),
+            "Passed. Continue with `cargo checker`."
+        );
+        assert_eq!(
+            ending("primary-backup"),
+            "Passed. Optional target: Replicate a burst with at most 20 messages.\n\
+             Run `cargo checker debrief primary-backup --costs`."
+        );
+        assert_eq!(
+            ending("paxos"),
+            "Passed. Next question: What if a node restarts with an empty disk?\n\
+             Run `cargo checker debrief paxos --what-if`."
+        );
+        assert_eq!(
+            ending("replicated-kv"),
+            "Passed. Next, run your nodes as real processes, and try to break them.\n\
+             Run `cargo checker live replicated-kv`."
+        );
+    }
+}

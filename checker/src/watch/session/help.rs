@@ -1,0 +1,185 @@
+//! What `?` shows: an explanation of the screen that it was pressed on.
+
+use crossterm::event::KeyCode;
+
+use super::{Session, Step};
+use crate::report::layout::field;
+use crate::watch::inspection::Inspection;
+use crate::watch::screen::View;
+use course::error::Result;
+
+const TABLE: &str = include_str!("keys.txt");
+
+const CHECKING: &str = "\
+The checker is building your code and running its scenarios. It starts over
+whenever you save. The first build is slow, because it includes the simulator.";
+
+const NOT_BUILT: &str = "\
+Your code could not be built, so no scenario has run. Fix the first error and
+save the file. Later errors are often caused by the first.
+
+  ↑ ↓    scroll through the errors";
+
+const UNWRITTEN: &str = "\
+A scenario reached a `todo!`, which marks code that you have yet to write.
+Replace it and save the file. The key e opens your editor at that line.
+
+  ↑ ↓    scroll to the other scenarios
+  f      show the next failure";
+
+const CHART: &str = "\
+This run has too many calls to list, so a chart sums it up over time. Find
+the moment when it gets worse, and compare that with the times of the faults.
+
+  c      follow one failed call row by row, or return to the chart
+  d      show the whole report and the other scenarios
+  o      open the picture in the browser
+  r      replay this failure
+  f      show the next failure";
+
+const FAILURE: &str = "\
+A scenario has failed, and the screen says what went wrong. Change your code
+and save the file to check it again.
+
+  ↑ ↓    scroll to the whole report and the other scenarios
+  r      replay this failure
+  f      show the next failure";
+
+const STEPS: &str = "\
+The exercise's page divides the work into steps. The checker shows failures
+from the earliest step first, and names that step beside your points.";
+
+const LIST: &str = "\
+The list shows every exercise, with your points and an estimate of its time.
+\"Passed once\" means that your code or its tests have changed since the pass,
+or that a later run failed. You keep your points either way.
+
+  ↑ ↓    choose an exercise
+  enter  open it
+  esc    return to the current exercise";
+
+const BOOK: &str = "\
+This is a page of the book, as text. Answers and spoilers are folded, and each
+fold has a number in brackets.
+
+  ↑ ↓    scroll by a line              space  scroll by a screen
+  1-9    open or close that fold       ← →    the previous or the next page
+  b      open the book in a browser    esc    return to the exercise";
+
+const INTRODUCTION: &str = "\
+The introduction gives the goal of the exercise, and says what to read first.
+The contract lists the promises that your code must keep.";
+
+const FINISH: &str = "\
+You have passed every exercise on your route, and the screen lists what you
+built. Run its commands in another terminal, or quit first.
+
+  ↑ ↓    scroll
+  l      choose any exercise of the course
+  q      quit";
+
+const SKIP: &str = "\
+Press n to skip this exercise. Your code stays as it is, and you can return to
+it from the list at any time.";
+
+const ASIDE: &str = "\
+This text answers the last key that you pressed. The checker still grades your
+code whenever you save it.
+
+  ↑ ↓    scroll
+  esc    return to the result";
+
+const COMMON_KEYS: &str = "  h  hint       e  edit           v  compiler warnings
+  p  book page  t  page as text   i  introduction
+  n  next       l  list           enter  check again          q  quit";
+
+impl Session<'_> {
+    pub(super) fn open_help(&mut self) -> Result<Step> {
+        self.show(View::Help {
+            text: self.help(),
+            behind: Box::new(self.view.clone()),
+            top: self.page.top,
+        })
+    }
+
+    /// Closes the help, unless the key scrolls it. Returns whether that was all that the key asked for. Any other key then
+    /// does what the help has said.
+    pub(super) fn close_help(&mut self, key: KeyCode) -> Result<bool> {
+        use KeyCode::{Char, Down, End, Esc, Home, PageDown, PageUp, Up};
+
+        let View::Help { behind, top, .. } = &self.view else {
+            return Ok(false);
+        };
+        if matches!(
+            key,
+            Up | Down | PageUp | PageDown | Home | End | Char('j' | 'k')
+        ) {
+            return Ok(false);
+        }
+
+        self.show_from(View::clone(behind), *top)?;
+        Ok(matches!(key, Esc | Char('?' | ' ')))
+    }
+
+    fn help(&self) -> String {
+        match &self.view {
+            View::Verdict if self.verdict.has_table() => TABLE.to_owned(),
+            View::Verdict => with_common_keys(&self.verdict_help()),
+            View::Aside(_) => with_common_keys(ASIDE),
+            View::Introduction => with_common_keys(INTRODUCTION),
+            View::Skip => with_common_keys(SKIP),
+            View::List(_) => LIST.to_owned(),
+            View::Book(_) => BOOK.to_owned(),
+            View::Finish(_) => FINISH.to_owned(),
+            View::Help { text, .. } => text.clone(),
+        }
+    }
+
+    fn verdict_help(&self) -> String {
+        let verdict = &self.verdict;
+        let failure = match verdict.failure() {
+            Some(failure) => failure,
+            None if verdict.is_pass() => return self.pass_help(),
+            None if verdict.has_ended() => return NOT_BUILT.to_owned(),
+            None => return CHECKING.to_owned(),
+        };
+
+        let text = if verdict.is_unwritten() {
+            UNWRITTEN
+        } else if verdict
+            .inspection
+            .as_ref()
+            .is_some_and(Inspection::has_chart)
+        {
+            CHART
+        } else {
+            FAILURE
+        };
+        match self.context.steps.of(&failure.test) {
+            Some(_) => format!("{text}\n\n{STEPS}"),
+            None => text.to_owned(),
+        }
+    }
+
+    fn pass_help(&self) -> String {
+        let mut keys = vec![
+            "Every scenario passes. All of this is optional, and costs you no points:".to_owned(),
+        ];
+        let mut commands = Vec::new();
+        for activity in &self.context.activities.offered {
+            match activity.key() {
+                Some(key) => keys.extend(field(&key.to_string(), activity.description())),
+                None => commands.extend(activity.lines(self.exercise)),
+            }
+        }
+
+        if !commands.is_empty() {
+            commands.insert(0, "\nIn another terminal:".to_owned());
+        }
+        [keys, commands].concat().join("\n")
+    }
+}
+
+fn with_common_keys(text: &str) -> String {
+    format!("{text}\n\n{COMMON_KEYS}")
+}
