@@ -6,11 +6,11 @@ use formats::record::{Effort, Explored, Extent};
 
 use super::layout::{field, row};
 use super::outcome::{has_plan, headline, in_detail, replay_command};
-use super::{CompilerWarnings, Detail, Next, Report, debrief};
+use super::{Activities, CompilerWarnings, Detail, Next, Report, debrief};
 use course::book;
 use runner::grading::outcome::Kind;
 use runner::grading::outcome::{Graded, Outcome, ScenarioResult};
-use runner::grading::{Scan, earned, is_regression, points, primary_failure};
+use runner::grading::{Scan, Steps, earned, is_regression, points, primary_failure};
 use story::text::count;
 
 /// The whole result of an exercise: one line per passed scenario, one line per other failure, one failure in full, the
@@ -99,12 +99,15 @@ fn ran(
     }
     lines.push(String::new());
     lines.extend(warned(report, compiler));
+    let step = told.and_then(|told| Steps::read(report.exercise).of(&told.test));
+    lines.extend(step.map(|step| format!("You are on {step}.")));
     lines.push(score(report, results));
     match told {
         None => {
             lines.push(String::new());
             lines.extend(pass(report));
-            lines.push("Passed. Continue with `cargo checker`.".to_owned());
+            let activities = Activities::read(report.root, report.edition, report.exercise);
+            lines.extend(activities.after_run(report.exercise));
         }
         Some(told) => lines.extend(edit_or_not(report, told)),
     }
@@ -148,8 +151,13 @@ pub fn others(
 
 /// The line with the points.
 pub fn score(report: &Report<'_>, results: &[ScenarioResult]) -> String {
+    score_of(&report.exercise.id, results)
+}
+
+/// Like [`score`], with `subject` in place of the exercise's id.
+pub(crate) fn score_of(subject: &str, results: &[ScenarioResult]) -> String {
     let (earned, possible) = points(results);
-    let mut score = format!("{}: {earned}/{possible} points", report.exercise.id);
+    let mut score = format!("{subject}: {earned}/{possible} points");
     let has_regressed = results.iter().any(is_regression);
     if has_regressed && possible > 0 {
         score.push_str(" due to a regression");
@@ -277,11 +285,11 @@ fn edit_file(report: &Report<'_>, file: &str) -> Vec<String> {
     vec![format!("Edit {file}"), then]
 }
 
-/// What a pass unlocks.
+/// The lesson and the answers that a pass unlocks.
 pub fn pass(report: &Report<'_>) -> Vec<String> {
     // A damaged page must not spoil a pass. `debrief` and `verify` say what is wrong with it.
     let page = book::debrief::read(report.root, report.exercise).unwrap_or_default();
-    debrief(report.root, report.edition, report.exercise, &page)
+    debrief::review(&page)
 }
 
 /// Adds color, which only repeats what the mark and the words already say.

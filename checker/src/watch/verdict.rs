@@ -13,6 +13,7 @@ use crate::commands;
 use crate::report::story::{Told, WIDEST};
 use crate::report::{self, Brief, CompilerWarnings, Detail, Next, Report};
 use crate::terminal::plain;
+use course::manifest::{Stages, read_stages};
 use course::model::{Course, Exercise};
 use runner::grading::outcome::Kind;
 use runner::grading::{self, Graded, Outcome, Scan, ScenarioResult};
@@ -24,6 +25,10 @@ pub struct Verdict<'c> {
     course: &'c Course,
     exercise: &'c Exercise,
     scan: Scan,
+    /// These three are read when the grading ends, so that drawing reads no files.
+    stages: Stages,
+    offer: Vec<String>,
+    debrief: Vec<String>,
     /// Known once the code has been built.
     pub compiler_warnings: Option<CompilerWarnings>,
     /// The result of the grading, or why there is none.
@@ -56,6 +61,9 @@ impl<'c> Verdict<'c> {
             course,
             exercise,
             scan: Scan::of(&course.root, exercise),
+            stages: Stages::default(),
+            offer: Vec::new(),
+            debrief: Vec::new(),
             compiler_warnings: None,
             graded: None,
             early: None,
@@ -79,7 +87,10 @@ impl<'c> Verdict<'c> {
 
     /// Takes in the result of the grading.
     pub fn end(&mut self, graded: Result<Graded, String>) {
-        if matches!(graded, Ok(Graded::Ran(_))) {
+        if let Ok(graded @ Graded::Ran(_)) = &graded {
+            self.stages = read_stages(self.exercise);
+            self.offer = self.offer(graded);
+            self.debrief = report::pass(&self.report(graded));
             self.read_warnings();
         }
         self.graded = Some(graded);
@@ -142,7 +153,7 @@ impl<'c> Verdict<'c> {
     }
 
     fn failures(&self) -> Vec<&ScenarioResult> {
-        let mut failures = grading::failures(self.exercise, self.results());
+        let mut failures = grading::rank_failures(&self.stages, self.results());
         failures.extend(&self.early);
         failures
     }
@@ -345,7 +356,7 @@ impl<'c> Verdict<'c> {
     pub fn whole(&self) -> Vec<String> {
         let mut lines = self.in_full(Detail::Diagram).unwrap_or_default();
         if let Some(Ok(graded)) = &self.graded {
-            lines.extend(self.offer(graded));
+            lines.extend_from_slice(&self.offer);
             lines.push(String::new());
             lines.extend(report::others(
                 &self.report(graded),
@@ -362,10 +373,10 @@ impl<'c> Verdict<'c> {
     }
 
     fn pass(&self, graded: &Graded, height: usize) -> Vec<String> {
-        let (report, offer) = (self.report(graded), self.offer(graded));
+        let (report, offer) = (self.report(graded), self.offer.clone());
         let (ticks, debrief) = (
             report::others(&report, self.results(), None),
-            report::pass(&report),
+            self.debrief.clone(),
         );
         let gap = vec![String::new()];
         if ticks.len() + offer.len() + DEBRIEF <= height {
@@ -425,11 +436,11 @@ impl<'c> Verdict<'c> {
         )
     }
 
-    /// The score or what stands for it, and the keys that show more.
-    pub fn status(&self) -> Vec<String> {
+    /// The score or what stands for it, and the keys that show more. `subject` names the exercise or its step.
+    pub fn status(&self, subject: &str) -> Vec<String> {
         let id = &self.exercise.id;
         let mut parts = match &self.graded {
-            None => return vec![format!("Checking {id}…")],
+            None => return vec![format!("Checking {subject}…")],
             Some(Err(_)) => Vec::new(),
             Some(Ok(Graded::DoesNotCompile { messages })) => {
                 let errors = uncolored(messages)
@@ -439,7 +450,7 @@ impl<'c> Verdict<'c> {
                 let failed = format!("✗ {id} does not compile").red().to_string();
                 vec![failed, count(errors as u64, "error")]
             }
-            Some(Ok(graded)) => vec![report::score(&self.report(graded), self.results())],
+            Some(Ok(_)) => vec![report::score_of(subject, self.results())],
         };
         if let all @ 2.. = self.failures().len() {
             let number = self.shown + 1;
@@ -457,6 +468,9 @@ impl<'c> Verdict<'c> {
     /// Whether every scenario has passed.
     pub fn is_pass(&self) -> bool {
         !self.results().is_empty()
-            && grading::primary_failure(self.exercise, self.results()).is_none()
+            && self
+                .results()
+                .iter()
+                .all(|it| it.outcome == Outcome::Passed)
     }
 }
