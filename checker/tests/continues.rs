@@ -1,5 +1,7 @@
 //! An exercise that continues another: readers are offered to start with their own code.
 
+mod merging;
+
 use testkit::{Course, session};
 
 const EARLIER: &str = "exercises/basics/doubling/src/lib.rs";

@@ -334,10 +334,15 @@ fn set_profile(top: &mut Table, package: &str, opt_level: i64, codegen_units: i6
     place.insert(package, Item::Table(level));
 }
 
-fn write_package(home: &Workspace, course: &Course, package: &Package) -> Result<()> {
+/// Writes the manifest of a package, given that of its exercise.
+pub(crate) fn write_manifest(
+    home: &Workspace,
+    course: &Course,
+    package: &Package,
+    mut manifest: DocumentMut,
+) -> Result<()> {
     let folder = home.root.join("packages").join(package.name);
     let exercise = package.exercise;
-    let mut manifest = document(&exercise.folder.join("Cargo.toml"), course)?;
     let top = manifest.as_table_mut();
     set(top, "package", "name", package.name);
     set(top, "lib", "name", &exercise.id.replace('-', "_"));
@@ -346,7 +351,15 @@ fn write_package(home: &Workspace, course: &Course, package: &Package) -> Result
             move_paths(dependencies, &exercise.folder, home, course);
         }
     }
-    write_if_changed(&folder.join("Cargo.toml"), manifest.to_string().as_bytes())?;
+    write_if_changed(&folder.join("Cargo.toml"), manifest.to_string().as_bytes())
+}
+
+fn write_package(home: &Workspace, course: &Course, package: &Package) -> Result<()> {
+    let folder = home.root.join("packages").join(package.name);
+    let exercise = package.exercise;
+    let manifest = document(&exercise.folder.join("Cargo.toml"), course)?;
+    write_manifest(home, course, package, manifest)?;
+
     for part in ["src", "tests"] {
         for entry in WalkDir::new(exercise.folder.join(part)) {
             let entry = entry.map_err(|error| failed(part, error.into()))?;

@@ -57,6 +57,14 @@ pub fn candidates(file: &str, module: &Module) -> Vec<Option<String>> {
     ]
 }
 
+/// The other file that could hold the same module: `a/mod.rs` for `a.rs`, and the reverse.
+pub fn other_place(file: &str) -> Option<String> {
+    match file.strip_suffix("/mod.rs") {
+        Some(module) => Some(format!("{module}.rs")),
+        None => Some(format!("{}/mod.rs", file.strip_suffix(".rs")?)),
+    }
+}
+
 /// The path of `path`, which is written relative to `folder`; `None` for a place above the course.
 pub fn joined(folder: &str, path: &str) -> Option<String> {
     let mut parts: Vec<&str> = folder.split('/').filter(|part| !part.is_empty()).collect();
