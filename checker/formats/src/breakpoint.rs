@@ -3,7 +3,8 @@
 use crate::Time;
 
 /// Holds a count, a colon and a [`callback_key`]. The suite grades nothing. It runs its plan once, and calls [`FUNCTION`] before
-/// and after the callback that is the count's match of that key.
+/// and after the callback that is the count's match of that key. Each peek that the story shows follows after another colon, and
+/// no other peek counts as a match.
 pub const BREAKPOINT_VARIABLE: &str = "FAULTLINE_BREAKPOINT";
 
 /// The name of an empty function in the simulator, on which the debugger sets a breakpoint.

@@ -16,6 +16,10 @@ pub struct Evidence {
     pub calls: Vec<usize>,
     /// Indexes into [`Trace::nodes`], beginning with the node that broke the promise.
     pub nodes: Vec<usize>,
+    /// The peeks that the trace shows as calls, numbered among all calls and peeks of the run.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub peeks: Vec<usize>,
 }
 
 /// The ways in which a promise can be broken.
@@ -36,7 +40,12 @@ pub enum FailureKind {
 impl Evidence {
     #[doc(hidden)]
     pub fn new(kind: FailureKind, calls: Vec<usize>, nodes: Vec<usize>) -> Evidence {
-        Evidence { kind, calls, nodes }
+        Evidence {
+            kind,
+            calls,
+            nodes,
+            peeks: Vec::new(),
+        }
     }
 
     /// Returns the evidence in a trace. There is none if the check gave only a text, or if the data is damaged.

@@ -7,7 +7,9 @@ use std::io::Write;
 use course::error::{Error, Result};
 use course::rust_source::functions::functions;
 use formats::breakpoint::callback_key;
+use formats::evidence::Evidence;
 use formats::order::OrderBy;
+use formats::trace::Trace;
 use runner::grading;
 use story::text::fit;
 use story::timeline::{Details, Timeline};
@@ -127,17 +129,28 @@ pub fn choose(
         .filter(|row| key(row) == key(&rows[step]))
         .count();
     Ok(Some(Stop {
-        breakpoint: key(&rows[step]).map(|key| format!("{count}:{key}")),
+        breakpoint: key(&rows[step]).map(|key| format!("{count}:{key}{}", peeks(replay))),
         lines: lines_of(step),
     }))
 }
 
+/// The end of a breakpoint: the peeks that have rows. The debugger's run is made only once, so it cannot find them itself.
+fn peeks(replay: &Replay<'_>) -> String {
+    let evidence = trace(replay).as_ref().and_then(Evidence::of);
+    let peeks = evidence.into_iter().flat_map(|it| it.peeks);
+    peeks.map(|peek| format!(":{peek}")).collect()
+}
+
 /// For a chart, the rows are those of one failed call.
+fn trace(replay: &Replay<'_>) -> Option<Trace> {
+    match &replay.analysis.failed_call {
+        Some(json) => serde_json::from_str(json).ok(),
+        None => grading::story(&replay.result.outcome)?.trace.clone(),
+    }
+}
+
 fn timeline(replay: &Replay<'_>) -> Option<Timeline<'static>> {
-    let trace = match &replay.analysis.failed_call {
-        Some(json) => serde_json::from_str(json).ok()?,
-        None => grading::story(&replay.result.outcome)?.trace.clone()?,
-    };
+    let trace = trace(replay)?;
     Timeline::new(Cow::Owned(trace), replay.analysis).filter(|_| replay.exercise.kind.is_replayed())
 }
 

@@ -28,8 +28,19 @@ thread_local! {
 #[must_use]
 pub struct Blame {
     pub(crate) kind: FailureKind,
-    pub(crate) calls: Vec<CallKey>,
+    pub(crate) calls: Vec<BlamedCall>,
     pub(crate) nodes: Vec<NodeId>,
+}
+
+/// How a check refers to a call.
+#[derive(Clone, Debug)]
+pub(crate) enum BlamedCall {
+    /// A call of a history.
+    Recorded(CallKey),
+    /// The last call or peek that this node answered at this time.
+    AnsweredAt(NodeId, Time),
+    /// The last peek at this node.
+    LastPeek(NodeId),
 }
 
 /// Identifies a call. Its place in a history would not, because checks filter histories.
@@ -47,9 +58,35 @@ impl Blame {
     pub(crate) fn new(kind: FailureKind, calls: Vec<CallKey>, nodes: &[NodeId]) -> Blame {
         Blame {
             kind,
-            calls,
+            calls: calls.into_iter().map(BlamedCall::Recorded).collect(),
             nodes: nodes.to_vec(),
         }
+    }
+
+    /// Blames the last answer that `node` gave at this time. If it answered a [`peek`](crate::Simulation::peek), the story shows
+    /// that peek as a call of the check.
+    pub fn wrong_answer_at(node: NodeId, at: Time) -> Blame {
+        Blame::new(FailureKind::WrongAnswer, Vec::new(), &[node]).and_answer_at(node, at)
+    }
+
+    /// Adds the last answer that `node` gave at this time, even to a [`peek`](crate::Simulation::peek), because it helps to prove
+    /// the failure. Only the first few calls count.
+    pub fn and_answer_at(self, node: NodeId, at: Time) -> Blame {
+        self.with(BlamedCall::AnsweredAt(node, at))
+    }
+
+    /// Blames `node` for not answering the last [`peek`](crate::Simulation::peek) at it. The story shows that peek as a call of the
+    /// check.
+    pub fn unanswered_peek(node: NodeId) -> Blame {
+        Blame::new(FailureKind::MissedDeadline, Vec::new(), &[node])
+            .with(BlamedCall::LastPeek(node))
+    }
+
+    pub(crate) fn with(mut self, call: BlamedCall) -> Blame {
+        if self.calls.len() < MOST_CALLS {
+            self.calls.push(call);
+        }
+        self
     }
 
     /// Blames the last callback, which concerns these nodes.

@@ -6,7 +6,7 @@ use formats::sample::SampledRun;
 use formats::selection::features_of_run;
 
 use super::experiment::{Cause, Experiment, Outcome, Watch};
-use super::inquiry::{LAST_EVENTS, Order, Which, seeded};
+use super::inquiry::{LAST_EVENTS, Order, Which, for_story, seeded};
 use super::repeat::{planned, trace};
 use crate::basics::panics::tidy;
 use crate::basics::{call_sites, pulse};
@@ -35,13 +35,14 @@ pub(crate) fn analyze(
     if let Which::Plan(plan) = &order.which
         && let Ok(input) = planned(experiment, plan)
     {
-        let events = experiment.run(&input, Watch::default()).events;
+        let untraced = experiment.run(&input, Watch::default());
         let run = |watch| call_sites::record(|| experiment.run(&input, watch));
-        let (mut outcome, mut sites) = run(like_a_story(events));
+        let (mut outcome, mut sites) = run(for_story(&untraced));
         if let Some((evidence, period)) = failed_call(&outcome) {
             (outcome, sites) = run(Watch {
                 trace: true,
                 traced_period: Some(period),
+                shown_peeks: untraced.blamed_peeks,
                 ..Watch::default()
             });
             analysis.failed_call = outcome.trace.as_mut().and_then(|trace| {
@@ -81,7 +82,7 @@ pub(crate) fn sampled_run(
     Some(SampledRun::new(trace, call_sites))
 }
 
-/// Traces the same parts of a run with this many events as its story would.
+/// Traces the same parts of a run with this many events as its story would, but no peeks.
 fn like_a_story(events: u64) -> Watch {
     Watch {
         trace: true,

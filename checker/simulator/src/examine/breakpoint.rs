@@ -19,30 +19,41 @@ pub(crate) fn run_to_breakpoint(
     let Which::Plan(plan) = &order.which else {
         return None;
     };
-    let (count, key) = breakpoint.split_once(':')?;
-    let (count, key): (u64, String) = (count.parse().ok()?, key.to_owned());
-    let (seen, is_inside) = (Cell::new(0), Cell::new(false));
+    let watch = stopping_at(breakpoint, around_selected_callback)?;
+    experiment.run(&planned(experiment, plan).ok()?, watch);
+    Some(())
+}
+
+/// Lets a run call `stop` before and after the callback that `breakpoint` selects.
+pub(super) fn stopping_at(breakpoint: &str, stop: impl Fn() + 'static) -> Option<Watch> {
+    let mut parts = breakpoint.split(':');
+    let count: u64 = parts.next()?.parse().ok()?;
+    let key = parts.next()?.to_owned();
+    let shown_peeks = parts.map(|it| it.parse().ok()).collect::<Option<_>>()?;
+
+    let (seen, is_hidden, is_inside) = (Cell::new(0), Cell::new(false), Cell::new(false));
     let journal = Journaling::To(Rc::new(move |announcement: Announcement<'_>| {
-        if let Announcement::Entering {
-            node, callback, at, ..
-        } = announcement
-        {
-            let is_match = callback_key(node, callback, at) == key;
-            seen.set(seen.get() + u64::from(is_match));
-            is_inside.set(is_match && seen.get() == count);
+        match announcement {
+            Announcement::Hidden => return is_hidden.set(true),
+            Announcement::Entering {
+                node, callback, at, ..
+            } => {
+                let is_match = !is_hidden.take() && callback_key(node, callback, at) == key;
+                seen.set(seen.get() + u64::from(is_match));
+                is_inside.set(is_match && seen.get() == count);
+            }
+            Announcement::Left => {}
         }
         if is_inside.get() {
-            around_selected_callback();
+            stop();
         }
     }));
-    experiment.run(
-        &planned(experiment, plan).ok()?,
-        Watch {
-            journal,
-            ..Watch::default()
-        },
-    );
-    Some(())
+
+    Some(Watch {
+        journal,
+        shown_peeks,
+        ..Watch::default()
+    })
 }
 
 /// See [`formats::breakpoint::FUNCTION`]. Its body keeps the compiler from removing it, or merging it with another function.

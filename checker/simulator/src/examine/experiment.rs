@@ -183,6 +183,8 @@ pub(crate) struct Watch {
     pub traced_from: Option<u64>,
     /// The only period to trace, in microseconds.
     pub traced_period: Option<(u64, u64)>,
+    /// The peeks to trace as calls of the check: [`Outcome::blamed_peeks`] of the same run.
+    pub shown_peeks: Vec<usize>,
     /// Whether to list every fault of a message. A trace always does.
     pub faults: bool,
     pub eventful: bool,
@@ -205,6 +207,8 @@ pub(crate) enum Journaling {
 #[derive(Default)]
 pub(crate) struct Outcome {
     pub failure: Option<Failure>,
+    /// The peeks that the failure is about.
+    pub blamed_peeks: Vec<usize>,
     /// The plan of a failed run of the nemesis.
     pub replay: Option<Box<Input>>,
     /// The faults that a plan must list to repeat the run.

@@ -282,24 +282,36 @@ impl<'a> Inquiry<'a> {
         }
     }
 
-    /// Makes the run that a story tells. Where a long run ends is known only afterward, so it is made twice.
+    /// Makes the run that a story tells. Where a long run ends, and which peeks a failure blames, is known only afterward, so
+    /// such runs are made twice.
     pub(super) fn traced(&mut self, input: &Input, run: Run) -> Outcome {
-        let most = self.experiment.settings().limits.traced_events;
-        let mut traced = |traced_from| {
-            let watch = Watch {
-                trace: self.shrinks,
-                traced_from,
-                ..Watch::default()
-            };
-            let sign = |outcome: &Outcome| signature(outcome.trace.as_ref());
-            marks::around(|| self.run(input, run, watch), sign)
+        let watch = Watch {
+            trace: self.shrinks,
+            ..Watch::default()
         };
-        let first = traced(None);
-        let is_long = first.trace.iter().any(|trace| trace.events.len() >= most);
-        match is_long && first.chart.is_none() {
-            true => traced(Some(first.events.saturating_sub(LAST_EVENTS))),
-            false => first,
+        let first = self.marked(input, run, watch);
+        let Some(trace) = first.trace.as_ref().filter(|_| first.chart.is_none()) else {
+            return first;
+        };
+
+        if trace.events.len() >= self.experiment.settings().limits.traced_events {
+            return self.marked(input, run, for_story(&first));
         }
+        if first.blamed_peeks.is_empty() {
+            return first;
+        }
+
+        // The effort limits the search for a simpler story, which must not depend on what a check blames.
+        let effort = self.effort;
+        let second = self.marked(input, run, for_story(&first));
+        self.effort = effort;
+        second
+    }
+
+    /// Makes a run whose prints the checker can find.
+    fn marked(&mut self, input: &Input, run: Run, watch: Watch) -> Outcome {
+        let sign = |outcome: &Outcome| signature(outcome.trace.as_ref());
+        marks::around(|| self.run(input, run, watch), sign)
     }
 
     /// Returns the `seed`-th of the smallest workloads, without faults.
@@ -312,6 +324,16 @@ impl<'a> Inquiry<'a> {
             check_at: None,
             detour: None,
         }
+    }
+}
+
+/// Returns what to record when the run with this outcome is repeated for its story.
+pub(super) fn for_story(outcome: &Outcome) -> Watch {
+    Watch {
+        trace: true,
+        traced_from: Some(outcome.events.saturating_sub(LAST_EVENTS)),
+        shown_peeks: outcome.blamed_peeks.clone(),
+        ..Watch::default()
     }
 }
 

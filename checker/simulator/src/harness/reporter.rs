@@ -106,6 +106,7 @@ impl Record {
                         at: at.to_string(),
                         run: run.clone(),
                     },
+                    Announcement::Hidden => return,
                     Announcement::Left => Line::Left,
                 });
             })

@@ -3,7 +3,7 @@
 use std::fmt::Debug;
 
 use super::CallRecord;
-use crate::basics::blame::{Blame, CallKey, MOST_CALLS};
+use crate::basics::blame::{Blame, BlamedCall, CallKey};
 use crate::evidence::FailureKind;
 
 impl Blame {
@@ -18,16 +18,13 @@ impl Blame {
     }
 
     /// Adds a call that helps to prove the failure. Only the first few count.
-    pub fn and<Q: Debug, R: Debug>(mut self, call: &CallRecord<Q, R>) -> Blame {
-        if self.calls.len() < MOST_CALLS {
-            self.calls.push(CallKey {
-                client: call.client,
-                node: call.node,
-                called: call.called,
-                request: format!("{:?}", call.request),
-                response: call.outcome.response().map(|it| format!("{it:?}")),
-            });
-        }
-        self
+    pub fn and<Q: Debug, R: Debug>(self, call: &CallRecord<Q, R>) -> Blame {
+        self.with(BlamedCall::Recorded(CallKey {
+            client: call.client,
+            node: call.node,
+            called: call.called,
+            request: format!("{:?}", call.request),
+            response: call.outcome.response().map(|it| format!("{it:?}")),
+        }))
     }
 }

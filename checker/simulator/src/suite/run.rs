@@ -24,7 +24,7 @@ use crate::trace::SCRIPT;
 use crate::world::{
     Copying, Eventful, Lies, Limits, Make, Setup, Treatments, Weather, World, ignored,
 };
-use crate::{Detours, Node, NodeId, Random, Scope, Simulation, Time, Workload, secs};
+use crate::{Blame, Detours, Node, NodeId, Random, Scope, Simulation, Time, Workload, secs};
 
 /// How long after the last operation a fault can still begin, in microseconds.
 const AFTERMATH: u64 = 100_000;
@@ -254,6 +254,7 @@ impl<N: Node> Experiment for Ready<N> {
         if self.contract.is_some() {
             sim.world.start_fault_log();
         }
+        sim.world.shown_peeks.clone_from(&watch.shown_peeks);
         if watch.verbatim {
             sim.world.record_verbatim();
         }
@@ -462,7 +463,12 @@ fn nemesis_plan(
 /// Returns the outcome of the run in `world`.
 pub(crate) fn finish(mut world: World, failure: Option<Failure>) -> Outcome {
     let checked = safety::take_checked();
+    let text = failure.as_ref().map(|failure| failure.text.clone());
+    let blame = Blame::take(text.as_deref());
     let outcome = Outcome {
+        blamed_peeks: blame
+            .as_ref()
+            .map_or_else(Vec::new, |it| world.blamed_peeks(it)),
         happened: world.standing().happened.clone(),
         scripted: world.standing().scripted.clone(),
         kinds: world.standing().kinds,
@@ -478,7 +484,7 @@ pub(crate) fn finish(mut world: World, failure: Option<Failure>) -> Outcome {
         table: Vec::new(),
         chart: None,
         replay: None,
-        trace: world.into_trace(failure.as_ref().map(|failure| failure.text.clone())),
+        trace: world.into_trace(text, blame),
         failure,
     };
 

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use super::queue::Event;
-use super::{Callback, World, ignored};
+use super::{Announcement, Callback, World, ignored};
 use crate::basics::call_sites;
 use crate::node::payload::Payload;
 use crate::trace::{DETOUR, SCRIPT, TraceEventKind};
@@ -82,7 +82,7 @@ pub(crate) enum Caller {
     Script,
     /// A separate client that makes only this call, while other clients make theirs.
     Own,
-    /// No client: the check inspects a node, and no story shows it.
+    /// No client: the check inspects a node, and a story shows that only if its failure blames the call.
     Unseen,
     /// Like `Own`, for a call that the search has added to a detour, or that a liar's second copy gets.
     Detour,
@@ -184,9 +184,14 @@ impl World {
         let node = call.node;
         call.called = Some(now);
         call.arrival = self.calls_changed;
-        let is_seen = call.client != UNSEEN;
+        let is_seen = call.client != UNSEEN || self.shown_peeks.contains(&index);
         if let Some(recorder) = self.recorder.as_mut().filter(|_| is_seen) {
-            call.traced = recorder.call(call.client, node, now, &*call.request);
+            let client = if call.client == UNSEEN {
+                SCRIPT
+            } else {
+                call.client
+            };
+            call.traced = recorder.call(client, node, now, &*call.request);
         }
         if self.slots[node.index()].actor.is_none() {
             call.ended = Some(self.now);
@@ -208,7 +213,10 @@ impl World {
             call_sites::enter(None);
         }
         self.imprint(5, node, index as u64);
-        if self.journal.is_some() {
+        if let Some(journal) = &self.journal {
+            if !is_seen {
+                journal(Announcement::Hidden);
+            }
             self.announce(node, Callback::Request, &request.debug());
         }
         if ignored::contains(&|| request.debug()) {
@@ -249,7 +257,8 @@ impl World {
             self.note_late_answer(call.index(), &*response);
             return;
         }
-        let (traced, is_seen) = (state.traced, state.client != UNSEEN);
+        let traced = state.traced;
+        let is_seen = state.client != UNSEEN || self.shown_peeks.contains(&call.index());
         self.imprint(6, node, response.fingerprint());
         if let Some(recorder) = &mut self.recorder {
             recorder.answer(traced, now, &*response);

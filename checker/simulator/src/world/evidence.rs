@@ -1,8 +1,8 @@
 //! Finds the calls that a check blames in the trace.
 
-use super::{CallState, Status, World};
+use super::{CallState, Status, UNSEEN, World};
 use crate::Time;
-use crate::basics::blame::{Blame, CallKey};
+use crate::basics::blame::{Blame, BlamedCall, CallKey};
 use crate::evidence::Evidence;
 
 impl CallState {
@@ -21,30 +21,68 @@ impl CallState {
 }
 
 impl World {
-    /// Returns `None` if a call is not from this run: a check can make up a history.
-    pub(super) fn evidence(&self, blame: &Blame) -> Option<Evidence> {
-        let (mut calls, mut nodes) = (Vec::new(), Vec::new());
-        for key in &blame.calls {
-            let candidates = self.calls().iter().filter(|it| {
-                (it.client, it.node, it.called) == (key.client, key.node, Some(key.called))
-            });
-            let call = candidates.max_by_key(|call| {
-                let own = call.key();
-                (own.request == key.request, own.response == key.response)
-            })?;
-            if !calls.contains(&call.traced) {
-                calls.push(call.traced);
-            }
-        }
-        for node in blame
-            .nodes
-            .iter()
-            .chain(blame.calls.iter().map(|it| &it.node))
-        {
-            if !nodes.contains(&node.index()) {
-                nodes.push(node.index());
-            }
-        }
-        Some(Evidence::new(blame.kind, calls, nodes))
+    /// Returns the numbers of the peeks that a failure is about. A trace has them only if it knows them from the start.
+    pub fn blamed_peeks(&self, blame: &Blame) -> Vec<usize> {
+        let calls = blame.calls.iter();
+        calls
+            .filter(|call| !matches!(call, BlamedCall::Recorded(_)))
+            .filter_map(|call| self.find_call(call))
+            .filter(|call| self.calls()[*call].client == UNSEEN)
+            .collect()
     }
+
+    /// Returns `None` if the blame names a call of another history, which a check can make up.
+    pub(super) fn evidence(&self, blame: &Blame) -> Option<Evidence> {
+        let mut blamed = Vec::new();
+        for call in &blame.calls {
+            match (self.find_call(call), call) {
+                (Some(found), _) => blamed.push(&self.calls()[found]),
+                (None, BlamedCall::Recorded(_)) => return None,
+                // The next call must not take the place of a wrong answer.
+                (None, _) => break,
+            }
+        }
+
+        let calls = blamed.iter().map(|call| call.traced);
+        let calls = distinct(calls.take_while(|traced| *traced != usize::MAX));
+        let nodes = blame.nodes.iter().chain(blamed.iter().map(|it| &it.node));
+        let nodes = distinct(nodes.map(|node| node.index()));
+
+        let mut evidence = Evidence::new(blame.kind, calls, nodes);
+        evidence.peeks.clone_from(&self.shown_peeks);
+        Some(evidence)
+    }
+
+    fn find_call(&self, blamed: &BlamedCall) -> Option<usize> {
+        let mut calls = self.calls().iter();
+        match blamed {
+            BlamedCall::AnsweredAt(node, time) => calls.rposition(|call| {
+                call.node == *node
+                    && matches!(call.status, Status::Answered { at, .. } if at == *time)
+            }),
+            BlamedCall::LastPeek(node) => {
+                calls.rposition(|call| call.node == *node && call.client == UNSEEN)
+            }
+            BlamedCall::Recorded(key) => {
+                let candidates = calls.enumerate().filter(|(_, it)| {
+                    (it.client, it.node, it.called) == (key.client, key.node, Some(key.called))
+                });
+                let best = candidates.max_by_key(|(_, call)| {
+                    let own = call.key();
+                    (own.request == key.request, own.response == key.response)
+                });
+                best.map(|(index, _)| index)
+            }
+        }
+    }
+}
+
+fn distinct(numbers: impl Iterator<Item = usize>) -> Vec<usize> {
+    let mut kept = Vec::new();
+    for number in numbers {
+        if !kept.contains(&number) {
+            kept.push(number);
+        }
+    }
+    kept
 }

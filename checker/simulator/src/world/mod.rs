@@ -92,6 +92,8 @@ pub(crate) enum Announcement<'a> {
         with: &'a str,
         at: Time,
     },
+    /// The next callback handles a peek that the story does not show.
+    Hidden,
     /// The callback has returned.
     Left,
 }
@@ -145,6 +147,8 @@ pub(crate) struct World {
     timers: u32,
     recorder: Option<Recorder>,
     journal: Option<Journal>,
+    /// The peeks that are traced as calls of the check, by their places among the calls.
+    pub shown_peeks: Vec<usize>,
     /// The keys of the messages in the trace.
     pub keys: Vec<(MessageKey, u32)>,
     /// Where faults could have been placed, if that is recorded.
@@ -328,6 +332,7 @@ impl World {
             paused: 0,
             timers: 0,
             journal: setup.journal,
+            shown_peeks: Vec::new(),
             keys: Vec::new(),
             eventful: setup.eventful.then(Eventful::default),
             sightings: None,
@@ -754,11 +759,10 @@ impl World {
     }
 
     /// Ends the recording and returns the trace, if there is one. `violation` is the text of the broken promise.
-    pub fn into_trace(mut self, violation: Option<String>) -> Option<Trace> {
+    pub fn into_trace(mut self, violation: Option<String>, blame: Option<Blame>) -> Option<Trace> {
         let at = Time::from_micros(self.now);
         let node = self.inside.map(|(node, _)| node);
         let broken = violation.is_some();
-        let blame = Blame::take(violation.as_deref());
         if let Some(text) = violation {
             self.note(node, TraceEventKind::Violation { text });
         }

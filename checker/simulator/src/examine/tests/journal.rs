@@ -16,6 +16,7 @@ fn told(experiment: &dyn Experiment) -> Vec<String> {
         move |announcement: Announcement<'_>| {
             told.borrow_mut().push(match announcement {
                 Announcement::Entering { node, callback, .. } => format!("{node} {callback}"),
+                Announcement::Hidden => return,
                 Announcement::Left => "left".to_owned(),
             })
         }

@@ -15,6 +15,7 @@ mod long_runs;
 mod nodes;
 mod outcomes;
 mod overtaking;
+mod peeks;
 pub(super) mod quorum;
 mod rare_moments;
 mod replays;

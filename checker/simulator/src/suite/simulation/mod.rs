@@ -256,7 +256,8 @@ impl<N: Node> Simulation<N> {
 
     /// Returns what a node answers at this very moment, without a client. The call appears neither in the history nor
     /// in the story of the run. Use it for checks that query nodes again and again and would otherwise fill the story
-    /// with their calls.
+    /// with their calls. If an answer is wrong, blame it with [`Blame::wrong_answer_at`](crate::Blame::wrong_answer_at), and the
+    /// story shows that one call.
     ///
     /// Returns `None` if the node does not answer immediately, or is down.
     pub fn peek(&mut self, node: NodeId, request: N::Request) -> Option<N::Response> {
