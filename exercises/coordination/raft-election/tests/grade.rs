@@ -33,6 +33,7 @@ const CANDIDACY: Duration = ms(400);
 
 const ANSWERS: &str = "clients can ask any node who leads";
 const ONE_LEADER: &str = "a term has one leader";
+const TRUE_LEADER: &str = "a node names only the true leader of a term";
 const NEEDS_MAJORITY: &str = "only a majority elects a leader";
 const SETTLES: &str = "the cluster settles";
 const LEADER_STAYS: &str = "without faults, the first leader remains the leader";
@@ -166,8 +167,9 @@ impl Record {
             let (leader, since, source) =
                 *self.leaders.entry(term).or_insert((node, sim.now(), node));
             assert_kept!(
-                ONE_LEADER,
+                TRUE_LEADER,
                 leader == node || source == leader,
+                Blame::wrong_answer_at(source, since) =>
                 "Expected {source} to name the true leader of term {term}; at {since} it named {leader}, but {node} leads in it."
             );
             assert_kept!(
@@ -184,16 +186,34 @@ impl Record {
         assert_kept!(
             ANSWERS,
             term > after,
+            Blame::wrong_answer_at(node, at) =>
             "Expected {node} to name the leader of a term after {after}; it answered {}.",
             answer_in_words(told)
         );
-        let (known, since, _) = *self.leaders.entry(term).or_insert((leader, at, node));
-        assert_kept!(
-            ONE_LEADER,
-            leader == known,
-            "Expected {node} to answer term {term} with leader {known}, seen at {since}; it answered {}.",
-            answer_in_words(told)
-        );
+
+        let (known, since, source) = *self.leaders.entry(term).or_insert((leader, at, node));
+        if leader == known {
+            return;
+        }
+
+        // A node that names itself knows better than one that has named another node.
+        let (blame, text) = if node == leader && source != known {
+            (
+                Blame::wrong_answer_at(source, since).and_answer_at(node, at),
+                format!(
+                    "Expected {source} to name the true leader of term {term}; at {since} it named {known}, but {node} names itself."
+                ),
+            )
+        } else {
+            (
+                Blame::wrong_answer_at(node, at).and_answer_at(source, since),
+                format!(
+                    "Expected {node} to answer term {term} with leader {known}, seen at {since}; it answered {}.",
+                    answer_in_words(told)
+                ),
+            )
+        };
+        broken!(TRUE_LEADER, blame => "{text}");
     }
 
     fn hear_all(&mut self, sim: &Sim) {
@@ -203,7 +223,7 @@ impl Record {
         }
     }
 
-    /// Asks every node who leads. Stories do not show these requests.
+    /// Asks every node who leads. Stories show only the answers that are blamed.
     fn ask(&mut self, sim: &mut Sim) {
         for node in sim.nodes() {
             if let Some(told) = sim.peek(node, WHO_LEADS) {

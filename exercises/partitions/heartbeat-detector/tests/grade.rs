@@ -11,8 +11,8 @@ use heartbeat_detector::api::{
     self, DETECTED, DETECTED_AT_THE_LATEST, FORGIVEN, MISTAKES, PAUSE, Request, Response, TRUSTED,
 };
 use simulator::{
-    Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, assert_kept, broken,
-    ms, secs, specification,
+    Blame, Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, assert_kept,
+    broken, ms, secs, specification,
 };
 
 type Sim = Simulation<Detector>;
@@ -66,10 +66,13 @@ fn detectors() -> Scenario<Detector> {
 fn suspects(sim: &mut Sim, node: NodeId) -> BTreeSet<NodeId> {
     let answer = sim.peek(node, Request::Suspects);
     let Some(Response::Suspects(suspects)) = answer else {
-        panic!("Expected {node} to answer `Suspects` at once; it did not answer.")
+        broken!("a node answers at once", Blame::unanswered_peek(node) =>
+            "Expected {node} to answer `Suspects` at once; it did not answer.")
     };
-    assert!(
+    assert_kept!(
+        "a node never suspects itself",
         !suspects.contains(&node),
+        Blame::wrong_answer_at(node, sim.now()) =>
         "Expected {node} never to suspect itself; it does at {}.",
         sim.now()
     );
@@ -84,6 +87,7 @@ fn assert_suspects(sim: &mut Sim, node: NodeId, expected: &[NodeId], why: &str) 
         assert_kept!(
             "a silent node is suspected in time",
             suspects.contains(peer),
+            Blame::wrong_answer_at(node, now) =>
             "Expected {node} to suspect {peer} at {now}, because {peer} {why}; {node} does not suspect it."
         );
     }
@@ -91,6 +95,7 @@ fn assert_suspects(sim: &mut Sim, node: NodeId, expected: &[NodeId], why: &str) 
         assert_kept!(
             "a node that is not silent, or only briefly, is trusted",
             expected.contains(&peer) || !sim.is_up(peer),
+            Blame::wrong_answer_at(node, now) =>
             "Expected {node} not to suspect {peer} at {now}, because {peer} is not silent, or has not been for long \
              enough; {node} suspects it."
         );

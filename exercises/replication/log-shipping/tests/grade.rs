@@ -408,11 +408,18 @@ fn no_lag_is_left(sim: &mut Sim, followers: &[NodeId]) {
 fn write_unseen(sim: &mut Sim, positions: Range<u64>) {
     for position in positions {
         let answer = sim.peek(LEADER, Request::Write(Change::Add(1)));
-        assert!(
-            answer == Some(Response::Written { position }),
-            "Expected {LEADER} to answer a write at once with position {position}; it gave {}.",
-            answer.map_or("no answer".to_owned(), |answer| format!("`{answer:?}`"))
+        let (blame, given) = match answer {
+            Some(answer) if answer == (Response::Written { position }) => continue,
+            Some(answer) => (
+                Blame::wrong_answer_at(LEADER, sim.now()),
+                format!("`{answer:?}`"),
+            ),
+            None => (Blame::unanswered_peek(LEADER), "no answer".to_owned()),
+        };
+        let text = format!(
+            "Expected {LEADER} to answer a write at once with position {position}; it gave {given}."
         );
+        panic!("{}", blame.attach_to(text));
     }
 }
 

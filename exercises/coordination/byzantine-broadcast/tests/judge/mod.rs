@@ -188,8 +188,12 @@ impl<'a> Judge<'a> {
             (Request::Broadcast(_), _) => (format!("{request:?}"), "Started"),
             (Request::Delivered(sender), _) => (format!("Delivered({sender})"), "a Value"),
         };
+        let blame = match response {
+            Some(_) => Blame::wrong_answer_at(node, at),
+            None => Blame::no_progress(&[node]),
+        };
         let got = response.map_or("no answer".to_owned(), |it| format!("{it:?}"));
-        broken!(ANSWERS, Blame::no_progress(&[node]) =>
+        broken!(ANSWERS, blame =>
             "Expected {node} to answer {request} with {expected} at once; got {got} at {at}.");
     }
 

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use simulator::history::{Meaning, Model};
 use simulator::{
-    Blame, Faults, NodeId, Pending, Random, Scenario, Simulation, Workload, assert_kept, broken,
-    ms, secs,
+    Blame, Faults, NodeId, Pending, Random, Scenario, Simulation, Time, Workload, assert_kept,
+    broken, ms, secs,
 };
 
 mod contract;
@@ -31,6 +31,7 @@ const MOST_NODES: usize = 5;
 pub const LOOK: Duration = ms(10);
 
 const SAFE_ELECTIONS: &str = "elections are safe";
+const SHOWS_STORE: &str = "every node shows its store at once";
 const ENOUGH: &str = "a majority is enough";
 
 /// A scenario whose check sends all requests. It begins where this is called: in a class, only the suite itself can begin one.
@@ -217,7 +218,8 @@ pub fn list(nodes: &[NodeId]) -> String {
 pub fn store(sim: &mut Simulation<Server>, node: NodeId) -> Option<Store> {
     match sim.peek(node, Request::Store)? {
         Response::Store(store) => Some(store),
-        other => panic!("Expected {node} to answer Store with its store; it answered {other:?}."),
+        other => broken!(SHOWS_STORE, Blame::wrong_answer_at(node, sim.now()) =>
+            "Expected {node} to answer Store with its store; it answered {other:?}."),
     }
 }
 
@@ -255,8 +257,8 @@ pub fn await_message(sim: &mut Simulation<Server>) {
 #[derive(Default)]
 pub struct Record {
     elections: Elections,
-    /// The values at each revision, and the first node that had them.
-    revisions: BTreeMap<u64, (NodeId, BTreeMap<String, String>)>,
+    /// The values at each revision, and the first node that showed them, and when.
+    revisions: BTreeMap<u64, (NodeId, Time, BTreeMap<String, String>)>,
 }
 
 impl Record {
@@ -271,10 +273,11 @@ impl Record {
                 continue;
             };
             let entry = self.revisions.entry(revision);
-            let (first, known) = entry.or_insert_with(|| (node, values.clone()));
+            let (first, since, known) = entry.or_insert_with(|| (node, sim.now(), values.clone()));
             assert_kept!(
                 "all stores go through the same states",
                 *known == values,
+                Blame::wrong_answer_at(node, sim.now()).and_answer_at(*first, *since) =>
                 "Expected all stores to go through the same states; revision {revision} was {known:?} in the store of {first}, \
                  and is {values:?} in the store of {node}."
             );
@@ -565,8 +568,9 @@ impl Record {
             Vec::from_iter(revisions).join(", ")
         );
         assert_kept!(
-            "every node shows its store at once",
+            SHOWS_STORE,
             stores[0].is_some(),
+            Blame::unanswered_peek(nodes[0]) =>
             "Expected every node to answer Store at once; none does."
         );
     }

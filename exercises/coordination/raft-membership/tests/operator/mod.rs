@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use simulator::history::{Meaning, Model};
-use simulator::{Blame, NodeId, Pending, Random, Simulation, assert_kept, broken, ms, secs};
+use simulator::{Blame, NodeId, Pending, Random, Simulation, Time, assert_kept, broken, ms, secs};
 
 use crate::Server;
 use crate::api::{Command, FIRST_MEMBERS, Request, Response, Role, Store};
@@ -106,24 +106,30 @@ pub fn changes_have_one_order(sim: &Simulation<Server>) {
     changes.assert_linearizable(OneList);
 }
 
-/// The store at each revision, and the first node that had it.
+/// The store at each revision, and the first node that had it. For a peek, it also has the time.
 #[derive(Default)]
-struct Revisions(BTreeMap<u64, (NodeId, Store)>);
+struct Revisions(BTreeMap<u64, (NodeId, Option<Time>, Store)>);
 
 impl Revisions {
-    fn compare(&mut self, node: NodeId, own: &Store) {
-        let (first, known) = self
+    fn compare(&mut self, node: NodeId, peeked: Option<Time>, own: &Store) {
+        let (first, since, known) = self
             .0
             .entry(own.revision)
-            .or_insert_with(|| (node, own.clone()));
-        assert_kept!(
-            ONE_STORE,
-            known == own,
+            .or_insert_with(|| (node, peeked, own.clone()));
+        if known == own {
+            return;
+        }
+
+        let mut text = format!(
             "Expected {node} to have {:?} at revision {}, like {first}; it has {:?}.",
-            known.values,
-            own.revision,
-            own.values
+            known.values, own.revision, own.values
         );
+        if let Some((at, since)) = peeked.zip(*since) {
+            text = Blame::wrong_answer_at(node, at)
+                .and_answer_at(*first, since)
+                .attach_to(text);
+        }
+        broken!(ONE_STORE, "{text}");
     }
 }
 
@@ -132,7 +138,7 @@ pub fn answers_fit(sim: &Simulation<Server>) {
     let mut revisions = Revisions::default();
     for (node, request, response) in sim.calls() {
         match (request, response) {
-            (Request::Store, Some(Response::Store(own))) => revisions.compare(node, own),
+            (Request::Store, Some(Response::Store(own))) => revisions.compare(node, None, own),
             (Request::Leader { after }, Some(Response::Leader { term, .. })) if term > after => {}
             (Request::Command(_), Some(Response::Value(_) | Response::Refused)) | (_, None) => {}
             (_, Some(Response::Members(_) | Response::Refused)) if is_change(request) => {}
@@ -392,7 +398,7 @@ impl Operator<'_> {
     /// Returns a node's revision, after comparing its store with those seen before.
     fn revision(&mut self, node: NodeId) -> Option<u64> {
         let own = store(self.sim, node)?;
-        self.revisions.compare(node, &own);
+        self.revisions.compare(node, Some(self.sim.now()), &own);
         Some(own.revision)
     }
 

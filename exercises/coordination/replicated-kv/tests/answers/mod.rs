@@ -23,11 +23,14 @@ pub fn settles(record: &mut Record, sim: &mut Simulation<Server>) {
     };
     let most = judge(sim).calls().filter(may_count).count() as u64;
     let revision = store(sim, NodeId::new(0)).map_or(0, |store| store.revision);
-    assert!(
-        revision <= most,
-        "Expected the stores to be at revision {most} at most, because each command takes effect once, and an outdated one \
-         never; they are at revision {revision}."
-    );
+    if revision > most {
+        let text = format!(
+            "Expected the stores to be at revision {most} at most, because each command takes effect once, and an outdated one \
+             never; they are at revision {revision}."
+        );
+        let blame = Blame::wrong_answer_at(NodeId::new(0), sim.now());
+        panic!("{}", blame.attach_to(text));
+    }
 }
 
 /// Fails unless one store explains all answers so far. Returns the history with one call per id.

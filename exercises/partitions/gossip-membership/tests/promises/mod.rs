@@ -54,7 +54,7 @@ pub fn lists_follow_faults(sim: &Sim) {
     }
 }
 
-/// Lets time pass, and checks all lists: at both ends, at every deadline, and often in between. No story shows these calls.
+/// Lets time pass, and checks all lists: at both ends, at every deadline, and often in between. Stories show only a wrong list.
 pub fn watch(sim: &mut Sim, how_long: Duration) {
     let (start, end) = (sim.now(), sim.now() + how_long);
     let mut known = sim.fault_changes();
@@ -68,10 +68,10 @@ pub fn watch(sim: &mut Sim, how_long: Duration) {
         for node in faults.nodes().filter(|it| faults.is_running(*it)) {
             match sim.peek(node, Request::Members) {
                 Some(Response::Members(list)) => {
-                    promises.check(node, &list, now, || Blame::no_progress(&[node]));
+                    promises.check(node, &list, now, || Blame::wrong_answer_at(node, now));
                 }
                 None if !sim.is_up(node) => {}
-                None => broken!("a node answers at once", Blame::no_progress(&[node]) =>
+                None => broken!("a node answers at once", Blame::unanswered_peek(node) =>
                     "Expected {node} to answer `Members` at once at {now}; it did not."),
             }
         }

@@ -48,6 +48,7 @@ pub fn assert_few_mistakes(node: NodeId, peer: NodeId, mistakes: usize, at: Time
     assert_kept!(
         "a node that is often briefly silent is suspected at most twice",
         mistakes <= MISTAKES,
+        Blame::wrong_answer_at(node, at) =>
         "Expected {node} to suspect {peer} at most {MISTAKES} times after silences of up to {}; it does so again at {at}.",
         in_words(PAUSE)
     );
