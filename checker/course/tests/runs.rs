@@ -94,6 +94,25 @@ fn an_anomaly_shows_its_cycle() {
             .unwrap()
             .contains("<b>T2 must precede T1.</b>")
     );
+
+    course.replace(RECORDING, "T2 is before T1", "T2 comes first");
+    assert!(
+        expand(&course)
+            .unwrap()
+            .contains("<b>T2 must precede T1.</b>")
+    );
+}
+
+#[test]
+fn a_released_trace_has_its_cycle_in_its_text() {
+    let course = course(READ_SKEW, "\n  hide: messages, disk\n");
+    let cycle = || between(&expand(&course).unwrap(), "\"fl-cycle\"", "</ol>").concat();
+    let from_data = cycle();
+    assert!(from_data.contains("78 ms – 86 ms, client 0 → gate1"));
+
+    course.replace(RECORDING, r#"\"cycle\""#, r#"\"unknown\""#);
+    assert_eq!(cycle(), from_data);
+
     course.replace(RECORDING, "T2 is before T1", "T2 is before T3");
     assert!(!expand(&course).unwrap().contains("fl-cycle"));
 }

@@ -20,6 +20,23 @@ pub struct Evidence {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub peeks: Vec<usize>,
+    /// For an isolation anomaly: transactions that must each precede the next, while the last must precede the first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub cycle: Vec<Dependency>,
+}
+
+/// A transaction in a cycle, and why it must precede the next one.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Dependency {
+    /// Its name in the text of the failure: `T1`.
+    pub name: String,
+    /// Its steps: `read x, append 1 to y`.
+    pub operations: String,
+    /// When it ran, and who sent it where: `1 ms – 5 ms, client 0 → n1`.
+    pub call: String,
+    /// The reason, as a sentence.
+    pub reason: String,
 }
 
 /// The ways in which a promise can be broken.
@@ -45,6 +62,7 @@ impl Evidence {
             calls,
             nodes,
             peeks: Vec::new(),
+            cycle: Vec::new(),
         }
     }
 

@@ -135,6 +135,7 @@ where
                 let transaction = transaction(&call.request, call.outcome.response());
                 transaction.map_or(Vec::new(), |it| it.in_words())
             },
+            circumstances: &|place| telling::circumstances(history, place),
             table: &|places, marked| telling::table(history, places, marked, places.len()),
         };
         SerializabilityError::Violated(words.tell(&finding))
@@ -165,6 +166,7 @@ pub fn assert_strictly_serializable<Q: Debug, R: Debug, K, V>(
                 simulator::Blame::wrong_answer(calls[violation.marked]),
                 |blame, call| blame.and(calls[*call]),
             );
+            let blame = blame.with_cycle(violation.cycle.clone());
             simulator::broken!("transactions are strictly serializable", blame => "{violation}")
         }
         Err(SerializabilityError::Unsuited(unsuited)) => suite_is_at_fault(&unsuited),

@@ -3,6 +3,8 @@
 use std::error::Error;
 use std::fmt;
 
+use simulator::evidence::Dependency;
+
 use crate::Unsuited;
 
 /// Why transactions could not be shown to be strictly serializable. Its `Display` is written for the reader of a failed
@@ -34,6 +36,8 @@ pub struct Violation {
     /// The call that the text marks as wrong.
     pub(super) marked: usize,
     pub(super) text: String,
+    /// The cycle, if the text shows all of one.
+    pub(super) cycle: Vec<Dependency>,
 }
 
 impl Violation {

@@ -1,5 +1,6 @@
 //! The text that explains a violation: a headline, the calls, and one sentence for each reason.
 
+use simulator::evidence::Dependency;
 use simulator::history::telling::shortened;
 
 use super::lists::Misread;
@@ -21,6 +22,8 @@ pub(super) struct Words<'a> {
     pub(super) value: &'a dyn Fn(usize) -> String,
     /// Describes each step of the call at this place.
     pub(super) steps: &'a dyn Fn(usize) -> Vec<String>,
+    /// Says when the call at this place ran, and who sent it where.
+    pub(super) circumstances: &'a dyn Fn(usize) -> String,
     /// Returns the simulator's rows for the calls at these places, with a mark on one of them.
     pub(super) table: &'a dyn Fn(&[usize], usize) -> Vec<String>,
 }
@@ -78,10 +81,30 @@ impl Words<'_> {
             let first = cast.name(edges[0].from);
             lines.push(format!("… and {more} more, back to {first}."));
         }
-        self.violation(anomaly, &Cast::of(&edges), last.unwrap_or(0), &lines)
+
+        let mut violation = self.violation(anomaly, &Cast::of(&edges), last.unwrap_or(0), &lines);
+        if shown.len() == edges.len() {
+            violation.cycle = Vec::from_iter(shown.iter().map(|edge| self.dependency(&cast, edge)));
+        }
+        violation
+    }
+
+    fn dependency(&self, cast: &Cast, edge: &Edge<'_>) -> Dependency {
+        let place = self.history.transactions[edge.from].place;
+        let mut dependency = Dependency::default();
+        dependency.name = cast.name(edge.from);
+        dependency.operations = (self.steps)(place).join(", ");
+        dependency.call = (self.circumstances)(place);
+        dependency.reason = self.reason(cast, edge);
+        dependency
     }
 
     fn edge(&self, cast: &Cast, edge: &Edge<'_>) -> String {
+        let (first, second) = (cast.name(edge.from), cast.name(edge.to));
+        format!("{first} is before {second}: {}", self.reason(cast, edge))
+    }
+
+    fn reason(&self, cast: &Cast, edge: &Edge<'_>) -> String {
         let (first, second) = (cast.name(edge.from), cast.name(edge.to));
         let value = |writer, read: &Read| self.history.appends(writer, read.key)[0];
         let named = |writer, value| format!("{}'s {}", cast.name(writer), (self.value)(value));
@@ -108,7 +131,7 @@ impl Words<'_> {
             }
             Reason::EndedFirst => format!("{first} was answered before {second} began"),
         };
-        format!("{first} is before {second}: {reason}.")
+        reason + "."
     }
 
     fn tell_misread(&self, read: &Read, misread: &Misread<'_>) -> Violation {
@@ -189,6 +212,7 @@ impl Words<'_> {
             calls: self.places(cast),
             marked: self.history.transactions[marked].place,
             text: lines.join("\n"),
+            cycle: Vec::new(),
         }
     }
 

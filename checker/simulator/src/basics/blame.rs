@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 
-use crate::evidence::FailureKind;
+use crate::evidence::{Dependency, FailureKind};
 use crate::{NodeId, Time};
 
 /// A story has room for this many calls.
@@ -30,6 +30,7 @@ pub struct Blame {
     pub(crate) kind: FailureKind,
     pub(crate) calls: Vec<BlamedCall>,
     pub(crate) nodes: Vec<NodeId>,
+    pub(crate) cycle: Vec<Dependency>,
 }
 
 /// How a check refers to a call.
@@ -60,6 +61,7 @@ impl Blame {
             kind,
             calls: calls.into_iter().map(BlamedCall::Recorded).collect(),
             nodes: nodes.to_vec(),
+            cycle: Vec::new(),
         }
     }
 
@@ -80,6 +82,12 @@ impl Blame {
     pub fn unanswered_peek(node: NodeId) -> Blame {
         Blame::new(FailureKind::MissedDeadline, Vec::new(), &[node])
             .with(BlamedCall::LastPeek(node))
+    }
+
+    /// Adds the dependency cycle of an isolation anomaly, which pictures show.
+    #[doc(hidden)]
+    pub fn with_cycle(self, cycle: Vec<Dependency>) -> Blame {
+        Blame { cycle, ..self }
     }
 
     pub(crate) fn with(mut self, call: BlamedCall) -> Blame {

@@ -34,6 +34,15 @@ pub fn table<Q: Debug, R: Debug>(
     lines
 }
 
+/// Returns when the call at this place ran, and who sent it where: `1 ms – 5 ms, client 0 → n1`.
+#[doc(hidden)]
+pub fn circumstances<Q, R>(history: &History<Q, R>, place: usize) -> String {
+    let call = history.call(place);
+    let (called, answered) = times(call);
+    let (client, node) = (crate::trace::caller(call.client), history.name(call.node));
+    format!("{called} – {answered}, {client} → {node}")
+}
+
 /// Returns one line for each call, and whether the marked call's answer is there in full. If that answer is too long,
 /// it is shown around the character `focus`. So are other long answers that agree with it up to there; those that leave
 /// it earlier are shown where they do.

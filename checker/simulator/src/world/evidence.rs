@@ -50,6 +50,7 @@ impl World {
 
         let mut evidence = Evidence::new(blame.kind, calls, nodes);
         evidence.peeks.clone_from(&self.shown_peeks);
+        evidence.cycle.clone_from(&blame.cycle);
         Some(evidence)
     }
 

@@ -1,6 +1,6 @@
-//! The dependency cycle of an isolation anomaly. The check of transactions finds it, and a trace stores it only as the text
-//! of its violation, so this module reads that text.
+//! The dependency cycle of an isolation anomaly, which the check of transactions stores in the evidence.
 
+use formats::evidence::Evidence;
 use formats::trace::{Trace, TraceEventKind};
 
 use crate::escape::html;
@@ -21,6 +21,25 @@ struct Dependency {
 impl Cycle {
     /// The cycle that the violation of a run reports, if any.
     pub fn of(trace: &Trace) -> Option<Cycle> {
+        let cycle = Evidence::of(trace).map_or_else(Vec::new, |it| it.cycle);
+        if cycle.is_empty() {
+            return Cycle::of_released(trace);
+        }
+
+        let pairs = cycle.iter().zip(cycle.iter().cycle().skip(1));
+        let all = pairs.map(|(one, next)| Dependency {
+            name: one.name.clone(),
+            operations: one.operations.clone(),
+            call: one.call.clone(),
+            next: next.name.clone(),
+            reason: one.reason.clone(),
+        });
+        Some(Cycle(all.collect()))
+    }
+
+    /// Traces up to version 0.1.3 have the cycle only in their text. This reads the wording of those releases, and need not
+    /// follow the check's.
+    fn of_released(trace: &Trace) -> Option<Cycle> {
         let report = trace.events.iter().find_map(|event| match &event.what {
             TraceEventKind::Violation { text } => Some(text),
             _ => None,
