@@ -14,7 +14,7 @@ use crate::node::storm::Storm;
 use crate::plan::{Detour, Fault, MessageKey};
 use crate::record::Place;
 use crate::trace::Trace;
-use crate::world::{Copying, Eventful, Journal, Kinds, Limits, Sightings, Spent, World};
+use crate::world::{Contents, Copying, Eventful, Journal, Kinds, Limits, Sightings, Spent, World};
 use crate::{Chart, NodeId, Random, Time};
 
 /// A scenario without its types.
@@ -192,6 +192,8 @@ pub(crate) struct Watch {
     pub sightings: Option<u64>,
     /// Whether to measure the state of the nodes after the last operation, instead of judging the run.
     pub state: bool,
+    /// The node whose contents to record when the state is measured.
+    pub contents_of: Option<usize>,
     pub journal: Journaling,
 }
 
@@ -223,6 +225,8 @@ pub(crate) struct Outcome {
     pub spent: Spent,
     /// The size of each node's state in bytes, if it was measured.
     pub held: Vec<usize>,
+    /// See [`Watch::contents_of`].
+    pub contents: Option<Contents>,
     /// Bit i is set if the i-th witness was seen.
     pub witnessed: u64,
     pub trace: Option<Trace>,

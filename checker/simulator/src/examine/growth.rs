@@ -4,14 +4,14 @@
 use std::time::Duration;
 
 use super::experiment::{Cause, Failure, FaultChoice, Input, Operation, Outcome, Watch};
+use super::growing_part;
 use super::inquiry::{Inquiry, Stop};
 use crate::basics::memory;
 use crate::plan::Fault;
 use crate::record::{Run, Verdict};
 use crate::world::LATENCY;
-use crate::world::{Kinds, free_spare};
+use crate::world::{Contents, Kinds, free_spare};
 use crate::{NodeId, Time};
-use formats::label::shorten;
 use formats::order::OrderBy;
 
 /// The promise of a bounded state.
@@ -116,12 +116,13 @@ impl Inquiry<'_> {
                 && !self.levels_off(many, &setting, node, more[node] + grown / 2)
             {
                 let (noun, name) = (&settings.noun, &settings.names[node]);
+                let [before, after] = [few, many].map(|it| self.contents(it, &setting, node));
                 let text = format!(
                     "{name} holds {} bytes after {few} {noun}s and {} after {many}{when}\n\
-                     ({MEASURED}, and its disk){}",
+                     ({MEASURED}, and its disk)\n{}",
                     less[node],
                     more[node],
-                    self.state_after(few, &setting, node)
+                    growing_part::describe(&before, &after, many - few)
                 );
                 let cause = Cause::Excess(PROMISE);
                 let place = None;
@@ -194,25 +195,18 @@ impl Inquiry<'_> {
         }
     }
 
-    /// Returns the state of a node after this many operations, if known. It shows what the node has failed to discard.
-    fn state_after(&mut self, operations: usize, setting: &Setting, node: usize) -> String {
-        const LONGEST: usize = 300;
+    /// Returns what a node holds after this many operations. This takes a run of its own, because the texts would count as
+    /// leaked memory.
+    fn contents(&mut self, operations: usize, setting: &Setting, node: usize) -> Contents {
         let input = self.many(operations, setting);
         let watch = Watch {
-            trace: true,
+            state: true,
+            contents_of: Some(node),
             ..Watch::default()
         };
-        let trace = self.run(&input, Run::Plan, watch).trace;
-        let events = trace.as_ref().map_or(&[][..], |trace| &trace.events);
-        let its = events.iter().rev().filter(|event| event.node == Some(node));
-        let state = its.filter_map(|event| event.state.as_deref()).next();
-        state.map_or_else(String::new, |state| {
-            let state = shorten(state, LONGEST);
-            format!(
-                "\nIts state after {operations} {}s: {state}",
-                self.experiment.settings().noun
-            )
-        })
+        self.run(&input, Run::Plan, watch)
+            .contents
+            .unwrap_or_default()
     }
 
     /// Returns the input of a run with this many operations.

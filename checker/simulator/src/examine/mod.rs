@@ -11,6 +11,7 @@ mod detours;
 mod experiment;
 mod explore;
 mod generated;
+mod growing_part;
 mod growth;
 mod inquiry;
 mod one_kind;

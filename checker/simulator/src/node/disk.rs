@@ -291,8 +291,16 @@ impl Disk {
 
     /// Returns the size in bytes of everything on the disk, synced or not: the keys, and the values as JSON.
     pub(crate) fn size(&self) -> usize {
-        let size = |key: &String| Some(key.len() + self.value(key)?.to_string().len());
-        self.keys().iter().filter_map(size).sum()
+        self.sizes().iter().map(|(_, size)| size).sum()
+    }
+
+    /// Returns each key, with the bytes that it and its value take.
+    pub(crate) fn sizes(&self) -> Vec<(String, usize)> {
+        let sizes = self.keys().into_iter().filter_map(|key| {
+            let size = key.len() + self.value(&key)?.to_string().len();
+            Some((key, size))
+        });
+        sizes.collect()
     }
 
     /// Returns the value under `key`, synced or not.

@@ -261,6 +261,7 @@ impl<N: Node> Experiment for Ready<N> {
         if let Some(since) = watch.sightings {
             sim.world.sight_from(since);
         }
+        let mut contents = None;
         let result = catch(|| {
             if let Some((detours, detour)) = detour {
                 detours.take(&mut sim, detour, &input.operations, &|sim| {
@@ -275,6 +276,7 @@ impl<N: Node> Experiment for Ready<N> {
                 self.start(&mut sim.world, input);
                 sim.world.run_calls();
                 sim.run_for(AFTERWARDS);
+                contents = watch.contents_of.map(|node| sim.world.contents(node));
                 return (0, sim.world.weigh());
             }
             self.play(&mut sim, input);
@@ -291,6 +293,7 @@ impl<N: Node> Experiment for Ready<N> {
             Ok((witnessed, held)) => Outcome {
                 witnessed,
                 held,
+                contents,
                 chart: sim.chart,
                 ..finish(sim.world, None)
             },
@@ -477,6 +480,7 @@ pub(crate) fn finish(mut world: World, failure: Option<Failure>) -> Outcome {
         messages: world.messages,
         spent: world.spent,
         held: Vec::new(),
+        contents: None,
         witnessed: 0,
         keys: std::mem::take(&mut world.keys),
         eventful: world.eventful.take(),

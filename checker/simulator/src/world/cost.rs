@@ -25,7 +25,28 @@ impl Spent {
     }
 }
 
+/// What a node holds.
+#[derive(Default)]
+pub(crate) struct Contents {
+    /// Its `Debug` text, which is empty while it is down.
+    pub state: String,
+    /// The keys on its disk, with their sizes in bytes.
+    pub disk: Vec<(String, usize)>,
+}
+
 impl World {
+    pub fn contents(&self, node: usize) -> Contents {
+        let slot = &self.slots[node];
+        Contents {
+            state: slot
+                .actor
+                .as_ref()
+                .map(|actor| actor.debug())
+                .unwrap_or_default(),
+            disk: slot.own.disk.sizes(),
+        }
+    }
+
     /// Returns the number of messages between different nodes so far, and the number of syncs.
     pub fn totals(&self) -> [f64; 2] {
         [self.messages - self.messages_to_self, self.sync_count].map(|count| count as f64)

@@ -38,7 +38,7 @@ use std::rc::Rc;
 pub(crate) use actor::{Actor, Shell};
 pub(crate) use callback::Callback;
 pub(crate) use calls::{CallState, Caller, Status, UNSEEN};
-pub(crate) use cost::Spent;
+pub(crate) use cost::{Contents, Spent};
 pub(crate) use detour::Leaving;
 pub(crate) use eventful::{Eventful, SyncPoint};
 pub(crate) use fault_log::FaultLog;

@@ -104,6 +104,10 @@ fn a_state_that_grows_with_the_operations_is_told() {
         "what a node holds does not grow with the number of operations"
     );
     assert!(story.broken.starts_with("n0 holds "), "{}", story.broken);
+    assert!(
+        story.broken.contains("\nThe field `old` grows from "),
+        "{story}"
+    );
     assert_eq!(
         (story.faults.len(), story.operations.len()),
         (0, 1),
