@@ -11,6 +11,7 @@ pub mod color;
 pub mod commands;
 mod debug;
 mod diff;
+mod handlers;
 pub mod http;
 pub mod linked;
 pub mod opener;

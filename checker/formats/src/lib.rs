@@ -13,6 +13,8 @@ pub mod chart;
 #[doc(hidden)]
 pub mod debrief;
 pub mod diagram;
+#[doc(hidden)]
+pub mod difference;
 pub mod evidence;
 mod fault;
 #[doc(hidden)]

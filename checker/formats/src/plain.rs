@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use crate::difference::Side;
 use crate::record::{Difference, Place, Run, Story, Verdict};
 
 const NOT_DETERMINISTIC_ADVICE: &str = "  \
@@ -24,17 +25,49 @@ impl fmt::Display for Verdict {
             }
             Verdict::NotDeterministic(Difference { run, first, second }) => {
                 writeln!(f, "not deterministic: two runs of {run} differ\n")?;
-                writeln!(f, "  First     {first}\n  Second    {second}")?;
-                if first != second {
-                    let pairs = first.chars().zip(second.chars());
-                    let same = pairs.take_while(|(one, other)| one == other).count();
-                    writeln!(f, "            {:same$}^", "")?;
+                let [first, second] = [first, second].map(|it| Side::decode(it));
+                let pairs = first.event.chars().zip(second.event.chars());
+                let same = pairs.take_while(|(one, other)| one == other).count();
+                write_field(f, "First", first.event, None)?;
+                write_field(
+                    f,
+                    "Second",
+                    second.event,
+                    (first.event != second.event).then_some(same),
+                )?;
+                if let Some((method, input)) = first.callback.or(second.callback) {
+                    write_field(f, "In", &format!("{method}({input})"), None)?;
                 }
                 write!(f, "\n{NOT_DETERMINISTIC_ADVICE}")
             }
             Verdict::SuiteFault(text) => write!(f, "the suite is at fault: {text}"),
         }
     }
+}
+
+/// Writes a text beside its label in 80 columns, with a caret below the character that is `marked`.
+fn write_field(
+    f: &mut fmt::Formatter<'_>,
+    mut label: &str,
+    text: &str,
+    mut marked: Option<usize>,
+) -> fmt::Result {
+    const ROOM: usize = 68;
+    let mut words = text.split_inclusive(' ').peekable();
+    while let Some(word) = words.next() {
+        let mut line = word.to_owned();
+        while let Some(word) = words.next_if(|it| line.chars().chain(it.chars()).count() <= ROOM) {
+            line += word;
+        }
+        writeln!(f, "  {:10}{}", std::mem::take(&mut label), line.trim_end())?;
+
+        let length = line.chars().count();
+        if let Some(column) = marked.take_if(|it| *it < length || words.peek().is_none()) {
+            writeln!(f, "            {:column$}^", "")?;
+        }
+        marked = marked.map(|it| it - length);
+    }
+    Ok(())
 }
 
 impl fmt::Display for Story {

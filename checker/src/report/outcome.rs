@@ -1,11 +1,14 @@
 //! Every outcome in words: its headline and its details.
 
 use formats::analysis::Analysis;
+use formats::difference::Side;
 use formats::record::Difference;
 
 use super::layout::{field, paragraph, verbatim};
 use super::story::{Detail, Told, analyzed};
 use super::{Next, Report};
+use crate::handlers::Handlers;
+use course::manifest::read_patience;
 use course::model::Exercise;
 use runner::grading::ScenarioResult;
 use runner::grading::outcome::{Crash, Kind, Outcome, Stuck};
@@ -55,31 +58,34 @@ pub fn in_detail(
             }
             lines
         }
-        Outcome::NotDeterministic(difference) => not_deterministic(difference),
+        Outcome::NotDeterministic(difference) => not_deterministic(report, difference),
         Outcome::NeverReturns(stuck) => {
             let mut lines = paragraph(&format!(
                 "{} was still running at the time limit.",
                 subject(stuck)
             ));
-            lines.extend(circumstances(stuck));
+            lines.extend(circumstances(report, stuck));
             lines.push(String::new());
-            lines.extend(paragraph(NEVER_RETURNS_ADVICE));
+            lines.extend(paragraph(&never_returns_advice(report)));
             lines
         }
         Outcome::Crashed(Crash::StackOverflow(at)) => {
-            down("The stack overflowed", at, STACK_ADVICE)
+            down(report, "The stack overflowed", at, STACK_ADVICE)
         }
         Outcome::Crashed(Crash::OutOfMemory { limit, at }) => down(
+            report,
             &format!("Your code tried to allocate more than {} MiB", limit >> 20),
             at,
             MEMORY_ADVICE,
         ),
         Outcome::Crashed(Crash::Exited { code, at }) => down(
+            report,
             &format!("Your code ended the process with exit code {code}"),
             at,
             EXIT_ADVICE,
         ),
         Outcome::Crashed(Crash::Killed { by, at }) => down(
+            report,
             &format!("The process was killed by {by}"),
             at,
             KILLED_ADVICE,
@@ -164,23 +170,30 @@ pub fn has_plan(outcome: &Outcome) -> bool {
     )
 }
 
-fn not_deterministic(difference: &Difference) -> Vec<String> {
+fn not_deterministic(report: &Report<'_>, difference: &Difference) -> Vec<String> {
+    let [first, second] = [&difference.first, &difference.second].map(|it| Side::decode(it));
     let mut lines =
         paragraph("Repeating the same run gave a different result. The two runs differ here:");
-    lines.extend(field("First", &difference.first));
-    lines.extend(field("Second", &difference.second));
+    lines.extend(field("First", first.event));
+    lines.extend(field("Second", second.event));
+
+    if let Some((method, input)) = first.callback.or(second.callback) {
+        lines.extend(field("In", &format!("{method}({input})")));
+        lines.extend(handler(report, method, input));
+    }
+
     lines.extend(field("Run", &difference.run));
     lines.push(String::new());
     lines.extend(paragraph(NOT_DETERMINISTIC_ADVICE));
     lines
 }
 
-fn down(what: &str, at: &Option<Stuck>, advice: &str) -> Vec<String> {
+fn down(report: &Report<'_>, what: &str, at: &Option<Stuck>, advice: &str) -> Vec<String> {
     let mut lines = match at {
         None => paragraph(&format!("{what}.")),
         Some(stuck) => {
             let mut lines = paragraph(&format!("{what} in {}.", subject(stuck)));
-            lines.extend(circumstances(stuck));
+            lines.extend(circumstances(report, stuck));
             lines
         }
     };
@@ -197,7 +210,24 @@ fn subject(stuck: &Stuck) -> String {
     }
 }
 
-fn circumstances(stuck: &Stuck) -> Vec<String> {
+/// The lines of the reader's code that may have handled this input.
+fn handler(report: &Report<'_>, method: &str, input: &str) -> Vec<String> {
+    // A submission or a sabotaged solution is not the code in the exercise's folder.
+    if report.next == Next::Elsewhere {
+        return Vec::new();
+    }
+
+    let handlers = Handlers::read(report.root, report.exercise);
+    let mut lines = Vec::new();
+    for found in handlers.find(method, input) {
+        let label = if lines.is_empty() { "Where" } else { "Or" };
+        lines.extend(verbatim(label, &format!("{}:{}", found.file, found.line)));
+        lines.extend(field("", &found.text));
+    }
+    lines
+}
+
+fn circumstances(report: &Report<'_>, stuck: &Stuck) -> Vec<String> {
     let fields = [
         ("Given", &stuck.with),
         ("At", &stuck.at),
@@ -207,13 +237,24 @@ fn circumstances(stuck: &Stuck) -> Vec<String> {
         .into_iter()
         .filter(|(_, text)| !text.is_empty())
         .flat_map(|(label, text)| field(label, text))
+        .chain(handler(report, &stuck.callback, &stuck.with))
         .collect()
 }
 
+fn never_returns_advice(report: &Report<'_>) -> String {
+    let limit = match read_patience(report.root) {
+        Some(patience) => format!(
+            "{} s (`patience-seconds` in `course.toml`)",
+            patience.as_secs()
+        ),
+        None => "`patience-seconds` (see `course.toml`)".to_owned(),
+    };
+    format!("The checker stops code that runs for {limit}, {NEVER_RETURNS_ADVICE}")
+}
+
 const NEVER_RETURNS_ADVICE: &str = "\
-The checker stops code that runs for `patience-seconds` (see `course.toml`), so it cannot tell an endless loop from slow \
-code. Look for a loop whose condition never becomes false, for work that grows with every call, or for code that waits \
-for another event. To wait, set a timer and return.";
+so it cannot tell an endless loop from slow code. Look for a loop whose condition never becomes false, for work that \
+grows with every call, or for code that waits for another event. To wait, set a timer and return.";
 
 const STACK_ADVICE: &str = "Look for a function that recurses forever, or use a loop instead.";
 

@@ -20,5 +20,7 @@ pub use course::{
     COURSE, COURSE_FORMAT, ChapterManifest, CourseManifest, STUDENTS, check_format, parse,
 };
 pub use failure_hints::FailureHint;
-pub use read::{read_experiments, read_failure_hints, read_former_titles, read_stages};
+pub use read::{
+    read_experiments, read_failure_hints, read_former_titles, read_patience, read_stages,
+};
 pub use stages::Stages;

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
+use std::time::Duration;
 
 use formats::order::OrderBy;
 
@@ -113,6 +114,13 @@ pub(crate) fn current_name(root: &Path, id: &str, scenario: &str) -> String {
 pub fn edition(root: &Path) -> Edition {
     let manifest = read_manifest(root, &mut Vec::new());
     manifest.map_or(Edition::Authors, |(_, manifest)| manifest.edition)
+}
+
+/// The value of `patience-seconds` for the course in `root`, unless its manifest cannot be read.
+#[doc(hidden)]
+pub fn read_patience(root: &Path) -> Option<Duration> {
+    let (_, manifest) = read_manifest(root, &mut Vec::new())?;
+    Some(manifest.grading.patience)
 }
 
 /// A chapter's folder and an exercise's folder in it.

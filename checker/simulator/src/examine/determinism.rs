@@ -4,6 +4,9 @@ use super::experiment::{Input, Outcome, Watch};
 use super::inquiry::{Inquiry, in_words};
 use crate::record::{Difference, Run, Verdict};
 use crate::story::events::{Line, lines};
+use crate::trace::{Trace, TraceEventKind};
+use crate::world::Callback;
+use formats::difference::Side;
 use formats::label::next_delimiter;
 use formats::label::shorten;
 use formats::order::OrderBy;
@@ -11,11 +14,11 @@ use formats::order::OrderBy;
 /// How many pairs of runs to try until a recorded pair differs.
 const ATTEMPTS: usize = 50;
 
-/// The characters that fit behind a label, in 80 columns.
-const ROOM: usize = 68;
-/// A long line keeps at most this much of its start, and about this much before the difference.
-const HEAD: usize = 28;
-const BEFORE: usize = 18;
+/// The characters that fit into about three lines behind a label.
+const ROOM: usize = 190;
+/// A longer text keeps at most this much of its start, and of what comes before the difference.
+const HEAD: usize = 80;
+const BEFORE: usize = 50;
 
 /// Repeats the run of `input` until two recorded runs differ, and reports where.
 pub(crate) fn explain(inquiry: &mut Inquiry<'_>, run: Run, input: &Input) -> Verdict {
@@ -38,14 +41,21 @@ pub(crate) fn explain(inquiry: &mut Inquiry<'_>, run: Run, input: &Input) -> Ver
 /// Returns the place at which two runs first differ. The order in which a map prints its entries is a difference only
 /// if the runs did differ, and nothing else shows it.
 fn parting(one: &Outcome, other: &Outcome) -> Option<[String; 2]> {
-    let runs = [lines(one.trace.as_ref()?), lines(other.trace.as_ref()?)];
+    let traces = [one.trace.as_ref()?, other.trace.as_ref()?];
+    let runs = traces.map(lines);
     let first = |compared: fn(&Line<'_>) -> String, shown: fn(&Line<'_>) -> String| {
         let at = |index: usize| runs.each_ref().map(|run| run.get(index));
         let mut pairs = (0..runs[0].len().max(runs[1].len())).map(at);
         let pair = pairs.find(|[one, other]| one.map(compared) != other.map(compared))?;
-        let head = pair[0].map_or(0, |line| line.head.chars().count());
+
         let texts = pair.map(|line| line.map_or("nothing more".to_owned(), shown));
-        Some(excerpts(&texts, head))
+        let texts = excerpts(&texts);
+        Some([0, 1].map(|run| {
+            let event = pair[run].and_then(|line| origin(traces, line));
+            let callback = event.and_then(|event| callback_at(traces[run], event));
+            let callback = callback.as_ref().map(|(it, input)| (it.name(), &**input));
+            Side::encode(&texts[run], callback)
+        }))
     };
     let plain = |line: &Line<'_>| format!("{}{}", line.head, line.value);
     let sorted = |line: &Line<'_>| format!("{}{}", line.head, in_order(line.value, line.is_stored));
@@ -55,6 +65,33 @@ fn parting(one: &Outcome, other: &Outcome) -> Option<[String; 2]> {
     };
     first(sorted, shown)
         .or_else(|| first(plain, plain).filter(|_| one.fingerprint != other.fingerprint))
+}
+
+/// Returns an event of the callback that made this line differ. An input differs only because a timer was set differently.
+fn origin([one, other]: [&Trace; 2], line: &Line<'_>) -> Option<usize> {
+    if line.is_effect {
+        return line.event;
+    }
+    let mut earlier = one.events.iter().zip(&other.events).take(line.event?);
+    earlier.position(|(one, other)| one.timers != other.timers)
+}
+
+/// Returns the callback that an event belongs to, and its input.
+fn callback_at(trace: &Trace, event: usize) -> Option<(Callback, String)> {
+    let node = trace.events[event].node;
+    let earlier = trace.events[..=event].iter().rev();
+    earlier.take_while(|it| it.node == node).find_map(|event| {
+        let (callback, input) = match &event.what {
+            TraceEventKind::Start | TraceEventKind::Restart => (Callback::Start, ""),
+            TraceEventKind::Request { call } => (Callback::Request, &*trace.calls[*call].request),
+            TraceEventKind::Deliver { message } => {
+                (Callback::Message, &*trace.messages[*message].contents)
+            }
+            TraceEventKind::Timer { timer } => (Callback::Timer, &**timer),
+            _ => return None,
+        };
+        Some((callback, shorten(input, ROOM)))
+    })
 }
 
 /// Sorts the entries of maps and sets in a `Debug` text. In JSON, a set looks like a list, so lists are sorted too.
@@ -95,8 +132,8 @@ fn in_order(text: &str, is_json: bool) -> String {
     }
 }
 
-/// Cuts two lines to the room, in the same way: they keep their first `head` characters and the place where they differ.
-fn excerpts(texts: &[String; 2], head: usize) -> [String; 2] {
+/// Cuts two lines to the room, in the same way: they keep their first words and the place where they differ.
+fn excerpts(texts: &[String; 2]) -> [String; 2] {
     let letters = texts.each_ref().map(|text| {
         let visible = |letter: char| if letter.is_control() { ' ' } else { letter };
         Vec::from_iter(text.chars().map(visible))
@@ -104,13 +141,17 @@ fn excerpts(texts: &[String; 2], head: usize) -> [String; 2] {
     let pairs = letters[0].iter().zip(&letters[1]);
     let same = pairs.take_while(|(one, other)| one == other).count();
     let longest = letters[0].len().max(letters[1].len());
-    let head = head.min(HEAD);
-    // Near the end of the lines, the room that is left goes to what comes before the difference.
-    let from = same.saturating_sub(BEFORE);
-    let from = from.min(longest.saturating_sub(ROOM - head - 1));
+
+    let starts_word = |at: &usize| letters[0][at - 1] == ' ';
+    let gap = (longest > ROOM && same > HEAD + BEFORE).then(|| {
+        let start = (1..=HEAD).rfind(starts_word).unwrap_or(HEAD);
+        let end = (same - BEFORE..=same).find(starts_word);
+        start..end.unwrap_or(same - BEFORE)
+    });
+
     letters.map(|mut letters| {
-        if from > head + 1 {
-            letters.splice(head..from, ['…']);
+        if let Some(gap) = gap.clone() {
+            letters.splice(gap, ['…', ' ']);
         }
         shorten(&String::from_iter(letters), ROOM)
     })
@@ -132,13 +173,21 @@ mod tests {
     }
 
     #[test]
+    fn only_whole_words_are_left_out_before_a_difference() {
+        let line = |it| format!("{}{it}", "stub-a ".repeat(60));
+        let [one, _] = excerpts(&[line("A"), line("B")]);
+        assert_eq!(one.replace("stub-a ", ""), "… A");
+    }
+
+    #[test]
     fn a_difference_is_shown_wherever_it_is() {
-        for (before, after) in (0..120).flat_map(|before| [0, 9, 300].map(|it| (before, it))) {
+        for (before, after) in (0..300).flat_map(|before| [0, 9, 300].map(|it| (before, it))) {
             let line = |it| format!("n0 sent {}{it}{}", "é".repeat(before), "x".repeat(after));
-            let [one, other] = excerpts(&[line("A"), line("B")], 8);
+            let [one, other] = excerpts(&[line("A"), line("B")]);
             assert!(one.starts_with("n0 sent ") && one.contains('A'), "{one}");
             assert_eq!(one.replace('A', "B"), other);
-            assert_eq!(one.chars().count(), ROOM.min(9 + before + after), "{one}");
+            assert!(one.chars().count() <= ROOM, "{one}");
+            assert_eq!(one == line("A"), 9 + before + after <= ROOM, "{one}");
         }
     }
 }

@@ -3,11 +3,15 @@
 use formats::order::OrderBy;
 
 use crate::Time;
-use crate::trace::{Trace, TraceEvent, TraceEventKind};
+use crate::trace::{Trace, TraceEventKind};
 
 /// One event in words.
 pub(crate) struct Line<'a> {
     at: Time,
+    /// The index of the event, or of the one that sent the message.
+    pub event: Option<usize>,
+    /// Whether a callback did this, in contrast to its inputs and to faults.
+    pub is_effect: bool,
     /// When it happened, who did it, and what: `at 1 ms n0 sent n1 `.
     pub head: String,
     /// What follows: a message, a request, a response or the like. It can be long.
@@ -21,11 +25,13 @@ pub(crate) struct Line<'a> {
 
 /// Returns all events and messages of a run, ordered by time.
 pub(crate) fn lines(trace: &Trace) -> Vec<Line<'_>> {
-    let mut lines = Vec::from_iter(trace.events.iter().map(|event| line(trace, event)));
+    let mut lines = Vec::from_iter((0..trace.events.len()).map(|index| line(trace, index)));
     lines.extend(trace.messages.iter().map(|message| {
         let (from, to) = (&trace.nodes[message.from], &trace.nodes[message.to]);
         Line {
             at: message.sent,
+            event: message.cause,
+            is_effect: true,
             head: format!("at {} {from} sent {to} ", message.sent),
             value: &message.contents,
             is_stored: false,
@@ -36,7 +42,8 @@ pub(crate) fn lines(trace: &Trace) -> Vec<Line<'_>> {
     lines
 }
 
-fn line<'a>(trace: &'a Trace, event: &'a TraceEvent) -> Line<'a> {
+fn line(trace: &Trace, index: usize) -> Line<'_> {
+    let event = &trace.events[index];
     let who = match (event.node, &event.what) {
         (Some(node), _) => trace.nodes[node].as_str(),
         (None, TraceEventKind::Violation { .. }) => "the run",
@@ -65,6 +72,14 @@ fn line<'a>(trace: &'a Trace, event: &'a TraceEvent) -> Line<'a> {
     };
     Line {
         at: event.at,
+        event: Some(index),
+        is_effect: matches!(
+            event.what,
+            TraceEventKind::Reply { .. }
+                | TraceEventKind::Write { .. }
+                | TraceEventKind::Sync
+                | TraceEventKind::Note { .. }
+        ),
         head: format!("at {} {who} {what}", event.at),
         value,
         is_stored: matches!(event.what, TraceEventKind::Write { .. }),

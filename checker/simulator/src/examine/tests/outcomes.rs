@@ -160,7 +160,18 @@ fn storms_are_named() {
 #[test]
 fn hash_order_is_not_deterministic() {
     match verdict(&everywhere(Bug::HashOrder)).0 {
-        Verdict::NotDeterministic(difference) => assert_ne!(difference.first, difference.second),
+        Verdict::NotDeterministic(difference) => {
+            let [first, second] = [&difference.first, &difference.second]
+                .map(|it| formats::difference::Side::decode(it));
+            assert_ne!(first.event, second.event);
+
+            // A retry sends in the same way as the first attempt.
+            let (method, input) = first.callback.unwrap();
+            assert!(
+                method == "on_timer" || method == "on_request" && input.starts_with("Write("),
+                "{first:?}"
+            );
+        }
         other => panic!("it was {other}"),
     }
 }

@@ -1,0 +1,273 @@
+//! Finds the line of an exercise's code that handles a request, a message or a timer.
+//!
+//! This goes by names, because it has no types. If an exercise has several kinds of nodes, there can be several candidates.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
+
+use course::model::Exercise;
+use course::rust_source::functions::{functions, without_tests};
+use course::rust_source::lexer::tokens;
+use story::escape::visible;
+use walkdir::WalkDir;
+
+/// Names that do not tell one input from another.
+const WRAPPERS: [&str; 5] = ["Some", "None", "Ok", "Err", "NodeId"];
+
+/// A line of code.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SourceLine {
+    /// The path in the course, with forward slashes.
+    pub file: String,
+    /// Counted from one.
+    pub line: usize,
+    /// The code, without indentation, and safe to print.
+    pub text: String,
+}
+
+/// The functions of an exercise, and the variants that each matches on.
+#[derive(Default)]
+pub struct Handlers(Vec<Function>);
+
+struct Function {
+    name: String,
+    start: SourceLine,
+    patterns: Vec<Pattern>,
+    /// The names of the functions that it calls.
+    calls: BTreeSet<String>,
+}
+
+/// The pattern of a match arm or of a `let`.
+struct Pattern {
+    /// Each variant in it, with its line.
+    variants: Vec<(String, SourceLine)>,
+    /// Whether its arm does nothing, as for the messages of another kind of node.
+    is_ignored: bool,
+}
+
+impl Handlers {
+    /// Reads the Rust files in the exercise's `src`, except for its contract and any that are unreadable.
+    pub fn read(root: &Path, exercise: &Exercise) -> Handlers {
+        let folder = exercise.folder.join("src");
+        let entries = WalkDir::new(&folder).follow_links(true).sort_by_file_name();
+
+        let mut handlers = Handlers::default();
+        for entry in entries.into_iter().flatten() {
+            let path = entry.path();
+            if entry.file_type().is_file()
+                && path.extension().is_some_and(|it| it == "rs")
+                && path != folder.join("api.rs")
+                && let Ok(code) = fs::read_to_string(path)
+            {
+                handlers.add(&exercise.relative(root, path), &code);
+            }
+        }
+        handlers
+    }
+
+    fn add(&mut self, file: &str, code: &str) {
+        let code = without_tests(code);
+        let lines = Vec::from_iter(code.lines());
+        let source_line = |line: usize| SourceLine {
+            file: file.to_owned(),
+            line,
+            text: visible(lines.get(line - 1).map_or("", |it| it.trim())),
+        };
+
+        let breaks = Vec::from_iter(code.match_indices('\n').map(|(at, _)| at));
+        let (numbers, words): (Vec<usize>, Vec<&str>) = tokens(&code)
+            .map(|it| {
+                (
+                    breaks.partition_point(|at| *at < it.span.start) + 1,
+                    &code[it.span],
+                )
+            })
+            .unzip();
+
+        for function in functions(&code) {
+            let start = numbers.partition_point(|line| line < function.lines.start());
+            let end = numbers.partition_point(|line| line <= function.lines.end());
+            let words = &words[start..end];
+            let calls = words.windows(2).filter(|pair| pair[1] == "(");
+            self.0.push(Function {
+                name: function.name,
+                start: source_line(*function.lines.start()),
+                patterns: patterns(words, &|word| source_line(numbers[start + word])),
+                calls: calls.map(|pair| pair[0].to_owned()).collect(),
+            });
+        }
+    }
+
+    /// The lines at which `method` may handle `input`, which is the name of a variant, a label or a `Debug` text.
+    ///
+    /// These are the patterns that name the variant, in the method or else in a function that it calls. Without any, they are
+    /// the first lines of all methods of that name.
+    pub fn find(&self, method: &str, input: &str) -> Vec<&SourceLine> {
+        let names = tokens(input).map(|it| &input[it.span]);
+        let names = Vec::from_iter(names.filter(|it| is_variant(it)));
+        let methods = Vec::from_iter(self.0.iter().filter(|it| it.name == method));
+        let is_called = |it: &&Function| methods.iter().any(|by| by.calls.contains(&it.name));
+        let helpers = Vec::from_iter(self.0.iter().filter(is_called));
+
+        for functions in [&methods, &helpers] {
+            let mut found = Vec::from_iter(functions.iter().filter_map(|it| it.matching(&names)));
+            if functions.len() > 1 {
+                found.retain(|(pattern, _)| !pattern.is_ignored);
+            }
+            if !found.is_empty() {
+                return found.into_iter().map(|(_, line)| line).collect();
+            }
+        }
+        methods.iter().map(|it| &it.start).collect()
+    }
+}
+
+impl Function {
+    /// The first of the patterns that fit these names best. Outer names come first, and count more than inner ones.
+    fn matching(&self, names: &[&str]) -> Option<(&Pattern, &SourceLine)> {
+        let mut best = None;
+        let mut candidates = Vec::from_iter(&self.patterns);
+        for name in names {
+            let first = candidates
+                .iter()
+                .find_map(|it| Some((*it, it.line_of(name)?)));
+            if first.is_some() {
+                candidates.retain(|it| it.line_of(name).is_some());
+                best = first;
+            }
+        }
+        best
+    }
+}
+
+impl Pattern {
+    fn line_of(&self, variant: &str) -> Option<&SourceLine> {
+        let found = self.variants.iter().find(|(name, _)| name == variant);
+        found.map(|(_, line)| line)
+    }
+}
+
+fn is_variant(word: &str) -> bool {
+    word.starts_with(char::is_uppercase) && !WRAPPERS.contains(&word)
+}
+
+/// The patterns among the words of a function: first those of match arms, then those of `let`.
+fn patterns(words: &[&str], line_of: &dyn Fn(usize) -> SourceLine) -> Vec<Pattern> {
+    let (mut arms, mut bindings) = (Vec::new(), Vec::new());
+    for at in 0..words.len() {
+        let variant = |at: usize| {
+            let is_last_segment = words.get(at + 1) != Some(&":");
+            (is_variant(words[at]) && is_last_segment).then(|| (words[at].to_owned(), line_of(at)))
+        };
+        match &words[at..] {
+            ["=", ">", body @ ..] => {
+                let pattern = (arm_start(words, at)..at).take_while(|it| words[*it] != "if");
+                arms.push(Pattern {
+                    variants: pattern.filter_map(variant).collect(),
+                    is_ignored: matches!(
+                        body,
+                        ["{", "}", ..] | ["(", ")", ..] | ["unreachable", ..]
+                    ),
+                });
+            }
+            ["let", ..] => {
+                let pattern = (at..words.len()).take_while(|it| !["=", ";"].contains(&words[*it]));
+                // A name without a path is usually a struct that wraps every message.
+                let paths = pattern.filter(|it| words[..*it].ends_with(&[":", ":"]));
+                bindings.push(Pattern {
+                    variants: paths.filter_map(variant).collect(),
+                    is_ignored: false,
+                });
+            }
+            _ => {}
+        }
+    }
+
+    arms.extend(bindings);
+    arms
+}
+
+/// The index of the first word of the match arm whose arrow is at `arrow`.
+fn arm_start(words: &[&str], arrow: usize) -> usize {
+    let mut depth = 0;
+    for at in (0..arrow).rev() {
+        match words[at] {
+            "," | "{" | "(" | "[" if depth == 0 => return at + 1,
+            // The block of the previous arm needs no comma.
+            "}" if depth == 0 && !["=", "|", "if"].contains(&words[at + 1]) => return at + 1,
+            "}" | ")" | "]" => depth += 1,
+            "{" | "(" | "[" => depth -= 1,
+            _ => {}
+        }
+    }
+    0
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const SERVER: &str = "\
+fn on_message(&mut self, message: Message) {
+    let Message { term, content } = message;
+    match content {
+        // Content::Vote => is below.
+        Content::Ask { id } if id != Content::Beat => { send(Content::Vote) }
+        Content::Vote { id }
+        | Content::Beat => self.count(),
+        Content::Run(Get) => get(),
+        Content::Run(Put(_)) => put(),
+        Content::Reply => {}
+    }
+}
+fn on_timer(&mut self, timer: Timer) { self.tick(timer) }
+#[cfg(test)]
+mod tests { fn on_timer() {} }";
+
+    const CLIENT: &str = "\
+fn on_message(&mut self, message: Message) {
+    let Content::Reply = message.content else { return };
+}
+fn tick(timer: Timer) {
+    match timer { Timer::Retry => retry(), _ => {} }
+}";
+
+    #[test]
+    fn an_input_leads_to_its_pattern_or_else_to_its_methods() {
+        let mut handlers = Handlers::default();
+        handlers.add("server", SERVER);
+        handlers.add("client", CLIENT);
+
+        for (method, input, expected) in [
+            ("on_message", "Vote", "server:6"),
+            (
+                "on_message",
+                "Message { term: \"Ask\", content: Beat } from n1",
+                "server:7",
+            ),
+            ("on_message", "Run(Put(Vote))", "server:9"),
+            ("on_message", "Reply", "client:2"),
+            ("on_message", "Other", "server:1 client:1"),
+            ("on_timer", "Retry", "client:5"),
+            ("on_timer", "()", "server:13"),
+            ("on_start", "", ""),
+        ] {
+            let found = handlers.find(method, input).into_iter();
+            let found = Vec::from_iter(found.map(|it| format!("{}:{}", it.file, it.line)));
+            assert_eq!(found.join(" "), expected, "{input}");
+        }
+    }
+
+    #[test]
+    fn a_half_saved_file_has_only_lines_that_it_contains() {
+        for cut in 0..SERVER.len() {
+            let code = format!("{}}}}}", &SERVER[..cut]);
+            let mut handlers = Handlers::default();
+            handlers.add("server", &code);
+            for found in handlers.find("on_message", "Vote") {
+                assert_eq!(code.lines().nth(found.line - 1).unwrap().trim(), found.text);
+            }
+        }
+    }
+}
