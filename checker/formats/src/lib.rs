@@ -18,6 +18,8 @@ pub mod difference;
 pub mod evidence;
 mod fault;
 #[doc(hidden)]
+pub mod fault_summary;
+#[doc(hidden)]
 pub mod hash;
 #[doc(hidden)]
 pub mod json;

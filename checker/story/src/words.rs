@@ -1,5 +1,6 @@
 //! Phrases with numbers and nouns.
 
+use formats::fault_summary::FaultSummary;
 use formats::record::{Run, Story};
 
 const NUMBERS: [&str; 11] = [
@@ -20,11 +21,7 @@ pub fn counted(number: usize, noun: &str) -> String {
 
 /// How many faults a line of a story stands for. One line sums up the faults of a script that do not fit.
 fn faults_in(line: &str) -> usize {
-    let summary = line.strip_prefix("the scenario ").unwrap_or_default();
-    summary
-        .split(' ')
-        .find_map(|word| word.parse().ok())
-        .unwrap_or(1)
+    FaultSummary::count_in(line).unwrap_or(1)
 }
 
 /// The sentence before a story's list of faults and operations.
@@ -154,6 +151,8 @@ mod tests {
     #[test]
     fn the_faults_of_a_script_count_even_if_they_are_summed_up() {
         assert_eq!(faults_in("the scenario adds 3 scripted faults"), 3);
+        assert_eq!(faults_in(&FaultSummary::Earlier(4).to_string()), 4);
+        assert_eq!(faults_in("the scenario is down for 30 ms"), 1);
         assert_eq!(faults_in("n0 crashes at 30 ms"), 1);
     }
 

@@ -1,5 +1,6 @@
 //! Turns a failed run into a story that people can read.
 
+use formats::fault_summary::FaultSummary;
 use formats::order::OrderBy;
 
 use super::charted::take_trace;
@@ -128,14 +129,11 @@ fn faults(
     if planned.is_empty() && faults.len() > MOST_LISTED {
         // A long script sets the stage with its first faults.
         let first = faults.len() - MOST_LISTED + 1;
-        let line = format!("the scenario prepares this with {first} earlier faults");
+        let line = FaultSummary::Earlier(first).to_string();
         faults.splice(..first, [line]);
     }
     if unlisted > 0 {
-        let plural = if unlisted == 1 { "" } else { "s" };
-        faults.push(format!(
-            "the scenario adds {unlisted} scripted fault{plural}"
-        ));
+        faults.push(FaultSummary::Scripted(unlisted).to_string());
     }
     faults
 }
