@@ -152,7 +152,7 @@ fn is_variant(word: &str) -> bool {
     word.starts_with(char::is_uppercase) && !WRAPPERS.contains(&word)
 }
 
-/// The patterns among the words of a function: first those of match arms, then those of `let`.
+/// The patterns among the words of a function: match arms, then `let`, then the arms that do nothing.
 fn patterns(words: &[&str], line_of: &dyn Fn(usize) -> SourceLine) -> Vec<Pattern> {
     let (mut arms, mut bindings) = (Vec::new(), Vec::new());
     for at in 0..words.len() {
@@ -185,6 +185,7 @@ fn patterns(words: &[&str], line_of: &dyn Fn(usize) -> SourceLine) -> Vec<Patter
     }
 
     arms.extend(bindings);
+    arms.sort_by_key(|it| it.is_ignored);
     arms
 }
 

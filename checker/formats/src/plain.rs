@@ -53,16 +53,22 @@ fn write_field(
     mut marked: Option<usize>,
 ) -> fmt::Result {
     const ROOM: usize = 68;
-    let mut words = text.split_inclusive(' ').peekable();
-    while let Some(word) = words.next() {
-        let mut line = word.to_owned();
-        while let Some(word) = words.next_if(|it| line.chars().chain(it.chars()).count() <= ROOM) {
-            line += word;
+    // A line ends after the word that reaches this column, so two texts break alike up to their difference.
+    const FULL: usize = 54;
+
+    let mut letters = text.chars().peekable();
+    while letters.peek().is_some() {
+        let mut line = String::new();
+        for (column, letter) in letters.by_ref().take(ROOM).enumerate() {
+            line.push(letter);
+            if letter == ' ' && column >= FULL {
+                break;
+            }
         }
         writeln!(f, "  {:10}{}", std::mem::take(&mut label), line.trim_end())?;
 
         let length = line.chars().count();
-        if let Some(column) = marked.take_if(|it| *it < length || words.peek().is_none()) {
+        if let Some(column) = marked.take_if(|it| *it < length || letters.peek().is_none()) {
             writeln!(f, "            {:column$}^", "")?;
         }
         marked = marked.map(|it| it - length);

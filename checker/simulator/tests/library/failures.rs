@@ -123,9 +123,20 @@ fn the_place_where_two_runs_differ_is_marked() {
         lines.iter().all(|line| line.chars().count() <= 80),
         "{output}"
     );
-    let marked = lines[2].find('^').unwrap();
-    let [one, other] = [0, 1].map(|line| Vec::from_iter(lines[line].chars()));
-    assert!(lines[0].contains("n0 sent n1 …"), "{output}");
+
+    // Both texts take several lines.
+    let start = |text| {
+        lines
+            .iter()
+            .position(|it| it.trim_start().starts_with(text))
+            .unwrap()
+    };
+    let (second, caret) = (start("Second"), start("^"));
+    let marked = lines[caret].len() - 1;
+    let [one, other] =
+        [caret - 1 - second, caret - 1].map(|line| Vec::from_iter(lines[line].chars()));
+    assert!(lines[0].contains("n0 sent n1 "), "{output}");
+    assert!(field(&output, "In").unwrap().starts_with("on_"), "{output}");
     assert_eq!(one[12..marked], other[12..marked], "{output}");
     assert_ne!(one[marked], other[marked], "{output}");
 }
