@@ -181,7 +181,7 @@ impl Record {
     }
 
     /// Checks what a client was told about a leader.
-    fn hear(&mut self, at: Time, node: NodeId, after: u64, told: &Response) {
+    fn hear(&mut self, sim: &Sim, at: Time, node: NodeId, after: u64, told: &Response) {
         let Response::Leader { term, leader } = *told;
         assert_kept!(
             ANSWERS,
@@ -196,12 +196,12 @@ impl Record {
             return;
         }
 
-        // A node that names itself knows better than one that has named another node.
-        let (blame, text) = if node == leader && source != known {
+        // If this answer is evidently right, the earlier one was wrong.
+        let (blame, text) = if leads_in(sim, leader, term) && source != known {
             (
                 Blame::wrong_answer_at(source, since).and_answer_at(node, at),
                 format!(
-                    "Expected {source} to name the true leader of term {term}; at {since} it named {known}, but {node} names itself."
+                    "Expected {source} to name the true leader of term {term}; at {since} it named {known}, but {leader} leads in it."
                 ),
             )
         } else {
@@ -219,7 +219,7 @@ impl Record {
     fn hear_all(&mut self, sim: &Sim) {
         for (call, told, at) in sim.history().answered() {
             let Request::Leader { after } = call.request;
-            self.hear(at, call.node, after, told);
+            self.hear(sim, at, call.node, after, told);
         }
     }
 
@@ -227,7 +227,7 @@ impl Record {
     fn ask(&mut self, sim: &mut Sim) {
         for node in sim.nodes() {
             if let Some(told) = sim.peek(node, WHO_LEADS) {
-                self.hear(sim.now(), node, 0, &told);
+                self.hear(sim, sim.now(), node, 0, &told);
             }
         }
     }
@@ -328,7 +328,7 @@ impl Record {
                     in_words(sim)
                 );
             };
-            self.hear(sim.now(), node, after, &told);
+            self.hear(sim, sim.now(), node, after, &told);
         }
         for node in &others {
             sim.request(*node, Request::Leader { after: term });
@@ -431,6 +431,11 @@ fn leader_after(sim: &Sim, among: &[NodeId], after: u64) -> Option<(NodeId, u64)
     let leaders = statuses(sim).filter(|(_, it)| it.role == Role::Leader);
     let mut terms = leaders.map(|(node, it)| (node, it.term));
     terms.find(|(node, term)| among.contains(node) && *term > after)
+}
+
+fn leads_in(sim: &Sim, node: NodeId, term: u64) -> bool {
+    let role = Role::Leader;
+    sim.node(node).map(Server::status) == Some(Status { role, term })
 }
 
 /// Whether there is a leader.
@@ -814,7 +819,8 @@ fn a_term_has_one_leader_whatever_goes_wrong() {
         if record.latest == before {
             return Ok(());
         }
-        one_leader_a_term(sim)
+        // The record has seen every leader, so it can tell a wrong answer from a second leader.
+        one_leader_a_term(sim).inspect_err(|_| record.hear_all(sim))
     };
     let detours = Detours::new(all_faults(MOST_NODES as u32), Sim::recover);
     contract()
