@@ -19,7 +19,9 @@ pub(crate) fn run_to_breakpoint(
     let Which::Plan(plan) = &order.which else {
         return None;
     };
-    let watch = stopping_at(breakpoint, around_selected_callback)?;
+
+    // Without the cast, the function's name would be part of other symbols, and the debugger would stop in those, too.
+    let watch = stopping_at(breakpoint, around_selected_callback as fn())?;
     experiment.run(&planned(experiment, plan).ok()?, watch);
     Some(())
 }
