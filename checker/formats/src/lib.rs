@@ -30,6 +30,8 @@ pub mod micros;
 mod node_id;
 #[doc(hidden)]
 pub mod order;
+#[doc(hidden)]
+pub mod other_calls;
 mod plain;
 pub mod plan;
 pub mod record;

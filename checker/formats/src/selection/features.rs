@@ -17,7 +17,7 @@ pub const GOES_DOWN: u64 = 0;
 const DEPTH: usize = 5;
 
 /// Returns the features of each callback. The first is its *shape*: the kinds of its input, changes and output together.
-/// The second is the kind of its input.
+/// The second is the kind of its input, and the third that of its response.
 pub fn features(trace: &Trace, callbacks: &[Callback<'_>]) -> Vec<Vec<u64>> {
     let mut restarts = vec![0; trace.nodes.len()];
     // The last callback that got each message, and the latest sender that was heard on each link.
@@ -96,6 +96,13 @@ pub fn features(trace: &Trace, callbacks: &[Callback<'_>]) -> Vec<Vec<u64>> {
         all.push(features);
     }
     all
+}
+
+/// Returns whether the features of a callback say that its node has had the same input before.
+pub fn is_repeated_input(features: &[u64]) -> bool {
+    features
+        .get(1)
+        .is_some_and(|input| features.contains(&join(&[*input, word("again")])))
 }
 
 /// Returns the features of all callbacks of a run, in ascending order.

@@ -188,11 +188,7 @@ fn remarks(facts: &Evidence, history: &DebugHistory) -> Vec<String> {
     let mut lines = Vec::new();
     let others = facts.calls - facts.enough.len();
     if others > 0 && facts.enough.len() > 1 {
-        lines.push(if others == 1 {
-            "The other call does not explain it, whether or not it took effect.".to_owned()
-        } else {
-            format!("The other {others} calls do not explain it, whether or not they took effect.")
-        });
+        lines.push(formats::other_calls::remark(others));
     }
     if let Some(refused) = facts.happened_after_all {
         let call = history.call(refused);

@@ -95,8 +95,7 @@ fn event(trace: &Trace, moment: &Moment) -> Option<usize> {
 
 /// The rows of the diagram that show a step.
 pub fn rows(trace: &Trace, moments: &Moments, step: &Details) -> Vec<usize> {
-    let is_crash = step.input.starts_with("crashes");
-    let events = match step.handler.is_some() || is_crash {
+    let events = match step.handler.is_some() || step.is_crash {
         true => step.event..callback_end(trace, step.event) + 1,
         false => 0..0,
     };

@@ -7,6 +7,7 @@ use formats::trace::{Fate, Trace, TraceEventKind, TraceSpanKind};
 
 use super::row::keys;
 use super::steps::{Input, Step, timers, variant};
+use super::suspect::Suspect;
 
 /// The cause of a failure.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,6 +18,19 @@ pub struct Cause {
     pub words: String,
     /// The steps that show it.
     pub(super) steps: Vec<usize>,
+}
+
+impl Cause {
+    /// The step that makes the mistake. A message that is lost for good has none: any later step could have sent it again.
+    pub(super) fn suspect(&self) -> Option<Suspect> {
+        let (step, reason) = match self.pattern {
+            "unsynced" => (self.steps[0], "it responds before its write is synced"),
+            "twice" => (self.steps[1], "the same message changes the state again"),
+            "ignored" => (self.steps[0], "it ignores a message that keeps coming"),
+            _ => return None,
+        };
+        Some(Suspect { step, reason })
+    }
 }
 
 /// A message that comes this many times in vain is no accident.

@@ -8,7 +8,7 @@ use formats::label::{Value, shorten};
 /// A value of at most this many characters is shown whole. Of a longer one, only the parts that differ are.
 const SHORT: usize = 22;
 /// The maximum length of a value in a row.
-const LONGEST: usize = 64;
+pub const LONGEST: usize = 128;
 
 /// A field that has changed.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -7,7 +7,7 @@ use formats::analysis::CallSite;
 use formats::label::Value;
 
 use super::Timeline;
-use super::cells::{Brevity, change};
+use super::cells::{Notation, change};
 use super::changes::{elide, fields, plain};
 use super::row::named;
 use super::steps::{Input, Step, variant, whole_words, words};
@@ -38,6 +38,10 @@ pub struct Details {
     pub source: Option<usize>,
     /// Whether it is where the promise broke.
     pub is_wrong: bool,
+    /// Whether it is the suspect.
+    pub is_suspect: bool,
+    /// Whether it is a crash.
+    pub is_crash: bool,
 }
 
 /// A field of a node after a step.
@@ -72,9 +76,9 @@ impl Timeline<'_> {
     /// A step in full.
     pub fn details(&self, index: usize) -> Details {
         let (trace, step, row) = (&self.trace, &self.steps[index], self.row(index));
-        let cells = self.cells(step, &row, Brevity::Whole);
+        let output = self.output(step, &row, Notation::Words);
         let mut input = if step.is_fault() {
-            cells.input + &cells.origin
+            self.input(step)
         } else {
             row.input
         };
@@ -113,14 +117,16 @@ impl Timeline<'_> {
             changes: step
                 .changes
                 .iter()
-                .map(|it| named(trace, &change(it, Brevity::Whole)))
+                .map(|it| named(trace, &change(it)))
                 .collect(),
-            output: cells.output.into_iter().map(|(_, text)| text).collect(),
+            output: output.into_iter().map(|it| it.text).collect(),
             printed: row.printed,
             call_sites: sites.cloned().collect(),
             handler: handler.map(|(method, input)| (method, variant(input).to_owned())),
             source,
             is_wrong: row.is_wrong,
+            is_suspect: self.is_suspect(index),
+            is_crash: matches!(step.input, Input::Crash(_)),
         }
     }
 
@@ -161,7 +167,7 @@ impl Timeline<'_> {
     }
 
     /// The earlier steps of a step's node, from the latest.
-    fn before(&self, index: usize) -> impl Iterator<Item = (usize, &Step)> {
+    pub(super) fn before(&self, index: usize) -> impl Iterator<Item = (usize, &Step)> {
         let node = self.steps[index].node;
         self.steps[..index]
             .iter()

@@ -1,9 +1,11 @@
-//! Fits the words of a row into columns. Changes and output share their room, because few rows need much of both.
+//! Sets a row in lines. Its effects stand in one column beside its input, or else below it. A row that has too few lines omits
+//! whole effects, and says how many.
 
+use formats::order::OrderBy;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::Row;
-use super::cells::{Brevity, Cells, Piece, Style, milliseconds};
+use super::cells::{Cells, Effect, Priority, Style};
 use crate::text::fit;
 
 /// A line, as pieces of text with their styles.
@@ -12,260 +14,221 @@ pub type StyledLine = Vec<(Style, String)>;
 /// The maximum width of the names of nodes.
 const NAME: usize = 12;
 /// The room for a cursor and a mark.
-const MARGIN: usize = 2;
-const RULE: &str = " │ ";
+const MARGIN: usize = 3;
+/// The space between columns, and the indentation of effects below their input.
+const GAP: usize = 2;
+const UNCHANGED: &str = "unchanged:";
+/// The most lines with unchanged fields.
+const UNCHANGED_LINES: usize = 2;
 
 /// The widths of the columns.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Columns {
     time: usize,
     node: usize,
+    /// That of the input, with the gap after it.
     input: usize,
-    effects: usize,
+    /// That of the input and the effects together.
+    body: usize,
 }
 
-/// A row with its cells, from the longest to the briefest.
-#[derive(Clone)]
-pub struct Entry {
-    pub row: Row,
-    pub cells: Vec<Cells>,
-}
-
-impl Entry {
-    /// Whether it is a sentence across all columns.
-    fn is_sentence(&self) -> bool {
-        self.row.is_fault && self.cells[0].changes.is_empty() && self.cells[0].output.is_empty()
-    }
+/// Whether changes may share a line.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Changes {
+    Separate,
+    Joined,
 }
 
 impl Columns {
-    /// The input gets this percentage of what the time and the node leave.
-    pub fn new<'n>(
-        width: usize,
-        latest: &str,
-        names: impl Iterator<Item = &'n String>,
-        percent: usize,
-    ) -> Columns {
+    /// The columns in which the most of these rows have their effects beside their input.
+    pub fn new(width: usize, latest: &str, names: &[String], rows: &[Cells]) -> Columns {
         let time = latest.len().max("99.9".len());
         let node = names
+            .iter()
             .map(|name| name.width())
             .max()
             .unwrap_or(0)
-            .clamp("node".len(), NAME);
-        let room = width
-            .saturating_sub(MARGIN + time + 1 + node + 1 + RULE.width())
+            .min(NAME);
+        let body = width
+            .saturating_sub(MARGIN + time + 1 + node + GAP)
             .max(NAME);
-        let input = room * percent / 100;
-        Columns {
+        let columns = |input| Columns {
             time,
             node,
             input,
-            effects: room - input,
-        }
+            body,
+        };
+
+        let stacked = |input: &usize| {
+            let fits = |row: &&Cells| {
+                let shown = row
+                    .effects
+                    .iter()
+                    .filter(|it| it.priority <= Priority::Leading);
+                columns(*input).fits_beside(row, shown)
+            };
+            rows.len() - rows.iter().filter(fits).count()
+        };
+        columns((body / 4..body * 2 / 3).min_by_key(stacked).unwrap_or(GAP))
+    }
+
+    fn fits_beside<'e>(&self, row: &Cells, mut effects: impl Iterator<Item = &'e Effect>) -> bool {
+        row.input.width() + GAP <= self.input
+            && effects.all(|it| self.input + it.text.width() <= self.body)
     }
 
     pub fn heading(&self) -> StyledLine {
         let Columns {
-            time,
-            node,
-            input,
-            effects,
+            time, node, input, ..
         } = *self;
-        let changes = effects / 2;
-        let effects = fit(&format!("{:changes$}output", "changes "), effects);
         let text = format!(
-            "{:MARGIN$}{:>time$} {:node$} {}{RULE}{}",
-            "",
-            "ms",
-            "node",
-            fit("input", input),
-            effects.trim_end()
+            "{:MARGIN$}{:>time$} {:node$}  {:input$}effects",
+            "", "ms", "", "input"
         );
         vec![(Style::Faint, text)]
     }
 
-    /// The lines that a row needs at these levels for its input, and for this many changes with its output.
-    pub fn height(&self, entry: &Entry, input: Brevity, effects: Brevity, changes: usize) -> usize {
-        let effects = self
-            .effects(&entry.cells[effects as usize].with_changes(changes))
-            .len();
-        self.input(entry, &entry.cells[input as usize])
-            .len()
-            .max(effects)
+    /// The lines that a row needs for its effects up to this priority.
+    pub fn height(&self, row: &Cells, least: Priority) -> usize {
+        let kept = row.effects.iter().filter(|it| it.priority <= least).count();
+        self.body(row, kept.max(1), Changes::Joined).len()
     }
 
-    /// A row in at most `height` lines with as many words as fit, and then its prints in at most as many.
-    pub fn lines(&self, entry: &Entry, height: usize) -> Vec<StyledLine> {
-        let (Entry { row, cells }, briefest) = (entry, &entry.cells[entry.cells.len() - 1]);
-        let input = cells
-            .iter()
-            .map(|it| self.input(entry, it))
-            .find(|it| it.len() <= height);
-        let input = input.unwrap_or_else(|| self.cut_input(entry, briefest, height));
-        let effects = cells
-            .iter()
-            .map(|it| self.effects(it))
-            .find(|it| it.len() <= height);
-        let effects = effects.unwrap_or_else(|| self.cut_effects(briefest, height));
-        let (mark, style) = match (row.is_wrong, row.follows_gap, row.is_fault) {
-            (true, ..) => ('✗', Style::Wrong),
-            (_, is_gap, is_fault) => (
-                if is_gap { '⋮' } else { ' ' },
-                if is_fault { Style::Fault } else { Style::Plain },
-            ),
+    /// A row with as many effects as fit into `height` lines. It takes more if its input and one effect need them.
+    pub fn lines(&self, row: &Cells, mark: char, height: usize) -> Vec<StyledLine> {
+        let all = row.effects.len();
+        let forms = (1..=all).rev().map(|kept| (kept, Changes::Joined));
+        let mut forms = [(all, Changes::Separate)]
+            .into_iter()
+            .chain(forms)
+            .map(|(kept, changes)| self.body(row, kept, changes));
+        let body = forms
+            .find(|lines| lines.len() <= height)
+            .unwrap_or_else(|| self.body(row, 1, Changes::Joined));
+
+        let mark_style = match row.style {
+            Style::Wrong | Style::Suspect => row.style,
+            _ => Style::Faint,
         };
-        // The check may look long after the deadline that it reports.
-        let time = if row.is_wrong && entry.is_sentence() {
-            "end".to_owned()
-        } else {
-            milliseconds(row.at)
-        };
-        let blank = vec![(Style::Plain, " ".repeat(MARGIN + self.time + self.node + 2))];
         let mut margin = vec![
-            (
-                if row.is_wrong { style } else { Style::Faint },
-                format!(" {mark}{time:>0$} ", self.time),
-            ),
-            (Style::Node, fit(&row.node, self.node) + " "),
+            (mark_style, format!(" {mark} {:>1$} ", row.time, self.time)),
+            (Style::Node, fit(&row.node, self.node) + "  "),
         ];
-        let mut lines = Vec::new();
-        for index in 0..input.len().max(effects.len()) {
-            let mut line = std::mem::replace(&mut margin, blank.clone());
-            let text = input.get(index).cloned().unwrap_or_default();
-            match entry.is_sentence() {
-                true => line.push((style, text)),
-                false => line.extend([
-                    (style, fit(&text, self.input)),
-                    (Style::Faint, RULE.to_owned()),
-                ]),
+        let below = match mark {
+            '┌' | '│' => self.margin('│'),
+            _ => self.margin(' '),
+        };
+        let lines = body
+            .into_iter()
+            .map(|line| [std::mem::replace(&mut margin, below.clone()), line].concat());
+        lines.collect()
+    }
+
+    /// The line that closes a loop.
+    pub fn end_of_loop(&self, text: &str) -> StyledLine {
+        let mut line = self.margin('└');
+        line.push((Style::Faint, fit(text, self.body).trim_end().to_owned()));
+        line
+    }
+
+    fn margin(&self, mark: char) -> StyledLine {
+        let rest = self.time + 1 + self.node + GAP;
+        vec![(Style::Faint, format!(" {mark} {:rest$}", ""))]
+    }
+
+    /// The input, and this many of the most important effects.
+    fn body(&self, row: &Cells, kept: usize, changes: Changes) -> Vec<StyledLine> {
+        let effects = most_important(&row.effects, kept);
+        let is_beside = self.fits_beside(row, effects.iter().copied()) && row.unchanged.is_empty();
+        let indent = if is_beside { self.input } else { GAP };
+        let room = self.body.saturating_sub(indent);
+
+        let input = hanging(&row.input, self.body).into_iter();
+        let mut lines = Vec::from_iter(input.map(|text| vec![(row.style, text)]));
+        let mut shared = lines.pop_if(|_| is_beside && !effects.is_empty());
+        for piece in flow(&effects, changes, room)
+            .into_iter()
+            .chain(unchanged(&row.unchanged, room))
+        {
+            let mut line = shared.take().unwrap_or_default();
+            line.push((Style::Plain, " ".repeat(indent - width(&line))));
+            line.push(piece);
+            lines.push(line);
+        }
+
+        if effects.len() < row.effects.len() {
+            let count = format!(" [+{}]", row.effects.len() - effects.len());
+            match lines
+                .iter_mut()
+                .rfind(|line| width(line) + count.len() <= self.body)
+            {
+                Some(line) => line.push((Style::Faint, count)),
+                None => lines.push(vec![(Style::Faint, " ".repeat(indent - 1) + &count)]),
             }
-            line.extend(effects.get(index).cloned().unwrap_or_default());
-            lines.push(line);
-        }
-        let printed = row
-            .printed
-            .iter()
-            .flat_map(|text| hanging(text, self.across()));
-        lines.extend(
-            printed
-                .take(height)
-                .map(|text| vec![blank[0].clone(), (Style::Printed, text)]),
-        );
-        lines
-    }
-
-    fn across(&self) -> usize {
-        self.input + RULE.width() + self.effects
-    }
-
-    fn input_width(&self, entry: &Entry) -> usize {
-        if entry.is_sentence() {
-            self.across()
-        } else {
-            self.input
-        }
-    }
-
-    fn input(&self, entry: &Entry, cells: &Cells) -> Vec<String> {
-        hanging(
-            &format!("{}{}", cells.input, cells.origin),
-            self.input_width(entry),
-        )
-    }
-
-    fn cut_input(&self, entry: &Entry, cells: &Cells, height: usize) -> Vec<String> {
-        let width = self.input_width(entry);
-        let mut lines = hanging(&cells.input, width);
-        let rest = lines.split_off((height - 1).min(lines.len())).concat();
-        let rest = fit(
-            &rest,
-            width.saturating_sub(cells.origin.width()).max(width / 4),
-        );
-        lines.push(fit(&format!("{}{}", rest.trim_end(), cells.origin), width));
-        lines
-    }
-
-    fn effects(&self, cells: &Cells) -> Vec<StyledLine> {
-        self.side_by_side(
-            flow(&cells.changes, self.effects),
-            flow(&cells.output, self.effects.saturating_sub(2)),
-        )
-    }
-
-    /// Leaves out changes from the last. If one alone is too much, the output gets part of the last line, and it all the rest.
-    fn cut_effects(&self, cells: &Cells, height: usize) -> Vec<StyledLine> {
-        let fewer = (1..cells.changes.len())
-            .rev()
-            .map(|count| self.effects(&cells.with_changes(count)));
-        if let Some(lines) = fewer.into_iter().find(|lines| lines.len() <= height) {
-            return lines;
-        }
-        let mut changes = flow(&cells.with_changes(1).changes, self.effects);
-        let rest = changes.split_off((height - 1).min(changes.len())).concat();
-        let output = flow(&cells.output, usize::MAX).concat();
-        let room = self.effects.saturating_sub(2);
-        let output = cut(output, room.saturating_sub(width(&rest)).max(room / 2));
-        changes.push(cut(rest, room.saturating_sub(width(&output))));
-        self.side_by_side(changes, vec![output])
-    }
-
-    /// The output begins in its column if it can, and otherwise as close to that as it fits.
-    fn side_by_side(&self, mut lines: Vec<StyledLine>, output: Vec<StyledLine>) -> Vec<StyledLine> {
-        let widest = output.iter().map(|line| width(line)).max().unwrap_or(0);
-        let column = (self.effects / 2).min(self.effects.saturating_sub(widest));
-        let is_short = output.len() == 1;
-        for output in output {
-            let shared =
-                lines.pop_if(|last| is_short && width(last) + 2 + width(&output) <= self.effects);
-            let mut line = shared.unwrap_or_default();
-            line.push((
-                Style::Plain,
-                " ".repeat(column.saturating_sub(width(&line)).max(2)),
-            ));
-            line.extend(output);
-            lines.push(line);
         }
         lines
     }
 }
 
-fn width(line: &[Piece]) -> usize {
+/// This many effects, in their own order.
+fn most_important(effects: &[Effect], count: usize) -> Vec<&Effect> {
+    let mut places = Vec::from_iter(0..effects.len());
+    places.order_by_key(|place| effects[*place].priority);
+    places.truncate(count);
+    places.sort_unstable();
+    places.into_iter().map(|place| &effects[place]).collect()
+}
+
+fn width(line: &[(Style, String)]) -> usize {
     line.iter().map(|(_, text)| text.width()).sum()
 }
 
-fn cut(mut line: StyledLine, room: usize) -> StyledLine {
-    while width(&line) > room
-        && let Some((style, text)) = line.pop()
-    {
-        match room.saturating_sub(width(&line)) {
-            0 => line
-                .iter_mut()
-                .rev()
-                .take(1)
-                .for_each(|(_, text)| text.push('…')),
-            left => line.push((style, fit(&text, left))),
-        }
-    }
-    line
-}
-
-/// Fills lines with pieces. A piece is split only if it is longer than a line.
-fn flow(pieces: &[Piece], room: usize) -> Vec<StyledLine> {
-    let mut lines: Vec<StyledLine> = Vec::new();
-    for (style, text) in pieces {
-        match lines
-            .last_mut()
-            .filter(|last| width(last) + 2 + text.width() <= room)
-        {
-            Some(last) => last.extend([(Style::Faint, "; ".to_owned()), (*style, text.clone())]),
-            None => lines.extend(
-                hanging(text, room)
-                    .into_iter()
-                    .map(|text| vec![(*style, text)]),
-            ),
+/// The lines of these effects.
+fn flow(effects: &[&Effect], changes: Changes, room: usize) -> Vec<(Style, String)> {
+    let mut lines: Vec<(Style, String)> = Vec::new();
+    for Effect { style, text, .. } in effects {
+        let may_join = changes == Changes::Joined && *style == Style::Change;
+        match lines.last_mut() {
+            Some((Style::Change, last)) if may_join && last.width() + 2 + text.width() <= room => {
+                *last += &format!("; {text}");
+            }
+            _ => lines.extend(hanging(text, room).into_iter().map(|line| (*style, line))),
         }
     }
     lines
+}
+
+/// As many whole fields as fit. The longest are the first to go.
+fn unchanged(fields: &[String], room: usize) -> Vec<(Style, String)> {
+    let mut kept = Vec::from_iter(
+        fields
+            .iter()
+            .map(String::as_str)
+            .filter(|it| it.len() < room * UNCHANGED_LINES),
+    );
+    while let Some(longest) = (0..kept.len()).max_by_key(|place| kept[*place].len()) {
+        let more = if kept.len() < fields.len() {
+            " …"
+        } else {
+            ""
+        };
+        let lines = hanging(&format!("{UNCHANGED} {}{more}", kept.join(" ")), room);
+        if lines.len() <= UNCHANGED_LINES {
+            return lines.into_iter().map(|line| (Style::Faint, line)).collect();
+        }
+        kept.remove(longest);
+    }
+    Vec::new()
+}
+
+/// The sign in the margin of a row that is not part of a loop.
+pub fn mark(style: Style, follows_gap: bool) -> char {
+    match style {
+        Style::Wrong => '✗',
+        Style::Suspect => '?',
+        _ if follows_gap => '⋮',
+        _ => ' ',
+    }
 }
 
 /// Wraps a text, and indents all lines but the first. It breaks outside brackets if that fills half the line.
@@ -345,24 +308,19 @@ impl From<StyledLine> for Line {
     }
 }
 
-/// The rows in lines of at most `width` columns. A [`Table`](super::Table) shortens them better, because it knows their run.
+/// The rows in lines of at most `width` columns. A [`Table`](super::Table) sets them better, because it knows their run.
 pub fn lines(rows: &[Row], width: usize, density: Density) -> Vec<Line> {
-    let latest = rows
-        .last()
-        .map(|row| milliseconds(row.at))
-        .unwrap_or_default();
-    let columns = Columns::new(width, &latest, rows.iter().map(|row| &row.node), 40);
-    let height = if density == Density::Tight {
-        2
-    } else {
-        usize::MAX
+    let cells = Vec::from_iter(rows.iter().map(Cells::of_row));
+    let names = Vec::from_iter(rows.iter().map(|row| row.node.clone()));
+    let latest = cells.last().map_or("", |row| &row.time);
+    let columns = Columns::new(width, latest, &names, &cells);
+    let height = match density {
+        Density::Roomy => usize::MAX,
+        Density::Tight => 2,
     };
-    let entries = rows.iter().map(|row| Entry {
-        row: row.clone(),
-        cells: vec![Cells::of_row(row)],
-    });
-    entries
-        .flat_map(|entry| columns.lines(&entry, height))
-        .map(Line::from)
-        .collect()
+    let lines = rows
+        .iter()
+        .zip(&cells)
+        .flat_map(|(row, cells)| columns.lines(cells, mark(cells.style, row.follows_gap), height));
+    lines.map(Line::from).collect()
 }

@@ -1,20 +1,25 @@
 //! The timeline of a run: for each callback, what came in, which fields changed, and what went out.
 //!
-//! `steps` groups the events of a trace, with the `changes` of each callback; [`formats::selection`] ranks them. `cells` puts a
-//! step into more or fewer words, `layout` fits those into columns, and `table` chooses the rows for a screen. `details` has all
-//! of one step, `row` its form in JSON, and `cause` looks for known patterns.
+//! `steps` groups the events of a trace, with the `changes` of each callback; [`formats::selection`] ranks them, and `suspect`
+//! points at one. `cells` puts a step into words, `layout` sets those in lines, and `table` chooses the rows for a screen, with
+//! `loops` folded. `details` has all of one step, `why` the step that explains it, `row` its form in JSON, and `cause` looks for
+//! known patterns.
 
 mod cause;
 mod cells;
 mod changes;
 mod details;
+mod faults;
 mod layout;
+mod loops;
 mod repeats;
 mod row;
 mod steps;
+mod suspect;
 mod table;
 #[cfg(test)]
 mod tests;
+mod why;
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,11 +30,13 @@ use formats::selection::{Blame, Item, Selection};
 use formats::trace::{Trace, TraceSpanKind};
 
 pub use cause::Cause;
-pub use cells::Style;
+pub use cells::{Cells, Effect, Style};
 pub use changes::elide;
 pub use details::{Details, Field};
 pub use layout::{Density, Line, StyledLine, Tone, hanging, lines};
+pub use loops::Loop;
 pub use row::Row;
+pub use suspect::Suspect;
 pub use table::Table;
 
 use crate::validate::can_be_drawn;
@@ -59,6 +66,12 @@ pub struct Timeline<'t> {
     change_counts: BTreeMap<String, [usize; 2]>,
     /// The steps that deserve a row, from the most important.
     ranked: Vec<usize>,
+    repetitions: loops::Repetitions,
+    /// The callbacks that may be the mistake, from the likeliest.
+    suspects: Vec<Suspect>,
+    marks_suspect: bool,
+    /// The order in which steps get a row in a table.
+    shown: Vec<usize>,
     writers: details::Writers,
     call_sites: Vec<CallSite>,
     rows: OnceLock<Vec<Row>>,
@@ -80,7 +93,7 @@ impl<'t> Timeline<'t> {
             return None;
         }
         let mut steps = steps::steps(&trace);
-        let selection = Selection::of(&trace, analysis);
+        let (selection, candidates) = Selection::with_candidates(&trace, analysis);
         let callbacks = selection
             .callbacks
             .iter()
@@ -123,12 +136,17 @@ impl<'t> Timeline<'t> {
                 [usize::from(change.goes_back)] += 1;
         }
         let items = selection.ranked;
+        // Under load, what looks like a repeat belongs to another call.
+        let shapes = match analysis.failed_call {
+            Some(_) => (0..steps.len()).collect(),
+            None => repeats::shapes(&trace, &steps),
+        };
         let mut timeline = Timeline {
-            // Under load, what looks like a repeat belongs to another call.
-            shapes: match analysis.failed_call {
-                Some(_) => (0..steps.len()).collect(),
-                None => repeats::shapes(&trace, &steps),
-            },
+            repetitions: loops::Repetitions::of(&trace, &steps, &shapes),
+            shapes,
+            suspects: Vec::new(),
+            marks_suspect: true,
+            shown: Vec::new(),
             change_counts,
             writers: details::writers(&steps),
             call_sites: analysis.call_sites.clone(),
@@ -144,14 +162,22 @@ impl<'t> Timeline<'t> {
             cause,
         };
         timeline.rank(&items);
+        timeline.point(&candidates);
         Some(timeline)
+    }
+
+    /// Takes in only the lines of code of an analysis, which change no row.
+    pub fn learn_call_sites(&mut self, analysis: &Analysis) {
+        self.call_sites.clone_from(&analysis.call_sites);
     }
 
     /// Takes in an analysis that has arrived later. The steps keep their numbers.
     pub fn learn(&mut self, analysis: &Analysis) {
-        self.call_sites.clone_from(&analysis.call_sites);
-        let items = Selection::of(&self.trace, analysis).ranked;
+        self.learn_call_sites(analysis);
+        let (selection, candidates) = Selection::with_candidates(&self.trace, analysis);
+        let items = selection.ranked;
         self.rank(&items);
+        self.point(&candidates);
     }
 
     fn rank(&mut self, items: &[Item]) {

@@ -57,6 +57,8 @@ pub struct Step {
     pub timers: Vec<TraceTimer>,
     /// Whether the trace has its changes.
     pub is_whole: bool,
+    /// Whether its node crashed before it returned.
+    pub is_interrupted: bool,
     /// Whether the trace lacks callbacks of its node before it.
     pub follows_gap: bool,
     /// The state of its node afterward.
@@ -82,6 +84,7 @@ impl Step {
             notes: Vec::new(),
             timers: Vec::new(),
             is_whole: true,
+            is_interrupted: false,
             follows_gap: false,
             state: Arc::default(),
         }
@@ -137,6 +140,10 @@ pub fn steps(trace: &Trace) -> Vec<Step> {
                 // A crash at a sync cuts its callback short, before the state is recorded.
                 let last = &mut steps[last];
                 last.is_whole &= last.at != event.at || !last.changes.is_empty();
+                last.is_interrupted = last.at == event.at
+                    && last.changes.is_empty()
+                    && last.has_changed()
+                    && !last.follows_gap;
             }
             node.step = Some(steps.len());
             steps.push(Step {
@@ -303,7 +310,7 @@ fn clock(offset: i64, drift: i32) -> String {
 }
 
 /// The maximum length of a message in a row.
-const MESSAGE: usize = 100;
+const MESSAGE: usize = 190;
 
 /// A message in words. Its label has lost what does not fit on an arrow.
 pub fn words(message: &TraceMessage) -> String {

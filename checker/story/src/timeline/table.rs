@@ -2,18 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use super::cells::{BREVITIES, Brevity, milliseconds};
-use super::layout::{Columns, Entry, Line, StyledLine};
-use super::repeats::Fold;
+use super::cells::{Cells, Priority, Style, milliseconds};
+use super::layout::{Columns, Line, StyledLine, mark};
 use super::steps::Input;
 use super::{ROWS, Timeline};
 
-/// This many of the most important rows take a second line rather than lose changes.
-const DETAILED: usize = 5;
-/// The most lines of a row on a screen.
-const TALLEST: usize = 4;
-/// A row says how often it is repeated if that is at least this often.
-const OFTEN: usize = 4;
+/// This many of the most important rows get all their effects before any other row is added.
+const DETAILED: usize = 6;
 
 /// Some steps of a timeline, laid out in columns.
 #[derive(Clone, Debug, Default)]
@@ -26,43 +21,17 @@ pub struct Table {
 impl Table {
     /// A table of this width, without rows.
     pub fn new(timeline: &Timeline<'_>, width: usize) -> Table {
-        let entries = Vec::from_iter(
-            timeline
-                .ranked
-                .iter()
-                .take(ROWS / 2)
-                .map(|step| timeline.entry(*step, &BREVITIES)),
-        );
-        let latest = timeline.steps[..timeline.recorded]
-            .last()
-            .map(|step| milliseconds(step.at))
-            .unwrap_or_default();
-        let columns = |percent| Columns::new(width, &latest, timeline.trace.nodes.iter(), percent);
-        let lines = |percent: &usize| -> usize {
-            let columns = columns(*percent);
-            let height = |entry| match timeline.is_short() {
-                true => {
-                    columns.height(entry, Brevity::Whole, Brevity::Minimal, 0)
-                        + columns.height(entry, Brevity::Whole, Brevity::Compact, usize::MAX)
-                }
-                false => [Brevity::Minimal, Brevity::Terse]
-                    .map(|it| columns.height(entry, Brevity::Unnamed, it, 2).min(3))
-                    .iter()
-                    .sum(),
-            };
-            entries.iter().map(height).sum()
-        };
-        let best = [42, 45, 39, 48, 36]
-            .into_iter()
-            .min_by_key(lines)
-            .unwrap_or_default();
+        let first = timeline.shown().iter().take(ROWS / 2);
+        let rows = Vec::from_iter(first.map(|step| timeline.cells(*step)));
+        let last = timeline.steps[..timeline.recorded].last();
+        let latest = last.map(|step| milliseconds(step.at)).unwrap_or_default();
         Table {
-            columns: columns(best),
+            columns: Columns::new(width, &latest, &timeline.trace.nodes, &rows),
             rows: BTreeMap::new(),
         }
     }
 
-    /// A table of these steps, with nothing shortened.
+    /// A table of these steps, with nothing omitted.
     pub fn whole(
         timeline: &Timeline<'_>,
         width: usize,
@@ -74,41 +43,83 @@ impl Table {
         }
     }
 
-    /// Adds the most important steps before `end` that fit into `room` more lines. Lines that are left go to whole words.
-    pub fn fill(&mut self, timeline: &Timeline<'_>, end: usize, mut room: usize) {
-        let (columns, mut added) = (self.columns, Vec::new());
-        let lines = |entry: &Entry, height| columns.lines(entry, height).len();
-        for (place, &step) in timeline.ranked.iter().enumerate() {
-            if room == 0 || step >= end || self.rows.contains_key(&step) {
-                continue;
-            }
-            let entry = timeline.entry(step, &BREVITIES);
-            let wanted = match place < DETAILED {
-                true => columns.height(&entry, Brevity::Unnamed, Brevity::Bare, usize::MAX),
-                false => columns.height(&entry, Brevity::Minimal, Brevity::Minimal, 1),
-            };
-            let height = (1..=wanted.min(2)).rfind(|height| lines(&entry, *height) <= room);
-            if let Some(height) = height.or(self.rows.is_empty().then_some(1)) {
-                room = room.saturating_sub(lines(&entry, height));
-                self.rows.insert(step, height);
-                added.push((step, entry));
-            }
-        }
-        for brevity in [Brevity::Terse, Brevity::Compact, Brevity::Whole] {
-            for (step, entry) in &added {
-                if room == 0 {
-                    return;
-                }
-                let height = columns
-                    .height(entry, brevity, brevity, usize::MAX)
-                    .min(TALLEST);
-                let more = lines(entry, height).saturating_sub(lines(entry, self.rows[step]));
-                if (1..=room).contains(&more) && lines(entry, height) >= height {
-                    room -= more;
-                    self.rows.insert(*step, height);
-                }
+    /// Adds the most important steps before `end` that fit into `room` more lines. The suspect is the first to be shown in full.
+    pub fn fill(&mut self, timeline: &Timeline<'_>, end: usize, room: usize) {
+        let steps = timeline
+            .shown()
+            .iter()
+            .copied()
+            .filter(|step| *step < end && !self.rows.contains_key(step));
+        let all = Vec::from_iter(steps.take(ROWS).map(|step| (step, timeline.cells(step))));
+        let is_marked =
+            |(_, row): &&(usize, Cells)| matches!(row.style, Style::Wrong | Style::Suspect);
+        let marked = &all[..all.iter().take_while(is_marked).count()];
+        let detailed = &all[..all.len().min(DETAILED)];
+        let limit = self.height(timeline).saturating_add(room);
+
+        self.grow(timeline, marked, Priority::Essential, limit);
+        for (step, row) in marked.iter().filter(|(step, _)| timeline.is_suspect(*step)) {
+            for height in self.columns.height(row, Priority::Essential)
+                ..=self.columns.height(row, Priority::Routine)
+            {
+                self.try_height(timeline, *step, height, limit);
             }
         }
+        for (rows, least) in [
+            (detailed, Priority::Essential),
+            (detailed, Priority::Leading),
+            (detailed, Priority::Ordinary),
+            (&all, Priority::Leading),
+            (&all, Priority::Ordinary),
+            (&all, Priority::Routine),
+        ] {
+            self.grow(timeline, rows, least, limit);
+        }
+        for (step, row) in &all {
+            self.try_height(
+                timeline,
+                *step,
+                self.columns.lines(row, ' ', usize::MAX).len(),
+                limit,
+            );
+        }
+    }
+
+    /// Gives each of these rows the lines for its effects up to a priority, if they fit.
+    fn grow(
+        &mut self,
+        timeline: &Timeline<'_>,
+        rows: &[(usize, Cells)],
+        least: Priority,
+        limit: usize,
+    ) {
+        for (step, row) in rows {
+            if self.rows.is_empty() || self.height(timeline) < limit {
+                self.try_height(timeline, *step, self.columns.height(row, least), limit);
+            }
+        }
+    }
+
+    /// Raises the height of a row unless the table would exceed `limit`. The first row is always taken.
+    fn try_height(&mut self, timeline: &Timeline<'_>, step: usize, height: usize, limit: usize) {
+        let before = self.rows.clone();
+        let own = self.rows.entry(step).or_default();
+        *own = height.max(*own);
+        if !before.is_empty() && self.height(timeline) > limit {
+            self.rows = before;
+        }
+    }
+
+    fn height(&self, timeline: &Timeline<'_>) -> usize {
+        let loops = timeline.loops(&self.steps()).len();
+        self.rows
+            .values()
+            .copied()
+            .fold(loops, usize::saturating_add)
+    }
+
+    fn steps(&self) -> Vec<usize> {
+        self.rows.keys().copied().collect()
     }
 
     /// Whether it leaves out steps that do not just repeat its rows.
@@ -130,31 +141,27 @@ impl Table {
         timeline: &Timeline<'_>,
         first: usize,
     ) -> impl Iterator<Item = (usize, Vec<StyledLine>)> {
-        let folds = timeline.folds(&self.rows.keys().copied().collect());
-        folds
-            .into_iter()
-            .filter(move |fold| fold.step >= first)
-            .map(move |Fold { step, repeats, .. }| {
-                let levels = if self.rows[&step] == usize::MAX {
-                    &BREVITIES[..1]
-                } else {
-                    &BREVITIES
-                };
-                let mut entry = timeline.entry(step, levels);
-                let hidden = (0..step).rev().take_while(|it| !self.rows.contains_key(it));
-                entry.row.follows_gap |= hidden
-                    .into_iter()
-                    .any(|it| timeline.steps[it].input != Input::Start);
-                if repeats.len() >= OFTEN {
-                    // The count is dropped before any content is cut.
-                    let mut counted = entry.cells.clone();
-                    counted
-                        .iter_mut()
-                        .for_each(|cells| cells.origin += &format!(" ×{}", repeats.len() + 1));
-                    entry.cells.splice(..0, counted);
-                }
-                (step, self.columns.lines(&entry, self.rows[&step]))
-            })
+        let loops = timeline.loops(&self.steps());
+        self.rows.range(first..).map(move |(&step, &height)| {
+            let row = timeline.cells(step);
+            let own_loop = loops.iter().find(|it| it.steps.contains(&step));
+            let mark = match own_loop.filter(|_| row.style == Style::Plain) {
+                Some(it) if it.steps[0] == step => '┌',
+                Some(_) => '│',
+                None => mark(row.style, self.follows_gap(timeline, step)),
+            };
+
+            let mut lines = self.columns.lines(&row, mark, height);
+            let ended = own_loop.filter(|it| it.steps.last() == Some(&step));
+            lines.extend(ended.map(|it| self.columns.end_of_loop(&it.words)));
+            (step, lines)
+        })
+    }
+
+    fn follows_gap(&self, timeline: &Timeline<'_>, step: usize) -> bool {
+        let mut hidden = (0..step).rev().take_while(|it| !self.rows.contains_key(it));
+        timeline.steps[step].follows_gap
+            || hidden.any(|it| timeline.steps[it].input != Input::Start)
     }
 
     /// The heading and all rows.
@@ -165,38 +172,18 @@ impl Table {
 }
 
 impl Timeline<'_> {
-    /// Whether a small screen has room for all its rows in whole words.
+    /// Whether a small screen has room for all its rows.
     pub fn is_short(&self) -> bool {
-        self.ranked.len() <= DETAILED + 1
+        self.ranked.len() <= DETAILED
     }
 
-    fn entry(&self, step: usize, levels: &[Brevity]) -> Entry {
-        let row = self.row(step);
-        let cells = levels.iter().map(|&brevity| {
-            self.cells(&self.steps[step], &row, brevity)
-                .with_short_numbers()
-        });
-        Entry {
-            cells: cells.collect(),
-            row,
-        }
-    }
-
-    /// A table of the most important rows, in at most `height` lines. The heading is the first to go.
+    /// A table of the most important rows, in at most `height` lines. It has a heading if a line is left.
     pub fn table(&self, width: usize, height: usize) -> Vec<StyledLine> {
-        let has_heading = height > 2;
         let mut table = Table::new(self, width);
-        table.fill(
-            self,
-            usize::MAX,
-            height.min(3 * ROWS) - usize::from(has_heading),
-        );
-        table
-            .lines(self)
-            .into_iter()
-            .skip(usize::from(!has_heading))
-            .take(height)
-            .collect()
+        table.fill(self, usize::MAX, height.min(3 * ROWS));
+        let lines = table.lines(self);
+        let skipped = usize::from(lines.len() > height);
+        lines.into_iter().skip(skipped).take(height).collect()
     }
 
     /// Like [`Timeline::table`], with one color per line.

@@ -1,0 +1,78 @@
+//! The step that is most likely the mistake, and the order in which a table shows the others.
+
+use std::collections::BTreeSet;
+
+use formats::selection::Candidate;
+
+use super::Timeline;
+use super::steps::Input;
+
+/// This many suspects get a row before any other step but the failure.
+const FIRST_SUSPECTS: usize = 3;
+
+/// A callback that may be the mistake.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Suspect {
+    /// Its step.
+    pub step: usize,
+    /// What makes it stand out, as a clause.
+    pub reason: &'static str,
+}
+
+impl Timeline<'_> {
+    /// The likeliest mistake. There is none in a run that has not failed.
+    pub fn suspect(&self) -> Option<&Suspect> {
+        self.suspects.first().filter(|_| self.marks_suspect)
+    }
+
+    /// The same rows without a mark on the suspect, for when finding it is the reader's task, or the code has no mistake.
+    #[must_use]
+    pub fn without_suspect(mut self) -> Self {
+        self.marks_suspect = false;
+        self
+    }
+
+    pub(super) fn is_suspect(&self, step: usize) -> bool {
+        self.suspect().is_some_and(|it| it.step == step)
+    }
+
+    /// The steps of a table, from the most important: the failure, the suspects, and then those that are
+    /// [`ranked`](Timeline::ranked), with one round of each loop.
+    pub fn shown(&self) -> &[usize] {
+        &self.shown
+    }
+
+    pub(super) fn point(&mut self, candidates: &[Candidate]) {
+        let suspects = candidates.iter().map(|it| Suspect {
+            step: self.callbacks[it.callback],
+            reason: it.reason,
+        });
+        let known = self.cause.as_ref().and_then(|cause| cause.suspect());
+        self.suspects = known
+            .into_iter()
+            .chain(suspects)
+            .take(FIRST_SUSPECTS)
+            .collect();
+
+        let cited = self.cause.iter().flat_map(|cause| &cause.steps);
+        let mut suspects = self.suspects.iter().map(|it| it.step);
+        let mut shown = Vec::from_iter(self.wrong.into_iter().chain(suspects.next()));
+        let others = cited
+            .copied()
+            .chain(suspects)
+            .chain(self.ranked.iter().copied());
+        // The list of faults has these already.
+        let (faults, callbacks): (Vec<usize>, Vec<usize>) =
+            others.partition(|step| matches!(self.steps[*step].input, Input::Fault(_)));
+
+        shown.dedup();
+        let mut seen = BTreeSet::from_iter(shown.iter().map(|step| self.repetitions.first(*step)));
+        let firsts = callbacks
+            .into_iter()
+            .chain(faults)
+            .map(|step| self.repetitions.first(step));
+        shown.extend(firsts.filter(|step| seen.insert(*step)));
+        self.shown = shown;
+    }
+}

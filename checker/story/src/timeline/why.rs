@@ -1,0 +1,75 @@
+//! Finds the earlier step that best explains a step.
+
+use std::collections::BTreeSet;
+use std::iter::successors;
+
+use super::Timeline;
+use super::steps::{Input, Step, whole_words};
+
+/// A round of a loop has at most this many callbacks.
+const ROUND: usize = 4;
+
+impl Timeline<'_> {
+    /// If a step only reports a value from its node's state, the step that stored that value. Otherwise, the step that sent its
+    /// message or set its timer, or else its node's last change. Of a loop, this is the first round.
+    pub fn why(&self, index: usize) -> Option<usize> {
+        let mut step = self.writer(index).or_else(|| self.details(index).source)?;
+        while let Some(earlier) = self.previous_round(step) {
+            step = earlier;
+        }
+        Some(self.repetitions.first(step))
+    }
+
+    fn previous_round(&self, step: usize) -> Option<usize> {
+        // Rounds that change a node in response to another are progress, not repetition.
+        let is_routine = |it: &usize| {
+            matches!(self.steps[*it].input, Input::Timer(_)) || !self.steps[*it].has_changed()
+        };
+        let chain = successors(Some(step), |it| self.steps[*it].source).take_while(is_routine);
+        chain
+            .skip(1)
+            .take(ROUND)
+            .find(|it| *it < step && self.shapes[*it] == self.shapes[step])
+    }
+
+    /// The last change that gave the node a value which is in the step's output, but not in its input.
+    fn writer(&self, index: usize) -> Option<usize> {
+        let step = &self.steps[index];
+        let input = match step.input {
+            _ if step.has_changed() && self.wrong != Some(index) => return None,
+            Input::Call(call) => self.trace.calls[call].request.clone(),
+            Input::Message(message) => whole_words(&self.trace.messages[message]),
+            _ => return None,
+        };
+        let replies = step
+            .answered
+            .iter()
+            .filter_map(|it| self.trace.calls[*it].response.clone());
+        let messages = step
+            .sent
+            .iter()
+            .map(|it| whole_words(&self.trace.messages[*it]));
+        let output = Vec::from_iter(replies.chain(messages)).join(" ");
+        let reported = &values(&output) - &values(&input);
+
+        let stores = |step: &Step| {
+            let mut stored = step.changes.iter().filter_map(|it| it.after.as_ref());
+            stored.any(|text| !values(text).is_disjoint(&reported))
+        };
+        self.before(index)
+            .find(|(_, it)| stores(it))
+            .map(|(index, _)| index)
+    }
+}
+
+/// The plain values in a text, without the names of its fields and types.
+fn values(text: &str) -> BTreeSet<&str> {
+    let is_sign = |letter: char| !letter.is_alphanumeric() && letter != '_';
+    let words = text
+        .split_inclusive(is_sign)
+        .filter(|it| !it.ends_with(['=', '(']));
+    words
+        .map(|it| it.trim_end_matches(is_sign))
+        .filter(|it| !it.is_empty())
+        .collect()
+}
