@@ -1,6 +1,7 @@
 //! A failure in as many lines as a screen has.
 
 use colored::Colorize;
+use formats::other_calls;
 use formats::trace::Trace;
 
 use super::layout::{LABELED, labeled};
@@ -216,14 +217,13 @@ fn list(label: &str, items: &[String], width: usize, room: usize) -> Vec<String>
     items.iter().take(room).enumerate().map(line).collect()
 }
 
-/// A text without as many calls of its history as it takes to fit. The call that is marked as wrong stays, and the
-/// remark on the calls that are not listed goes first.
+/// A text without as many calls of its history as it takes to fit. The call that is marked as wrong stays. The remark on the
+/// calls that are not listed is only for a full report.
 pub fn abridged(text: &str, width: usize, room: usize) -> String {
-    let mut lines: Vec<&str> = text.lines().collect();
+    let mut lines = Vec::from_iter(text.lines().filter(|line| !other_calls::is_remark(line)));
     let is_other_call = |line: &&str| line.starts_with(' ') && !line.trim_start().starts_with('✗');
     while lines.len() > room || wrap(&lines.join("\n"), width).len() > room {
-        let remark = lines.iter().position(|line| line.starts_with("The other "));
-        let Some(call) = remark.or_else(|| lines.iter().position(is_other_call)) else {
+        let Some(call) = lines.iter().position(is_other_call) else {
             break;
         };
         lines.remove(call);
@@ -238,7 +238,7 @@ mod tests {
     #[test]
     fn a_call_of_the_proof_outlasts_the_remark_on_other_calls() {
         let proof = "No order fits:\n    Add\n  ✗ Get";
-        let text = format!("{proof}\nThe other 4 calls do not explain it.");
+        let text = format!("{proof}\n{}", other_calls::remark(4));
         assert_eq!(abridged(&text, 80, 3), proof);
     }
 

@@ -5,13 +5,13 @@ use course::model::Kind;
 use course::quiz::hunt::{Case, Picture};
 use story::timeline::Timeline;
 
-/// The story in at most `height` lines. It names no cause, because that is the question.
+/// The story in at most `height` lines. It names no cause or suspect, because that is the question.
 pub fn hunted(kind: Kind, case: &Case, width: usize, height: usize) -> Vec<String> {
     let (trace, table) = match &case.picture {
         Picture::Trace(trace) => (Some(trace), &[][..]),
         Picture::Text(lines) => (None, &lines[..]),
     };
-    let timeline = trace.and_then(Timeline::of);
+    let timeline = trace.and_then(Timeline::of).map(Timeline::without_suspect);
     // The rows show the calls.
     let is_call = |step: &&String| {
         ["a client ", "client ", "and "]

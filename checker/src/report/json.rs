@@ -5,6 +5,7 @@ use formats::record::{Difference, Effort, Place, Story};
 use serde::Serialize;
 
 use super::Report;
+use super::story::pointing;
 use course::exit::Exit;
 use runner::grading::outcome::{Crash, Graded, Outcome, ScenarioResult, Stuck};
 use runner::grading::{Scan, earned, exit, points, primary_failure, story};
@@ -132,6 +133,14 @@ struct Scenario<'a> {
     detail: Detail<'a>,
 }
 
+/// The callback that is most likely the mistake.
+#[derive(Serialize)]
+struct Suspect {
+    /// The index of its first event in the story's trace.
+    event: usize,
+    reason: &'static str,
+}
+
 /// What the check knew about its failure. The numbers are indexes into the story's trace.
 #[derive(Serialize)]
 struct EvidenceWithEvent {
@@ -143,6 +152,8 @@ struct EvidenceWithEvent {
 /// The rows of a story, as the text report shows them, and the sentence on its cause.
 #[derive(Serialize)]
 struct Rows {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    suspect: Option<Suspect>,
     rows: Vec<Row>,
     #[serde(skip_serializing_if = "Option::is_none")]
     cause: Option<String>,
@@ -219,10 +230,17 @@ impl<'a> Scenario<'a> {
                 .picture
                 .as_ref()
                 .map(|picture| report.exercise.relative(report.root, picture)),
-            timeline: trace.and_then(Timeline::of).map(|timeline| Rows {
-                rows: timeline.rows(ROWS),
-                cause: timeline.cause.map(|cause| cause.words),
-            }),
+            timeline: trace
+                .and_then(Timeline::of)
+                .map(|it| pointing(report.exercise, it))
+                .map(|timeline| Rows {
+                    suspect: timeline.suspect().map(|it| Suspect {
+                        event: timeline.details(it.step).event,
+                        reason: it.reason,
+                    }),
+                    rows: timeline.rows(ROWS),
+                    cause: timeline.cause.map(|cause| cause.words),
+                }),
             evidence: trace.and_then(|trace| {
                 let evidence = Evidence::of(trace)?;
                 Some(EvidenceWithEvent {

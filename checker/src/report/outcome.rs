@@ -5,7 +5,7 @@ use formats::difference::Side;
 use formats::record::Difference;
 
 use super::layout::{field, paragraph, verbatim};
-use super::story::{Detail, Told, analyzed};
+use super::story::{Detail, Told, analyzed, opening};
 use super::{Next, Report};
 use crate::handlers::Handlers;
 use course::manifest::read_patience;
@@ -23,13 +23,21 @@ pub fn headline(outcome: &Outcome) -> String {
 
 /// The details of the outcome, without its headline.
 pub fn in_full(report: &Report<'_>, result: &ScenarioResult) -> Vec<String> {
-    in_detail(report, result, Detail::Rows, &Analysis::default())
+    let opening = Told::of(&result.outcome).map(|(story, told)| opening(story, told));
+    in_detail(
+        report,
+        result,
+        &opening.unwrap_or_default(),
+        Detail::Rows,
+        &Analysis::default(),
+    )
 }
 
-/// Like [`in_full`], with more or less of the run. The story comes last, where the eye lands in a terminal.
+/// Like [`in_full`], with more or less of the run after this `opening`. The story comes last, where the eye lands in a terminal.
 pub fn in_detail(
     report: &Report<'_>,
     result: &ScenarioResult,
+    opening: &[String],
     detail: Detail,
     analysis: &Analysis,
 ) -> Vec<String> {
@@ -107,7 +115,13 @@ pub fn in_detail(
             lines
         }
     };
-    [commands(report, result), lines, way_on(report, result)].concat()
+    [
+        commands(report, result),
+        opening.to_vec(),
+        lines,
+        way_on(report, result),
+    ]
+    .concat()
 }
 
 /// How to see more of the run.

@@ -8,14 +8,15 @@ use formats::record::{Run, Story};
 use formats::{chart, diagram};
 
 use super::layout::{WIDTH, field, item, labeled, paragraph, verbatim};
-use super::story_parts::{INDENT, chart_lines, fold_similar_faults, paint, sentences};
+use super::source::Sources;
+use super::story_parts::{INDENT, chart_lines, fold_similar_faults, paint, sentences, suspicion};
 use super::{Brief, Next};
 use crate::terminal::plain;
 use course::model::{Exercise, Kind};
 use runner::grading::Outcome;
 use runner::grading::outcome::Crash;
 use story::can_be_drawn;
-use story::timeline::{ROWS, Table, Timeline};
+use story::timeline::{Table, Timeline};
 use story::words::lead_in;
 
 #[doc(hidden)]
@@ -88,10 +89,22 @@ pub fn told(
     next: Next,
     detail: Detail,
 ) -> Vec<String> {
-    analyzed(exercise, story, told, next, detail, &Analysis::default())
+    [
+        opening(story, told),
+        analyzed(exercise, story, told, next, detail, &Analysis::default()),
+    ]
+    .concat()
 }
 
-/// Like [`told`], with the suspects of an analysis.
+/// The promise, and what went wrong.
+pub(super) fn opening(story: &Story, told: Told) -> Vec<String> {
+    let (promise, broken) = told.labels(story.run);
+    let mut lines = promise.map_or_else(Vec::new, |label| field(label, &story.promise));
+    lines.extend(field(broken, &story.broken));
+    lines
+}
+
+/// What follows the [`opening`], with the suspects of an analysis.
 pub(super) fn analyzed(
     exercise: &Exercise,
     story: &Story,
@@ -100,9 +113,7 @@ pub(super) fn analyzed(
     detail: Detail,
     analysis: &Analysis,
 ) -> Vec<String> {
-    let (promise, broken) = told.labels(story.run);
-    let mut lines = promise.map_or_else(Vec::new, |label| field(label, &story.promise));
-    lines.extend(field(broken, &story.broken));
+    let mut lines = Vec::new();
     if let Some(place) = &story.place {
         let label = if told == Told::Promise {
             "Checked"
@@ -127,10 +138,10 @@ pub(super) fn analyzed(
     lines.extend(list(&faults, 1, count));
     lines.extend(list(&story.operations, faults.len() + 1, count));
     let width = width(next);
-    let wide = width.map_or(WIDTH, |width| width.clamp(WIDTH, WIDEST));
+    let wide = width.map_or(WIDTH, |width| width.max(WIDTH));
     if let Some((trace, chart)) = story.trace.as_ref().zip(story.chart()) {
         lines.push(String::new());
-        lines.extend(chart_lines(trace, wide, chart::HEIGHT));
+        lines.extend(chart_lines(trace, wide.min(WIDEST), chart::HEIGHT));
         if detail == Detail::All {
             lines.push(String::new());
             lines.extend(chart::table(chart, u64::MAX));
@@ -153,12 +164,45 @@ pub(super) fn analyzed(
         );
     }
     if let Some(timeline) = timeline {
-        lines.extend(rows(&timeline, (broken, &story.broken), wide, detail));
+        let timeline = pointing(exercise, timeline);
+        lines.extend(rows(
+            &timeline,
+            (told.labels(story.run).1, &story.broken),
+            wide,
+            detail,
+        ));
+        if let Some(suspect) = timeline.suspect() {
+            lines.push(String::new());
+            lines.extend(labeled("Suspect", &suspicion(&timeline), wide));
+            // A submission or a sabotaged copy is not the code in the exercise's folder.
+            if next != Next::Elsewhere {
+                let mut sources = Sources::read(
+                    exercise,
+                    story.place.as_ref().filter(|_| told == Told::Panic),
+                );
+                sources.learn(analysis);
+                lines.extend(sources.excerpt(&timeline.details(suspect.step), wide));
+            }
+        }
+        lines.extend(
+            timeline
+                .cause
+                .iter()
+                .flat_map(|cause| field("Cause", &cause.words)),
+        );
     }
     lines
 }
 
-/// The rows of a run, what its nodes knew in the end if the rows do not show it, and the cause.
+/// A timeline has a suspect only if its nodes are the reader's work.
+pub(crate) fn pointing<'t>(exercise: &Exercise, timeline: Timeline<'t>) -> Timeline<'t> {
+    match exercise.kind {
+        Kind::Node | Kind::Incident => timeline,
+        _ => timeline.without_suspect(),
+    }
+}
+
+/// The rows of a run, and what its nodes knew in the end if the rows do not show it.
 fn rows(
     timeline: &Timeline<'_>,
     broken: (&str, &str),
@@ -167,7 +211,7 @@ fn rows(
 ) -> Vec<String> {
     let steps = match detail {
         Detail::All => Vec::from_iter(0..timeline.step_count()),
-        Detail::Rows | Detail::Diagram => timeline.ranked().iter().copied().take(ROWS).collect(),
+        Detail::Rows | Detail::Diagram => timeline.shown().iter().copied().take(REPORTED).collect(),
     };
     let table = Table::whole(timeline, width, steps.into_iter());
     let lines: Vec<String> = match plain::is_on() {
@@ -198,12 +242,6 @@ fn rows(
         };
         below.extend(brief.lines(WIDTH, 3));
     }
-    below.extend(
-        timeline
-            .cause
-            .iter()
-            .flat_map(|cause| field("Cause", &cause.words)),
-    );
     let parts = [lines, below];
     let parts = parts.into_iter().filter(|part| !part.is_empty());
     parts
@@ -220,9 +258,11 @@ fn list(texts: &[String], first: usize, last: usize) -> Vec<String> {
     items.chain(more).collect()
 }
 
+/// The number of rows in a report, unless it has all.
+const REPORTED: usize = 16;
 /// So many lines of rows leave the rest of a story on a small screen.
 const SCREEN: usize = 12;
-/// The maximum width of a report in a wide terminal, in columns.
+/// The maximum width of a diagram or a chart in a wide terminal, in columns.
 pub const WIDEST: usize = 120;
 
 /// The diagram as the suite drew it, or drawn again if the terminal has more room or there are suspects.

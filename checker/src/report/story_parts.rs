@@ -6,7 +6,7 @@ use formats::record::READABLE_FAULTS;
 use formats::trace::Trace;
 
 use super::layout::labeled;
-use story::timeline::{Details, Line, Style, Tone, hanging};
+use story::timeline::{Details, Line, Style, Timeline, Tone, hanging};
 
 /// The indentation of a diagram.
 pub const INDENT: &str = "  ";
@@ -44,6 +44,7 @@ pub fn paint(line: &[(Style, String)]) -> String {
         Style::Output => text.cyan(),
         Style::Fault => text.magenta(),
         Style::Wrong => text.red(),
+        Style::Suspect => text.yellow().bold(),
         Style::Printed => text.italic(),
         _ => text.normal(),
     });
@@ -63,7 +64,13 @@ pub fn row_title(row: &Details) -> String {
 
 /// A row with a label for each column, because a screen reader reads across the columns of a table.
 pub fn sentences(row: &Details, width: usize) -> Vec<String> {
-    let mark = if row.is_wrong { "✗ " } else { "" };
+    let mark = match row {
+        Details { is_wrong: true, .. } => "✗ ",
+        Details {
+            is_suspect: true, ..
+        } => "? ",
+        _ => "",
+    };
     let mut lines = hanging(&format!("{mark}{}: {}", row_title(row), row.input), width);
     for (label, texts) in [
         ("Changes", &row.changes),
@@ -77,6 +84,15 @@ pub fn sentences(row: &Details, width: usize) -> Vec<String> {
         );
     }
     lines
+}
+
+/// Which row is the suspect, and why; empty if there is none.
+pub fn suspicion(timeline: &Timeline<'_>) -> String {
+    let Some(suspect) = timeline.suspect() else {
+        return String::new();
+    };
+    let row = timeline.cells(suspect.step);
+    format!("{} at {} ms: {}", row.node, row.time, suspect.reason)
 }
 
 /// If there are more faults than anybody reads, each stands for the later ones that differ only in their numbers.

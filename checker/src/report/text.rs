@@ -2,15 +2,17 @@
 
 use colored::{Color, Colorize};
 use formats::analysis::Analysis;
-use formats::record::{Effort, Explored, Extent};
+use formats::record::{Effort, Explored, Extent, Run};
 
-use super::layout::{field, row};
+use super::layout::{WIDTH, field, hanging, paragraph, row};
+use super::observation::Observation;
 use super::outcome::{has_plan, headline, in_detail, replay_command};
+use super::story::{Told, opening};
 use super::{Activities, CompilerWarnings, Detail, Next, Report, debrief};
 use course::book;
 use runner::grading::outcome::Kind;
 use runner::grading::outcome::{Graded, Outcome, ScenarioResult};
-use runner::grading::{Scan, Steps, earned, is_regression, points, primary_failure};
+use runner::grading::{Scan, Steps, by_symptom, earned, is_regression, points, primary_failure};
 use story::text::count;
 
 /// The whole result of an exercise: one line per passed scenario, one line per other failure, one failure in full, the
@@ -114,7 +116,7 @@ fn ran(
     lines
 }
 
-/// The scenarios that passed, then those that failed, except `told`.
+/// The scenarios that passed, then those that failed, except `told`. Failures with the same symptom are one entry.
 pub fn others(
     report: &Report<'_>,
     results: &[ScenarioResult],
@@ -125,8 +127,12 @@ pub fn others(
         .filter(|result| told.is_none_or(|told| told.test != result.test));
     let (passed, failed): (Vec<_>, Vec<_>) =
         others.partition(|result| result.outcome == Outcome::Passed);
+    let mut entries = by_symptom(&Vec::from_iter(told.into_iter().chain(failed)));
+    let like_told = told.map_or_else(Vec::new, |_| entries.remove(0).split_off(1));
+
     let mut lines = Vec::new();
-    for result in passed.into_iter().chain(failed) {
+    for entry in passed.chunks(1).chain(entries.iter().map(Vec::as_slice)) {
+        let result = entry[0];
         let kind = result.outcome.kind();
         let is_plan = report.exercise.kind == course::model::Kind::BreakIt;
         let right = match kind {
@@ -145,8 +151,27 @@ pub fn others(
                 replay_command(report.exercise, &result.test)
             ));
         }
+        lines.extend(entry[1..].iter().flat_map(|it| also(it)));
+    }
+
+    if let Some(first) = like_told.first() {
+        let (kind, more) = (
+            first.outcome.kind(),
+            count(like_told.len() as u64, "more scenario"),
+        );
+        let entry = format!(
+            "{} {more} with the symptom that is shown in full",
+            kind.mark()
+        );
+        lines.extend(styled(row(&entry, kind.words()), kind));
+        lines.extend(like_told.into_iter().flat_map(also));
     }
     lines
+}
+
+/// A further scenario of an entry.
+fn also(result: &ScenarioResult) -> Vec<String> {
+    hanging("    also: ", "          ", &result.title, WIDTH)
 }
 
 /// The line with the points.
@@ -204,10 +229,30 @@ pub fn analyzed_failure(
     analysis: &Analysis,
 ) -> Vec<String> {
     let kind = result.outcome.kind();
-    let title = format!("{} {} · {}", kind.mark(), report.exercise.id, result.title);
-    let mut lines = styled(row(&title, &headline(&result.outcome)), kind);
+    let title = format!("{} · {}", report.exercise.id, result.title);
+    let (mut lines, opening) = match &result.outcome {
+        Outcome::Broken(story)
+            if story.trace.is_some() && !matches!(story.run, Run::Written | Run::Answer) =>
+        {
+            let Observation { headline, rest } = Observation::of(story, Told::Promise);
+            let mut lines = styled(row(&format!("{} {headline}", kind.mark()), ""), kind);
+            lines.extend(rest.lines().flat_map(paragraph));
+            (
+                lines,
+                [field("Scenario", &title), field("Promise", &story.promise)].concat(),
+            )
+        }
+        outcome => (
+            styled(
+                row(&format!("{} {title}", kind.mark()), &headline(outcome)),
+                kind,
+            ),
+            Told::of(outcome).map_or_else(Vec::new, |(story, told)| opening(story, told)),
+        ),
+    };
+
     lines.push(String::new());
-    lines.extend(in_detail(report, result, detail, analysis));
+    lines.extend(in_detail(report, result, &opening, detail, analysis));
     lines
 }
 

@@ -38,7 +38,11 @@ pub fn result(
         None => {}
         Some(_) if plain::is_on() => lines.extend(in_full(report, result)),
         Some((story, told)) => {
-            let timeline = story.trace.as_ref().and_then(Timeline::of);
+            let timeline = story
+                .trace
+                .as_ref()
+                .and_then(Timeline::of)
+                .map(Timeline::without_suspect);
             let place = story.place.as_ref().filter(|_| told == Told::Panic);
             let brief = Brief {
                 broken: (told.labels(story.run).1, &story.broken),

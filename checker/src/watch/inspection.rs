@@ -1,10 +1,15 @@
 //! The failure that the reader is looking at, and what is found out about it after the verdict.
 
+use std::borrow::Cow;
+
 use formats::analysis::Analysis;
 use formats::record::Story;
+use formats::trace::Trace;
+use story::timeline::Timeline;
 
-use super::debugger::{Debugger, Sources};
-use crate::report::story::Told;
+use super::debugger::Debugger;
+use crate::report::Sources;
+use crate::report::story::{Told, pointing};
 use course::model::{Course, Exercise};
 use runner::grading::process_options::at_low_priority;
 use runner::grading::{self, Build, ScenarioResult, Settings, cancellable};
@@ -21,18 +26,10 @@ pub struct Inspection {
 
 impl Inspection {
     /// `None` if the failure has no run with nodes.
-    pub fn new(
-        course: &Course,
-        exercise: &Exercise,
-        failure: &ScenarioResult,
-    ) -> Option<Inspection> {
+    pub fn new(exercise: &Exercise, failure: &ScenarioResult) -> Option<Inspection> {
         let trace = grading::story(&failure.outcome)?.trace.clone()?;
         Some(Inspection {
-            debugger: Debugger::new(
-                trace,
-                &Analysis::default(),
-                sources(course, exercise, failure),
-            ),
+            debugger: debugger(exercise, failure, trace, &Analysis::default()),
             failure: failure.clone(),
             analysis: None,
             wants_call: false,
@@ -70,24 +67,28 @@ impl Inspection {
             })
     }
 
-    pub fn learn(&mut self, course: &Course, exercise: &Exercise, analysis: Analysis) {
+    pub fn learn(&mut self, exercise: &Exercise, analysis: Analysis) {
         if let Some(debugger) = &mut self.debugger {
             debugger.learn(&analysis);
         } else if let Some(Ok(trace)) = analysis.failed_call.as_deref().map(serde_json::from_str) {
-            self.debugger =
-                Debugger::new(trace, &analysis, sources(course, exercise, &self.failure));
+            self.debugger = debugger(exercise, &self.failure, trace, &analysis);
         }
         self.analysis = Some(analysis);
     }
 }
 
-fn sources(course: &Course, exercise: &Exercise, failure: &ScenarioResult) -> Sources {
+fn debugger(
+    exercise: &Exercise,
+    failure: &ScenarioResult,
+    trace: Trace,
+    analysis: &Analysis,
+) -> Option<Debugger> {
+    let timeline = Timeline::new(Cow::Owned(trace), analysis)?;
     let panic = Told::of(&failure.outcome).filter(|(_, told)| *told == Told::Panic);
-    Sources {
-        root: course.root.clone(),
-        file: exercise.learner_file(),
-        panic: panic.and_then(|(story, _)| story.place.clone()),
-    }
+    let place = panic.and_then(|(story, _)| story.place.as_ref());
+    let mut sources = Sources::read(exercise, place);
+    sources.learn(analysis);
+    Debugger::new(pointing(exercise, timeline), sources)
 }
 
 /// Analyzes a failure of the saved code.

@@ -1,5 +1,6 @@
 //! What is known about the saved code, and how it is shown.
 
+use std::cell::OnceCell;
 use std::path::PathBuf;
 
 use colored::Colorize;
@@ -41,6 +42,8 @@ pub struct Verdict<'c> {
     shown: usize,
     /// That failure, if it has a run with nodes.
     pub inspection: Option<Inspection>,
+    /// Its report, if it has no story. That quotes the code, which is read only once.
+    text: OnceCell<Vec<String>>,
 }
 
 const ONLY_THE_PLAN: &str = "Only the replay of your last failure still fails. It costs you no points, but the bug is real.";
@@ -70,6 +73,7 @@ impl<'c> Verdict<'c> {
             origin: ONLY_THE_PLAN,
             shown: 0,
             inspection: None,
+            text: OnceCell::new(),
         }
     }
 
@@ -109,9 +113,9 @@ impl<'c> Verdict<'c> {
         }
         let in_use = self.inspection.as_ref().filter(|it| it.is_in_use());
         match in_use.and_then(|it| {
-            self.failures()
+            self.entries()
                 .iter()
-                .position(|failure| failure.test == it.failure.test)
+                .position(|entry| entry.iter().any(|failure| failure.test == it.failure.test))
         }) {
             Some(shown) => self.shown = shown,
             None => self.inspect(),
@@ -129,10 +133,10 @@ impl<'c> Verdict<'c> {
 
     /// Begins to inspect the failure that is to be shown, unless it already is.
     fn inspect(&mut self) {
+        self.text.take();
         let failure = self.failures().get(self.shown).copied();
         if failure.map(|it| &it.outcome) != self.inspection.as_ref().map(|it| &it.failure.outcome) {
-            self.inspection =
-                failure.and_then(|it| Inspection::new(self.course, self.exercise, it));
+            self.inspection = failure.and_then(|it| Inspection::new(self.exercise, it));
         }
     }
 
@@ -152,10 +156,16 @@ impl<'c> Verdict<'c> {
         }
     }
 
-    fn failures(&self) -> Vec<&ScenarioResult> {
+    /// The failures, grouped by their symptom.
+    fn entries(&self) -> Vec<Vec<&ScenarioResult>> {
         let mut failures = grading::rank_failures(&self.stages, self.results());
         failures.extend(&self.early);
-        failures
+        grading::by_symptom(&failures)
+    }
+
+    /// The failure that stands for each entry.
+    fn failures(&self) -> Vec<&ScenarioResult> {
+        self.entries().iter().map(|entry| entry[0]).collect()
     }
 
     /// The failure that is shown.
@@ -244,7 +254,6 @@ impl<'c> Verdict<'c> {
     /// The screen with that table.
     pub fn table(&mut self, frame: &Frame) -> Option<Page> {
         let failure = self.failure()?;
-        let (story, told) = Told::of(&failure.outcome)?;
         let is_in_use = self.inspection.as_ref()?.is_in_use();
         let above = frame.above(if is_in_use { usize::MAX } else { FAILURE });
         let summary = Summary {
@@ -253,24 +262,21 @@ impl<'c> Verdict<'c> {
             } else {
                 Vec::new()
             },
-            title: match (told, &story.place, story.run) {
-                (Told::Promise, _, Run::Written | Run::Answer) => {
-                    format!("Task: {}", story.promise)
-                }
-                (Told::Promise, ..) => format!("Broken promise: {}", story.promise),
-                (Told::Panic, Some(place), _) => format!("Panic at {}:{}", place.file, place.line),
-                (Told::Panic, ..) => "Panic".to_owned(),
-                (Told::Storm, ..) => "Message storm".to_owned(),
-            },
-            broken: story.broken.clone(),
             warnings: self.warnings(failure).join("\n"),
-            hint: report::hint(failure).to_owned(),
+            ..Summary::of(
+                failure,
+                &self
+                    .entries()
+                    .into_iter()
+                    .nth(self.shown)
+                    .unwrap_or_default(),
+            )?
         };
         let [height, usual] =
             [frame.height, frame.usual].map(|lines| lines.saturating_sub(above.len()));
         let lines = self
             .debugger()?
-            .screen(&summary, frame.width.min(WIDEST), height, usual);
+            .screen(&summary, frame.width, height, usual);
         let kept = if plain::is_on() { usize::MAX } else { 1 };
         let lines = lines
             .iter()
@@ -309,7 +315,7 @@ impl<'c> Verdict<'c> {
         }
         if !above.is_empty() && self.failure().is_some() {
             return Page::new(
-                &[above, report::warnings(&self.scan), self.whole()].concat(),
+                &[above, report::warnings(&self.scan), self.text()].concat(),
                 width,
             );
         }
@@ -328,7 +334,7 @@ impl<'c> Verdict<'c> {
             Some(Ok(graded)) if self.failure().is_none() => {
                 (self.pass(graded, height.saturating_sub(skipped)), 0)
             }
-            _ if self.failure().is_some() => (self.whole(), height / 2),
+            _ if self.failure().is_some() => (self.text(), height / 2),
             _ => (introduction.to_vec(), 0),
         };
         let needed = Page::new(&text[..first.min(text.len())], width).lines.len();
@@ -336,6 +342,10 @@ impl<'c> Verdict<'c> {
         // The header gives way to the first error.
         page.top = (skipped + needed).saturating_sub(height).min(skipped);
         page
+    }
+
+    fn text(&self) -> Vec<String> {
+        self.text.get_or_init(|| self.whole()).clone()
     }
 
     /// What follows the first screen of a story; nothing if there is no story.

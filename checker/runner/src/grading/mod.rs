@@ -28,6 +28,7 @@ mod settings;
 mod sleep;
 mod start_order;
 mod steps;
+mod symptom;
 #[cfg(test)]
 mod tests;
 
@@ -54,6 +55,8 @@ pub use score::{earned, exit, is_regression, points};
 pub use secret::fresh_secret;
 pub use settings::{Confine, Launch, SWITCH_VARIABLE, Settings};
 pub use steps::{Step, Steps};
+#[doc(hidden)]
+pub use symptom::by_symptom;
 
 /// Builds the suite of `package`, a member of the workspace in `root`.
 ///

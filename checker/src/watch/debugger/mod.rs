@@ -1,38 +1,37 @@
-//! A failure as a table with a cursor. This file has what the keys do, `view` the screen, and `pane` the selected row.
+//! A failure as a table with a cursor. This file has what the keys do, `view` the screen, `summary` the words around
+//! the table, and `pane` the selected row.
 
 mod pane;
-mod source;
+mod summary;
 #[cfg(test)]
 mod tests;
 mod view;
 
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use crossterm::event::KeyCode;
 use formats::analysis::Analysis;
-use formats::trace::Trace;
 use story::timeline::{ROWS, Table, Timeline};
 
+use crate::report::Sources;
 use crate::terminal::plain;
-pub use source::Sources;
-pub use view::Summary;
+pub use summary::Summary;
 
 /// The most lines of a row that a key reveals.
-const REVEALED: usize = 2;
+const REVEALED: usize = 3;
 
 /// A run, and where the reader is in it.
 pub struct Debugger {
     timeline: Timeline<'static>,
     sources: Sources,
+    /// An analysis that came while the table was in use.
+    postponed: Option<Analysis>,
     table: Table,
     /// The chosen rows, while the table has all.
     chosen: Option<BTreeMap<usize, usize>>,
     /// The width and the lines that the rows were chosen for.
     size: (usize, usize),
-    /// Empty lines above the rows, which keep the cursor in place when the suspects need fewer.
-    padding: usize,
     /// The selected step, and the first one on the screen.
     cursor: usize,
     top: usize,
@@ -47,17 +46,16 @@ pub struct Debugger {
 }
 
 impl Debugger {
-    /// Starts at the row in which the promise broke. `None` if the trace has no rows.
-    pub fn new(trace: Trace, analysis: &Analysis, sources: Sources) -> Option<Debugger> {
-        let timeline = Timeline::new(Cow::Owned(trace), analysis)?;
+    /// Starts at the suspect. `None` if the timeline has no rows.
+    pub fn new(timeline: Timeline<'static>, sources: Sources) -> Option<Debugger> {
         Some(Debugger {
-            cursor: *timeline.ranked().first()?,
+            cursor: start(&timeline)?,
             table: Table::default(),
             timeline,
             sources,
+            postponed: None,
             chosen: None,
             size: (0, 0),
-            padding: 0,
             top: 0,
             field: None,
             history: Vec::new(),
@@ -66,22 +64,26 @@ impl Debugger {
         })
     }
 
-    /// Takes in the analysis of its trace. Suspects replace only rows above the cursor, and only until the table is in use.
+    /// Takes in the analysis of its trace. The suspect and the rows change only until the table is in use.
     pub fn learn(&mut self, analysis: &Analysis) {
-        self.timeline.learn(analysis);
-        if !self.is_in_use && !plain::is_on() {
-            let room = self.padding + self.lines_above_cursor();
-            self.table.rows.retain(|step, _| *step >= self.cursor);
-            self.table.fill(&self.timeline, self.cursor, room);
-            self.padding = room.saturating_sub(self.lines_above_cursor());
+        self.sources.learn(analysis);
+        if self.is_in_use || plain::is_on() {
+            self.timeline.learn_call_sites(analysis);
+            self.postponed = Some(analysis.clone());
+        } else {
+            self.timeline.learn(analysis);
+            self.start_over();
         }
     }
 
-    fn lines_above_cursor(&self) -> usize {
-        let rows = self.table.rows_from(&self.timeline, 0);
-        rows.take_while(|(step, _)| *step < self.cursor)
-            .map(|(_, lines)| lines.len())
-            .sum()
+    fn start_over(&mut self) {
+        if let Some(analysis) = self.postponed.take() {
+            self.timeline.learn(&analysis);
+        }
+        self.cursor = start(&self.timeline).unwrap_or(self.cursor);
+        (self.top, self.size) = (0, (0, 0));
+        (self.is_in_use, self.chosen) = (false, None);
+        self.history.clear();
     }
 
     /// Responds to a key. Returns `false` if it is not one of the table's.
@@ -112,9 +114,7 @@ impl Debugger {
             },
             KeyCode::Esc if self.field.is_some() => self.field = None,
             KeyCode::Esc => {
-                (self.cursor, self.top, self.size) = (self.timeline.ranked()[0], 0, (0, 0));
-                (self.is_in_use, self.chosen) = (false, None);
-                self.history.clear();
+                self.start_over();
                 return true;
             }
             _ => return false,
@@ -156,7 +156,7 @@ impl Debugger {
     fn why(&mut self) {
         let target = match self.selected_field() {
             Some(field) => field.writer,
-            None => self.timeline.details(self.cursor).source,
+            None => self.timeline.why(self.cursor),
         };
         self.jump(target, "No recorded row led to this one.");
     }
@@ -165,7 +165,7 @@ impl Debugger {
         let rows = self.chosen.as_mut().unwrap_or(&mut self.table.rows);
         let next = self
             .timeline
-            .ranked()
+            .shown()
             .iter()
             .copied()
             .find(|step| !rows.contains_key(step));
@@ -211,12 +211,18 @@ impl Debugger {
             return;
         }
         let old = std::mem::replace(&mut self.table, Table::new(&self.timeline, width));
-        self.padding = 0;
-        match self.is_in_use {
-            true => self.table.rows = old.rows,
-            false => self
-                .table
-                .fill(&self.timeline, usize::MAX, room.min(3 * ROWS)),
+        if self.is_in_use {
+            self.table.rows = old.rows;
+        } else {
+            self.table
+                .fill(&self.timeline, usize::MAX, room.min(3 * ROWS));
+            self.table.rows.entry(self.cursor).or_insert(REVEALED);
         }
     }
+}
+
+/// The suspect, or else the most important step.
+fn start(timeline: &Timeline<'_>) -> Option<usize> {
+    let suspect = timeline.suspect().map(|it| it.step);
+    suspect.or(timeline.shown().first().copied())
 }

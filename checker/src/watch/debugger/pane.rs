@@ -11,6 +11,8 @@ use crate::terminal::plain;
 
 /// The width of the labels.
 const LABEL: usize = 12;
+/// The lines of code in a pane that has no room for all.
+const CODE_LINES: usize = 2;
 
 /// A label, a style, and paragraphs.
 type Part = (&'static str, Style, Vec<String>);
@@ -48,10 +50,10 @@ impl Debugger {
                     elide(&it.value, longest.saturating_mul(4))
                 )
             });
-            let code = match longest {
-                usize::MAX => self.sources.lines(&row, true),
-                _ => vec![self.sources.lines(&row, false).join(", ")],
-            };
+            let mut code = self.sources.lines(&row);
+            if longest < usize::MAX {
+                code.truncate(CODE_LINES);
+            }
             let mut parts = [
                 ("", Style::Fault, vec![self.remark.to_owned()]),
                 ("Field", Style::Node, field.collect()),

@@ -340,7 +340,7 @@ impl<'c> Session<'c> {
     fn end_analysis(&mut self, analysis: Analysis) -> Result<Step> {
         self.analysis = None;
         if let Some(inspection) = &mut self.verdict.inspection {
-            inspection.learn(self.course, self.exercise, analysis);
+            inspection.learn(self.exercise, analysis);
         }
         match self.view == View::Verdict && self.verdict.has_table() {
             true => self.show(View::Verdict),

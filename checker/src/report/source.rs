@@ -1,0 +1,154 @@
+//! The lines of the reader's code that belong to a row.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use course::model::Exercise;
+use formats::analysis::Analysis;
+use formats::record::Place;
+use story::escape::visible;
+use story::text::fit;
+use story::timeline::Details;
+
+use super::layout::LABELED;
+use crate::handlers::{Handlers, SourceLine};
+
+/// The code of a run. It is read once, so that drawing reads no files.
+#[derive(Default)]
+pub struct Sources {
+    /// The folder that the compiler's paths begin in.
+    root: PathBuf,
+    /// The reader's `lib.rs`.
+    file: PathBuf,
+    /// Where the code panicked, if it did.
+    panic: Option<Place>,
+    handlers: Handlers,
+    /// The reader's files that the run mentions, by the compiler's paths.
+    texts: BTreeMap<String, String>,
+}
+
+impl Sources {
+    pub fn read(exercise: &Exercise, panic: Option<&Place>) -> Sources {
+        // The folder is `exercises/CHAPTER/ID`.
+        let root = exercise.folder.ancestors().nth(3).unwrap_or(Path::new(""));
+        let mut sources = Sources {
+            root: root.to_owned(),
+            file: exercise.learner_file(),
+            panic: panic.cloned(),
+            handlers: Handlers::read(root, exercise),
+            texts: BTreeMap::new(),
+        };
+        if let Some(place) = panic {
+            sources.read_file(&place.file);
+        }
+        sources
+    }
+
+    /// Reads the files of the call sites that an analysis has found.
+    pub fn learn(&mut self, analysis: &Analysis) {
+        for site in &analysis.call_sites {
+            self.read_file(&site.file);
+        }
+    }
+
+    fn read_file(&mut self, name: &str) {
+        let path = self.root.join(name);
+        let is_own = self
+            .file
+            .parent()
+            .is_some_and(|folder| path.starts_with(folder) && path != folder.join("api.rs"));
+        if is_own && !self.texts.contains_key(name) {
+            // A file that has become unreadable since its build has no lines to show.
+            self.texts.insert(
+                name.to_owned(),
+                fs::read_to_string(path).unwrap_or_default(),
+            );
+        }
+    }
+
+    fn line(&self, file: &str, line: u32) -> Option<SourceLine> {
+        let line = line as usize;
+        let text = self.texts.get(file)?.lines().nth(line.checked_sub(1)?)?;
+        Some(SourceLine {
+            file: file.replace('\\', "/"),
+            line,
+            text: visible(text.trim()),
+        })
+    }
+
+    fn panic(&self, row: &Details) -> Option<SourceLine> {
+        let place = self.panic.as_ref().filter(|_| row.is_wrong)?;
+        self.line(&place.file, place.line)
+    }
+
+    fn call_sites(&self, row: &Details) -> Vec<SourceLine> {
+        row.call_sites
+            .iter()
+            .filter_map(|it| self.line(&it.file, it.line))
+            .collect()
+    }
+
+    /// The line that takes the row's input. If several kinds of nodes have one, it is the closest above a call site.
+    fn handler(&self, row: &Details) -> Option<SourceLine> {
+        let (method, variant) = row.handler.as_ref()?;
+        let (candidates, sites) = (self.handlers.find(method, variant), self.call_sites(row));
+        if sites.is_empty() && !row.call_sites.is_empty() {
+            // The exercise provides this node.
+            return None;
+        }
+        if let [only] = candidates[..] {
+            return Some(only.clone());
+        }
+
+        let distance = |handler: &SourceLine| {
+            let near = sites.iter().filter(|site| site.file == handler.file);
+            near.filter_map(|site| site.line.checked_sub(handler.line))
+                .min()
+        };
+        let above = candidates.into_iter().filter(|it| distance(it).is_some());
+        above.min_by_key(|it| distance(it)).cloned()
+    }
+
+    /// The line to edit: the one that panicked, or the first that had an effect, or else the one that took the input.
+    pub fn place(&self, row: &Details) -> (PathBuf, u32) {
+        let mut lines = self
+            .panic(row)
+            .into_iter()
+            .chain(self.call_sites(row))
+            .chain(self.handler(row));
+        match lines.next() {
+            Some(it) => (self.root.join(it.file), it.line as u32),
+            None => (self.file.clone(), 1),
+        }
+    }
+
+    /// The first of a row's [`lines`](Sources::lines), to stand below a labeled field.
+    pub fn excerpt(&self, row: &Details, width: usize) -> Vec<String> {
+        const MOST: usize = 4;
+        let line = |code: &String| {
+            fit(&format!("{:LABELED$}{code}", ""), width)
+                .trim_end()
+                .to_owned()
+        };
+        self.lines(row).iter().take(MOST).map(line).collect()
+    }
+
+    /// The line that panicked, the one that took the input, and those that had an effect. Each is `lib.rs:12` and its code.
+    pub fn lines(&self, row: &Details) -> Vec<String> {
+        let mut lines = Vec::new();
+        for it in self
+            .panic(row)
+            .into_iter()
+            .chain(self.handler(row))
+            .chain(self.call_sites(row))
+        {
+            let name = it.file.rsplit('/').next().unwrap_or_default();
+            let line = format!("{name}:{} {}", it.line, it.text);
+            if !lines.contains(&line) {
+                lines.push(line);
+            }
+        }
+        lines
+    }
+}

@@ -1,0 +1,174 @@
+//! The words above and below the table.
+
+use colored::Colorize;
+use formats::micros::micros_in_words;
+use formats::plan::Fault;
+use formats::record::{Run, Story};
+use runner::grading::{self, ScenarioResult};
+use unicode_width::UnicodeWidthStr;
+
+use super::Debugger;
+use crate::report::layout::{LABELED, hanging, labeled};
+use crate::report::story::Told;
+use crate::report::{self, Observation, abridged, clipped, suspicion};
+
+/// What the table does not know about a failure. Any part can be empty.
+#[derive(Default)]
+pub struct Summary {
+    /// Lines that stand above it if there is room.
+    pub header: Vec<String>,
+    pub observation: Observation,
+    pub promise: String,
+    pub scenario: String,
+    /// The faults that a trace does not record.
+    pub faults: Vec<String>,
+    pub warnings: String,
+    pub hint: String,
+}
+
+impl Summary {
+    /// The summary of a failure that stands for all of `alike`. `None` if it has no story.
+    pub fn of(failure: &ScenarioResult, alike: &[&ScenarioResult]) -> Option<Summary> {
+        let (story, told) = Told::of(&failure.outcome)?;
+        // If one symptom breaks several promises, their titles describe their scenarios.
+        let mut stories = alike.iter().filter_map(|it| grading::story(&it.outcome));
+        let has_promise = told == Told::Promise
+            && story.run != Run::Written
+            && stories.all(|it| it.promise == story.promise);
+        Some(Summary {
+            observation: Observation::of(story, told),
+            promise: if has_promise {
+                story.promise.clone()
+            } else {
+                String::new()
+            },
+            scenario: match alike.len() {
+                ..2 => failure.title.clone(),
+                all => format!("{} (and {} more with this symptom)", failure.title, all - 1),
+            },
+            faults: late_timers(story),
+            hint: report::hint(failure).to_owned(),
+            ..Summary::default()
+        })
+    }
+}
+
+fn late_timers(story: &Story) -> Vec<String> {
+    let timers = story.plan.faults.iter().filter_map(|fault| {
+        let Fault::Late { timer, extra } = fault else {
+            return None;
+        };
+        let node = story.trace.as_ref()?.nodes.get(timer.node.index())?;
+        Some(format!(
+            "a timer of {node} {} late",
+            micros_in_words(*extra)
+        ))
+    });
+    timers.collect()
+}
+
+/// How much the words may take from the table.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Space {
+    Cramped,
+    Usual,
+    Ample,
+}
+
+impl Debugger {
+    /// What was observed, and under which faults.
+    pub(super) fn above(&self, summary: &Summary, width: usize, space: Space) -> Vec<String> {
+        let (most, fault_lines) = match space {
+            Space::Cramped => (2, 0),
+            Space::Usual => (4, 2),
+            Space::Ample => (12, 4),
+        };
+        let Observation { headline, rest } = &summary.observation;
+        let headline = clipped(hanging("✗ ", "  ", headline, width), width, most);
+        let mut lines = Vec::from_iter(headline.iter().map(|line| line.red().bold().to_string()));
+        if !rest.is_empty() {
+            let rest = abridged(rest, width.saturating_sub(2), most);
+            lines.extend(clipped(hanging("  ", "  ", &rest, width), width, most));
+        }
+        if !summary.warnings.is_empty() {
+            let warnings = clipped(
+                hanging("  Warning: ", "  ", &summary.warnings, width),
+                width,
+                most,
+            );
+            lines.extend(warnings.iter().map(|line| line.yellow().to_string()));
+        }
+        if space == Space::Cramped {
+            return lines;
+        }
+
+        if space == Space::Ample {
+            lines.push(String::new());
+            lines.extend(field("Promise", &summary.promise, width));
+            lines.extend(field("Scenario", &summary.scenario, width));
+        }
+        let faults = [self.timeline.faults(), summary.faults.clone()].concat();
+        lines.extend(field(
+            "Faults",
+            &latest(&faults, width.saturating_sub(LABELED), fault_lines),
+            width,
+        ));
+        lines.push(String::new());
+        lines
+    }
+
+    /// Why the suspect stands out, its code, and the hint, which is never cut.
+    pub(super) fn below(&self, summary: &Summary, width: usize, space: Space) -> Vec<String> {
+        let hint = field("Hint", &summary.hint, width);
+        let code_lines = match space {
+            Space::Cramped => return hint,
+            Space::Usual => 1,
+            Space::Ample => usize::MAX,
+        };
+
+        let mut lines = vec![String::new()];
+        lines.extend(field("Suspect", &suspicion(&self.timeline), width));
+        if let Some(suspect) = self.timeline.suspect() {
+            let code = self
+                .sources
+                .excerpt(&self.timeline.details(suspect.step), width);
+            lines.extend(code.into_iter().take(code_lines));
+        }
+        if let Some(cause) = &self.timeline.cause {
+            lines.extend(field("Cause", &cause.words, width));
+        }
+        [lines, hint].concat()
+    }
+}
+
+fn field(label: &str, text: &str, width: usize) -> Vec<String> {
+    if text.is_empty() {
+        return Vec::new();
+    }
+    let mut lines = labeled(label, text, width);
+    lines[0] = lines[0].replacen(label, &label.bold().to_string(), 1);
+    lines
+}
+
+/// The latest faults that fit into `height` lines, and the number of the others.
+fn latest(faults: &[String], width: usize, height: usize) -> String {
+    const SEPARATOR: &str = " · ";
+
+    let mut lines: Vec<String> = Vec::new();
+    for omitted in faults.len().saturating_sub(width * height)..faults.len() {
+        let count = (omitted > 0).then(|| format!("{omitted} earlier"));
+        lines.clear();
+        for fault in count.iter().chain(&faults[omitted..]) {
+            match lines.last_mut() {
+                Some(line) if line.width() + SEPARATOR.width() + fault.width() <= width => {
+                    line.extend([SEPARATOR, fault])
+                }
+                _ => lines.push(fault.clone()),
+            }
+        }
+        if lines.len() <= height {
+            break;
+        }
+    }
+    lines.join("\n")
+}
