@@ -9,7 +9,7 @@ use story::text::wrap;
 pub const WIDTH: usize = 80;
 
 /// The column where the text beside a label starts.
-pub(crate) const LABELED: usize = 12;
+pub(super) const LABELED: usize = 12;
 
 /// `left`, with `right` aligned at the end of its last line, or on a line of its own if it does not fit there.
 pub fn row(left: &str, right: &str) -> Vec<String> {

@@ -11,7 +11,6 @@ use story::escape::visible;
 use story::text::fit;
 use story::timeline::Details;
 
-use super::layout::LABELED;
 use crate::handlers::{Handlers, SourceLine};
 
 /// The code of a run. It is read once, so that drawing reads no files.
@@ -123,11 +122,11 @@ impl Sources {
         }
     }
 
-    /// The first of a row's [`lines`](Sources::lines), to stand below a labeled field.
-    pub fn excerpt(&self, row: &Details, width: usize) -> Vec<String> {
+    /// The first of a row's [`lines`](Sources::lines), indented and cut to a width.
+    pub fn excerpt(&self, row: &Details, indent: usize, width: usize) -> Vec<String> {
         const MOST: usize = 4;
         let line = |code: &String| {
-            fit(&format!("{:LABELED$}{code}", ""), width)
+            fit(&format!("{:indent$}{code}", ""), width)
                 .trim_end()
                 .to_owned()
         };
@@ -150,5 +149,52 @@ impl Sources {
             }
         }
         lines
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use formats::analysis::CallSite;
+    use story::timeline::Timeline;
+
+    use super::*;
+    use crate::report::tests::{exercise, recorded};
+
+    #[test]
+    fn a_row_leads_to_its_handler_and_its_own_call_sites_in_any_module() {
+        let mut exercise = exercise(course::model::Kind::Node);
+        let root = tempfile::tempdir().unwrap();
+        let (name, code) = (
+            "exercises/a/b/src/node.rs",
+            "fn on_message() { match m {\nM::AcceptedAll => a(),\nM::Accepted(b) =>\nsend(),\n} }",
+        );
+        let file = root.path().join(name);
+        exercise.folder = root.path().join("exercises/a/b");
+        fs::create_dir_all(file.parent().unwrap()).unwrap();
+        fs::write(&file, code).unwrap();
+
+        let trace = recorded("leads/second-round").trace.unwrap();
+        let timeline = Timeline::of(&trace).unwrap();
+        let mut row = timeline.details(timeline.ranked()[0]);
+        let mut sources = Sources::read(&exercise, None);
+        assert_eq!(sources.place(&row), (file.clone(), 3));
+
+        let mut analysis = Analysis::default();
+        for (file, line) in [("/elsewhere/library.rs", 9), (name, 4)] {
+            analysis.call_sites.push(CallSite {
+                callback: 0,
+                method: "send".into(),
+                file: file.into(),
+                line,
+            });
+        }
+        sources.learn(&analysis);
+        row.call_sites = analysis.call_sites;
+        fs::remove_file(&file).unwrap();
+        assert_eq!(sources.place(&row), (file, 4));
+        assert_eq!(
+            sources.lines(&row),
+            ["node.rs:3 M::Accepted(b) =>", "node.rs:4 send(),"]
+        );
     }
 }

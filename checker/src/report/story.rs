@@ -7,7 +7,7 @@ use formats::analysis::Analysis;
 use formats::record::{Run, Story};
 use formats::{chart, diagram};
 
-use super::layout::{WIDTH, field, item, labeled, paragraph, verbatim};
+use super::layout::{LABELED, WIDTH, field, item, labeled, paragraph, verbatim};
 use super::source::Sources;
 use super::story_parts::{INDENT, chart_lines, fold_similar_faults, paint, sentences, suspicion};
 use super::{Brief, Next};
@@ -181,7 +181,7 @@ pub(super) fn analyzed(
                     story.place.as_ref().filter(|_| told == Told::Panic),
                 );
                 sources.learn(analysis);
-                lines.extend(sources.excerpt(&timeline.details(suspect.step), wide));
+                lines.extend(sources.excerpt(&timeline.details(suspect.step), LABELED, wide));
             }
         }
         lines.extend(
@@ -290,16 +290,7 @@ fn width(next: Next) -> Option<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn recorded(name: &str) -> Story {
-        let file = format!(
-            "{}/tests/fixtures/traces/{name}.json",
-            env!("CARGO_MANIFEST_DIR")
-        );
-        let text = std::fs::read_to_string(file).unwrap();
-        let value: serde_json::Value = serde_json::from_str(&text).unwrap();
-        serde_json::from_value(value["story"].clone()).unwrap()
-    }
+    use crate::report::tests::recorded;
 
     #[test]
     fn a_long_list_is_cut_short() {

@@ -27,7 +27,17 @@ const TESTS: [(&str, &str, u32); 3] = [
     ),
 ];
 
-fn exercise(kind: Kind) -> Exercise {
+pub(super) fn recorded(name: &str) -> Story {
+    let file = format!(
+        "{}/tests/fixtures/traces/{name}.json",
+        env!("CARGO_MANIFEST_DIR")
+    );
+    let text = std::fs::read_to_string(file).unwrap();
+    let value: serde_json::Value = serde_json::from_str(&text).unwrap();
+    serde_json::from_value(value["story"].clone()).unwrap()
+}
+
+pub(super) fn exercise(kind: Kind) -> Exercise {
     let scenarios = TESTS.map(|(test, title, points)| Scenario {
         test: test.to_owned(),
         formerly: Vec::new(),
@@ -602,4 +612,29 @@ fn a_replay_warns_of_faults_that_matched_nothing() {
         replay(report, Detail::Diagram)
     });
     assert_snapshot!("replay-unmatched", told);
+}
+
+#[test]
+fn one_symptom_under_several_promises_is_one_entry_headed_by_what_was_seen() {
+    use formats::evidence::{Evidence, FailureKind};
+
+    let failure = |line, kind| {
+        let mut story = recorded("duplicate");
+        story.promise = format!("promise {line}");
+        story.place.as_mut().unwrap().line = line;
+        Evidence::new(kind, vec![0], vec![0]).store(story.trace.as_mut().unwrap());
+        Outcome::Broken(Box::new(story))
+    };
+    let report = Report {
+        root: Path::new(ROOT),
+        exercise: &exercise(Kind::Node),
+        graded: &Graded::Ran(results([
+            failure(1, FailureKind::WrongAnswer),
+            failure(1, FailureKind::MissedDeadline),
+            failure(2, FailureKind::WrongAnswer),
+        ])),
+        edition: Edition::Authors,
+        next: Next::Done,
+    };
+    assert_snapshot!("symptoms", story::words::uncolored(&text(&report)));
 }

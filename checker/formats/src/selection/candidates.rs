@@ -5,12 +5,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::blame::Blame;
-use super::features::{GOES_DOWN, is_repeated_input};
+use super::features::is_repeated_input;
 use super::suspects::{DECAY, closeness, ochiai};
 use crate::analysis::Analysis;
 use crate::callbacks::Callback;
 use crate::order::OrderBy;
-use crate::trace::{Trace, TraceEventKind, TraceSpanKind, is_check};
+use crate::trace::{Trace, TraceEventKind, TraceSpanKind};
 
 /// A callback that may be the mistake.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,7 +18,7 @@ use crate::trace::{Trace, TraceEventKind, TraceSpanKind, is_check};
 pub struct Candidate {
     /// Its number.
     pub callback: usize,
-    /// The strongest sign, as a clause.
+    /// Its most specific sign, as a clause.
     pub reason: &'static str,
 }
 
@@ -26,27 +26,24 @@ pub struct Candidate {
 struct Sign(f64, &'static str);
 
 const PANICS: Sign = Sign(100.0, "the run ends inside it");
-const WRITE_IS_LOST: Sign = Sign(2.0, "a crash loses what it writes");
-const INTERRUPTED: Sign = Sign(2.5, "a crash interrupts it");
-const VOLATILE: Sign = Sign(1.5, "it changes memory without a sync, and a crash follows");
-const LAST_BEFORE_CRASH: Sign = Sign(1.0, "it is the node's last callback before a crash");
-const RESTARTS_DIFFERENTLY: Sign = Sign(1.2, "the node comes back with another state");
-const APPLIED_AGAIN: Sign = Sign(1.3, "a repeated input changes the state");
-const LATE: Sign = Sign(1.3, "it handles a delayed message");
-const TIMER_ENDS: Sign = Sign(1.0, "the timer fires, and no timer is set");
-const GOES_BACK: Sign = Sign(0.7, "a number goes down");
-const DEVIATES: Sign = Sign(0.5, "earlier inputs of this kind had other effects");
-const FIRST_TYPICAL: Sign = Sign(0.8, "failing runs do this more often than passing runs");
+const RESTARTS_DIFFERENTLY: Sign = Sign(3.5, "the restart changes the node's state");
+const INTERRUPTED: Sign = Sign(1.7, "a crash interrupts it");
+const WRITE_IS_LOST: Sign = Sign(1.5, "a crash loses what it writes");
+const TIMER_ENDS: Sign = Sign(1.2, "a timer fires, and no timer is set");
+const APPLIED_AGAIN: Sign = Sign(1.0, "a repeated input changes the state");
+const LATE: Sign = Sign(0.8, "it handles a delayed message");
+const DEVIATES: Sign = Sign(1.1, "earlier inputs of this kind had other effects");
+const ANSWERS_CITED_CALL: Sign = Sign(0.4, "it answers a call that the failure cites");
+const FIRST_TYPICAL: Sign = Sign(1.2, "");
+const AFTER_A_FAULT: Sign = Sign(1.3, "");
+/// A shrunk run ends soon after the mistake, so the mistake seldom happens again.
+const LAST_OF_ITS_SHAPE: Sign = Sign(1.1, "");
 const AT_BLAMED_NODE: Sign = Sign(0.6, "");
-/// A node's last change usually just passes on what has gone wrong before.
-const LAST_CHANGE: Sign = Sign(-1.0, "");
-const ONLY_INSPECTED: Sign = Sign(-1.0, "");
-const STARTS: Sign = Sign(-4.0, "");
 const PROVIDED: Sign = Sign(-10.0, "");
 
 /// The weights of being typical of failing runs, and of leading to the failure. Both are measured from 0 to 1.
-const STATISTICS: f64 = 1.5;
-const CLOSENESS: f64 = 1.5;
+const STATISTICS: f64 = 2.3;
+const CLOSENESS: f64 = 1.6;
 /// From this value on, a callback is about as typical of failing runs as any.
 const TYPICAL: f64 = 0.9;
 
@@ -57,10 +54,8 @@ struct Run<'r> {
     blame: &'r Blame,
     /// The first callback with each feature.
     first: BTreeMap<u64, usize>,
-    /// The last callback that changes each node.
-    last_changes: BTreeMap<usize, usize>,
-    /// The last callbacks of nodes before their crashes, each with whether the crash came at the same moment.
-    before_crashes: BTreeMap<usize, bool>,
+    /// The callbacks that a crash interrupts.
+    interrupted: BTreeSet<usize>,
     provided: BTreeSet<usize>,
 }
 
@@ -83,22 +78,31 @@ pub fn rank(
 
     let mut by_shape: BTreeMap<u64, Vec<usize>> = BTreeMap::new();
     for (number, features) in features.iter().enumerate() {
-        if let Some(shape) = features.first() {
+        let starts = trace.events[callbacks[number].event].what == TraceEventKind::Start;
+        if let Some(shape) = features.first()
+            && (!starts || blame.wrong == Some(number))
+        {
             by_shape.entry(*shape).or_default().push(number);
         }
     }
 
     let mut best = Vec::new();
     for alike in by_shape.values() {
-        let scored = alike.iter().zip(1..).map(|(&callback, nth)| {
+        let scored = alike.iter().map(|&callback| {
             let mut signs = run.signs(callback);
             signs.extend((first_typical == Some(callback)).then_some(FIRST_TYPICAL));
-            let rarity = (alike.len() as f64).sqrt().recip() - f64::from(nth).ln();
-            let score = rarity
-                + CLOSENESS * toward[callback]
+            signs.extend((alike.last() == Some(&callback)).then_some(LAST_OF_ITS_SHAPE));
+            let score = CLOSENESS * toward[callback]
                 + STATISTICS * typical[callback]
                 + signs.iter().map(|it| it.0).sum::<f64>();
-            let reason = reason(&signs, toward[callback] > 0.0);
+            let reason = match signs.iter().find(|it| !it.1.is_empty()) {
+                Some(sign) => sign.1,
+                None if is_telling(analysis, &features[callback]) => {
+                    "this happens more often in failing runs"
+                }
+                None if toward[callback] > 0.0 => "it leads up to the failure",
+                None => "no other callback stands out more",
+            };
             (score, Candidate { callback, reason })
         });
         best.extend(scored.max_by(|one, other| one.0.total_cmp(&other.0)));
@@ -110,15 +114,6 @@ pub fn rank(
             .then(one.1.callback.cmp(&other.1.callback))
     });
     best.into_iter().map(|(_, candidate)| candidate).collect()
-}
-
-fn reason(signs: &[Sign], leads_to_failure: bool) -> &'static str {
-    let worded = signs.iter().filter(|it| !it.1.is_empty());
-    match worded.max_by(|one, other| one.0.total_cmp(&other.0)) {
-        Some(sign) => sign.1,
-        None if leads_to_failure => "it is among the callbacks that lead to the failure",
-        None => "no other callback stands out more",
-    }
 }
 
 fn changes(callback: &Callback<'_>) -> bool {
@@ -133,40 +128,31 @@ impl<'r> Run<'r> {
         blame: &'r Blame,
         analysis: &Analysis,
     ) -> Run<'r> {
-        let (mut first, mut last_changes) = (BTreeMap::new(), BTreeMap::new());
-        for (number, callback) in callbacks.iter().enumerate() {
-            for feature in &features[number] {
+        let mut first = BTreeMap::new();
+        for (number, features) in features.iter().enumerate() {
+            for feature in features {
                 first.entry(*feature).or_insert(number);
             }
-            if changes(callback) {
-                last_changes.insert(callback.node, number);
-            }
         }
 
-        let end = blame
-            .wrong
-            .map_or(usize::MAX, |wrong| callbacks[wrong].event);
-        let mut before_crashes = BTreeMap::new();
-        for span in trace.spans.iter().filter(|it| it.events_before <= end) {
-            if let TraceSpanKind::Down { node } = span.what
-                && let Some(last) = callbacks
-                    .iter()
-                    .rposition(|it| it.node == node && it.event < span.events_before)
-            {
-                before_crashes.insert(last, trace.events[callbacks[last].event].at == span.from);
-            }
-        }
-
-        let provided = provided_nodes(callbacks, analysis);
+        let interrupted = trace.spans.iter().filter_map(|span| {
+            let is_before_crash = |it: &Callback<'_>| {
+                span.what == TraceSpanKind::Down { node: it.node } && it.event < span.events_before
+            };
+            let number = callbacks.iter().rposition(is_before_crash)?;
+            let last = &callbacks[number];
+            // A crash at a sync comes before the state is recorded.
+            (trace.events[last.event].at == span.from && last.is_synced.is_some() && !changes(last))
+                .then_some(number)
+        });
         Run {
             trace,
             callbacks,
             features,
             blame,
             first,
-            last_changes,
-            before_crashes,
-            provided,
+            interrupted: interrupted.collect(),
+            provided: provided_nodes(callbacks, analysis),
         }
     }
 
@@ -181,15 +167,23 @@ impl<'r> Run<'r> {
                 } else {
                     DECAY
                 };
-                is_telling(analysis, index).then_some(ochiai[index] * novelty)
+                Some(ochiai[index] * novelty)
             });
-            values.fold(0.0, f64::max).powi(2)
+            let starts = self.callbacks[number].before.is_empty();
+            if starts {
+                0.0
+            } else {
+                values.fold(0.0, f64::max).powi(2)
+            }
         });
-        callbacks.collect()
+        let values = Vec::from_iter(callbacks);
+        let highest = values.iter().copied().fold(f64::MIN_POSITIVE, f64::max);
+        values.iter().map(|value| value / highest).collect()
     }
 
+    /// The signs of a callback, from the most specific.
     fn signs(&self, number: usize) -> Vec<Sign> {
-        use TraceEventKind::{Deliver, Request, Restart, Start, Timer, Violation};
+        use TraceEventKind::{Deliver, Restart, Timer, Violation};
         let (trace, callback, features) =
             (self.trace, &self.callbacks[number], &self.features[number]);
         let event = &trace.events[callback.event];
@@ -200,49 +194,33 @@ impl<'r> Run<'r> {
             && trace.events[callback.event..]
                 .iter()
                 .any(|it| it.node.is_some() && matches!(it.what, Violation { .. }));
-        let crashes_later = self
-            .before_crashes
-            .range(number..)
-            .any(|(it, _)| self.callbacks[*it].node == callback.node);
-        let is_interrupted = self.before_crashes.get(&number) == Some(&true)
-            && !changes
-            && callback.is_synced.is_some();
         let is_late =
             matches!(event.what, Deliver { message } if trace.messages[message].delayed.is_some());
-        let is_inspection =
-            matches!(event.what, Request { call } if is_check(trace.calls[call].client));
+        let is_last_timer = matches!(event.what, Timer { .. }) && event.timers.is_empty();
+        let is_cited = callback
+            .answered
+            .iter()
+            .any(|it| self.blame.calls.contains(it));
+        let follows_fault = trace
+            .spans
+            .iter()
+            .any(|it| it.events_before <= callback.event);
 
         let all = [
             (panics, PANICS),
-            (callback.is_write_lost && !is_interrupted, WRITE_IS_LOST),
-            (is_interrupted, INTERRUPTED),
-            (
-                crashes_later && changes && !is_restart && callback.is_synced != Some(true),
-                VOLATILE,
-            ),
-            (self.before_crashes.contains_key(&number), LAST_BEFORE_CRASH),
             (is_restart && changes, RESTARTS_DIFFERENTLY),
+            (self.interrupted.contains(&number), INTERRUPTED),
+            (callback.is_write_lost, WRITE_IS_LOST),
+            (is_last_timer, TIMER_ENDS),
             (changes && is_repeated_input(features), APPLIED_AGAIN),
             (is_late, LATE),
             (
-                matches!(event.what, Timer { .. }) && event.timers.is_empty(),
-                TIMER_ENDS,
+                is_cited && self.blame.wrong != Some(number),
+                ANSWERS_CITED_CALL,
             ),
-            (features.contains(&GOES_DOWN), GOES_BACK),
             (is_new(features[2]) && !is_new(features[1]), DEVIATES),
-            (
-                self.blame.nodes.first() == Some(&callback.node),
-                AT_BLAMED_NODE,
-            ),
-            (
-                self.last_changes.get(&callback.node) == Some(&number),
-                LAST_CHANGE,
-            ),
-            (
-                is_inspection && !changes && callback.sent.is_empty(),
-                ONLY_INSPECTED,
-            ),
-            (event.what == Start, STARTS),
+            (follows_fault, AFTER_A_FAULT),
+            (self.blame.nodes.contains(&callback.node), AT_BLAMED_NODE),
             (self.provided.contains(&callback.node), PROVIDED),
         ];
         all.into_iter()
@@ -251,12 +229,17 @@ impl<'r> Run<'r> {
     }
 }
 
-/// Whether a sample has this feature in a greater share of its failing runs, with the one that is shown, than of its passing runs.
-fn is_telling(analysis: &Analysis, index: usize) -> bool {
+/// Whether a sample has one of these features in a greater share of its failing runs than of its passing runs. The run that is
+/// shown counts as one more failing run.
+fn is_telling(analysis: &Analysis, features: &[u64]) -> bool {
     analysis.samples.iter().any(|sample| {
         let [passed, failed] = sample.runs.map(u64::from);
-        let counts = sample.with_feature.get(index).map(|it| it.map(u64::from));
-        counts.is_some_and(|with| (with[1] + 1) * passed > with[0] * (failed + 1))
+        let indexes = features
+            .iter()
+            .filter_map(|it| analysis.features.binary_search(it).ok());
+        let mut counts =
+            indexes.filter_map(|index| Some(sample.with_feature.get(index)?.map(u64::from)));
+        counts.any(|with| (with[1] + 1) * passed > with[0] * (failed + 1))
     })
 }
 

@@ -53,6 +53,8 @@ impl Debugger {
             let mut code = self.sources.lines(&row);
             if longest < usize::MAX {
                 code.truncate(CODE_LINES);
+                code.iter_mut()
+                    .for_each(|line| *line = fit(line, text_width));
             }
             let mut parts = [
                 ("", Style::Fault, vec![self.remark.to_owned()]),

@@ -8,7 +8,7 @@ use runner::grading::{self, ScenarioResult};
 use unicode_width::UnicodeWidthStr;
 
 use super::Debugger;
-use crate::report::layout::{LABELED, hanging, labeled};
+use crate::report::layout::hanging;
 use crate::report::story::Told;
 use crate::report::{self, Observation, abridged, clipped, suspicion};
 
@@ -110,7 +110,11 @@ impl Debugger {
         let faults = [self.timeline.faults(), summary.faults.clone()].concat();
         lines.extend(field(
             "Faults",
-            &latest(&faults, width.saturating_sub(LABELED), fault_lines),
+            &latest(
+                &faults,
+                width.saturating_sub("  Faults: ".len()),
+                fault_lines,
+            ),
             width,
         ));
         lines.push(String::new());
@@ -131,7 +135,7 @@ impl Debugger {
         if let Some(suspect) = self.timeline.suspect() {
             let code = self
                 .sources
-                .excerpt(&self.timeline.details(suspect.step), width);
+                .excerpt(&self.timeline.details(suspect.step), 2, width);
             lines.extend(code.into_iter().take(code_lines));
         }
         if let Some(cause) = &self.timeline.cause {
@@ -145,7 +149,7 @@ fn field(label: &str, text: &str, width: usize) -> Vec<String> {
     if text.is_empty() {
         return Vec::new();
     }
-    let mut lines = labeled(label, text, width);
+    let mut lines = hanging("", "  ", &format!("{label}: {text}"), width);
     lines[0] = lines[0].replacen(label, &label.bold().to_string(), 1);
     lines
 }
@@ -170,5 +174,5 @@ fn latest(faults: &[String], width: usize, height: usize) -> String {
             break;
         }
     }
-    lines.join("\n")
+    lines.join("\n      ")
 }

@@ -1,9 +1,13 @@
-use formats::analysis::{CallSite, Sample};
+use std::borrow::Cow;
+
+use formats::analysis::Sample;
 use formats::selection::features_of_run;
+use formats::trace::Trace;
 use story::words::uncolored;
 use unicode_width::UnicodeWidthStr;
 
 use super::*;
+use crate::report::Observation;
 use KeyCode::{Char, Down, End, Esc, Home, Right, Up};
 
 fn recorded(name: &str) -> Trace {
@@ -20,21 +24,19 @@ fn recorded(name: &str) -> Trace {
 const LONG: &str = "leads/second-round";
 
 fn open(name: &str) -> Debugger {
-    let sources = Sources {
-        root: "course".into(),
-        file: "course/src/lib.rs".into(),
-        panic: None,
-    };
-    let mut debugger = Debugger::new(recorded(name), &Analysis::default(), sources).unwrap();
+    let timeline = Timeline::new(Cow::Owned(recorded(name)), &Analysis::default()).unwrap();
+    let mut debugger = Debugger::new(timeline, Sources::default()).unwrap();
     screen(&mut debugger, &[]);
     debugger
 }
 
 fn sized(debugger: &mut Debugger, width: usize, height: usize) -> Vec<String> {
     let summary = Summary {
-        title: "Broken".into(),
-        broken: "It is.".into(),
-        hint: "Why?".into(),
+        observation: Observation {
+            headline: "Broken".into(),
+            rest: "It is.".into(),
+        },
+        hint: "Why? ".repeat(30) + "Explain.",
         ..Summary::default()
     };
     debugger
@@ -73,6 +75,7 @@ fn analysis(nth: usize) -> Analysis {
 fn why_reveals_the_sender_and_undo_returns() {
     let mut debugger = open(LONG);
     let (first, rows) = (screen(&mut debugger, &[]), debugger.table.rows.len());
+    debugger.cursor = debugger.timeline.ranked()[0];
     let mut path = Vec::new();
     for _ in 0..4 {
         path.push(debugger.cursor);
@@ -103,6 +106,7 @@ fn why_reveals_the_sender_and_undo_returns() {
 #[test]
 fn why_follows_a_field_through_all_its_changes_to_the_start() {
     let mut debugger = open(LONG);
+    debugger.cursor = debugger.timeline.ranked()[0];
     let node = debugger.timeline.details(debugger.cursor).node;
     assert!((0..9).any(|_| debugger.press(Right) && debugger.field.as_deref() == Some("round")));
     for expected in ["round 1 → 2", "round 0 → 1", "starts"] {
@@ -116,20 +120,22 @@ fn why_follows_a_field_through_all_its_changes_to_the_start() {
 }
 
 #[test]
-fn suspects_move_neither_the_cursor_nor_a_table_in_use() {
+fn the_cursor_follows_the_suspect_unless_the_table_is_in_use() {
     let mut changed = 0;
     for nth in 5..25 {
         let mut debugger = open(LONG);
-        let before = screen(&mut debugger, &[]);
+        let before = debugger.cursor;
         debugger.learn(&analysis(nth));
         let after = screen(&mut debugger, &[]);
-        assert_eq!(cursor(&after), cursor(&before));
-        changed += usize::from(after != before);
+        assert_eq!(debugger.cursor, debugger.timeline.suspect().unwrap().step);
+        assert!(after.last().unwrap().ends_with("Explain."), "{after:#?}");
+        changed += usize::from(debugger.cursor != before);
 
         let mut debugger = open(LONG);
         let before = screen(&mut debugger, &[Up]);
         debugger.learn(&analysis(nth));
         assert_eq!(screen(&mut debugger, &[]), before);
+        assert_eq!(screen(&mut debugger, &[Esc]), after);
     }
     assert!(changed > 0);
 }
@@ -162,32 +168,4 @@ fn the_cursor_stays_on_a_screen_of_any_size() {
             }
         }
     }
-}
-
-#[test]
-fn a_row_leads_to_its_own_call_site_or_else_to_its_handler() {
-    let folder = tempfile::tempdir().unwrap();
-    let (root, file) = (folder.path().to_owned(), folder.path().join("lib.rs"));
-    std::fs::write(
-        &file,
-        "fn on_message(\nMessage::AcceptedAll => {}\nMessage::Accepted(b) => {}\n",
-    )
-    .unwrap();
-    let sources = Sources {
-        root,
-        file: file.clone(),
-        panic: None,
-    };
-    let debugger = open(LONG);
-    let mut row = debugger.timeline.details(debugger.cursor);
-    assert_eq!(sources.place(&row), (file.clone(), 3));
-    for (file, line) in [("/elsewhere/library.rs", 9), ("lib.rs", 2)] {
-        row.call_sites.push(CallSite {
-            callback: 0,
-            method: "send".into(),
-            file: file.into(),
-            line,
-        });
-    }
-    assert_eq!(sources.place(&row), (file, 2));
 }

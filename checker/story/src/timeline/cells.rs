@@ -175,7 +175,7 @@ impl Timeline<'_> {
         }
         // The check may look long after the deadline that it reports.
         if index == self.recorded {
-            cells.time = "end".to_owned();
+            (cells.time, cells.node) = ("end".to_owned(), String::new());
         }
         cells
     }
@@ -292,9 +292,20 @@ impl Timeline<'_> {
 
     fn disk(&self, step: &Step) -> Vec<Effect> {
         let keys = |keys: &[String]| {
-            let key = |key: &String| match step.written.get(key) {
-                Some(value) => format!("{key}={}", elide(&value.replace('"', ""), LONGEST)),
-                None => key.clone(),
+            let key = |key: &String| {
+                // An entry of a list has a key like `log[3]`.
+                let written = step
+                    .written
+                    .iter()
+                    .filter(|(it, _)| it.split('[').next() == Some(key));
+                let values = Vec::from_iter(
+                    written.map(|(key, value)| format!("{key}={}", value.replace('"', ""))),
+                );
+                if values.is_empty() {
+                    key.clone()
+                } else {
+                    elide(&values.join(", "), LONGEST)
+                }
             };
             Vec::from_iter(keys.iter().take(MOST).map(key)).join(", ")
         };

@@ -18,8 +18,6 @@ const MARGIN: usize = 3;
 /// The space between columns, and the indentation of effects below their input.
 const GAP: usize = 2;
 const UNCHANGED: &str = "unchanged:";
-/// The most lines with unchanged fields.
-const UNCHANGED_LINES: usize = 2;
 
 /// The widths of the columns.
 #[derive(Clone, Copy, Debug, Default)]
@@ -32,9 +30,9 @@ pub struct Columns {
     body: usize,
 }
 
-/// Whether changes may share a line.
+/// Whether changes may share a line, and likewise timers.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Changes {
+enum Packing {
     Separate,
     Joined,
 }
@@ -91,20 +89,20 @@ impl Columns {
     /// The lines that a row needs for its effects up to this priority.
     pub fn height(&self, row: &Cells, least: Priority) -> usize {
         let kept = row.effects.iter().filter(|it| it.priority <= least).count();
-        self.body(row, kept.max(1), Changes::Joined).len()
+        self.body(row, kept.max(1), Packing::Joined).len()
     }
 
     /// A row with as many effects as fit into `height` lines. It takes more if its input and one effect need them.
     pub fn lines(&self, row: &Cells, mark: char, height: usize) -> Vec<StyledLine> {
         let all = row.effects.len();
-        let forms = (1..=all).rev().map(|kept| (kept, Changes::Joined));
-        let mut forms = [(all, Changes::Separate)]
+        let forms = (1..=all).rev().map(|kept| (kept, Packing::Joined));
+        let mut forms = [(all, Packing::Separate)]
             .into_iter()
             .chain(forms)
-            .map(|(kept, changes)| self.body(row, kept, changes));
+            .map(|(kept, packing)| self.body(row, kept, packing));
         let body = forms
             .find(|lines| lines.len() <= height)
-            .unwrap_or_else(|| self.body(row, 1, Changes::Joined));
+            .unwrap_or_else(|| self.body(row, 1, Packing::Joined));
 
         let mark_style = match row.style {
             Style::Wrong | Style::Suspect => row.style,
@@ -137,7 +135,7 @@ impl Columns {
     }
 
     /// The input, and this many of the most important effects.
-    fn body(&self, row: &Cells, kept: usize, changes: Changes) -> Vec<StyledLine> {
+    fn body(&self, row: &Cells, kept: usize, packing: Packing) -> Vec<StyledLine> {
         let effects = most_important(&row.effects, kept);
         let is_beside = self.fits_beside(row, effects.iter().copied()) && row.unchanged.is_empty();
         let indent = if is_beside { self.input } else { GAP };
@@ -146,10 +144,11 @@ impl Columns {
         let input = hanging(&row.input, self.body).into_iter();
         let mut lines = Vec::from_iter(input.map(|text| vec![(row.style, text)]));
         let mut shared = lines.pop_if(|_| is_beside && !effects.is_empty());
-        for piece in flow(&effects, changes, room)
-            .into_iter()
-            .chain(unchanged(&row.unchanged, room))
-        {
+        for piece in flow(&effects, packing, room).into_iter().chain(unchanged(
+            &row.unchanged,
+            packing,
+            room,
+        )) {
             let mut line = shared.take().unwrap_or_default();
             line.push((Style::Plain, " ".repeat(indent - width(&line))));
             line.push(piece);
@@ -184,12 +183,14 @@ fn width(line: &[(Style, String)]) -> usize {
 }
 
 /// The lines of these effects.
-fn flow(effects: &[&Effect], changes: Changes, room: usize) -> Vec<(Style, String)> {
+fn flow(effects: &[&Effect], packing: Packing, room: usize) -> Vec<(Style, String)> {
     let mut lines: Vec<(Style, String)> = Vec::new();
     for Effect { style, text, .. } in effects {
-        let may_join = changes == Changes::Joined && *style == Style::Change;
+        let may_join = packing == Packing::Joined && matches!(style, Style::Change | Style::Faint);
         match lines.last_mut() {
-            Some((Style::Change, last)) if may_join && last.width() + 2 + text.width() <= room => {
+            Some((other, last))
+                if may_join && other == style && last.width() + 2 + text.width() <= room =>
+            {
                 *last += &format!("; {text}");
             }
             _ => lines.extend(hanging(text, room).into_iter().map(|line| (*style, line))),
@@ -199,12 +200,16 @@ fn flow(effects: &[&Effect], changes: Changes, room: usize) -> Vec<(Style, Strin
 }
 
 /// As many whole fields as fit. The longest are the first to go.
-fn unchanged(fields: &[String], room: usize) -> Vec<(Style, String)> {
+fn unchanged(fields: &[String], packing: Packing, room: usize) -> Vec<(Style, String)> {
+    let height = match packing {
+        Packing::Separate => 3,
+        Packing::Joined => 1,
+    };
     let mut kept = Vec::from_iter(
         fields
             .iter()
             .map(String::as_str)
-            .filter(|it| it.len() < room * UNCHANGED_LINES),
+            .filter(|it| it.len() < room * height),
     );
     while let Some(longest) = (0..kept.len()).max_by_key(|place| kept[*place].len()) {
         let more = if kept.len() < fields.len() {
@@ -213,7 +218,7 @@ fn unchanged(fields: &[String], room: usize) -> Vec<(Style, String)> {
             ""
         };
         let lines = hanging(&format!("{UNCHANGED} {}{more}", kept.join(" ")), room);
-        if lines.len() <= UNCHANGED_LINES {
+        if lines.len() <= height {
             return lines.into_iter().map(|line| (Style::Faint, line)).collect();
         }
         kept.remove(longest);

@@ -85,6 +85,12 @@ fn repeatable_input<'a>(trace: &'a Trace, step: &'a Step) -> Option<(Option<usiz
 }
 
 impl Timeline<'_> {
+    /// The step that keeps a step's loop going, if that repeats, too.
+    pub(super) fn partner_in_loop(&self, step: usize) -> Option<usize> {
+        let source = self.steps[*self.repetitions.rounds(step).get(1)?].source?;
+        self.repetitions.rounds(source).first().copied()
+    }
+
     /// The loops in a table of these steps, which are in order.
     pub fn loops(&self, steps: &[usize]) -> Vec<Loop> {
         let later = |step: usize| {

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use formats::order::OrderBy;
 use formats::selection::Candidate;
 
 use super::Timeline;
 use super::steps::Input;
 
 /// This many suspects get a row before any other step but the failure.
-const FIRST_SUSPECTS: usize = 3;
+pub const FIRST_SUSPECTS: usize = 3;
 
 /// A callback that may be the mistake.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,24 +56,47 @@ impl Timeline<'_> {
             .take(FIRST_SUSPECTS)
             .collect();
 
-        let cited = self.cause.iter().flat_map(|cause| &cause.steps);
         let mut suspects = self.suspects.iter().map(|it| it.step);
         let mut shown = Vec::from_iter(self.wrong.into_iter().chain(suspects.next()));
-        let others = cited
-            .copied()
-            .chain(suspects)
-            .chain(self.ranked.iter().copied());
-        // The list of faults has these already.
-        let (faults, callbacks): (Vec<usize>, Vec<usize>) =
-            others.partition(|step| matches!(self.steps[*step].input, Input::Fault(_)));
-
         shown.dedup();
-        let mut seen = BTreeSet::from_iter(shown.iter().map(|step| self.repetitions.first(*step)));
-        let firsts = callbacks
+
+        let cited = self.cause.iter().flat_map(|cause| &cause.steps).copied();
+        let mut others = Vec::from_iter(
+            cited
+                .chain(self.contradicted_answer())
+                .chain(suspects)
+                .chain(self.ranked.iter().copied()),
+        );
+        others.order_by_key(|step| self.is_in_list_of_faults(*step));
+
+        let first = |step: usize| self.repetitions.first(step);
+        let mut seen = BTreeSet::from_iter(shown.iter().copied().map(first));
+        let rounds = others
             .into_iter()
-            .chain(faults)
-            .map(|step| self.repetitions.first(step));
-        shown.extend(firsts.filter(|step| seen.insert(*step)));
+            .flat_map(|step| [Some(step), self.partner_in_loop(step)]);
+        shown.extend(
+            rounds
+                .flatten()
+                .map(first)
+                .filter(|step| seen.insert(*step)),
+        );
         self.shown = shown;
+    }
+
+    /// If the failure is that two answers contradict each other, the earlier one. Either may be the wrong one.
+    fn contradicted_answer(&self) -> Option<usize> {
+        let calls = Some(&self.blame.calls).filter(|calls| calls.len() == 2)?;
+        self.steps[..self.wrong?]
+            .iter()
+            .rposition(|step| step.answered.iter().any(|call| calls.contains(call)))
+    }
+
+    fn is_in_list_of_faults(&self, step: usize) -> bool {
+        let step = &self.steps[step];
+        match &step.input {
+            Input::Fault(_) => true,
+            Input::Crash(lost) => lost.is_empty() && step.broken_assumption.is_none(),
+            _ => false,
+        }
     }
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use super::cells::{Cells, Priority, Style, milliseconds};
 use super::layout::{Columns, Line, StyledLine, mark};
 use super::steps::Input;
+use super::suspect::FIRST_SUSPECTS;
 use super::{ROWS, Timeline};
 
 /// This many of the most important rows get all their effects before any other row is added.
@@ -54,18 +55,24 @@ impl Table {
         let is_marked =
             |(_, row): &&(usize, Cells)| matches!(row.style, Style::Wrong | Style::Suspect);
         let marked = &all[..all.iter().take_while(is_marked).count()];
+        let likely = &all[marked.len()..all.len().min(1 + FIRST_SUSPECTS)];
         let detailed = &all[..all.len().min(DETAILED)];
         let limit = self.height(timeline).saturating_add(room);
 
         self.grow(timeline, marked, Priority::Essential, limit);
-        for (step, row) in marked.iter().filter(|(step, _)| timeline.is_suspect(*step)) {
-            for height in self.columns.height(row, Priority::Essential)
-                ..=self.columns.height(row, Priority::Routine)
-            {
-                self.try_height(timeline, *step, height, limit);
-            }
-        }
+        // The suspect may be innocent, so its routine effects must not crowd out all other rows.
+        self.grow_suspect(timeline, Priority::Ordinary, limit);
+        self.grow(
+            timeline,
+            &likely[..likely.len().min(1)],
+            Priority::Essential,
+            limit,
+        );
+        self.grow_suspect(timeline, Priority::Routine, limit);
         for (rows, least) in [
+            (likely, Priority::Essential),
+            (likely, Priority::Leading),
+            (likely, Priority::Ordinary),
             (detailed, Priority::Essential),
             (detailed, Priority::Leading),
             (detailed, Priority::Ordinary),
@@ -82,6 +89,17 @@ impl Table {
                 self.columns.lines(row, ' ', usize::MAX).len(),
                 limit,
             );
+        }
+    }
+
+    /// Gives the suspect's row as many of the lines for its effects up to a priority as fit.
+    fn grow_suspect(&mut self, timeline: &Timeline<'_>, least: Priority, limit: usize) {
+        if let Some(suspect) = timeline.suspect()
+            && let Some(&own) = self.rows.get(&suspect.step)
+        {
+            for height in own..=self.columns.height(&timeline.cells(suspect.step), least) {
+                self.try_height(timeline, suspect.step, height, limit);
+            }
         }
     }
 
