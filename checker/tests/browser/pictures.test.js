@@ -204,22 +204,41 @@ test("what changed is marked, what was not synced is said to be, and open calls 
 const LAPTOP = { viewport: { width: 1366, height: 768 } };
 const SELECTED = ".fl-callbacks tr[aria-current]";
 const selected = (page) => page.locator(SELECTED).getAttribute("data-step").then(Number);
+const described = (page) => page.locator(".fl-steps").textContent().then(JSON.parse);
 const said = (page) => page.locator(".fl-now").innerText();
 const clickEvent = async (page, words) => {
   const sentences = await page.locator(".fl-list li").allTextContents();
   await page.locator(".fl-hit").nth(sentences.findIndex((text) => text.includes(words))).dispatchEvent("click");
 };
 
-test("a page opens on the diagram, at the failure", async () => {
+test("a page opens on the suspect, in both the diagram and the table", async () => {
   for (const name of Object.keys(STORIES)) {
     const { page, close } = await opened(name, LAPTOP);
     const [stage, cursor, pane] = await Promise.all([".fl-stage", ".fl-cursor", ".fl-step"].map((part) => page.locator(part).boundingBox()));
     assert.ok(stage.y < 768 * 0.4 && pane.y < stage.y, name);
     assert.ok(cursor.y > stage.y && cursor.y < stage.y + stage.height, name);
-    assert.match(await page.locator(SELECTED).innerText(), /✗/, name);
+    const hasSuspect = (await described(page)).some(({ suspect }) => suspect);
+    assert.match(await page.locator(SELECTED).innerText(), hasSuspect ? /\? Suspect: \w/ : /✗/, name);
+    const inView = await page.locator("tr[data-step]").evaluateAll((lines) => {
+      const view = lines[0].closest(".fl-scroll").getBoundingClientRect();
+      const fits = ({ top, bottom }) => top >= view.top && bottom <= Math.min(view.bottom + 1, innerHeight);
+      return lines.filter((line) => fits(line.getBoundingClientRect())).map((line) => Number(line.dataset.step));
+    });
+    assert.ok(inView.includes(await selected(page)), name);
+    assert.ok(inView.length >= Math.min(4, await page.locator("tr[data-step]").count()), name);
     assert.doesNotMatch((await page.locator("header, .fl-now, .fl-t-violation").allTextContents()).join(), /`/, name);
     await close();
   }
+});
+
+test("a long row counts the effects that it omits, and shows them when selected", async () => {
+  const { page, close } = await opened("crash-and-restart", LAPTOP);
+  await page.locator(".fl-stage").press("Home");
+  const line = page.locator("tr:has([data-more])").first();
+  assert.equal(await line.locator("div:not(:visible)").count(), Number(await line.locator("[data-more]").getAttribute("data-more")));
+  await line.click();
+  assert.equal(await line.locator("div:not(:visible)").count(), 0);
+  await close();
 });
 
 test("why goes to the sender, and back returns", async () => {
@@ -253,12 +272,13 @@ test("a field goes to its last writer, and w to the one before", async () => {
 test("the table and the diagram select each other, and a hidden row is revealed", async () => {
   const { page, close } = await opened("five-nodes", LAPTOP);
   const listed = () => page.locator("tr[data-step]").evaluateAll((lines) => lines.map((line) => Number(line.dataset.step)));
+  await page.locator("tr.fl-is-wrong").click();
   const before = await listed(), failure = await selected(page);
   await page.keyboard.press("ArrowUp");
   assert.equal(await selected(page), before[before.indexOf(failure) - 1]);
   await page.locator(".fl-stage").press("ArrowDown");
   assert.equal(await selected(page), failure);
-  const line = page.locator("tr[data-step]", { hasText: " from n" }).first();
+  const line = page.locator("tr[data-step]", { hasText: "← n" }).first();
   await line.click();
   assert.ok((await said(page)).includes(`${await line.locator("td").nth(1).innerText()} receives`));
   for (const row of await page.locator(".fl-hit").all()) await row.dispatchEvent("click");
@@ -299,7 +319,7 @@ for (const theme of ["light", "navy"])
     assert.equal(await figures.nth(1).getAttribute("data-at"), "0");
     assert.equal(await figures.nth(0).getAttribute("data-at"), "-1");
     assert.equal(await page.evaluate(() => window.turned), 0, "the book does not turn its page");
-    await page.locator("body").evaluate((body) => document.activeElement.blur());
+    await page.locator("body").evaluate(() => document.activeElement.blur());
     await page.keyboard.press("ArrowRight");
     assert.equal(await page.evaluate(() => window.turned), 1, "outside of figures it does");
     assert.equal(await overflow(page), 0);

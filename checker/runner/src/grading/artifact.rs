@@ -87,7 +87,12 @@ pub fn draw_analyzed(
     analysis: &Analysis,
 ) -> Option<PathBuf> {
     let trace = story(&result.outcome)?.trace.as_ref()?;
-    let page = picture::analyzed_page(trace, &about(root, exercise, result)?, analysis);
+    let page = page(
+        exercise,
+        trace,
+        &about(root, exercise, result)?,
+        Some(analysis),
+    );
     let file = saved_picture(root, &exercise.id, &result.test);
     files::swap(&file, &page)
         .ok()
@@ -142,8 +147,17 @@ pub fn draw_run(
 ) -> io::Result<PathBuf> {
     fs::create_dir_all(artifact_folder(root))?;
     let file = saved_picture(root, &exercise.id, test);
-    files::swap(&file, &picture::page(trace, about))?;
+    files::swap(&file, &page(exercise, trace, about, None))?;
     Ok(file)
+}
+
+/// A picture has a suspect only if its nodes are the reader's work.
+fn page(exercise: &Exercise, trace: &Trace, about: &About, analysis: Option<&Analysis>) -> String {
+    match analysis {
+        _ if !exercise.kind.has_nodes() => picture::page_without_suspect(trace, about, analysis),
+        Some(analysis) => picture::analyzed_page(trace, about, analysis),
+        None => picture::page(trace, about),
+    }
 }
 
 fn remove(file: &Path) -> io::Result<()> {

@@ -5,6 +5,7 @@
  * @typedef {object} Step A callback or a fault.
  * @property {number} id Its number in the timeline.
  * @property {number[]} rows The rows of the diagram that show it.
+ * @property {string | null} html Its row, unless the table has it from the start.
  * @property {string} time
  * @property {string} node
  * @property {string} input
@@ -12,8 +13,9 @@
  * @property {string[]} output
  * @property {string[]} code The lines that sent, replied or synced.
  * @property {[name: string, value: string, isChanged: boolean, writer: number | null][]} fields
- * @property {number | null} source The step that sent its message or set its timer, or else its node's last change.
+ * @property {number | null} why The earlier step that best explains it.
  * @property {boolean} wrong Whether the promise broke here.
+ * @property {boolean} suspect Whether it is the likeliest mistake.
  *
  * @typedef {object} Place What is selected.
  * @property {number} row The row of the diagram, or -1.
@@ -32,8 +34,8 @@ document.addEventListener("DOMContentLoaded", () => {
   const figure = /** @type {HTMLElement & { player: Player }} */ (find(".fl-live"));
   const { player } = figure;
   const stage = find(".fl-stage"), table = find(".fl-callbacks .fl-scroll"), body = find(".fl-callbacks tbody");
-  /** @type {{ listed: number[], steps: Step[] }} */
-  const { listed, steps } = JSON.parse(find(".fl-steps").textContent ?? "");
+  /** @type {Step[]} */
+  const steps = JSON.parse(find(".fl-steps").textContent ?? "");
   const byId = new Map(steps.map((step) => [step.id, step]));
   /** @type {Place[]} */
   const jumps = [];
@@ -49,7 +51,7 @@ document.addEventListener("DOMContentLoaded", () => {
   /** @param {string[]} texts Backticks mark code. */
   const paragraphs = (texts) =>
     texts.map((text) => make("div", {}, ...text.split(/`([^`]*)`/).map((part, index) => (index % 2 ? make("code", {}, part) : part))));
-  const lines = () => [...body.querySelectorAll("tr")];
+  const lines = () => [...body.querySelectorAll("tr")].filter((line) => line.dataset.step);
   /** @param {HTMLElement} line */
   const idOf = (line) => Number(line.dataset.step);
 
@@ -59,15 +61,26 @@ document.addEventListener("DOMContentLoaded", () => {
   const bar = make("div", { className: "fl-actions" }, heading, whyButton, backButton);
   const pane = make("section", { className: "fl-step", ariaLabel: "The selected row", tabIndex: -1 }, bar, remark, contents);
 
+  /** Until it is selected, a long row shows only its first change, its first output, faults and prints. @param {HTMLElement} line */
+  function abridge(line) {
+    const effects = [...line.querySelectorAll("td:last-child div")];
+    const leading = [effects[0], line.querySelector(".fl-is-change"), line.querySelector(".fl-is-output")];
+    const kept = effects.filter((effect) => leading.includes(effect) || effect.matches(".fl-is-fault, .fl-is-printed"));
+    const minor = effects.filter((effect) => !kept.includes(effect));
+    if (minor.length < 2) return;
+
+    for (const effect of minor) effect.classList.add("fl-minor");
+    kept.at(-1)?.setAttribute("data-more", String(minor.length));
+    // A very long row would crowd out all others, and the pane has it in full.
+    line.classList.toggle("fl-stays-short", effects.length > 6);
+  }
+
   /** Adds a step to the table if it was hidden, and marks it. @param {Step} step */
   function reveal(step) {
     let line = lines().find((line) => idOf(line) === step.id);
     if (!line) {
-      const cells = [[(step.wrong ? "✗ " : "") + step.time], [step.node], [step.input], step.changes, step.output];
-      line = document.createElement("tr");
-      line.append(...cells.map((cell) => make("td", {}, ...paragraphs(cell))));
-      line.classList.toggle("fl-is-wrong", step.wrong);
-      line.dataset.step = String(step.id);
+      line = /** @type {HTMLTableRowElement} */ (make("tbody", { innerHTML: step.html }).firstElementChild);
+      abridge(line);
       body.insertBefore(line, lines().find((line) => idOf(line) > step.id) ?? null);
     }
     line.ariaCurrent = "step";
@@ -91,7 +104,7 @@ document.addEventListener("DOMContentLoaded", () => {
   function show(next) {
     place = next;
     const { step } = place, hadFocus = contents.contains(document.activeElement);
-    heading.textContent = step ? [step.time, step.node, step.wrong && "✗ broken"].filter(Boolean).join(" · ") : "No details for this event";
+    heading.textContent = step ? [step.time, step.node, step.wrong && "✗ broken", step.suspect && "? suspect"].filter(Boolean).join(" · ") : "No details for this event";
     remark.textContent = "";
     contents.replaceChildren(...(step ? describe(step) : []));
     whyButton.ariaDisabled = String(!step);
@@ -122,7 +135,7 @@ document.addEventListener("DOMContentLoaded", () => {
   /** @param {string} [name] The field to explain, instead of the input. */
   function why(name) {
     const field = place.step?.fields.find(([other]) => other === name);
-    const target = (field ? field[3] : place.step?.source) ?? null;
+    const target = (field ? field[3] : place.step?.why) ?? null;
     if (target === null) remark.textContent = field ? `No earlier recorded row changed ${name}.` : "No recorded row led to this one.";
     else if (!byId.has(target)) remark.textContent = "This page leaves out that row of a long run. The table in watch mode has it.";
     else {
@@ -163,24 +176,27 @@ document.addEventListener("DOMContentLoaded", () => {
     act();
   }
 
-  const inOrder = [...listed].sort((a, b) => a - b);
-  lines().forEach((line, index) => (line.dataset.step = String(inOrder[index])));
+  lines().forEach(abridge);
   find(".fl-side").prepend(pane);
   find(".fl-keys").prepend("↑ ↓ rows · w why? · u back · ");
-  find(".fl-keys").after(find(".fl-callbacks"));
-  find(".fl-callbacks summary").after(table);
+  stage.after(find(".fl-callbacks"));
 
   // Capturing takes ↑ and ↓ before the player does.
   document.addEventListener("keydown", press, true);
   figure.addEventListener("fl-move", () => show({ row: player.at, step: steps.find(({ rows }) => rows.includes(player.at)) }));
   body.addEventListener("click", ({ target }) => {
     const line = /** @type {HTMLElement} */ (target).closest("tr");
-    if (line) select(idOf(line));
+    if (line?.dataset.step) select(idOf(line));
   });
 
-  const failure = steps.find(({ wrong }) => wrong);
-  if (!failure) return show(place);
+  const first = steps.find(({ suspect }) => suspect) ?? steps.find(({ wrong }) => wrong);
+  if (!first) return show(place);
   // Coming from below leaves the callback's output in view too.
   stage.scrollTop = stage.scrollHeight;
-  select(failure.id);
+  select(first.id);
+
+  // The table starts with whole rows that lead up to this one, and leaves some room for what follows.
+  const line = find(".fl-callbacks tr[aria-current]"), spare = table.clientHeight - body.offsetTop - line.offsetHeight;
+  const top = lines().find(({ offsetTop }) => line.offsetTop - offsetTop <= Math.max(0, spare * 0.7)) ?? line;
+  table.scrollTop = top.offsetTop - body.offsetTop;
 });

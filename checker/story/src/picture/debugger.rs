@@ -5,11 +5,12 @@ use std::collections::VecDeque;
 use formats::trace::Trace;
 use serde::Serialize;
 
+use super::callbacks::{Position, listed, row};
 use super::layout::milliseconds;
 use super::moments::{self, Moment, MomentKind, Moments, callback_end, is_violation};
 use super::states::shortened;
 use crate::escape::{json, visible};
-use crate::timeline::{Details, ROWS, Timeline};
+use crate::timeline::{Details, Timeline};
 
 /// The maximum size of one text, in bytes.
 const TEXT: usize = 4_000;
@@ -43,6 +44,7 @@ impl Budget {
 struct Step {
     id: usize,
     rows: Vec<usize>,
+    html: Option<String>,
     time: String,
     node: String,
     input: String,
@@ -50,27 +52,19 @@ struct Step {
     output: Vec<String>,
     code: Vec<String>,
     fields: Vec<(String, String, bool, Option<usize>)>,
-    source: Option<usize>,
+    why: Option<usize>,
     wrong: bool,
+    suspect: bool,
 }
 
-/// The steps that the table begins with, from the most important.
-fn listed<'t>(trace: &Trace, timeline: &'t Timeline<'_>) -> &'t [usize] {
-    let ranked = timeline.ranked();
-    // `Timeline::rows` leaves out a failure at the end of the run. The script adds that row.
-    let fails_at_end = ranked.first().is_some_and(|step| {
-        let first = timeline.details(*step);
-        first.is_wrong && first.event == trace.events.len()
-    });
-    &ranked[..ranked.len().min(ROWS + usize::from(fails_at_end))]
-}
-
-/// The rows of a diagram that has all rows of the table, and the senders of their messages.
+/// The rows of a diagram that has all rows of the table, and the steps that led to them.
 pub fn moments(trace: &Trace, timeline: &Timeline<'_>) -> Moments {
     let mut steps = Vec::new();
-    for step in listed(trace, timeline) {
+    for step in listed(timeline) {
         let details = timeline.details(*step);
-        steps.extend(details.source.map(|source| timeline.details(source)));
+        let why = timeline.why(*step).filter(|it| Some(*it) != details.source);
+        let earlier = details.source.into_iter().chain(why);
+        steps.extend(earlier.map(|it| timeline.details(it)));
         steps.push(details);
     }
     let mut is_kept = vec![false; trace.events.len()];
@@ -126,7 +120,7 @@ pub fn is_drawn<'t>(
 
 /// A `script` element with the steps that are the fewest jumps away from the rows of the table.
 pub fn data(trace: &Trace, timeline: &Timeline<'_>, moments: &Moments, budget: Budget) -> String {
-    let listed = listed(trace, timeline);
+    let listed = listed(timeline);
     let first = listed.first().copied().unwrap_or(0);
     let mut queue = VecDeque::from(listed.to_vec());
     queue.extend((first.saturating_sub(budget.recent)..=first).rev());
@@ -139,7 +133,7 @@ pub fn data(trace: &Trace, timeline: &Timeline<'_>, moments: &Moments, budget: B
             continue;
         }
         let step = step(trace, timeline, moments, id);
-        queue.extend(step.source);
+        queue.extend(step.why);
         queue.extend(step.fields.iter().filter_map(|(.., writer)| *writer));
         queue.extend([id.saturating_sub(1), id + 1]);
         let text = json(&step);
@@ -147,8 +141,7 @@ pub fn data(trace: &Trace, timeline: &Timeline<'_>, moments: &Moments, budget: B
         steps.push(text);
     }
     format!(
-        "<script type=\"application/json\" class=\"fl-steps\">{{\"listed\":{},\"steps\":[{}]}}</script>\n",
-        json(&listed),
+        "<script type=\"application/json\" class=\"fl-steps\">[{}]</script>\n",
         steps.join(",")
     )
 }
@@ -162,6 +155,7 @@ fn step(trace: &Trace, timeline: &Timeline<'_>, moments: &Moments, id: usize) ->
     Step {
         id,
         rows: rows(trace, moments, &details),
+        html: (!listed(timeline).contains(&id)).then(|| row(timeline, id, Position::Ordinary)),
         time: milliseconds(details.at),
         input: short(&details.input),
         changes: details.changes.iter().map(short).collect(),
@@ -172,8 +166,9 @@ fn step(trace: &Trace, timeline: &Timeline<'_>, moments: &Moments, id: usize) ->
         fields: fields
             .map(|it| (it.name, short(&it.value), it.is_changed, it.writer))
             .collect(),
-        source: details.source,
+        why: timeline.why(id),
         wrong: details.is_wrong,
+        suspect: details.is_suspect,
         node: details.node,
     }
 }

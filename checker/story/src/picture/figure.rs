@@ -81,6 +81,7 @@ pub fn figure_within(
         Some((analysis, _)) => Timeline::new(Cow::Borrowed(trace), analysis),
         None => Timeline::of(trace),
     };
+    let timeline = timeline.map(|it| disclosure.apply(it));
     let moments = match (&timeline, debugging) {
         (Some(timeline), Some(_)) => debugger::moments(trace, timeline),
         _ => moments(trace),

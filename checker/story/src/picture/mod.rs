@@ -34,7 +34,7 @@ pub use about::{About, Titled};
 pub use debugger::is_drawn;
 pub use excerpt::{Excerpt, ExcerptError};
 pub use figure::{Caption, anchor, figure, question};
-pub use page::{analyzed_page, page};
+pub use page::{analyzed_page, page, page_without_suspect};
 
 /// The script that moves the cursor in every figure on a page. Plain JavaScript without dependencies.
 pub const PLAYER_JS: &str = include_str!("player.js");

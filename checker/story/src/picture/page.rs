@@ -10,6 +10,7 @@ use super::debugger::Budget;
 use super::figure::{Caption, figure_within};
 use super::{About, PLAYER_CSS, PLAYER_JS};
 use crate::escape::{html, marked};
+use crate::observation::Observed;
 
 /// The maximum width of the diagram beside the states of the nodes, on a screen that is 1280 pixels wide.
 const ROOM: f64 = 806.0;
@@ -17,19 +18,49 @@ const ROOM: f64 = 806.0;
 const PAGE_CSS: &str = include_str!("page.css");
 const DEBUGGER_JS: &str = include_str!("debugger.js");
 
-/// The picture of a run as one self-contained HTML document, which opens at the failure.
+/// The picture of a run as one self-contained HTML document, which opens at the suspect, or else at the failure.
 pub fn page(trace: &Trace, about: &About) -> String {
-    document(trace, about, &Analysis::default(), Budget::QUICK)
+    document(trace, about, None, Disclosure::Pointing)
 }
 
 /// A [`page`] with the suspects and the lines of code that an analysis has found. It describes many more callbacks of a long
 /// run, and takes longer to draw.
 pub fn analyzed_page(trace: &Trace, about: &About, analysis: &Analysis) -> String {
-    document(trace, about, analysis, Budget::THOROUGH)
+    document(trace, about, Some(analysis), Disclosure::Pointing)
 }
 
-fn document(trace: &Trace, about: &About, analysis: &Analysis, budget: Budget) -> String {
+/// A [`page`] or an [`analyzed_page`] that marks no suspect, for nodes that are not the reader's work.
+pub fn page_without_suspect(trace: &Trace, about: &About, analysis: Option<&Analysis>) -> String {
+    document(trace, about, analysis, Disclosure::Open)
+}
+
+/// Takes what was observed out of the labeled texts. A run that passes has no such headline.
+fn take_headline(trace: &Trace, told: &mut [(String, String)]) -> Option<String> {
+    let is_failure = |label: &str| ["Broken", "Panic", "Storm"].contains(&label);
+    let failure = told.iter().position(|(label, _)| is_failure(label))?;
+    // The rest continues the headline, so it comes first.
+    told[..=failure].rotate_right(1);
+
+    let (_, text) = &mut told[0];
+    let Observed { headline, rest } = Observed::of(text, Some(trace));
+    *text = rest;
+    Some(headline).filter(|it| !it.is_empty())
+}
+
+fn document(
+    trace: &Trace,
+    about: &About,
+    analysis: Option<&Analysis>,
+    disclosure: Disclosure,
+) -> String {
+    let budget = analysis.map_or(Budget::QUICK, |_| Budget::THOROUGH);
     let heading = format!("{} · {}", about.exercise, about.title);
+    let mut told = about.told.clone();
+    let (kicker, headline) = match take_headline(trace, &mut told) {
+        Some(headline) => (&heading, headline),
+        None => (&about.exercise, about.title.clone()),
+    };
+
     let mut text = format!(
         "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
@@ -38,15 +69,15 @@ fn document(trace: &Trace, about: &About, analysis: &Analysis, budget: Budget) -
          <title>{}</title>\n<style>\n{PLAYER_CSS}{PAGE_CSS}</style>\n</head>\n<body class=\"fl-page\">\n<main>\n<header>\n\
          <p class=\"fl-kicker\">{} <span class=\"fl-outcome fl-{}\">{}</span></p>\n<h1>{}</h1>\n<dl>\n",
         html(&heading),
-        html(&about.exercise),
+        html(kicker),
         class(&about.outcome),
         html(&about.outcome),
-        html(&about.title),
+        marked(&html(&headline)),
     );
     // The place of the check goes below the diagram, to keep the header short.
     let mut checked = String::new();
     // Writing to a string cannot fail, here and below.
-    for (label, told) in &about.told {
+    for (label, told) in told.iter().filter(|(_, text)| !text.is_empty()) {
         let part = if label == "Checked" {
             &mut checked
         } else {
@@ -71,8 +102,8 @@ fn document(trace: &Trace, about: &About, analysis: &Analysis, budget: Budget) -
             },
         },
         ROOM,
-        Disclosure::Open,
-        Some((analysis, budget)),
+        disclosure,
+        Some((analysis.unwrap_or(&Analysis::default()), budget)),
     ));
     if !about.enough.is_empty() {
         let _ = writeln!(text, "<p class=\"fl-enough\">{}</p>", html(&about.enough));

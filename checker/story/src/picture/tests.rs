@@ -18,7 +18,9 @@ use super::moments::Visibility::{Hidden, Shown};
 use super::moments::{ROWS, moments, ordered, selected};
 use super::states::states;
 use super::style::Status;
-use super::{About, Caption, Excerpt, PLAYER_CSS, PLAYER_JS, page};
+use super::{About, Caption, Excerpt, PLAYER_CSS, PLAYER_JS, page, page_without_suspect, question};
+use crate::escape::{html, marked};
+use crate::timeline::Timeline;
 
 #[derive(Deserialize)]
 struct Recorded {
@@ -561,7 +563,7 @@ fn a_page_of_a_long_run_keeps_an_early_crash_and_describes_few_steps() {
     (trace.violation, trace.end) = (Some(at(999)), at(999));
     let html = page(&trace, &About::default());
     assert!(html.contains("<li>10.0 ms · n1 crashes") && html.contains("⋮ omitted"));
-    assert!(html.matches("\"source\":").count() < 100);
+    assert!((1..100).contains(&html.matches("\"why\":").count()));
 
     // A crash that has no row still takes effect, and not before its time.
     let moments = super::moments::keeping(&trace, &|moment| moment.at == at(5));
@@ -738,9 +740,7 @@ fn a_page_needs_nothing_from_elsewhere() {
     let (trace, story) = recording("crash");
     let about = About::story("exercise", "scenario", "title", &story, "Broken");
     let html = page(&trace, &about);
-    assert!(
-        html.contains(&crate::escape::marked(&story.broken)) && html.contains(&story.faults[0])
-    );
+    assert!(html.contains(&marked(&story.broken)) && html.contains(&story.faults[0]));
     assert!(html.contains("cargo checker replay exercise --scenario scenario"));
     // Only a click on "Take over" makes this request, to watch mode on the same machine.
     let html = html.replacen("fetch(`${await address(\"watch\")}", "", 1);
@@ -787,5 +787,75 @@ fn every_message_says_what_it_was_sent_for() {
             );
             assert!(sends, "{name}: {cause:?}");
         }
+    }
+}
+
+#[test]
+fn the_table_has_the_faults_rows_and_loops_of_the_timeline() {
+    let mut loops_seen = 0;
+    for (name, story) in recorded() {
+        let trace = story.trace.unwrap();
+        let timeline = Timeline::of(&trace).unwrap();
+        let mut steps = super::callbacks::listed(&timeline).to_vec();
+        steps.sort_unstable();
+        let loops = timeline.loops(&steps);
+        loops_seen += loops.len();
+
+        let mut expected = timeline.faults();
+        for step in steps {
+            let cells = timeline.cells(step);
+            expected.push(cells.input);
+            expected.extend(cells.effects.into_iter().map(|it| it.text));
+            let ended = loops.iter().find(|it| it.steps.last() == Some(&step));
+            expected.extend(ended.map(|it| it.words.clone()));
+        }
+
+        let page = page(&trace, &About::default());
+        let (_, table) = page.split_once("<details class=\"fl-callbacks\"").unwrap();
+        let (mut rest, _) = table.split_once("</table>").unwrap();
+        for words in expected {
+            let found = rest.split_once(&marked(&html(&words)));
+            rest = found.unwrap_or_else(|| panic!("{name}: {words}")).1;
+        }
+    }
+    assert!(loops_seen > 0);
+}
+
+#[test]
+fn only_a_page_about_the_readers_nodes_has_a_suspect() {
+    let (trace, _) = recording("duplicate");
+    let reason = Timeline::of(&trace).unwrap().suspect().unwrap().reason;
+    let about = About::default();
+    assert!(page(&trace, &about).contains(&format!("? Suspect: {}", marked(&html(reason)))));
+
+    let caption = Caption {
+        id: "a",
+        title: "b",
+    };
+    for other in [
+        page_without_suspect(&trace, &about, None),
+        figure(&trace, &caption),
+        question(&trace, &caption),
+    ] {
+        for sign in ["Suspect:", "<td>? ", "\"suspect\":true"] {
+            assert!(!other.contains(sign), "{sign}");
+        }
+    }
+}
+
+#[test]
+fn the_headline_is_what_the_check_observed() {
+    let (trace, mut story) = recording("crash");
+    story.broken = "n1 lost `x`:\n  Put(x)".to_owned();
+    let page = page(
+        &trace,
+        &About::story("id", "test", "title", &story, "Broken"),
+    );
+    for part in [
+        "<h1>n1 lost <code>x</code>:</h1>",
+        ">  Put(x)</dd>",
+        "id · title <span",
+    ] {
+        assert!(page.contains(part), "{part}");
     }
 }

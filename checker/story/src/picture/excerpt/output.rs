@@ -83,7 +83,11 @@ impl Excerpt<'_> {
         let moments = selected(trace, &self.all, &Vec::from_iter(self.whole_visibility()));
         let mut tables = String::new();
         if let Some(timeline) = Timeline::of(trace) {
-            callbacks(&mut tables, &timeline, self.disclosure);
+            callbacks(
+                &mut tables,
+                &self.disclosure.apply(timeline),
+                self.disclosure,
+            );
         }
         let view = View {
             trace,
