@@ -1,8 +1,8 @@
 //! What the check saw, as the headline of a failure. The title of a scenario or of its promise often names a fault that the
 //! smallest run no longer has.
 
-use formats::evidence::{Evidence, FailureKind};
 use formats::record::{Run, Story};
+use story::observation::Observed;
 
 use super::story::Told;
 
@@ -28,43 +28,8 @@ impl Observation {
         }
     }
 
-    /// A check may list calls in indented lines. What precedes them is the headline.
     fn of_check(story: &Story) -> Observation {
-        let lines = Vec::from_iter(story.broken.lines());
-        let is_listed = |line: &&str| line.starts_with(' ');
-        let (opening, rest) = lines.split_at(
-            lines
-                .iter()
-                .position(is_listed)
-                .unwrap_or(lines.len().min(1)),
-        );
-
-        match (rest, only_wrong_answer(story)) {
-            ([call, expected], Some(answer)) if is_listed(call) && !is_listed(expected) => {
-                Observation {
-                    headline: format!("{answer} {expected}"),
-                    rest: String::new(),
-                }
-            }
-            _ => Observation {
-                headline: opening.join(" "),
-                rest: rest.join("\n"),
-            },
-        }
+        let Observed { headline, rest, .. } = Observed::of(&story.broken, story.trace.as_ref());
+        Observation { headline, rest }
     }
-}
-
-/// A sentence on the wrong answer, if no other call is needed to show that it is wrong, and the trace has it whole.
-fn only_wrong_answer(story: &Story) -> Option<String> {
-    let trace = story.trace.as_ref()?;
-    let evidence = Evidence::of(trace)
-        .filter(|it| it.kind == FailureKind::WrongAnswer && it.calls.len() == 1)?;
-    let call = &trace.calls[evidence.calls[0]];
-    let sentence = format!(
-        "{} answered {} with {}.",
-        trace.nodes.get(call.node)?,
-        call.request,
-        call.response.as_ref()?
-    );
-    (!sentence.contains('…')).then_some(sentence)
 }
