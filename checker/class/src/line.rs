@@ -290,10 +290,19 @@ impl Line {
     /// Whether this has the result of an earlier grading of the same file. Another version of the course or the compiler
     /// tells the same result in other words, so then only the points count.
     pub fn confirms(&self, earlier: &Line) -> bool {
-        match self.basis == earlier.basis {
-            true => (&self.finding, self.points) == (&earlier.finding, earlier.points),
-            false => (self.points, self.possible) == (earlier.points, earlier.possible),
+        if self.basis != earlier.basis {
+            return (self.points, self.possible) == (earlier.points, earlier.possible);
         }
+
+        // A story shows the states of nodes, and a `HashMap` in one prints in another order every time.
+        let without_stories = |line: &Line| {
+            let mut finding = line.finding.clone();
+            if let Finding::Ran { scenarios } = &mut finding {
+                scenarios.iter_mut().for_each(|it| it.told.clear());
+            }
+            finding
+        };
+        self.points == earlier.points && without_stories(self) == without_stories(earlier)
     }
 
     /// Whether there is a verdict. Without one, the cell in the gradebook is empty.

@@ -34,8 +34,7 @@ pub fn merge(parts: &[PathBuf], secret: &Secret) -> Result<Vec<Line>> {
             if let Some(known) = known.filter(|known| known.is_judged() && line.is_judged())
                 && known.basis.file.is_some()
                 && known.basis.file == line.basis.file
-                && (&known.basis, &known.finding, known.points)
-                    != (&line.basis, &line.finding, line.points)
+                && (known.basis != line.basis || !line.confirms(known))
             {
                 return Err(Error::Usage(format!(
                     "two parts have different results for {} in {}\n\
