@@ -14,8 +14,10 @@ use authoring::verify;
 use class::judge::{FURTHER_ON, ON_HIDDEN_SEEDS, STOPPED_EARLY};
 use class::line::{Finding, Line};
 use course::model::Course;
+use formats::record::Story;
 use runner::grading::ScenarioResult;
 use runner::grading::outcome::Outcome;
+use story::timeline::Timeline;
 
 /// The quickest exercise.
 const USUAL: &str = "between-models";
@@ -111,7 +113,8 @@ fn compare(variant: &Variant, results: &[ScenarioResult], line: &Line) -> Result
             // A cheat in `zero/` may look for the name of its test, which it only finds at home.
             Outcome::Broken(story) if !matches!(variant.kind, Kind::Zero) => {
                 let is_shown = |row: &String| class.told.contains(row.trim());
-                is_same && !is_stricter && story.diagram.iter().all(is_shown)
+                let has_diagram = story.diagram.iter().all(is_shown);
+                is_same && !is_stricter && (has_diagram || has_table(story, &class.told))
             }
             _ => is_same && !is_stricter,
         };
@@ -125,4 +128,20 @@ fn compare(variant: &Variant, results: &[ScenarioResult], line: &Line) -> Result
         }
     }
     Ok(())
+}
+
+/// Whether a report has the most important rows of this story.
+fn has_table(story: &Story, told: &str) -> bool {
+    let Some(timeline) = story.trace.as_ref().and_then(Timeline::of) else {
+        return false;
+    };
+    let mut rows = timeline
+        .shown()
+        .iter()
+        .take(5)
+        .map(|it| timeline.cells(*it));
+    // A long input wraps, and the bar of a loop continues beside it.
+    let unwrapped = |text: &str| text.replace([' ', '\n', '│'], "");
+    let told = unwrapped(told);
+    rows.all(|row| told.contains(&row.time) && told.contains(&unwrapped(&row.input)))
 }

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::trace::{Trace, TraceEvent, TraceEventKind};
+use crate::trace::{Gap, Trace, TraceEvent, TraceEventKind};
 
 /// The calls and nodes that a failure is about. Stories choose their rows by it.
 ///
@@ -100,21 +100,18 @@ impl Evidence {
     }
 }
 
-/// Says that the failure breaks a safety promise. This is only for the story of a submission, whose trace has no events:
+/// Says that the failure breaks a safety promise, with an extra last event. This is only for the story of a submission:
 /// neither [`Trace`] nor [`Story`](crate::record::Story) can get another field.
 #[doc(hidden)]
 pub fn mark_as_unsafe(trace: &mut Trace) {
-    trace.events = vec![unsafe_mark(trace)];
+    trace.events.push(unsafe_mark(trace));
 }
 
 /// Removes that mark, and returns whether the trace had it.
 #[doc(hidden)]
 pub fn take_unsafe_mark(trace: &mut Trace) -> bool {
-    let is_marked = trace.events == [unsafe_mark(trace)];
-    if is_marked {
-        trace.events.clear();
-    }
-    is_marked
+    let mark = unsafe_mark(trace);
+    trace.events.pop_if(|last| *last == mark).is_some()
 }
 
 fn unsafe_mark(trace: &Trace) -> TraceEvent {
@@ -126,7 +123,10 @@ fn unsafe_mark(trace: &Trace) -> TraceEvent {
         },
         state: None,
         timers: Vec::new(),
-        gap: None,
+        // No real violation has this gap, so a check that fails with the same text is not mistaken for the mark.
+        gap: Some(Gap::Before {
+            state: String::new(),
+        }),
     }
 }
 

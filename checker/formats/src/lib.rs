@@ -44,6 +44,8 @@ pub mod selection;
 mod span;
 mod time;
 pub mod trace;
+#[doc(hidden)]
+pub mod trace_limits;
 
 pub use chart::Chart;
 #[doc(hidden)]

@@ -3,8 +3,9 @@
 use formats::evidence::take_unsafe_mark;
 use formats::plan::Fault;
 
+use super::failure::{describe, trace_mut};
 use crate::line::{Finding, Scenario, cut};
-use checker::report::{Next, Report, in_full};
+use checker::report::{Next, Report};
 use course::model::{Course, Exercise};
 use runner::grading::outcome::{Crash, Kind, Outcome, ScenarioResult};
 use runner::grading::{Graded, is_regression};
@@ -46,9 +47,8 @@ pub struct Examined {
 pub fn take_unsafe_scenarios(examined: &mut [Examined]) -> Vec<String> {
     let mut tests = Vec::new();
     for Examined { result, .. } in examined {
-        if let Outcome::Broken(story) = &mut result.outcome
-            && story.trace.as_mut().is_some_and(take_unsafe_mark)
-        {
+        let is_marked = trace_mut(&mut result.outcome).is_some_and(take_unsafe_mark);
+        if is_marked && matches!(result.outcome, Outcome::Broken(_)) {
             tests.push(result.test.clone());
         }
     }
@@ -81,7 +81,7 @@ pub fn found(course: &Course, exercise: &Exercise, examined: &[Examined]) -> Fin
         let (kind, mut told) = match result.outcome.kind() {
             Kind::Passed if examined.is_early => (Kind::Broken, STOPPED_EARLY.to_owned()),
             Kind::Passed => (Kind::Passed, String::new()),
-            kind => (kind, cut(in_full(&report, result).join("\n"), STORY)),
+            kind => (kind, cut(describe(&report, result), STORY)),
         };
         let passed = kind == Kind::Passed;
         if examined.is_hidden && !passed {

@@ -2,6 +2,7 @@
 //! ones.
 
 mod control;
+mod failure;
 mod finding;
 mod reach;
 mod sample;

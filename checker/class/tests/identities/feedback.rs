@@ -117,3 +117,26 @@ fn a_page_for_a_group_has_no_members_name_or_override() {
         "{page}"
     );
 }
+
+#[test]
+fn a_page_has_a_table_without_prints_and_its_audit_ignores_the_order_of_a_hash_set() {
+    let office = Office::new();
+    let code = crate::grading::solved("request-reply")
+        .replace(
+            "if number < *last",
+            "if { println!(\"my print\"); self.seen.extend(0..20); false }",
+        )
+        .replace(
+            "struct Server {",
+            "struct Server { seen: std::collections::HashSet<u8>,",
+        );
+    office.write("1/ada/lib.rs", code);
+    office.grade("@1/ada --exercise request-reply --out @grades", 0);
+
+    let page = office.read("grades/feedback/request-reply/ada.html");
+    for words in ["seen +", "Suspect", "Hint"] {
+        assert_says(&page, words);
+    }
+    assert!(!page.contains("my print"), "{page}");
+    office.grade("audit @1/ada --exercise request-reply --grades @grades", 0);
+}

@@ -1,6 +1,7 @@
 //! Cuts texts that the code under test can make as long as it likes.
 
 use formats::evidence::mark_as_unsafe;
+use formats::trace_limits;
 
 use super::safety;
 use crate::record::Verdict;
@@ -17,17 +18,15 @@ pub(crate) fn text(text: &str) -> String {
     start.map(|(_, letter)| letter).chain(['…']).collect()
 }
 
-/// Cuts the texts of a verdict, and removes what only a picture needs: every state, message and note of the run.
+/// Cuts the texts of a verdict, and strips its trace if that is too large for a class report.
 pub(crate) fn verdict(mut verdict: Verdict) -> Verdict {
     let texts = match &mut verdict {
         Verdict::Passed => Vec::new(),
         Verdict::Broken(story) | Verdict::Crashed(story) | Verdict::Storm(story) => {
             if let Some(trace) = &mut story.trace {
-                trace.events.clear();
-                trace.messages.clear();
-                trace.calls.clear();
-                // A chart stays, and must not call the promise kept.
-                trace.violation.take_if(|_| trace.chart.is_none());
+                if !trace_limits::fits(trace) {
+                    trace_limits::strip(trace);
+                }
                 if safety::is_broken_by(&story.broken) {
                     mark_as_unsafe(trace);
                 }

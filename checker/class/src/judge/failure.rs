@@ -1,0 +1,214 @@
+//! Puts a submission's failure into words. Its trace is untrusted, so the story has a table only if the trace is small and
+//! consistent, and otherwise the diagram that the suite drew.
+
+use std::collections::BTreeSet;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use formats::trace::{Gap, Trace, TraceEventKind};
+use formats::trace_limits;
+
+use crate::sanitize::LONGEST;
+use checker::report::{Report, in_full};
+use runner::grading::outcome::{Crash, Outcome, ScenarioResult};
+use story::can_be_drawn;
+use story::words::uncolored;
+
+/// Reports show a story of this many bytes whole, even after the remarks that a finding puts above it.
+const ROOM: usize = LONGEST - 512;
+
+/// The limit on [`comparison_cost`]. It allows a thousand states of 500 bytes.
+const COMPARISONS: usize = 1 << 28;
+
+/// The story of a failure, with its hint.
+pub fn describe(report: &Report<'_>, result: &ScenarioResult) -> String {
+    let mut result = result.clone();
+    if trace_mut(&mut result.outcome).is_some_and(|trace| is_usable(trace)) {
+        // An inconsistency that we have not thought of must not end the grading of a class.
+        let table = catch_unwind(AssertUnwindSafe(|| text(report, &result)));
+        if let Some(table) = table.ok().filter(|it| it.len() <= ROOM) {
+            return table;
+        }
+    }
+
+    if let Some(trace) = trace_mut(&mut result.outcome) {
+        trace_limits::strip(trace);
+    }
+    let whole = text(report, &result);
+    if whole.len() <= ROOM {
+        return whole;
+    }
+
+    // Reports cut off the end, so the hint moves to the top.
+    result.hint.clear();
+    let story = text(report, &result);
+    match whole.strip_prefix(&story) {
+        None | Some("") => whole,
+        Some(hint) => format!("{}\n\n{story}", hint.trim_start_matches('\n')),
+    }
+}
+
+/// The trace of a failure, if it has one.
+pub fn trace_mut(outcome: &mut Outcome) -> Option<&mut Trace> {
+    match outcome {
+        Outcome::Broken(story)
+        | Outcome::Storm(story)
+        | Outcome::Crashed(Crash::Panicked(story)) => story.trace.as_mut(),
+        _ => None,
+    }
+}
+
+/// The text is stored, so it must not have the colors of the instructor's terminal.
+fn text(report: &Report<'_>, result: &ScenarioResult) -> String {
+    let lines = in_full(report, result).into_iter();
+    Vec::from_iter(lines.map(|line| uncolored(&line).trim_end().to_owned())).join("\n")
+}
+
+fn is_usable(trace: &Trace) -> bool {
+    trace_limits::fits(trace)
+        && can_be_drawn(trace)
+        && is_causal(trace)
+        && comparison_cost(trace) <= COMPARISONS
+}
+
+/// The squares of the sizes of all states, because finding a change can compare every element of a set with every other.
+fn comparison_cost(trace: &Trace) -> usize {
+    let after = trace.events.iter().filter_map(|it| it.state.as_ref());
+    let before = trace.events.iter().filter_map(|it| match &it.gap {
+        Some(Gap::Before { state }) => Some(state),
+        _ => None,
+    });
+    after.chain(before).map(|state| state.len().pow(2)).sum()
+}
+
+/// Whether each message arrives at most once, and after it was sent. Otherwise, a chain of causes could be endless.
+fn is_causal(trace: &Trace) -> bool {
+    let mut delivered = BTreeSet::new();
+    let mut events = trace.events.iter().enumerate();
+    events.all(|(index, event)| match event.what {
+        TraceEventKind::Deliver { message } => {
+            delivered.insert(message) && trace.messages[message].cause.is_none_or(|it| it < index)
+        }
+        _ => true,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::LazyLock;
+
+    use formats::evidence::{mark_as_unsafe, take_unsafe_mark};
+    use formats::record::{Effort, Story};
+    use serde_json::Value;
+
+    use super::*;
+    use checker::report::Next;
+    use course::model::Course;
+    use runner::grading::Graded;
+
+    const HINT: &str = "Follow the write.";
+    const DIAGRAM: &str = "the suite's diagram";
+
+    fn recorded() -> Story {
+        let file = testkit::root().join("checker/tests/fixtures/traces/crash.json");
+        let value: Value = serde_json::from_slice(&std::fs::read(file).unwrap()).unwrap();
+        Story {
+            diagram: vec![DIAGRAM.to_owned()],
+            ..serde_json::from_value(value["story"].clone()).unwrap()
+        }
+    }
+
+    /// The story as a report shows it.
+    fn shown(story: Story) -> String {
+        static COURSE: LazyLock<Course> = LazyLock::new(|| course::read(&testkit::root()).unwrap());
+        let report = Report {
+            root: &COURSE.root,
+            exercise: course::select(&COURSE, "primary-backup").unwrap(),
+            graded: &Graded::Ran(Vec::new()),
+            edition: COURSE.edition,
+            next: Next::Elsewhere,
+        };
+        let result = ScenarioResult {
+            test: String::new(),
+            title: String::new(),
+            points: 1,
+            hint: HINT.to_owned(),
+            outcome: Outcome::Broken(Box::new(story)),
+            effort: Effort::default(),
+            picture: None,
+        };
+        crate::sanitize::shown(&describe(&report, &result))
+    }
+
+    #[test]
+    fn only_a_small_and_consistent_trace_gets_a_table() {
+        let table = shown(recorded());
+        assert!(
+            table.contains("← n0  Copy") && !table.contains(DIAGRAM),
+            "{table}"
+        );
+
+        let damages: [fn(&mut Trace); 7] = [
+            |trace| {
+                trace.events[0].state = Some("x".repeat(4_000));
+                trace.events.resize(100, trace.events[0].clone());
+            },
+            |trace| trace.nodes.clear(),
+            |trace| trace.nodes[0] = "n".repeat(100),
+            |trace| trace.events[0].state = Some("x".repeat(5_000)),
+            |trace| trace.events.resize(5_000, trace.events[0].clone()),
+            |trace| trace.events.extend(trace.events.clone()),
+            |trace| trace.messages[0].cause = Some(trace.events.len() - 1),
+        ];
+        for (number, damage) in damages.into_iter().enumerate() {
+            let mut story = recorded();
+            damage(story.trace.as_mut().unwrap());
+            let text = shown(story);
+            assert!(
+                text.contains(DIAGRAM) && text.ends_with(HINT),
+                "{number}: {text}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_trace_with_any_wrong_number_still_gives_a_story() {
+        let story = recorded();
+        let json = serde_json::to_string(&story.trace).unwrap();
+        let mut tried = 0;
+        for (colon, _) in json.match_indices("\":") {
+            let (before, value) = json.split_at(colon + 2);
+            let after = value.trim_start_matches(|it: char| it.is_ascii_digit());
+            for number in [0, 1, 7, u64::MAX] {
+                if let Ok(trace) = serde_json::from_str(&format!("{before}{number}{after}")) {
+                    assert!(
+                        shown(Story {
+                            trace,
+                            ..story.clone()
+                        })
+                        .ends_with(HINT)
+                    );
+                    tried += 1;
+                }
+            }
+        }
+        assert!(tried > 200, "{tried}");
+    }
+
+    #[test]
+    fn a_story_that_is_cut_keeps_its_hint() {
+        let text = shown(Story {
+            broken: "long ".repeat(4_000),
+            ..recorded()
+        });
+        assert!(text.contains(HINT) && text.ends_with("left out]"), "{text}");
+    }
+
+    #[test]
+    fn the_unsafe_mark_leaves_the_trace_intact() {
+        let mut trace = recorded().trace.unwrap();
+        assert!(!take_unsafe_mark(&mut trace));
+        mark_as_unsafe(&mut trace);
+        assert!(take_unsafe_mark(&mut trace));
+        assert_eq!(Some(trace), recorded().trace);
+    }
+}
