@@ -44,6 +44,7 @@ struct Pattern {
     variants: Vec<(String, SourceLine)>,
     /// Whether its arm does nothing, as for the messages of another kind of node.
     is_ignored: bool,
+    has_guard: bool,
 }
 
 impl Handlers {
@@ -111,7 +112,7 @@ impl Handlers {
         let helpers = Vec::from_iter(self.0.iter().filter(is_called));
 
         for functions in [&methods, &helpers] {
-            let mut found = Vec::from_iter(functions.iter().filter_map(|it| it.matching(&names)));
+            let mut found = Vec::from_iter(functions.iter().flat_map(|it| it.matching(&names)));
             if functions.len() > 1 {
                 found.retain(|(pattern, _)| !pattern.is_ignored);
             }
@@ -124,19 +125,25 @@ impl Handlers {
 }
 
 impl Function {
-    /// The first of the patterns that fit these names best. Outer names come first, and count more than inner ones.
-    fn matching(&self, names: &[&str]) -> Option<(&Pattern, &SourceLine)> {
-        let mut best = None;
+    /// The patterns that fit these names best, up to the first without a guard. Outer names come first, and count more than
+    /// inner ones.
+    fn matching(&self, names: &[&str]) -> Vec<(&Pattern, &SourceLine)> {
+        let mut best = Vec::new();
         let mut candidates = Vec::from_iter(&self.patterns);
         for name in names {
-            let first = candidates
-                .iter()
-                .find_map(|it| Some((*it, it.line_of(name)?)));
-            if first.is_some() {
+            let fitting = Vec::from_iter(
+                candidates
+                    .iter()
+                    .filter_map(|it| Some((*it, it.line_of(name)?))),
+            );
+            if !fitting.is_empty() {
                 candidates.retain(|it| it.line_of(name).is_some());
-                best = first;
+                best = fitting;
             }
         }
+
+        let guarded = best.iter().take_while(|(it, _)| it.has_guard).count();
+        best.truncate(guarded + 1);
         best
     }
 }
@@ -164,6 +171,7 @@ fn patterns(words: &[&str], line_of: &dyn Fn(usize) -> SourceLine) -> Vec<Patter
             ["=", ">", body @ ..] => {
                 let pattern = (arm_start(words, at)..at).take_while(|it| words[*it] != "if");
                 arms.push(Pattern {
+                    has_guard: words[arm_start(words, at)..at].contains(&"if"),
                     variants: pattern.filter_map(variant).collect(),
                     is_ignored: matches!(
                         body,
@@ -178,6 +186,7 @@ fn patterns(words: &[&str], line_of: &dyn Fn(usize) -> SourceLine) -> Vec<Patter
                 bindings.push(Pattern {
                     variants: paths.filter_map(variant).collect(),
                     is_ignored: false,
+                    has_guard: false,
                 });
             }
             _ => {}
@@ -219,7 +228,7 @@ fn on_message(&mut self, message: Message) {
         | Content::Beat => self.count(),
         Content::Run(Get) => get(),
         Content::Run(Put(_)) => put(),
-        Content::Reply => {}
+        Content::Reply => {} Content::Ask { .. } => refuse(),
     }
 }
 fn on_timer(&mut self, timer: Timer) { self.tick(timer) }
@@ -242,6 +251,7 @@ fn tick(timer: Timer) {
 
         for (method, input, expected) in [
             ("on_message", "Vote", "server:6"),
+            ("on_message", "Ask", "server:5 server:10"),
             (
                 "on_message",
                 "Message { term: \"Ask\", content: Beat } from n1",

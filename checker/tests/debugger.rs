@@ -33,9 +33,9 @@ fn a_row_leads_to_its_line_in_the_editor_in_both_modes() {
             &course.path(folder),
             &[&target, "VISUAL=sh ../editor", mode],
         );
-        let first = tmux.shows(&[], &["Broken promise", "(lost)", "points"]);
+        let first = tmux.shows(&[], &["Suspect", "(lost)", "points"]);
         assert_eq!(first.is_ascii(), is_plain, "{first}");
-        let row = tmux.shows(&["w"], &[&format!("lib.rs:{line} ctx.send(")]);
+        let row = tmux.shows(&["k"], &[&format!("lib.rs:{line} ctx.send(")]);
         assert_eq!(
             row.contains("Checking"),
             is_plain,

@@ -98,7 +98,7 @@ fn hits(bug: &Program, designs: &[Program]) -> Result<Option<Hits>> {
                 table.fill(&timeline, usize::MAX, SCREEN.1);
                 [
                     timeline
-                        .ranked()
+                        .shown()
                         .iter()
                         .take(5)
                         .any(|step| faulty.contains(step)),

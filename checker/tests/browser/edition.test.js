@@ -50,7 +50,7 @@ function pageShows(page, output) {
 function storyIn(file, story) {
   const blocks = new RegExp(block("text"), "g");
   const text = read(`${COURSE}/${file}`);
-  const stories = text.match(blocks).filter((shown) => /enough:|Enough to break it:|^✗ Broken promise/m.test(shown));
+  const stories = text.match(blocks).filter((shown) => /enough:|Enough to break it:|^✗ .*\nFaults: /m.test(shown));
   assert.equal(stories.length, 1);
   holds(`${COURSE}/${file}`, text.replace(stories[0], () => story));
 }
@@ -86,7 +86,7 @@ async function analyzed() {
   tmux("send-keys", "w");
   await screenWith("  Code ");
   tmux("send-keys", "Escape");
-  await screenWith(">✗");
+  await screenWith("Suspect: ");
 }
 
 // Compares the report on this code, up to its points.
@@ -175,7 +175,7 @@ test("the page about the grader says what it does", () => {
 test("the first exercise opens with a whole story, and the calls on its page repair it", async () => {
   const exercise = "why-distribute/ask-again";
   watch(exercise, stub(exercise));
-  assert.match(await screenWith("Cause"), /exercise 1 of[^]*Ask to server \(lost\)[^]*TODO 2 in the file/);
+  assert.match(await screenWith("Cause"), /exercise 1 of[^]*→ server +Ask \(lost\)[^]*TODO 2 in the file/);
 
   const [send, set, cancel] = read(`${COURSE}/book/src/${exercise}.md`).match(/ctx\.\w+\(.*\);/g);
   const repaired = stub(exercise).replace(/\/\/ TODO 1.*/, set).replace("let _ = ctx;", send + set);
@@ -203,8 +203,12 @@ const SHOWN = "why-distribute/request-reply";
 test("the README and the first page show the screen of a failure", async () => {
   watch(SHOWN, wrong(SHOWN, "carries-out-every-copy"));
   await analyzed();
-  const screen = await screenWith("Cause");
-  for (const file of ["README.md", "book/src/welcome.md"]) storyIn(file, screen);
+  storyIn("book/src/welcome.md", await screenWith("Cause"));
+
+  tmux("resize-window", "-x", "80", "-y", "20");
+  const [table] = (await screenWith("✗ stub-a", 20)).split("\n\nSuspect");
+  assert.ok(table.split("\n").length <= 12, table);
+  storyIn("README.md", table);
 });
 
 test("a pass, the list and a hunt each fit a small screen", async () => {
@@ -264,8 +268,9 @@ for (const { name: chapter } of folders(`${EDITION}/exercises`))
       const rows = timeline?.rows.filter((row, _, all) => row["is-wrong"] || !all.some((other) => other["is-wrong"]));
       const series = detail.story.trace?.chart?.series.map(({ name }) => `${name} ┤`);
       const deciding = series ?? rows?.map((row) => `${row.node} ${row.input.match(/^\w*/)}`) ?? diagram.slice(-1);
-      for (const screen of [small, large].map((screen) => screen.replace(/\s+/g, " "))) {
-        assert.ok(screen.includes(start(broken)), small);
+      for (const screen of [small, large].map((screen) => screen.replace(/← \S+/g, "").replace(/\s+/g, " "))) {
+        // The headline of a single wrong answer replaces all but the last line.
+        assert.ok([broken, broken.split("\n").at(-1)].some((text) => screen.includes(start(text))), small);
         assert.ok(timeline || faults.length === 0 || screen.includes(start(faults[0])), small);
         assert.ok(deciding.length === 0 || deciding.some((row) => screen.includes(start(row.trim()))), small);
         assert.match(screen, / Hint:? /);

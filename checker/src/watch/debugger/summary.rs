@@ -80,7 +80,7 @@ impl Debugger {
     pub(super) fn above(&self, summary: &Summary, width: usize, space: Space) -> Vec<String> {
         let (most, fault_lines) = match space {
             Space::Cramped => (2, 0),
-            Space::Usual => (4, 2),
+            Space::Usual => (5, 2),
             Space::Ample => (12, 4),
         };
         let Observation { headline, rest } = &summary.observation;

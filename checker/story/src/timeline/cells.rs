@@ -264,7 +264,13 @@ impl Timeline<'_> {
             if step.input != Input::Call(*index) {
                 reply += &format!(" to {}", call.request);
             }
-            output.push(Effect::new(Style::Output, Priority::Essential, reply));
+            let is_essential = self.blame.calls.contains(index) || step.answered.len() == 1;
+            let priority = if is_essential {
+                Priority::Essential
+            } else {
+                Priority::Ordinary
+            };
+            output.push(Effect::new(Style::Output, priority, reply));
         }
         output.extend(self.sends(step, notation));
         if step.answered.len().max(step.sent.len()) > MOST {

@@ -6,7 +6,7 @@ use formats::trace::{Fate, TraceMessage, TraceSpan, TraceSpanKind};
 
 use super::Timeline;
 use super::cells::milliseconds;
-use super::steps::{Input, variant};
+use super::steps::{Input, has_ended, variant};
 use crate::escape::visible;
 
 /// If more messages than this have the same fate, they are only counted.
@@ -53,12 +53,15 @@ impl Timeline<'_> {
             super::beginning(&self.trace, &self.steps, index).map(|it| &self.steps[it].input);
         let what = match (&span.what, step) {
             (TraceSpanKind::Down { .. }, _) => "down",
+            (TraceSpanKind::Cut { from, to, .. }, _) if from.is_empty() || to.is_empty() => {
+                return None;
+            }
             (_, Some(Input::Fault(words))) => words,
             _ => return None,
         };
         let node = span.what.node().map_or("", |node| &self.trace.nodes[node]);
         let (from, until) = (milliseconds(span.from), milliseconds(span.until));
-        let period = if span.until < self.trace.end {
+        let period = if has_ended(&self.trace, span) {
             format!("{from}–{until} ms")
         } else {
             format!("since {from} ms")

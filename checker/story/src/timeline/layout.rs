@@ -137,13 +137,29 @@ impl Columns {
     /// The input, and this many of the most important effects.
     fn body(&self, row: &Cells, kept: usize, packing: Packing) -> Vec<StyledLine> {
         let effects = most_important(&row.effects, kept);
-        let is_beside = self.fits_beside(row, effects.iter().copied()) && row.unchanged.is_empty();
-        let indent = if is_beside { self.input } else { GAP };
+        let count = match row.effects.len() - effects.len() {
+            0 => String::new(),
+            omitted => format!(" [+{omitted}]"),
+        };
+        let after_input = row.input.width() + GAP;
+        let column = match effects[..] {
+            _ if !row.unchanged.is_empty() => None,
+            // A line is worth more than the alignment of a single effect.
+            [only] if packing == Packing::Joined => {
+                let columns = [self.input.max(after_input), after_input];
+                columns
+                    .into_iter()
+                    .find(|it| it + only.text.width() + count.len() <= self.body)
+            }
+            _ if self.fits_beside(row, effects.iter().copied()) => Some(self.input),
+            _ => None,
+        };
+        let indent = column.unwrap_or(GAP);
         let room = self.body.saturating_sub(indent);
 
         let input = hanging(&row.input, self.body).into_iter();
         let mut lines = Vec::from_iter(input.map(|text| vec![(row.style, text)]));
-        let mut shared = lines.pop_if(|_| is_beside && !effects.is_empty());
+        let mut shared = lines.pop_if(|_| column.is_some() && !effects.is_empty());
         for piece in flow(&effects, packing, room).into_iter().chain(unchanged(
             &row.unchanged,
             packing,
@@ -155,8 +171,7 @@ impl Columns {
             lines.push(line);
         }
 
-        if effects.len() < row.effects.len() {
-            let count = format!(" [+{}]", row.effects.len() - effects.len());
+        if !count.is_empty() {
             match lines
                 .iter_mut()
                 .rfind(|line| width(line) + count.len() <= self.body)

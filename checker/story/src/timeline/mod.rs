@@ -18,6 +18,8 @@ mod steps;
 mod suspect;
 mod table;
 #[cfg(test)]
+mod table_tests;
+#[cfg(test)]
 mod tests;
 mod why;
 

@@ -8,7 +8,9 @@ use formats::debrief::{WHAT_IF, broken_assumption};
 use formats::label::{Value, compact, label};
 use formats::micros::micros_in_words;
 use formats::order::OrderBy;
-use formats::trace::{Gap, Trace, TraceEventKind, TraceMessage, TraceSpanKind, TraceTimer};
+use formats::trace::{
+    Gap, Trace, TraceEventKind, TraceMessage, TraceSpan, TraceSpanKind, TraceTimer,
+};
 
 use super::changes::{Change, changes, elide, length, plain};
 
@@ -290,13 +292,16 @@ fn faults(trace: &Trace) -> Vec<Step> {
             span: Some(index),
             ..step(span.from, span.events_before, begins)
         });
-        let has_ended = span.until < trace.end || span.events_until < trace.events.len();
         steps.extend(
-            ends.filter(|_| has_ended)
+            ends.filter(|_| has_ended(trace, span))
                 .map(|words| step(span.until, span.events_until, words)),
         );
     }
     steps
+}
+
+pub fn has_ended(trace: &Trace, span: &TraceSpan) -> bool {
+    span.until < trace.end || span.events_until < trace.events.len()
 }
 
 fn clock(offset: i64, drift: i32) -> String {

@@ -8,8 +8,8 @@ use formats::selection::Candidate;
 use super::Timeline;
 use super::steps::Input;
 
-/// This many suspects get a row before any other step but the failure.
-pub const FIRST_SUSPECTS: usize = 3;
+/// This many suspects get a row before the ranked steps.
+const FIRST_SUSPECTS: usize = 3;
 
 /// A callback that may be the mistake.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -61,12 +61,13 @@ impl Timeline<'_> {
         shown.dedup();
 
         let cited = self.cause.iter().flat_map(|cause| &cause.steps).copied();
-        let mut others = Vec::from_iter(
-            cited
-                .chain(self.contradicted_answer())
-                .chain(suspects)
-                .chain(self.ranked.iter().copied()),
-        );
+        let context = [
+            self.contradicted_answer(),
+            self.final_loop(),
+            self.suspects.first().and_then(|it| self.why(it.step)),
+        ];
+        let mut others = Vec::from_iter(cited.chain(context.into_iter().flatten()).chain(suspects));
+        others.extend(&self.ranked);
         others.order_by_key(|step| self.is_in_list_of_faults(*step));
 
         let first = |step: usize| self.repetitions.first(step);
@@ -83,12 +84,25 @@ impl Timeline<'_> {
         self.shown = shown;
     }
 
-    /// If the failure is that two answers contradict each other, the earlier one. Either may be the wrong one.
+    /// If the failure is that answers contradict each other, the one before the last. Either may be the wrong one.
     fn contradicted_answer(&self) -> Option<usize> {
-        let calls = Some(&self.blame.calls).filter(|calls| calls.len() == 2)?;
+        let calls = &self.blame.calls;
         self.steps[..self.wrong?]
             .iter()
             .rposition(|step| step.answered.iter().any(|call| calls.contains(call)))
+    }
+
+    /// If time ran out, the first round of the last loop to begin at the node that failed.
+    fn final_loop(&self) -> Option<usize> {
+        let node = self
+            .blame
+            .nodes
+            .first()
+            .filter(|_| self.blame.wrong.is_none())?;
+        let begins_loop = |step: &usize| self.repetitions.rounds(*step).first() == Some(step);
+        (0..self.recorded)
+            .filter(begins_loop)
+            .rfind(|step| self.steps[*step].node == Some(*node))
     }
 
     fn is_in_list_of_faults(&self, step: usize) -> bool {

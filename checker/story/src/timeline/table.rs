@@ -5,10 +5,9 @@ use std::collections::BTreeMap;
 use super::cells::{Cells, Priority, Style, milliseconds};
 use super::layout::{Columns, Line, StyledLine, mark};
 use super::steps::Input;
-use super::suspect::FIRST_SUSPECTS;
 use super::{ROWS, Timeline};
 
-/// This many of the most important rows get all their effects before any other row is added.
+/// This many of the most important rows get their main effects before any other row is added.
 const DETAILED: usize = 6;
 
 /// Some steps of a timeline, laid out in columns.
@@ -44,7 +43,7 @@ impl Table {
         }
     }
 
-    /// Adds the most important steps before `end` that fit into `room` more lines. The suspect is the first to be shown in full.
+    /// Adds the most important steps before `end` that fit into `room` more lines.
     pub fn fill(&mut self, timeline: &Timeline<'_>, end: usize, room: usize) {
         let steps = timeline
             .shown()
@@ -55,26 +54,17 @@ impl Table {
         let is_marked =
             |(_, row): &&(usize, Cells)| matches!(row.style, Style::Wrong | Style::Suspect);
         let marked = &all[..all.iter().take_while(is_marked).count()];
-        let likely = &all[marked.len()..all.len().min(1 + FIRST_SUSPECTS)];
         let detailed = &all[..all.len().min(DETAILED)];
         let limit = self.height(timeline).saturating_add(room);
 
         self.grow(timeline, marked, Priority::Essential, limit);
-        // The suspect may be innocent, so its routine effects must not crowd out all other rows.
-        self.grow_suspect(timeline, Priority::Ordinary, limit);
-        self.grow(
-            timeline,
-            &likely[..likely.len().min(1)],
-            Priority::Essential,
-            limit,
-        );
-        self.grow_suspect(timeline, Priority::Routine, limit);
+        // The suspect may be innocent, so it gets its last lines only after the rows around it have theirs.
+        self.grow_suspect(timeline, room / 2, limit);
+        self.grow(timeline, detailed, Priority::Essential, limit);
+        self.grow_suspect(timeline, room, limit);
         for (rows, least) in [
-            (likely, Priority::Essential),
-            (likely, Priority::Leading),
-            (likely, Priority::Ordinary),
-            (detailed, Priority::Essential),
-            (detailed, Priority::Leading),
+            (&detailed[marked.len()..], Priority::Leading),
+            (&all[..all.len().min(2 * DETAILED)], Priority::Essential),
             (detailed, Priority::Ordinary),
             (&all, Priority::Leading),
             (&all, Priority::Ordinary),
@@ -92,13 +82,15 @@ impl Table {
         }
     }
 
-    /// Gives the suspect's row as many of the lines for its effects up to a priority as fit.
-    fn grow_suspect(&mut self, timeline: &Timeline<'_>, least: Priority, limit: usize) {
+    /// Gives the suspect's row as many of the lines that it needs as fit, up to `most`.
+    fn grow_suspect(&mut self, timeline: &Timeline<'_>, most: usize, limit: usize) {
         if let Some(suspect) = timeline.suspect()
             && let Some(&own) = self.rows.get(&suspect.step)
         {
-            for height in own..=self.columns.height(&timeline.cells(suspect.step), least) {
-                self.try_height(timeline, suspect.step, height, limit);
+            let row = timeline.cells(suspect.step);
+            for height in own..=self.columns.height(&row, Priority::Routine).min(most) {
+                let used = self.columns.lines(&row, ' ', height).len();
+                self.try_height(timeline, suspect.step, used, limit);
             }
         }
     }

@@ -15,15 +15,15 @@ fn json(file: &str) -> serde_json::Value {
     serde_json::from_str(&fs::read_to_string(file.with_extension("json")).unwrap()).unwrap()
 }
 
-fn recorded(name: &str) -> Trace {
+pub fn recorded(name: &str) -> Trace {
     serde_json::from_value(json(name)["story"]["trace"].take()).unwrap()
 }
 
-fn text(lines: Vec<Line>) -> String {
+pub fn text(lines: Vec<Line>) -> String {
     lines.into_iter().map(|line| line.text + "\n").collect()
 }
 
-const ALL: [&str; 13] = [
+pub const ALL: [&str; 13] = [
     "crash",
     "crash-and-restart",
     "delay",
@@ -45,7 +45,11 @@ fn every_kind_of_fault_is_told() {
         let trace = recorded(name);
         let timeline = Timeline::of(&trace).unwrap();
         let cause = timeline.cause.as_ref().map_or("-", |cause| &cause.words);
-        format!("{name}\n{}cause: {cause}\n", text(timeline.within(80, 15)))
+        format!(
+            "{name}: {}\n{}cause: {cause}\n",
+            timeline.faults().join(" · "),
+            text(timeline.within(80, 15))
+        )
     });
     insta::assert_snapshot!("faults", told.join("\n"));
 }

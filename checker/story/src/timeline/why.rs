@@ -32,10 +32,18 @@ impl Timeline<'_> {
             .find(|it| *it < step && self.shapes[*it] == self.shapes[step])
     }
 
-    /// The last change that gave the node a value which is in the step's output, but not in its input.
+    /// The last change that gave the node a value which is in the step's output, but not in its input. For a restart, the
+    /// last change that it undoes.
     fn writer(&self, index: usize) -> Option<usize> {
         let step = &self.steps[index];
         let input = match step.input {
+            Input::Restart => {
+                let is_reset = |field: &String| step.changes.iter().any(|it| it.field == *field);
+                let mut earlier = self.before(index);
+                return earlier
+                    .find(|(_, it)| it.changes.iter().any(|it| is_reset(&it.field)))
+                    .map(|(index, _)| index);
+            }
             _ if step.has_changed() && self.wrong != Some(index) => return None,
             Input::Call(call) => self.trace.calls[call].request.clone(),
             Input::Message(message) => whole_words(&self.trace.messages[message]),
