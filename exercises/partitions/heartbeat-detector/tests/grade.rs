@@ -87,7 +87,7 @@ fn assert_suspects(sim: &mut Sim, node: NodeId, expected: &[NodeId], why: &str) 
         assert_kept!(
             "a silent node is suspected in time",
             suspects.contains(peer),
-            Blame::wrong_answer_at(node, now) =>
+            Blame::no_progress(&[node]).and_answer_at(node, now) =>
             "Expected {node} to suspect {peer} at {now}, because {peer} {why}; {node} does not suspect it."
         );
     }

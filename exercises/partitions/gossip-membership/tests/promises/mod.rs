@@ -68,7 +68,9 @@ pub fn watch(sim: &mut Sim, how_long: Duration) {
         for node in faults.nodes().filter(|it| faults.is_running(*it)) {
             match sim.peek(node, Request::Members) {
                 Some(Response::Members(list)) => {
-                    promises.check(node, &list, now, || Blame::wrong_answer_at(node, now));
+                    promises.check(node, &list, now, || {
+                        Blame::no_progress(&[node]).and_answer_at(node, now)
+                    });
                 }
                 None if !sim.is_up(node) => {}
                 None => broken!("a node answers at once", Blame::unanswered_peek(node) =>
