@@ -20,7 +20,7 @@ impl Observation {
             (Told::Promise, ..) => return Observation::of_check(story),
             (Told::Panic, Some(place), _) => format!("Panic at {}:{}", place.file, place.line),
             (Told::Panic, ..) => "Panic".to_owned(),
-            (Told::Storm, ..) => "Endless messages or timers".to_owned(),
+            (Told::Storm, ..) => "Message storm".to_owned(),
         };
         Observation {
             headline,
