@@ -622,7 +622,7 @@ fn one_symptom_under_several_promises_is_one_entry_headed_by_what_was_seen() {
         let mut story = recorded("duplicate");
         story.promise = format!("promise {line}");
         story.place.as_mut().unwrap().line = line;
-        Evidence::new(kind, vec![0], vec![0]).store(story.trace.as_mut().unwrap());
+        Evidence::new(kind, vec![1], vec![1]).store(story.trace.as_mut().unwrap());
         Outcome::Broken(Box::new(story))
     };
     let report = Report {

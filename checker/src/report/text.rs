@@ -159,10 +159,7 @@ pub fn others(
             first.outcome.kind(),
             count(like_told.len() as u64, "more scenario"),
         );
-        let entry = format!(
-            "{} {more} with the symptom that is shown in full",
-            kind.mark()
-        );
+        let entry = format!("{} {more} like the one shown in full", kind.mark());
         lines.extend(styled(row(&entry, kind.words()), kind));
         lines.extend(like_told.into_iter().flat_map(also));
     }

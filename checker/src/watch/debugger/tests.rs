@@ -72,12 +72,16 @@ fn analysis(nth: usize) -> Analysis {
 }
 
 #[test]
-fn why_reveals_the_sender_and_undo_returns() {
+fn why_reveals_the_writer_of_the_wrong_value_then_senders_and_undo_returns() {
     let mut debugger = open(LONG);
     let (first, rows) = (screen(&mut debugger, &[]), debugger.table.rows.len());
     debugger.cursor = debugger.timeline.ranked()[0];
-    let mut path = Vec::new();
-    for _ in 0..4 {
+    let mut path = vec![debugger.cursor];
+    screen(&mut debugger, &[Char('w')]);
+    let changes = debugger.timeline.details(debugger.cursor).changes.concat();
+    assert!(changes.contains("→ Accepting((2.0, 10), {})"), "{changes}");
+
+    for _ in 0..2 {
         path.push(debugger.cursor);
         let received = debugger.timeline.details(debugger.cursor).input;
         cursor(&screen(&mut debugger, &[Char('w')]));

@@ -61,8 +61,13 @@ impl Timeline<'_> {
         let reported = &values(&output) - &values(&input);
 
         let stores = |step: &Step| {
-            let mut stored = step.changes.iter().filter_map(|it| it.after.as_ref());
-            stored.any(|text| !values(text).is_disjoint(&reported))
+            step.changes.iter().any(|change| {
+                let [before, after] = [&change.before, &change.after]
+                    .map(|it| values(it.as_deref().unwrap_or_default()));
+                after
+                    .difference(&before)
+                    .any(|value| reported.contains(value))
+            })
         };
         self.before(index)
             .find(|(_, it)| stores(it))
