@@ -79,7 +79,7 @@ fn why_reveals_the_writer_of_the_wrong_value_then_senders_and_undo_returns() {
     let mut path = vec![debugger.cursor];
     screen(&mut debugger, &[Char('w')]);
     let changes = debugger.timeline.details(debugger.cursor).changes.concat();
-    assert!(changes.contains("→ Accepting((2.0, 10), {})"), "{changes}");
+    assert!(changes.ends_with("→ (2.0, 10)"), "{changes}");
 
     for _ in 0..2 {
         path.push(debugger.cursor);
