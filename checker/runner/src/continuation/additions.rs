@@ -3,7 +3,7 @@
 use super::change::{ADAPT, Change, Edit, Outcome, commented_out, indented, todo_comment};
 use super::file::words;
 use super::outline::{Kind, Outline, Part};
-use super::plan::Versions;
+use super::versions::Versions;
 use super::{MAIN, derives};
 
 pub fn changes(versions: &Versions) -> Vec<Change> {

@@ -4,8 +4,8 @@ use super::change::{ADAPT, Change, Edit, Outcome, commented_out, indented};
 use super::file::File;
 use super::matches::{Arm, Match};
 use super::outline::{Kind, Part};
-use super::plan::Versions;
 use super::renames;
+use super::versions::Versions;
 
 pub fn changes(versions: &Versions) -> Vec<Change> {
     let own = Vec::from_iter(versions.reader.functions().flat_map(Match::all_in));

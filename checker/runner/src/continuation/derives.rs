@@ -5,7 +5,7 @@ use std::ops::Range;
 use super::change::{Change, Edit, Outcome};
 use super::file::words;
 use super::outline::Part;
-use super::plan::Versions;
+use super::versions::Versions;
 
 /// Applies the differences between the stubs' lists to the reader's types.
 pub fn changes(versions: &Versions) -> Vec<Change> {

@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 use super::change::{Change, Edit};
 use super::file::words;
 use super::imports;
-use super::plan::Versions;
+use super::versions::Versions;
 
 /// An edit, and the index of its change. Imports belong to no single change.
 type Attributed = (Edit, Option<usize>);

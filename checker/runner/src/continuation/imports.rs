@@ -7,7 +7,7 @@ use super::MAIN;
 use super::change::{Change, Edit, Outcome};
 use super::file::{File, words};
 use super::outline::{Kind, Outline};
-use super::plan::Versions;
+use super::versions::Versions;
 
 /// One name in a `use` declaration.
 #[derive(PartialEq)]

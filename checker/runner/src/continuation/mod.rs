@@ -17,6 +17,7 @@ mod plan;
 mod renames;
 mod revisions;
 mod trial;
+mod versions;
 
 use std::collections::BTreeMap;
 
@@ -28,8 +29,8 @@ use crate::stub::{generated, stub_of};
 use change::Change;
 pub use change::Outcome;
 use draft::Draft;
-use plan::Versions;
 use trial::Trial;
+use versions::Versions;
 
 const MAIN: &str = "src/lib.rs";
 
@@ -81,7 +82,7 @@ pub fn merge(
         &unsolved_stub(course, exercise)?,
         &stub_of(course, exercise)?,
     );
-    let mut changes = versions.changes();
+    let mut changes = plan::changes(&versions);
 
     let mut error = None;
     if changes.iter().any(Change::is_code) {

@@ -5,7 +5,7 @@ use super::change::{Change, Edit, Outcome, indented, todo_comment};
 use super::file::{File, words};
 use super::matches::Match;
 use super::outline::{Kind, Part};
-use super::plan::Versions;
+use super::versions::Versions;
 
 pub fn changes(versions: &Versions) -> Vec<Change> {
     // The other parts are compared member by member.
