@@ -8,7 +8,7 @@ const ITEMS: usize = 4_000;
 /// The most nodes, spans, nodes in a span, and timers or lost keys in an event.
 const LIST: usize = 64;
 /// The maximum size of a node's name, in bytes.
-const NAME: usize = 32;
+const NODE_NAME: usize = 32;
 /// The maximum size of any other text.
 const TEXT: usize = 4 * 1024;
 /// The maximum size of all those texts together.
@@ -63,7 +63,7 @@ fn texts_fit(trace: &Trace) -> bool {
         texts.extend(call.response.iter().chain([&call.request]));
     }
 
-    trace.nodes.iter().all(|name| name.len() <= NAME)
+    trace.nodes.iter().all(|name| name.len() <= NODE_NAME)
         && texts.iter().all(|text| text.len() <= TEXT)
         && texts.iter().map(|text| text.len()).sum::<usize>() <= ALL_TEXTS
 }

@@ -326,7 +326,10 @@ fn a_kept_plan_shows_its_failure_again() {
         let scenario = values(&plan)[0]["scenario"].as_str().unwrap().to_owned();
         desk.write("kept.json", &plan);
         let story = desk.run("replay request-reply --plan kept.json", 1);
-        assert!(story.contains("Broken"), "{story}");
+        assert!(
+            story.starts_with("✗ ") && story.contains("Expected"),
+            "{story}"
+        );
         desk.write("kept.json", &format!("\u{feff}{plan}"));
         assert_eq!(desk.run("replay request-reply --plan kept.json", 1), story);
 
