@@ -9,7 +9,7 @@ use super::Timeline;
 use super::steps::Input;
 
 /// This many suspects get a row before the ranked steps.
-const FIRST_SUSPECTS: usize = 3;
+const FIRST_SUSPECTS: usize = 5;
 
 /// A callback that may be the mistake.
 #[derive(Clone, Debug, PartialEq, Eq)]

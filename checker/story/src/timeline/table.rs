@@ -7,7 +7,9 @@ use super::layout::{Columns, Line, StyledLine, mark};
 use super::steps::Input;
 use super::{ROWS, Timeline};
 
-/// This many of the most important rows get their main effects before any other row is added.
+/// This many of the most important steps get a row before any but the suspect gets more than its essential effects.
+const FIRST: usize = 9;
+/// This many of those then get their main effects before any further row is added.
 const DETAILED: usize = 6;
 
 /// Some steps of a timeline, laid out in columns.
@@ -63,8 +65,8 @@ impl Table {
         self.grow(timeline, detailed, Priority::Essential, limit);
         self.grow_suspect(timeline, room, limit);
         for (rows, least) in [
+            (&all[..all.len().min(FIRST)], Priority::Essential),
             (&detailed[marked.len()..], Priority::Leading),
-            (&all[..all.len().min(2 * DETAILED)], Priority::Essential),
             (detailed, Priority::Ordinary),
             (&all, Priority::Leading),
             (&all, Priority::Ordinary),
