@@ -440,7 +440,7 @@ fn a_plan_that_fails_alone_is_shown_and_costs_no_points() {
 #[ignore = "slow: builds a course"]
 fn the_rest_is_a_key_away() {
     let scratch = Scratch::new(60);
-    scratch.answer("answer", "41");
+    scratch.answer("answer", "11");
     let mut terminal = Terminal::start(&scratch);
     let first = terminal.wait_for(&["It is even.", "f next (1/2)"]);
     assert!(
@@ -469,7 +469,7 @@ fn the_rest_is_a_key_away() {
 #[ignore = "slow: builds a course"]
 fn a_key_and_a_resize_at_the_same_time_both_count() {
     let scratch = Scratch::new(60);
-    scratch.answer("answer", "41");
+    scratch.answer("answer", "11");
     let mut terminal = Terminal::start(&scratch);
     terminal.wait_for(&["f next (1/2)"]);
     let widths = [(60, "points  f next (1/2)  h hint"), (80, "w why?  f next")].repeat(5);
@@ -658,7 +658,11 @@ fn help_explains_the_screen_that_is_showing_and_returns_to_it() {
     let screens = [
         (Some("41 +"), "does not compile", "Fix the first error"),
         (Some("todo!()"), "0/5 points", "yet to write"),
-        (Some("41"), "f next", "undo the last jump"),
+        (
+            Some("41"),
+            "and 1 more with this symptom",
+            "undo the last jump",
+        ),
         (Some("42"), "Passed.", "cargo checker play answer"),
         (None, "enter open", "choose an exercise"),
     ];

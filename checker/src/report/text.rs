@@ -127,7 +127,10 @@ pub fn others(
         .filter(|result| told.is_none_or(|told| told.test != result.test));
     let (passed, failed): (Vec<_>, Vec<_>) =
         others.partition(|result| result.outcome == Outcome::Passed);
-    let mut entries = by_symptom(&Vec::from_iter(told.into_iter().chain(failed)));
+    let mut entries = by_symptom(
+        report.exercise,
+        &Vec::from_iter(told.into_iter().chain(failed)),
+    );
     let like_told = told.map_or_else(Vec::new, |_| entries.remove(0).split_off(1));
 
     let mut lines = Vec::new();

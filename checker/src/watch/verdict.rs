@@ -160,7 +160,7 @@ impl<'c> Verdict<'c> {
     fn entries(&self) -> Vec<Vec<&ScenarioResult>> {
         let mut failures = grading::rank_failures(&self.stages, self.results());
         failures.extend(&self.early);
-        grading::by_symptom(&failures)
+        grading::by_symptom(self.exercise, &failures)
     }
 
     /// The failure that stands for each entry.

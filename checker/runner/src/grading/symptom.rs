@@ -1,7 +1,8 @@
 //! Groups failures by what was observed. One mistake often fails many scenarios in the same way.
 
+use course::model::{self, Exercise};
 use formats::evidence::{Evidence, FailureKind};
-use formats::record::{Run, Story};
+use formats::record::Story;
 
 use super::outcome::{Kind, Outcome, ScenarioResult, story};
 
@@ -20,10 +21,13 @@ enum Symptom<'r> {
 }
 
 /// The failures with each symptom. The groups and their members keep their order.
-pub fn by_symptom<'r>(failures: &[&'r ScenarioResult]) -> Vec<Vec<&'r ScenarioResult>> {
+pub fn by_symptom<'r>(
+    exercise: &Exercise,
+    failures: &[&'r ScenarioResult],
+) -> Vec<Vec<&'r ScenarioResult>> {
     let mut groups: Vec<(Symptom<'r>, Vec<&'r ScenarioResult>)> = Vec::new();
     for failure in failures {
-        let own = symptom(failure);
+        let own = symptom(exercise, failure);
         match groups.iter_mut().find(|(other, _)| *other == own) {
             Some((_, group)) => group.push(failure),
             None => groups.push((own, vec![failure])),
@@ -32,13 +36,13 @@ pub fn by_symptom<'r>(failures: &[&'r ScenarioResult]) -> Vec<Vec<&'r ScenarioRe
     groups.into_iter().map(|(_, group)| group).collect()
 }
 
-fn symptom(failure: &ScenarioResult) -> Symptom<'_> {
+fn symptom<'r>(exercise: &Exercise, failure: &'r ScenarioResult) -> Symptom<'r> {
     match (&failure.outcome, story(&failure.outcome)) {
         (Outcome::NotImplemented { place, .. }, _) => Symptom::Line(&place.file, place.line),
         (Outcome::Storm(_) | Outcome::NeverReturns(_) | Outcome::NotDeterministic(_), _) => {
             Symptom::Outcome(failure.outcome.kind())
         }
-        (Outcome::Broken(story), _) if is_task(story) => Symptom::Task(&failure.test),
+        (Outcome::Broken(story), _) if is_task(exercise, story) => Symptom::Task(&failure.test),
         (_, Some(story)) => of_call(story).unwrap_or(match &story.place {
             Some(place) => Symptom::Line(&place.file, place.line),
             None => Symptom::Promise(&story.promise),
@@ -47,9 +51,9 @@ fn symptom(failure: &ScenarioResult) -> Symptom<'_> {
     }
 }
 
-/// Scenarios of functions, plans and charts share their assertions, although each is about something else.
-fn is_task(story: &Story) -> bool {
-    matches!(story.run, Run::Answer | Run::Written)
+/// Scenarios of functions, puzzles and charts share their assertions, although each is about something else.
+fn is_task(exercise: &Exercise, story: &Story) -> bool {
+    !matches!(exercise.kind, model::Kind::Node | model::Kind::Incident)
         || story.trace.is_none()
         || story.chart().is_some()
 }
