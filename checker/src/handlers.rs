@@ -50,7 +50,7 @@ struct Pattern {
 impl Handlers {
     /// Reads the Rust files in the exercise's `src`, except for its contract and any that are unreadable.
     pub fn read(root: &Path, exercise: &Exercise) -> Handlers {
-        let folder = exercise.folder.join("src");
+        let folder = exercise.code_folder().join("src");
         let entries = WalkDir::new(&folder).follow_links(true).sort_by_file_name();
 
         let mut handlers = Handlers::default();

@@ -58,7 +58,7 @@ pub fn write(course: &Course, exercise: &Exercise, code: &str, stub: &str) -> Re
         _ => Written::Created,
     };
     let write = || {
-        fs::create_dir_all(exercise.folder.join("src"))?;
+        fs::create_dir_all(exercise.code_folder().join("src"))?;
         files::replace(&path, code)
     };
     write().map_err(|error| Error::system(format!("write `{name}`"), error, WRITABLE))?;

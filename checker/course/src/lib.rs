@@ -11,6 +11,7 @@ pub mod exit;
 pub mod leftovers;
 pub mod manifest;
 pub mod model;
+pub mod project;
 pub mod quiz;
 pub mod recordings;
 pub mod rust_source;

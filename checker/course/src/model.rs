@@ -9,6 +9,9 @@ use story::picture::Titled;
 /// The flawed service of an incident, in the folder of its solution.
 pub const GIVEN_FILE: &str = "given.rs";
 
+/// The file with the promises of a milestone.
+pub const CONTRACT_FILE: &str = "contract.md";
+
 /// A course.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Course {
@@ -160,11 +163,6 @@ impl Course {
 }
 
 impl Exercise {
-    /// The one file that the learner edits.
-    pub fn learner_file(&self) -> PathBuf {
-        self.folder.join("src").join("lib.rs")
-    }
-
     /// The annotated solution.
     pub fn solution_file(&self) -> PathBuf {
         self.solution.join("src").join("lib.rs")

@@ -346,6 +346,9 @@ pub(crate) fn write_manifest(
     let top = manifest.as_table_mut();
     set(top, "package", "name", package.name);
     set(top, "lib", "name", &exercise.id.replace('-', "_"));
+    if exercise.is_later_milestone() {
+        set(top, "lib", "path", "src/lib.rs");
+    }
     for table in ["dependencies", "dev-dependencies", "build-dependencies"] {
         if let Some(dependencies) = top.get_mut(table).and_then(Item::as_table_like_mut) {
             move_paths(dependencies, &exercise.folder, home, course);
@@ -360,11 +363,14 @@ fn write_package(home: &Workspace, course: &Course, package: &Package) -> Result
     let manifest = document(&exercise.folder.join("Cargo.toml"), course)?;
     write_manifest(home, course, package, manifest)?;
 
-    for part in ["src", "tests"] {
-        for entry in WalkDir::new(exercise.folder.join(part)) {
+    for (origin, part) in [
+        (&exercise.code_folder(), "src"),
+        (&exercise.folder, "tests"),
+    ] {
+        for entry in WalkDir::new(origin.join(part)) {
             let entry = entry.map_err(|error| failed(part, error.into()))?;
             let path = entry.path();
-            let inside = path.strip_prefix(&exercise.folder).unwrap_or(path);
+            let inside = path.strip_prefix(origin).unwrap_or(path);
             // The package has its own code instead of the reader's file.
             if entry.file_type().is_file() && path != exercise.learner_file() {
                 let contents =
@@ -372,7 +378,7 @@ fn write_package(home: &Workspace, course: &Course, package: &Package) -> Result
                 write_if_changed(&folder.join(inside), &contents)?;
             }
         }
-        remove_leftovers(&folder, &exercise.folder, part);
+        remove_leftovers(&folder, origin, part);
     }
     // Only now: if the reader's file is missing, this one would count as a leftover.
     write_if_changed(&folder.join("src").join("lib.rs"), package.code.as_bytes())?;

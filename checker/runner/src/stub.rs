@@ -16,6 +16,7 @@ use crate::rustfmt::formatted;
 /// # Errors
 /// If the solution or the included stub cannot be read, or all problems with the solution's markers.
 pub fn stub_of(course: &Course, exercise: &Exercise) -> Result<String> {
+    let exercise = course.code_owner(exercise);
     match course.edition {
         Edition::Authors => generated(course, exercise, Earlier::Kept),
         Edition::Students => {
@@ -30,6 +31,7 @@ pub fn stub_of(course: &Course, exercise: &Exercise) -> Result<String> {
 /// # Errors
 /// If the solution cannot be read, or all problems with its markers.
 pub fn generated(course: &Course, exercise: &Exercise, earlier: Earlier) -> Result<String> {
+    let exercise = course.code_owner(exercise);
     if let Some(given) = exercise.given_file() {
         return Ok(markers::given(&read(course, exercise, &given)?));
     }

@@ -62,9 +62,10 @@ pub fn choose(
             .filter(|step| !lines_of(*step).is_empty())
             .take(OFFERED),
     );
-    let own = replay
-        .exercise
-        .relative(&replay.course.root, &replay.exercise.folder.join("src"));
+    let own = replay.exercise.relative(
+        &replay.course.root,
+        &replay.exercise.code_folder().join("src"),
+    );
     let is_own =
         |file: &str| file.replace('\\', "/").starts_with(&own) && !file.ends_with("/api.rs");
     // Some rows belong to nodes that the exercise provides.

@@ -21,7 +21,7 @@ pub fn reading(course: &Course, exercise: &Exercise, progress: &Progress) -> Vec
     if let Some(page) = &exercise.page {
         lines.extend(verbatim("Page", &name(&Path::new("book/src").join(page))));
     }
-    let contract = exercise.folder.join("src/api.rs");
+    let contract = exercise.contract_file();
     lines.extend(verbatim("Contract", &name(&contract)));
     lines
 }

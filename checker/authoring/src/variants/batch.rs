@@ -223,15 +223,21 @@ fn as_module(exercise: &Exercise, source: &str, member: &str) -> String {
 /// If a file cannot be read.
 pub fn suite_files(course: &Course, exercise: &Exercise) -> Result<Files> {
     let name = |path: &Path| exercise.relative(&course.root, path);
-    let folders = ["src", "tests"].map(|folder| WalkDir::new(exercise.folder.join(folder)));
+    let sources = exercise.code_folder().join("src");
+    let folders = [&sources, &exercise.folder.join("tests")].map(WalkDir::new);
     // Editors and archives leave hidden files behind.
     let is_shown = |it: &DirEntry| !it.file_name().to_string_lossy().starts_with('.');
     let entries = folders.into_iter().flatten().flatten().filter(is_shown);
     let own = entries.filter(|it| it.file_type().is_file() && it.path() != exercise.learner_file());
     // A suite can share modules with that of the exercise that this one continues.
     let shared = modules::below(&course.root, &name(&exercise.folder.join("tests/grade.rs")));
+    // A later milestone is built as if the project's `src` were its own.
+    let place = |file: &Path| match file.strip_prefix(&sources) {
+        Ok(inside) => name(&exercise.folder.join("src").join(inside)),
+        Err(_) => name(file),
+    };
     let read = |name: String| match fs::read(course.root.join(&name)) {
-        Ok(contents) => Ok((name, contents)),
+        Ok(contents) => Ok((place(&course.root.join(name)), contents)),
         Err(error) => Err(Error::system(
             format!("read `{name}`"),
             error,

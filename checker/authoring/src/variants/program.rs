@@ -228,7 +228,13 @@ impl<'c> Program<'c> {
         let Some(file) = place.file.strip_prefix(&seat.folder) else {
             return;
         };
-        if self.variant.exercise.learner_file().ends_with(file) {
+        if self
+            .variant
+            .exercise
+            .folder
+            .join("src/lib.rs")
+            .ends_with(file)
+        {
             (place.file, place.line) = (self.variant.file(), seat.lines.own(place.line));
         } else {
             place.file = file.to_owned();

@@ -16,13 +16,13 @@ const SHOWN: usize = 100;
 
 /// Checks that a patch breaks each promise of the contract, and that each `Breaks:` quotes a promise.
 pub fn check(course: &Course, exercise: &Exercise, patches: &[&WrongPatch]) -> Line {
-    let path = exercise.folder.join("src").join("api.rs");
+    let path = exercise.contract_file();
     let name = exercise.relative(&course.root, &path);
     let contract = match Source::read(&path, &name, TEXT_LIMIT) {
         Ok(contract) => contract,
         Err(problem) => return line("promises", vec![problem.to_string()], ""),
     };
-    let promises = promises(&contract.text);
+    let promises = promises_in(&contract);
     // The first release had no such lists, and exercises that were written for it are still sound.
     if promises.is_empty() && patches.iter().all(|patch| patch.breaks.is_none()) {
         let skipped = "not checked; list them as `//! - …` at the top of the contract";
@@ -72,9 +72,9 @@ pub fn check(course: &Course, exercise: &Exercise, patches: &[&WrongPatch]) -> L
 /// # Errors
 /// If they are not, or if the contract cannot be read.
 pub fn check_quote(course: &Course, exercise: &Exercise, words: &str) -> Result<()> {
-    let path = exercise.folder.join("src").join("api.rs");
+    let path = exercise.contract_file();
     let name = exercise.relative(&course.root, &path);
-    let promises = promises(&Source::read(&path, &name, TEXT_LIMIT)?.text);
+    let promises = promises_in(&Source::read(&path, &name, TEXT_LIMIT)?);
     let is_quote = |promise: &String| promise.contains(&plain(words));
     if promises.iter().any(is_quote) {
         return Ok(());
@@ -86,6 +86,16 @@ pub fn check_quote(course: &Course, exercise: &Exercise, words: &str) -> Result<
     Err(Error::Usage(format!(
         "`{name}` has no promise with the words of `--breaks`\nQuote all or part of one promise, word for word:{list}"
     )))
+}
+
+/// The promises of a contract, which is Markdown for a milestone and otherwise Rust.
+fn promises_in(contract: &Source) -> Vec<String> {
+    if contract.name.ends_with(".md") {
+        let comment = contract.text.lines().map(|line| format!("//! {line}\n"));
+        promises(&String::from_iter(comment))
+    } else {
+        promises(&contract.text)
+    }
 }
 
 /// The list items in the first comment of a contract, each on one line.

@@ -36,7 +36,7 @@ pub fn unnoticed(solution: &Program) -> Result<Vec<String>> {
     if !matches!(exercise.kind, Kind::Node | Kind::Incident) {
         return Ok(problems);
     }
-    let contract = fs::read_to_string(exercise.folder.join("src/api.rs")).unwrap_or_default();
+    let contract = fs::read_to_string(exercise.api_file()).unwrap_or_default();
     'variants: for variant in request_variants(&contract) {
         for scenario in &exercise.scenarios {
             if !solution.passes_ignoring(scenario, &variant)? {

@@ -8,6 +8,7 @@ use super::debrief::{self, COSTS, Experiments, WHAT_IF};
 use super::failure_hints::{self, FAILURE, FailureHint};
 use super::form::{Form, ID, Value, optional, required};
 use super::id::check_id;
+use super::milestone::{self, MILESTONE, Milestone};
 use super::stages::{self, STAGES, Stages};
 use super::table::{At, Keys, Reader, Table};
 use super::unique::check_unique;
@@ -68,6 +69,11 @@ pub static EXERCISE: Form = Form {
             "page",
             Value::Like("^[^:\\\\]+\\.md$"),
             "Its page, relative to `book/src`: \"why-distribute/request-reply.md\".",
+        ),
+        optional(
+            "milestone",
+            Value::Table(&MILESTONE),
+            "Makes it a milestone of a project. All milestones of a project grade the same program.",
         ),
         required(
             "scenario",
@@ -187,6 +193,7 @@ pub fn parse(source: &Source) -> Result<ExerciseManifest, Vec<Problem>> {
 #[derive(Default)]
 pub(super) struct Extras {
     pub former_titles: Vec<String>,
+    pub milestone: Option<Milestone>,
     pub stages: Stages,
     pub failures: Vec<FailureHint>,
     pub experiments: Experiments,
@@ -206,6 +213,7 @@ pub(super) fn parse_with_extras(
             .has("continues")
             .then(|| check_id(top, "an exercise", top.optional_text("continues")?));
         let page = page(top);
+        let milestone = milestone::read(top);
         let scenarios = top.tables("scenario", "[[scenario]]", Keys::Of(&SCENARIO), |table| {
             let stage = table.optional_number("stage", STAGES);
             Some((scenario(table)?, stage))
@@ -252,6 +260,7 @@ pub(super) fn parse_with_extras(
             manifest,
             Extras {
                 former_titles,
+                milestone,
                 stages,
                 failures,
                 experiments,

@@ -1,5 +1,8 @@
-//! The tables `[[failure]]` of `exercise.toml`: hints by the broken promise and the kind of failure.
+//! The tables `[[failure]]` of `exercise.toml`: hints by the broken promise, the kind of failure and the faults.
 
+use std::collections::BTreeSet;
+
+use formats::Family;
 use formats::evidence::FailureKind;
 
 use super::form::{Form, Value, optional, required};
@@ -13,6 +16,16 @@ const KINDS: [(&str, FailureKind); 4] = [
     ("no-progress", FailureKind::NoProgress),
 ];
 
+const FAULTS: [(&str, Family); 7] = [
+    ("loss", Family::Loss),
+    ("duplication", Family::Duplicate),
+    ("delay", Family::Delay),
+    ("partition", Family::Partition),
+    ("crash", Family::Crash),
+    ("pause", Family::Pause),
+    ("clock", Family::Clock),
+];
+
 pub(super) static FAILURE: Form = Form {
     keys: &[
         optional(
@@ -24,6 +37,12 @@ pub(super) static FAILURE: Form = Form {
             "kinds",
             Value::Texts,
             "The kinds of failure that it is for: `wrong-answer`, `missed-deadline`, `wrong-step` or `no-progress`. Default: all.",
+        ),
+        optional(
+            "faults",
+            Value::Texts,
+            "The faults of which the story must have at least one: `loss`, `duplication`, `delay`, `partition`, `crash`, \
+             `pause` or `clock`. Default: it needs none.",
         ),
         required(
             "hint",
@@ -41,6 +60,8 @@ pub struct FailureHint {
     pub promises: Vec<String>,
     /// The kinds that it is for; empty for all.
     pub kinds: Vec<FailureKind>,
+    /// The faults of which a story must have one; empty if it needs none.
+    pub faults: Vec<Family>,
     /// The hint.
     pub hint: String,
 }
@@ -51,28 +72,17 @@ impl FailureHint {
         (self.promises.is_empty() || self.promises.iter().any(|own| own == promise))
             && (self.kinds.is_empty() || kind.is_some_and(|kind| self.kinds.contains(&kind)))
     }
+
+    /// Whether it is for a story with these faults.
+    pub fn matches_faults(&self, seen: &BTreeSet<Family>) -> bool {
+        self.faults.is_empty() || self.faults.iter().any(|fault| seen.contains(fault))
+    }
 }
 
 pub(super) fn read(table: &Table) -> Option<FailureHint> {
-    let kinds = table
-        .optional_texts("kinds")
-        .into_iter()
-        .filter_map(|(written, span)| {
-            let known = KINDS.iter().find(|(name, _)| *name == written);
-            if known.is_none() {
-                let names = KINDS.map(|(name, _)| name);
-                let problem = Problem::new(
-                    Code::BadValue,
-                    format!("unknown kind of failure `{}`", written.escape_debug()),
-                );
-                let advice = did_you_mean(&written, names)
-                    .unwrap_or_else(|| format!("write one of `{}`", names.join("`, `")));
-                table.report(problem.at(table.source(), span, "").help(advice));
-            }
-            known.map(|(_, kind)| *kind)
-        });
     Some(FailureHint {
-        kinds: kinds.collect(),
+        kinds: named(table, "kinds", "kind of failure", &KINDS),
+        faults: named(table, "faults", "fault", &FAULTS),
         promises: table
             .optional_texts("promises")
             .into_iter()
@@ -80,4 +90,23 @@ pub(super) fn read(table: &Table) -> Option<FailureHint> {
             .collect(),
         hint: table.text("hint")?.0,
     })
+}
+
+/// The values whose names are listed under `key`. Unknown names are reported.
+fn named<T: Copy>(table: &Table, key: &'static str, noun: &str, known: &[(&str, T)]) -> Vec<T> {
+    let mut values = Vec::new();
+    for (written, span) in table.optional_texts(key) {
+        if let Some((_, value)) = known.iter().find(|(name, _)| *name == written) {
+            values.push(*value);
+            continue;
+        }
+
+        let names = Vec::from_iter(known.iter().map(|(name, _)| *name));
+        let message = format!("unknown {noun} `{}`", written.escape_debug());
+        let advice = did_you_mean(&written, names.iter().copied())
+            .unwrap_or_else(|| format!("write one of `{}`", names.join("`, `")));
+        let problem = Problem::new(Code::BadValue, message);
+        table.report(problem.at(table.source(), span, "").help(advice));
+    }
+    values
 }

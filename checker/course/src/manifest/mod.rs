@@ -8,6 +8,7 @@ pub mod exercise;
 mod failure_hints;
 pub mod form;
 pub mod id;
+mod milestone;
 pub(crate) mod read;
 pub mod releases;
 pub(crate) mod root;
@@ -20,7 +21,9 @@ pub use course::{
     COURSE, COURSE_FORMAT, ChapterManifest, CourseManifest, STUDENTS, check_format, parse,
 };
 pub use failure_hints::FailureHint;
+pub use milestone::Milestone;
 pub use read::{
-    read_experiments, read_failure_hints, read_former_titles, read_patience, read_stages,
+    read_experiments, read_failure_hints, read_former_titles, read_milestone, read_patience,
+    read_stages,
 };
 pub use stages::Stages;

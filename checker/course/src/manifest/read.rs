@@ -10,13 +10,14 @@ use formats::order::OrderBy;
 use super::course::{self, ChapterManifest, CourseManifest};
 use super::exercise::{self, ExerciseManifest, Extras};
 use super::failure_hints::FailureHint;
+use super::milestone::Milestone;
 use super::root::COURSE_FILE;
 use super::stages::Stages;
 use super::table::At;
 use crate::diagnostics::problem::{Code, Problem, closest, did_you_mean};
 use crate::diagnostics::source::{Source, TEXT_LIMIT};
 use crate::error::Result;
-use crate::model::{Chapter, Course, Edition, Exercise, STUB_FILE, Scenario};
+use crate::model::{CONTRACT_FILE, Chapter, Course, Edition, Exercise, STUB_FILE, Scenario};
 use crate::rust_source::suite;
 
 /// Reads the course in `root`.
@@ -84,6 +85,11 @@ pub fn read_experiments(exercise: &Exercise) -> super::debrief::Experiments {
 /// Reads the earlier titles of an exercise. There are none if its manifest has become unreadable.
 pub fn read_former_titles(exercise: &Exercise) -> Vec<String> {
     read_extras(exercise).former_titles
+}
+
+/// Reads an exercise's place in a project. It has none if its manifest has become unreadable.
+pub fn read_milestone(exercise: &Exercise) -> Option<Milestone> {
+    read_extras(exercise).milestone
 }
 
 fn read_extras(exercise: &Exercise) -> Extras {
@@ -194,17 +200,19 @@ fn read_exercises(
             let name = format!("{folder}/{file}");
             Source::read(&root.join(&name), &name, TEXT_LIMIT)
         };
-        for file in ["Cargo.toml", "src/api.rs"] {
-            if let Err(problem) = read(file) {
-                problems.push(problem);
-            }
-        }
+        keep(read("Cargo.toml"), problems);
         let suite = keep(read("tests/grade.rs"), problems);
         let Some(source) = keep(read("exercise.toml"), problems) else {
             continue;
         };
-        match exercise::parse(&source) {
-            Ok(manifest) => {
+        match exercise::parse_with_extras(&source) {
+            Ok((manifest, Extras { milestone, .. })) => {
+                if milestone.is_some() {
+                    keep(read(CONTRACT_FILE), problems);
+                }
+                if milestone.is_none_or(|it| it.project == *id) {
+                    keep(read("src/api.rs"), problems);
+                }
                 if let Some(suite) = &suite {
                     compare_tests(&source, &manifest.scenarios, suite, problems);
                 }

@@ -295,7 +295,7 @@ pub fn give_hints(exercise: &Exercise, scan: &Scan, results: &mut [ScenarioResul
                     .map(|it| it.kind);
                 by_promise
                     .iter()
-                    .find(|it| it.matches(&story.promise, kind))
+                    .find(|it| it.matches(&story.promise, kind) && it.matches_faults(&signs.faults))
                     .map(|it| &*it.hint)
             }
             Outcome::Storm(_) if !is_recognized && !by_promise.is_empty() => Some(STORM),

@@ -36,7 +36,7 @@ impl Scan {
     /// Scans the Rust files of an exercise in the course in `root`. A file that cannot be read is the compiler's to report.
     pub fn of(root: &Path, exercise: &Exercise) -> Scan {
         let (mut scan, mut found) = (Scan::default(), Vec::new());
-        let files = WalkDir::new(exercise.folder.join("src"))
+        let files = WalkDir::new(exercise.code_folder().join("src"))
             .follow_links(true)
             .sort_by_file_name();
         for file in files.into_iter().flatten() {

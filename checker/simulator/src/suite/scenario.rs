@@ -298,6 +298,15 @@ impl<N: Node> Scenario<N> {
         self
     }
 
+    /// Removes the witnesses so far, including a specification's demand that a request of the workload succeeds in half of
+    /// the runs. Use it if crashes can interrupt most calls of a slow but correct design, and the check itself requires
+    /// successful responses.
+    pub fn without_witnesses(mut self) -> Self {
+        self.settings.witnesses.clear();
+        self.witnesses.clear();
+        self
+    }
+
     /// Sets the number of *detours*: runs that leave the scenario where the nodes do something rare, and go on with any faults
     /// and requests that the [`Specification`](crate::Specification) allows. Each ends with [`Simulation::recover`]. They come
     /// after all other runs have passed. Default: 300 in a standard scenario, and otherwise none.

@@ -185,6 +185,13 @@ impl<N: Node> Specification<N> {
         self
     }
 
+    /// Sets how many events a run may have per simulated second, beyond its first 50,000, before it counts as a message storm.
+    /// Raise it for a large cluster. Standard runs allow four times as many. Default: about 3,900, which is also the minimum.
+    pub fn max_events_per_second(mut self, most: u32) -> Self {
+        self.scenario.settings.limits.allow_per_second(most);
+        self
+    }
+
     /// Sets how many calls can wait at once. Default: 32.
     ///
     /// # Panics

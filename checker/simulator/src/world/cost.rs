@@ -47,6 +47,11 @@ impl World {
         }
     }
 
+    pub fn disk_usage(&self, node: usize) -> Vec<(String, usize)> {
+        self.inspected.set(true);
+        self.slots[node].own.disk.sizes()
+    }
+
     /// Returns the number of messages between different nodes so far, and the number of syncs.
     pub fn totals(&self) -> [f64; 2] {
         [self.messages - self.messages_to_self, self.sync_count].map(|count| count as f64)

@@ -36,6 +36,11 @@ impl Default for Limits {
 }
 
 impl Limits {
+    /// Sets the lowest rate that allows this many events per second.
+    pub fn allow_per_second(&mut self, events: u32) {
+        self.rate = (u64::from(events) << 8).div_ceil(1_000_000).max(1);
+    }
+
     /// Returns whether there have been too many events by now. Longer runs may have more, usually about 4,000 per second, so
     /// ten minutes of heartbeats are not a storm.
     #[inline]

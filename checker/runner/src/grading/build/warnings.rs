@@ -48,7 +48,7 @@ pub fn compiler_warnings(root: &Path, exercise: &Exercise) -> Vec<Warning> {
         .read(&Key::default())
         .unwrap_or_default();
     let mut warnings: Vec<Warning> = serde_json::from_str(&stored).unwrap_or_default();
-    let sources = exercise.folder.join("src");
+    let sources = exercise.code_folder().join("src");
     warnings.retain(|it| {
         root.join(&it.file).starts_with(&sources) && root.join(&it.file) != sources.join("api.rs")
     });

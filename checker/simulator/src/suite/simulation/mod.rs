@@ -404,6 +404,11 @@ impl<N: Node> Simulation<N> {
         self.world.writes()
     }
 
+    /// Returns the keys on a node's disk, each with the bytes that it and its value take as JSON, synced or not.
+    pub fn disk_usage(&self, node: NodeId) -> Vec<(String, usize)> {
+        self.world.disk_usage(node.index())
+    }
+
     /// Tells this run as a chart instead of event by event, both if it passes and if a later assertion of the check fails.
     /// Use it for a promise about thousands of calls. Such a failure is not shrunk. A later chart replaces an earlier one.
     pub fn chart(&mut self, chart: Chart) {

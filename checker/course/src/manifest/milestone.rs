@@ -1,0 +1,39 @@
+//! The table `[milestone]` of `exercise.toml`: the exercise grades a program that it shares with other exercises.
+
+use super::form::{Form, ID, Value, optional, required};
+use super::id::check_id;
+use super::table::{Keys, Table};
+
+pub(super) static MILESTONE: Form = Form {
+    keys: &[
+        required(
+            "project",
+            Value::Like(ID),
+            "The id of the project's first milestone, whose folder has the learner's program.",
+        ),
+        optional(
+            "requests",
+            Value::Texts,
+            "The variants of `Request` that clients send from this milestone on. Learners are told to handle them.",
+        ),
+    ],
+};
+
+/// An exercise's place in a project.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Milestone {
+    /// The id of the project's first milestone, which can be this one.
+    pub project: String,
+    /// The variants of `Request` that no earlier milestone sends.
+    pub requests: Vec<String>,
+}
+
+pub(super) fn read(top: &Table) -> Option<Milestone> {
+    top.table("milestone", "[milestone]", Keys::Of(&MILESTONE), |table| {
+        let requests = table.optional_texts("requests").into_iter();
+        let requests = requests.map(|(name, _)| name).collect();
+        let (project, _) = check_id(table, "an exercise", table.text("project")?)?;
+        Some(Milestone { project, requests })
+    })
+}

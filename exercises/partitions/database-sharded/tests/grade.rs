@@ -1,0 +1,184 @@
+//! How milestone 3 of the database is graded.
+
+use database_sharded::{Database, api};
+use simulator::{Chart, Faults, Simulation, assert_kept, ms, secs};
+
+// No milestone uses all of it.
+#[allow(dead_code)]
+#[path = "../../../why-distribute/database/tests/specification/mod.rs"]
+mod specification;
+
+use api::Request;
+use specification::{
+    Cluster, SINGLE_NODE, all_faults, call, crashes, get, lose_each_node, put,
+    unusual_keys_survive_a_power_failure,
+};
+
+const THREE_NODES: Cluster = Cluster {
+    nodes: 3,
+    tolerates_a_failure: true,
+};
+const NINE_NODES: Cluster = Cluster {
+    nodes: 9,
+    ..THREE_NODES
+};
+const MANY_NODES: Cluster = Cluster {
+    nodes: 27,
+    ..THREE_NODES
+};
+
+const KEYS: u64 = 300;
+const VALUE_BYTES: u64 = 1_000;
+const MAX_COPIES: u64 = 8;
+const MAX_MESSAGES: f64 = 24.0;
+
+#[test]
+fn nine_healthy_nodes_act_as_one_store() {
+    NINE_NODES.search(Faults::none(), 20);
+}
+
+#[test]
+fn each_of_nine_nodes_stores_its_share() {
+    NINE_NODES.script().check(stores_its_share);
+}
+
+#[test]
+fn a_larger_cluster_spreads_the_data_further() {
+    MANY_NODES.script().check(stores_its_share);
+}
+
+#[test]
+fn calls_stay_cheap_in_a_larger_cluster() {
+    MANY_NODES.script().check(calls_are_cheap);
+}
+
+#[test]
+fn any_one_node_may_be_unavailable() {
+    NINE_NODES
+        .script()
+        .workload(|_| {})
+        .schedules(0)
+        .seeds(16)
+        .check(|sim| {
+            let key = format!("k{}", sim.random().below(100));
+            lose_each_node(sim, &[&key]);
+        });
+}
+
+#[test]
+fn any_key_survives_a_power_failure() {
+    NINE_NODES
+        .script()
+        .check(unusual_keys_survive_a_power_failure);
+}
+
+#[test]
+fn a_single_node_still_works() {
+    SINGLE_NODE.search(crashes(), 30);
+}
+
+#[test]
+fn three_nodes_still_work() {
+    THREE_NODES.search(all_faults(), 500);
+}
+
+#[test]
+fn nine_nodes_act_as_one_store_despite_all_faults() {
+    NINE_NODES.search(all_faults(), 400);
+}
+
+/// Returns the kilobytes on each node's disk.
+fn disk_sizes(sim: &Simulation<Database>) -> Vec<u64> {
+    let size = |node| {
+        let bytes = sim.disk_usage(node).into_iter().map(|(_, bytes)| bytes);
+        bytes.sum::<usize>() as u64 / 1_000
+    };
+    sim.nodes().into_iter().map(size).collect()
+}
+
+fn stores_its_share(sim: &mut Simulation<Database>) {
+    let nodes = sim.nodes();
+    let mut samples = Vec::new();
+    for number in 1..=KEYS {
+        let value = format!("{number:.<width$}", width = VALUE_BYTES as usize);
+        let node = nodes[number as usize % nodes.len()];
+        put(sim, node, &format!("user:{number}"), &value);
+        if number % 30 == 0 {
+            samples.push((sim.now(), disk_sizes(sim)));
+        }
+    }
+    get(sim, nodes[0], "user:1");
+    sim.run_for(secs(1));
+
+    let series = |pick: fn(&[u64]) -> Option<&u64>| {
+        let samples = samples.iter();
+        samples.filter_map(move |(at, sizes)| Some((*at, *pick(sizes)?)))
+    };
+    let chart = Chart::new(ms(50), sim.now())
+        .level("fullest disk", "kB", series(|sizes| sizes.iter().max()))
+        .level("emptiest disk", "kB", series(|sizes| sizes.iter().min()));
+    sim.chart(chart);
+
+    let sizes = disk_sizes(sim);
+    let (written, total) = (KEYS * VALUE_BYTES / 1_000, sizes.iter().sum::<u64>());
+    assert_kept!(
+        "each key is stored on only a few nodes",
+        total <= MAX_COPIES * written,
+        "Expected at most {} kB on the {} disks after clients wrote {written} kB; they hold {total} kB.",
+        MAX_COPIES * written,
+        nodes.len()
+    );
+
+    let average = total / nodes.len() as u64;
+    let (least, most) = (average / 4, 2 * (average + 1));
+    for (node, size) in nodes.iter().zip(sizes) {
+        assert_kept!(
+            "the data is spread evenly",
+            (least..=most).contains(&size),
+            "Expected {least} to {most} kB on each of {} disks after writes to user:1 to user:{KEYS}; {node} holds {size} kB.",
+            nodes.len()
+        );
+    }
+    assert_kept!(
+        "acknowledged writes are on a disk",
+        total > 0,
+        "Expected data on the disks after clients wrote {written} kB; they are empty."
+    );
+}
+
+fn calls_are_cheap(sim: &mut Simulation<Database>) {
+    let nodes = sim.nodes();
+    let write = |key| Request::Put(key, "1".to_owned());
+    let kinds: [(&str, fn(String) -> Request); 3] = [
+        ("Put", write),
+        ("Get", Request::Get),
+        ("Delete", Request::Delete),
+    ];
+    let keys = 4 * nodes.len();
+    let call_with_each_key =
+        |sim: &mut Simulation<Database>, shift, request: fn(String) -> Request| {
+            for number in 0..keys {
+                let node = nodes[(number + shift) % nodes.len()];
+                call(sim, node, request(format!("k{number}")));
+            }
+        };
+    // The first calls may pay for elections.
+    call_with_each_key(sim, 0, write);
+
+    for (shift, (name, request)) in kinds.into_iter().enumerate() {
+        let cost = sim.cost_of(|sim| call_with_each_key(sim, shift, request));
+        sim.check_promises();
+
+        let messages = cost.messages / keys as f64;
+        if messages > MAX_MESSAGES {
+            // The story ends with an example.
+            call(sim, nodes[0], request("k1".to_owned()));
+        }
+        assert_kept!(
+            "a call costs at most 24 messages",
+            messages <= MAX_MESSAGES,
+            "Expected at most {MAX_MESSAGES} messages per {name} among {} nodes; they sent {messages:.1}.",
+            nodes.len()
+        );
+    }
+}

@@ -1,0 +1,263 @@
+//! The specification that all milestones share. It never looks at a message or at a node's fields, so it fits any design.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use simulator::history::key_value_map::{Answer, Operation};
+use simulator::history::{KeyValueMap, Meaning};
+use simulator::{
+    Deadline, FaultState, Faults, Generator, NodeId, Scenario, Simulation, Specification, ms, secs,
+    specification,
+};
+
+use crate::Database;
+use crate::api::{Request, Response};
+
+pub const DEADLINE: Duration = secs(5);
+pub const ONE_STORE: &str = "the nodes act as one store";
+/// What each node may do per second before the run counts as a message storm.
+const EVENTS_PER_NODE: u32 = 4_000;
+
+/// A cluster, and what it promises.
+#[derive(Clone, Copy)]
+pub struct Cluster {
+    pub nodes: usize,
+    /// Whether calls are answered while one node is unavailable.
+    pub tolerates_a_failure: bool,
+}
+
+pub const SINGLE_NODE: Cluster = Cluster {
+    nodes: 1,
+    tolerates_a_failure: false,
+};
+
+impl Cluster {
+    #[track_caller]
+    pub fn specification(self, faults: Faults) -> Specification<Database> {
+        let deadline = if self.tolerates_a_failure {
+            Deadline::new("calls are answered while one node is unavailable", DEADLINE)
+                .when(misses_at_most_one_node)
+        } else {
+            Deadline::new("calls are answered once the faults end", DEADLINE)
+        };
+
+        specification(|_| Database::default())
+            .nodes(self.nodes)
+            .requests(write)
+            .reads(read)
+            .clients(6)
+            .max_requests(300)
+            .max_latency(ms(20))
+            .max_events_per_second(EVENTS_PER_NODE * self.nodes as u32)
+            .faults(faults)
+            .safety(is_linearizable)
+            .deadline(deadline)
+    }
+
+    /// Begins a scenario whose check makes all calls and faults.
+    #[track_caller]
+    pub fn script(self) -> Scenario<Database> {
+        let scenario = self.specification(Faults::none()).scenario();
+        scenario.promise(ONE_STORE)
+    }
+
+    /// Searches the standard runs under these faults. `effort` is the number of seeds, and scales the other kinds of run.
+    #[track_caller]
+    pub fn search(self, faults: Faults, effort: u64) {
+        self.specification(faults)
+            .standard()
+            .promise(ONE_STORE)
+            // A design with elections is ready by then, so the faults hit its calls. Scripts start without this.
+            .warm_up(secs(1))
+            .without_witnesses()
+            .seeds(effort)
+            .schedules(effort / 2)
+            .detour_runs(effort / 2)
+            .check(move |sim| self.read_back(sim));
+    }
+
+    /// Ends the faults, and reads what the run has left.
+    fn read_back(self, sim: &mut Simulation<Database>) {
+        sim.check_promises();
+        sim.heal();
+
+        // An up-to-date node can hide what the others have lost, so some runs first read without it.
+        let mut random = sim.random();
+        if self.tolerates_a_failure && sim.fault_changes().len() > 1 {
+            for _ in 0..random.below(3) {
+                let absent = *random.pick(&sim.nodes());
+                sim.isolate(absent);
+                read_written_keys(sim, *random.pick(&sim.others(absent)));
+                sim.mend();
+            }
+        }
+
+        sim.recover();
+        read_written_keys(sim, *random.pick(&sim.nodes()));
+    }
+}
+
+pub fn bad_network() -> Faults {
+    Faults::none()
+        .loss(0.1)
+        .duplication(0.1)
+        .delay(ms(1)..ms(60))
+}
+
+pub fn partitions() -> Faults {
+    Faults::none().partitions(2).one_way_partitions(1).pauses(1)
+}
+
+pub fn crashes() -> Faults {
+    Faults::none().crashes(3).lose_unsynced()
+}
+
+pub fn all_faults() -> Faults {
+    bad_network()
+        .partitions(2)
+        .one_way_partitions(1)
+        .pauses(1)
+        .crashes(3)
+        .lose_unsynced()
+        .skew(secs(60))
+        .drift(10_000)
+}
+
+fn misses_at_most_one_node(faults: &FaultState, node: NodeId) -> bool {
+    faults.connected_to(node).len() + 1 >= faults.nodes().count() && faults.is_in_majority(node)
+}
+
+fn any_key(g: &mut Generator<Database>) -> String {
+    let number = g.key();
+    g.text(&format!("k{number}"))
+}
+
+/// Often returns the key of an earlier request, because most bugs need several calls with one key.
+fn likely_key(g: &mut Generator<Database>, chance_of_reuse: f64) -> String {
+    match g.retry() {
+        Some(earlier) if g.random().chance(chance_of_reuse) => key_of(earlier).to_owned(),
+        _ => any_key(g),
+    }
+}
+
+fn write(g: &mut Generator<Database>) -> Option<Request> {
+    let key = likely_key(g, 0.5);
+    if g.random().chance(0.2) {
+        return Some(Request::Delete(key));
+    }
+
+    let value = g.value().to_string();
+    Some(Request::Put(key, g.text(&value)))
+}
+
+fn read(g: &mut Generator<Database>) -> Option<Request> {
+    Some(Request::Get(likely_key(g, 0.95)))
+}
+
+fn key_of(request: &Request) -> &str {
+    match request {
+        Request::Get(key) | Request::Put(key, _) | Request::Delete(key) => key,
+    }
+}
+
+fn is_linearizable(sim: &Simulation<Database>) {
+    let operation = |request: &Request| match request.clone() {
+        Request::Get(key) => Some(Operation::Get(key)),
+        Request::Put(key, value) => Some(Operation::Put(key, value)),
+        Request::Delete(key) => Some(Operation::Delete(key)),
+    };
+    let meaning = |_: &Request, response: &Response| match response.clone() {
+        Response::Value(value) => Meaning::Answered(Answer::Value(value)),
+        Response::Done => Meaning::Answered(Answer::Done),
+    };
+    sim.history()
+        .translate(operation, meaning)
+        .assert_linearizable(KeyValueMap::empty());
+}
+
+/// Makes a call, and waits as long as the contract allows.
+pub fn call(sim: &mut Simulation<Database>, node: NodeId, request: Request) {
+    // Calls at the same moment count as concurrent, which would excuse a stale value.
+    sim.run_for(ms(1));
+    sim.request(node, request);
+    sim.await_answers();
+}
+
+pub fn put(sim: &mut Simulation<Database>, node: NodeId, key: &str, value: &str) {
+    call(sim, node, Request::Put(key.to_owned(), value.to_owned()));
+}
+
+/// Reads a key, and ends the run if the response is wrong.
+pub fn get(sim: &mut Simulation<Database>, node: NodeId, key: &str) {
+    call(sim, node, Request::Get(key.to_owned()));
+    sim.check_promises();
+}
+
+/// Reads the keys of the first and the last write.
+fn read_written_keys(sim: &mut Simulation<Database>, node: NodeId) {
+    let requests = sim.calls().map(|(_, request, _)| request);
+    let mut writes = requests.filter(|request| !matches!(request, Request::Get(_)));
+    let ends = [writes.next(), writes.last()].into_iter().flatten();
+    let mut keys: Vec<String> = ends.map(|write| key_of(write).to_owned()).collect();
+    keys.dedup();
+
+    for key in keys {
+        call(sim, node, Request::Get(key));
+    }
+    sim.check_promises();
+}
+
+/// Writes unusual keys and values, restarts all nodes at once, and reads them.
+pub fn unusual_keys_survive_a_power_failure(sim: &mut Simulation<Database>) {
+    let nodes = sim.nodes();
+    let (writer, reader) = (nodes[nodes.len() - 1], nodes[0]);
+    let write_and_read_back = |sim: &mut Simulation<Database>, entries: &[(&str, &str)]| {
+        for (key, value) in entries {
+            get(sim, reader, key);
+            put(sim, writer, key, value);
+        }
+        nodes.iter().for_each(|node| sim.reboot(*node));
+        for (key, _) in entries {
+            get(sim, reader, key);
+        }
+    };
+
+    write_and_read_back(sim, &[("a", "1")]);
+    // A client may happen to choose a name under which the node saves something of its own.
+    let names_on_disk = nodes.iter().flat_map(|node| sim.disk_usage(*node));
+    let names: BTreeSet<String> = names_on_disk.map(|(name, _)| name).collect();
+    for name in names.iter().take(12) {
+        write_and_read_back(sim, &[(name, "2")]);
+    }
+    write_and_read_back(sim, &[("", "3"), ("A", ""), ("a ", "null"), ("é/:", " 4")]);
+    get(sim, reader, "a");
+}
+
+/// Makes each node unavailable in turn. Meanwhile, the others must read and overwrite each of `keys`.
+pub fn lose_each_node(sim: &mut Simulation<Database>, keys: &[&str]) {
+    let mut random = sim.random();
+    let mut nodes = sim.nodes();
+    random.shuffle(&mut nodes);
+
+    for (round, absent) in nodes.into_iter().enumerate() {
+        let is_crash = random.chance(0.5);
+        if is_crash {
+            sim.crash_losing_unsynced(absent);
+        } else {
+            sim.isolate(absent);
+        }
+
+        let others = sim.others(absent);
+        for key in keys {
+            get(sim, *random.pick(&others), key);
+            put(sim, *random.pick(&others), key, &round.to_string());
+        }
+
+        if is_crash {
+            sim.restart(absent);
+        } else {
+            sim.mend();
+        }
+    }
+    sim.recover();
+}
