@@ -2,6 +2,7 @@
 
 use story::text::count;
 
+use crate::manifest::read_milestone;
 use crate::model::Exercise;
 use crate::quiz::{self, Quiz, escape, inline};
 
@@ -12,7 +13,6 @@ const KEEP_WORKING: &str = "Zero-point scenarios are regression tests: they alre
 pub fn html(exercise: &Exercise, page: &str) -> String {
     let top = "../".repeat(page.trim_start_matches("book/src/").matches('/').count());
     let id = escape(&exercise.id);
-    let folder = format!("exercises/{}/{id}", escape(&exercise.chapter));
     let minutes = count(exercise.minutes, "minute");
     let points = count(exercise.points(), "point");
     let mut lines = vec![
@@ -42,17 +42,12 @@ pub fn html(exercise: &Exercise, page: &str) -> String {
         )
     }));
     lines.push("</tbody></table></div>".to_owned());
-    let mut task = "Write your code";
     if exercise.given_file().is_some() {
-        task = "Repair the service";
         lines.push(format!("<p>{KEEP_WORKING}</p>"));
     }
     lines.extend([
-"</details>".to_owned(),
-        format!(
-            "<p>{task} in <code>{folder}/src/lib.rs</code>. The contract is in \
-             <code>{folder}/src/api.rs</code>; do not change it.</p>"
-        ),
+        "</details>".to_owned(),
+        where_to_work(exercise),
         "<p>To check your solution, run:</p>".to_owned(),
         format!("<pre><code class=\"language-console nohighlight\">cargo checker run {id}</code></pre>"),
         format!(
@@ -67,6 +62,27 @@ pub fn html(exercise: &Exercise, page: &str) -> String {
     ]);
     // mdBook would expand a directive in a title.
     lines.join("\n").replace("{{", "&#123;&#123;") + "\n"
+}
+
+fn where_to_work(exercise: &Exercise) -> String {
+    if read_milestone(exercise).is_some() {
+        let folder = exercise.code_folder();
+        let root = folder.ancestors().nth(3).unwrap_or(&folder);
+        let folder = escape(&exercise.relative(root, &folder));
+        return format!(
+            "<p>Your program is in <code>{folder}/src</code>. Do not change its <code>api.rs</code>.</p>"
+        );
+    }
+
+    let folder = escape(&format!("exercises/{}/{}", exercise.chapter, exercise.id));
+    let task = match exercise.given_file() {
+        Some(_) => "Repair the service",
+        None => "Write your code",
+    };
+    format!(
+        "<p>{task} in <code>{folder}/src/lib.rs</code>. The contract is in \
+         <code>{folder}/src/api.rs</code>; do not change it.</p>"
+    )
 }
 
 /// The hunt, as a block of HTML; empty if it has no questions. It is folded away, because its answers name the traps.

@@ -146,22 +146,23 @@ fn stores_its_share(sim: &mut Simulation<Database>) {
     );
 }
 
+type RequestForKey = fn(String) -> Request;
+
 fn calls_are_cheap(sim: &mut Simulation<Database>) {
     let nodes = sim.nodes();
     let write = |key| Request::Put(key, "1".to_owned());
-    let kinds: [(&str, fn(String) -> Request); 3] = [
+    let kinds: [(&str, RequestForKey); 3] = [
         ("Put", write),
         ("Get", Request::Get),
         ("Delete", Request::Delete),
     ];
     let keys = 4 * nodes.len();
-    let call_with_each_key =
-        |sim: &mut Simulation<Database>, shift, request: fn(String) -> Request| {
-            for number in 0..keys {
-                let node = nodes[(number + shift) % nodes.len()];
-                call(sim, node, request(format!("k{number}")));
-            }
-        };
+    let call_with_each_key = |sim: &mut Simulation<Database>, shift, request: RequestForKey| {
+        for number in 0..keys {
+            let node = nodes[(number + shift) % nodes.len()];
+            call(sim, node, request(format!("k{number}")));
+        }
+    };
     // The first calls may pay for elections.
     call_with_each_key(sim, 0, write);
 

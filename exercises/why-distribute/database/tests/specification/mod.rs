@@ -128,8 +128,11 @@ fn misses_at_most_one_node(faults: &FaultState, node: NodeId) -> bool {
 }
 
 fn any_key(g: &mut Generator<Database>) -> String {
+    // Each run has its own first letter, so that small runs do not all use the same shard.
+    let first = g.earlier().next().and_then(|it| key_of(it).chars().next());
+    let letter = first.unwrap_or_else(|| char::from(b'a' + g.random().below(26) as u8));
     let number = g.key();
-    g.text(&format!("k{number}"))
+    g.text(&format!("{letter}{number}"))
 }
 
 /// Often returns the key of an earlier request, because most bugs need several calls with one key.
@@ -196,8 +199,8 @@ pub fn get(sim: &mut Simulation<Database>, node: NodeId, key: &str) {
 /// Reads the keys of the first and the last write.
 fn read_written_keys(sim: &mut Simulation<Database>, node: NodeId) {
     let requests = sim.calls().map(|(_, request, _)| request);
-    let mut writes = requests.filter(|request| !matches!(request, Request::Get(_)));
-    let ends = [writes.next(), writes.last()].into_iter().flatten();
+    let writes = Vec::from_iter(requests.filter(|request| !matches!(request, Request::Get(_))));
+    let ends = [writes.first(), writes.last()].into_iter().flatten();
     let mut keys: Vec<String> = ends.map(|write| key_of(write).to_owned()).collect();
     keys.dedup();
 
