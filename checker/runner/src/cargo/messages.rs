@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use serde::{Deserialize, Serialize};
 use story::words::uncolored;
 
+use super::paths::without_detours;
 use crate::conflict_markers;
 use crate::outdated::with_advice;
 
@@ -86,9 +87,9 @@ impl Warning {
         Some(Warning {
             lint: message.code.map(|it| it.code).unwrap_or_default(),
             message: message.message,
-            file: span.file_name,
+            file: without_detours(&span.file_name),
             line: span.line_start,
-            text: uncolored(&message.rendered?),
+            text: without_detours(&uncolored(&message.rendered?)),
         })
     }
 }
@@ -264,7 +265,7 @@ impl Message {
         if self.message.starts_with("aborting due to") {
             return None;
         }
-        let text = self.rendered.unwrap_or(self.message);
+        let text = without_detours(&self.rendered.unwrap_or(self.message));
         Some(Diagnostic {
             severity,
             target: (target.name, target.kind),

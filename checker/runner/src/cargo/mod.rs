@@ -3,6 +3,7 @@
 mod call;
 mod folders;
 mod messages;
+mod paths;
 
 pub(crate) use call::call_with_warnings;
 pub use call::{Call, call, tool};

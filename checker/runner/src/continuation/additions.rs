@@ -1,10 +1,10 @@
 //! Adds the items, fields, variants and functions that only the new stub has.
 
 use super::change::{ADAPT, Change, Edit, Outcome, commented_out, indented, todo_comment};
-use super::file::words;
-use super::outline::{Kind, Outline, Part};
 use super::versions::Versions;
 use super::{MAIN, derives};
+use crate::syntax::file::words;
+use crate::syntax::outline::{Kind, Outline, Part};
 
 pub fn changes(versions: &Versions) -> Vec<Change> {
     let mut changes = Vec::new();

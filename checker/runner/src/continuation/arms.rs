@@ -1,11 +1,11 @@
 //! Adds the `match` arms for new requests, messages and timers.
 
 use super::change::{ADAPT, Change, Edit, Outcome, commented_out, indented};
-use super::file::File;
 use super::matches::{Arm, Match};
-use super::outline::{Kind, Part};
 use super::renames;
 use super::versions::Versions;
+use crate::syntax::file::File;
+use crate::syntax::outline::{Kind, Part};
 
 pub fn changes(versions: &Versions) -> Vec<Change> {
     let own = Vec::from_iter(versions.reader.functions().flat_map(Match::all_in));

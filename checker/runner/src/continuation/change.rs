@@ -3,8 +3,8 @@
 use std::ops::Range;
 use std::rc::Rc;
 
-use super::file::{File, words};
-use super::outline::Part;
+use crate::syntax::file::{File, words};
+use crate::syntax::outline::Part;
 
 /// The `todo!` that stands in for code of the stub that does not compile with the reader's.
 pub const ADAPT: &str = "todo!(\"adapt the stub's code above to your design\")";

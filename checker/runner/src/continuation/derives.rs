@@ -3,9 +3,9 @@
 use std::ops::Range;
 
 use super::change::{Change, Edit, Outcome};
-use super::file::words;
-use super::outline::Part;
 use super::versions::Versions;
+use crate::syntax::file::words;
+use crate::syntax::outline::Part;
 
 /// Applies the differences between the stubs' lists to the reader's types.
 pub fn changes(versions: &Versions) -> Vec<Change> {

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use super::change::{Change, Edit};
-use super::file::words;
 use super::imports;
 use super::versions::Versions;
+use crate::syntax::file::words;
 
 /// An edit, and the index of its change. Imports belong to no single change.
 type Attributed = (Edit, Option<usize>);

@@ -5,9 +5,9 @@ use std::rc::Rc;
 
 use super::MAIN;
 use super::change::{Change, Edit, Outcome};
-use super::file::{File, words};
-use super::outline::{Kind, Outline};
 use super::versions::Versions;
+use crate::syntax::file::{File, words};
+use crate::syntax::outline::{Kind, Outline};
 
 /// One name in a `use` declaration.
 #[derive(PartialEq)]

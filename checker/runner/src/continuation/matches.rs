@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use super::file::File;
-use super::outline::Part;
+use crate::syntax::file::File;
+use crate::syntax::outline::Part;
 
 pub struct Match<'p> {
     pub function: &'p Part,

@@ -1,6 +1,6 @@
 //! Adds the new parts of a stub to the code that a reader wrote for the exercise before.
 //!
-//! This is a three-way merge of items, not of lines. `outline` finds the parts of the earlier stub, the new stub and the
+//! This is a three-way merge of items, not of lines. `syntax` finds the parts of the earlier stub, the new stub and the
 //! reader's code, and `plan` turns the differences between the stubs into changes. Nothing here knows types, so the compiler
 //! decides what fits: a change that causes an error falls back to a more modest attempt, and finally to a comment.
 
@@ -9,10 +9,8 @@ mod arms;
 mod change;
 mod derives;
 mod draft;
-mod file;
 mod imports;
 mod matches;
-mod outline;
 mod plan;
 mod renames;
 mod revisions;

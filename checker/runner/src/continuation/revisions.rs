@@ -2,10 +2,10 @@
 
 use super::arms::new_arms;
 use super::change::{Change, Edit, Outcome, indented, todo_comment};
-use super::file::{File, words};
 use super::matches::Match;
-use super::outline::{Kind, Part};
 use super::versions::Versions;
+use crate::syntax::file::{File, words};
+use crate::syntax::outline::{Kind, Part};
 
 pub fn changes(versions: &Versions) -> Vec<Change> {
     // The other parts are compared member by member.

@@ -2,9 +2,9 @@
 
 use course::rust_source::modules;
 
-use super::file::File;
-use super::outline::{Outline, Part};
 use super::{Files, MAIN, renames};
+use crate::syntax::file::File;
+use crate::syntax::outline::{Outline, Part};
 
 /// The inputs of the merge. The stubs use the reader's names for types.
 pub struct Versions {

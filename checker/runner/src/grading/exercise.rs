@@ -17,6 +17,7 @@ use super::reuse::VerdictCache;
 use super::scenario::{announce, run_all};
 use super::steps::{FailureGate, Steps};
 use super::{Scan, Settings, artifact, start_order};
+use crate::interface::with_required_edits;
 use course::error::{Error, Result};
 use course::model::{Exercise, Scenario};
 
@@ -80,7 +81,10 @@ async fn build_and_run(
 ) -> Result<Graded> {
     let suite = match build(root, &exercise.id, settings.color, on_event).await? {
         Build::Ready { suite } => suite,
-        Build::DoesNotCompile { messages } => return Ok(Graded::DoesNotCompile { messages }),
+        Build::DoesNotCompile { messages } => {
+            let messages = with_required_edits(root, exercise, messages);
+            return Ok(Graded::DoesNotCompile { messages });
+        }
         Build::Broken { messages } => return Err(Error::DoesNotBuild { messages }),
     };
     on_event(Event::Built {

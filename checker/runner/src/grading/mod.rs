@@ -39,11 +39,12 @@ use course::model::{Exercise, Scenario};
 
 use crate::processes::block_on;
 
+pub use crate::interface::CONTRACT_ADVICE;
 pub use artifact::{
     about, artifact_folder, draw, draw_analyzed, draw_run, last_plan, save, saved_picture,
     saved_plan, saved_trace, slug,
 };
-pub use build::{Build, CONTRACT_ADVICE, compiler_warnings};
+pub use build::{Build, compiler_warnings};
 pub use event::{Event, Reached};
 pub use mistakes::give_hints;
 pub use outcome::{Graded, Outcome, ScenarioResult, story};

@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 use self::last_build::LastBuild;
 use super::event::Event;
 use crate::cargo::{Call, Output, Severity, call_with_warnings};
+use crate::interface::CONTRACT_ADVICE;
 use crate::outdated;
 use course::error::Result;
 
@@ -129,10 +130,3 @@ fn result(output: &Output, package: &str) -> Build {
         }
     }
 }
-
-/// What follows the compiler's messages if only the suite does not compile.
-pub const CONTRACT_ADVICE: &str = "\
-Your code compiles, but the suite does not compile against it.
-Restore the original public names, types and signatures. `cargo checker reset`
-brings back the original file and backs up yours.
-";
