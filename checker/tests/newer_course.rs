@@ -410,3 +410,21 @@ fn an_installed_course_is_updated_from_the_installed_program() {
         .write("course.toml", &reader.read("course.toml"));
     assert_has(&reader.update(FROM), UP_TO_DATE);
 }
+
+#[test]
+#[ignore = "needs git"]
+fn a_changed_contract_of_a_milestone_is_reported() {
+    let world = World::new();
+    let contract = file("three", "contract.md");
+    world.course.write(&contract, "- One promise.\n");
+    let reader = world.clone("reader");
+    let work = reader.work();
+
+    world.course.append(&contract, "- Another.\n");
+    world.course.commit();
+    assert_has(&reader.update(FROM), "(read contract.md again):\n  three\n");
+    assert_eq!(reader.read(&contract), world.course.read(&contract));
+    for (name, text) in work {
+        assert_eq!(reader.read(&name), text, "{name}");
+    }
+}

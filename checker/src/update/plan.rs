@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 use std::{fs, io};
 
+use course::model::CONTRACT_FILE;
+
 use super::action::{self, Action, is_contract, is_work};
 use super::carry;
 use super::finish::stamp;
@@ -39,7 +41,11 @@ impl Plan {
         let mut plan = Plan::default();
         let (before, after) = (own.packages(), new.packages());
         let mut added = &new.exercises() - &own.exercises();
-        added.retain(|folder| !evidence.deleted.contains(&code(folder)));
+        // A later milestone has no code of its own.
+        added.retain(|folder| {
+            let files = [code(folder), format!("{folder}/{CONTRACT_FILE}")];
+            !files.iter().any(|it| evidence.deleted.contains(it))
+        });
         let released = course::manifest::releases::read(&new.root).unwrap_or_default();
         let is_named = |folder: &str| {
             let mut releases = released.iter();
@@ -78,6 +84,9 @@ impl Plan {
         plan.summary.backed_up.dedup();
         plan.summary.added = added.into_iter().map(id).collect();
         for folder in own.exercises().intersection(&new.exercises()) {
+            if plan.put.contains_key(&format!("{folder}/{CONTRACT_FILE}")) {
+                plan.summary.milestone_contracts.push(id(folder));
+            }
             let changed = |name: &String| is_contract(name) && plan.put.contains_key(name);
             if new.files_in(folder).any(changed) {
                 match known.is_started(folder) {

@@ -28,6 +28,8 @@ pub struct Summary {
     pub contracts: Vec<String>,
     /// The other exercises whose contract has changed.
     pub other_contracts: Vec<String>,
+    /// Milestones whose `contract.md` has changed.
+    pub milestone_contracts: Vec<String>,
     /// The new versions of edited files that stay.
     pub beside: Vec<String>,
     /// Edited files and folders that are moved to the backups.
@@ -82,6 +84,10 @@ impl Summary {
             many => contracts.push(format!("and {many} that you have not started")),
         }
         list("Changed contracts (read src/api.rs again):", &contracts);
+        list(
+            "Changed milestones (read contract.md again):",
+            &ids(&self.milestone_contracts),
+        );
         let heading = match self.beside.iter().all(|it| it.ends_with("/src/lib.rs")) {
             true => "Stubs that you edited have changed. Yours were kept; the new stubs are in:",
             false => {
