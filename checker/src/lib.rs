@@ -25,6 +25,7 @@ mod released;
 pub mod rename;
 pub mod report;
 pub mod sabotage;
+mod shared_crates;
 pub mod stub;
 pub mod subcommand;
 pub mod submission;

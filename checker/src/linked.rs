@@ -12,7 +12,7 @@ use course::exit::Exit;
 use course::model::{Course, Exercise};
 
 use crate::color::Color;
-use crate::subcommand;
+use crate::{shared_crates, subcommand};
 use runner::cargo::{Call, Severity};
 use runner::scratch::Workspace;
 
@@ -61,6 +61,8 @@ impl Program<'_> {
             exercise,
             main,
         } = *self;
+        shared_crates::synchronize(course, exercise)?;
+
         // Programs that differ must not replace each other while they start.
         let hash = BuildHasherDefault::<DefaultHasher>::new().hash_one(main) as u32;
         let name = format!("{package}-{}-{hash:08x}", exercise.id);
@@ -95,5 +97,5 @@ impl Program<'_> {
 
 const CONTRACT_ADVICE: &str = "\
 Your code compiles, but it lacks something that this command needs.
-Restore the original public names, types and signatures.
+`cargo checker run` lists the public names and types that are required.
 ";

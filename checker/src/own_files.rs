@@ -8,7 +8,7 @@ use course::model::{Course, Exercise};
 use course::rust_source::modules::{joined, relative};
 use runner::scratch::document;
 use runner::stub::{read_if_exists, stubs_of};
-use toml_edit::{Item, TableLike};
+use toml_edit::{DocumentMut, Item, TableLike};
 use walkdir::WalkDir;
 
 use crate::submission::{Files, main_file, used};
@@ -28,7 +28,7 @@ pub fn given(course: &Course, exercise: &Exercise) -> Vec<String> {
 }
 
 fn used_by(course: &Course, exercise: &Exercise, code: &str) -> Vec<String> {
-    let main = main_file(exercise);
+    let main = main_file(course.code_owner(exercise));
     let files = used(&course.root, &main, code, &Files::new()).into_keys();
     files
         .filter_map(|file| Some(file.strip_prefix(main.strip_suffix(MAIN)?)?.to_owned()))
@@ -37,6 +37,7 @@ fn used_by(course: &Course, exercise: &Exercise, code: &str) -> Vec<String> {
 
 /// The files that the reader has added, by their paths in the exercise: all in `src`, and others that the code uses.
 pub fn added(course: &Course, exercise: &Exercise) -> Result<Files> {
+    let exercise = course.code_owner(exercise);
     let code = fs::read(exercise.learner_file()).unwrap_or_default();
     let mut names = used_by(course, exercise, &String::from_utf8_lossy(&code));
     let is_editors = |name: &str| name.starts_with(['.', '#']) || name.ends_with('~');
@@ -78,6 +79,15 @@ pub fn write(folder: &Path, files: &Files) -> Result<()> {
 
 /// The manifest of `to`, with the dependencies and features that only `from` has. `None` if there are none.
 pub fn merged_manifest(course: &Course, from: &Exercise, to: &Exercise) -> Result<Option<String>> {
+    let earlier = portable_tables(course, course.code_owner(from), to)?;
+    let mut manifest = document(&to.folder.join(MANIFEST), course)?;
+    let before = manifest.to_string();
+    merge(earlier.as_table(), manifest.as_table_mut());
+    Ok(Some(manifest.to_string()).filter(|after| *after != before))
+}
+
+/// The dependencies, features and lints of `from`, with paths that are valid in the manifest of `to`.
+pub fn portable_tables(course: &Course, from: &Exercise, to: &Exercise) -> Result<DocumentMut> {
     let mut earlier = document(&from.folder.join(MANIFEST), course)?;
     earlier.retain(|key, _| {
         key.ends_with("dependencies") || ["target", "features", "lints"].contains(&key)
@@ -87,10 +97,7 @@ pub fn merged_manifest(course: &Course, from: &Exercise, to: &Exercise) -> Resul
     move_paths(earlier.as_table_mut(), &|path| {
         Some(relative(&to_folder, &joined(&from_folder, path)?))
     });
-    let mut manifest = document(&to.folder.join(MANIFEST), course)?;
-    let before = manifest.to_string();
-    merge(earlier.as_table(), manifest.as_table_mut());
-    Ok(Some(manifest.to_string()).filter(|after| *after != before))
+    Ok(earlier)
 }
 
 fn move_paths(table: &mut dyn TableLike, moved: &dyn Fn(&str) -> Option<String>) {
@@ -107,7 +114,8 @@ fn move_paths(table: &mut dyn TableLike, moved: &dyn Fn(&str) -> Option<String>)
     }
 }
 
-fn merge(from: &dyn TableLike, to: &mut dyn TableLike) {
+/// Adds the entries and list items that only `from` has.
+pub fn merge(from: &dyn TableLike, to: &mut dyn TableLike) {
     // A dependency that is already there keeps its source.
     const SOURCES: [&str; 4] = ["git", "path", "version", "workspace"];
     let has_source = SOURCES.iter().any(|key| to.contains_key(key));

@@ -1,6 +1,6 @@
 //! Resolves names on the command line.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use crate::diagnostics::problem::closest;
 use crate::error::{Error, Result};
@@ -67,14 +67,33 @@ pub fn select<'c>(course: &'c Course, name: &str) -> Result<&'c Exercise> {
 
 const LIST: &str = "`cargo checker list` shows them all.";
 
-/// What a path belongs to. It is relative to the current folder or to the course. A single word is not a path.
-fn by_path<'c>(course: &'c Course, name: &str) -> Option<Either<'c>> {
+impl Course {
+    /// Whether `name` is the path of this exercise's folder, or of the learner's code in it. All milestones share those.
+    pub fn is_path_of_code(&self, exercise: &Exercise, name: &str) -> bool {
+        let (Some(path), Some(folder)) = (as_path(self, name), real(&exercise.code_folder()))
+        else {
+            return false;
+        };
+        path == folder || path == folder.join("Cargo.toml") || path.starts_with(folder.join("src"))
+    }
+}
+
+fn real(path: &Path) -> Option<PathBuf> {
+    path.canonicalize().ok()
+}
+
+/// The file or folder `name`, relative to the current folder or to the course. A single word is not a path.
+fn as_path(course: &Course, name: &str) -> Option<PathBuf> {
     if !name.contains(['/', '\\', '.']) {
         return None;
     }
     let name = name.replace('\\', "/");
-    let real = |path: &Path| path.canonicalize().ok();
-    let path = real(Path::new(&name)).or_else(|| real(&course.root.join(&name)))?;
+    real(Path::new(&name)).or_else(|| real(&course.root.join(&name)))
+}
+
+/// What a path belongs to.
+fn by_path<'c>(course: &'c Course, name: &str) -> Option<Either<'c>> {
+    let path = as_path(course, name)?;
     let owns = |it: &&Exercise| {
         let page = it.page.as_ref();
         let page = page.map(|page| course.root.join("book/src").join(page));

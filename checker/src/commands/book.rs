@@ -79,6 +79,9 @@ fn page<'c>(course: &'c Course, args: &BookArgs) -> Result<Page<'c>> {
     });
     let page = match &args.exercise {
         Some(name) => match course::select_either(course, name)? {
+            Either::Exercise(exercise) if course.is_path_of_code(exercise, name) => {
+                Page::Exercise(progress.milestone(course, exercise))
+            }
             Either::Exercise(exercise) => Page::Exercise(exercise),
             Either::Chapter(chapter) => Page::Chapter(chapter),
         },

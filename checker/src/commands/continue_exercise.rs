@@ -13,6 +13,7 @@ use crate::stub::{Written, back_up_crate, write};
 use crate::submission::Files;
 use course::error::{Error, Result};
 use course::exit::Exit;
+use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
 use course::rust_source::modules::other_place;
 use runner::continuation::{self, Merged, Outcome};
@@ -60,6 +61,17 @@ pub fn continue_exercise(
     let progress = progress::read(&course.root)?;
     let exercise = chosen(course, args.exercise.as_deref(), &progress)?;
     let id = &exercise.id;
+    let starts_project = exercise.continues.is_none() && read_milestone(exercise).is_some();
+    if starts_project || exercise.is_later_milestone() {
+        let file = exercise.relative(&course.root, &exercise.learner_file());
+        writeln!(
+            out,
+            "Nothing needs copying: all milestones grade the same program, in\n{file}"
+        )?;
+        writeln!(out, "Continue with `cargo checker {id}`.")?;
+        return Ok(Exit::AllPassed);
+    }
+
     let Some(earlier) = course.continued_by(exercise) else {
         let advice = match next(course, exercise) {
             Some(next) => format!(
@@ -228,8 +240,10 @@ pub fn offer(course: &Course, exercise: &Exercise, graded: &Graded) -> String {
             None => return String::new(),
         },
         _ => match &exercise.continues {
-            Some(earlier) => (exercise, format!("This exercise continues `{earlier}`.")),
-            None => return String::new(),
+            Some(earlier) if !exercise.is_later_milestone() => {
+                (exercise, format!("This exercise continues `{earlier}`."))
+            }
+            _ => return String::new(),
         },
     };
     let is_possible = || {
@@ -251,10 +265,11 @@ pub fn offer(course: &Course, exercise: &Exercise, graded: &Graded) -> String {
     }
 }
 
-/// The first exercise that continues this one.
+/// The first exercise that continues this one with a copy of its code.
 fn next<'c>(course: &'c Course, exercise: &Exercise) -> Option<&'c Exercise> {
     let mut exercises = course.exercises();
-    exercises.find(|next| next.continues.as_ref() == Some(&exercise.id))
+    exercises
+        .find(|next| next.continues.as_ref() == Some(&exercise.id) && !next.is_later_milestone())
 }
 
 /// The reader's code from the exercise that this one continues.

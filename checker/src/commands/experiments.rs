@@ -8,7 +8,7 @@ use crate::color::Color;
 use crate::progress::Standing;
 use crate::quiz::ask::{Desk, Reader};
 use crate::report::{self, Bar, Next, Report, what_if};
-use crate::terminal;
+use crate::{shared_crates, terminal};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::manifest::debrief::{Costs, Experiments, WhatIf};
@@ -17,6 +17,7 @@ use course::model::{Course, Exercise};
 use course::recordings::debrief::{Comparison, columns};
 use runner::debrief::{self, Suite};
 use runner::grading::{self, Build, Graded, Outcome, ScenarioResult};
+use runner::interface::with_required_edits;
 
 /// The height of a story in a pipe.
 const PIPED_ROWS: usize = 40;
@@ -73,6 +74,7 @@ pub fn experiment(
         Build::Ready { suite } => Suite::new(course, exercise, suite),
         Build::Broken { messages } => return Err(Error::DoesNotBuild { messages }),
         Build::DoesNotCompile { messages } => {
+            let messages = with_required_edits(&course.root, exercise, messages);
             let graded = &Graded::DoesNotCompile { messages };
             write!(desk.out, "{}", report::text(&Report { graded, ..report }))?;
             return Ok(Exit::DoesNotCompile);
@@ -100,6 +102,7 @@ pub fn experiment(
 }
 
 fn build(course: &Course, exercise: &Exercise, color: Color) -> Result<Build> {
+    shared_crates::synchronize(course, exercise)?;
     let bar = Bar::new();
     debrief::build(course, exercise, None, color.stdout, &|event| {
         bar.take_in(&event)

@@ -6,7 +6,7 @@ use crate::cli::ListArgs;
 use crate::progress::{self, Day, Progress};
 use crate::quiz;
 use crate::report::layout::WIDTH;
-use crate::report::{Listing, closing_page, hours};
+use crate::report::{Listing, RouteLessons, closing_page, hours};
 use course::book::map::Outline;
 use course::error::{Error, Result};
 use course::exit::Exit;
@@ -37,7 +37,10 @@ pub fn list(course: &Course, args: &ListArgs, out: &mut dyn Write) -> Result<Exi
         None => progress::read(&course.root)?,
     };
     let current = progress.current(course);
-    let listing = Listing::new(course, &progress, current.as_slice());
+    let key = book_key(course);
+    let outline = outline(course, &key);
+    let lessons = RouteLessons::of(&outline, &progress);
+    let listing = Listing::with_lessons(course, &progress, current.as_slice(), &lessons);
     writeln!(out, "{}", listing.total)?;
     let is_begun = |it| !progress::is_untouched(course, it);
     if progress.exercises.is_empty() && course.exercises().any(is_begun) {
@@ -53,9 +56,8 @@ pub fn list(course: &Course, args: &ListArgs, out: &mut dyn Write) -> Result<Exi
         writeln!(out, "{line}")?;
     }
     writeln!(out)?;
-    let key = book_key(course);
     if current.is_some() {
-        let hours = hours(&outline(course, &key), &progress);
+        let hours = hours(&outline, &progress);
         writeln!(out, "{}\n", wrap(&hours, WIDTH).join("\n"))?;
     }
     if let (Some(id), None) = (&progress.route, progress.route(course)) {

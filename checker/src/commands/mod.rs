@@ -58,10 +58,23 @@ pub fn chosen<'c>(
     progress: &Progress,
 ) -> Result<&'c Exercise> {
     match name {
-        Some(name) => course::select(course, name),
+        Some(name) => named(course, name),
         None => progress
             .current(course)
             .ok_or_else(|| Error::Usage(NO_EXERCISE.to_owned())),
+    }
+}
+
+/// Like [`course::select`], but the path of a project's code stands for the milestone that the reader is working on.
+///
+/// # Errors
+/// If there is no such exercise, or if progress is needed and cannot be read.
+pub fn named<'c>(course: &'c Course, name: &str) -> Result<&'c Exercise> {
+    let exercise = course::select(course, name)?;
+    if course.is_path_of_code(exercise, name) && course.sharing_code(exercise).len() > 1 {
+        Ok(progress::read(&course.root)?.milestone(course, exercise))
+    } else {
+        Ok(exercise)
     }
 }
 
@@ -71,7 +84,7 @@ pub fn chosen<'c>(
 /// If there is no such exercise or chapter, or if progress cannot be read.
 pub fn destination<'c>(course: &'c Course, name: &str) -> Result<&'c Exercise> {
     match course::select_either(course, name)? {
-        Either::Exercise(exercise) => Ok(exercise),
+        Either::Exercise(_) => named(course, name),
         Either::Chapter(chapter) => {
             let exercise = progress::read(&course.root)?.within(course, chapter);
             exercise.ok_or_else(|| {

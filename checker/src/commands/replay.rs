@@ -7,17 +7,18 @@ use formats::analysis::Analysis;
 use formats::trace::Trace;
 use tempfile::TempDir;
 
-use super::{chosen, warn};
+use super::{chosen, named, warn};
 use crate::cli::{DebugArgs, ReplayArgs};
 use crate::color::Color;
 use crate::report::{self, Bar, CompilerWarnings, Detail, Next, Report};
-use crate::{debug, picture, progress};
+use crate::{debug, picture, progress, shared_crates};
 use course::diagnostics::problem::Problem;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
 use course::recordings::plan;
 use runner::grading::{self, Build, Event, Graded, Outcome, ScenarioResult, Settings, cancellable};
+use runner::interface::with_required_edits;
 use runner::processes::block_on;
 use story::picture::About;
 
@@ -49,7 +50,7 @@ pub fn replay_or_debug(
 ) -> Result<Exit> {
     let exercise = match &*args.exercise {
         "" => chosen(course, None, &progress::read(&course.root)?)?,
-        name => course::select(course, name)?,
+        name => named(course, name)?,
     };
     let ungraded = with_what_if(exercise, args);
     if ungraded.is_some() && debugging.debug.is_some() {
@@ -58,6 +59,7 @@ pub fn replay_or_debug(
     let exercise = ungraded.as_ref().unwrap_or(exercise);
     let runs = runs(course, exercise, args)?;
     let wanted = Wanted::new(args.open)?;
+    shared_crates::synchronize(course, exercise)?;
     let scan = warn(course, exercise);
     let bar = Bar::new();
     let show = |event| bar.take_in(&event);
@@ -110,7 +112,9 @@ pub fn replay_or_debug(
             }
             Graded::Ran(results)
         }
-        Build::DoesNotCompile { messages } => Graded::DoesNotCompile { messages },
+        Build::DoesNotCompile { messages } => Graded::DoesNotCompile {
+            messages: with_required_edits(&course.root, exercise, messages),
+        },
         Build::Broken { messages } => {
             return Err(Error::DoesNotBuild { messages });
         }

@@ -6,12 +6,13 @@ use super::chosen;
 use crate::cli::ResetArgs;
 use crate::own_files::{self, MAIN};
 use crate::progress;
+use crate::report::layout::WIDTH;
 use crate::stub::{Written, back_up_crate, write_stub};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
 use runner::stub::{has_code, stub_of};
-use story::text::count;
+use story::text::{count, wrap};
 
 /// Replaces the reader's file with the stub, in one exercise or in all, after asking for confirmation.
 ///
@@ -19,7 +20,10 @@ use story::text::count;
 /// If stdin is not a terminal and `--yes` was not given, or if a solution or a file cannot be read or written.
 pub fn reset(course: &Course, args: &ResetArgs, out: &mut dyn Write) -> Result<Exit> {
     let exercises: Vec<&Exercise> = if args.all {
-        course.exercises().collect()
+        course
+            .exercises()
+            .filter(|it| !it.is_later_milestone())
+            .collect()
     } else {
         vec![chosen(
             course,
@@ -32,14 +36,26 @@ pub fn reset(course: &Course, args: &ResetArgs, out: &mut dyn Write) -> Result<E
     for exercise in &exercises {
         let stub = stub_of(course, exercise)?;
         if !has_code(exercise, &stub)? {
-            changed.push((*exercise, stub));
+            changed.push((course.code_owner(exercise), stub));
         }
     }
     if changed.is_empty() {
         writeln!(out, "{}", nothing_to_reset(&exercises))?;
         return Ok(Exit::AllPassed);
     }
+
+    for (exercise, _) in &changed {
+        if let milestones @ [_, _, ..] = &course.sharing_code(exercise)[..] {
+            let ids = Vec::from_iter(milestones.iter().map(|it| &*it.id)).join(", ");
+            let warning =
+                format!("This resets the whole program that these milestones share: {ids}.");
+            writeln!(out, "{}", wrap(&warning, WIDTH).join("\n"))?;
+        }
+    }
     let what = match changed.as_slice() {
+        [(exercise, _)] if course.sharing_code(exercise).len() > 1 => {
+            "all of these milestones".to_owned()
+        }
         [(exercise, _)] => format!("`{}`", exercise.id),
         _ => count(changed.len() as u64, "exercise"),
     };

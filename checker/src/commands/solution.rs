@@ -4,9 +4,10 @@ use std::io::Write;
 
 use super::chosen;
 use crate::cli::SolutionArgs;
-use crate::{diff, progress};
+use crate::{diff, own_files, progress};
 use course::error::{Error, Result};
 use course::exit::Exit;
+use course::manifest::read_milestone;
 use course::model::{Course, Edition, Exercise};
 use course::rust_source::markers;
 use runner::stub::read;
@@ -17,8 +18,9 @@ use runner::stub::read;
 /// If this is the students' edition, which has no solutions; if the exercise has not passed and `--reveal` was not given; or
 /// if the solution cannot be read.
 pub fn solution(course: &Course, args: &SolutionArgs, out: &mut dyn Write) -> Result<Exit> {
-    let (_, name, code) = unlocked(course, args)?;
+    let (exercise, name, code) = unlocked(course, args)?;
     writeln!(out, "{name}\n\n{}", code.trim_end())?;
+    name_other_designs(course, exercise, out)?;
     Ok(Exit::AllPassed)
 }
 
@@ -33,7 +35,36 @@ pub fn solution_diff(course: &Course, args: &SolutionArgs, out: &mut dyn Write) 
         [] => writeln!(out, "Your code is the same as the solution.")?,
         lines => writeln!(out, "{}", lines.join("\n"))?,
     }
+
+    let mut modules = Vec::from_iter(own_files::added(course, exercise)?.into_keys());
+    modules.retain(|name| name.ends_with(".rs"));
+    if !modules.is_empty() {
+        writeln!(
+            out,
+            "\nThe solution is one file, so these files of yours were not compared:"
+        )?;
+        writeln!(out, "  {}", modules.join("\n  "))?;
+    }
+    name_other_designs(course, exercise, out)?;
     Ok(Exit::AllPassed)
+}
+
+/// A milestone leaves the design to the reader, whose code may be closer to another one.
+fn name_other_designs(course: &Course, exercise: &Exercise, out: &mut dyn Write) -> Result<()> {
+    let designs = exercise.other_designs();
+    if read_milestone(exercise).is_none() || designs.is_empty() {
+        return Ok(());
+    }
+
+    writeln!(
+        out,
+        "\nThis is one design for `{}`. For another, see:",
+        exercise.id
+    )?;
+    for file in designs {
+        writeln!(out, "  {}", exercise.relative(&course.root, &file))?;
+    }
+    Ok(())
 }
 
 /// The exercise, the path of its solution, and that code without the authors' markers.

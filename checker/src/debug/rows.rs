@@ -157,12 +157,17 @@ fn timeline(replay: &Replay<'_>) -> Option<Timeline<'static>> {
 
 /// The name and the place of every function in the exercise. Its suite can have nodes, too.
 fn definitions(replay: &Replay<'_>) -> Vec<(String, (String, usize))> {
+    let mut folders = vec![
+        replay.exercise.folder.clone(),
+        replay.exercise.code_folder(),
+    ];
+    folders.dedup();
+    let entries = folders
+        .iter()
+        .flat_map(|it| WalkDir::new(it).follow_links(true));
+
     let mut found = Vec::new();
-    for entry in WalkDir::new(&replay.exercise.folder)
-        .follow_links(true)
-        .into_iter()
-        .flatten()
-    {
+    for entry in entries.flatten() {
         let file = replay.exercise.relative(&replay.course.root, entry.path());
         if file.ends_with(".rs")
             && let Ok(code) = fs::read_to_string(entry.path())

@@ -8,6 +8,7 @@ mod date;
 mod document;
 mod extras;
 mod lock;
+mod milestones;
 mod model;
 mod parse;
 mod route;

@@ -80,8 +80,10 @@ impl Progress {
         if self.first_open(&path).is_none() && !path.contains(&exercise) {
             path = course.exercises().collect();
         }
-        let is_unsure =
-            |it: &&Exercise| Standing::of(course, it, &self.record(&it.id)) != Standing::Passes;
+        let is_unsure = |it: &&Exercise| {
+            let standing = Standing::of(course, it, &self.record(&it.id));
+            standing != Standing::Passes && !self.has_outgrown(course, it, standing)
+        };
         let open = self
             .first_open(&path)
             .or_else(|| path.iter().copied().find(is_unsure))?;

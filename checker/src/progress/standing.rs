@@ -9,9 +9,11 @@ use formats::hash::Fnv;
 use walkdir::WalkDir;
 
 use super::model::Record;
-use course::model::{Course, Exercise};
+use course::model::{CONTRACT_FILE, Course, Exercise};
 use course::rust_source::modules;
 use runner::stub;
+
+pub(super) const CODE_CHANGED: &str = "the code has changed since";
 
 /// Where the reader stands in an exercise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,15 +39,14 @@ impl Standing {
         }
         let now = stamp(course, exercise);
         let has_failed = record.failed_with.as_ref() == Some(&now);
-        let code = |stamp: &str| stamp.split('-').next().map(str::to_owned);
         Standing::PassedOnce(match &record.passed_with {
             Some(then) if *then == now && !has_failed => return Standing::Passes,
             _ if is_untouched(course, exercise) => "the code is the stub again",
             _ if has_failed => "it fails now",
-            Some(then) if code(then) == code(&now) => "its suite or contract has changed since",
+            Some(then) if has_same_code(then, &now) => "its suite or contract has changed since",
             // Earlier versions stored no stamp. Their pass holds until something speaks against it.
             None if record.failed_with.is_none() => return Standing::Passes,
-            _ => "the code has changed since",
+            _ => CODE_CHANGED,
         })
     }
 }
@@ -61,8 +62,8 @@ pub fn is_untouched(course: &Course, exercise: &Exercise) -> bool {
 /// on every machine, whatever the line breaks.
 pub fn stamp(course: &Course, exercise: &Exercise) -> String {
     let name = |path: &Path| exercise.relative(&course.root, path);
-    let in_folder = |folder: &str| -> BTreeSet<String> {
-        let entries = WalkDir::new(exercise.folder.join(folder)).into_iter();
+    let in_folder = |folder: &Path| -> BTreeSet<String> {
+        let entries = WalkDir::new(folder).into_iter();
         let is_code = |file: &str| file.ends_with(".rs") && !file.starts_with('.');
         entries
             .flatten()
@@ -70,13 +71,24 @@ pub fn stamp(course: &Course, exercise: &Exercise) -> String {
             .map(|entry| name(entry.path()))
             .collect()
     };
-    let (mut code, mut suite) = (in_folder("src"), in_folder("tests"));
-    suite.extend(code.take(&name(&exercise.folder.join("src/api.rs"))));
+    let sources = exercise.code_folder().join("src");
+    let mut code = in_folder(&sources);
+    let mut suite = in_folder(&exercise.folder.join("tests"));
+    suite.extend(code.take(&name(&sources.join("api.rs"))));
+    if exercise.folder.join(CONTRACT_FILE).exists() {
+        suite.insert(name(&exercise.contract_file()));
+    }
+
     // A suite can share modules with that of another exercise.
     let grade = name(&exercise.folder.join("tests/grade.rs"));
     suite.extend(modules::below(&course.root, &grade));
     let [code, suite] = [code, suite].map(|files| hash(&course.root, &files));
     format!("{code:016x}-{suite:016x}")
+}
+
+/// Whether two stamps differ at most in the contract and the suite.
+pub(super) fn has_same_code(one: &str, other: &str) -> bool {
+    one.split('-').next() == other.split('-').next()
 }
 
 /// A hash of the files' contents, without carriage returns.

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use course::manifest::debrief::Experiments;
-use course::manifest::read_experiments;
+use course::manifest::{read_experiments, read_milestone};
 use course::model::{Edition, Exercise};
 use course::quiz;
 use story::text::wrap;
@@ -101,6 +101,8 @@ pub(crate) struct Activities {
     pub offered: Vec<Activity>,
     /// `None` if the reader should simply go on to the next exercise.
     pub suggestion: Option<Suggestion>,
+    /// A milestone's suggestion is part of the project, so it is made even at the end of a route, and says what follows it.
+    pub is_milestone: bool,
 }
 
 impl Activities {
@@ -131,7 +133,16 @@ impl Activities {
         Activities {
             offered: offered.into_iter().flatten().collect(),
             suggestion: live.or_else(|| first_experiment(&experiments)),
+            is_milestone: read_milestone(exercise).is_some(),
         }
+    }
+
+    /// Whether the reader is led to the costs after the suggestion.
+    pub fn costs_follow(&self) -> bool {
+        let suggested = self.suggestion.as_ref().map(|it| it.activity);
+        self.is_milestone
+            && suggested == Some(Activity::Live)
+            && self.offered.contains(&Activity::Costs)
     }
 
     /// The last lines that `run` prints after a pass.
@@ -148,6 +159,13 @@ impl Activities {
                 lines.push(format!("Run `{}`.", activity.command(exercise)));
             }
             None => lines.push("Passed. Continue with `cargo checker`.".to_owned()),
+        }
+
+        if self.costs_follow() {
+            lines.extend(verbatim("Then", &Activity::Costs.command(exercise)));
+        }
+        if self.is_milestone && self.suggestion.is_some() {
+            lines.extend(field("Move on", "cargo checker, and press n"));
         }
         lines
     }

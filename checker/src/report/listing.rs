@@ -1,9 +1,10 @@
 //! The exercises with the reader's progress, for `list` and for watch mode.
 
-use colored::Colorize;
+use colored::{ColoredString, Colorize};
 use unicode_width::UnicodeWidthStr;
 
 use super::layout::WIDTH;
+use super::route_lessons::RouteLessons;
 use crate::progress::{Progress, Standing};
 use crate::quiz::results;
 use course::model::{Course, Exercise};
@@ -22,20 +23,30 @@ pub struct Listing {
     lines: Vec<String>,
     /// The id of each exercise, and the index of its line.
     pub rows: Vec<(String, usize)>,
-    /// How many of them passed once, but are not known to pass now.
+    /// How many of them passed once, but are not known to pass now. Milestones that the reader has moved on from do not count.
     pub passed_once: usize,
 }
 
 impl Listing {
     /// Lists the exercises on the reader's path, and below them `others` that are not on it.
     pub fn new(course: &Course, progress: &Progress, others: &[&Exercise]) -> Listing {
+        Listing::with_lessons(course, progress, others, &RouteLessons::default())
+    }
+
+    /// Like [`Listing::new`], with each lesson above the first exercise that needs it.
+    pub(crate) fn with_lessons(
+        course: &Course,
+        progress: &Progress,
+        others: &[&Exercise],
+        lessons: &RouteLessons,
+    ) -> Listing {
         let (mut listing, path) = (Listing::default(), progress.path(course));
         let quizzes = results::by_chapter(course, progress);
         for chapter in &course.chapters {
             let own = chapter.exercises.iter().filter(|it| path.contains(it));
             let own: Vec<&Exercise> = own.collect();
             if !own.is_empty() || progress.route(course).is_none() {
-                listing.add(course, progress, &chapter.title, &own);
+                listing.add(course, progress, &chapter.title, &own, lessons);
                 listing.lines.extend(
                     quizzes
                         .get(&chapter.id)
@@ -43,11 +54,15 @@ impl Listing {
                 );
             }
         }
+        if let Some(sum) = &lessons.sum {
+            listing.lines.extend([String::new(), sum.clone()]);
+        }
+
         listing.total = listing.total(course, progress, &path);
         let others = others.iter().copied().filter(|it| !path.contains(it));
         let others: Vec<&Exercise> = others.collect();
         if !others.is_empty() {
-            listing.add(course, progress, "Not on your route", &others);
+            listing.add(course, progress, "Not on your route", &others, lessons);
         }
         listing
     }
@@ -84,16 +99,30 @@ impl Listing {
         format!("{}  {score}", title.bold())
     }
 
-    fn add(&mut self, course: &Course, progress: &Progress, title: &str, exercises: &[&Exercise]) {
+    fn add(
+        &mut self,
+        course: &Course,
+        progress: &Progress,
+        title: &str,
+        exercises: &[&Exercise],
+        lessons: &RouteLessons,
+    ) {
         let ids = course.exercises().map(|it| it.id.chars().count());
         let ids = ids.max().unwrap_or(0).min(26);
         let title = fit(title, WIDTH).trim_end().bold().to_string();
         self.lines.extend([String::new(), title]);
         for exercise in exercises {
             let standing = Standing::of(course, exercise, &progress.record(&exercise.id));
+            let is_outgrown = progress.has_outgrown(course, exercise, standing);
+
+            self.lines.extend_from_slice(lessons.before(exercise));
             self.rows.push((exercise.id.clone(), self.lines.len()));
-            self.lines.extend(row(exercise, standing, progress, ids));
-            if let Standing::PassedOnce(why) = standing {
+            self.lines
+                .extend(row(exercise, &state(standing, is_outgrown), progress, ids));
+            if is_outgrown {
+                self.lines
+                    .push(format!("{:18}with an earlier version of your program", ""));
+            } else if let Standing::PassedOnce(why) = standing {
                 self.passed_once += 1;
                 self.lines.push(format!("{:18}{why}", ""));
             }
@@ -109,14 +138,18 @@ fn best(exercise: &Exercise, progress: &Progress) -> u32 {
     progress.record(&exercise.id).best.min(exercise.points())
 }
 
-/// A long title continues on more lines.
-fn row(exercise: &Exercise, standing: Standing, progress: &Progress, ids: usize) -> Vec<String> {
-    let state = match standing {
+fn state(standing: Standing, is_outgrown: bool) -> ColoredString {
+    match standing {
         Standing::Passes => fit("✓ passed", 14).green(),
+        Standing::PassedOnce(_) if is_outgrown => fit("✓ passed once", 14).green(),
         Standing::PassedOnce(_) => fit("• passed once", 14).yellow(),
         Standing::Started => fit("• started", 14).yellow(),
         Standing::New => fit("• new", 14).normal(),
-    };
+    }
+}
+
+/// A long title continues on more lines.
+fn row(exercise: &Exercise, state: &ColoredString, progress: &Progress, ids: usize) -> Vec<String> {
     let points = format!(
         "{}/{}",
         best(exercise, progress),

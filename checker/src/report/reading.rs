@@ -6,6 +6,7 @@ use std::path::Path;
 use super::layout::{field, verbatim};
 use crate::progress::Progress;
 use course::book::map::Outline;
+use course::manifest::read_milestone;
 use course::model::{Course, Exercise, Route};
 
 /// The lessons to read first, the page, and the contract.
@@ -13,6 +14,7 @@ pub fn reading(course: &Course, exercise: &Exercise, progress: &Progress) -> Vec
     let name = |path: &Path| exercise.relative(&course.root, path);
     let mut lines = Vec::new();
     let lessons = on_route(course, exercise, progress)
+        .or_else(|| read_milestone(exercise).and_then(|_| prerequisites(course, exercise)))
         .or_else(|| after_jump(course, exercise, progress))
         .unwrap_or_else(|| in_chapter(course, exercise, progress));
     if !lessons.is_empty() {
@@ -43,11 +45,15 @@ fn after_jump(course: &Course, exercise: &Exercise, progress: &Progress) -> Opti
     if previous.chapter != exercise.chapter || progress.record(&previous.id).passed() {
         return None;
     }
+    prerequisites(course, exercise).filter(|titles| !titles.is_empty())
+}
+
+/// The titles of the lessons that the page asks for.
+fn prerequisites(course: &Course, exercise: &Exercise) -> Option<Vec<String>> {
     let outline = Outline::read(&course.root).ok()?;
     let pages = outline.needs(exercise).into_iter();
     let lessons = pages.filter(|page| page.exercise.is_none());
-    let titles: Vec<String> = lessons.map(|page| page.title.clone()).collect();
-    (!titles.is_empty()).then_some(titles)
+    Some(lessons.map(|page| page.title.clone()).collect())
 }
 
 /// The titles of the chapter's lessons before the exercise's page, back to the last exercise that the reader has passed.

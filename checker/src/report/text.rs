@@ -13,6 +13,7 @@ use course::book;
 use runner::grading::outcome::Kind;
 use runner::grading::outcome::{Graded, Outcome, ScenarioResult};
 use runner::grading::{Scan, Steps, by_symptom, earned, is_regression, points, primary_failure};
+use runner::interface::unmentioned_requests;
 use story::text::count;
 
 /// The whole result of an exercise: one line per passed scenario, one line per other failure, one failure in full, the
@@ -101,6 +102,9 @@ fn ran(
     }
     lines.push(String::new());
     lines.extend(warned(report, compiler));
+    if told.is_some() {
+        lines.extend(requests_to_add(report));
+    }
     let step = told.and_then(|told| Steps::read(report.exercise).of(&told.test));
     lines.extend(step.map(|step| format!("You are on {step}.")));
     lines.push(score(report, results));
@@ -206,6 +210,17 @@ pub fn warnings(scan: &Scan) -> Vec<String> {
         .map(|line| line.yellow().to_string())
         .chain(end)
         .collect()
+}
+
+fn requests_to_add(report: &Report<'_>) -> Vec<String> {
+    // A submission or a sabotaged solution is not the code in the exercise's folder.
+    if report.next == Next::Elsewhere {
+        return Vec::new();
+    }
+    warnings(&Scan {
+        warnings: unmentioned_requests(report.exercise),
+        ..Scan::default()
+    })
 }
 
 fn warned(report: &Report<'_>, compiler: &CompilerWarnings) -> Vec<String> {

@@ -5,7 +5,7 @@ use std::path::{MAIN_SEPARATOR_STR, Path, PathBuf};
 
 use crate::own_files::{self, MAIN};
 use crate::submission::Files;
-use crate::{diff, progress};
+use crate::{diff, progress, shared_crates};
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 use runner::files;
@@ -31,6 +31,7 @@ impl<'c> Victim<'c> {
     /// # Errors
     /// If the code cannot be read, or the copy cannot be written.
     pub fn new(course: &'c Course, exercise: &'c Exercise) -> Result<Victim<'c>> {
+        shared_crates::synchronize(course, exercise)?;
         let original = own_code(exercise)?;
         let victim = Victim {
             course,
@@ -159,6 +160,9 @@ impl<'c> Victim<'c> {
         let folder = self
             .exercise
             .relative(&self.course.root, &self.exercise.folder);
+        let code = self
+            .exercise
+            .relative(&self.course.root, &self.exercise.code_folder());
         let replace = |text: String, separator: &str| {
             let package = ["packages", &self.package()].join(separator);
             let text = self.added.keys().fold(text, |text, name| {
@@ -168,6 +172,10 @@ impl<'c> Victim<'c> {
                 text.replace(&format!("{package}/{name}").replace('/', separator), &copy)
             });
             text.replace(&[&package, "src", "lib.rs"].join(separator), &self.name())
+                .replace(
+                    &[&package, "src"].join(separator),
+                    &[&code, "src"].join(separator),
+                )
                 .replace(&package, &folder)
         };
         ["/", MAIN_SEPARATOR_STR]

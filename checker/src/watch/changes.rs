@@ -5,6 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use course::model::Exercise;
 use notify::event::{AccessKind, AccessMode};
 use notify::{Event, EventKind, RecommendedWatcher, RecursiveMode, Watcher};
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
@@ -48,10 +49,10 @@ impl Contents {
     }
 }
 
-/// Watches one folder.
+/// Watches some folders.
 pub struct Changes {
-    folder: PathBuf,
-    seen: Contents,
+    folders: Vec<PathBuf>,
+    seen: Vec<Contents>,
     signals: UnboundedReceiver<()>,
     settled: Option<Instant>,
     look: Instant,
@@ -63,6 +64,17 @@ pub struct Changes {
 impl Changes {
     /// Watches `folder` and everything in it.
     pub fn in_folder(folder: &Path) -> Changes {
+        Changes::in_folders(vec![folder.to_owned()])
+    }
+
+    /// Watches an exercise and its code, which for a milestone can be in another folder.
+    pub(crate) fn in_exercise(exercise: &Exercise) -> Changes {
+        let mut folders = vec![exercise.folder.clone(), exercise.code_folder()];
+        folders.dedup();
+        Changes::in_folders(folders)
+    }
+
+    fn in_folders(folders: Vec<PathBuf>) -> Changes {
         let (sender, signals) = unbounded_channel();
         let handler = move |event: notify::Result<Event>| {
             if event.map_or(true, |event| is_a_change(event.kind)) {
@@ -73,9 +85,10 @@ impl Changes {
         // Watch the folder, not the file: some editors save by replacing the file with another.
         let watcher = notify::recommended_watcher(handler)
             .and_then(|mut watcher| {
-                watcher
-                    .watch(folder, RecursiveMode::Recursive)
-                    .map(|()| watcher)
+                for folder in &folders {
+                    watcher.watch(folder, RecursiveMode::Recursive)?;
+                }
+                Ok(watcher)
             })
             .ok();
         let period = if watcher.is_some() {
@@ -84,8 +97,8 @@ impl Changes {
             LOOKING_ALONE
         };
         Changes {
-            folder: folder.to_owned(),
-            seen: Contents::of(folder),
+            seen: contents(&folders),
+            folders,
             signals,
             settled: None,
             look: Instant::now() + period,
@@ -110,7 +123,7 @@ impl Changes {
             }
             let has_settled = self.settled.take().is_some();
             self.look = Instant::now() + self.period;
-            let now = Contents::of(&self.folder);
+            let now = contents(&self.folders);
             if now == self.seen {
                 continue;
             }
@@ -122,6 +135,10 @@ impl Changes {
             self.settled = Some(Instant::now() + SETTLING);
         }
     }
+}
+
+fn contents(folders: &[PathBuf]) -> Vec<Contents> {
+    folders.iter().map(|it| Contents::of(it)).collect()
 }
 
 /// Reading is not a change, and this module reads the files itself.
@@ -149,7 +166,7 @@ mod tests {
             let mut changes = Changes::in_folder(folder);
             act();
             changes.next().await;
-            assert_eq!(changes.seen, Contents::of(folder));
+            assert_eq!(changes.seen, [Contents::of(folder)]);
         });
     }
 
@@ -185,7 +202,7 @@ mod tests {
             }
             fs::write(&file, "two").unwrap();
             changes.next().await;
-            assert_eq!(changes.seen, Contents::of(folder.path()));
+            assert_eq!(changes.seen, [Contents::of(folder.path())]);
         });
     }
 

@@ -11,7 +11,7 @@ pub struct Context {
     pub progress: Progress,
     /// Whether all exercises on the reader's path passed after the last grading.
     pub is_last: bool,
-    /// Whether the code that is being graded is the stub.
+    /// Whether the code that is being graded is the stub, or the program that the reader has brought to this milestone.
     pub is_untouched: bool,
     /// What to read for the exercise.
     pub reading: Vec<String>,
@@ -34,7 +34,8 @@ impl Context {
     }
 
     pub fn before_grading(&mut self, course: &Course, exercise: &Exercise) {
-        self.is_untouched = progress::is_untouched(course, exercise);
+        self.is_untouched = progress::is_untouched(course, exercise)
+            || self.progress.has_just_reached(course, exercise);
     }
 
     pub fn after_grading(&mut self, course: &Course, exercise: &Exercise, progress: Progress) {

@@ -24,7 +24,8 @@ impl<'c> Elsewhere<'c> {
         }
     }
 
-    /// Returns an exercise other than `watched` when it is saved. Can be canceled.
+    /// Returns an exercise with other code than `watched` when it is saved. A project counts as its first milestone.
+    /// Can be canceled.
     pub async fn next(&mut self, watched: &Exercise) -> &'c Exercise {
         loop {
             sleep_until(self.look).await;
@@ -32,7 +33,8 @@ impl<'c> Elsewhere<'c> {
             let mut changed = Vec::new();
             for (exercise, before) in &mut self.saved {
                 let now = saved(exercise);
-                if std::mem::replace(before, now) != now && exercise.id != watched.id {
+                if std::mem::replace(before, now) != now && exercise.folder != watched.code_folder()
+                {
                     changed.push(*exercise);
                 }
             }

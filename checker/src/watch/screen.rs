@@ -24,6 +24,7 @@ const PASS_KEYS: &str = "n next   h hint   p page   l list   ? more to try   q q
 
 const PASSED: &str = "Passed. Press n for the next exercise.";
 const LAST: &str = "All passed. Press n to see what you built.";
+const THEN_COSTS: &str = "Then press c for your costs and a target, and n to move on.";
 
 const CHOOSE: &str = "↑ ↓ choose   enter open   esc return";
 
@@ -202,13 +203,18 @@ impl Screen<'_> {
 
     /// The one thing to do after a pass.
     fn next_action(&self) -> Vec<String> {
-        if self.context.is_last {
-            return vec![LAST.to_owned()];
-        }
+        let Context {
+            activities,
+            is_last,
+            ..
+        } = self.context;
         // A bug that was found after the pass matters more, and its table has other uses for the keys.
-        let suggestion = self.context.activities.suggestion.as_ref();
-        let Some(suggestion) = suggestion.filter(|_| self.shows_debrief()) else {
-            return vec![PASSED.to_owned()];
+        let suggestion = activities
+            .suggestion
+            .as_ref()
+            .filter(|_| self.shows_debrief());
+        let Some(suggestion) = suggestion.filter(|_| !is_last || activities.is_milestone) else {
+            return vec![if *is_last { LAST } else { PASSED }.to_owned()];
         };
 
         let how = match suggestion.activity {
@@ -222,7 +228,11 @@ impl Screen<'_> {
             ),
         };
         let invitation = format!("Passed. {}", suggestion.invitation);
-        [wrap(&invitation, self.width), wrap(&how, self.width)].concat()
+        let mut lines = [wrap(&invitation, self.width), wrap(&how, self.width)].concat();
+        if activities.costs_follow() {
+            lines.extend(wrap(THEN_COSTS, self.width));
+        }
+        lines
     }
 
     fn keys(&self) -> &'static str {
@@ -252,13 +262,17 @@ impl Screen<'_> {
             _ => (course.exercises().collect(), "exercise".to_owned()),
         };
         let number = all.iter().position(|known| known.id == exercise.id);
-        let title = format!(
-            "{} · {route} {} of {} · about {}",
+        let place = format!(
+            "{} · {route} {} of {}",
             exercise.title,
             number.map_or(0, |index| index + 1),
             all.len(),
-            count(exercise.minutes, "minute")
         );
+        let mut title = format!("{place} · about {}", count(exercise.minutes, "minute"));
+        if title.chars().count() > self.width {
+            title = format!("{place} · {} min", exercise.minutes);
+        }
+
         vec![
             fit(&title, self.width).trim_end().bold().to_string(),
             exercise.relative(&course.root, &exercise.learner_file()),

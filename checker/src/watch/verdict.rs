@@ -18,6 +18,7 @@ use course::manifest::{Stages, read_stages};
 use course::model::{Course, Exercise};
 use runner::grading::outcome::Kind;
 use runner::grading::{self, Graded, Outcome, Scan, ScenarioResult};
+use runner::interface::{unmentioned_requests, with_advice_first};
 use story::text::{count, fit};
 use story::words::uncolored;
 
@@ -82,6 +83,7 @@ impl<'c> Verdict<'c> {
         let is_first = self.early.is_none() && self.graded.is_none();
         if is_first {
             self.read_warnings();
+            self.warn_of_requests();
             grading::give_hints(self.exercise, &self.scan, std::slice::from_mut(&mut result));
             self.early = Some(result);
             self.inspect();
@@ -98,6 +100,10 @@ impl<'c> Verdict<'c> {
             self.read_warnings();
         }
         self.graded = Some(graded);
+        if !self.results().is_empty() && !self.is_pass() {
+            self.warn_of_requests();
+        }
+
         let has_passed = |test: &str| {
             let mut results = self.results().iter();
             results.any(|result| result.test == test && result.outcome == Outcome::Passed)
@@ -119,6 +125,14 @@ impl<'c> Verdict<'c> {
         }) {
             Some(shown) => self.shown = shown,
             None => self.inspect(),
+        }
+    }
+
+    /// These come first, because a missing request probably explains the failure.
+    fn warn_of_requests(&mut self) {
+        let requests = unmentioned_requests(self.exercise);
+        if !self.scan.warnings.starts_with(&requests) {
+            self.scan.warnings.splice(..0, requests);
         }
     }
 
@@ -323,6 +337,7 @@ impl<'c> Verdict<'c> {
         let skipped = Page::new(&above, width).lines.len();
         let (text, first) = match &self.graded {
             Some(Ok(Graded::DoesNotCompile { messages })) => {
+                let messages = with_advice_first(messages);
                 let messages = messages.trim_end();
                 let mut lines = messages.lines().skip(1);
                 let first = lines

@@ -8,6 +8,7 @@ use crate::color::Color;
 use crate::progress::{self, Standing};
 use crate::report::layout::{WIDTH, row};
 use crate::report::{self, Bar, Next, Report};
+use crate::shared_crates;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
@@ -22,18 +23,28 @@ use story::text::{count, wrap};
 pub fn run_all(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Write) -> Result<Exit> {
     let before = progress::read(&course.root)?;
     let settings = settings(course, args, color)?;
+    let is_new = |exercise: &Exercise| {
+        Standing::of(course, exercise, &before.record(&exercise.id)) == Standing::New
+    };
+    // In a project with any progress, changed code does not mean that the other milestones are begun.
     let is_begun = |exercise: &&Exercise| {
-        Standing::of(course, exercise, &before.record(&exercise.id)) != Standing::New
+        !is_new(exercise)
             || !progress::is_untouched(course, exercise)
+                && course.sharing_code(exercise).into_iter().all(is_new)
     };
     let (mut all, mut broken) = (Vec::new(), None);
     for exercise in course.exercises().filter(is_begun) {
+        shared_crates::synchronize(course, exercise)?;
         let (stamp, bar) = (progress::stamp(course, exercise), Bar::new());
         let graded = grading::grade(&course.root, exercise, &settings, &|event| {
             bar.take_in(&event)
         });
         drop(bar);
+
+        // Where progress was lost, only a pass shows that the reader had reached a later milestone.
+        let needs_pass = is_new(exercise) && exercise.is_later_milestone();
         let (kind, result) = match graded {
+            Ok(graded) if needs_pass && grading::exit(&graded) != Exit::AllPassed => continue,
             Ok(graded) => {
                 if args.seeds.is_none() {
                     remember(course, exercise, &graded, stamp)?;

@@ -11,10 +11,12 @@ use super::{chosen, destination, offer, switch_to, warn};
 use crate::cli::{Format, RunArgs};
 use crate::color::Color;
 use crate::progress::{self, Progress};
-use crate::report::layout::{WIDTH, verbatim};
+use crate::report::layout::{WIDTH, field, verbatim};
 use crate::report::{self, Bar, CompilerWarnings, Next, Report};
+use crate::shared_crates;
 use course::error::Result;
 use course::exit::Exit;
+use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
 use runner::grading::outcome::Kind;
 use runner::grading::{self, Graded, Settings};
@@ -35,6 +37,7 @@ pub fn run(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Write) -
         None => chosen(course, None, &before)?,
     };
     let settings = settings(course, args, color)?;
+    shared_crates::synchronize(course, exercise)?;
     warn(course, exercise);
     let (stamp, bar) = (progress::stamp(course, exercise), Bar::new());
     let graded = grading::grade(&course.root, exercise, &settings, &|event| {
@@ -71,7 +74,8 @@ pub fn run(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Write) -
     let other = course
         .exercises()
         .find(|it| here.starts_with(&it.folder) && it.id != exercise.id);
-    if other.is_some() && args.exercise.is_none() && args.format == Format::Text {
+    let is_elsewhere = other.is_some_and(|it| it.folder != exercise.code_folder());
+    if is_elsewhere && args.exercise.is_none() && args.format == Format::Text {
         writeln!(
             out,
             "\nThat was your current exercise. For this folder's, run `cargo checker run .`"
@@ -87,8 +91,15 @@ fn bearings(course: &Course, report: &Report<'_>, before: &Progress) -> Result<S
     let mut parts = Vec::new();
     let is_unwritten = matches!(report.graded, Graded::Ran(results)
         if grading::primary_failure(exercise, results).is_some_and(|told| told.outcome.kind() == Kind::NotImplemented));
-    if is_unwritten || progress::is_untouched(course, exercise) {
-        let mut lines = report::reading(course, exercise, &now);
+    let is_new_milestone = before.has_just_reached(course, exercise)
+        && grading::exit(report.graded) != Exit::AllPassed;
+    if is_unwritten || is_new_milestone || progress::is_untouched(course, exercise) {
+        let mut lines = Vec::new();
+        // A project's stub does not describe the task.
+        if read_milestone(exercise).is_some() {
+            lines.extend(field("Goal", &exercise.summary));
+        }
+        lines.extend(report::reading(course, exercise, &now));
         if exercise.page.is_some() {
             lines.extend(verbatim("Open", &format!("cargo checker book {id}")));
         }

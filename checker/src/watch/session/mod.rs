@@ -28,6 +28,7 @@ use crate::commands;
 use crate::picture;
 use crate::progress;
 use crate::report::{self, Bar, Detail};
+use crate::shared_crates;
 use crate::terminal::{Editor, plain, size};
 use course::error::{Error, Result};
 use course::model::{Course, Exercise, Scenario};
@@ -177,7 +178,7 @@ impl<'c> Session<'c> {
             exercise,
             color,
             terminal,
-            changes: Changes::in_folder(&exercise.folder),
+            changes: Changes::in_exercise(exercise),
             elsewhere: Elsewhere::new(course),
             offered: None,
             context: Context::read(course, exercise, progress::read(&course.root)?),
@@ -229,6 +230,9 @@ impl<'c> Session<'c> {
             };
             let (root, all) = (&course.root, &exercise.scenarios);
             let stamp = progress::stamp(course, exercise);
+            if let Err(error) = shared_crates::synchronize(course, exercise) {
+                return Done::Graded(Err(error), stamp);
+            }
             Done::Graded(
                 cancellable::grade_scenarios(root, exercise, all, last, &settings, &on_event).await,
                 stamp,
@@ -444,14 +448,14 @@ impl<'c> Session<'c> {
         self.context = Context::read(self.course, exercise, progress);
         (self.exercise, self.last, self.earliest) = (exercise, None, None);
         self.verdict = Verdict::new(self.course, exercise);
-        self.changes = Changes::in_folder(&exercise.folder);
+        self.changes = Changes::in_exercise(exercise);
         self.elsewhere = Elsewhere::new(self.course);
         self.check()
     }
 
     /// Offers to switch to an exercise that was saved.
     fn offer(&mut self, exercise: &'c Exercise) -> Result<Step> {
-        self.offered = Some(exercise);
+        self.offered = Some(self.context.progress.milestone(self.course, exercise));
         self.show(self.view.clone())
     }
 
