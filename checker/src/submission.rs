@@ -5,8 +5,11 @@ use std::fs;
 use std::io::{self, Write};
 use std::path::Path;
 
+use serde::{Deserialize, Serialize};
+
 use course::error::{Error, Result};
 use course::exit::Exit;
+use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
 use course::rust_source::modules::named;
 
@@ -27,24 +30,72 @@ pub struct Submission<'c> {
 }
 
 impl<'c> Submission<'c> {
-    /// The work on the named exercises, or on all if none is named.
+    /// The work on the named exercises, or on all if none is named. In that case, a project's first milestone stands for its
+    /// program, which is handed in for no particular milestone.
     ///
     /// # Errors
     /// If there is no such exercise.
     pub fn collect(course: &'c Course, names: &[String]) -> Result<Submission<'c>> {
         let mut all = Submission::default();
         for exercise in chosen(course, names)? {
+            if names.is_empty() && exercise.is_later_milestone() {
+                continue;
+            }
             match work(course, exercise) {
                 Ok(Some(files)) => {
                     all.exercises.push(exercise);
                     all.files.extend(files);
                 }
                 Ok(None) if names.is_empty() => {}
-                Ok(None) => all.left_out.push((exercise, UNCHANGED.to_owned())),
+                Ok(None) => all.left_out.push((exercise, unchanged(exercise))),
                 Err(error) => all.left_out.push((exercise, error.to_string())),
             }
         }
+        if !names.is_empty() {
+            all.files.extend(MilestoneList::files(&all.exercises));
+        }
         Ok(all)
+    }
+}
+
+/// A file in the archive that says which milestones a project's program is handed in for.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct MilestoneList {
+    format: u32,
+    milestones: Vec<String>,
+}
+
+impl MilestoneList {
+    const FORMAT: u32 = 1;
+
+    /// The path of the list for the program with this main file.
+    pub fn beside(main: &str) -> Option<String> {
+        Some(format!(
+            "{}milestones.json",
+            main.strip_suffix("src/lib.rs")?
+        ))
+    }
+
+    /// The ids in a list. `None` if it is damaged, or has another format.
+    pub fn parse(text: &str) -> Option<Vec<String>> {
+        let list: MilestoneList = serde_json::from_str(text.trim_start_matches('\u{feff}')).ok()?;
+        (list.format == Self::FORMAT).then_some(list.milestones)
+    }
+
+    /// One list for each project that has milestones among these exercises.
+    fn files(exercises: &[&Exercise]) -> Files {
+        let mut projects = BTreeMap::<String, Vec<String>>::new();
+        for exercise in exercises.iter().filter(|it| read_milestone(it).is_some()) {
+            let milestones = projects.entry(main_file(exercise)).or_default();
+            milestones.push(exercise.id.clone());
+        }
+
+        let file = |(main, milestones): (String, _)| {
+            let format = Self::FORMAT;
+            let json = serde_json::to_vec(&MilestoneList { format, milestones });
+            Self::beside(&main).zip(json.ok())
+        };
+        projects.into_iter().filter_map(file).collect()
     }
 }
 
@@ -59,11 +110,31 @@ pub fn chosen<'c>(course: &'c Course, names: &[String]) -> Result<Vec<&'c Exerci
     Ok(course.exercises().filter(is_wanted).collect())
 }
 
-const UNCHANGED: &str = "you have not changed its `src/lib.rs`";
+fn unchanged(exercise: &Exercise) -> String {
+    if exercise.is_later_milestone() {
+        format!("you have not changed `{}`", main_file(exercise))
+    } else {
+        "you have not changed its `src/lib.rs`".to_owned()
+    }
+}
+
+/// The path of [`Exercise::code_folder`], in the course and in the archive.
+pub fn code_path(exercise: &Exercise) -> String {
+    let folder = exercise.code_folder();
+    match folder.ancestors().nth(3) {
+        Some(root) if folder != exercise.folder => exercise.relative(root, &folder),
+        _ => format!("exercises/{}/{}", exercise.chapter, exercise.id),
+    }
+}
 
 /// The path of the learner's file, in the course and in the archive.
 pub fn main_file(exercise: &Exercise) -> String {
-    format!("exercises/{}/{}/src/lib.rs", exercise.chapter, exercise.id)
+    format!("{}/src/lib.rs", code_path(exercise))
+}
+
+/// The files that this stub of an exercise uses, such as the contract.
+pub fn given_files(course: &Course, exercise: &Exercise, stub: &str) -> Files {
+    used(&course.root, &main_file(exercise), stub, &Files::new())
 }
 
 /// The learner's file and all that it uses, except for the contract. `None` if it is missing, or still the stub.
@@ -77,7 +148,7 @@ fn work(course: &Course, exercise: &Exercise) -> io::Result<Option<Files>> {
         return Ok(None);
     }
     let stub = stubs.first().map_or("pub mod api;", String::as_str);
-    let given = used(&course.root, &main, stub, &Files::new());
+    let given = given_files(course, exercise, stub);
     let mut files = used(&course.root, &main, &code, &given);
     files.insert(main, bytes);
     Ok(Some(files))

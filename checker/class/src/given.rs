@@ -7,7 +7,9 @@ use std::path::PathBuf;
 use serde::Deserialize;
 use walkdir::WalkDir;
 
+use checker::submission::{code_path, given_files};
 use course::error::{Error, Result};
+use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
 use course::rust_source::modules;
 use runner::stub::stub_of;
@@ -46,8 +48,19 @@ fn learners(course: &Course, exercise: &Exercise) -> Result<Vec<PathBuf>> {
         .collect())
 }
 
+/// The files in `src` that the stub uses. A project's folder may also have modules that the instructor's own program no longer
+/// declares, and those must not take the place of a student's modules with the same names.
+fn used_by_stub(course: &Course, exercise: &Exercise) -> Result<Vec<(String, Vec<u8>)>> {
+    let source = format!("{}/src/", code_path(exercise));
+    let files = given_files(course, exercise, &stub_of(course, exercise)?);
+    let inside =
+        |(path, bytes): (String, _)| Some((format!("src/{}", path.strip_prefix(&source)?), bytes));
+    Ok(files.into_iter().filter_map(inside).collect())
+}
+
 /// All files in `src` except those that the learner writes.
 pub fn contract(course: &Course, exercise: &Exercise) -> Result<Vec<(String, Vec<u8>)>> {
+    let exercise = course.code_owner(exercise);
     if let Some(files) = exported(exercise) {
         let sources = files
             .into_iter()
@@ -56,6 +69,10 @@ pub fn contract(course: &Course, exercise: &Exercise) -> Result<Vec<(String, Vec
             .map(|(file, text)| (file, text.into_bytes()))
             .collect());
     }
+    if read_milestone(exercise).is_some() {
+        return used_by_stub(course, exercise);
+    }
+
     let learners = learners(course, exercise)?;
     let mut files = Vec::new();
     for entry in WalkDir::new(exercise.folder.join("src")).sort_by_file_name() {

@@ -10,7 +10,7 @@ use crate::submission::{Files, Submission, unchecked};
 use crate::zip;
 use course::error::{Error, Result};
 use course::exit::Exit;
-use course::model::Course;
+use course::model::{Course, Exercise};
 use story::text::{count, wrap};
 
 /// Writes the file to hand in before anything is built or downloaded: a deadline does not wait for the compiler or the network.
@@ -38,8 +38,33 @@ pub fn submit(course: &Course, args: &SubmitArgs, out: &mut dyn Write) -> Result
     })?;
     let number = count(submission.exercises.len() as u64, "exercise");
     writeln!(out, "Wrote `{file}` with your work on {number}.")?;
+    for exercise in &submission.exercises {
+        if let Some(text) = milestone_note(course, exercise, args) {
+            writeln!(out, "{}", wrap(&text, 78).join("\n"))?;
+        }
+    }
     out.flush()?;
     subcommand::exec(Package::Submit, "submit").or_else(|error| unchecked(&args.out, &error, out))
+}
+
+/// Says which milestone a program is handed in for, because the name of a project is also that of its first milestone.
+fn milestone_note(course: &Course, exercise: &Exercise, args: &SubmitArgs) -> Option<String> {
+    let milestones = course.sharing_code(exercise);
+    if milestones.len() < 2 {
+        return None;
+    }
+
+    let id = &exercise.id;
+    if args.exercises.is_empty() {
+        return Some(format!(
+            "Your project `{id}` counts for the milestones that your instructor grades."
+        ));
+    }
+    let number = milestones.iter().position(|it| it.id == *id)? + 1;
+    Some(format!(
+        "Your program is handed in for milestone {number} of {}, `{id}`.",
+        milestones.len()
+    ))
 }
 
 fn write(path: &Path, files: &Files) -> io::Result<()> {

@@ -10,7 +10,7 @@ use crate::submission::{Contents, Finder, Taken, Work};
 use crate::toolchain::Toolchain;
 use crate::{given, machine};
 use checker::cli::SubmitArgs;
-use checker::submission::{Submission, main_file, unchecked};
+use checker::submission::{Submission, code_path, main_file, unchecked};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
@@ -80,6 +80,16 @@ fn check_all(course: &Course, args: &SubmitArgs, out: &mut dyn Write) -> Result<
     Ok(exit)
 }
 
+/// The files in the exercise's folder that differ from what the students' edition came with.
+fn changed_files(exercise: &Exercise) -> Vec<String> {
+    let mut files = given::exported(exercise).unwrap_or_default();
+    files.retain(|file, text| {
+        let now = fs::read_to_string(exercise.folder.join(file)).unwrap_or_default();
+        !now.lines().eq(text.lines())
+    });
+    files.into_keys().collect()
+}
+
 /// Compiles the work with the exercise's original files, under the rules of a class, and prints the result.
 fn check(
     course: &Course,
@@ -89,17 +99,19 @@ fn check(
     out: &mut dyn Write,
 ) -> Result<Exit> {
     let mut material = toolchain.material(course, exercise)?;
-    let files = given::exported(exercise).unwrap_or_default();
-    let is_changed = |(file, text): &(&String, &String)| {
-        let now = fs::read_to_string(exercise.folder.join(file)).unwrap_or_default();
-        !now.lines().eq(text.lines())
-    };
-    let changed: Vec<&str> = files
-        .iter()
-        .filter(is_changed)
-        .map(|(file, _)| file.as_str())
-        .collect();
-    if let Some(manifest) = files.get("Cargo.toml") {
+    let owner = course.code_owner(exercise);
+    let mut changed = changed_files(exercise);
+    if owner.id != exercise.id {
+        let folder = code_path(owner);
+        changed.extend(
+            changed_files(owner)
+                .iter()
+                .map(|file| format!("{folder}/{file}")),
+        );
+    }
+
+    let original_manifest = |it| given::exported(it)?.remove("Cargo.toml");
+    if let Some(manifest) = original_manifest(exercise).or_else(|| original_manifest(owner)) {
         let keys = manifest
             .lines()
             .filter_map(|line| line.split(['.', ' ', '=']).next());

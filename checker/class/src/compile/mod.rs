@@ -20,6 +20,7 @@ use crate::confine::{Level, lock_down};
 use crate::rules::{self, Code};
 use crate::submission::Work;
 use crate::toolchain::{Material, Toolchain};
+use checker::submission::code_path;
 use course::error::Error;
 use course::model::Exercise;
 use course::rust_source::modules::joined;
@@ -61,7 +62,7 @@ impl From<Error> for Stop {
 pub struct Program {
     /// The executable.
     pub suite: PathBuf,
-    /// The exercise's folder in the tree, with the student's file in it.
+    /// The exercise's folder in the tree.
     pub folder: PathBuf,
 }
 
@@ -102,6 +103,8 @@ pub struct Build<'a> {
     material: &'a Material,
     /// The name of the student's crate.
     name: String,
+    /// The folder in the tree that has `src`. For a later milestone, it is not the one with the suite.
+    code_folder: String,
     /// The paths in the tree of the student's files, other than `src/lib.rs`.
     own: Vec<String>,
 }
@@ -128,6 +131,7 @@ impl<'a> Build<'a> {
             exercise,
             material,
             name: exercise.id.replace('-', "_"),
+            code_folder: code_path(exercise),
             own: Vec::new(),
         }
     }
@@ -378,6 +382,9 @@ impl<'a> Build<'a> {
 
     /// The path in the tree of a file of the exercise. It is the same as in the course, and so are the messages.
     fn path(&self, file: &str) -> String {
+        if Path::new(file).starts_with("src") {
+            return format!("{}/{file}", self.code_folder);
+        }
         format!(
             "exercises/{}/{}/{file}",
             self.exercise.chapter, self.exercise.id

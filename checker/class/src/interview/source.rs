@@ -6,6 +6,7 @@ use formats::analysis::CallSite;
 use story::timeline::Details;
 
 use crate::submission::Work;
+use checker::submission::code_path;
 use course::model::Exercise;
 use course::rust_source::modules::relative;
 
@@ -42,7 +43,7 @@ pub struct Code<'c> {
 
 impl<'c> Code<'c> {
     pub fn new(exercise: &Exercise, work: &'c Work) -> Code<'c> {
-        let folder = format!("exercises/{}/{}/src", exercise.chapter, exercise.id);
+        let folder = format!("{}/src", code_path(exercise));
         Code { work, folder }
     }
 
