@@ -7,7 +7,7 @@ use std::slice;
 use super::claims::claims;
 use super::collect::{Options, collect};
 use super::ownership::sent;
-use super::{Contents, Finder, Owners, Ownership, Submission, attempts};
+use super::{Contents, Finder, Owners, Ownership, Submission, Work, attempts};
 use crate::decisions::Decisions;
 use crate::identity::{Enrolled, key};
 use crate::line::Line;
@@ -156,6 +156,11 @@ impl Submissions {
 
     /// Whether a line of the gradebook is for a hand-in that is now someone else's, or nobody's. `code` is what was graded.
     pub fn is_misplaced(&self, line: &Line, code: impl Fn() -> Option<String>) -> bool {
+        self.is_work_misplaced(line, || code().map(Work::from))
+    }
+
+    /// The same, given all files that were graded. Two students' main files can be equal if they only declare modules.
+    pub(crate) fn is_work_misplaced(&self, line: &Line, work: impl Fn() -> Option<Work>) -> bool {
         let Some(origin) = &line.origin else {
             return false;
         };
@@ -181,8 +186,11 @@ impl Submissions {
         };
         // Another download can have other work at the same path.
         let has_it = |entry: &Ownership| {
-            let contents = || Contents::of(slice::from_ref(&entry.hand_in.part));
-            line.basis.file.is_none() || code().is_some_and(|code| contents().has(&code))
+            let has_all = |work: Work| {
+                let contents = Contents::of(slice::from_ref(&entry.hand_in.part));
+                contents.has(&work.root) && work.others.values().all(|text| contents.has(text))
+            };
+            line.basis.file.is_none() || work().is_some_and(has_all)
         };
         self.entries.iter().filter(is_moved).any(has_it)
     }

@@ -89,8 +89,8 @@ pub fn judge<'c>(
 fn withdraw_misplaced(book: &mut Gradebook, class: &Class, secret: &Secret) -> Vec<String> {
     let exercises = class.finder.ids();
     let is_misplaced = |line: &&Line| {
-        let code = || Some(gradebook::kept(&book.folder, line.basis.file.as_ref()?)?.root);
-        exercises.contains(&&*line.exercise) && class.discovered.is_misplaced(line, code)
+        let work = || gradebook::kept(&book.folder, line.basis.file.as_ref()?);
+        exercises.contains(&&*line.exercise) && class.discovered.is_work_misplaced(line, work)
     };
     let misplaced: Vec<Line> = book.lines().filter(is_misplaced).cloned().collect();
 
