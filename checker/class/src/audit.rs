@@ -55,6 +55,10 @@ pub fn audit(
         for line in chosen.iter().filter(|line| line.exercise == exercise.id) {
             // A file may have been found among several exercises, or alone, or chosen by the instructor.
             let mut finder = Finder::new(course, &[exercise])?;
+            if line.basis.file.is_none() && line.path.is_none() {
+                // The submission may have a program for another milestone.
+                finder.assume_no_milestones();
+            }
             let path = line.path.clone();
             finder
                 .chosen

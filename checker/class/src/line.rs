@@ -88,6 +88,9 @@ pub struct Origin {
     /// The scenarios in which the work broke a safety promise. This belongs to the finding, whose types cannot get more fields.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub unsafe_scenarios: Vec<String>,
+    /// Whether the work is a project's program that may have been handed in for another milestone.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub assumed_milestone: bool,
 }
 
 /// The maximum number of ignored paths to list.

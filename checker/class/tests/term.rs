@@ -253,3 +253,23 @@ fn a_stub_that_runs_replaces_no_work() {
     assert!(said.contains("Kept: ada, ask-again: "), "{said}");
     assert_eq!(cells(&office), ["ada,+"]);
 }
+
+#[test]
+fn a_program_for_a_later_milestone_leaves_the_earlier_result() {
+    let office = Office::new();
+    office.write("1/ada/lib.rs", solved("database"));
+    office.grade("@1/ada --exercise database --out @grades", 0);
+
+    office.write("3/ada/lib.rs", "pub mod api;\nmod node;\n");
+    office.write("3/ada/node.rs", "fn broken() -> u8 {}\n");
+    let both = "--exercise database --exercise database-replicated";
+    let said = office.grade(&format!("@3/ada {both} --out @grades"), 0);
+    assert!(said.contains("Kept: ada, database: "), "{said}");
+    assert_eq!(cells(&office), ["ada,+,0"]);
+
+    let lines = office.read("grades/grades.jsonl");
+    assert!(
+        lines.contains("exercises/why-distribute/database/src/node.rs:1"),
+        "{lines}"
+    );
+}

@@ -80,11 +80,11 @@ pub fn summary(
     };
     let is_broken = |offer: &&Offer| matches!(offer.line.finding, Finding::DoesNotCompile { .. });
     let is_late = |offer: &&Offer| {
-        offer
-            .line
-            .sender
-            .as_ref()
-            .is_some_and(|sender| sender.late == Some(true))
+        let Line { sender, origin, .. } = &offer.line;
+        // A program for one milestone is not late for an earlier one that keeps its result.
+        let is_for_another =
+            offer.declined.is_some() && origin.as_ref().is_some_and(|it| it.assumed_milestone);
+        !is_for_another && sender.as_ref().is_some_and(|it| it.late == Some(true))
     };
     list("Late", &|offers| offers.iter().any(is_late))?;
     list("Does not compile", &|offers| offers.iter().any(is_broken))?;

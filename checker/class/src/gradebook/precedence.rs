@@ -13,6 +13,7 @@ use crate::line::Line;
 /// | reason | the old result | the new result | policy |
 /// |---|---|---|---|
 /// | `NoNewWork` | has work | has none | any |
+/// | `OtherMilestone` | has work | is less certain to be for this milestone | any, unless it is strict and the old result is late |
 /// | `EarlierWorkWasOnTime` | has work, and is not late | is late | strict |
 /// | | has work, and is on time | is late, a later attempt, and the same file | any |
 /// | `LatenessIsUnknown` | is late | comes from a platform, and is neither late nor on time | strict |
@@ -21,9 +22,13 @@ use crate::line::Line;
 /// | `AlreadyCorrected` | has work that did not come from a platform | is other work from a platform, and it or a later attempt had been in this cell before | any |
 ///
 /// The exception: under the strict policy, an earlier attempt that is not late does replace a late one.
+///
+/// If the new result is more certain to be for this milestone, the order of the attempts does not matter: `OlderAttempt` and
+/// `AlreadyCorrected` do not apply. If the old result only asks which milestone is meant, any work replaces it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reason {
     NoNewWork,
+    OtherMilestone,
     EarlierWorkWasOnTime,
     LatenessIsUnknown,
     OlderAttempt,
@@ -36,6 +41,7 @@ impl Reason {
     pub fn words(self) -> &'static str {
         match self {
             Reason::NoNewWork => "no new work was handed in",
+            Reason::OtherMilestone => "the new program may be for another milestone",
             Reason::EarlierWorkWasOnTime => "the earlier work was on time",
             Reason::LatenessIsUnknown => "the work was late, and this run has no timestamp for it",
             Reason::OlderAttempt => "that result is for a later attempt",
@@ -85,6 +91,28 @@ impl Channel {
     }
 }
 
+/// How certain it is that a result's work was handed in for its exercise. Only a milestone leaves room for doubt.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Certainty {
+    /// It may be for another milestone, and has no verdict.
+    Undecided,
+    /// It may be for another milestone, but the instructor has asked for this one.
+    Assumed,
+    Certain,
+}
+
+impl Certainty {
+    fn of(line: &Line) -> Certainty {
+        if !line.origin.as_ref().is_some_and(|it| it.assumed_milestone) {
+            Certainty::Certain
+        } else if line.is_judged() {
+            Certainty::Assumed
+        } else {
+            Certainty::Undecided
+        }
+    }
+}
+
 /// A cell's result, and one that is offered for it.
 pub struct Contest<'c> {
     /// The result that the cell has.
@@ -102,15 +130,19 @@ impl Contest<'_> {
     pub fn reason_to_keep(&self) -> Option<Reason> {
         if self.has_no_new_work() {
             Some(Reason::NoNewWork)
+        } else if Certainty::of(self.old) == Certainty::Undecided {
+            None
+        } else if self.may_be_for_other_milestone() {
+            Some(Reason::OtherMilestone)
         } else if self.was_earlier_work_on_time() {
             Some(Reason::EarlierWorkWasOnTime)
         } else if self.would_hide_lateness() {
             Some(Reason::LatenessIsUnknown)
-        } else if self.is_older_attempt() {
+        } else if self.is_older_attempt() && !self.is_more_certain() {
             Some(Reason::OlderAttempt)
         } else if self.has_no_new_verdict() {
             Some(Reason::NoNewVerdict)
-        } else if self.is_already_corrected() {
+        } else if self.is_already_corrected() && !self.is_more_certain() {
             Some(Reason::AlreadyCorrected)
         } else {
             None
@@ -132,6 +164,15 @@ impl Contest<'_> {
 
     fn has_no_new_work(&self) -> bool {
         has_work(self.old) && !has_work(self.new)
+    }
+
+    fn may_be_for_other_milestone(&self) -> bool {
+        let is_too_late = self.deadline.is_strict && self.old_timing() == Timing::Late;
+        has_work(self.old) && !is_too_late && Certainty::of(self.new) < Certainty::of(self.old)
+    }
+
+    fn is_more_certain(&self) -> bool {
+        Certainty::of(self.new) > Certainty::of(self.old)
     }
 
     fn was_earlier_work_on_time(&self) -> bool {
@@ -255,6 +296,11 @@ mod tests {
         });
         let (punctual, late) = (uploaded("a", PUNCTUAL), uploaded("a", LATE));
 
+        let assumed = |mut line: Line| {
+            line.origin.as_mut().unwrap().assumed_milestone = true;
+            line
+        };
+
         // The old result, the new one, and the reasons under the usual and the strict policy.
         for (row, (old, new, expected)) in [
             (&punctual, &without(Finding::Missing), [Some(NoNewWork); 2]),
@@ -272,6 +318,24 @@ mod tests {
             (&punctual, &unclear, [Some(NoNewVerdict); 2]),
             (&broken, &unclear, [None; 2]),
             (&punctual, &broken, [None; 2]),
+            (
+                &punctual,
+                &assumed(uploaded("b", LATE)),
+                [Some(OtherMilestone); 2],
+            ),
+            (
+                &late,
+                &assumed(uploaded("b", EARLY)),
+                [Some(OtherMilestone), None],
+            ),
+            (&assumed(uploaded("b", LATE)), &punctual, [None; 2]),
+            (&assumed(emailed("a")), &assumed(emailed("b")), [None; 2]),
+            (&assumed(unclear.clone()), &late, [None; 2]),
+            (
+                &broken,
+                &assumed(unclear.clone()),
+                [Some(OtherMilestone); 2],
+            ),
             (
                 &emailed("a"),
                 &uploaded("corrected", EARLY),

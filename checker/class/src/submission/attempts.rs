@@ -92,6 +92,10 @@ impl Attempt {
             false => None,
         };
         for found in &mut all {
+            let origin = Origin {
+                assumed_milestone: found.is_assumed(),
+                ..self.origin.clone()
+            };
             if let ([first, second, ..], false) = (&places.paths[..], found.is_nothing()) {
                 let doubt = format!("`{first}` and `{second}` may be two students' work");
                 match &found.taken {
@@ -107,7 +111,7 @@ impl Attempt {
             found
                 .remarks
                 .extend(elsewhere.map(|other| format!("the work is on {other}")));
-            (found.sender, found.origin) = (self.sender.clone(), Some(self.origin.clone()));
+            (found.sender, found.origin) = (self.sender.clone(), Some(origin));
         }
         all
     }
@@ -245,13 +249,39 @@ impl Submission {
                 }
                 found
             });
-            match self.is_unordered() {
-                true => unordered(found.collect(), &deadline),
-                false => counting(found, &deadline),
+            let choose = |found: &mut dyn Iterator<Item = Found>| {
+                if self.is_unordered() {
+                    unordered(found.collect(), &deadline)
+                } else {
+                    counting(found, &deadline)
+                }
+            };
+
+            let of_all = choose(&mut found.clone());
+            if !of_all.is_assumed() {
+                return of_all;
             }
+            let own = choose(&mut found.filter(|it| !it.is_assumed()));
+            own_or_assumed(own, of_all, id, &deadline)
         };
         finder.ids().into_iter().enumerate().map(take).collect()
     }
+}
+
+/// Prefers the attempt that was handed in for a milestone to one that may be for another, unless it is too late to count.
+fn own_or_assumed(mut own: Found, assumed: Found, milestone: &str, deadline: &Deadline) -> Found {
+    if own.is_nothing() || (deadline.is_strict && own.is_late()) {
+        return assumed;
+    }
+    if own.taken != assumed.taken {
+        own.remarks.push(format!(
+            "the attempt that was handed in for {milestone} counts for it, although there is a newer program"
+        ));
+    } else if own.is_late() && !assumed.is_late() {
+        // Uploading the same program again after the deadline does not make it late.
+        return assumed;
+    }
+    own
 }
 
 /// The attempt that counts, if their order makes no difference.
@@ -275,13 +305,7 @@ fn counting(attempts: impl Iterator<Item = Found>, deadline: &Deadline) -> Found
     let Some(mut latest) = works.next() else {
         return first.unwrap_or_else(|| Taken::Missing.into());
     };
-    let is_late = |found: &Found| {
-        found
-            .sender
-            .as_ref()
-            .is_some_and(|sender| sender.late == Some(true))
-    };
-    if !is_late(&latest) {
+    if !latest.is_late() {
         return latest;
     }
     let words = |found: &Found| match found
@@ -292,7 +316,7 @@ fn counting(attempts: impl Iterator<Item = Found>, deadline: &Deadline) -> Found
         Some(attempt) => format!("attempt {attempt}"),
         None => "an attempt".to_owned(),
     };
-    match works.find(|found| !is_late(found)) {
+    match works.find(|found| !found.is_late()) {
         Some(earlier) if earlier.taken == latest.taken => return earlier,
         Some(mut earlier) if deadline.is_strict => {
             earlier.remarks.push(format!(

@@ -87,7 +87,8 @@ impl<'c> Clues<'c> {
     }
 }
 
-fn letters(name: &str) -> String {
+/// A name without case and punctuation.
+pub fn letters(name: &str) -> String {
     let letters = name.chars().filter(char::is_ascii_alphanumeric);
     letters.collect::<String>().to_ascii_lowercase()
 }
@@ -100,9 +101,18 @@ pub fn is_backup(path: &str) -> bool {
     path.ends_with(['~', '#']) || names.any(|name| words.contains(&name))
 }
 
+/// Whether a line is the attribute with which a solution takes the contract from its exercise.
+fn is_path_to_contract(line: &str) -> bool {
+    line.trim_start().starts_with("#[path")
+        && line.contains("/exercises/")
+        && line.contains("/api.rs")
+}
+
 /// Whether a file came with the course. Above all, its solutions must not pass for the student's work.
 pub fn is_the_courses(contents: &Contents, path: &str, entry: &Entry) -> bool {
     let is_unmarked = matches!(entry, Entry::Text(text) if !text.contains("// BEGIN SOLUTION"));
+    let borrows_contract =
+        || matches!(entry, Entry::Text(text) if text.lines().any(is_path_to_contract));
     let names: Vec<&str> = path.split('/').collect();
     let has = |folder: &[&str], name: &str| {
         let start = join(&folder.join("/"), name);
@@ -111,8 +121,10 @@ pub fn is_the_courses(contents: &Contents, path: &str, entry: &Entry) -> bool {
     };
     let in_course = |at: usize| has(&names[..at], "course.toml") || has(&names[..at], "exercises/");
     let is_given = |at: usize| match names[at..] {
-        // The solution of an incident has no markers.
-        ["solutions", _, _, "src", "lib.rs"] if is_unmarked => has(&names[..at + 3], "given.rs"),
+        // The solutions of incidents and of later milestones have no markers.
+        ["solutions", _, _, "src", "lib.rs"] if is_unmarked => {
+            has(&names[..at + 3], "given.rs") || borrows_contract()
+        }
         ["solutions", _, _, "given.rs"] => true,
         [
             "solutions",

@@ -7,12 +7,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::clues::{Clues, is_backup, is_the_courses};
 use super::file_kind::{is_document, is_root, is_rust, quotes_code};
+use super::projects::{Program, Project};
 use super::unpack::{Contents, Entry};
 use super::{Found, Taken, Work};
 use crate::file_names::{last, stem};
 use crate::given::contract;
 use crate::line::IGNORED_LIMIT;
 use crate::seal::digest;
+use checker::submission::MilestoneList;
 use course::error::Result;
 use course::model::{Course, Exercise};
 use runner::stub::bare;
@@ -28,11 +30,14 @@ pub struct Finder<'c> {
     pub(super) clues: Clues<'c>,
     /// The exercises, each with its own files, relative to `src`.
     exercises: Vec<(&'c Exercise, Vec<String>)>,
+    /// All projects of the course.
+    projects: Vec<Project<'c>>,
     /// The files that the instructor has chosen: a student, and a path in the submission.
     pub chosen: Vec<(String, String)>,
 }
 
-/// A file that could be an exercise's `src/lib.rs`.
+/// A file that could be an exercise's `src/lib.rs`. A project's first milestone stands for all of them.
+#[derive(Clone, Copy)]
 struct Root<'a> {
     path: &'a str,
     text: &'a str,
@@ -69,8 +74,16 @@ impl<'c> Finder<'c> {
         Ok(Finder {
             clues: Clues::new(course),
             exercises: exercises.iter().map(given).collect::<Result<_>>()?,
+            projects: Project::all(course, exercises),
             chosen: Vec::new(),
         })
+    }
+
+    /// Takes a project's program only for the milestones that the student has named, because the instructor has named none.
+    pub(crate) fn assume_no_milestones(&mut self) {
+        for project in &mut self.projects {
+            project.is_requested = false;
+        }
     }
 
     /// What there is for each exercise.
@@ -100,10 +113,19 @@ impl<'c> Finder<'c> {
         let mut used = BTreeSet::new();
         let mut all = Vec::new();
         for (exercise, given) in &self.exercises {
-            let candidates = self.candidates(student, exercise, given, contents, &roots);
-            let (found, paths) = match candidates.is_empty() {
-                true => self.by_place(exercise, given, contents, &entries),
-                false => choose(candidates),
+            let search = |allowed: &[Root]| {
+                let candidates = self.candidates(student, exercise, given, contents, allowed);
+                if candidates.is_empty() {
+                    self.by_place(exercise, given, contents, &entries, &roots)
+                } else {
+                    choose(candidates)
+                }
+            };
+            let (found, paths) = match self.project(&exercise.id) {
+                Some(project) => {
+                    self.for_milestone(student, project, &exercise.id, contents, &roots, search)
+                }
+                None => search(&roots),
             };
             used.extend(paths);
             all.push(found);
@@ -117,7 +139,7 @@ impl<'c> Finder<'c> {
             let is_settled = found.path.as_ref().is_some_and(is_chosen);
             let mut doubts = doubts.iter().filter(|(path, _)| {
                 let named = self.clues.named(path);
-                !is_settled && named.is_none_or(|id| id == exercise.id)
+                !is_settled && named.is_none_or(|id| self.owner(id) == self.owner(&exercise.id))
             });
             if !found.is_nothing() {
                 let is_closed =
@@ -126,10 +148,87 @@ impl<'c> Finder<'c> {
                 found.doubt = found.doubt.take().or(closed.map(|(_, why)| why.clone()));
             } else if let Some((_, why)) = doubts.next() {
                 *found = Taken::Unclear(why.clone()).into();
+                if let Some(project) = self.project(&exercise.id) {
+                    project.qualify(&exercise.id, &[], found);
+                }
             }
             found.ignored.clone_from(&ignored);
         }
         all
+    }
+
+    /// What `search` finds among the roots that can count for a milestone, and the paths that this accounts for.
+    fn for_milestone(
+        &self,
+        student: &str,
+        project: &Project,
+        milestone: &str,
+        contents: &Contents,
+        roots: &[Root],
+        search: impl Fn(&[Root]) -> (Found, Vec<String>),
+    ) -> (Found, Vec<String>) {
+        // `--take` names no exercise, so it overrules the student only if one milestone is graded.
+        let is_imposed = |path: &str| project.graded.len() == 1 && self.is_chosen(student, path);
+        let programs = self.programs(project, contents, roots);
+        let mut ruled_out = project.ruled_out(milestone, &programs);
+        ruled_out.retain(|path| !is_imposed(path));
+        if !ruled_out.is_empty() && ruled_out.len() == programs.len() {
+            let paths = ruled_out
+                .iter()
+                .take(CANDIDATES)
+                .flat_map(|path| files_of(contents, path));
+            return (Taken::Missing.into(), paths.collect());
+        }
+
+        let mut allowed = roots.to_vec();
+        allowed.retain(|root| !ruled_out.contains(root.path));
+        let (mut found, mut paths) = search(&allowed);
+        let Some(main) = paths.first().cloned() else {
+            return (found, paths);
+        };
+
+        if !is_imposed(&main) {
+            // A file that was found by its place alone is not among the programs.
+            let by_place = project.programs(contents, &[&main]);
+            let program = programs.iter().chain(&by_place).find(|it| it.path == main);
+            project.qualify(
+                milestone,
+                program.map_or(&[], |it| &it.meant_for),
+                &mut found,
+            );
+        }
+        paths.extend(MilestoneList::beside(&main));
+        (found, paths)
+    }
+
+    /// The roots that are work on a project.
+    fn programs<'a>(
+        &self,
+        project: &'a Project,
+        contents: &Contents,
+        roots: &[Root<'a>],
+    ) -> Vec<Program<'a>> {
+        let only = self.only();
+        let own = roots.iter().filter(|root| {
+            root.owner.or(only) == Some(&project.first.id) && !self.clues.is_any_stub(root.text)
+        });
+        project.programs(contents, &Vec::from_iter(own.map(|root| root.path)))
+    }
+
+    fn project(&self, exercise: &str) -> Option<&Project<'c>> {
+        self.projects.iter().find(|it| it.has(exercise))
+    }
+
+    /// The id of the exercise whose folder has the code of this one.
+    fn owner<'a>(&'a self, exercise: &'a str) -> &'a str {
+        self.project(exercise).map_or(exercise, |it| &it.first.id)
+    }
+
+    /// The only exercise or project that is graded, unless there are several.
+    fn only(&self) -> Option<&str> {
+        let mut owners = self.exercises.iter().map(|(it, _)| self.owner(&it.id));
+        let first = owners.next()?;
+        owners.all(|other| other == first).then_some(first)
     }
 
     /// The ids of its exercises.
@@ -146,23 +245,24 @@ impl<'c> Finder<'c> {
         &'a self,
         contents: &'a Contents,
     ) -> Vec<(&'a str, Option<&'a str>, String)> {
-        let only = self
-            .ids()
-            .first()
-            .copied()
-            .filter(|_| self.exercises.len() == 1);
         let entries = contents.entries.iter();
         let entries = entries.filter(|(path, entry)| !is_the_courses(contents, path, entry));
         let roots = entries.filter_map(|(path, entry)| self.root(path, entry));
         let roots = roots.filter(|root| !self.clues.is_any_stub(root.text));
-        let works = roots.map(|root| {
-            (
-                root.path,
-                root.owner.or(only),
-                digest(bare(root.text).as_bytes()),
-            )
-        });
-        works.take(WORKS).collect()
+        let roots: Vec<Root> = roots.take(WORKS).collect();
+        let projects = self.projects.iter();
+        let programs = Vec::from_iter(projects.flat_map(|it| self.programs(it, contents, &roots)));
+
+        let work = |root: &Root<'a>| {
+            let program = programs.iter().find(|it| it.path == root.path);
+            let milestone = program.and_then(|it| it.meant_for.last().copied());
+            // The main file of a project may only declare modules.
+            let whole = program.and_then(|_| Work::at(contents, root.path, &["api.rs".to_owned()]));
+            let code = whole.map_or_else(|| bare(root.text), |(work, _)| bare(&work.text()));
+            let exercise = milestone.or(root.owner).or(self.only());
+            (root.path, exercise, digest(code.as_bytes()))
+        };
+        roots.iter().map(work).collect()
     }
 
     fn is_chosen(&self, student: &str, path: &str) -> bool {
@@ -177,33 +277,65 @@ impl<'c> Finder<'c> {
         if !is_root(text) || is_document(path, text) {
             return None;
         }
-        let (named, grown_from) = (self.clues.named(path), self.clues.grown_from(text));
+        let (mut named, mut grown_from) = (self.clues.named(path), self.clues.grown_from(text));
         // Work can start as a copy of that on another exercise, so its usual places count more than its text.
         let is_plain = |id: &&str| {
             let ends = ["/src/lib.rs", "/lib.rs", ".rs"];
             ends.iter()
                 .any(|end| ends_with(path, &format!("{id}{end}")))
         };
+        let is_in_place = named.as_ref().is_some_and(is_plain);
+
+        if let Some(project) = named.and_then(|id| self.project(id)) {
+            named = Some(&project.first.id);
+            if is_in_place || project.is_exported_by(text) {
+                // Programs borrow freely from the exercises.
+                grown_from = None;
+            } else if project.graded.is_empty() {
+                // A project's name can be a common word, which a folder may contain for other reasons.
+                named = None;
+            }
+        } else if named.is_none() && (grown_from.is_none() || self.only().is_some()) {
+            grown_from = self.exported_project(text).or(grown_from);
+        }
+
         Some(Root {
             path,
             text,
-            owner: named.filter(is_plain).or(grown_from).or(named),
+            owner: named.filter(|_| is_in_place).or(grown_from).or(named),
             named,
             grown_from,
         })
     }
 
+    /// The only project of this run whose types a main file exports.
+    fn exported_project(&self, text: &str) -> Option<&'c str> {
+        let graded = self.projects.iter().filter(|it| !it.graded.is_empty());
+        match Vec::from_iter(graded.filter(|it| it.is_exported_by(text)))[..] {
+            [only] => Some(&only.first.id),
+            _ => None,
+        }
+    }
+
     /// The index of a path among the usual places of an exercise's file.
     fn place(&self, exercise: &Exercise, path: &str) -> Option<usize> {
-        let (chapter, id) = (&exercise.chapter, &exercise.id);
-        let mut places = vec![
-            format!("exercises/{chapter}/{id}/src/lib.rs"),
-            format!("{chapter}/{id}/src/lib.rs"),
-            format!("{id}/src/lib.rs"),
-            format!("{id}/lib.rs"),
-            format!("{id}.rs"),
-        ];
-        if self.exercises.len() == 1 && self.clues.named(path).is_none_or(|named| named == id) {
+        let first_milestone = self.project(&exercise.id).map(|it| it.first);
+        let mut places = Vec::new();
+        for Exercise { chapter, id, .. } in [exercise].into_iter().chain(first_milestone) {
+            places.extend([
+                format!("exercises/{chapter}/{id}/src/lib.rs"),
+                format!("{chapter}/{id}/src/lib.rs"),
+                format!("{id}/src/lib.rs"),
+                format!("{id}/lib.rs"),
+                format!("{id}.rs"),
+            ]);
+        }
+        if let Some(only) = self.only()
+            && self
+                .clues
+                .named(path)
+                .is_none_or(|named| self.owner(named) == only)
+        {
             places.extend(["src/lib.rs".to_owned(), "lib.rs".to_owned()]);
         }
         places.iter().position(|place| ends_with(path, place))
@@ -218,7 +350,7 @@ impl<'c> Finder<'c> {
         contents: &Contents,
         roots: &[Root],
     ) -> Vec<Candidate> {
-        let (id, is_alone) = (Some(exercise.id.as_str()), self.exercises.len() == 1);
+        let (id, is_alone) = (Some(self.owner(&exercise.id)), self.only().is_some());
         let is_likely = |root: &Root| root.owner == id || (is_alone && root.owner.is_none());
         let is_possible = |root: &Root| {
             let is_nameless = is_alone && root.named.is_none();
@@ -276,13 +408,27 @@ impl<'c> Finder<'c> {
         given: &[String],
         contents: &Contents,
         entries: &[(&str, &Entry)],
+        roots: &[Root],
     ) -> (Found, Vec<String>) {
         let placed = entries.iter().filter(|(path, entry)| {
             path.ends_with(".rs") && !matches!(entry, Entry::Text(text) if is_document(path, text))
         });
         let placed =
             placed.filter_map(|(path, entry)| Some((self.place(exercise, path)?, *path, *entry)));
-        let (taken, paths) = match placed.min_by_key(|(place, ..)| *place) {
+        let mut placed: Vec<_> = placed.collect();
+        if !placed.is_empty() {
+            // A module of other work can have the name of an exercise.
+            let roots = roots
+                .iter()
+                .filter(|root| !self.clues.is_any_stub(root.text));
+            let modules = roots
+                .take(CANDIDATES)
+                .flat_map(|root| files_of(contents, root.path).skip(1));
+            let modules: BTreeSet<String> = modules.collect();
+            placed.retain(|(_, path, _)| !modules.contains(*path));
+        }
+
+        let (taken, paths) = match placed.into_iter().min_by_key(|(place, ..)| *place) {
             Some((_, path, Entry::Other(why))) => {
                 let reason = format!("`{path}` {why}");
                 (Taken::Refused(reason), vec![path.to_owned()])
@@ -307,6 +453,12 @@ impl<'c> Finder<'c> {
         found.path = paths.first().cloned();
         (found, paths)
     }
+}
+
+/// The path of a main file, and then those of the files that it uses.
+fn files_of(contents: &Contents, main: &str) -> impl Iterator<Item = String> + use<> {
+    let work = Work::at(contents, main, &[]);
+    work.into_iter().flat_map(|(_, paths)| paths)
 }
 
 /// The files that may be work and were not taken, each with the reason.

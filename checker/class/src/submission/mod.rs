@@ -6,7 +6,7 @@
 //! `collect` turns paths into hand-ins: `shape` tells a class from a student, and `platform`, `folders` and `gradescope` read
 //! who sent them. `ownership` decides whose each is, as far as the instructor's table (`owners`) does not, and `discover`
 //! joins those of each student. `attempts` chooses among a student's attempts, `unpack` reads the texts of one, and `find`
-//! chooses among those. The result is a [`Work`].
+//! chooses among those, with `projects` for milestones. The result is a [`Work`].
 
 mod attempts;
 mod claims;
@@ -22,6 +22,7 @@ mod owners;
 mod ownership;
 mod parcel;
 mod platform;
+mod projects;
 mod propose;
 mod shape;
 mod unpack;
@@ -109,5 +110,14 @@ impl Found {
     /// Whether the student has done nothing for the exercise.
     pub fn is_nothing(&self) -> bool {
         self.is_stub || self.taken == Taken::Missing
+    }
+
+    /// Whether the work may have been handed in for another milestone.
+    fn is_assumed(&self) -> bool {
+        self.origin.as_ref().is_some_and(|it| it.assumed_milestone)
+    }
+
+    fn is_late(&self) -> bool {
+        self.sender.as_ref().is_some_and(|it| it.late == Some(true))
     }
 }

@@ -185,7 +185,7 @@ pub fn is_download(part: &Part) -> bool {
 /// Whether a name is that of a piece of someone's work, and not of a person.
 pub fn is_piece(clues: &Clues<'_>, name: &str) -> bool {
     const PIECES: &str = "assignment attempt code draft ex exercise exercises faultline faultlinecopy faultlinemain final \
-                          hw lab lib main part problem q question solution solutions src task v version week";
+                          hw lab lib main milestone part problem q question solution solutions src task v version week";
     let plain = uncopied(name);
     let word: String = stem(&plain)
         .unwrap_or(&plain)

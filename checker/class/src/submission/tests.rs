@@ -3,6 +3,7 @@
 mod classes;
 mod habits;
 mod hostile;
+mod projects;
 
 use std::fs;
 use std::io::{Cursor, Write};

@@ -52,6 +52,9 @@ pub fn discover<'a>(
     let lines = term::lines(&args.out)?;
     let exercises = exercises(course, args, &lines)?;
     let mut finder = Finder::new(course, &exercises)?;
+    if args.exercise.is_empty() {
+        finder.assume_no_milestones();
+    }
     let mut term = read_term(course, args, lines, &exercises)?;
     let mut owners = read_owners(args)?;
 

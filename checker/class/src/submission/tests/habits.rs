@@ -338,9 +338,10 @@ fn a_file_without_a_name_goes_to_its_exercise_or_to_none() {
     for exercise in &exercises {
         let folder = written(&files!["lib.rs" => solved(&exercise.id) + "struct Own;"]);
         for (other, found) in exercises.iter().zip(found_at(folder.path(), &finder)) {
+            let is_same_code = other.code_folder() == exercise.code_folder();
             let is_right = match found.taken {
-                Taken::Work(_) => other == exercise,
-                Taken::Missing => other != exercise,
+                Taken::Work(_) => is_same_code,
+                Taken::Missing => !is_same_code,
                 _ => true,
             };
             assert!(is_right, "{} as {}", exercise.id, other.id);
