@@ -14,10 +14,11 @@ use simulator::NodeId;
 
 use crate::clock::Clock;
 use crate::control::{self, Order, Report, SETUP_VARIABLE, Setup, Stop};
-use crate::{Job, NODES, Ports, system};
+use crate::{Job, Ports, node_ids, system};
 
 /// The ports and the folder of a run. The folder is named after the ports, so no other run uses it.
 pub struct Site {
+    pub node_count: usize,
     pub ports: Ports,
     pub folder: PathBuf,
     /// A duplicate of this program, so that a node restarts with the same code even if the reader has built another by then.
@@ -25,8 +26,8 @@ pub struct Site {
 }
 
 impl Site {
-    pub fn new(job: Job, usual_port: u16) -> Result<Site> {
-        let ports = Ports::take(job.args.port, usual_port)?;
+    pub fn new(job: Job, node_count: usize, usual_port: u16) -> Result<Site> {
+        let ports = Ports::take_several(node_count, job.args.port, usual_port)?;
         let folder = job.course.root.join(format!("target/live/{}", ports.first));
         let program = folder.with_extension(format!("node{}", env::consts::EXE_SUFFIX));
         let link = || {
@@ -36,6 +37,7 @@ impl Site {
         };
         link().map_err(cannot_write)?;
         Ok(Site {
+            node_count,
             ports,
             folder,
             program,
@@ -89,7 +91,7 @@ pub struct Cluster<'a> {
     pub clock: Clock,
     /// The seed of a recorded run.
     recorded: Option<u64>,
-    processes: [Option<Process>; 3],
+    processes: Vec<Option<Process>>,
     /// The links that are cut, in both directions.
     cuts: BTreeSet<(NodeId, NodeId)>,
 }
@@ -104,11 +106,17 @@ impl<'a> Cluster<'a> {
             site,
             clock: Clock::start(),
             recorded,
-            processes: [None, None, None],
+            processes: (0..site.node_count).map(|_| None).collect(),
             cuts: BTreeSet::new(),
         };
-        NODES.into_iter().try_for_each(|node| cluster.start(node))?;
+        for node in cluster.nodes() {
+            cluster.start(node)?;
+        }
         Ok(cluster)
+    }
+
+    pub fn nodes(&self) -> Vec<NodeId> {
+        node_ids(self.site.node_count)
     }
 
     /// Starts a node if it is down.
@@ -125,6 +133,7 @@ impl<'a> Cluster<'a> {
     fn spawn(&self, id: NodeId) -> io::Result<Process> {
         let setup = Setup {
             id,
+            node_count: self.site.node_count,
             first_port: self.site.ports.first,
             folder: self.site.folder.clone(),
             clock: self.clock,
@@ -183,13 +192,18 @@ impl<'a> Cluster<'a> {
         self.announce_cuts();
     }
 
+    /// Cuts all links of a node.
+    pub fn isolate(&mut self, node: NodeId) {
+        self.cut(node, &self.nodes());
+    }
+
     pub fn mend(&mut self) {
         self.cuts.clear();
         self.announce_cuts();
     }
 
     fn announce_cuts(&self) {
-        for node in NODES {
+        for node in self.nodes() {
             self.order(node, &Order::Unreachable(self.unreachable(node)));
         }
     }
@@ -201,7 +215,7 @@ impl<'a> Cluster<'a> {
     }
 
     pub fn unreachable(&self, from: NodeId) -> Vec<NodeId> {
-        NODES
+        self.nodes()
             .into_iter()
             .filter(|to| self.cuts.contains(&(from, *to)))
             .collect()
@@ -223,7 +237,8 @@ impl<'a> Cluster<'a> {
 
     /// The leader of the latest term.
     pub fn leader(&self) -> Option<NodeId> {
-        let leaders = NODES
+        let leaders = self
+            .nodes()
             .into_iter()
             .filter_map(|node| Some((self.leads(node)?, node)));
         leaders.max().map(|(_, node)| node)
@@ -232,7 +247,7 @@ impl<'a> Cluster<'a> {
     /// What has happened since the last call.
     pub fn events(&mut self) -> Vec<(NodeId, Event)> {
         let mut events = Vec::new();
-        for (node, slot) in NODES.into_iter().zip(&mut self.processes) {
+        for (node, slot) in self.nodes().into_iter().zip(&mut self.processes) {
             if let Some(end) = slot
                 .as_mut()
                 .and_then(|process| process.listen(&mut |event| events.push((node, event))))

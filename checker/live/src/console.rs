@@ -11,11 +11,11 @@ use course::exit::Exit;
 use simulator::{NodeId, ms};
 
 use crate::cluster::{Cluster, Event, Site, State};
-use crate::contract::is_repeatable;
+use crate::contract::{is_repeatable, kills};
 use crate::control::{Order, Stop};
-use crate::dashboard::{self, Dashboard};
-use crate::net::proxy;
-use crate::{Contract, Job, Kill, NODES, system};
+use crate::dashboard::Dashboard;
+use crate::net::{Service, proxy};
+use crate::{Contract, Job, Kill, system};
 
 const USUAL_PORT: u16 = 7001;
 const CTRL_C: u8 = 3;
@@ -24,28 +24,28 @@ const CTRL_D: u8 = 4;
 struct Console<'a> {
     cluster: Cluster<'a>,
     dashboard: Dashboard<'a>,
-    kills: [Kill; 3],
+    kills: Vec<Kill>,
     /// The leader that each node has been told of.
-    told: [Option<NodeId>; 3],
+    told: Vec<Option<NodeId>>,
 }
 
 pub fn run<C: Contract>(job: Job) -> Result<Exit> {
-    let site = Site::new(job, USUAL_PORT)?;
-    let proxy =
-        proxy::start(site.ports.first, C::COMMANDS, is_repeatable::<C>).map_err(|error| {
-            let advice = "Allow programs to listen on 127.0.0.1, then try again.";
-            Error::system("start the proxy", error, advice)
-        })?;
-    let dashboard = Dashboard::new(&job.exercise.id, C::EXAMPLES, proxy);
-    attend(&site, dashboard, NODES.map(C::kill))
+    let site = Site::new(job, C::NODES, USUAL_PORT)?;
+    let service = Service::of::<C>(site.ports.first);
+    let proxy = proxy::start(service, is_repeatable::<C>).map_err(|error| {
+        let advice = "Allow programs to listen on 127.0.0.1, then try again.";
+        Error::system("start the proxy", error, advice)
+    })?;
+    let dashboard = Dashboard::new(&job.exercise.id, C::NODES, C::EXAMPLES, proxy);
+    attend(&site, dashboard, kills::<C>())
 }
 
-fn attend(site: &Site, dashboard: Dashboard, kills: [Kill; 3]) -> Result<Exit> {
+fn attend(site: &Site, dashboard: Dashboard, kills: Vec<Kill>) -> Result<Exit> {
     let mut console = Console {
         cluster: Cluster::new(site, None)?,
         dashboard,
         kills,
-        told: [None; 3],
+        told: vec![None; site.node_count],
     };
     let keys = keys()?;
     let mut terminal = watch::has_terminal().then(Terminal::borrow).transpose()?;
@@ -53,7 +53,7 @@ fn attend(site: &Site, dashboard: Dashboard, kills: [Kill; 3]) -> Result<Exit> {
         let mut lines = console.dashboard.invitation(&console.cluster);
         lines.extend(
             [
-                dashboard::KEYS,
+                &console.dashboard.keys(),
                 "Reading keys from standard input. The run ends when the input ends.",
             ]
             .map(str::to_owned),
@@ -99,7 +99,7 @@ fn keys() -> io::Result<Receiver<u8>> {
 
 impl Console<'_> {
     fn announce_leader(&mut self) {
-        for (node, told) in NODES.into_iter().zip(&mut self.told) {
+        for (node, told) in self.cluster.nodes().into_iter().zip(&mut self.told) {
             // A node that restarts knows of none.
             let leader = self.cluster.leader();
             let leader = leader.filter(|_| self.cluster.state(node) != State::Down);
@@ -140,11 +140,12 @@ impl Console<'_> {
         let (cluster, node) = (&mut self.cluster, self.dashboard.selected);
         let (kill, next) = (
             self.kills[node.index()],
-            NODES[(node.index() + 1) % NODES.len()],
+            NodeId::new((node.index() + 1) % cluster.site.node_count),
         );
         Ok(Some(match (key, cluster.state(node)) {
-            (b'0'..=b'2', _) => {
-                self.dashboard.selected = NODES[usize::from(key - b'0')];
+            (b'0'..=b'9', _) => {
+                let chosen = cluster.nodes().get(usize::from(key - b'0')).copied();
+                self.dashboard.selected = chosen.unwrap_or(node);
                 return Ok(None);
             }
             (b'k' | b'p', State::Down) => format!("{node} is down"),
@@ -169,7 +170,7 @@ impl Console<'_> {
                 format!("{node} resumes")
             }
             (b'c', _) => {
-                cluster.cut(node, &NODES);
+                cluster.isolate(node);
                 format!("{node} is cut off from the other nodes")
             }
             (b'l', _) => {

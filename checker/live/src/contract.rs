@@ -5,7 +5,7 @@ use std::fmt::Debug;
 use simulator::history::{CallRecord, History, LinearizabilityError};
 use simulator::{Node, NodeId, Random};
 
-use crate::Reply;
+use crate::{Reply, node_ids};
 
 pub(crate) type Request<C> = <<C as Contract>::Node as Node>::Request;
 pub(crate) type Response<C> = <<C as Contract>::Node as Node>::Response;
@@ -26,6 +26,10 @@ pub trait Contract: 'static {
     const PROMISE: &str;
     /// The [size](Contract::size) from which the reader is warned that the nodes slow down. Default: there is no warning.
     const WARNING_SIZE: usize = usize::MAX;
+    /// The number of nodes, from 2 to 10. Default: three.
+    const NODES: usize = 3;
+    /// Added to every `TIMEOUT` error, to say when the contract lets a call wait. Default: nothing.
+    const TIMEOUT_NOTE: Option<&str> = None;
 
     /// Creates a node.
     fn node(id: NodeId) -> Self::Node;
@@ -169,6 +173,11 @@ pub fn all_equal<R: Debug + PartialEq>(answers: &[R]) -> Result<(), String> {
     }
 }
 
+/// Whether each node may be killed.
+pub(crate) fn kills<C: Contract>() -> Vec<Kill> {
+    node_ids(C::NODES).into_iter().map(C::kill).collect()
+}
+
 pub(crate) fn strs(words: &[String]) -> Vec<&str> {
     words.iter().map(String::as_str).collect()
 }
@@ -184,7 +193,7 @@ pub(crate) fn is_repeatable<C: Contract>(words: &[String]) -> bool {
         Some(Then::Ask(request)) => C::once(0, 0, &request).is_some(),
         _ => true,
     };
-    is_read::<C>(words) || crate::NODES.into_iter().all(has_id)
+    is_read::<C>(words) || node_ids(C::NODES).into_iter().all(has_id)
 }
 
 /// The request for a command of the storm, and the node that takes it: `node`, unless that redirects it.
@@ -206,7 +215,7 @@ pub(crate) fn recovered<C: Contract>(
     mut ask: impl FnMut(NodeId, Request<C>) -> Option<Response<C>>,
 ) -> Result<(), String> {
     let mut answers = Vec::new();
-    for node in crate::NODES {
+    for node in node_ids(C::NODES) {
         let answer = ask(node, route::<C>(node, C::EXAMPLES[1]).1);
         answers.push(answer.ok_or_else(|| {
             format!("Expected {node} to answer a read with no faults active; it did not.")

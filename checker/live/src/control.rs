@@ -17,6 +17,7 @@ pub const SETUP_VARIABLE: &str = "FAULTLINE_NODE";
 #[derive(Serialize, Deserialize)]
 pub struct Setup {
     pub id: NodeId,
+    pub node_count: usize,
     pub first_port: u16,
     pub folder: PathBuf,
     pub clock: Clock,

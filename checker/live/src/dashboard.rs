@@ -8,45 +8,55 @@ use checker::watch::terminal::Terminal;
 use colored::Colorize;
 use simulator::{NodeId, Time};
 
-use crate::NODES;
 use crate::cluster::{Cluster, State};
 use crate::ports::address;
 
-pub const KEYS: &str = "\
-0 1 2 select a node · k kill -9 · r restart · p pause or resume
+const KEYS: &str = "\
+select a node · k kill -9 · r restart · p pause or resume
 c cut it off · l cut its link to the next node · m heal all links · q quit";
 
 /// How many seconds the graph shows.
 const SECONDS: usize = 60;
 /// How many lines of events are shown.
 const NEWS: usize = 7;
+/// With more nodes than this, their rows take the place of blank lines and of some events.
+const FEW_NODES: usize = 3;
+/// How many blank lines that saves.
+const OPTIONAL_GAPS: usize = 3;
 
 pub struct Dashboard<'a> {
     pub selected: NodeId,
     /// It stays above the events, because the elections that it explains would push it off the screen.
     pub warning: Option<String>,
     exercise: &'a str,
+    node_count: usize,
     examples: &'a [&'a str],
     proxy: u16,
     /// The number of commands in each full second so far.
     counts: Vec<usize>,
     /// The latencies at each node in the last full second, and in this one.
-    latencies: [[Vec<u64>; 3]; 2],
+    latencies: [Vec<Vec<u64>>; 2],
     news: VecDeque<String>,
     /// The screen is drawn only when it changes, so that the reader can select and copy a command.
     shown: String,
 }
 
 impl<'a> Dashboard<'a> {
-    pub fn new(exercise: &'a str, examples: &'a [&'a str], proxy: u16) -> Dashboard<'a> {
+    pub fn new(
+        exercise: &'a str,
+        node_count: usize,
+        examples: &'a [&'a str],
+        proxy: u16,
+    ) -> Dashboard<'a> {
         Dashboard {
-            selected: NODES[0],
+            selected: NodeId::new(0),
             warning: None,
             exercise,
+            node_count,
             examples,
             proxy,
             counts: Vec::new(),
-            latencies: Default::default(),
+            latencies: [(); 2].map(|()| vec![Vec::new(); node_count]),
             news: VecDeque::new(),
             shown: String::new(),
         }
@@ -59,7 +69,8 @@ impl<'a> Dashboard<'a> {
 
     fn advance(&mut self, now: Time) {
         while (self.counts.len() as u64) < (now - Time::ZERO).as_secs() {
-            self.latencies[0] = std::mem::take(&mut self.latencies[1]);
+            self.latencies.swap(0, 1);
+            self.latencies[1].fill(Vec::new());
             self.latencies[0]
                 .iter_mut()
                 .for_each(|latencies| latencies.sort_unstable());
@@ -71,9 +82,10 @@ impl<'a> Dashboard<'a> {
     /// What to type. redis-benchmark follows no redirection, so it gets the leader's port.
     pub fn invitation(&self, cluster: &Cluster) -> Vec<String> {
         let port = |node: Option<NodeId>| {
-            address(cluster.site.ports.first, node.unwrap_or(NODES[0])).port()
+            address(cluster.site.ports.first, node.unwrap_or(NodeId::new(0))).port()
         };
-        let up = NODES
+        let up = cluster
+            .nodes()
             .into_iter()
             .find(|node| cluster.state(*node) == State::Up);
         let write = self.examples[0];
@@ -98,6 +110,18 @@ impl<'a> Dashboard<'a> {
         .concat()
     }
 
+    pub fn keys(&self) -> String {
+        match self.node_count {
+            3 => format!("0 1 2 {KEYS}"),
+            count => format!("0-{} {KEYS}", count - 1),
+        }
+    }
+
+    /// How many lines are left for events.
+    fn news_height(&self) -> usize {
+        NEWS.min(NEWS + OPTIONAL_GAPS + FEW_NODES - self.node_count)
+    }
+
     pub fn show(
         &mut self,
         terminal: &mut Terminal,
@@ -107,9 +131,14 @@ impl<'a> Dashboard<'a> {
         let now = cluster.clock.now();
         self.advance(now);
         let time = format!("{:.1} s", (now - Time::ZERO).as_secs_f64());
-        self.news
-            .extend(news.iter().flat_map(|text| field(&time, text)));
-        self.news.drain(..self.news.len().saturating_sub(NEWS));
+        let height = self.news_height();
+        for text in news {
+            // Of a long panic, the beginning says most.
+            self.news
+                .extend(field(&time, text).into_iter().take(height));
+        }
+        self.news.drain(..self.news.len().saturating_sub(height));
+
         let screen = self.screen(cluster);
         if screen != self.shown {
             terminal.show(&screen)?;
@@ -128,7 +157,12 @@ impl<'a> Dashboard<'a> {
                 .dimmed()
                 .to_string(),
         ];
-        table.extend(NODES.map(|node| self.node_row(cluster, node)));
+        table.extend(
+            cluster
+                .nodes()
+                .into_iter()
+                .map(|node| self.node_row(cluster, node)),
+        );
         let counts = &self.counts[self.counts.len().saturating_sub(SECONDS)..];
         let graph = match counts.iter().max() {
             Some(most @ 1..) => format!("  ops/s     {:>SECONDS$} ≤{most}", bars(counts)),
@@ -137,17 +171,24 @@ impl<'a> Dashboard<'a> {
         table.push(graph);
         let warning = self.warning.iter().flat_map(|text| field("Warning", text));
         let mut news: Vec<String> = warning.collect();
-        let hidden = (news.len() + self.news.len()).saturating_sub(NEWS);
+        let hidden = (news.len() + self.news.len()).saturating_sub(self.news_height());
         news.extend(self.news.iter().skip(hidden).cloned());
-        news.resize(NEWS, String::new());
+        news.resize(self.news_height(), String::new());
         let parts = [
             row(&format!("{} · live", self.exercise), &files),
             self.invitation(cluster),
             table,
             news,
-            vec![KEYS.to_owned()],
+            vec![self.keys()],
         ];
-        parts.map(|lines| lines.join("\n")).join("\n\n")
+        let [title, invitation, table, news, keys] = parts.map(|lines| lines.join("\n"));
+
+        let gap = if self.node_count > FEW_NODES {
+            "\n"
+        } else {
+            "\n\n"
+        };
+        format!("{title}{gap}{invitation}\n\n{table}{gap}{news}{gap}{keys}")
     }
 
     fn node_row(&self, cluster: &Cluster, node: NodeId) -> String {
@@ -175,10 +216,10 @@ impl<'a> Dashboard<'a> {
             .iter()
             .map(NodeId::to_string)
             .collect();
-        let cut = if cut.is_empty() {
-            String::new()
-        } else {
-            format!("  cut off from {}", cut.join(", "))
+        let cut = match cut.len() {
+            0 => String::new(),
+            1 | 2 => format!("  cut off from {}", cut.join(", ")),
+            count => format!("  cut off from {count} nodes"),
         };
         format!(
             "{mark} {node}  {port:>7}  {pid:>7}  {state:<8}{count:>8}{p50:>8}{p99:>8}{}",

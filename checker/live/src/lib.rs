@@ -33,8 +33,10 @@ pub use dashboard::percentile;
 pub use ports::Ports;
 pub use resp::Reply;
 
-/// The nodes of every cluster.
-const NODES: [NodeId; 3] = [NodeId::new(0), NodeId::new(1), NodeId::new(2)];
+/// The nodes of a cluster of this size.
+fn node_ids(count: usize) -> Vec<NodeId> {
+    (0..count).map(NodeId::new).collect()
+}
 
 /// What the reader asked for.
 #[derive(Clone, Copy)]
@@ -46,6 +48,14 @@ struct Job<'a> {
 
 /// Runs the command, or one node if the supervisor has started this process.
 pub fn main<C: Contract>() -> ExitCode {
+    // One digit selects a node, and the ports of two runs are ten apart.
+    const {
+        assert!(
+            matches!(C::NODES, 2..=10),
+            "set `NODES` to a number from 2 to 10"
+        )
+    };
+
     let setup = env::var(control::SETUP_VARIABLE).ok();
     if let Some(setup) = setup.and_then(|setup| serde_json::from_str(&setup).ok()) {
         return node::run::<C>(setup);

@@ -6,9 +6,7 @@ use std::net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
 use course::error::{Error, Result};
 use simulator::NodeId;
 
-use crate::NODES;
-
-/// Three ports in a row, which no other run takes while this value lives.
+/// Consecutive ports, which no other run takes while this value lives.
 #[derive(Debug)]
 pub struct Ports {
     /// The lowest of them.
@@ -19,26 +17,38 @@ pub struct Ports {
 }
 
 impl Ports {
-    /// Takes the ports from `wanted` on. Without a wish, tries `usual` and then every tenth port.
+    /// Takes three ports from `wanted` on. Without a wish, tries `usual` and then every tenth port.
     ///
     /// # Errors
     /// If they are taken.
     pub fn take(wanted: Option<u16>, usual: u16) -> Result<Ports> {
+        Ports::take_several(3, wanted, usual)
+    }
+
+    pub(crate) fn take_several(count: usize, wanted: Option<u16>, usual: u16) -> Result<Ports> {
         let first = wanted.unwrap_or(usual);
-        Ports::claim(first).or_else(|error| {
+        let further = count as u16 - 1;
+        let Some(last) = first.checked_add(further) else {
+            return Err(Error::Usage(format!(
+                "{count} nodes need {count} consecutive ports\nPass at most {} to `--port`.",
+                u16::MAX - further
+            )));
+        };
+
+        Ports::claim(first, count).or_else(|error| {
             let mut others = (1..100).filter(|_| wanted.is_none());
             others
-                .find_map(|step| Ports::claim(first + 10 * step).ok())
+                .find_map(|step| Ports::claim(first + 10 * step, count).ok())
                 .ok_or_else(|| {
-                    let doing = format!("listen on ports {first} to {}", first + 2);
+                    let doing = format!("listen on ports {first} to {last}");
                     Error::system(doing, error, "Choose other ports with `--port`.")
                 })
         })
     }
 
-    fn claim(first: u16) -> io::Result<Ports> {
+    fn claim(first: u16, count: usize) -> io::Result<Ports> {
         let mut claims = Vec::new();
-        for node in NODES {
+        for node in (0..count).map(NodeId::new) {
             claims.push(UdpSocket::bind(address(first, node))?);
             TcpListener::bind(address(first, node))?;
         }

@@ -14,7 +14,7 @@ use simulator::driver::LATENCY;
 use simulator::plan::{Fault, MessageKey, TimerKey};
 use simulator::{NodeId, Time};
 
-use crate::{NODES, control};
+use crate::{control, node_ids};
 
 /// The smallest step of time.
 pub const TICK: Duration = Duration::from_micros(1);
@@ -79,15 +79,16 @@ pub fn read(folder: &Path, node: NodeId) -> Vec<Callback> {
 
 /// The callbacks of all nodes.
 pub struct Recording {
-    callbacks: [Vec<Callback>; 3],
+    callbacks: Vec<Vec<Callback>>,
     times: BTreeMap<Cause, Time>,
     /// A time after all of them.
     pub end: Time,
 }
 
 impl Recording {
-    pub fn read(folder: &Path) -> Recording {
-        let callbacks = NODES.map(|node| read(folder, node));
+    pub fn read(folder: &Path, node_count: usize) -> Recording {
+        let nodes = node_ids(node_count).into_iter();
+        let callbacks: Vec<_> = nodes.map(|node| read(folder, node)).collect();
         let all = || callbacks.iter().flatten();
         let times = all()
             .map(|callback| (callback.cause, callback.at))
@@ -107,7 +108,7 @@ impl Recording {
 
     pub fn into_faults(mut self) -> Vec<Fault> {
         let mut faults = Vec::new();
-        for node in NODES {
+        for node in node_ids(self.callbacks.len()) {
             let callbacks = &mut self.callbacks[node.index()];
             for index in 1..callbacks.len() {
                 if let Callback {

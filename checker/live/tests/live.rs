@@ -5,6 +5,7 @@
 #![cfg(target_os = "linux")]
 
 mod clients;
+mod database;
 mod limits;
 mod protocol;
 mod shards;
@@ -131,6 +132,24 @@ fn await_end(pid: i32) {
 struct Tmux(tempfile::TempDir);
 
 impl Tmux {
+    /// Runs a command of cargo in a terminal of 80 by 24.
+    fn start(command: &Command) -> Tmux {
+        let tmux = Tmux(tempfile::tempdir().unwrap());
+        let mut start = vec!["new-session", "-d", "-x", "80", "-y", "24", env!("CARGO")];
+        start.extend(command.get_args().map(|word| word.to_str().unwrap()));
+        tmux.run(&start);
+        tmux
+    }
+
+    /// Waits for a whole dashboard that has these words so many times.
+    fn screen_with(&self, words: &str, times: usize) -> String {
+        eventually(|| {
+            Some(self.run(&["capture-pane", "-p"])).filter(|screen| {
+                screen.matches(words).count() == times && screen.ends_with("q quit")
+            })
+        })
+    }
+
     fn run(&self, arguments: &[&str]) -> String {
         let mut tmux = Command::new("tmux");
         tmux.args(["-u", "-f", "/dev/null", "-S"])
@@ -349,27 +368,14 @@ fn not_even_a_paused_node_outlives_the_supervisor() {
 #[test]
 #[ignore = "needs tmux"]
 fn the_terminal_shows_the_nodes_and_closing_it_ends_them() {
-    let (tmux, command) = (
-        Tmux(tempfile::tempdir().unwrap()),
-        solution("replication/log-shipping"),
-    );
-    let mut start = vec!["new-session", "-d", "-x", "80", "-y", "24", env!("CARGO")];
-    start.extend(command.get_args().map(|word| word.to_str().unwrap()));
-    tmux.run(&start);
-    let screen_with = |words: &str, times| {
-        eventually(|| {
-            Some(tmux.run(&["capture-pane", "-p"])).filter(|screen| {
-                screen.matches(words).count() == times && screen.ends_with("q quit")
-            })
-        })
-    };
-    let screen = screen_with("is up", 3);
+    let tmux = Tmux::start(&solution("replication/log-shipping"));
+    let screen = tmux.screen_with("is up", 3);
     let pids = screen
         .lines()
         .filter_map(|line| line.split_once("as process ")?.1.parse().ok());
     // Seven events push out those of the start, whose order varies.
     tmux.run(&["send-keys", "kcm1k2rpl"]);
-    let screen = screen_with("n2 and n0 is cut", 1);
+    let screen = tmux.screen_with("n2 and n0 is cut", 1);
     let steady = |word| {
         if str::contains(word, "live/") || word.len() > 1 && word.parse::<f64>().is_ok() {
             "#"

@@ -4,6 +4,7 @@ mod connection;
 mod decoder;
 pub mod proxy;
 mod relay;
+mod service;
 mod session;
 mod sockets;
 
@@ -13,6 +14,7 @@ use mio::Token;
 use simulator::secs;
 
 pub use self::relay::{Errand, RELAY};
+pub use self::service::Service;
 pub use self::sockets::Sockets;
 use crate::Reply;
 
@@ -35,9 +37,10 @@ pub struct Command {
 }
 
 /// The answer to a command whose outcome is still unknown after this long.
-pub fn timeout(after: Duration) -> Reply {
+pub fn timeout(after: Duration, note: Option<&str>) -> Reply {
+    let note = note.map(|note| format!(" ({note})")).unwrap_or_default();
     Reply::Error(format!(
-        "TIMEOUT no response in {} seconds; the command may still take effect",
+        "TIMEOUT no response in {} seconds; the command may still take effect{note}",
         after.as_secs()
     ))
 }

@@ -6,20 +6,16 @@ use std::{io, thread};
 
 use simulator::ms;
 
-use super::{Command, Errand, LIBRARY_DEADLINE, Sockets};
+use super::{Command, Errand, LIBRARY_DEADLINE, Service, Sockets};
 
 /// How far the proxy's port is from the first node's. The port after the nodes' may be meant for another run.
 const DISTANCE: u16 = 20_000;
 
 /// Serves until the program ends, and returns the port. If the usual one is taken, the system chooses another.
-pub fn start(
-    first_port: u16,
-    commands: &'static [&'static str],
-    is_repeatable: fn(&[String]) -> bool,
-) -> io::Result<u16> {
-    let listen = |port| Sockets::listen((Ipv4Addr::LOCALHOST, port).into(), first_port, commands);
-    let mut sockets =
-        listen(first_port.checked_add(DISTANCE).unwrap_or(0)).or_else(|_| listen(0))?;
+pub fn start(service: Service, is_repeatable: fn(&[String]) -> bool) -> io::Result<u16> {
+    let listen = |port| Sockets::listen((Ipv4Addr::LOCALHOST, port).into(), service);
+    let usual_port = service.first_port.checked_add(DISTANCE).unwrap_or(0);
+    let mut sockets = listen(usual_port).or_else(|_| listen(0))?;
     let port = sockets.about.ports[0];
     thread::Builder::new().spawn(move || {
         loop {

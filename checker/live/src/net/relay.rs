@@ -12,11 +12,12 @@ use mio::{Token, Waker};
 use simulator::{NodeId, ms, secs};
 
 use super::connection::FULL;
+use super::service::Service;
 use super::{BUSY, LIBRARY_DEADLINE, timeout};
 use crate::cluster::fresh_seed;
 use crate::ports::address;
 use crate::resp::Client;
-use crate::{NODES, Reply};
+use crate::{Reply, node_ids};
 
 /// The first word of a relayed command. A session, a number in that session and the client's words follow.
 pub const RELAY: &str = "FAULTLINE.RELAY";
@@ -55,11 +56,11 @@ type Return = (Courier, Token, Reply);
 
 /// Relays one command at a time, in a session of its own.
 struct Courier {
-    first_port: u16,
+    service: Service,
     session: u64,
     number: u64,
     node: NodeId,
-    connections: [Option<Client>; 3],
+    connections: Vec<Option<Client>>,
 }
 
 /// What came of sending a command to one node.
@@ -71,10 +72,10 @@ enum Attempt {
 }
 
 impl Relay {
-    pub fn new(first_port: u16, waker: Arc<Waker>) -> Relay {
+    pub fn new(service: Service, waker: Arc<Waker>) -> Relay {
         Relay {
             errands: VecDeque::new(),
-            idle: (0..COURIERS).map(|_| Courier::new(first_port)).collect(),
+            idle: (0..COURIERS).map(|_| Courier::new(service)).collect(),
             back: channel(),
             waker,
         }
@@ -103,13 +104,13 @@ impl Relay {
             && let Some(mut courier) = self.idle.pop()
         {
             let (back, waker) = (self.back.0.clone(), Arc::clone(&self.waker));
-            let (client, first_port) = (errand.client, courier.first_port);
+            let (client, service) = (errand.client, courier.service);
             let started = thread::Builder::new().spawn(move || {
                 let reply = courier.carry(&errand);
                 let _ = (back.send((courier, client, reply)), waker.wake());
             });
             if started.is_err() {
-                self.idle.push(Courier::new(first_port));
+                self.idle.push(Courier::new(service));
                 answers.push((client, Reply::error(BUSY)));
             }
         }
@@ -118,14 +119,14 @@ impl Relay {
 }
 
 impl Courier {
-    fn new(first_port: u16) -> Courier {
+    fn new(service: Service) -> Courier {
         Courier {
-            first_port,
+            service,
             // Small enough for any arithmetic that a learner may do with it.
             session: fresh_seed() >> 16,
             number: 0,
-            node: NODES[0],
-            connections: [None, None, None],
+            node: NodeId::new(0),
+            connections: (0..service.node_count).map(|_| None).collect(),
         }
     }
 
@@ -145,7 +146,7 @@ impl Courier {
                 true => left().min(PATIENCE),
                 false => left(),
             };
-            let next = NODES[(self.node.index() + 1) % NODES.len()];
+            let next = NodeId::new((self.node.index() + 1) % self.service.node_count);
             match self.attempt(&words, patience) {
                 // The refusal of this copy says nothing about an earlier one.
                 Attempt::Answered(Reply::Error(_)) if is_in_doubt => return Reply::error(UNKNOWN),
@@ -160,7 +161,7 @@ impl Courier {
             thread::sleep(std::mem::replace(&mut pause, PAUSE));
         }
         match is_in_doubt {
-            true => timeout(LIBRARY_DEADLINE),
+            true => timeout(LIBRARY_DEADLINE, self.service.timeout_note),
             false => Reply::error(DOWN),
         }
     }
@@ -170,7 +171,7 @@ impl Courier {
             Instant::now() + patience,
             &mut self.connections[self.node.index()],
         );
-        let node = address(self.first_port, self.node);
+        let node = address(self.service.first_port, self.node);
         let open = slot.take().filter(Client::is_open);
         let Some(mut client) = open.or_else(|| Client::connect(node, patience.min(PATIENCE)).ok())
         else {
@@ -185,8 +186,9 @@ impl Courier {
             return Attempt::Answered(reply);
         };
         let is_named =
-            |node: &NodeId| error.ends_with(&address(self.first_port, *node).to_string());
-        match (error.split(' ').next(), NODES.into_iter().find(is_named)) {
+            |node: &NodeId| error.ends_with(&address(self.service.first_port, *node).to_string());
+        let named = node_ids(self.service.node_count).into_iter().find(is_named);
+        match (error.split(' ').next(), named) {
             (Some("MOVED"), Some(node)) => Attempt::Moved(node),
             (Some("TIMEOUT"), _) => Attempt::Unknown,
             _ if error == FULL || error == BUSY => Attempt::NoEffect,
@@ -210,8 +212,8 @@ mod tests {
         let first = ports.first;
         let (seen, copies) = channel();
         for (node, answer) in script {
-            let listener = TcpListener::bind(address(first, NODES[*node])).unwrap();
-            let answer = answer.replace("n2", &address(first, NODES[2]).to_string());
+            let listener = TcpListener::bind(address(first, NodeId::new(*node))).unwrap();
+            let answer = answer.replace("n2", &address(first, NodeId::new(2)).to_string());
             let seen = seen.clone();
             thread::spawn(move || {
                 let (mut stream, mut bytes) = (listener.accept().unwrap().0, [0; 200]);
@@ -220,7 +222,13 @@ mod tests {
                 stream.write_all(answer.as_bytes()).unwrap();
             });
         }
-        let reply = Courier::new(first).carry(&Errand {
+        let service = Service {
+            first_port: first,
+            node_count: 3,
+            commands: &[],
+            timeout_note: None,
+        };
+        let reply = Courier::new(service).carry(&Errand {
             client: Token(0),
             words: vec!["ADD".to_owned()],
             node: None,

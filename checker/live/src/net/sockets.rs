@@ -13,6 +13,7 @@ use simulator::NodeId;
 use super::Command;
 use super::connection::{Connection, FULL, Role, Turn};
 use super::relay::{Errand, Relay};
+use super::service::Service;
 use super::session::About;
 use crate::ports::address;
 use crate::{Reply, system};
@@ -49,12 +50,8 @@ pub struct Sockets {
 }
 
 impl Sockets {
-    /// Listens at `own`, for the cluster that begins at `first_port` and has these commands.
-    pub fn listen(
-        own: SocketAddr,
-        first_port: u16,
-        commands: &'static [&'static str],
-    ) -> io::Result<Sockets> {
+    /// Listens at `own`.
+    pub fn listen(own: SocketAddr, service: Service) -> io::Result<Sockets> {
         let poll = Poll::new()?;
         let mut listener = TcpListener::bind(own)?;
         poll.registry()
@@ -63,18 +60,18 @@ impl Sockets {
         let own_port = listener.local_addr()?.port();
         Ok(Sockets {
             about: About {
-                commands,
+                commands: service.commands,
                 ports: vec![own_port],
                 own_port,
             },
-            relay: Relay::new(first_port, Arc::clone(&waker)),
+            relay: Relay::new(service, Arc::clone(&waker)),
             waker,
             poll,
             events: Events::with_capacity(256),
             listener,
             has_visitors: false,
             most_clients: most_clients(),
-            first_port,
+            first_port: service.first_port,
             connections: BTreeMap::new(),
             peers: BTreeMap::new(),
             last: WAKER,

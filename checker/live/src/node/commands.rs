@@ -184,7 +184,9 @@ impl<C: Contract> Runtime<'_, C> {
         let now = self.host.now();
         let mut stays = |waiting: &Waiting| {
             let reply = match (waiting.has_begun, now - waiting.since) {
-                (true, age) if age > waiting.deadline() => net::timeout(waiting.deadline()),
+                (true, age) if age > waiting.deadline() => {
+                    net::timeout(waiting.deadline(), C::TIMEOUT_NOTE)
+                }
                 (false, age) if age > QUEUE_DEADLINE => Reply::error(BUSY),
                 _ => return true,
             };

@@ -13,10 +13,10 @@ use simulator::{NodeId, Time, ms};
 use super::log::Log;
 use super::outbox::{Outbox, Step};
 use crate::control::{self, Order, Report, Setup, Stop};
-use crate::net::{Command, Errand, Sockets};
+use crate::net::{Command, Errand, Service, Sockets};
 use crate::ports::address;
 use crate::recording::{self, Callback};
-use crate::{NODES, Reply, system};
+use crate::{Reply, node_ids, system};
 
 /// How often a node reports to the supervisor.
 const REPORT_EVERY: Duration = ms(100);
@@ -42,11 +42,7 @@ pub struct Host<'a> {
 }
 
 impl<'a> Host<'a> {
-    pub fn new(
-        setup: Setup,
-        supervisor: &'a File,
-        commands: &'static [&'static str],
-    ) -> Result<Host<'a>, Stop> {
+    pub fn new(setup: Setup, supervisor: &'a File, service: Service) -> Result<Host<'a>, Stop> {
         let file = |kind| control::file(&setup.folder, setup.id, kind);
         let (log, was_torn) =
             Log::open(file("disk")).map_err(|error| disk_failed(&setup, error))?;
@@ -57,7 +53,7 @@ impl<'a> Host<'a> {
             .transpose()
             .map_err(|error| disk_failed(&setup, error))?;
         let own = address(setup.first_port, setup.id);
-        let mut sockets = Sockets::listen(own, setup.first_port, commands).map_err(|error| {
+        let mut sockets = Sockets::listen(own, service).map_err(|error| {
             let advice =
                 out_of_files(&error).unwrap_or("Stop the program that is using this port.");
             Stop::system(format!("listen on {own}"), error, advice)
@@ -190,9 +186,10 @@ impl<'a> Host<'a> {
 
 /// The ports of all nodes, beginning with the leader's, or else with this node's.
 fn ports(setup: &Setup, leader: Option<NodeId>) -> Vec<u16> {
-    let mut ports = NODES.map(|node| address(setup.first_port, node).port());
+    let port = |node| address(setup.first_port, node).port();
+    let mut ports: Vec<u16> = node_ids(setup.node_count).into_iter().map(port).collect();
     ports.rotate_left(leader.unwrap_or(setup.id).index());
-    ports.to_vec()
+    ports
 }
 
 fn out_of_files(error: &io::Error) -> Option<&'static str> {

@@ -19,9 +19,9 @@ use self::gauge::Gauge;
 use self::host::{Host, Output};
 use crate::contract::{Request, Response};
 use crate::control::{self, Report, Setup, Stop};
-use crate::net::MESSAGE;
+use crate::net::{MESSAGE, Service};
 use crate::recording::{self, Callback, Cause, Did, Origin};
-use crate::{Contract, NODES, resp, system, wire};
+use crate::{Contract, resp, system, wire};
 
 type Message<C> = <<C as Contract>::Node as Node>::Message;
 type Timer<C> = <<C as Contract>::Node as Node>::Timer;
@@ -29,9 +29,10 @@ type Timer<C> = <<C as Contract>::Node as Node>::Timer;
 /// Runs a node until it is killed or cannot go on.
 pub fn run<C: Contract>(setup: Setup) -> ExitCode {
     system::die_with_parent();
+    let service = Service::of::<C>(setup.first_port);
     if let Ok(supervisor) = system::take_stdout()
-        && let Err(stop) = Host::new(setup, &supervisor, C::COMMANDS)
-            .and_then(|host| Runtime::<C>::new(host).serve())
+        && let Err(stop) =
+            Host::new(setup, &supervisor, service).and_then(|host| Runtime::<C>::new(host).serve())
     {
         let _ = control::write_line(&supervisor, &Report::Stopped(stop));
     }
@@ -66,7 +67,7 @@ impl<'a, C: Contract> Runtime<'a, C> {
     fn new(host: Host<'a>) -> Self {
         let (id, disk) = (host.setup.id, host.log.state.values.clone());
         Runtime {
-            driver: Driver::new(C::node(id), id, NODES.len(), host.setup.seed, disk),
+            driver: Driver::new(C::node(id), id, C::NODES, host.setup.seed, disk),
             now: Time::ZERO,
             revision: host.log.state.revision,
             effects: 0,
@@ -214,7 +215,7 @@ impl<'a, C: Contract> Runtime<'a, C> {
                 };
                 self.to_itself.push_back((at, message));
             }
-            Effect::Send(to, message, contents) if NODES.contains(&to) => {
+            Effect::Send(to, message, contents) if to.index() < C::NODES => {
                 self.send(origin, to, &message)?;
                 return Ok(Some(Did::Send {
                     origin,

@@ -14,7 +14,7 @@ use crate::contract::{Request, Response, is_success, route};
 use crate::node::CALL;
 use crate::ports::address;
 use crate::resp::Client;
-use crate::{Contract, NODES, wire};
+use crate::{Contract, node_ids, wire};
 
 pub const CLIENTS: usize = 10;
 const PATIENCE: Duration = ms(500);
@@ -32,7 +32,7 @@ pub struct Traffic {
     pub is_over: AtomicBool,
     pub only_reads: AtomicBool,
     /// The nodes that are to get one write anyway.
-    pub gets_write: [AtomicBool; 3],
+    pub gets_write: Vec<AtomicBool>,
     pub successes: AtomicU64,
 }
 
@@ -47,7 +47,10 @@ pub struct Clients<C: Contract> {
 impl<C: Contract> Clients<C> {
     pub fn new(cluster: &Cluster) -> Self {
         Clients {
-            traffic: Traffic::default(),
+            traffic: Traffic {
+                gets_write: (0..C::NODES).map(|_| AtomicBool::new(false)).collect(),
+                ..Traffic::default()
+            },
             clock: cluster.clock,
             first_port: cluster.site.ports.first,
             writes: AtomicU64::new(1),
@@ -63,12 +66,14 @@ impl<C: Contract> Clients<C> {
     /// Runs one client. It mostly stays with a node that serves it.
     pub fn run(&self, client: usize) {
         let random = &mut Random::from_seed(fresh_seed());
-        let mut connections = [None, None, None];
-        let mut node = *random.pick(&NODES);
+        let nodes = node_ids(C::NODES);
+        let mut connections: Vec<_> = nodes.iter().map(|_| None).collect();
+        let mut node = *random.pick(&nodes);
         while !self.traffic.is_over.load(SeqCst) && self.calls().len() < MOST_CALLS {
             thread::sleep(ms(random.below(PAUSE)));
-            let wanted = NODES
-                .into_iter()
+            let wanted = nodes
+                .iter()
+                .copied()
                 .find(|node| self.traffic.gets_write[node.index()].swap(false, SeqCst));
             node = wanted.unwrap_or(node);
             let reads = self.traffic.only_reads.load(SeqCst) || random.chance(0.6);
@@ -81,7 +86,7 @@ impl<C: Contract> Clients<C> {
             let is_served = response.as_ref().is_some_and(is_success::<C>);
             self.traffic.successes.fetch_add(is_served.into(), SeqCst);
             if !is_served || random.chance(0.2) {
-                node = *random.pick(&NODES);
+                node = *random.pick(&nodes);
             }
         }
     }

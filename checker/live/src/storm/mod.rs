@@ -26,9 +26,9 @@ use self::nemesis::{Abort, Nemesis, Outage};
 pub use self::replay::replay;
 use self::timeline::Timeline;
 use crate::cluster::{Cluster, Site, fresh_seed};
-use crate::contract::{is_success, recovered};
+use crate::contract::{is_success, kills, recovered};
 use crate::recording::Recording;
-use crate::{Contract, Job, NODES, Objection, print};
+use crate::{Contract, Job, Objection, print};
 
 /// Away from the ports of a run that the reader may want to start meanwhile.
 const USUAL_PORT: u16 = 17_001;
@@ -44,12 +44,12 @@ pub struct Round<C: Contract> {
 }
 
 pub fn run<C: Contract>(job: Job, length: Duration) -> Result<Exit> {
-    let site = Site::new(job, USUAL_PORT)?;
+    let site = Site::new(job, C::NODES, USUAL_PORT)?;
     meanwhile(&format!(
         "Running {CLIENTS} clients and faults for {} s.",
         length.as_secs()
     ));
-    let (mut timeline, mut undecided) = (Timeline::default(), 0);
+    let (mut timeline, mut undecided) = (Timeline::new(C::NODES), 0);
     while timeline.length < length {
         let (round, abort) = Round::<C>::play(&site)?;
         timeline.add(round.end, &round.times(), &round.outages);
@@ -74,7 +74,7 @@ pub fn run<C: Contract>(job: Job, length: Duration) -> Result<Exit> {
         let is_confirmed = replay::reproduce(
             job,
             &round,
-            Recording::read(&site.folder),
+            Recording::read(&site.folder, C::NODES),
             exit == Exit::Broken,
         )?;
         return Ok(if is_confirmed { Exit::Broken } else { exit });
@@ -111,7 +111,7 @@ impl<C: Contract> Round<C> {
         let seed = fresh_seed();
         let cluster = Cluster::new(site, Some(seed))?;
         let clients = &Clients::<C>::new(&cluster);
-        let mut nemesis = Nemesis::new(cluster, &clients.traffic, NODES.map(C::kill));
+        let mut nemesis = Nemesis::new(cluster, &clients.traffic, &kills::<C>());
         let abort = weather(&mut nemesis, clients).err();
         let end = nemesis.cluster.clock.now();
         let (calls, mut outages) = (clients.calls().clone(), nemesis.outages);

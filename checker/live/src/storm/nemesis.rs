@@ -8,9 +8,9 @@ use course::error::Error;
 use simulator::{NodeId, Random, Time, ms, secs};
 
 use super::clients::Traffic;
+use crate::Kill;
 use crate::cluster::{Cluster, Event, State, fresh_seed};
 use crate::control::{Order, Stop};
-use crate::{Kill, NODES};
 
 /// A fault of one node, from its start to its end.
 #[derive(Clone, Copy, Debug)]
@@ -47,8 +47,9 @@ pub struct Nemesis<'a> {
 }
 
 impl<'a> Nemesis<'a> {
-    pub fn new(cluster: Cluster<'a>, traffic: &'a Traffic, kills: [Kill; 3]) -> Nemesis<'a> {
-        let mortal = NODES
+    pub fn new(cluster: Cluster<'a>, traffic: &'a Traffic, kills: &[Kill]) -> Nemesis<'a> {
+        let mortal = cluster
+            .nodes()
             .into_iter()
             .filter(|node| kills[node.index()] == Kill::AndRestart)
             .collect();
@@ -67,7 +68,7 @@ impl<'a> Nemesis<'a> {
         self.random.shuffle(&mut kinds);
         for kind in kinds {
             self.serve(40)?;
-            let [some, any] = [(); 2].map(|()| *self.random.pick(&NODES));
+            let [some, any] = [(); 2].map(|()| *self.random.pick(&self.cluster.nodes()));
             let leader = self.cluster.leader().unwrap_or(some);
             let node = *self.random.pick(&[leader, any]);
             if kind == Kind::KillInSync {
@@ -82,8 +83,8 @@ impl<'a> Nemesis<'a> {
         self.serve(40)
     }
 
-    /// While `writer` handles a write, two nodes die in their syncs, and `last` a moment later. The two come back first, so
-    /// only their disks count. There is no other write meanwhile, which would cover up the loss of this one.
+    /// While `writer` handles a write, all nodes but `last` die in their syncs, and `last` a moment later. It comes back last, so
+    /// only the other disks count. There is no other write meanwhile, which would cover up the loss of this one.
     fn cut_power(&mut self, writer: NodeId, last: NodeId) -> Result<(), Abort> {
         self.traffic.only_reads.store(true, SeqCst);
         self.serve(15)?;
@@ -125,7 +126,7 @@ impl<'a> Nemesis<'a> {
             Kind::Kill => self.cluster.kill(node),
             Kind::KillInSync => self.cluster.order(node, &Order::DieInSync),
             Kind::Pause => self.cluster.set_paused(node, true),
-            Kind::Partition => self.cluster.cut(node, &NODES),
+            Kind::Partition => self.cluster.isolate(node),
         }
         self.outages.push(Outage {
             kind,
@@ -152,7 +153,8 @@ impl<'a> Nemesis<'a> {
     /// Lets the nodes serve this many calls, if they do.
     fn serve(&mut self, calls: u64) -> Result<(), Abort> {
         self.wait(secs(5), |cluster| {
-            NODES
+            cluster
+                .nodes()
                 .iter()
                 .all(|node| cluster.state(*node) != State::Starting)
         })?;

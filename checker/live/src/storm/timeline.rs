@@ -6,8 +6,8 @@ use checker::report::layout::field;
 use simulator::{NodeId, Time};
 
 use super::nemesis::{Kind, Outage};
-use crate::NODES;
 use crate::dashboard::{bars, percentile};
+use crate::node_ids;
 use crate::recording::micros;
 
 const COLUMNS: usize = 68;
@@ -18,6 +18,7 @@ pub struct Timeline {
     pub length: Duration,
     /// When each round began.
     pub rounds: Vec<Time>,
+    node_count: usize,
     calls: usize,
     /// When each successful call was answered.
     answers: Vec<Time>,
@@ -27,6 +28,13 @@ pub struct Timeline {
 }
 
 impl Timeline {
+    pub fn new(node_count: usize) -> Timeline {
+        Timeline {
+            node_count,
+            ..Timeline::default()
+        }
+    }
+
     /// Adds a round. Each call has its start, and its end if it succeeded.
     pub fn add(&mut self, end: Time, calls: &[(Time, Option<Time>)], outages: &[Outage]) {
         let (before, known) = (self.length, self.answers.len());
@@ -66,7 +74,9 @@ impl Timeline {
                 .trim_end()
                 .to_owned(),
         ];
-        lines.extend(NODES.map(|node| format!("  {node}        {}", self.faults_of(node))));
+        for node in node_ids(self.node_count) {
+            lines.push(format!("  {node}        {}", self.faults_of(node)));
+        }
         lines.push(format!("            {}", String::from_iter(axis)));
         let length = format!("{:.1} s", self.length.as_secs_f64());
         lines.push(format!(
@@ -143,8 +153,8 @@ mod tests {
                 )
             })
             .collect();
-        let mut timeline = Timeline::default();
-        for (kind, node) in [(Kind::Kill, NODES[0]), (Kind::Pause, NODES[2])] {
+        let mut timeline = Timeline::new(3);
+        for (kind, node) in [(Kind::Kill, NodeId::new(0)), (Kind::Pause, NodeId::new(2))] {
             timeline.add(
                 at(34),
                 &calls,

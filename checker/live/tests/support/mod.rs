@@ -40,7 +40,7 @@ pub struct Run {
     pub port: u16,
     #[allow(dead_code, reason = "the benchmark goes to the leader")]
     pub proxy: u16,
-    pub pids: [i32; 3],
+    pub pids: Vec<i32>,
     /// The warnings among the lines that have been read.
     pub warnings: Vec<String>,
     lines: Receiver<String>,
@@ -65,7 +65,7 @@ impl Run {
             supervisor: Owned(child),
             port: 0,
             proxy: 0,
-            pids: [0; 3],
+            pids: Vec::new(),
             warnings: Vec::new(),
             lines,
         };
@@ -73,6 +73,10 @@ impl Run {
             let line = run.expect(words);
             line.split(' ').find_map(|word| word.parse().ok()).unwrap()
         });
+        let keys = run.expect("select a node");
+        let digits = keys.split("select").next().unwrap().chars();
+        let last_node = digits.filter_map(|key| key.to_digit(10)).max().unwrap();
+        run.pids = vec![0; last_node as usize + 1];
         while run.pids.contains(&0) {
             run.expect("is up");
         }

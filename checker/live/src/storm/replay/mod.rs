@@ -16,15 +16,15 @@ use runner::grading::{draw_run, saved_plan};
 use simulator::driver::to_json;
 use simulator::plan::{Fault, PLAN_FORMAT, Plan, PlannedOperation};
 use simulator::record::{Story, Verdict};
-use simulator::{Random, Replayer, Simulation, ms, scenario, secs};
+use simulator::{Random, Replayer, Scenario, Simulation, ms, scenario, secs};
 use story::picture::About;
 
 use self::sketch::{Search, Sketch};
 use crate::cluster::cannot_write;
-use crate::contract::{recovered, route};
+use crate::contract::{kills, recovered, route};
 use crate::recording::{Cause, Recording};
 use crate::storm::Round;
-use crate::{Contract, Job, NODES, Objection, print};
+use crate::{Contract, Job, Objection, print};
 
 /// The name of the scenario in plans and in the names of files.
 const SCENARIO: &str = "storm";
@@ -59,6 +59,7 @@ pub fn reproduce<C: Contract>(
         .iter()
         .filter(|operation| operation.client != LATECOMER);
     let whole = Sketch {
+        node_count: C::NODES,
         seed: round.seed,
         operations: arrived.cloned().collect(),
         outages: round.outages.clone(),
@@ -69,7 +70,7 @@ pub fn reproduce<C: Contract>(
                 .panic(plan)
                 .is_some_and(|other| (&other.file, other.line) == (&place.file, place.line))
         },
-        kills: NODES.map(C::kill),
+        kills: &kills::<C>(),
         random: Random::from_seed(round.seed),
     };
     let verdict = match search.simplify(&whole) {
@@ -93,11 +94,14 @@ pub fn replay<C: Contract>(job: Job) -> Result<Exit> {
     tell(job, simulator::<C>(true).replay(plan))
 }
 
+/// The storm's nodes and clients in the simulator.
+fn cluster<C: Contract>() -> Scenario<C::Node> {
+    scenario(C::node).nodes(C::NODES).client_patience(PATIENCE)
+}
+
 /// A scenario with the storm's checks.
 fn simulator<C: Contract>(must_recover: bool) -> Replayer {
-    let scenario = scenario(C::node)
-        .promise(C::PROMISE)
-        .client_patience(PATIENCE);
+    let scenario = cluster::<C>().promise(C::PROMISE);
     scenario.replayer(move |sim| {
         if let Err(Objection::Broken(text)) = C::judge(&sim.history()) {
             panic!("{text}");
@@ -129,15 +133,13 @@ fn has_same_answers<C: Contract>(round: &Round<C>, exact: &Plan) -> bool {
             ))
         })
         .collect();
-    let simulator = scenario(C::node)
-        .client_patience(PATIENCE)
-        .replayer(move |sim| {
-            let history = sim.history();
-            let simulated = history
-                .answered()
-                .map(|(call, response, _)| (call.node, call.called, format!("{response:?}")));
-            assert!(live.is_subset(&simulated.collect()));
-        });
+    let simulator = cluster::<C>().replayer(move |sim| {
+        let history = sim.history();
+        let simulated = history
+            .answered()
+            .map(|(call, response, _)| (call.node, call.called, format!("{response:?}")));
+        assert!(live.is_subset(&simulated.collect()));
+    });
     simulator.panic(exact).is_none()
 }
 

@@ -9,7 +9,7 @@ use simulator::{NodeId, Random, Time, ms};
 
 use crate::recording::micros;
 use crate::storm::nemesis::{Kind, Outage};
-use crate::{Kill, NODES};
+use crate::{Kill, node_ids};
 
 /// How many variations are tried to make a sketch fail.
 const ATTEMPTS: usize = 3_000;
@@ -21,6 +21,7 @@ const STARTS: usize = 10;
 
 #[derive(Clone)]
 pub struct Sketch {
+    pub node_count: usize,
     pub seed: u64,
     pub operations: Vec<PlannedOperation>,
     pub outages: Vec<Outage>,
@@ -28,7 +29,7 @@ pub struct Sketch {
 
 pub struct Search<'a> {
     pub fails: &'a dyn Fn(&Plan) -> bool,
-    pub kills: [Kill; 3],
+    pub kills: &'a [Kill],
     pub random: Random,
 }
 
@@ -109,7 +110,7 @@ impl Search<'_> {
                 let start = operation.at + ms(random.below(4));
                 let (kind, node) = (
                     *random.pick(&[Kind::Pause, Kind::Partition]),
-                    *random.pick(&NODES),
+                    *random.pick(&node_ids(sketch.node_count)),
                 );
                 sketch.outages.push(Outage {
                     kind,
@@ -164,7 +165,7 @@ impl Search<'_> {
             Time::from_micros(near.as_micros() + span(random)),
             span(random),
         );
-        let other = *random.pick(&NODES);
+        let other = *random.pick(&node_ids(sketch.node_count));
         let swap = |node: &mut NodeId| {
             if kills[node.index()] == kills[other.index()] {
                 *node = other;
@@ -191,19 +192,17 @@ impl Sketch {
     fn plan(&self) -> Plan {
         let mut operations = self.operations.clone();
         operations.sort_by_key(|operation| operation.at);
-        super::plan(
-            self.seed,
-            operations,
-            self.outages.iter().flat_map(faults).collect(),
-        )
+        super::plan(self.seed, operations, self.faults().collect())
+    }
+
+    fn faults(&self) -> impl Iterator<Item = Fault> {
+        let outages = self.outages.iter();
+        outages.flat_map(|outage| faults(outage, self.node_count))
     }
 
     /// The number of faults, and of operations.
     fn size(&self) -> (usize, usize) {
-        (
-            self.outages.iter().flat_map(faults).count(),
-            self.operations.len(),
-        )
+        (self.faults().count(), self.operations.len())
     }
 
     fn times(&self) -> Vec<Time> {
@@ -228,7 +227,7 @@ impl Sketch {
     }
 }
 
-fn faults(outage: &Outage) -> Vec<Fault> {
+fn faults(outage: &Outage, node_count: usize) -> Vec<Fault> {
     let Outage {
         kind,
         node,
@@ -260,7 +259,10 @@ fn faults(outage: &Outage) -> Vec<Fault> {
             messages_last: false,
         }],
         Kind::Partition => {
-            let to = NODES.into_iter().filter(|other| *other != node).collect();
+            let to = node_ids(node_count)
+                .into_iter()
+                .filter(|other| *other != node)
+                .collect();
             vec![Fault::Partition {
                 from: vec![node],
                 to,

@@ -1,0 +1,120 @@
+//! The milestones of the database: designs that expose nothing, on three nodes and on nine.
+
+use std::fs;
+use std::path::Path;
+
+use crate::support::{Run, eventually, root};
+use crate::{Tmux, connect, finish, solution, solution_file, storm, with_code};
+
+const FIRST: &str = "why-distribute/database";
+const REPLICATED: &str = "replication/database-replicated";
+const SHARDED: &str = "partitions/database-sharded";
+
+#[test]
+fn both_designs_of_each_milestone_weather_a_storm() {
+    for (milestone, nodes) in [(FIRST, 3), (REPLICATED, 3), (SHARDED, 9)] {
+        for design in ["src/lib.rs", "right/leader.rs"] {
+            let file = root().join("solutions").join(milestone).join(design);
+            let (code, text) = storm(with_code(milestone, &file), "1");
+            println!("{text}");
+            assert_eq!(
+                (code, text.matches("\n  n").count()),
+                (0, nodes),
+                "{design}"
+            );
+        }
+    }
+}
+
+#[test]
+fn keys_survive_the_kill_of_each_of_nine_nodes() {
+    let mut run = Run::start(&mut solution(SHARDED));
+    let mut ask = run.client();
+    let keys = ["x", "", "starts", "two words", "é/:"];
+
+    for node in 0..9 {
+        let value = node.to_string();
+        for key in keys {
+            assert_eq!(ask(&["SET", key, &value]), "+OK");
+        }
+        run.press(&format!("{node}k"), &format!("n{node} was killed"));
+        for key in keys {
+            assert_eq!(ask(&["GET", key]), value);
+        }
+        run.press("r", "is up");
+    }
+
+    run.supervisor.0.stdin.take();
+    run.leaves_nothing();
+}
+
+#[test]
+fn del_counts_only_a_key_that_it_has_found() {
+    let run = Run::start(&mut solution(REPLICATED));
+    let mut ask = run.client();
+    assert_eq!(ask(&["DEL", "x"]), ":0");
+
+    // After a timeout, a second `DEL` might find nothing.
+    let count = eventually(|| {
+        assert_eq!(ask(&["SET", "x", "5"]), "+OK");
+        let reply = connect(run.port).unwrap().ask(&["DEL", "x"]).unwrap();
+        reply.starts_with(':').then_some(reply)
+    });
+    assert_eq!(count, ":1");
+    assert_eq!(ask(&["GET", "x"]), "$-1");
+}
+
+#[test]
+fn a_timeout_says_when_a_call_may_wait() {
+    let mut run = Run::start(&mut solution(FIRST));
+    run.press("2k", "n2 was killed");
+    for port in [run.port, run.proxy] {
+        let reply = eventually(|| {
+            let reply = connect(port).unwrap().ask(&["SET", "x", "5"]).unwrap();
+            (!reply.starts_with("-BUSY")).then_some(reply)
+        });
+        assert!(reply.contains("may wait while any node is down"), "{reply}");
+    }
+}
+
+#[test]
+fn a_missing_sync_on_nine_nodes_is_caught_and_replayed() {
+    let code = fs::read_to_string(solution_file(SHARDED)).unwrap();
+    let code = code.replace("../../../..", root().to_str().unwrap());
+    let (before, after) = code.rsplit_once("ctx.disk().sync();").unwrap();
+    let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("shards-forget-to-sync.rs");
+    fs::write(&file, [before, after].concat()).unwrap();
+
+    let (code, text) = storm(with_code(SHARDED, &file), "300");
+    println!("{text}");
+    assert!(code == 1 && text.contains("The simulator has replayed"));
+    assert_eq!(finish(with_code(SHARDED, &file).arg("--replay")).0, 1);
+    assert_eq!(finish(solution(SHARDED).arg("--replay")).0, 0);
+}
+
+#[test]
+fn a_port_that_leaves_no_room_for_nine_nodes_is_rejected() {
+    let (code, text) = finish(solution(SHARDED).args(["--port", "65528"]));
+    assert!(code == 2 && text.contains("at most 65527"), "{text}");
+}
+
+#[test]
+#[ignore = "needs tmux"]
+fn nine_nodes_fit_the_terminal() {
+    let tmux = Tmux::start(&solution(SHARDED));
+    tmux.screen_with("  up  ", 9);
+    // There is no n9, so n8 stays selected.
+    tmux.run(&["send-keys", "4k89c"]);
+
+    let screen = tmux.screen_with("n8 is cut off", 1);
+    println!("{screen}");
+    assert!(screen.starts_with("database-sharded · live"));
+    for words in [
+        "> n8",
+        "cut off from 8 nodes",
+        "n4 was killed",
+        "0-8 select",
+    ] {
+        assert!(screen.contains(words), "{words}");
+    }
+}
