@@ -246,12 +246,14 @@
       const { names } = this.game;
       const isDown = nodes[node].state === null;
       const listeners = this.game.spans("lying").find((span) => span.node === node)?.["heard-by"];
+      // A plan sets its clocks before the trace begins.
+      const skews = [...this.game.spans("skewed"), ...this.game.moment.plan.faults.filter(({ fault }) => fault === "skew")];
       const status =
         (isDown && "down") ||
         (nodes[node].doomed && "crashes at its next sync") ||
         (this.game.isPaused(node) && "paused") ||
         (listeners && (listeners.length ? `liar, heard by ${listeners.map((peer) => names[peer]).join(", ")}` : "silent liar")) ||
-        (this.game.spans("skewed").some((span) => span.node === node) && "wrong clock");
+        (skews.some((skew) => skew.node === node) && "wrong clock");
       // A disk matters only where nodes crash, and stages explain what a crash does.
       const hasDisk = this.game.about.faults.crashes && !this.hasStages;
       const isDrawn = (name) => this.view?.fields.includes(name);

@@ -60,10 +60,20 @@
   // What a request is about: its first value, such as a key or the number of a trip.
   const subject = (request) => encode(request).match(/:\[?(\d+|"[^"]*")/)?.[1];
 
+  // How poorly these requests show a store. It counts each key that is hard to read, and each kind of request that a key lacks.
+  function keyFlaws(cards) {
+    const keyed = cards.filter(({ subject }) => subject?.startsWith('"'));
+    const count = (of) => new Set(keyed.map(of)).size;
+    // It takes two keys to reach two shards.
+    const keys = Math.max(2, count(({ subject }) => subject));
+    const missing = count(({ kind }) => kind) * keys - count(({ kind, subject }) => kind + subject);
+    return missing + keyed.filter(({ subject }) => !/^"\w+"$/.test(subject)).length;
+  }
+
   // The requests that the reader can send. Checks rely on their workloads, for example on unique ids, or on writes going to
   // the primary. So all requests come from one workload, and only go where some workload sends their kind. If a kind
   // is only ever about the subject of an earlier request, it has to wait for such a request here, too.
-  function deck(workloads) {
+  function deck(workloads, followsKeys) {
     const all = workloads.flat();
     for (const card of all) {
       card.text = encode(card.request);
@@ -75,10 +85,21 @@
     const standAlone = workloads.flatMap((cards) => cards.filter((card, index) => !refersBack(card, cards.slice(0, index))));
     const distinct = (cards, key) => [...new Map(cards.map((card) => [card[key], card])).values()];
     const worth = (cards) =>
-      100 * distinct(cards, "kind").length + distinct(cards, "text").length - 5 * cards.filter(isOdd).length;
-    return distinct(workloads.toSorted((a, b) => worth(b) - worth(a))[0], "text").map((card) => ({
+      100 * distinct(cards, "kind").length +
+      distinct(cards, "text").length -
+      5 * cards.filter(isOdd).length -
+      (followsKeys ? 3 * keyFlaws(cards) : 0);
+    const best = workloads.toSorted((a, b) => worth(b) - worth(a))[0];
+
+    // If a key lacks a kind of request, such as its read, one that may be repeated can come from another workload.
+    const repeats = (card) => workloads.some((cards) => cards.filter(({ text }) => text === card.text).length > 1);
+    const fillsGap = (card) => {
+      const kinds = best.filter(({ subject }) => subject === card.subject).map(({ kind }) => kind);
+      return followsKeys && kinds.length > 0 && !kinds.includes(card.kind) && repeats(card);
+    };
+    return distinct([...best, ...all.filter(fillsGap)], "text").map((card) => ({
       ...card,
-      repeats: workloads.some((cards) => cards.filter(({ text }) => text === card.text).length > 1),
+      repeats: repeats(card),
       isFollowUp: !standAlone.some(({ kind }) => kind === card.kind),
       routes: [card, ...all.filter(({ kind }) => kind === card.kind)],
     }));
@@ -132,10 +153,11 @@
     given = { faults: [] };
 
     // `suite` takes a question and returns the answer, both as JSON. `cluster` can ask for five nodes.
-    static async of(suite, cluster = {}) {
+    // A game that `followsKeys` suggests requests about the key that the reader used last, so that a write can be read back.
+    static async of(suite, cluster = {}, { followsKeys = false } = {}) {
       const ask = async (question) => decode(await suite(encode({ ...question, ...cluster })));
       const about = await ask({});
-      return Object.assign(new this(), { ask, about, cluster, deck: deck(about.workloads) });
+      return Object.assign(new this(), { ask, about, cluster, followsKeys, deck: deck(about.workloads, followsKeys) });
     }
 
     get moment() {
@@ -406,10 +428,11 @@
       const { plan, place, now } = this.moment;
       const offset = Math.min(SKEW, this.about.faults.skew);
       const faults = [...plan.faults, { fault: "skew", node, offset, drift: 0 }];
+      const hasBegun = now > 0 && now >= this.about.warmUp;
       return {
         why:
           (!offset && "In this scenario, all clocks are right.") ||
-          ((now > 0 || find(plan, { fault: "skew", node })) && "A clock can be set only once, before any time has passed."),
+          ((hasBegun || find(plan, { fault: "skew", node })) && "A clock can be set only once, before any time has passed."),
         take: () => this.go({ ...plan, faults }, place, `You set ${this.about.names[node]}'s clock ${time(offset)} ahead.`),
       };
     }
@@ -494,7 +517,10 @@
         }))
         .filter(({ routes }) => routes.length);
       const subjects = plan.operations.map(({ request }) => subject(request));
-      const ranked = cards.toSorted((a, b) => isOdd(a) - isOdd(b) || a.used - b.used);
+      const choices = (card) => cards.filter(({ subject }) => subject === card.subject).length;
+      const key = subjects.at(-1) ?? cards.toSorted((a, b) => choices(b) - choices(a))[0]?.subject;
+      const follows = (card) => this.followsKeys && card.subject === key && (!card.used || card.repeats);
+      const ranked = cards.toSorted((a, b) => isOdd(a) - isOdd(b) || follows(b) - follows(a) || a.used - b.used);
       cards.sort((a, b) => a.kind.localeCompare(b.kind));
       return cards.map(({ kind, label, request, routes, used, repeats, isFollowUp }) => {
         const isSuggested = ranked.find((card) => card.kind === kind).request === request;

@@ -15,6 +15,7 @@
   }
 
   const COLUMNS = 28;
+  const LONGEST_STRING = 80;
   const CLOSING = { "(": ")", "[": "]", "{": "}" };
 
   // A value is `{ key, head, open, items }`, as in `key: Head(items)`. Any text gives some list of values.
@@ -65,8 +66,15 @@
     return make("span", {}, key, ...body(value, (item, index) => marked(item, earlier(old, item, index))));
   }
 
+  // One large value would hide all other fields.
+  const shortened = (text) =>
+    text.replace(/"((?:[^"\\]|\\.)*)"/g, (all, inside) => {
+      const characters = inside.match(/\\?./gsu) ?? [];
+      return characters.length > LONGEST_STRING ? `"${characters.slice(0, COLUMNS).join("")}…"` : all;
+    });
+
   function values(text, names) {
-    const named = text.replace(/NodeId\((\d+)\)/g, (all, index) => names[index] ?? all);
+    const named = shortened(text).replace(/NodeId\((\d+)\)/g, (all, index) => names[index] ?? all);
     return parse(named.matchAll(/"(?:[^"\\]|\\.)*"|[()[\]{},:]|[^()[\]{},:"]+/g));
   }
 
@@ -118,7 +126,7 @@
         : fields(node.state, names, keys).items.map((item, index) => field(item, earlier(old, item, index)));
     const entry = (disk, key) => disk.find(([other]) => other === key);
     const disk = node.disk.map(([key, value, isSynced]) => {
-      const text = value.replace(/"(\w+)":/g, "$1: ").replaceAll(",", ", ");
+      const text = shortened(value).replace(/"(\w+)":/g, "$1: ").replaceAll(",", ", ");
       const shown = entry(before.disk, key)?.[1] === value ? text : make("mark", {}, text);
       return make(
         "span",

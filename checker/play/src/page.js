@@ -26,6 +26,12 @@
     );
   }
 
+  // A milestone builds up to its last scenario. Smaller clusters may only repeat the milestones before it.
+  function opening(scenarios, isMilestone) {
+    const last = isMilestone && scenarios.findLast(({ game }) => game.deck.length > 0 && game.about.names.length <= 10);
+    return last || scenarios.toSorted((a, b) => appeal(b) - appeal(a))[0];
+  }
+
   async function keep(board) {
     const { plan } = board.game.moment;
     const { path, commands } = await call(`keep/${plan.scenario}`, encode(plan));
@@ -40,15 +46,15 @@
     const scenarios = [];
     for (const scenario of exercise.scenarios) {
       const suite = (question) => post(`ask/${scenario.test}`, question);
-      const [game, larger] = [await Game.of(suite), await Game.of(suite, { "five-nodes": true })];
+      const gameOf = (cluster) => Game.of(suite, cluster, { followsKeys: exercise.isMilestone });
+      const [game, larger] = [await gameOf({}), await gameOf({ "five-nodes": true })];
       // Scenarios that only call functions have no network.
       if (game.about.names.length > 0) scenarios.push({ ...scenario, id: scenario.test, game });
       if (larger.about.names.length !== game.about.names.length)
         scenarios.push({ ...scenario, id: `${scenario.test}-5`, game: larger, failed: false });
     }
-    const options = scenarios.map(({ id, title, game }) =>
-      make("option", { value: id }, `${title} (${game.about.names.length} nodes)`),
-    );
+    const size = ({ length }) => (length === 1 ? "1 node" : `${length} nodes`);
+    const options = scenarios.map(({ id, title, game }) => make("option", { value: id }, `${title} (${size(game.about.names)})`));
     const select = make("select", { onchange: () => (location.hash = `scenario=${select.value}`) }, ...options);
     const board = new Board(document.querySelector(".play"), make("label", { class: "play-choice" }, "Scenario", select));
     board.protocol = protocols.get(exercise.id);
@@ -58,8 +64,7 @@
       board.act(async () => {
         const wanted = location.hash ? Object.fromEntries(new URLSearchParams(location.hash.slice(1))) : exercise.start;
         const named = wanted.scenario + (wanted.plan?.["five-nodes"] ? "-5" : "");
-        const { id, test, game, failed } =
-          scenarios.find(({ id }) => id === named) ?? scenarios.toSorted((a, b) => appeal(b) - appeal(a))[0];
+        const { id, test, game, failed } = scenarios.find(({ id }) => id === named) ?? opening(scenarios, exercise.isMilestone);
         const failure = () => call(`failure/${test}`);
         await game.start(wanted.plan ?? (wanted.at && (await failure())), Number(wanted.at ?? 0));
         select.value = id;

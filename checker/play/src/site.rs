@@ -4,6 +4,7 @@ use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
+use course::manifest::read_milestone;
 use course::model::Exercise;
 use formats::plan::Plan;
 use formats::record::PLAN_VARIABLE;
@@ -91,7 +92,13 @@ impl Site<'_> {
             json!({ "test": scenario.test, "title": scenario.title, "failed": failed })
         });
         let scenarios: Value = scenarios.collect();
-        Ok(json!({ "id": id, "scenarios": scenarios, "start": self.start }).to_string())
+        let exercise = json!({
+            "id": id,
+            "isMilestone": read_milestone(self.exercise).is_some(),
+            "scenarios": scenarios,
+            "start": self.start,
+        });
+        Ok(exercise.to_string())
     }
 
     /// Saves a plan, and says how to run it.

@@ -60,8 +60,8 @@ after(async () => {
   rmSync(course, { recursive: true });
 });
 
-async function serve(command) {
-  const server = spawn("cargo", command.split(" ").slice(1), options),
+async function serve(command, cwd = course) {
+  const server = spawn("cargo", command.split(" ").slice(1), { ...options, cwd }),
     ended = once(server, "exit");
   servers.push(server);
   let complaints = "";
@@ -191,6 +191,54 @@ test("a planted bug is found by hand, kept and replayed; closing the page ends t
   await click(board, ...steps);
   assert.equal(await verdict(board), "holds");
   for (const command of [replay, asTest]) assert.equal(shell(command).status, 0);
+  await page.close();
+  assert.deepEqual(await ended, [0, null]);
+});
+
+// A course with the milestones of the database, whose code is in a module. Their names are new, so they replace no build.
+function projectCourse() {
+  const root = join(course, "project");
+  for (const file of ["Cargo.toml", "Cargo.lock", ".cargo"]) cpSync(join(course, file), join(root, file), { recursive: true });
+  symlinkSync(join(ROOT, "checker"), join(root, "checker"));
+
+  let manifest = 'format = 1\ntitle = "T"\nedition = "students"\n';
+  for (const [chapter, suffix] of [["why-distribute", ""], ["replication", "-replicated"], ["partitions", "-sharded"]]) {
+    const folder = join(root, "exercises", chapter, `store${suffix}`);
+    cpSync(join(ROOT, "exercises", chapter, `database${suffix}`), folder, { recursive: true });
+    for (const file of ["Cargo.toml", "exercise.toml", "tests/grade.rs"])
+      edit(join(folder, file), (text) => text.replaceAll("database", "store").replace(/^page = .*/m, ""));
+    writeFileSync(join(folder, "stub.rs"), "");
+    manifest += `[[chapter]]\nid = "${chapter}"\ntitle = "${chapter}"\nexercises = ["store${suffix}"]\n`;
+  }
+  writeFileSync(join(root, "course.toml"), manifest);
+
+  const first = join(root, "exercises/why-distribute/store");
+  const design = readFileSync(join(ROOT, "solutions/partitions/database-sharded/right/leader.rs"), "utf8");
+  writeFileSync(join(first, "src/node.rs"), design.replace(/#\[path.*\npub mod api;/, "use crate::api;"));
+  writeFileSync(join(first, "src/lib.rs"), "pub mod api;\nmod node;\npub use node::Database;\n");
+  return root;
+}
+
+test("a milestone opens with all nine nodes in view, and a write can be read back", async () => {
+  const { url, ended } = await serve("cargo checker play store-sharded", projectCourse());
+  const { page, board } = await opened(url);
+  const nodes = board.locator(".play-node");
+  await click(board, /Faults of n8/, /Set the clock ahead/, /Send Put.* to n0/, /100 ms/, /Send Get.* to n8/, /100 ms/);
+  if (SCREENSHOTS) await page.screenshot({ path: `${SCREENSHOTS}/play-nine.png` });
+  assert.equal(await nodes.count(), 9);
+  assert.match(await nodes.last().innerText(), /wrong clock/);
+  const [, value] = (await nodes.first().locator(".play-call").innerText()).match(/, (\d+)\)/);
+  assert.match(await nodes.last().locator(".play-call b").innerText(), new RegExp(`\\b${value}\\b`));
+  assert.ok(await board.locator(".play-nodes").evaluate((all) => all.scrollHeight <= all.clientHeight && all.clientHeight < 540));
+
+  for (const size of [1, 3, 27]) {
+    const label = await board.locator("option", { hasText: `(${size} node` }).first().textContent();
+    await board.locator("select").selectOption({ label });
+    await board.locator(`.play-node:nth-child(${size}):last-child`).waitFor();
+    await click(board, /Next event/, /100 ms/);
+    assert.equal(await verdict(board), "holds");
+    assert.doesNotMatch(await board.innerText(), /\.{100}/, "large values are shortened");
+  }
   await page.close();
   assert.deepEqual(await ended, [0, null]);
 });
