@@ -4,7 +4,7 @@
 pub const ONLY_VARIABLE: &str = "FAULTLINE_ONLY";
 
 /// The names of all kinds.
-pub const RUN_KINDS: [&str; 13] = [
+pub const RUN_KINDS: [&str; 14] = [
     "systematic",
     "random",
     "rare-callbacks",
@@ -18,4 +18,5 @@ pub const RUN_KINDS: [&str; 13] = [
     "longest-outage",
     "detours",
     "generated",
+    "interleaved",
 ];

@@ -109,6 +109,8 @@ pub(crate) struct Settings {
     pub detours: Option<DetourSettings>,
     /// How much longer than usual a link may steadily take without that counting as a fault, in microseconds.
     pub tolerated_delay: u64,
+    /// The number of runs in which work is suspended and resumed.
+    pub interleaved_runs: u64,
     pub what_if: Option<crate::world::WhatIf>,
     pub limits: Limits,
     /// The suite's source file. A panic there is a broken promise; a panic elsewhere is a crash.

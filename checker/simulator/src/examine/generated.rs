@@ -10,16 +10,28 @@ const SEEDS_PER_RUN: u64 = 4;
 
 /// Makes the generated runs of a standard scenario with this many seeds.
 pub(super) fn search(inquiry: &mut Inquiry<'_>, seeds: u64) -> Ending {
+    make_runs(inquiry, Pattern::Generated, seeds / SEEDS_PER_RUN, 32)
+}
+
+/// Makes its interleaved runs. With fewer or more seeds than the scenario's own, their number changes in proportion.
+pub(super) fn search_interleaved(inquiry: &mut Inquiry<'_>, seeds: u64) -> Ending {
+    let settings = inquiry.experiment.settings();
+    let count = settings.interleaved_runs.saturating_mul(seeds) / settings.seeds.max(1);
+    make_runs(inquiry, Pattern::Interleaved, count, 34)
+}
+
+/// `part` and the next number select the parts of the salt that these runs use.
+fn make_runs(inquiry: &mut Inquiry<'_>, pattern: Pattern, count: u64, part: u64) -> Ending {
     if !inquiry.experiment.is_standard() {
         return Ok(());
     }
-    for number in 1..=seeds / SEEDS_PER_RUN {
+    for number in 1..=count {
         let input = Input {
-            random: inquiry.salt.part(number, 32),
+            random: inquiry.salt.part(number, part),
             operations: Vec::new(),
             faults: FaultChoice::Nemesis {
-                seed: inquiry.salt.part(number, 33),
-                pattern: Pattern::Generated,
+                seed: inquiry.salt.part(number, part + 1),
+                pattern,
             },
             check_at: None,
             detour: None,

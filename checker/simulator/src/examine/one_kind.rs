@@ -22,6 +22,7 @@ pub(super) fn search(inquiry: &mut Inquiry<'_>, seeds: u64) -> Option<Ending> {
         "systematic" => search::search(inquiry, 0),
         "detours" => detours::search(inquiry),
         "generated" => generated::search(inquiry, seeds),
+        "interleaved" => generated::search_interleaved(inquiry, seeds),
         kind => (1..=seeds).try_for_each(|seed| {
             let own = match inquiry.seeded(seed).faults {
                 FaultChoice::Nemesis { pattern, .. } => pattern.name(),

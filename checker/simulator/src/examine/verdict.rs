@@ -81,8 +81,9 @@ impl Inquiry<'_> {
             Ok(()) => match self.sum_up() {
                 Verdict::Passed => {
                     // These come last: they have the longest stories, and must not delay any other failure.
-                    let ending =
-                        detours::search(self).and_then(|()| generated::search(self, seeds));
+                    let ending = detours::search(self)
+                        .and_then(|()| generated::search(self, seeds))
+                        .and_then(|()| generated::search_interleaved(self, seeds));
                     self.conclude(ending)
                 }
                 failed => failed,

@@ -129,6 +129,7 @@ where
             interruption: None,
             detours: None,
             tolerated_delay: 0,
+            interleaved_runs: 0,
             what_if: None,
             limits: Limits::default(),
             suite: tidy(Location::caller().file()),

@@ -62,6 +62,7 @@ fn default_settings() -> Settings {
         interruption: None,
         detours: None,
         tolerated_delay: 0,
+        interleaved_runs: 0,
         what_if: None,
         limits: Limits::default(),
         suite: tidy(Location::caller().file()),
@@ -322,6 +323,16 @@ impl<N: Node> Scenario<N> {
             panic!("`detour_runs` needs a specification; begin with `specification(..).scenario()`")
         };
         self.detours(detours.runs(count))
+    }
+
+    /// Sets the number of *interleaved* runs of a [standard](crate::Specification::standard) scenario. Each cuts off one node
+    /// after another in the middle of its work, lets the others finish calls, and then delivers the messages that it has held
+    /// back. They find bugs in failover without knowing the design. Declare partitions, loss and delay for them.
+    ///
+    /// They come last, and their number grows with the seeds that the checker asks for. Default: none.
+    pub fn interleaved_runs(mut self, count: u64) -> Self {
+        self.settings.interleaved_runs = count;
+        self
     }
 
     /// Replaces the detours with hand-built ones. New suites use [`Scenario::detour_runs`].

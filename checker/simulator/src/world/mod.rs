@@ -14,6 +14,7 @@ mod eventful;
 mod evidence;
 mod fault_log;
 mod fork;
+mod held;
 pub(crate) mod ignored;
 mod inject;
 mod lateness;
@@ -135,6 +136,7 @@ pub(crate) struct World {
     liars: Vec<Liar>,
     pub lies: Option<Lies>,
     network: Network,
+    pub held: held::Held,
     pub slow_links: slow_links::SlowLinks,
     clients: Clients,
     timed: Vec<Fault>,
@@ -322,6 +324,7 @@ impl World {
             liars: Vec::new(),
             lies: None,
             network: Network::new(setup.weather, spare.copies),
+            held: Default::default(),
             slow_links: Default::default(),
             clients: Clients::default(),
             timed: Vec::new(),
@@ -615,7 +618,9 @@ impl World {
                 traced,
                 passes_cuts: false,
             });
-            if treatment.delay == 0 && slowness == 0 {
+            if self.held.applies_to(key) {
+                self.held.add(key, at, delivery);
+            } else if treatment.delay == 0 && slowness == 0 {
                 self.queue.push_in_line(Line::Messages, at, delivery);
             } else {
                 self.queue.push(at, delivery);

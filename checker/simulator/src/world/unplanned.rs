@@ -49,6 +49,7 @@ impl World {
 
     /// Gives an end to the faults that were still in effect when the run failed.
     pub fn close_unplanned(&mut self) {
+        self.lose_held();
         for fault in &mut self.standing.happened {
             if fault.length() == Some(0) {
                 end_at(fault, self.now + 1);

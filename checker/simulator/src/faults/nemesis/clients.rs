@@ -128,9 +128,13 @@ impl Nemesis<'_> {
         }
     }
 
+    pub(super) fn read(&mut self, node: NodeId) {
+        self.try_call(node, Wanted::Read);
+    }
+
     pub(super) fn read_all(&mut self) {
         for node in self.nodes.clone() {
-            self.try_call(node, Wanted::Read);
+            self.read(node);
         }
     }
 

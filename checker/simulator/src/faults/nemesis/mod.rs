@@ -1,13 +1,14 @@
 //! Chooses the calls and faults of a run while it is in progress, so that they follow the timing of the code under test.
 //!
-//! `pattern` lists the kinds of runs, which are in this file, `rounds`, `extremes` and `generated`. `clients` and `trains` make
-//! calls and let time pass, and `outages` begins and ends faults.
+//! `pattern` lists the kinds of runs, which are in this file, `rounds`, `extremes`, `generated` and `interleaved`. `clients` and
+//! `trains` make calls and let time pass, and `outages` begins and ends faults.
 //! Each action gets a microsecond without any other event, so an ordinary plan repeats the run.
 //! All times are in microseconds.
 
 mod clients;
 mod extremes;
 mod generated;
+mod interleaved;
 mod outages;
 mod pattern;
 mod rounds;
@@ -123,6 +124,7 @@ impl<'a> Nemesis<'a> {
             Pattern::LongOutage => self.long_outage(),
             Pattern::LongestOutage => self.longest_outage(),
             Pattern::Generated => self.generated(),
+            Pattern::Interleaved => self.interleaved(),
         }
         self.streams.clear();
         self.end_outages();
