@@ -10,7 +10,7 @@ mod specification;
 
 use api::Request;
 use specification::{
-    Cluster, SINGLE_NODE, all_faults, call, crashes, get, lose_each_node, put,
+    Cluster, SINGLE_NODE, call, crashes, get, lose_two_nodes_in_turn, put,
     unusual_keys_survive_a_power_failure,
 };
 
@@ -58,11 +58,8 @@ fn any_one_node_may_be_unavailable() {
         .script()
         .workload(|_| {})
         .schedules(0)
-        .seeds(16)
-        .check(|sim| {
-            let key = format!("k{}", sim.random().below(100));
-            lose_each_node(sim, &[&key]);
-        });
+        .seeds(150)
+        .check(lose_two_nodes_in_turn);
 }
 
 #[test]
@@ -79,12 +76,12 @@ fn a_single_node_still_works() {
 
 #[test]
 fn three_nodes_still_work() {
-    THREE_NODES.search(all_faults(), 500);
+    THREE_NODES.search_all_faults(300, 1_500);
 }
 
 #[test]
 fn nine_nodes_act_as_one_store_despite_all_faults() {
-    NINE_NODES.search(all_faults(), 400);
+    NINE_NODES.search_all_faults(300, 500);
 }
 
 /// Returns the kilobytes on each node's disk.
@@ -101,8 +98,8 @@ fn stores_its_share(sim: &mut Simulation<Database>) {
     let mut samples = Vec::new();
     for number in 1..=KEYS {
         let value = format!("{number:.<width$}", width = VALUE_BYTES as usize);
-        let node = nodes[number as usize % nodes.len()];
-        put(sim, node, &format!("user:{number}"), &value);
+        // Where a key is stored must not depend on where clients call.
+        put(sim, nodes[1], &format!("user:{number}"), &value);
         if number % 30 == 0 {
             samples.push((sim.now(), disk_sizes(sim)));
         }
@@ -131,12 +128,12 @@ fn stores_its_share(sim: &mut Simulation<Database>) {
 
     let average = total / nodes.len() as u64;
     let (least, most) = (average / 4, 2 * (average + 1));
-    for (node, size) in nodes.iter().zip(sizes) {
+    for (node, size) in nodes.iter().zip(&sizes) {
         assert_kept!(
             "the data is spread evenly",
-            (least..=most).contains(&size),
-            "Expected {least} to {most} kB on each of {} disks after writes to user:1 to user:{KEYS}; {node} holds {size} kB.",
-            nodes.len()
+            (least..=most).contains(size),
+            "Expected {least} to {most} kB on each disk after writes of user:1 to user:{KEYS} at n1; \
+             {node} holds {size} kB. From n0 on, the disks hold {sizes:?} kB."
         );
     }
     assert_kept!(

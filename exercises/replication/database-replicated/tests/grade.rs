@@ -9,7 +9,7 @@ use simulator::Faults;
 mod specification;
 
 use specification::{
-    Cluster, SINGLE_NODE, all_faults, bad_network, crashes, lose_each_node, partitions,
+    Cluster, SINGLE_NODE, bad_network, crashes, lose_two_nodes_in_turn, partitions,
     unusual_keys_survive_a_power_failure,
 };
 
@@ -29,8 +29,8 @@ fn any_one_node_may_be_unavailable() {
         .script()
         .workload(|_| {})
         .schedules(0)
-        .seeds(24)
-        .check(|sim| lose_each_node(sim, &["a"]));
+        .seeds(40)
+        .check(lose_two_nodes_in_turn);
 }
 
 #[test]
@@ -57,5 +57,5 @@ fn a_single_node_still_works() {
 
 #[test]
 fn three_nodes_act_as_one_store_despite_all_faults() {
-    THREE_NODES.search(all_faults(), 1_000);
+    THREE_NODES.search_all_faults(600, 3_000);
 }

@@ -8,7 +8,7 @@ use simulator::Faults;
 mod specification;
 
 use specification::{
-    Cluster, SINGLE_NODE, all_faults, bad_network, crashes, unusual_keys_survive_a_power_failure,
+    Cluster, SINGLE_NODE, bad_network, crashes, unusual_keys_survive_a_power_failure,
 };
 
 const THREE_NODES: Cluster = Cluster {
@@ -50,5 +50,5 @@ fn any_key_survives_a_power_failure() {
 
 #[test]
 fn three_nodes_act_as_one_store_despite_all_faults() {
-    THREE_NODES.search(all_faults(), 800);
+    THREE_NODES.search_all_faults(600, 600);
 }

@@ -18,6 +18,9 @@ pub const ONE_STORE: &str = "the nodes act as one store";
 /// What each node may do per second before the run counts as a message storm.
 const EVENTS_PER_NODE: u32 = 4_000;
 
+/// Keeps generated keys and values easy to read in a story. Unusual ones have a scenario of their own.
+const SMALL_NUMBERS: u64 = 1_000;
+
 /// A cluster, and what it promises.
 #[derive(Clone, Copy)]
 pub struct Cluster {
@@ -64,16 +67,30 @@ impl Cluster {
     /// Searches the standard runs under these faults. `effort` is the number of seeds, and scales the other kinds of run.
     #[track_caller]
     pub fn search(self, faults: Faults, effort: u64) {
+        self.standard(faults, effort)
+            .check(move |sim| self.read_back(sim));
+    }
+
+    /// Searches with every fault of the contract, including the long sequences of them that break a failover.
+    #[track_caller]
+    pub fn search_all_faults(self, effort: u64, interleaved_runs: u64) {
+        self.standard(all_faults(), effort)
+            .interleaved_runs(interleaved_runs)
+            .check(move |sim| self.read_back(sim));
+    }
+
+    #[track_caller]
+    fn standard(self, faults: Faults, effort: u64) -> Scenario<Database> {
         self.specification(faults)
             .standard()
             .promise(ONE_STORE)
             // A design with elections is ready by then, so the faults hit its calls. Scripts start without this.
             .warm_up(secs(1))
+            // Crashes may interrupt most calls of a slow design. The final reads must still be answered.
             .without_witnesses()
             .seeds(effort)
             .schedules(effort / 2)
             .detour_runs(effort / 2)
-            .check(move |sim| self.read_back(sim));
     }
 
     /// Ends the faults, and reads what the run has left.
@@ -112,7 +129,7 @@ pub fn crashes() -> Faults {
     Faults::none().crashes(3).lose_unsynced()
 }
 
-pub fn all_faults() -> Faults {
+fn all_faults() -> Faults {
     bad_network()
         .partitions(2)
         .one_way_partitions(1)
@@ -131,8 +148,13 @@ fn any_key(g: &mut Generator<Database>) -> String {
     // Each run has its own first letter, so that small runs do not all use the same shard.
     let first = g.earlier().next().and_then(|it| key_of(it).chars().next());
     let letter = first.unwrap_or_else(|| char::from(b'a' + g.random().below(26) as u8));
-    let number = g.key();
-    g.text(&format!("{letter}{number}"))
+
+    // With one key, all calls conflict. With many, no later write hides a lost one.
+    if letter < 'n' {
+        letter.to_string()
+    } else {
+        format!("{letter}{}", g.key() % SMALL_NUMBERS)
+    }
 }
 
 /// Often returns the key of an earlier request, because most bugs need several calls with one key.
@@ -144,13 +166,12 @@ fn likely_key(g: &mut Generator<Database>, chance_of_reuse: f64) -> String {
 }
 
 fn write(g: &mut Generator<Database>) -> Option<Request> {
-    let key = likely_key(g, 0.5);
+    let key = likely_key(g, 0.25);
     if g.random().chance(0.2) {
         return Some(Request::Delete(key));
     }
 
-    let value = g.value().to_string();
-    Some(Request::Put(key, g.text(&value)))
+    Some(Request::Put(key, (g.value() % SMALL_NUMBERS).to_string()))
 }
 
 fn read(g: &mut Generator<Database>) -> Option<Request> {
@@ -196,13 +217,12 @@ pub fn get(sim: &mut Simulation<Database>, node: NodeId, key: &str) {
     sim.check_promises();
 }
 
-/// Reads the keys of the first and the last write.
+/// Reads the keys of the first write and of the latest ones.
 fn read_written_keys(sim: &mut Simulation<Database>, node: NodeId) {
     let requests = sim.calls().map(|(_, request, _)| request);
     let writes = Vec::from_iter(requests.filter(|request| !matches!(request, Request::Get(_))));
-    let ends = [writes.first(), writes.last()].into_iter().flatten();
-    let mut keys: Vec<String> = ends.map(|write| key_of(write).to_owned()).collect();
-    keys.dedup();
+    let chosen = writes.iter().take(1).chain(writes.iter().rev().take(6));
+    let keys = BTreeSet::from_iter(chosen.map(|write| key_of(write).to_owned()));
 
     for key in keys {
         call(sim, node, Request::Get(key));
@@ -233,16 +253,21 @@ pub fn unusual_keys_survive_a_power_failure(sim: &mut Simulation<Database>) {
         write_and_read_back(sim, &[(name, "2")]);
     }
     write_and_read_back(sim, &[("", "3"), ("A", ""), ("a ", "null"), ("é/:", " 4")]);
+    let separators = "=,;|.#-_@&\\\"'\0\t\n";
+    write_and_read_back(sim, &[(separators, separators)]);
     get(sim, reader, "a");
 }
 
-/// Makes each node unavailable in turn. Meanwhile, the others must read and overwrite each of `keys`.
-pub fn lose_each_node(sim: &mut Simulation<Database>, keys: &[&str]) {
+/// Makes one node unavailable, and then another. Meanwhile, the others must read and overwrite a key.
+pub fn lose_two_nodes_in_turn(sim: &mut Simulation<Database>) {
     let mut random = sim.random();
+    let key = format!("k{}", random.below(100));
     let mut nodes = sim.nodes();
     random.shuffle(&mut nodes);
+    put(sim, *random.pick(&nodes), &key, "0");
 
-    for (round, absent) in nodes.into_iter().enumerate() {
+    for (value, absent) in ["1", "2"].into_iter().zip(nodes) {
+        sim.run_for(ms(1));
         let is_crash = random.chance(0.5);
         if is_crash {
             sim.crash_losing_unsynced(absent);
@@ -251,10 +276,8 @@ pub fn lose_each_node(sim: &mut Simulation<Database>, keys: &[&str]) {
         }
 
         let others = sim.others(absent);
-        for key in keys {
-            get(sim, *random.pick(&others), key);
-            put(sim, *random.pick(&others), key, &round.to_string());
-        }
+        get(sim, *random.pick(&others), &key);
+        put(sim, *random.pick(&others), &key, value);
 
         if is_crash {
             sim.restart(absent);
