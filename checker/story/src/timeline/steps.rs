@@ -256,10 +256,22 @@ fn input(what: &TraceEventKind) -> Option<Input> {
     })
 }
 
+/// The larger side of a partition is not listed if it has more nodes than this.
+const LISTED_NODES: usize = 4;
+
 /// The beginnings and ends of the faults that last for a while. Crashes and restarts are events.
 fn faults(trace: &Trace) -> Vec<Step> {
     let names =
         |nodes: &[usize]| Vec::from_iter(nodes.iter().map(|node| &*trace.nodes[*node])).join(",");
+    let side = |nodes: &[usize], opposite: &[usize]| {
+        let is_the_rest = nodes.len() + opposite.len() == trace.nodes.len();
+        if is_the_rest && nodes.len() > opposite.len().max(LISTED_NODES) {
+            "all others".to_owned()
+        } else {
+            names(nodes)
+        }
+    };
+
     let mut steps = Vec::new();
     for (index, span) in trace.spans.iter().enumerate() {
         let (begins, ends) = match &span.what {
@@ -270,7 +282,7 @@ fn faults(trace: &Trace) -> Vec<Step> {
                 to,
                 both_ways,
             } => {
-                let (from, to) = (names(from), names(to));
+                let (from, to) = (side(from, to), side(to, from));
                 let begins = match both_ways {
                     true => format!("{from} cut off from {to}"),
                     false => format!("nothing from {from} reaches {to}"),
