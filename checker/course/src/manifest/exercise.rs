@@ -193,7 +193,7 @@ pub fn parse(source: &Source) -> Result<ExerciseManifest, Vec<Problem>> {
 #[derive(Default)]
 pub(super) struct Extras {
     pub former_titles: Vec<String>,
-    pub milestone: Option<Milestone>,
+    pub milestone: Option<At<Milestone>>,
     pub stages: Stages,
     pub failures: Vec<FailureHint>,
     pub experiments: Experiments,

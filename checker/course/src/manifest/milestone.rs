@@ -2,7 +2,7 @@
 
 use super::form::{Form, ID, Value, optional, required};
 use super::id::check_id;
-use super::table::{Keys, Table};
+use super::table::{At, Keys, Table};
 
 pub(super) static MILESTONE: Form = Form {
     keys: &[
@@ -29,11 +29,12 @@ pub struct Milestone {
     pub requests: Vec<String>,
 }
 
-pub(super) fn read(top: &Table) -> Option<Milestone> {
+/// Reads the table, with the place where it names its project.
+pub(super) fn read(top: &Table) -> Option<At<Milestone>> {
     top.table("milestone", "[milestone]", Keys::Of(&MILESTONE), |table| {
         let requests = table.optional_texts("requests").into_iter();
         let requests = requests.map(|(name, _)| name).collect();
-        let (project, _) = check_id(table, "an exercise", table.text("project")?)?;
-        Some(Milestone { project, requests })
+        let (project, span) = check_id(table, "an exercise", table.text("project")?)?;
+        Some((Milestone { project, requests }, span))
     })
 }

@@ -9,6 +9,7 @@ mod failure_hints;
 pub mod form;
 pub mod id;
 mod milestone;
+mod projects;
 pub(crate) mod read;
 pub mod releases;
 pub(crate) mod root;

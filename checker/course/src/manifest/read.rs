@@ -11,6 +11,7 @@ use super::course::{self, ChapterManifest, CourseManifest};
 use super::exercise::{self, ExerciseManifest, Extras};
 use super::failure_hints::FailureHint;
 use super::milestone::Milestone;
+use super::projects::{self, Parsed};
 use super::root::COURSE_FILE;
 use super::stages::Stages;
 use super::table::At;
@@ -32,8 +33,9 @@ pub fn read(root: &Path) -> Result<Course> {
     if let Some((source, manifest)) = &course {
         compare(root, source, manifest, &on_disk, &mut problems);
         check_continued(manifest, &exercises, &mut problems);
+        check_projects(manifest, &exercises, &mut problems);
         if manifest.edition == Edition::Students {
-            check_stubs(root, &on_disk, &mut problems);
+            check_stubs(root, &on_disk, &exercises, &mut problems);
         }
     }
     match course {
@@ -89,7 +91,8 @@ pub fn read_former_titles(exercise: &Exercise) -> Vec<String> {
 
 /// Reads an exercise's place in a project. It has none if its manifest has become unreadable.
 pub fn read_milestone(exercise: &Exercise) -> Option<Milestone> {
-    read_extras(exercise).milestone
+    let (milestone, _) = read_extras(exercise).milestone?;
+    Some(milestone)
 }
 
 fn read_extras(exercise: &Exercise) -> Extras {
@@ -133,7 +136,7 @@ pub fn read_patience(root: &Path) -> Option<Duration> {
 type Folder = (String, String);
 
 /// The manifests of exercises, as texts and as their contents.
-type Manifests = BTreeMap<Folder, (Source, ExerciseManifest)>;
+type Manifests = BTreeMap<Folder, Parsed>;
 
 fn read_manifest(root: &Path, problems: &mut Vec<Problem>) -> Option<(Source, CourseManifest)> {
     let source = keep(
@@ -202,26 +205,53 @@ fn read_exercises(
         };
         keep(read("Cargo.toml"), problems);
         let suite = keep(read("tests/grade.rs"), problems);
-        let Some(source) = keep(read("exercise.toml"), problems) else {
+        let parsed =
+            keep(read("exercise.toml"), problems).and_then(|source| parse(source, problems));
+        if has_own_code(&root.join(&folder), id, parsed.as_ref()) {
+            keep(read("src/api.rs"), problems);
+        }
+        let Some(parsed) = parsed else {
             continue;
         };
-        match exercise::parse_with_extras(&source) {
-            Ok((manifest, Extras { milestone, .. })) => {
-                if milestone.is_some() {
-                    keep(read(CONTRACT_FILE), problems);
-                }
-                if milestone.is_none_or(|it| it.project == *id) {
-                    keep(read("src/api.rs"), problems);
-                }
-                if let Some(suite) = &suite {
-                    compare_tests(&source, &manifest.scenarios, suite, problems);
-                }
-                exercises.insert((chapter.clone(), id.clone()), (source, manifest));
+
+        if parsed.milestone.is_some()
+            && let Err(mut problem) = read(CONTRACT_FILE)
+        {
+            if problem.code == Code::FileMissing {
+                problem.help = vec![
+                    "restore it, or create it with a list of the milestone's promises".to_owned(),
+                ];
             }
-            Err(found) => problems.extend(found),
+            problems.push(problem);
         }
+        if let Some(suite) = &suite {
+            compare_tests(&parsed.source, &parsed.manifest.scenarios, suite, problems);
+        }
+        exercises.insert((chapter.clone(), id.clone()), parsed);
     }
     exercises
+}
+
+fn parse(source: Source, problems: &mut Vec<Problem>) -> Option<Parsed> {
+    match exercise::parse_with_extras(&source) {
+        Ok((manifest, Extras { milestone, .. })) => Some(Parsed {
+            source,
+            manifest,
+            milestone,
+        }),
+        Err(found) => {
+            problems.extend(found);
+            None
+        }
+    }
+}
+
+/// Whether an exercise must have an `api.rs` and a stub. Without a manifest, only its files can show that it is a milestone.
+fn has_own_code(folder: &Path, id: &str, parsed: Option<&Parsed>) -> bool {
+    match parsed {
+        Some(parsed) => parsed.project().is_none_or(|project| project == id),
+        None => !folder.join(CONTRACT_FILE).exists(),
+    }
 }
 
 /// Checks that every scenario has a test and every test has a scenario.
@@ -264,10 +294,16 @@ fn compare_tests(
 
 /// Checks that every exercise has its stub, in the students' edition. In the authors' edition, `verify` reports missing
 /// solutions: it continues with the other exercises, and learners do not need solutions.
-fn check_stubs(root: &Path, on_disk: &BTreeSet<Folder>, problems: &mut Vec<Problem>) {
-    for (chapter, id) in on_disk {
-        let name = format!("exercises/{chapter}/{id}/{STUB_FILE}");
-        if !root.join(&name).is_file() {
+fn check_stubs(
+    root: &Path,
+    on_disk: &BTreeSet<Folder>,
+    exercises: &Manifests,
+    problems: &mut Vec<Problem>,
+) {
+    for key @ (chapter, id) in on_disk {
+        let folder = format!("exercises/{chapter}/{id}");
+        let name = format!("{folder}/{STUB_FILE}");
+        if has_own_code(&root.join(folder), id, exercises.get(key)) && !root.join(&name).is_file() {
             let problem = Problem::new(Code::FileMissing, format!("`{name}` does not exist"));
             let advice = "restore it from a fresh copy of the course; `reset` needs it";
             problems.push(problem.in_file(name).help(advice));
@@ -329,7 +365,10 @@ fn check_continued(course: &CourseManifest, exercises: &Manifests, problems: &mu
     });
     let ids: Vec<Folder> = ids.collect();
     for (index, folder) in ids.iter().enumerate() {
-        let Some((source, manifest)) = exercises.get(folder) else {
+        let Some(Parsed {
+            source, manifest, ..
+        }) = exercises.get(folder)
+        else {
             continue;
         };
         let Some((wanted, span)) = &manifest.continues else {
@@ -349,7 +388,7 @@ fn check_continued(course: &CourseManifest, exercises: &Manifests, problems: &mu
                 format!("change the order in `{COURSE_FILE}`, or name an earlier exercise"),
             ),
             Some(place) => match exercises.get(&ids[place]) {
-                Some((_, earlier)) if !earlier.kind.has_nodes() => (
+                Some(earlier) if !earlier.manifest.kind.has_nodes() => (
                     Code::BadValue,
                     format!("`{wanted}` is not an exercise of kind `node`"),
                     "only nodes can be continued: remove this line".to_owned(),
@@ -361,6 +400,17 @@ fn check_continued(course: &CourseManifest, exercises: &Manifests, problems: &mu
         let problem = Problem::new(code, message);
         problems.push(problem.at(source, span.clone(), "").help(advice));
     }
+}
+
+fn check_projects(course: &CourseManifest, exercises: &Manifests, problems: &mut Vec<Problem>) {
+    let mut listed = Vec::new();
+    for chapter in &course.chapters {
+        for (id, _) in &chapter.exercises {
+            let folder = (chapter.id.0.clone(), id.clone());
+            listed.push((id.as_str(), exercises.get(&folder)));
+        }
+    }
+    problems.extend(projects::check(&listed));
 }
 
 fn dangling(
@@ -407,7 +457,7 @@ fn assemble(root: &Path, manifest: CourseManifest, exercises: &mut Manifests) ->
     let chapters = manifest.chapters.into_iter().map(|chapter| {
         let id = chapter.id.0;
         let exercises = chapter.exercises.into_iter().filter_map(|(exercise, _)| {
-            let (_, manifest) = exercises.remove(&(id.clone(), exercise.clone()))?;
+            let Parsed { manifest, .. } = exercises.remove(&(id.clone(), exercise.clone()))?;
             Some(self::exercise(root, &id, &exercise, manifest))
         });
         Chapter {
