@@ -17,6 +17,8 @@ use super::links::{
 use super::markdown::events;
 use crate::diagnostics::problem::{Code, Problem, did_you_mean};
 use crate::diagnostics::source::Source;
+use crate::model::CONTRACT_FILE;
+use crate::rust_source::modules::joined;
 
 /// Checks all pages of the book of the course in `root`.
 ///
@@ -52,6 +54,7 @@ pub fn check(root: &Path) -> Result<(), Vec<Problem>> {
                     problems.push(reference.problem(page, message).help(help));
                 }
                 Target::Elsewhere => {}
+                Target::Outside if includes_contract(root, path, &reference) => {}
                 Target::Outside => {
                     let message = "this link leaves the book";
                     let help = "readers only have the files in `book/src`: write the file's name as code instead";
@@ -173,4 +176,14 @@ pub(super) fn unique_anchor(title: &str, taken: &mut BTreeSet<String>) -> String
     let id = free.unwrap_or_default();
     taken.insert(id.clone());
     id
+}
+
+/// Whether the page at `path` includes a milestone's promises, which students get with the exercise.
+fn includes_contract(root: &Path, path: &str, reference: &Reference) -> bool {
+    let file = joined(&format!("{PAGES}/{path}"), &format!("../{}", reference.to));
+    let file = root.join(file.unwrap_or_default());
+    reference.kind == Kind::Included
+        && file.starts_with(root.join("exercises"))
+        && file.ends_with(CONTRACT_FILE)
+        && file.is_file()
 }
