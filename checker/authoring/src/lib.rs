@@ -7,6 +7,7 @@ pub mod commands;
 pub mod export;
 mod git;
 mod ids;
+mod milestones;
 pub mod record;
 pub mod rename;
 pub mod scaffold;

@@ -10,6 +10,7 @@ use checker::cli::{ExportArgs, SelectionArgs};
 use checker::rename::SELECTION_FILE;
 use course::error::{Error, Result};
 use course::exit::Exit;
+use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
 use story::text::count;
 
@@ -60,6 +61,14 @@ pub fn export_with(
     let (args, source) = completed(course, args, options.all)?;
     let revealed = args.reveal.iter().map(|name| {
         let exercise = course::select(course, name)?;
+        if read_milestone(exercise).is_some() {
+            return Err(Error::Usage(format!(
+                "`{}` is a milestone, so its code cannot be revealed\n\
+                 A project has only one stub, which students have already edited. To help them\n\
+                 catch up, send them the milestone's solution separately.",
+                exercise.id
+            )));
+        }
         let is_continued = |next: &Exercise| next.continues.as_ref() == Some(&exercise.id);
         match course.exercises().any(is_continued) {
             true => Ok(exercise),
@@ -86,6 +95,7 @@ pub fn export_with(
     let released = || course.exercises().filter(|it| !withheld.exercise(&it.id));
     let warnings = released().flat_map(|exercise| placeholders(course, exercise));
     let alone = released().filter_map(|it| without_earlier(course, it, &withheld, &revealed));
+    let alone = alone.chain(skipped_milestones(course, &args.chapter, &withheld));
     let conflicts = conflicts(&changed, &files);
     warn(warnings.chain(alone).chain(conflicts).chain(widened), out)?;
 
@@ -143,6 +153,26 @@ fn without_earlier(
             exercise.id, earlier.id
         )
     })
+}
+
+/// The warnings about the milestones that students do not get, although their chapters are selected.
+fn skipped_milestones(course: &Course, chapters: &[String], withheld: &Withheld) -> Vec<String> {
+    let chapters = chapters
+        .iter()
+        .flat_map(|name| course::select_chapter(course, name));
+    let exercises = chapters.flat_map(|chapter| &chapter.exercises);
+    let warning = |exercise: &Exercise| {
+        format!(
+            "`{}` is left out, because an earlier milestone of its project is. To hand it out, \
+             select all milestones from `{}` on.",
+            exercise.id,
+            course.code_owner(exercise).id
+        )
+    };
+    exercises
+        .filter(|it| withheld.exercise(&it.id))
+        .map(warning)
+        .collect()
 }
 
 /// The warnings about the stubs among the files of the last export that are now different or gone.

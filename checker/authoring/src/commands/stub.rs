@@ -17,8 +17,11 @@ use story::text::count;
 /// All misplaced or misspelled markers in all solutions; files that cannot be read or written.
 pub fn stub(course: &Course, args: &StubArgs, out: &mut dyn Write) -> Result<Exit> {
     let exercises: Vec<&Exercise> = match &args.exercise {
-        Some(name) => vec![course::select(course, name)?],
-        None => course.exercises().collect(),
+        Some(name) => vec![course.code_owner(course::select(course, name)?)],
+        None => course
+            .exercises()
+            .filter(|it| !it.is_later_milestone())
+            .collect(),
     };
     let mut problems = Vec::new();
     let mut stubs = Vec::new();

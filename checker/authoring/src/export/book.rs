@@ -14,6 +14,7 @@ use course::diagnostics::problem::{Code, Problem};
 use course::diagnostics::source::Source;
 use course::model::{Course, Exercise};
 use course::quiz::model::file as quiz_file;
+use course::rust_source::modules::joined;
 
 const SUMMARY: &str = "SUMMARY.md";
 
@@ -59,6 +60,7 @@ pub fn cut(course: &Course, withheld: &Withheld, files: &mut Files) -> Vec<Probl
     let mut lost = BTreeMap::new();
     for (path, (page, _)) in &pages {
         let mut cuts = withheld_directives(withheld, &has_quiz, page);
+        cuts.extend(withheld_includes(withheld, page));
         let charts = costs(page)
             .into_iter()
             .filter(|(id, _)| withheld.exercise(id));
@@ -125,7 +127,7 @@ fn paths(files: &Files) -> impl Iterator<Item = &str> {
 fn gone(course: &Course, withheld: &Withheld, files: &Files, pages: &Pages) -> BTreeSet<String> {
     let page = |exercise: &Exercise| {
         let page = exercise.page.as_ref()?.to_string_lossy().replace('\\', "/");
-        course::rust_source::modules::joined("", &page)
+        joined("", &page)
     };
     let in_chapter = |path: &&str| {
         path.split_once('/')
@@ -181,6 +183,22 @@ fn withheld_directives(
     });
     let cuts = placed.into_iter().map(|it| (it.span, String::new()));
     cuts.collect()
+}
+
+/// Removes the includes of a withheld exercise's files, such as a milestone's contract.
+fn withheld_includes(withheld: &Withheld, page: &Source) -> Vec<Edit> {
+    let (beside, _) = page.name.rsplit_once('/').unwrap_or_default();
+    let is_withheld = |file: String| {
+        let mut folders = withheld.exercises.iter().map(|it| super::folder(it) + "/");
+        folders.any(|folder| file.starts_with(&folder))
+    };
+
+    let mut included = links::included(page);
+    included.retain(|(path, _)| joined(beside, path).is_some_and(is_withheld));
+    included
+        .into_iter()
+        .map(|(_, span)| (span, String::new()))
+        .collect()
 }
 
 /// The anchors that a directive adds to its page. If it is broken, `verify` says so.

@@ -20,12 +20,14 @@ mod workspace;
 use std::collections::BTreeMap;
 use std::iter::successors;
 
+use crate::milestones;
 use checker::commands::LIVE_FILE;
 use course::book::{ASSETS, SEARCH_INDEX};
 use course::diagnostics::problem::{Code, Problem};
 use course::error::{Error, Result};
 use course::leftovers::leftovers;
-use course::model::{Course, Exercise, STUB_FILE};
+use course::manifest::read_milestone;
+use course::model::{CONTRACT_FILE, Course, Exercise, STUB_FILE};
 use course::rust_source::markers::Earlier;
 use gather::Gatherer;
 use runner::grading::mistakes;
@@ -77,41 +79,11 @@ pub fn gathered(course: &Course, withheld: &Withheld, revealed: &[&Exercise]) ->
             .iter()
             .filter(|it| !withheld.exercise(&it.id))
         {
-            let folder = folder(exercise);
-            let earlier = match course.continued_by(exercise) {
-                Some(earlier) if revealed.contains(&earlier) => Earlier::Kept,
-                _ => Earlier::Removed,
-            };
-            let stub = match generated(course, exercise, earlier) {
-                Ok(stub) => stub,
-                Err(Error::Problems(found)) => {
-                    problems.extend(found);
-                    continue;
-                }
+            match gather_exercise(&mut gatherer, course, exercise, revealed) {
+                Ok(()) => {}
+                Err(Error::Problems(found)) => problems.extend(found),
                 Err(error) => return Err(error),
-            };
-            gatherer.required(&format!("{folder}/Cargo.toml"));
-            gatherer.required(&format!("{folder}/exercise.toml"));
-            gatherer.optional(&format!("{folder}/{}", mistakes::FILE));
-            gatherer.optional(&format!("{folder}/{}", course::quiz::hunt::FILE));
-            gatherer.optional(&format!("{folder}/{LIVE_FILE}"));
-            let ungraded = format!("{folder}/{}", course::manifest::debrief::SUITE);
-            gatherer.optional(&ungraded);
-            gatherer.optional(&format!("{folder}/{}", course::recordings::debrief::FILE));
-            gatherer.required(&format!("{folder}/tests/grade.rs"));
-            let library = format!("{folder}/src/lib.rs");
-            gatherer.insert(&library, stub.clone());
-            gatherer.insert(&format!("{folder}/{STUB_FILE}"), stub);
-            let suite = format!("{folder}/tests/grade.rs");
-            let mut folders = vec![folder];
-            // The suites of all parts can use the same clients and checks.
-            let earlier = successors(course.continued_by(exercise), |part| {
-                course.continued_by(part)
-            });
-            folders.extend(earlier.map(|earlier| format!("{}/tests", self::folder(earlier))));
-            modules::gather(&mut gatherer, &folders, &library);
-            modules::gather(&mut gatherer, &folders, &suite);
-            modules::gather(&mut gatherer, &folders, &ungraded);
+            }
         }
     }
     let (mut files, found) = gatherer.finish();
@@ -123,7 +95,9 @@ pub fn gathered(course: &Course, withheld: &Withheld, revealed: &[&Exercise]) ->
     // It also quotes the pages that are withheld.
     files.remove(SEARCH_INDEX);
     for exercise in course.exercises().filter(|it| !withheld.exercise(&it.id)) {
-        given::add(&folder(exercise), &mut files);
+        if !exercise.is_later_milestone() {
+            given::add(&folder(exercise), &mut files);
+        }
     }
     problems.extend(book::cut(course, withheld, &mut files));
     if !withheld.is_nothing() {
@@ -142,6 +116,55 @@ pub fn gathered(course: &Course, withheld: &Withheld, revealed: &[&Exercise]) ->
     }
     problems.sort_by_key(Problem::key);
     Err(problems.into())
+}
+
+fn gather_exercise(
+    gatherer: &mut Gatherer,
+    course: &Course,
+    exercise: &Exercise,
+    revealed: &[&Exercise],
+) -> Result<()> {
+    let home = folder(exercise);
+    let file = |name: &str| format!("{home}/{name}");
+
+    if !exercise.is_later_milestone() {
+        let earlier = match course.continued_by(exercise) {
+            Some(earlier) if revealed.contains(&earlier) => Earlier::Kept,
+            _ => Earlier::Removed,
+        };
+        let stub = generated(course, exercise, earlier)?;
+        gatherer.insert(&file("src/lib.rs"), stub.clone());
+        gatherer.insert(&file(STUB_FILE), stub);
+    }
+
+    let ungraded = course::manifest::debrief::SUITE;
+    for name in ["Cargo.toml", "exercise.toml", "tests/grade.rs"] {
+        gatherer.required(&file(name));
+    }
+    for name in [
+        mistakes::FILE,
+        course::quiz::hunt::FILE,
+        LIVE_FILE,
+        ungraded,
+        course::recordings::debrief::FILE,
+    ] {
+        gatherer.optional(&file(name));
+    }
+    if read_milestone(exercise).is_some() {
+        gatherer.required(&file(CONTRACT_FILE));
+    }
+
+    // The suites of all parts can use the same clients and checks. Milestones can share any module.
+    let earlier = successors(course.continued_by(exercise), |part| {
+        course.continued_by(part)
+    });
+    let mut folders = vec![home.clone()];
+    folders.extend(earlier.map(|part| format!("{}/tests", folder(part))));
+    folders.extend(milestones::before(course, exercise).into_iter().map(folder));
+    for name in ["src/lib.rs", "tests/grade.rs", ungraded, LIVE_FILE] {
+        modules::gather(gatherer, &folders, &file(name));
+    }
+    Ok(())
 }
 
 /// The folder of an exercise, relative to the course's.

@@ -3,7 +3,9 @@
 //! The folder can contain more, such as a module that someone wrote while solving the exercise. Such files are private.
 
 use super::gather::Gatherer;
+use checker::commands::LIVE_FILE;
 use course::diagnostics::problem::{Code, Problem};
+use course::manifest::debrief::SUITE;
 use course::rust_source::modules::{candidates, declared};
 
 /// Collects the modules below `file`, which was already collected. All of them must be in one of these folders: the first is the
@@ -16,8 +18,13 @@ pub fn gather(gatherer: &mut Gatherer, folders: &[String], file: &str) {
         let mut folders = folders.iter();
         folders.any(|folder| name.starts_with(&format!("{folder}/")))
     };
+    // `debrief.rs` and `live.rs` have their modules beside them, as a `lib.rs` does.
+    let parent = match file.rsplit_once('/') {
+        Some((folder, SUITE | LIVE_FILE)) if folder == folders[0] => format!("{folder}/lib.rs"),
+        _ => file.to_owned(),
+    };
     for module in declared(&text) {
-        let candidates = candidates(file, &module);
+        let candidates = candidates(&parent, &module);
         let candidates = candidates.into_iter().collect::<Option<Vec<String>>>();
         let Some(candidates) = candidates.filter(|names| names.iter().all(is_inside)) else {
             gatherer.report(outside(file, &module.name));

@@ -1,5 +1,6 @@
 //! Finds out what an export leaves out, from the names of what it includes.
 
+use crate::milestones;
 use course::error::{Error, Result};
 use course::model::{Chapter, Course, Exercise};
 use course::{find, select, select_chapter};
@@ -15,10 +16,10 @@ pub struct Withheld<'c> {
 
 impl<'c> Withheld<'c> {
     /// Everything except the course `through` an exercise or a chapter, these chapters, and these exercises. Nothing if
-    /// there are no names at all.
+    /// there are no names at all. A chapter does not bring along a milestone whose earlier milestones are left out.
     ///
     /// # Errors
-    /// If a name is unknown or ambiguous, or if no exercise would be left.
+    /// If a name is unknown or ambiguous, if no exercise would be left, or if a milestone is named without the earlier ones.
     pub fn all_but(
         course: &'c Course,
         through: Option<&str>,
@@ -32,10 +33,14 @@ impl<'c> Withheld<'c> {
         for name in chapters {
             chosen.extend(parts(select_chapter(course, name)?));
         }
+        let mut named = Vec::new();
         for name in exercises {
             let exercise = select(course, name)?;
             chosen.push((&exercise.chapter, Some(&exercise.id)));
+            named.push(exercise);
         }
+        drop_stranded_milestones(course, &named, &mut chosen)?;
+
         if chosen.iter().all(|(_, exercise)| exercise.is_none()) {
             return Err(Error::Usage(
                 "these chapters have no exercises\nAdd one with `--exercise EXERCISE`.".to_owned(),
@@ -73,6 +78,35 @@ type Part<'c> = (&'c str, Option<&'c str>);
 fn parts(chapter: &Chapter) -> impl Iterator<Item = Part<'_>> {
     let exercises = chapter.exercises.iter().map(|exercise| Some(&*exercise.id));
     exercises.chain([None]).map(|id| (&*chapter.id, id))
+}
+
+/// A milestone needs the program, the modules and the promises of the earlier ones. Adding those unasked would also hand out
+/// the lessons of their chapters.
+fn drop_stranded_milestones(
+    course: &Course,
+    named: &[&Exercise],
+    chosen: &mut Vec<Part>,
+) -> Result<()> {
+    let asked_for = Vec::from_iter(chosen.iter().filter_map(|(_, id)| *id));
+    for exercise in course.exercises().filter(|it| asked_for.contains(&&*it.id)) {
+        let mut missing = milestones::before(course, exercise);
+        missing.retain(|earlier| !asked_for.contains(&&*earlier.id));
+        if missing.is_empty() {
+            continue;
+        }
+
+        chosen.retain(|(_, id)| *id != Some(&exercise.id));
+        if named.contains(&exercise) || chosen.iter().all(|(_, id)| id.is_none()) {
+            let ids = Vec::from_iter(missing.iter().map(|it| it.id.as_str()));
+            return Err(Error::Usage(format!(
+                "`{}` cannot be handed out without its earlier milestones\n\
+                 Select these too, with `--exercise` or in `export.toml`:\n  {}",
+                exercise.id,
+                ids.join("\n  ")
+            )));
+        }
+    }
+    Ok(())
 }
 
 fn up_to<'c>(course: &'c Course, name: &str) -> Result<Vec<Part<'c>>> {
