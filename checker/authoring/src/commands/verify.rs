@@ -75,6 +75,10 @@ fn watch(
         .build()
         .map_err(start)?;
     let mut files = Changes::in_folder(&exercise.folder);
+    // The first milestone has the project's `api.rs` and its shared modules.
+    let mut project = exercise
+        .is_later_milestone()
+        .then(|| Changes::in_folder(&exercise.code_folder()));
     let mut solutions = Changes::in_folder(&exercise.solution);
     loop {
         // Read the course again, because a manifest may have changed.
@@ -94,7 +98,14 @@ fn watch(
         )?;
         out.flush()?;
         runtime.block_on(async {
+            let project_changes = async {
+                match &mut project {
+                    Some(project) => project.next().await,
+                    None => std::future::pending().await,
+                }
+            };
             tokio::select! {
+                () = project_changes => {}
                 () = files.next() => {}
                 () = solutions.next() => {}
             }

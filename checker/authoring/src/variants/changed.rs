@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use crate::git;
+use crate::{git, milestones};
 use course::book::directive::Directive;
 use course::book::links::PAGES;
 use course::book::play::module_file;
@@ -71,6 +71,7 @@ pub fn changed<'c>(course: &'c Course, since: Option<&str>) -> Result<Vec<&'c Ex
         let before = affected.len();
         for exercise in course.exercises() {
             if is_code_of(course, exercise, path)
+                || is_later_manifest(course, exercise, path)
                 || is_about(exercise, path)
                 || shows(path, exercise)
             {
@@ -94,6 +95,15 @@ fn is_code_of(course: &Course, exercise: &Exercise, path: &str) -> bool {
     let parts = std::iter::successors(Some(exercise), |part| course.continued_by(part));
     let mut folders = parts.flat_map(|part| [&part.folder, &part.solution]);
     folders.any(|folder| course.root.join(path).starts_with(folder))
+}
+
+/// Whether a file is the manifest of a later milestone, whose `requests` this one may ignore.
+fn is_later_manifest(course: &Course, exercise: &Exercise, path: &str) -> bool {
+    let Some(folder) = path.strip_suffix("/exercise.toml") else {
+        return false;
+    };
+    let later = milestones::after(course, exercise);
+    later.iter().any(|it| it.folder == course.root.join(folder))
 }
 
 /// Whether a file is the exercise's page, the quiz of its chapter, or one of its recordings.

@@ -228,16 +228,16 @@ impl<'c> Program<'c> {
         let Some(file) = place.file.strip_prefix(&seat.folder) else {
             return;
         };
-        if self
-            .variant
-            .exercise
-            .folder
-            .join("src/lib.rs")
-            .ends_with(file)
-        {
-            (place.file, place.line) = (self.variant.file(), seat.lines.own(place.line));
-        } else {
-            place.file = file.to_owned();
+
+        // In a batch, even a later milestone has a `src` of its own.
+        let exercise = self.variant.exercise;
+        let sources = format!("exercises/{}/{}/src/", exercise.chapter, exercise.id);
+        match file.replace('\\', "/").strip_prefix(&sources) {
+            Some("lib.rs") => {
+                (place.file, place.line) = (self.variant.file(), seat.lines.own(place.line));
+            }
+            Some(name) => place.file = format!("{}/src/{name}", self.variant.code_folder()),
+            None => place.file = file.to_owned(),
         }
     }
 }

@@ -130,9 +130,9 @@ impl<'c> Variant<'c> {
             return format!("solutions/{folder}/right/{design}.rs");
         }
         match &self.kind {
-            Kind::Stub if self.slug == "stub" => format!("exercises/{folder}/src/lib.rs"),
+            Kind::Stub if self.slug == "stub" => format!("{}/src/lib.rs", self.code_folder()),
             // Only the students' edition has that file.
-            Kind::Stub => format!("exercises/{folder}/stub.rs"),
+            Kind::Stub => format!("{}/stub.rs", self.code_folder()),
             Kind::Mutant(design) if design != "solution" => {
                 format!("solutions/{folder}/{design}.rs")
             }
@@ -153,7 +153,18 @@ impl<'c> Variant<'c> {
         let copy = format!("packages/{}/", self.package);
         let home = format!("exercises/{}/{}/", self.exercise.chapter, self.exercise.id);
         text.replace(&format!("{copy}src/lib.rs"), &self.file())
+            .replace(
+                &format!("{copy}src/"),
+                &format!("{}/src/", self.code_folder()),
+            )
             .replace(&copy, &home)
+    }
+
+    /// The folder whose `src` has the stub and `api.rs`, relative to the course's folder.
+    pub(super) fn code_folder(&self) -> String {
+        let folder = self.exercise.code_folder();
+        let root = folder.ancestors().nth(3).unwrap_or(Path::new(""));
+        self.exercise.relative(root, &folder)
     }
 
     /// Its name in the report, such as `solution` or `wrong/forgets-sync`.

@@ -5,6 +5,8 @@
 //!
 //! Solutions of exercises that continue this one contain its code, too. It must be marked there, so that the stubs that
 //! students get do not show it.
+//!
+//! In a project, students choose the design, so all code of all designs is hidden, except what the stub shows.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -12,6 +14,7 @@ use std::collections::BTreeMap;
 use super::check::{Line, line};
 use crate::export::Files;
 use course::diagnostics::source::{Source, TEXT_LIMIT};
+use course::manifest::read_milestone;
 use course::model::{Course, Exercise, STUB_FILE};
 use story::text::count;
 
@@ -21,13 +24,16 @@ const STEP: usize = 3;
 /// A line of code and its number.
 type Code<'t> = (usize, &'t str);
 
+/// Steps of the answer, each with the file and the line where it begins.
+type Steps<'t> = BTreeMap<Vec<&'t str>, (&'t str, usize)>;
+
 /// Lines of the solution in another file.
 struct Leak<'f> {
     file: &'f str,
     line: usize,
     lines: usize,
     /// Where they begin in the solution.
-    of: usize,
+    of: String,
 }
 
 /// Looks for the marked regions of the solution in `files`, the students' edition. `None` if there is no solution.
@@ -37,16 +43,28 @@ pub fn check(course: &Course, exercise: &Exercise, files: &Files) -> Option<Line
     let path = exercise.solution_file();
     let name = exercise.relative(&course.root, &path);
     let solution = Source::read(&path, &name, TEXT_LIMIT).ok()?;
-    let regions = match exercise.given_file() {
-        // What the given service shows is taken out below, with all that stubs show.
-        Some(_) => vec![code(&solution.text)],
-        None => regions(&solution.text),
-    };
-    let steps = regions.iter().flat_map(|lines| lines.windows(STEP));
-    let mut hidden: BTreeMap<Vec<&str>, usize> =
-        steps.map(|step| (words(step), step[0].0)).collect();
-    let parts = parts(course, exercise);
-    let later = parts[1..].iter();
+    let is_milestone = read_milestone(exercise).is_some();
+    let mut designs = vec![solution];
+    if is_milestone {
+        let others = exercise.other_designs().into_iter();
+        designs.extend(others.flat_map(|path| runner::stub::read(course, exercise, &path)));
+    }
+
+    let mut hidden = Steps::new();
+    // The solution comes last, so that it is named for a step that several designs have.
+    for design in designs.iter().rev() {
+        let regions = if is_milestone || exercise.given_file().is_some() {
+            // What the stub or the given service shows is taken out below.
+            vec![code(&design.text)]
+        } else {
+            regions(&design.text)
+        };
+        let steps = regions.iter().flat_map(|lines| lines.windows(STEP));
+        hidden.extend(steps.map(|step| (words(step), (&*design.name, step[0].0))));
+    }
+
+    let parts = parts(course, course.code_owner(exercise));
+    let later = parts[1..].iter().filter(|part| !part.is_later_milestone());
     let later = later.map(|part| part.relative(&course.root, &part.learner_file()));
     let later: Vec<String> = later.collect();
     let is_later = |file: &str| later.iter().any(|stub| stub == file);
@@ -75,12 +93,13 @@ pub fn check(course: &Course, exercise: &Exercise, files: &Files) -> Option<Line
     let reasons = others.iter().map(|leak| {
         let advice = match is_later(leak.file) {
             true => "put `// BEGIN EARLIER …` and `// END EARLIER` around them in the solution there",
+            false if is_milestone => "change the code in one of the two files",
             false => {
                 "change the code there, or move these lines out of the marked region, so that the stub shows them, too"
             }
         };
         format!(
-            "`{}:{}` shows {} that students have to write (`{name}:{}`); {advice}",
+            "`{}:{}` shows {} that students have to write (`{}`); {advice}",
             leak.file,
             leak.line,
             count(leak.lines as u64, "line"),
@@ -159,11 +178,11 @@ fn words<'t>(step: &[Code<'t>]) -> Vec<&'t str> {
 }
 
 /// The places where a file shows hidden steps. Steps that follow each other are one leak.
-fn leaks<'f>(file: &'f str, code: &[Code], hidden: &BTreeMap<Vec<&str>, usize>) -> Vec<Leak<'f>> {
+fn leaks<'f>(file: &'f str, code: &[Code], hidden: &Steps) -> Vec<Leak<'f>> {
     let mut leaks: Vec<Leak> = Vec::new();
     let mut next = 0;
     for (index, step) in code.windows(STEP).enumerate() {
-        let Some(&of) = hidden.get(&words(step)) else {
+        let Some((design, start)) = hidden.get(&words(step)) else {
             continue;
         };
         match leaks.last_mut() {
@@ -172,7 +191,7 @@ fn leaks<'f>(file: &'f str, code: &[Code], hidden: &BTreeMap<Vec<&str>, usize>) 
                 file,
                 line: step[0].0,
                 lines: STEP,
-                of,
+                of: format!("{design}:{start}"),
             }),
         }
         next = index + 1;

@@ -13,6 +13,7 @@ pub mod judge;
 mod language;
 pub mod leaks;
 mod lint;
+mod milestone;
 pub mod mutants;
 mod options;
 mod packages;
@@ -21,6 +22,7 @@ mod quizzes;
 pub mod runs;
 pub mod secrets;
 mod silence;
+mod sources;
 pub mod standard;
 mod stories;
 
@@ -68,7 +70,7 @@ pub fn verify(
 
     let [mut quizzes, mut book, mut export, mut left] = [const { Vec::new() }; 4];
     if options.includes(VerifyPart::Verdicts) {
-        warnings.extend(check_silence(&built, options.strict, &mut checks)?);
+        warnings.extend(check_silence(course, &built, options.strict, &mut checks)?);
     }
     if options.includes(VerifyPart::Files) {
         let edition = export::gathered(course, &Withheld::default(), &[]);
@@ -115,7 +117,12 @@ pub fn verify(
 
 /// Lets each solution ignore each kind of request. Unless `strict`, the problems are returned as warnings, because an exercise
 /// that was sound with an earlier release stays sound.
-fn check_silence(built: &[Built], strict: bool, checks: &mut [Checks]) -> Result<Vec<String>> {
+fn check_silence(
+    course: &Course,
+    built: &[Built],
+    strict: bool,
+    checks: &mut [Checks],
+) -> Result<Vec<String>> {
     let mut warnings = Vec::new();
     for Checks { exercise, lines } in checks {
         let is_solution = |it: &&Program| {
@@ -125,7 +132,7 @@ fn check_silence(built: &[Built], strict: bool, checks: &mut [Checks]) -> Result
             continue;
         };
         warnings.extend(silence::unnoticed_refusals(solution)?);
-        for problem in silence::unnoticed(solution)? {
+        for problem in silence::unnoticed(course, solution)? {
             match strict {
                 true => lines.push(failed("silence", problem)),
                 false => warnings.push(problem),
@@ -216,6 +223,7 @@ pub fn variants<'c>(
         let mut found = Checks::of(exercise);
         variants.extend(files::check(course, exercise, &mut found));
         packages::check(course, exercise, &mut found);
+        found.lines.extend(milestone::check(course, exercise));
         checks.push(found);
     }
     (checks, variants)

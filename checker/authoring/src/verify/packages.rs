@@ -7,6 +7,7 @@ use toml_edit::{DocumentMut, Item};
 use super::check::{Checks, line};
 use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::model::{Course, Exercise};
+use course::rust_source::modules::{joined, relative};
 
 /// Checks the manifests of both packages.
 pub fn check<'c>(course: &Course, exercise: &'c Exercise, checks: &mut Checks<'c>) {
@@ -41,6 +42,20 @@ pub fn check<'c>(course: &Course, exercise: &'c Exercise, checks: &mut Checks<'c
             (&["test", "path"], Wanted::Text(&suite)),
         ],
     ));
+    if exercise.is_later_milestone() {
+        let [home, program] = [&exercise.folder, &exercise.learner_file()]
+            .map(|path| exercise.relative(&course.root, path));
+        let wanted = Wanted::Path {
+            from: &home,
+            to: &program,
+        };
+        reasons.extend(manifest(
+            course,
+            exercise,
+            &exercise.folder,
+            &[(&["lib", "path"], wanted)],
+        ));
+    }
     checks.lines.push(line(
         "packages",
         reasons,
@@ -52,6 +67,11 @@ enum Wanted<'w> {
     Text(&'w str),
     /// This text, or nothing, because cargo's default is the same.
     TextOrAbsent(&'w str),
+    /// Any path from this folder to this file.
+    Path {
+        from: &'w str,
+        to: &'w str,
+    },
 }
 
 fn manifest(
@@ -87,11 +107,18 @@ fn complaint(name: &str, document: &DocumentMut, keys: &[&str], wanted: &Wanted)
     let good = match wanted {
         Wanted::Text(text) => found.and_then(Item::as_str) == Some(*text),
         Wanted::TextOrAbsent(text) => found.is_none_or(|found| found.as_str() == Some(*text)),
+        Wanted::Path { from, to } => {
+            let path = found.and_then(Item::as_str);
+            path.and_then(|path| joined(from, path)).as_deref() == Some(*to)
+        }
     };
     if good {
         return None;
     }
-    let (Wanted::Text(value) | Wanted::TextOrAbsent(value)) = wanted;
+    let value = match wanted {
+        Wanted::Text(text) | Wanted::TextOrAbsent(text) => (*text).to_owned(),
+        Wanted::Path { from, to } => relative(from, to),
+    };
     let table = if keys[0] == "test" {
         "[[test]]".to_owned()
     } else {

@@ -2,26 +2,19 @@
 
 use std::fs;
 
+use super::sources;
+use crate::milestones;
 use crate::variants::Program;
 use course::error::Result;
-use course::model::Kind;
+use course::manifest::read_milestone;
+use course::model::{Course, Kind};
 use course::rust_source::lexer::tokens;
 use formats::record::AFTER_A_RESTART;
 
 /// The variants of a contract's `Request`, except those that its own code handles: they may be for a given node.
 fn request_variants(contract: &str) -> Vec<String> {
     let words = Vec::from_iter(tokens(contract).map(|token| &contract[token.span]));
-    let mut variants = Vec::new();
-    for item in syn::parse_file(contract)
-        .into_iter()
-        .flat_map(|file| file.items)
-    {
-        if let syn::Item::Enum(item) = item
-            && item.ident == "Request"
-        {
-            variants.extend(item.variants.iter().map(|it| it.ident.to_string()));
-        }
-    }
+    let mut variants = sources::requests(contract);
     variants.retain(|name| !words.windows(4).any(|it| it == ["Request", ":", ":", name]));
     variants
 }
@@ -30,14 +23,23 @@ fn request_variants(contract: &str) -> Vec<String> {
 ///
 /// # Errors
 /// If the reader interrupts it.
-pub fn unnoticed(solution: &Program) -> Result<Vec<String>> {
+pub fn unnoticed(course: &Course, solution: &Program) -> Result<Vec<String>> {
     let exercise = solution.variant.exercise;
     let mut problems = Vec::new();
     if !matches!(exercise.kind, Kind::Node | Kind::Incident) {
         return Ok(problems);
     }
     let contract = fs::read_to_string(exercise.api_file()).unwrap_or_default();
-    'variants: for variant in request_variants(&contract) {
+    let mut variants = request_variants(&contract);
+    // A project has one `api.rs`, which already has the requests of later milestones.
+    for later in milestones::after(course, exercise)
+        .into_iter()
+        .filter_map(read_milestone)
+    {
+        variants.retain(|variant| !later.requests.contains(variant));
+    }
+
+    'variants: for variant in variants {
         for scenario in &exercise.scenarios {
             if !solution.passes_ignoring(scenario, &variant)? {
                 continue 'variants;
@@ -54,7 +56,11 @@ pub fn unnoticed(solution: &Program) -> Result<Vec<String>> {
 /// If the reader interrupts it.
 pub fn unnoticed_refusals(solution: &Program) -> Result<Option<String>> {
     let exercise = solution.variant.exercise;
-    let suite = fs::read_to_string(exercise.folder.join("tests/grade.rs")).unwrap_or_default();
+    let mut suite = fs::read_to_string(exercise.folder.join("tests/grade.rs")).unwrap_or_default();
+    if read_milestone(exercise).is_some() {
+        // The specification of a project is in a shared module.
+        suite.insert_str(0, &sources::suite_modules(exercise));
+    }
     let words = Vec::from_iter(tokens(&suite).map(|token| &suite[token.span]));
     let calls = |method: &str| words.windows(3).any(|it| it == [".", method, "("]);
     // Only a specification with `success` says which responses are rejections.

@@ -3,6 +3,7 @@
 use std::io::Write;
 
 use super::judge::{Caught, caught, words};
+use super::sources::suite_modules;
 use crate::variants::{self, Kind, Program};
 use course::error::{Error, Result};
 use course::exit::Exit;
@@ -12,24 +13,41 @@ use course::rust_source::suite;
 use runner::grading::Outcome;
 use runner::pool;
 
-/// The tests of a suite that call `.standard()` themselves.
-fn standard_tests(source: &str) -> Vec<String> {
-    let is_standard = |rest: &str| {
-        let (mut words, mut depth) = (Vec::new(), 0);
-        for word in tokens(rest).map(|token| &rest[token.span]) {
-            depth += i32::from(word == "{") - i32::from(word == "}");
-            if word == "}" && depth == 0 {
-                break;
-            }
-            words.push(word);
-        }
-        words.windows(3).any(|it| it == [".", "standard", "("])
-    };
-    let tests = suite::tests(source).into_iter();
+/// The tests of a suite that call `.standard()`, directly or through functions of the suite and its modules. Functions are
+/// recognized by their names alone.
+fn standard_tests(source: &str, modules: &str) -> Vec<String> {
+    let all = format!("{source}\n{modules}");
+    let words = Vec::from_iter(tokens(&all).map(|token| &all[token.span]));
+    let starts = (1..words.len()).filter(|at| words[at - 1] == "fn" && words[*at] != "(");
+    let mut functions = Vec::from_iter(starts.map(|at| (words[at], body(&words[at..]))));
+
+    let mut standard = Vec::new();
+    loop {
+        let is_call =
+            |it: &[&str]| it == [".", "standard", "("] || it[2] == "(" && standard.contains(&it[1]);
+        let Some(caller) = functions
+            .iter()
+            .position(|(_, body)| body.windows(3).any(is_call))
+        else {
+            break;
+        };
+        standard.push(functions.swap_remove(caller).0);
+    }
+
+    let tests = suite::tests(source).into_iter().map(|(test, _)| test);
     tests
-        .filter(|(_, name)| is_standard(&source[name.end..]))
-        .map(|(test, _)| test)
+        .filter(|test| standard.contains(&test.as_str()))
         .collect()
+}
+
+/// The words from a function's name to its closing brace.
+fn body<'w>(words: &'w [&'w str]) -> &'w [&'w str] {
+    let mut depth = 0;
+    let end = words.iter().position(|&word| {
+        depth += i32::from(word == "{") - i32::from(word == "}");
+        word == "}" && depth <= 0
+    });
+    &words[..end.unwrap_or(words.len())]
 }
 
 /// The scenarios of an exercise that have the standard runs.
@@ -46,7 +64,7 @@ pub fn standard_scenarios(exercise: &Exercise) -> Result<Vec<Scenario>> {
                 "Run `cargo checker verify` to see why.",
             )
         })?;
-    Ok(standard_tests(&source)
+    Ok(standard_tests(&source, &suite_modules(exercise))
         .iter()
         .filter_map(|test| exercise.scenario(test))
         .cloned()
@@ -164,10 +182,17 @@ pub fn run(
 #[cfg(test)]
 mod tests {
     #[test]
-    fn only_a_call_in_the_test_itself_counts() {
+    fn only_calls_that_a_test_reaches_count() {
         let source = "#[test] fn script() { /* .standard() */ }
             fn helper() { contract().standard() }
             #[test] fn derived() { if true {} contract()\n.standard() }";
-        assert_eq!(super::standard_tests(source), ["derived"]);
+        assert_eq!(super::standard_tests(source, ""), ["derived"]);
+
+        let source =
+            "#[test] fn script() { THREE.script() } #[test] fn shared() { THREE.search(9) }";
+        let module =
+            "impl Cluster { fn search(self, n: u8) { runs(n) } fn script(self) { self.script() } }
+            fn runs(_: u8) { contract().standard() }";
+        assert_eq!(super::standard_tests(source, module), ["shared"]);
     }
 }
