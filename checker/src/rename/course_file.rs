@@ -15,10 +15,18 @@ use super::toml_text::{item_span, quoted, table_around};
 ///
 /// # Errors
 /// All problems of the file.
-pub fn edited(text: &str, subject: &Subject, committed: Option<&str>) -> Result<String> {
+pub fn edited(
+    text: &str,
+    subject: &Subject,
+    committed: Option<&str>,
+    sequel: Option<&str>,
+) -> Result<String> {
     // The parser's positions do not count a byte order mark.
     if let Some(text) = text.strip_prefix('\u{feff}') {
-        return Ok(format!("\u{feff}{}", edited(text, subject, committed)?));
+        return Ok(format!(
+            "\u{feff}{}",
+            edited(text, subject, committed, sequel)?
+        ));
     }
     let text = &routes::without_removed(text, subject)?;
     let manifest = manifest::parse(&Source::new(COURSE_FILE, text))?;
@@ -36,7 +44,14 @@ pub fn edited(text: &str, subject: &Subject, committed: Option<&str>) -> Result<
                 edits.push((table_around(text, span.start), String::new()));
             }
             Subject::Exercise(old, new) => {
-                edits.extend(exercise(text, chapter, old, new.as_ref(), committed));
+                edits.extend(exercise(
+                    text,
+                    chapter,
+                    old,
+                    new.as_ref(),
+                    committed,
+                    sequel,
+                ));
             }
             Subject::Chapter(..) => {}
         }
@@ -50,6 +65,7 @@ fn exercise(
     old: &Place,
     new: Option<&Place>,
     committed: Option<&str>,
+    sequel: Option<&str>,
 ) -> Option<Edit> {
     let stays = new.is_some_and(|new| new.chapter == old.chapter);
     let index = || {
@@ -73,7 +89,8 @@ fn exercise(
             let then = then.unwrap_or_default();
             let then: Vec<&str> = then.iter().map(String::as_str).collect();
             let place = earlier_place(&now, &then, &new.id).unwrap_or(now.len());
-            insert(text, chapter, place, &new.id)
+            let sequel = now[..place].iter().position(|id| Some(*id) == sequel);
+            insert(text, chapter, sequel.unwrap_or(place), &new.id)
         }
         _ => None,
     }

@@ -1,5 +1,21 @@
 //! Where an item belongs in a list that it moves to.
 
+use std::path::Path;
+
+use course::model::Exercise;
+
+use super::change::{Change, Subject};
+
+/// The first exercise in a moved exercise's new chapter that continues it. The moved one has to come before it.
+pub fn sequel(root: &Path, change: &Change) -> Option<Exercise> {
+    let Subject::Exercise(old, Some(new)) = &change.subject else {
+        return None;
+    };
+    let ids = change.exercises.iter();
+    let mut neighbors = ids.flat_map(|id| course::read_exercise(root, &new.chapter, id));
+    neighbors.find(|exercise| exercise.continues.as_ref() == Some(&old.id))
+}
+
 /// The place for `item` in `now`: behind the item that it followed in the last commit, `then`, so that a move can be
 /// undone. `None` if it was not in the list.
 pub fn earlier_place(now: &[&str], then: &[&str], item: &str) -> Option<usize> {

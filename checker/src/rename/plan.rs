@@ -14,6 +14,7 @@ use walkdir::{DirEntry, WalkDir};
 use super::change::{Change, Subject};
 use super::cut::{SUMMARY, cut, empty_tables};
 use super::edits::{Edit, apply, line_after};
+use super::order::sequel;
 use super::references::{Found, Kind, find};
 use super::selection::{self, SELECTION_FILE};
 use super::{course_file, lock, progress as records, summary};
@@ -95,7 +96,13 @@ impl Plan {
     ) -> Result<()> {
         let new = match file {
             COURSE_FILE => {
-                course_file::edited(text, &change.subject, committed(COURSE_FILE).as_deref())?
+                let sequel = sequel(root, change).map(|exercise| exercise.id);
+                course_file::edited(
+                    text,
+                    &change.subject,
+                    committed(COURSE_FILE).as_deref(),
+                    sequel.as_deref(),
+                )?
             }
             SEARCH_INDEX => return Ok(()),
             SELECTION_FILE => selection::edited(text, &change.names),
@@ -117,7 +124,9 @@ impl Plan {
                 if file == SUMMARY && old.chapter != place.chapter =>
             {
                 let page = format!("{}/{}.md", place.chapter, place.id);
-                summary::relocated(&new, &page, committed(SUMMARY).as_deref())
+                let sequel = sequel(root, change).and_then(|exercise| exercise.page);
+                let sequel = sequel.as_deref().and_then(Path::to_str);
+                summary::relocated(&new, &page, committed(SUMMARY).as_deref(), sequel)
             }
             // The empty lines above and below a chapter that is gone.
             Subject::Chapter(_, None) if file == SUMMARY => new.replace("\n\n\n", "\n\n"),

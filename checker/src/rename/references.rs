@@ -188,6 +188,8 @@ fn word_at(change: &Change, file: &str, text: &str, span: Range<usize>) -> Optio
             true if file.ends_with("exercise.toml") && is_value(before, "continues") => {
                 Kind::Continues
             }
+            // A project is named after the package of its first milestone.
+            true if file.ends_with("exercise.toml") && is_value(before, "project") => Kind::Package,
             true if is_cell(change, file, text, span.start) => Kind::Table,
             false if opens(before, "quiz") => Kind::Directive,
             _ if is_argument(before) => Kind::Command,

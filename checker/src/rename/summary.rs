@@ -3,8 +3,13 @@
 use super::order::earlier_place;
 
 /// The table of contents with the line of `page` among those of the chapter to which it has moved: where it was in the
-/// last commit, or else at the end.
-pub fn relocated(summary: &str, page: &str, committed: Option<&str>) -> String {
+/// last commit, or else at the end, but never after the page `sequel`.
+pub fn relocated(
+    summary: &str,
+    page: &str,
+    committed: Option<&str>,
+    sequel: Option<&str>,
+) -> String {
     let mut lines: Vec<&str> = summary.split_inclusive('\n').collect();
     let folder = page.rsplit_once('/').map_or("", |(folder, _)| folder);
     let Some(old) = lines
@@ -19,7 +24,10 @@ pub fn relocated(summary: &str, page: &str, committed: Option<&str>) -> String {
         .flat_map(|text| text.split_inclusive('\n'))
         .collect();
     let new = earlier_place(&lines, &then, line).or_else(|| end_of_chapter(&lines, folder));
-    lines.insert(new.unwrap_or(old), line);
+    let new = new.unwrap_or(old);
+    let is_sequel = |line: &&str| sequel.is_some_and(|page| line.contains(&format!("]({page})")));
+    let new = lines[..new].iter().position(is_sequel).unwrap_or(new);
+    lines.insert(new, line);
     lines.concat()
 }
 
@@ -38,10 +46,10 @@ mod tests {
     fn a_page_comes_last_unless_it_was_there_before() {
         let before = "- [A](a/index.md)\n  - [X](a/x.md)\n  - [Y](a/y.md)\n\n- [B](b/index.md)\n  - [Z](b/z.md)\n";
         let there = before.replace("a/x.md", "b/x.md");
-        let moved = relocated(&there, "b/x.md", Some(before));
+        let moved = relocated(&there, "b/x.md", Some(before), None);
         let expected = "- [A](a/index.md)\n  - [Y](a/y.md)\n\n- [B](b/index.md)\n  - [Z](b/z.md)\n  - [X](b/x.md)\n";
         assert_eq!(moved, expected);
         let back = moved.replace("b/x.md", "a/x.md");
-        assert_eq!(relocated(&back, "a/x.md", Some(before)), before);
+        assert_eq!(relocated(&back, "a/x.md", Some(before), None), before);
     }
 }

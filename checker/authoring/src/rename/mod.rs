@@ -5,6 +5,7 @@
 
 mod carry_out;
 pub mod names;
+mod projects;
 
 use std::path::Path;
 

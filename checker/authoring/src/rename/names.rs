@@ -5,12 +5,13 @@ use course::error::{Error, Result};
 use course::model::Course;
 
 use super::change::{Change, Place, Subject, of_chapter, of_exercise};
+use super::projects;
 use crate::ids;
 
 /// The change of a name: `new` is an id, or for an exercise also `chapter/id`.
 ///
 /// # Errors
-/// If there is no `old`, or if `new` is malformed or taken.
+/// If there is no `old`, if `new` is malformed or taken, or if milestones would be out of order.
 pub fn renamed(course: &Course, old: &str, new: &str) -> Result<Change> {
     let subject = match find(course, old)? {
         Subject::Exercise(old, _) => {
@@ -30,6 +31,7 @@ pub fn renamed(course: &Course, old: &str, new: &str) -> Result<Change> {
                 );
                 return usage(format!("there is no chapter `{chapter}`\n{advice}"));
             }
+            projects::check_move(course, &old.id, chapter)?;
             let new = Place {
                 chapter: chapter.to_owned(),
                 id: id.to_owned(),
@@ -68,7 +70,7 @@ pub fn renamed(course: &Course, old: &str, new: &str) -> Result<Change> {
 /// removed as `chapter/id`.
 ///
 /// # Errors
-/// If there is nothing of this name.
+/// If there is nothing of this name, or if a later milestone needs it.
 pub fn removed(course: &Course, name: &str) -> Result<Change> {
     let left_over = name.split_once('/').map(|(chapter, id)| Place {
         chapter: chapter.to_owned(),
@@ -86,7 +88,9 @@ pub fn removed(course: &Course, name: &str) -> Result<Change> {
         Some(place) => Subject::Exercise(place, None),
         None => find(course, name)?,
     };
-    Ok(change(course, subject))
+    let change = change(course, subject);
+    projects::check_removal(course, &change)?;
+    Ok(change)
 }
 
 fn change(course: &Course, subject: Subject) -> Change {

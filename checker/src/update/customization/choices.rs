@@ -3,7 +3,7 @@
 //! What counts is the instructor's `course.toml`. An exercise that is still listed there is only missing, and the update
 //! restores it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::{fs, io};
 
@@ -11,6 +11,7 @@ use course::COURSE_FILE;
 
 use super::Ancestor;
 use super::outline::{Outline, folder};
+use super::projects::Projects;
 use crate::rename::change::{Change, Place, Subject};
 use crate::rename::plan;
 use crate::update::action::is_work;
@@ -143,6 +144,7 @@ fn successors(
 /// Repeats the choices in the new course and in the ancestor. Returns those that applied to the new course, in words.
 pub fn repeat(
     choices: &[Choice],
+    listed: &Outline,
     own: &Tree,
     ancestor: &mut Ancestor,
     new: &Path,
@@ -152,14 +154,19 @@ pub fn repeat(
         ancestor.fill_from(new)?;
     }
 
+    // All choices come first, because renaming one exercise also changes the files of those that continue it.
     for choice in choices {
         choice.apply_to(ancestor)?;
+    }
+    let adopted = adopted(choices, own, ancestor);
+    let projects = Projects::in_folder(new);
 
-        // An exercise that the instructor has renamed and also edited is theirs, and may never have been a copy of ours. Our newer
-        // pages must not rely on its scenarios, so ours counts as removed.
+    // What the moved exercises are called in the new course from now on.
+    let mut new_ids = BTreeMap::new();
+    for choice in choices {
         let removal;
         let choice = match choice {
-            Choice::Move { id, to } if *id != to.id && is_edited(to, own, ancestor) => {
+            Choice::Move { id, to } if adopted.contains(&to) => {
                 Choice::Remove { id: to.id.clone() }.apply_to(ancestor)?;
                 removal = Choice::Remove { id: id.clone() };
                 &removal
@@ -169,9 +176,58 @@ pub fn repeat(
 
         if choice.apply(new)?.is_some() {
             repeated.push(choice.in_words());
+            if let Choice::Move { id, to } = choice {
+                new_ids.insert(id.clone(), to.id.clone());
+            }
+        }
+    }
+
+    for (previous, milestone) in projects.neighbors() {
+        let [previous, id] = [previous, milestone].map(|it| new_ids.get(&it.id).unwrap_or(&it.id));
+        if let Some(choice) = following(previous, id, listed, new)
+            && choice.apply(new)?.is_some()
+        {
+            repeated.push(format!("{}, like {previous}", choice.in_words()));
         }
     }
     Ok(repeated)
+}
+
+/// The exercises that the instructor has renamed and also edited. They are theirs, and may never have been copies of ours. Our
+/// newer pages must not rely on their scenarios, so ours count as removed. A milestone stays ours while a later one does.
+fn adopted<'c>(choices: &'c [Choice], own: &Tree, ancestor: &Ancestor) -> Vec<&'c Place> {
+    let edited = Vec::from_iter(choices.iter().filter_map(|choice| match choice {
+        Choice::Move { id, to } if *id != to.id && is_edited(to, own, ancestor) => Some(to),
+        _ => None,
+    }));
+
+    let projects = Projects::in_folder(ancestor.folder());
+    let is_free = |place: &&Place| {
+        projects
+            .after(&place.id)
+            .all(|later| edited.contains(&later))
+    };
+    edited.iter().copied().filter(is_free).collect()
+}
+
+/// What a milestone that is new to the instructor needs in order to follow the previous one. It is removed if that one is, and
+/// joins that one's chapter if the instructor's order would put it first.
+fn following(previous: &str, id: &str, listed: &Outline, new: &Path) -> Option<Choice> {
+    if listed.place(id).is_some() {
+        return None;
+    }
+
+    let outline = Outline::parse(&fs::read_to_string(new.join(COURSE_FILE)).ok()?)?;
+    let Place { chapter, id } = outline.place(id)?;
+    let Some(previous) = outline.place(previous) else {
+        return Some(Choice::Remove { id });
+    };
+
+    let position = |chapter: &str| listed.chapters().position(|it| it == chapter);
+    (position(&chapter)? < position(&previous.chapter)?).then(|| Choice::Move {
+        id: id.clone(),
+        to: Place { id, ..previous },
+    })
 }
 
 impl Choice {

@@ -9,6 +9,7 @@ mod choices;
 pub mod clashes;
 pub mod migration;
 mod outline;
+mod projects;
 mod repair;
 
 pub use ancestor::Ancestor;
@@ -108,7 +109,7 @@ fn carry_over(own: &Own, ancestor: &mut Ancestor, new: &Path) -> io::Result<Carr
 
     if let Some(outline) = (own.edited)(COURSE_FILE).and_then(|text| Outline::parse(&text)) {
         let choices = choices::detect(&outline, own.tree, ancestor, new);
-        carried.choices = choices::repeat(&choices, own.tree, ancestor, new)?;
+        carried.choices = choices::repeat(&choices, &outline, own.tree, ancestor, new)?;
     }
 
     for name in super::tree::names(new, Links::Skip)? {

@@ -10,6 +10,7 @@ use course::COURSE_FILE;
 use toml_edit::{ArrayOfTables, DocumentMut, Item, Table, value};
 
 use super::outline::{Outline, folder, place_in};
+use super::projects::Projects;
 use crate::rename::change::Place;
 use crate::rename::end_of_chapter;
 use crate::update::merge::toml::{list_like, printed, tables_by_id, texts};
@@ -25,6 +26,9 @@ pub fn lists(plan: &mut Plan, own: &Tree, new: &Tree) -> io::Result<()> {
     let contents = outcome.repaired_contents(listed_again);
 
     let outline = repaired.map(|(text, _)| text);
+    for (name, text) in outcome.relinked_milestones(outline.as_deref()) {
+        plan.put_merged(&name, &text, own, new)?;
+    }
     for (name, text) in [(COURSE_FILE, outline), (SUMMARY, contents)] {
         if let Some(text) = text {
             plan.put_merged(name, &text, own, new)?;
@@ -142,6 +146,28 @@ impl Outcome<'_> {
                 ids[later..=earlier].rotate_left(1);
             }
         }
+    }
+
+    /// The new manifests of the milestones that no longer continue the previous one, as when both sides have added a milestone.
+    fn relinked_milestones(&self, repaired_outline: Option<&str>) -> Vec<(String, String)> {
+        let projects = Projects::read(|name| match repaired_outline {
+            Some(text) if name == COURSE_FILE => Some(text.to_owned()),
+            _ => self.text(name),
+        });
+
+        let mut manifests = Vec::new();
+        for (previous, milestone) in projects.neighbors() {
+            let is_linked = self.continued_by(milestone).as_ref() == Some(&previous.id);
+            if !is_linked && !projects.is_first(&milestone.id) {
+                let mut manifest = self.manifest(milestone);
+                manifest["continues"] = value(&previous.id);
+                manifests.push((
+                    format!("{}/exercise.toml", folder(milestone)),
+                    manifest.to_string(),
+                ));
+            }
+        }
+        manifests
     }
 
     fn continued_by(&self, place: &Place) -> Option<String> {
