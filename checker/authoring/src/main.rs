@@ -18,7 +18,7 @@ fn main() -> ExitCode {
         let course = course::read(&root)?;
         let out = &mut io::stdout().lock();
         match command {
-            AuthoringCommand::New(args) => commands::new(&course, &args, out),
+            AuthoringCommand::New(args) => commands::new_with(&course, &args, &added_flags(), out),
             AuthoringCommand::Rename(args) => commands::rename(&course, &args, out),
             AuthoringCommand::Remove(args) => commands::remove(&course, &args, out),
             AuthoringCommand::Stub(args) => commands::stub(&course, &args, out),

@@ -74,8 +74,53 @@ fn verify_counts_what_standard_runs_catch_and_notices_an_ignored_request() {
     assert!(told.starts_with("exit code 2\n"), "{told}");
 }
 
+/// This is a part of the next test, too.
+fn a_new_project_is_sound() {
+    let course = empty_course("new");
+    course.run(&["new", "queues/store", "--project=store"]);
+    course.run(&[
+        "new",
+        "logs/store-two",
+        "--project=store",
+        "--new-chapter=Logs",
+    ]);
+    let told = course.run(&["verify", "store-two", "--only=verdicts"]);
+    assert!(told.contains("of 1 exercise: all passed"), "{told}");
+
+    // The first milestone may ignore the requests of the second, but no others.
+    course
+        .replace(
+            "exercises/queues/store/src/api.rs",
+            "    Ask,",
+            "    Ask, Later, Never,",
+        )
+        .replace(
+            "exercises/logs/store-two/exercise.toml",
+            "[milestone]",
+            "[milestone]\nrequests = [\"Later\"]",
+        )
+        .replace(
+            "solutions/queues/store/src/lib.rs",
+            "Request::Ask =>",
+            "_ =>",
+        );
+    let specification = "exercises/queues/store/tests/specification/mod.rs";
+    course
+        .replace(specification, "Request::Ask =>", "_ =>")
+        .replace(specification, "(Request::Ask, answer)", "(_, answer)");
+    for folder in ["wrong", "right", "zero"] {
+        course.remove(&format!("solutions/queues/store/{folder}"));
+    }
+    let told = course.run(&["verify", "store", "--only=verdicts"]);
+    assert!(
+        told.contains("`Never`") && !told.contains("`Later`"),
+        "{told}"
+    );
+}
+
 #[test]
 fn a_new_exercise_is_sound() {
+    a_new_project_is_sound();
     verify_counts_what_standard_runs_catch_and_notices_an_ignored_request();
     let course = empty_course("new");
     insta::assert_snapshot!("new-node", course.run(&["new", "queues/outlet"]));

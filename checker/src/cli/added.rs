@@ -80,6 +80,15 @@ pub struct ExperimentArgs {
     pub what_if: bool,
 }
 
+/// More flags of `new`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
+#[non_exhaustive]
+pub struct ProjectArgs {
+    /// Add the next milestone to this project; the new exercise's own id starts a project
+    #[arg(long, value_name = "FIRST_MILESTONE")]
+    pub project: Option<String>,
+}
+
 /// More flags of `export`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
 #[non_exhaustive]

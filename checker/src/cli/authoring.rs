@@ -4,12 +4,13 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand, ValueEnum};
 
-use super::added::{self, SelectionArgs};
+use super::added::{self, ProjectArgs, SelectionArgs};
 
 /// Commands for authors. They need the solutions.
 #[derive(Clone, Debug, PartialEq, Eq, Subcommand)]
 pub enum AuthoringCommand {
     /// For authors: create a complete example exercise to replace piece by piece
+    #[command(args = added::flags::<ProjectArgs>())]
     New(NewArgs),
     /// For authors: rename an exercise or a chapter everywhere, or move an exercise
     Rename(RenameArgs),

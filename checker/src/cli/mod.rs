@@ -18,8 +18,8 @@ use clap::{Args, Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
 
 pub use added::{
-    AssessmentArgs, DebugArgs, DebuggerName, DiffArgs, ExperimentArgs, MissedArgs, SelectionArgs,
-    TextArgs,
+    AssessmentArgs, DebugArgs, DebuggerName, DiffArgs, ExperimentArgs, MissedArgs, ProjectArgs,
+    SelectionArgs, TextArgs,
 };
 pub use authoring::{
     AuthoringCommand, ExportArgs, NewArgs, NewKind, RecordArgs, RemoveArgs, RenameArgs, SchemaArgs,

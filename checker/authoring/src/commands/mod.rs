@@ -13,7 +13,7 @@ use course::error::Result;
 use course::model::{Course, Exercise};
 
 pub use export::{export, export_with};
-pub use new::new;
+pub use new::{new, new_with};
 pub use record::record;
 pub use rename::{remove, rename};
 pub use schema::schema;

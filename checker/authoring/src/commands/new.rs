@@ -2,8 +2,8 @@
 
 use std::io::Write;
 
-use crate::scaffold::{Kind, Wanted, scaffold};
-use checker::cli::{NewArgs, NewKind};
+use crate::scaffold::{Kind, Wanted, scaffold_in};
+use checker::cli::{NewArgs, NewKind, ProjectArgs};
 use checker::rename::SELECTION_FILE;
 use course::error::Result;
 use course::exit::Exit;
@@ -14,8 +14,22 @@ use course::model::Course;
 /// # Errors
 /// If the name is taken or invalid, or a file cannot be written.
 pub fn new(course: &Course, args: &NewArgs, out: &mut dyn Write) -> Result<Exit> {
-    let written = scaffold(
+    new_with(course, args, &ProjectArgs::default(), out)
+}
+
+/// Like [`new()`], and can make the exercise a milestone.
+///
+/// # Errors
+/// As for [`new()`]; if the exercise cannot be the next milestone of that project.
+pub fn new_with(
+    course: &Course,
+    args: &NewArgs,
+    options: &ProjectArgs,
+    out: &mut dyn Write,
+) -> Result<Exit> {
+    let written = scaffold_in(
         course,
+        options.project.as_deref(),
         &Wanted {
             name: args.name.clone(),
             kind: match args.kind {
@@ -38,6 +52,11 @@ pub fn new(course: &Course, args: &NewArgs, out: &mut dyn Write) -> Result<Exit>
         _ => "with `// BEGIN SOLUTION task` where learners write code",
     };
     let next = NEXT.replace("{solution}", solution);
+    let next = match &options.project {
+        None => next,
+        Some(project) if *project == written.id => format!("{next}\n\n{FIRST_MILESTONE}"),
+        Some(_) => LATER_MILESTONE.to_owned(),
+    };
     writeln!(out, "\n{}", next.replace("EXERCISE", &written.id))?;
     if course.root.join(SELECTION_FILE).exists() {
         writeln!(out, "To hand it out, add its id to {SELECTION_FILE}.")?;
@@ -58,3 +77,20 @@ This small exercise is already complete and sound. Make it yours in this order:
   8. the page, the hints, the minutes
 From step 5 on, `cargo checker verify EXERCISE --watch` lists what
 is still missing every time you save.";
+
+const FIRST_MILESTONE: &str = "\
+In a project, the promises go in contract.md, and all milestones share
+tests/specification. Once this milestone is finished, add the next one:
+  cargo checker new CHAPTER/ID --project EXERCISE";
+
+const LATER_MILESTONE: &str = "\
+This milestone is a copy of the previous one. Make it yours in this order:
+  1. contract.md      the promises
+  2. new requests     add them to the first milestone's src/api.rs, and list
+                      them under [milestone] as `requests = [\"…\"]`
+  3. the solution     without markers, because students keep their own code
+  4. tests/grade.rs   one scenario per promise; list it in exercise.toml
+  5. wrong/, right/   run `cargo checker wrong refresh EXERCISE`,
+                      add new bugs, and update the other designs
+  6. the page, the summary, the hints, the minutes
+`cargo checker verify EXERCISE --watch` lists what is still missing.";

@@ -22,9 +22,16 @@ pub fn from_node(name: &str, text: &str, solution: &str) -> String {
     }
 }
 
-fn without_markers(code: &str) -> String {
+/// A solution without the lines that mark its regions.
+pub fn without_markers(code: &str) -> String {
     let is_marker = |line: &str| {
-        let markers = ["// BEGIN SOLUTION", "// END SOLUTION", "// STUB:"];
+        let markers = [
+            "// BEGIN SOLUTION",
+            "// END SOLUTION",
+            "// BEGIN EARLIER",
+            "// END EARLIER",
+            "// STUB:",
+        ];
         markers.iter().any(|it| line.trim_start().starts_with(it))
     };
     let lines = code.split_inclusive('\n');

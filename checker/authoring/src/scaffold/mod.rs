@@ -6,8 +6,10 @@
 mod course_file;
 mod incident;
 mod names;
+mod next_milestone;
 mod package;
 mod placeholders;
+mod project;
 mod summary;
 mod template;
 
@@ -58,6 +60,15 @@ pub struct Written {
 /// If the name is invalid or taken, or if its chapter does not exist; then nothing is written. If a file cannot be
 /// written, the files created before it stay, and the message names the file.
 pub fn scaffold(course: &Course, wanted: &Wanted) -> Result<Written> {
+    scaffold_in(course, None, wanted)
+}
+
+/// Like [`scaffold`], and makes the exercise the first or next milestone of `project`, if there is one.
+pub(crate) fn scaffold_in(
+    course: &Course,
+    project: Option<&str>,
+    wanted: &Wanted,
+) -> Result<Written> {
     let (chapter, id) = names(course, wanted)?;
     let title = wanted.title.clone().unwrap_or_else(|| title_of(id));
     let names = Names {
@@ -65,11 +76,25 @@ pub fn scaffold(course: &Course, wanted: &Wanted) -> Result<Written> {
         exercise: id,
         title: &title,
     };
-    let files = template::files(
-        wanted.kind,
-        &names,
-        &package::Inherited::from(&course.root)?,
-    );
+    let previous = match project {
+        Some(project) => project::previous_milestone(course, project, wanted.kind, &names)?,
+        None => None,
+    };
+    let files = if let Some(previous) = previous {
+        next_milestone::files(course, previous, &names)?
+    } else {
+        let inherited = package::Inherited::from(&course.root)?;
+        let files = template::files(wanted.kind, &names, &inherited);
+        match project {
+            Some(_) => project::first_milestone(files, &names),
+            None => files,
+        }
+    };
+    let page = match project {
+        Some(_) => project::page(&names),
+        None => template::page(wanted.kind, &names),
+    };
+
     let mut additions = vec![course_file::add(
         &course.root,
         chapter,
@@ -85,10 +110,7 @@ pub fn scaffold(course: &Course, wanted: &Wanted) -> Result<Written> {
             .or(wanted.new_chapter.as_deref())
             .unwrap_or(chapter);
         additions.extend(summary::add(&book, &names, chapter_title)?);
-        created.push((
-            format!("book/src/{chapter}/{id}.md"),
-            template::page(wanted.kind, &names),
-        ));
+        created.push((format!("book/src/{chapter}/{id}.md"), page));
         let index = format!("book/src/{chapter}/index.md");
         if !course.root.join(&index).exists() {
             created.push((index, format!("# {chapter_title}\n")));
@@ -103,7 +125,9 @@ pub fn scaffold(course: &Course, wanted: &Wanted) -> Result<Written> {
     }
     tidy(&course.root, &created);
     let mut created: Vec<String> = created.into_iter().map(|(name, _)| name).collect();
-    created.push(stub(course, chapter, id)?);
+    if previous.is_none() {
+        created.push(stub(course, chapter, id)?);
+    }
     created.sort();
     Ok(Written {
         id: id.to_owned(),

@@ -3,9 +3,10 @@
 use std::fs;
 
 use super::names::Names;
+use super::project;
 use super::template::{self, Kind};
 use course::book::links::PAGES;
-use course::model::{Course, Exercise};
+use course::model::{CONTRACT_FILE, Course, Exercise};
 use story::text::count;
 
 /// A line with fewer words is a key, a label or code, which a finished exercise has, too.
@@ -16,9 +17,9 @@ const WORDS: usize = 5;
 const FRAME: [&str; 6] = [
     "#",
     "<",
-    "//! The contract:",
-    "//! The simulator stops a run",
-    "//! timers and calls all count",
+    "The contract:",
+    "The simulator stops a run",
+    "timers and calls all count",
     "// Only the suite needs this crate.",
 ];
 
@@ -39,7 +40,9 @@ pub fn placeholders(course: &Course, exercise: &Exercise) -> Vec<String> {
             template::of_all_kinds(file, &names),
         )
     });
-    let warnings = page.chain(others).filter_map(|(path, template)| {
+    let (promises, _) = project::split_contract(&template::of_all_kinds("src/api.rs", &names));
+    let promises = (exercise.folder.join(CONTRACT_FILE), promises);
+    let warnings = page.chain(others).chain([promises]).filter_map(|(path, template)| {
         // Other checks report a file that cannot be read.
         let lines = left(&fs::read_to_string(&path).ok()?, &template);
         Some(format!(
@@ -68,5 +71,6 @@ fn is_prose(line: &str) -> bool {
     let outside_code = line.split('`').step_by(2);
     let words = outside_code.flat_map(str::split_whitespace);
     let words = words.filter(|word| word.contains(char::is_alphabetic));
+    let line = line.trim_start_matches("//! ");
     words.count() >= WORDS && !FRAME.iter().any(|start| line.starts_with(start))
 }

@@ -1,0 +1,303 @@
+//! The commands for authors keep a project whole. Nothing here compiles an exercise.
+
+use authoring::export::{self, Withheld};
+use testkit::Course;
+
+const FIRST: &str = "exercises/basics/store/exercise.toml";
+const SECOND: &str = "exercises/beyond/copies/exercise.toml";
+const THIRD: &str = "exercises/last/shards/exercise.toml";
+
+/// The small course with a project of three milestones: `store`, `copies` and `shards`.
+fn project() -> Course {
+    let course = Course::new();
+    let workspace = "[workspace.dependencies]\nserde = \"1\"\nsimulator = { path = \"none\" }\n";
+    course.write("Cargo.toml", workspace);
+
+    let mut contents = "# Summary\n\n".to_owned();
+    for (chapter, ids) in [
+        ("basics", &["doubling", "doubts"][..]),
+        ("beyond", &["tripling"]),
+    ] {
+        contents += &format!("- [{chapter}]({chapter}/index.md)\n");
+        for id in ids {
+            contents += &format!("  - [{id}]({chapter}/{id}.md)\n");
+            course.write(
+                &format!("book/src/{chapter}/{id}.md"),
+                format!("# {id}\n\n{{{{#exercise {id}}}}}\n"),
+            );
+        }
+    }
+    course.write("book/src/SUMMARY.md", contents);
+
+    for name in [
+        "basics/store",
+        "beyond/copies",
+        "last/shards --new-chapter Last",
+    ] {
+        expect(
+            &course,
+            &format!("new {name} --project store"),
+            "exit code 0",
+        );
+    }
+    course
+}
+
+/// Asserts that the output has these words, however they are wrapped, and returns it.
+#[track_caller]
+fn expect(course: &Course, command: &str, words: &str) -> String {
+    let told = course.run(&Vec::from_iter(command.split(' ')));
+    let unwrapped = Vec::from_iter(told.split_whitespace()).join(" ");
+    assert!(unwrapped.contains(words), "expected `{words}` in:\n{told}");
+    told
+}
+
+/// Like [`expect`], while a file is changed.
+#[track_caller]
+fn expect_with(course: &Course, [file, old, new]: [&str; 3], command: &str, words: &str) -> String {
+    let before = course.read(file);
+    course.replace(file, old, new);
+    let told = expect(course, command, words);
+    course.write(file, before);
+    told
+}
+
+#[test]
+fn a_broken_chain_is_reported_where_it_breaks() {
+    let course = project();
+    let ordinary = "exercises/basics/doubling/exercise.toml";
+    let (project, continues) = ("project = \"store\"", "continues = \"copies\"");
+    let table = format!("[milestone]\n{project}");
+    for (change, words) in [
+        ([THIRD, project, "project = 'stor'"], "did you mean `store`"),
+        (
+            [THIRD, project, "project = 'copies'"],
+            "`copies` is not the first milestone",
+        ),
+        ([THIRD, project, "project = 'doubts'"], "add [milestone]"),
+        (
+            [FIRST, project, "project = 'shards'"],
+            "does not come before `store`",
+        ),
+        (
+            [THIRD, continues, ""],
+            "must continue the previous one, `copies`",
+        ),
+        (
+            [THIRD, continues, "continues = 'store'"],
+            "must continue the previous one",
+        ),
+        ([THIRD, "\"node\"", "'function'"], "kind `node`"),
+        (
+            [THIRD, &table, ""],
+            "only the next milestone can continue it",
+        ),
+    ] {
+        let told = expect_with(&course, change, "stub --check", words);
+        assert!(told.contains(&format!("{}:", change[0])), "{told}");
+    }
+
+    // A malformed manifest neither causes nor hides other problems.
+    let told = expect_with(
+        &course,
+        [SECOND, "title =", "title"],
+        "stub --check",
+        SECOND,
+    );
+    assert!(!told.contains("api.rs") && !told.contains(THIRD), "{told}");
+    course.remove("exercises/basics/doubling/src/api.rs");
+    expect_with(
+        &course,
+        [ordinary, "title =", "title"],
+        "stub --check",
+        "doubling/src/api.rs",
+    );
+}
+
+#[test]
+fn a_milestone_that_does_not_fit_is_not_created() {
+    let course = project();
+    expect(
+        &course,
+        "new last/more --project doubts",
+        "write `--project store`",
+    );
+    expect(
+        &course,
+        "new last/more --project store --kind function",
+        "Omit `--kind`",
+    );
+    expect(
+        &course,
+        "new basics/more --project store",
+        "must come after `shards`",
+    );
+    assert!(!course.read("course.toml").contains("more"));
+}
+
+#[test]
+fn students_get_one_stub_and_none_of_the_instructors_attempt() {
+    let course = project();
+    assert_eq!(
+        expect(&course, "stub --check", "exit code 0")
+            .matches("store/")
+            .count(),
+        1
+    );
+    course
+        .write("exercises/basics/store/src/lib.rs", "mod attempt;\n")
+        .write("exercises/basics/store/src/attempt.rs", "")
+        .write("exercises/beyond/copies/src/lib.rs", "")
+        .write("exercises/basics/store/wire.rs", "")
+        .write("exercises/basics/store/live.rs", "mod wire;\n")
+        .write(
+            "exercises/beyond/copies/live.rs",
+            "#[path = \"../../basics/store/wire.rs\"]\nmod wire;\n",
+        )
+        .write(
+            "book/src/preview.md",
+            "{{#include ../../exercises/beyond/copies/contract.md}}",
+        );
+
+    let read = course::read(&course.path("")).unwrap();
+    let [first_week, second_week] = ["store", "copies"].map(|id| {
+        let withheld = Withheld::all_but(&read, Some(id), &[], &[]).unwrap();
+        export::gathered(&read, &withheld, &[]).unwrap()
+    });
+    let names = |folder: &str| {
+        Vec::from_iter(second_week.keys().filter_map(|it| it.strip_prefix(folder))).join(" ")
+    };
+    assert_eq!(
+        names("exercises/basics/store/"),
+        "Cargo.toml contract.md exercise.toml given.json live.rs src/api.rs src/lib.rs stub.rs \
+         tests/grade.rs tests/specification/mod.rs wire.rs"
+    );
+    assert_eq!(
+        names("exercises/beyond/copies/"),
+        "Cargo.toml contract.md exercise.toml live.rs tests/grade.rs"
+    );
+
+    for (name, contents) in second_week
+        .iter()
+        .filter(|(name, _)| name.contains("/store/"))
+    {
+        assert_eq!(first_week[name], *contents, "{name}");
+    }
+    assert!(first_week["book/src/preview.md"].is_empty());
+    assert!(!second_week["book/src/preview.md"].is_empty());
+}
+
+#[test]
+fn a_milestone_is_never_exported_alone_or_revealed() {
+    let (course, students) = (project(), tempfile::tempdir().unwrap());
+    let folder = students.path().to_str().unwrap();
+    for (option, words) in [
+        ("--exercise=shards", "  store\n  copies"),
+        ("--chapter=last", "without its earlier milestones"),
+        ("--reveal=store", "`store` is a milestone"),
+        ("--chapter=beyond", "`copies` is left out"),
+        ("--all", "exit code 0"),
+    ] {
+        let told = course.run(&["export", "--students", folder, option]);
+        assert!(told.contains(words), "{told}");
+    }
+    assert_eq!(
+        course::read(students.path()).unwrap().exercises().count(),
+        6
+    );
+}
+
+#[test]
+fn verify_checks_the_files_of_a_milestone() {
+    let course = project();
+    let verify = "verify shards --only=files";
+    expect(&course, verify, "contract.md:1` still has placeholder text");
+    expect(&course, verify, "all passed");
+
+    let package = "exercises/last/shards/Cargo.toml";
+    expect_with(
+        &course,
+        [package, "store/", "doubts/"],
+        verify,
+        "../../basics/store/src/lib.rs",
+    );
+
+    course
+        .replace(SECOND, "[milestone]", "[milestone]\nrequests = ['Ask']")
+        .replace(
+            THIRD,
+            "[milestone]",
+            "[milestone]\nrequests = ['Ask', 'Tel']",
+        )
+        .write("exercises/last/shards/src/lib.rs", "");
+    for words in [
+        "`copies` already introduces",
+        "did you mean `Tell`",
+        "shards/src` is never graded",
+    ] {
+        expect(&course, verify, words);
+    }
+
+    for design in ["src/lib.rs", "right/all-numbers.rs"] {
+        let design = format!("solutions/last/shards/{design}");
+        let code = course.read(&design).replace("pub mod api;", "");
+        course.write("exercises/last/shards/debrief.rs", code);
+        expect(
+            &course,
+            verify,
+            &format!("that students have to write (`{design}:"),
+        );
+    }
+}
+
+#[test]
+fn later_milestones_follow_a_renamed_and_moved_first_one() {
+    let course = project();
+    expect(
+        &course,
+        "rename store last/store",
+        "must stay before `copies`",
+    );
+    expect(
+        &course,
+        "rename shards basics/shards",
+        "must stay after `copies`",
+    );
+
+    expect(&course, "rename store beyond/my-vault", "exit code 0");
+    expect(&course, "rename beyond further", "exit code 0");
+    for id in ["my-vault", "copies", "shards"] {
+        expect(&course, &format!("verify {id} --only=files"), "all passed");
+    }
+    for file in [
+        "exercises/last/shards/tests/grade.rs",
+        "solutions/last/shards/src/lib.rs",
+    ] {
+        assert!(course.read(file).contains("/further/my-vault/"), "{file}");
+    }
+    let contents = course.read("book/src/SUMMARY.md");
+    assert!(contents.find("my-vault.md").unwrap() < contents.find("copies.md").unwrap());
+}
+
+#[test]
+fn milestones_are_removed_from_the_end_and_the_program_is_kept() {
+    let course = project();
+    let module = "exercises/basics/store/src/mine.rs";
+    course.write(module, "// Mine.\n");
+    for name in ["store", "copies", "basics"] {
+        expect(
+            &course,
+            &format!("remove {name} --force"),
+            "first: cargo checker remove shards",
+        );
+    }
+
+    for name in ["shards", "copies", "store"] {
+        assert!(course.path(module).exists());
+        expect(&course, &format!("remove {name} --force"), "exit code 0");
+    }
+    assert_eq!(
+        course.read(&format!(".faultline/backups/store-1/{module}")),
+        "// Mine.\n"
+    );
+}
