@@ -430,7 +430,7 @@ fn no_solution_leaks() {
     let course = course::read(&root()).unwrap();
     let edition = export::files(&course, &Withheld::default(), &[]).unwrap();
     for exercise in course.exercises() {
-        let folder = format!("exercises/{}/{}", exercise.chapter, exercise.id);
+        let folder = export::folder(course.code_owner(exercise));
         assert_eq!(
             edition[&format!("{folder}/src/lib.rs")],
             edition[&format!("{folder}/stub.rs")]
