@@ -71,7 +71,7 @@ pub fn main<C: Contract>() -> ExitCode {
 
 fn supervise<C: Contract>(args: &LiveArgs) -> Result<Exit> {
     let course = &course::read(&course::find_root()?)?;
-    let exercise = course::select(course, &args.exercise)?;
+    let exercise = checker::commands::named(course, &args.exercise)?;
     let job = Job {
         course,
         exercise,

@@ -276,7 +276,7 @@ pub struct LiveArgs {
     /// Replay the last storm failure in the simulator
     #[arg(long, conflicts_with_all = ["storm", "port"])]
     pub replay: bool,
-    /// Listen on this port and the next two [default: 7001, or the next free ones]
+    /// Listen on one port per node, from this one [default: 7001, or the next free ones]
     #[arg(long, value_parser = clap::value_parser!(u16).range(1_024..=65_533))]
     pub port: Option<u16>,
     /// Run this file instead of the exercise's `src/lib.rs`

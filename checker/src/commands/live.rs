@@ -14,7 +14,7 @@ pub use crate::report::activities::LIVE_FILE;
 /// # Errors
 /// If the exercise does not exist or cannot run live, or if the course does not build.
 pub fn live(course: &Course, args: &LiveArgs, color: Color) -> Result<Exit> {
-    let exercise = course::select(course, &args.exercise)?;
+    let exercise = super::named(course, &args.exercise)?;
     let contract = exercise.folder.join(LIVE_FILE);
     if !contract.exists() {
         return Err(Error::Usage(not_live(course, exercise)));

@@ -68,6 +68,7 @@ impl Timeline<'_> {
         ];
         let mut others = Vec::from_iter(cited.chain(context.into_iter().flatten()).chain(suspects));
         others.extend(&self.ranked);
+        others.retain(|step| context.contains(&Some(*step)) || !self.is_idle_tick(*step));
         others.order_by_key(|step| self.is_in_list_of_faults(*step));
 
         let first = |step: usize| self.repetitions.first(step);
@@ -103,6 +104,23 @@ impl Timeline<'_> {
         (0..self.recorded)
             .filter(begins_loop)
             .rfind(|step| self.steps[*step].node == Some(*node))
+    }
+
+    /// Whether it is a round of a timer that has done nothing since before the first call. Many designs have such a tick.
+    fn is_idle_tick(&self, step: usize) -> bool {
+        let Some(&first) = self.repetitions.rounds(step).first() else {
+            return false;
+        };
+
+        let tick = &self.steps[first];
+        let is_idle = !tick.has_changed() && !tick.has_spoken() && tick.notes.is_empty();
+        let first_call = self
+            .steps
+            .iter()
+            .position(|it| matches!(it.input, Input::Call(_)));
+        matches!(tick.input, Input::Timer(_))
+            && is_idle
+            && first_call.is_some_and(|call| first < call)
     }
 
     fn is_in_list_of_faults(&self, step: usize) -> bool {

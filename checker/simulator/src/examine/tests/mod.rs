@@ -1,6 +1,7 @@
 //! The examination as a whole, on nodes that are broken in ways we know.
 
 mod analysis;
+mod any_design;
 mod budgets;
 mod charts;
 mod deadlines;
@@ -10,6 +11,7 @@ mod evidence;
 mod explored;
 mod extremes;
 mod generated;
+mod interleaved;
 mod journal;
 mod long_runs;
 mod nodes;

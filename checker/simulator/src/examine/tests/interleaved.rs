@@ -1,0 +1,104 @@
+//! Interleaved runs, on nodes that ask a peer before each response.
+
+use std::collections::BTreeMap;
+
+use super::{broken, replay, verdict, verdict_of_seeds};
+use crate::examine::{Experiment, limit_to};
+use crate::plan::Fault;
+use crate::record::Verdict;
+use crate::{Call, Context, Deadline, Faults, Node, NodeId, Simulation, ms, secs, specification};
+
+#[derive(Debug, Default)]
+struct Echo {
+    /// The bug: a reply from before a restart can have the number of a new call.
+    trusts_numbers: bool,
+    calls: u64,
+    waiting: BTreeMap<u64, (Call, u64)>,
+}
+
+impl Node for Echo {
+    /// Whether it is a reply, the call's number, and its value.
+    type Message = (bool, u64, u64);
+    type Timer = u64;
+    type Request = u64;
+    type Response = u64;
+
+    fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, value: u64) {
+        self.calls += 1;
+        self.waiting.insert(self.calls, (call, value));
+        self.on_timer(ctx, self.calls);
+    }
+
+    fn on_message(&mut self, ctx: &mut Context<Self>, from: NodeId, message: Self::Message) {
+        let (is_reply, number, value) = message;
+        if !is_reply {
+            ctx.send(from, (true, number, value));
+        } else if let Some(&(call, own)) = self.waiting.get(&number)
+            // Only a message that was held during several other calls shows the bug.
+            && (own == value || self.trusts_numbers && own > value + 8)
+        {
+            self.waiting.remove(&number);
+            ctx.reply(call, value);
+        }
+    }
+
+    fn on_timer(&mut self, ctx: &mut Context<Self>, number: u64) {
+        if let Some(&(_, value)) = self.waiting.get(&number) {
+            ctx.broadcast((false, number, value));
+            ctx.set_timer(ms(100), number);
+        }
+    }
+}
+
+fn interleaved(trusts_numbers: bool, faults: Faults) -> impl Experiment {
+    limit_to(Some("interleaved".to_owned()));
+    specification(move |_| Echo {
+        trusts_numbers,
+        ..Echo::default()
+    })
+    .requests(|g| Some(g.number() as u64))
+    .faults(faults.partitions(1).crashes(1))
+    .safety(|sim| {
+        for (call, response, _) in sim.history().answered() {
+            assert!(call.request == *response, "the echo differs");
+        }
+    })
+    .deadline(Deadline::new("calls are answered", secs(1)))
+    .standard()
+    .interleaved_runs(200)
+    .ready(Simulation::recover)
+}
+
+fn bad_network() -> Faults {
+    Faults::none().loss(0.1).delay(ms(1)..ms(2))
+}
+
+#[test]
+fn right_code_passes() {
+    let (verdict, effort) = verdict(&interleaved(false, bad_network()));
+    assert!(matches!(verdict, Verdict::Passed), "{verdict}");
+    assert_eq!(effort.schedules, 200);
+}
+
+#[test]
+fn a_held_message_becomes_a_delay_in_a_plan_that_repeats_the_failure() {
+    let experiment = interleaved(true, bad_network());
+    let plan = broken(&experiment).plan;
+    assert!(
+        plan.faults
+            .iter()
+            .any(|it| matches!(it, Fault::Delay { .. })),
+        "{plan:?}"
+    );
+    assert!(matches!(replay(&experiment, plan), Verdict::Broken(_)));
+
+    assert!(matches!(verdict_of_seeds(&experiment, 1), Verdict::Passed));
+}
+
+#[test]
+fn no_message_is_held_unless_long_delays_are_allowed() {
+    for faults in [Faults::none().loss(0.1), bad_network().never_longer()] {
+        let (verdict, _) = verdict(&interleaved(true, faults));
+        assert!(matches!(verdict, Verdict::Passed), "{verdict}");
+    }
+}
