@@ -1,5 +1,7 @@
 //! The last part of a standard scenario's search: runs that follow no script.
 
+use std::ops::Range;
+
 use super::experiment::{FaultChoice, Input};
 use super::inquiry::{Ending, Inquiry};
 use crate::faults::Pattern;
@@ -7,21 +9,35 @@ use crate::record::Run;
 
 /// There is one generated run for this many seeds.
 const SEEDS_PER_RUN: u64 = 4;
+/// How often an interleaved run suspends a node.
+const ROUNDS: Range<u64> = 3..14;
 
 /// Makes the generated runs of a standard scenario with this many seeds.
 pub(super) fn search(inquiry: &mut Inquiry<'_>, seeds: u64) -> Ending {
-    make_runs(inquiry, Pattern::Generated, seeds / SEEDS_PER_RUN, 32)
+    make_runs(inquiry, &|_| Pattern::Generated, seeds / SEEDS_PER_RUN, 32)
 }
 
 /// Makes its interleaved runs. With fewer or more seeds than the scenario's own, their number changes in proportion.
 pub(super) fn search_interleaved(inquiry: &mut Inquiry<'_>, seeds: u64) -> Ending {
     let settings = inquiry.experiment.settings();
     let count = settings.interleaved_runs.saturating_mul(seeds) / settings.seeds.max(1);
-    make_runs(inquiry, Pattern::Interleaved, count, 34)
+    // Short runs come first, because they have the best stories.
+    let rounds = |number| ROUNDS.start + (ROUNDS.end - ROUNDS.start) * (number - 1) / count;
+    make_runs(
+        inquiry,
+        &|number| Pattern::Interleaved(rounds(number)),
+        count,
+        34,
+    )
 }
 
 /// `part` and the next number select the parts of the salt that these runs use.
-fn make_runs(inquiry: &mut Inquiry<'_>, pattern: Pattern, count: u64, part: u64) -> Ending {
+fn make_runs(
+    inquiry: &mut Inquiry<'_>,
+    pattern: &dyn Fn(u64) -> Pattern,
+    count: u64,
+    part: u64,
+) -> Ending {
     if !inquiry.experiment.is_standard() {
         return Ok(());
     }
@@ -31,7 +47,7 @@ fn make_runs(inquiry: &mut Inquiry<'_>, pattern: Pattern, count: u64, part: u64)
             operations: Vec::new(),
             faults: FaultChoice::Nemesis {
                 seed: inquiry.salt.part(number, part + 1),
-                pattern,
+                pattern: pattern(number),
             },
             check_at: None,
             detour: None,

@@ -20,7 +20,7 @@ struct Chances {
 }
 
 impl Nemesis<'_> {
-    pub(super) fn interleaved(&mut self) {
+    pub(super) fn interleaved(&mut self, rounds: u64) {
         let now = self.now();
         self.target.world().sight_from(now);
         let chances = Chances {
@@ -33,7 +33,7 @@ impl Nemesis<'_> {
         };
 
         let mut active = self.any_node();
-        for _ in 0..self.random.within(3..14) {
+        for _ in 0..rounds {
             let any = self.any_node();
             let suspended = *self.random.pick(&[active, any, any]);
             self.suspend(suspended, &chances);

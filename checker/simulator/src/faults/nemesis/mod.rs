@@ -124,7 +124,7 @@ impl<'a> Nemesis<'a> {
             Pattern::LongOutage => self.long_outage(),
             Pattern::LongestOutage => self.longest_outage(),
             Pattern::Generated => self.generated(),
-            Pattern::Interleaved => self.interleaved(),
+            Pattern::Interleaved(rounds) => self.interleaved(rounds),
         }
         self.streams.clear();
         self.end_outages();

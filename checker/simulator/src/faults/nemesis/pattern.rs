@@ -17,8 +17,8 @@ pub(crate) enum Pattern {
     LongestOutage,
     /// No script, but primitive actions at any scale. These runs come after all seeds.
     Generated,
-    /// Work is suspended and resumed. Only scenarios that ask for these runs have them, after the generated ones.
-    Interleaved,
+    /// Work is suspended this many times. Only scenarios that ask for these runs have them, after the generated ones.
+    Interleaved(u64),
 }
 
 impl Pattern {
@@ -52,7 +52,7 @@ impl Pattern {
             Pattern::LongOutage => "long-outage",
             Pattern::LongestOutage => "longest-outage",
             Pattern::Generated => "generated",
-            Pattern::Interleaved => "interleaved",
+            Pattern::Interleaved(_) => "interleaved",
         }
     }
 }
