@@ -1,7 +1,7 @@
 //! How milestone 3 of the database is graded.
 
 use database_sharded::{Database, api};
-use simulator::{Chart, Faults, Simulation, assert_kept, ms, secs};
+use simulator::{Chart, Faults, Simulation, Time, assert_kept, broken, ms, secs};
 
 // No milestone uses all of it.
 #[allow(dead_code)]
@@ -76,12 +76,12 @@ fn a_single_node_still_works() {
 
 #[test]
 fn three_nodes_still_work() {
-    THREE_NODES.search_all_faults(300, 1_500);
+    THREE_NODES.search_all_faults(500, 2_000);
 }
 
 #[test]
 fn nine_nodes_act_as_one_store_despite_all_faults() {
-    NINE_NODES.search_all_faults(300, 500);
+    NINE_NODES.search_all_faults(400, 500);
 }
 
 /// Returns the kilobytes on each node's disk.
@@ -145,38 +145,42 @@ fn stores_its_share(sim: &mut Simulation<Database>) {
 
 type RequestForKey = fn(String) -> Request;
 
-fn calls_are_cheap(sim: &mut Simulation<Database>) {
+/// Makes a call with each key, and returns when each ended and how many messages were sent during it.
+fn call_with_each_key(sim: &mut Simulation<Database>, request: RequestForKey) -> Vec<(Time, u64)> {
     let nodes = sim.nodes();
-    let write = |key| Request::Put(key, "1".to_owned());
-    let kinds: [(&str, RequestForKey); 3] = [
+    let mut samples = Vec::new();
+    for number in 0..100 {
+        let (node, before) = (nodes[sim.calls().count() % nodes.len()], sim.messages());
+        call(sim, node, request(format!("k{number}")));
+        samples.push((sim.now(), sim.messages() - before));
+    }
+    samples
+}
+
+fn calls_are_cheap(sim: &mut Simulation<Database>) {
+    let write: RequestForKey = |key| Request::Put(key, "1".to_owned());
+    // The first calls may pay for elections.
+    call_with_each_key(sim, write);
+
+    for (name, request) in [
         ("Put", write),
         ("Get", Request::Get),
         ("Delete", Request::Delete),
-    ];
-    let keys = 4 * nodes.len();
-    let call_with_each_key = |sim: &mut Simulation<Database>, shift, request: RequestForKey| {
-        for number in 0..keys {
-            let node = nodes[(number + shift) % nodes.len()];
-            call(sim, node, request(format!("k{number}")));
-        }
-    };
-    // The first calls may pay for elections.
-    call_with_each_key(sim, 0, write);
-
-    for (shift, (name, request)) in kinds.into_iter().enumerate() {
-        let cost = sim.cost_of(|sim| call_with_each_key(sim, shift, request));
+    ] {
+        let mut samples = Vec::new();
+        let cost = sim.cost_of(|sim| samples = call_with_each_key(sim, request));
         sim.check_promises();
 
-        let messages = cost.messages / keys as f64;
+        let messages = cost.messages / samples.len() as f64;
         if messages > MAX_MESSAGES {
-            // The story ends with an example.
-            call(sim, nodes[0], request("k1".to_owned()));
+            let period = samples[0].0..samples[samples.len() - 1].0;
+            let chart = Chart::new(ms(20), period.end).level("during a call", "messages", samples);
+            sim.chart(chart.judged(period));
+            broken!(
+                "a call costs at most 24 messages",
+                "Expected at most {MAX_MESSAGES} messages per {name} among {} nodes; they sent {messages:.1}.",
+                sim.nodes().len()
+            );
         }
-        assert_kept!(
-            "a call costs at most 24 messages",
-            messages <= MAX_MESSAGES,
-            "Expected at most {MAX_MESSAGES} messages per {name} among {} nodes; they sent {messages:.1}.",
-            nodes.len()
-        );
     }
 }
