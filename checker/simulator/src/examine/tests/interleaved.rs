@@ -6,54 +6,57 @@ use super::{broken, replay, verdict, verdict_of_seeds};
 use crate::examine::{Experiment, limit_to};
 use crate::plan::Fault;
 use crate::record::Verdict;
-use crate::{Call, Context, Deadline, Faults, Node, NodeId, Simulation, ms, secs, specification};
+use crate::{
+    Call, Context, Deadline, Faults, Node, NodeId, Simulation, Time, ms, secs, specification,
+};
 
 #[derive(Debug, Default)]
 struct Echo {
-    /// The bug: a reply from before a restart can have the number of a new call.
-    trusts_numbers: bool,
-    calls: u64,
-    waiting: BTreeMap<u64, (Call, u64)>,
+    /// The bug: a reply that is much later than any random delay answers whichever call is waiting.
+    mistakes_old_replies: bool,
+    waiting: BTreeMap<u64, Call>,
 }
 
 impl Node for Echo {
-    /// Whether it is a reply, the call's number, and its value.
-    type Message = (bool, u64, u64);
+    /// Whether it is a reply, when the question was sent, and the value.
+    type Message = (bool, Time, u64);
     type Timer = u64;
     type Request = u64;
     type Response = u64;
 
     fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, value: u64) {
-        self.calls += 1;
-        self.waiting.insert(self.calls, (call, value));
-        self.on_timer(ctx, self.calls);
+        self.waiting.insert(value, call);
+        self.on_timer(ctx, value);
     }
 
     fn on_message(&mut self, ctx: &mut Context<Self>, from: NodeId, message: Self::Message) {
-        let (is_reply, number, value) = message;
+        let (is_reply, sent, value) = message;
         if !is_reply {
-            ctx.send(from, (true, number, value));
-        } else if let Some(&(call, own)) = self.waiting.get(&number)
-            // Only a message that was held during several other calls shows the bug.
-            && (own == value || self.trusts_numbers && own > value + 8)
-        {
-            self.waiting.remove(&number);
+            return ctx.send(from, (true, sent, value));
+        }
+
+        let call = if self.mistakes_old_replies && ctx.now().since(sent) > ms(20) {
+            self.waiting.pop_last().map(|(_, call)| call)
+        } else {
+            self.waiting.remove(&value)
+        };
+        if let Some(call) = call {
             ctx.reply(call, value);
         }
     }
 
-    fn on_timer(&mut self, ctx: &mut Context<Self>, number: u64) {
-        if let Some(&(_, value)) = self.waiting.get(&number) {
-            ctx.broadcast((false, number, value));
-            ctx.set_timer(ms(100), number);
+    fn on_timer(&mut self, ctx: &mut Context<Self>, value: u64) {
+        if self.waiting.contains_key(&value) {
+            ctx.broadcast((false, ctx.now(), value));
+            ctx.set_timer(ms(100), value);
         }
     }
 }
 
-fn interleaved(trusts_numbers: bool, faults: Faults) -> impl Experiment {
+fn interleaved(mistakes_old_replies: bool, faults: Faults) -> impl Experiment {
     limit_to(Some("interleaved".to_owned()));
     specification(move |_| Echo {
-        trusts_numbers,
+        mistakes_old_replies,
         ..Echo::default()
     })
     .requests(|g| Some(g.number() as u64))
