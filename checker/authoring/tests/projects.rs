@@ -284,7 +284,7 @@ fn milestones_are_removed_from_the_end_and_the_program_is_kept() {
     let course = project();
     let module = "exercises/basics/store/src/mine.rs";
     course.write(module, "// Mine.\n");
-    for name in ["store", "copies", "basics"] {
+    for name in ["store", "copies"] {
         expect(
             &course,
             &format!("remove {name} --force"),
@@ -300,4 +300,17 @@ fn milestones_are_removed_from_the_end_and_the_program_is_kept() {
         course.read(&format!(".faultline/backups/store-1/{module}")),
         "// Mine.\n"
     );
+}
+
+#[test]
+fn a_removed_chapter_takes_the_later_milestones_along() {
+    let course = project();
+    let has_shards = || course.read("course.toml").contains("shards");
+    expect(&course, "remove basics", "nothing was removed");
+    assert!(has_shards());
+
+    expect(&course, "remove basics --force", "exit code 0");
+    assert!(!has_shards());
+    assert!(course.path(".faultline/backups/shards-1").is_dir());
+    expect(&course, "list", "exit code 0");
 }

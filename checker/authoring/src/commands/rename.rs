@@ -4,7 +4,7 @@ use std::io::Write;
 
 use crate::git;
 use crate::rename::change::{Change, Subject};
-use crate::rename::{Kind, PROGRESS, Plan, carry_out, names, plan};
+use crate::rename::{Kind, PROGRESS, Plan, carry_out, names, plan, projects};
 use checker::cli::{RemoveArgs, RenameArgs};
 use checker::rename::SELECTION_FILE;
 use course::COURSE_FILE;
@@ -45,13 +45,50 @@ pub fn rename(course: &Course, args: &RenameArgs, out: &mut dyn Write) -> Result
 /// If it does not exist, or if its files are not committed; if a file cannot be read or written. Then nothing is removed.
 pub fn remove(course: &Course, args: &RemoveArgs, out: &mut dyn Write) -> Result<Exit> {
     let change = names::removed(course, &args.name)?;
+    projects::check_removal(course, &change)?;
+    let stranded = projects::stranded(course, &change);
+    if stranded.is_empty() {
+        return remove_one(course, &args.name, args.force, out);
+    }
+
+    let mut all = Vec::from_iter(
+        stranded
+            .iter()
+            .map(|it| format!("{}/{}", it.chapter, it.id)),
+    );
+    all.push(args.name.clone());
+    for name in &all {
+        let plan = plan(&course.root, &names::removed(course, name)?)?;
+        if !args.force {
+            check_committed(course, &plan)?;
+        }
+    }
+
+    writeln!(
+        out,
+        "Later milestones build on this chapter, so they are removed, too.\n"
+    )?;
+    for name in &all {
+        // Each removal edits files of the next, which are then no longer committed.
+        remove_one(&course::read(&course.root)?, name, true, out)?;
+        writeln!(out)?;
+    }
+    writeln!(
+        out,
+        "To undo it all, run the `cp` commands above from the last to the first."
+    )?;
+    Ok(Exit::AllPassed)
+}
+
+fn remove_one(course: &Course, name: &str, is_forced: bool, out: &mut dyn Write) -> Result<Exit> {
+    let change = names::removed(course, name)?;
     let plan = plan(&course.root, &change)?;
     for (old, _) in &plan.folders {
         writeln!(out, "• removes  {old}")?;
     }
     changes(&plan, "• changes ", out)?;
     out.flush()?;
-    if !args.force {
+    if !is_forced {
         check_committed(course, &plan)?;
     }
     let id = match &change.subject {

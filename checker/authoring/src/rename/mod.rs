@@ -5,7 +5,7 @@
 
 mod carry_out;
 pub mod names;
-mod projects;
+pub(crate) mod projects;
 
 use std::path::Path;
 

@@ -70,7 +70,7 @@ pub fn renamed(course: &Course, old: &str, new: &str) -> Result<Change> {
 /// removed as `chapter/id`.
 ///
 /// # Errors
-/// If there is nothing of this name, or if a later milestone needs it.
+/// If there is nothing of this name.
 pub fn removed(course: &Course, name: &str) -> Result<Change> {
     let left_over = name.split_once('/').map(|(chapter, id)| Place {
         chapter: chapter.to_owned(),
@@ -88,9 +88,7 @@ pub fn removed(course: &Course, name: &str) -> Result<Change> {
         Some(place) => Subject::Exercise(place, None),
         None => find(course, name)?,
     };
-    let change = change(course, subject);
-    projects::check_removal(course, &change)?;
-    Ok(change)
+    Ok(change(course, subject))
 }
 
 fn change(course: &Course, subject: Subject) -> Change {

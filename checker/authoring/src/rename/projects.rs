@@ -1,9 +1,9 @@
-//! Rejects moves and removals that would break a project's chain of milestones.
+//! Keeps a project's chain of milestones whole through moves and removals.
 
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 
-use super::change::Change;
+use super::change::{Change, Subject};
 use crate::milestones;
 
 /// Checks that the milestones stay in order if the exercise `id` moves to this chapter.
@@ -28,34 +28,37 @@ pub fn check_move(course: &Course, id: &str, chapter: &str) -> Result<()> {
     )))
 }
 
-/// Checks that no milestone stays without an earlier one, whose program, modules and promises it builds on.
-pub fn check_removal(course: &Course, change: &Change) -> Result<()> {
-    let is_removed = |exercise: &&Exercise| {
+/// The milestones that this removal would leave without an earlier one, from the last backward.
+pub fn stranded<'c>(course: &'c Course, change: &Change) -> Vec<&'c Exercise> {
+    let is_removed = |exercise: &Exercise| {
         let mut names = change.names.iter();
         names.any(|name| name.is_exercise && name.old == exercise.id)
     };
+    let is_stranded = |it: &&Exercise| {
+        !is_removed(it) && milestones::before(course, it).into_iter().any(is_removed)
+    };
 
-    for exercise in course.exercises().filter(is_removed) {
-        let mut stranded = milestones::after(course, exercise);
-        stranded.retain(|later| !is_removed(later));
-        let Some(next) = stranded.first() else {
-            continue;
-        };
+    let mut stranded = Vec::from_iter(course.exercises().filter(is_stranded));
+    stranded.reverse();
+    stranded
+}
 
-        let last_first = stranded.iter().rev();
-        let commands = last_first.map(|it| format!("\n  cargo checker remove {}", it.id));
-        let mut message = format!(
-            "nothing was removed, because later milestones build on `{}`\nRemove them first:{}",
-            exercise.id,
-            String::from_iter(commands)
-        );
-        if change.names.iter().any(|name| !name.is_exercise) {
-            message += &format!(
-                "\nTo keep the project, `rename` this chapter's milestones into `{}`.",
-                next.chapter
-            );
-        }
-        return Err(Error::Usage(message));
+/// Checks that no later milestone builds on a removed exercise. Any chapter can be removed, and takes such milestones along.
+pub fn check_removal(course: &Course, change: &Change) -> Result<()> {
+    let Subject::Exercise(place, _) = &change.subject else {
+        return Ok(());
+    };
+    let stranded = stranded(course, change);
+    if stranded.is_empty() {
+        return Ok(());
     }
-    Ok(())
+
+    let commands = stranded
+        .iter()
+        .map(|it| format!("\n  cargo checker remove {}", it.id));
+    Err(Error::Usage(format!(
+        "nothing was removed, because later milestones build on `{}`\nRemove them first:{}",
+        place.id,
+        String::from_iter(commands)
+    )))
 }
