@@ -32,6 +32,10 @@ fn no_exercise_turns_its_tests_off() {
         let manifest = fs::read_to_string(exercise.folder.join("Cargo.toml")).unwrap();
         let manifest: DocumentMut = manifest.parse().unwrap();
         for key in ["test", "doctest"] {
+            // The examples in a project's code name the crate of its first milestone, and run there.
+            if key == "doctest" && exercise.is_later_milestone() {
+                continue;
+            }
             let setting = manifest.get("lib").and_then(|it| it.get(key));
             let id = &exercise.id;
             assert_ne!(setting.and_then(Item::as_bool), Some(false), "{id}: {key}");

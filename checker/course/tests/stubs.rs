@@ -51,6 +51,10 @@ fn the_rule_finds_both_kinds() {
 fn no_given_helper_invites_a_borrow_error() {
     let mut files = Vec::new();
     for exercise in course::read(&root()).unwrap().exercises() {
+        // Its solution is not the source of a stub.
+        if exercise.is_later_milestone() {
+            continue;
+        }
         files.push(exercise.given_file().unwrap_or(exercise.solution_file()));
         files.push(exercise.folder.join("src/api.rs"));
     }

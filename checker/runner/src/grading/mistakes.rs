@@ -567,7 +567,9 @@ mod tests {
         };
         let manifest =
             include_str!("../../../tests/fixtures/course/exercises/basics/doubling/exercise.toml");
-        let tables = "[[failure]]\nkinds = ['missed-deadline']\nhint = 'Late?'\n[[failure]]\npromises = ['safe']\nhint = 'Safe?'";
+        let tables = "[[failure]]\nfaults = ['crash']\nhint = 'Synced?'\n\
+            [[failure]]\nkinds = ['missed-deadline']\nfaults = ['crash', 'duplication']\nhint = 'Late?'\n\
+            [[failure]]\npromises = ['safe']\nhint = 'Safe?'";
         fs::write(
             folder.path().join("exercise.toml"),
             format!("{manifest}\n{tables}"),
