@@ -312,5 +312,5 @@ fn a_removed_chapter_takes_the_later_milestones_along() {
     expect(&course, "remove basics --force", "exit code 0");
     assert!(!has_shards());
     assert!(course.path(".faultline/backups/shards-1").is_dir());
-    expect(&course, "list", "exit code 0");
+    course::read(&course.path("")).unwrap();
 }
