@@ -76,7 +76,7 @@ pub(crate) trait Experiment {
 }
 
 /// What the author of a scenario has set.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub(crate) struct Settings {
     /// The name of the test function.
     pub scenario: String,
@@ -112,6 +112,7 @@ pub(crate) struct Settings {
     /// The number of runs in which work is suspended and resumed.
     pub interleaved_runs: u64,
     pub what_if: Option<crate::world::WhatIf>,
+    pub before_sending: Option<crate::world::BeforeSending>,
     pub limits: Limits,
     /// The suite's source file. A panic there is a broken promise; a panic elsewhere is a crash.
     pub suite: String,

@@ -171,17 +171,17 @@ fn operations(settings: &Settings, input: &Input, trace: Option<&Trace>) -> Vec<
     }
     // A client that waits for an answer sends its next request later than planned.
     let mut counts = vec![0; SCRIPT];
-    let mut asked = |index: usize| {
+    let mut call_of = |index: usize| {
         let operation = &input.operations[index];
+        let mut calls = trace?.calls.iter();
         let Some(count) = counts.get_mut(operation.client) else {
-            return operation.at;
+            return calls
+                .find(|call| call.called == operation.at && call.node == operation.node.index());
         };
         let earlier = std::mem::replace(count, *count + 1);
-        let calls = trace
-            .map(|trace| trace.calls.as_slice())
-            .unwrap_or_default();
-        let mut its = calls.iter().filter(|call| call.client == operation.client);
-        its.nth(earlier).map_or(operation.at, |call| call.called)
+        calls
+            .filter(|call| call.client == operation.client)
+            .nth(earlier)
     };
     let many_clients = input
         .operations
@@ -192,8 +192,12 @@ fn operations(settings: &Settings, input: &Input, trace: Option<&Trace>) -> Vec<
         .iter()
         .enumerate()
         .map(|(index, operation)| {
-            let at = asked(index);
-            let request = operation.request.label(LONGEST);
+            let call = call_of(index);
+            let at = call.map_or(operation.at, |call| call.called);
+            let request = match call {
+                Some(call) if settings.before_sending.is_some() => call.request.clone(),
+                _ => operation.request.label(LONGEST),
+            };
             let node = name(operation.node.index());
             if many_clients && operation.client != SCRIPT {
                 format!(

@@ -53,6 +53,7 @@ where
             tolerated_delay: 0,
             interleaved_runs: 0,
             what_if: None,
+            before_sending: None,
             limits: Limits::default(),
             suite: tidy(Location::caller().file()),
         },

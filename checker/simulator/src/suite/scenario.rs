@@ -64,6 +64,7 @@ fn default_settings() -> Settings {
         tolerated_delay: 0,
         interleaved_runs: 0,
         what_if: None,
+        before_sending: None,
         limits: Limits::default(),
         suite: tidy(Location::caller().file()),
     }
@@ -366,6 +367,10 @@ impl<N: Node> Scenario<N> {
         assert!(
             self.settings.what_if.is_none() || self.explored.is_none(),
             "a scenario with `what_if` cannot have `explore`"
+        );
+        assert!(
+            self.settings.before_sending.is_none() || self.explored.is_none(),
+            "a scenario with `before_sending` cannot have `explore`"
         );
         Ready {
             make: self.make,

@@ -16,7 +16,7 @@ use crate::basics::promise::break_promise_at;
 use crate::faults::Target;
 use crate::node::payload::{Payload, view};
 use crate::trace::SCRIPT;
-use crate::world::{LATENCY, World};
+use crate::world::{LATENCY, Status, World};
 use crate::{
     Blame, Detours, Faults, Node, NodeId, Random, Scenario, Simulation, in_words, scenario, secs,
 };
@@ -89,6 +89,7 @@ pub struct Specification<N: Node> {
 }
 
 type Requests<N> = fn(&mut Generator<N>) -> Option<<N as Node>::Request>;
+type Adapt<Q, R> = fn(&Q, &[(&Q, Option<&R>)]) -> Option<Q>;
 
 impl<N: Node> Specification<N> {
     /// Sets the number of nodes. Default: 3.
@@ -230,6 +231,26 @@ impl<N: Node> Specification<N> {
     /// such a rule. A run that breaks it does not fail. `holds` must not panic.
     pub fn assuming(mut self, holds: fn(&Simulation<N>) -> bool) -> Self {
         self.contract.assumption = holds;
+        self
+    }
+
+    /// Lets a request depend on earlier responses, for example to pass on a token. Unlike [`Generator::responses`], this also
+    /// works in runs that are drawn in advance or shrunk. Such a scenario cannot be explored.
+    ///
+    /// Just before each call, `adapt` gets its request and all earlier ones, oldest first, with the responses so far. It returns
+    /// the request to send instead, or `None` to keep it. It must keep a request that it has already adapted to the same calls,
+    /// because a replay starts from those.
+    pub fn before_sending(mut self, adapt: Adapt<N::Request, N::Response>) -> Self {
+        self.scenario.settings.before_sending = Some(Rc::new(move |request, calls| {
+            let earlier = Vec::from_iter(calls.iter().map(|call| {
+                let response = match &call.status {
+                    Status::Answered { response, .. } => Some(view(&**response)),
+                    _ => None,
+                };
+                (view(&*call.request), response)
+            }));
+            Some(Rc::new(adapt(view(request), &earlier)?))
+        }));
         self
     }
 

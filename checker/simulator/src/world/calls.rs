@@ -3,12 +3,17 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use formats::order::OrderBy;
+
 use super::queue::Event;
 use super::{Announcement, Callback, World, ignored};
 use crate::basics::call_sites;
 use crate::node::payload::Payload;
 use crate::trace::{DETOUR, SCRIPT, TraceEventKind};
 use crate::{Call, NodeId, Time, in_words};
+
+/// Gets a planned request and the calls that were made before it. Returns the request to send instead, if any.
+pub(crate) type BeforeSending = Rc<dyn Fn(&dyn Payload, &[&CallState]) -> Option<Rc<dyn Payload>>>;
 
 /// A call, from its plan to its end.
 #[derive(Clone)]
@@ -177,7 +182,23 @@ impl World {
         &self.clients.calls
     }
 
+    fn adapt_request(&mut self, index: usize) {
+        let Some(adapt) = &self.before_sending else {
+            return;
+        };
+
+        let calls = &mut self.clients.calls;
+        let mut earlier = Vec::from_iter(calls.iter().filter(|call| call.called.is_some()));
+        if !earlier.is_sorted_by_key(|call| call.arrival) {
+            earlier.order_by_key(|call| call.arrival);
+        }
+        if let Some(request) = adapt(&*calls[index].request, &earlier) {
+            calls[index].request = request;
+        }
+    }
+
     pub(super) fn ask(&mut self, index: usize) {
+        self.adapt_request(index);
         let now = Time::from_micros(self.now);
         self.calls_changed += 1;
         let call = &mut self.clients.calls[index];

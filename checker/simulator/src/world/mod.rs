@@ -38,7 +38,7 @@ use std::rc::Rc;
 
 pub(crate) use actor::{Actor, Shell};
 pub(crate) use callback::Callback;
-pub(crate) use calls::{CallState, Caller, Status, UNSEEN};
+pub(crate) use calls::{BeforeSending, CallState, Caller, Status, UNSEEN};
 pub(crate) use cost::{Contents, Spent};
 pub(crate) use detour::Leaving;
 pub(crate) use eventful::{Eventful, SyncPoint};
@@ -135,6 +135,7 @@ pub(crate) struct World {
     plain_receivers: usize,
     liars: Vec<Liar>,
     pub lies: Option<Lies>,
+    pub before_sending: Option<BeforeSending>,
     network: Network,
     pub held: held::Held,
     pub slow_links: slow_links::SlowLinks,
@@ -323,6 +324,7 @@ impl World {
             plain_receivers: count,
             liars: Vec::new(),
             lies: None,
+            before_sending: None,
             network: Network::new(setup.weather, spare.copies),
             held: Default::default(),
             slow_links: Default::default(),

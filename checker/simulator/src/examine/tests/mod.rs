@@ -2,6 +2,7 @@
 
 mod analysis;
 mod any_design;
+mod before_sending;
 mod budgets;
 mod charts;
 mod deadlines;
