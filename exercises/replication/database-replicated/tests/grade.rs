@@ -16,6 +16,7 @@ use specification::{
 const THREE_NODES: Cluster = Cluster {
     nodes: 3,
     tolerates_a_failure: true,
+    ..SINGLE_NODE
 };
 
 #[test]
@@ -25,12 +26,7 @@ fn three_healthy_nodes_act_as_one_store() {
 
 #[test]
 fn any_one_node_may_be_unavailable() {
-    THREE_NODES
-        .script()
-        .workload(|_| {})
-        .schedules(0)
-        .seeds(40)
-        .check(lose_two_nodes_in_turn);
+    THREE_NODES.random_script(40).check(lose_two_nodes_in_turn);
 }
 
 #[test]

@@ -11,6 +11,14 @@ pub enum Request {
     Put(String, String),
     /// Remove this key, if it exists. The response is `Done`.
     Delete(String),
+
+    // Ignore the rest with `_ => {}` until a milestone explains it.
+    GetStale(String),
+    SessionWrite(String, Option<String>),
+    SessionRead(String, Token),
+    Swap(RequestId, String, Option<String>, String),
+    Increment(RequestId, String, i64),
+    Transaction(RequestId, Vec<Step>),
 }
 
 /// A node's response.
@@ -20,4 +28,25 @@ pub enum Response {
     Value(Option<String>),
     /// The write has taken effect.
     Done,
+
+    // The rest of this file is for later milestones.
+    Token(Token),
+    ValueAndToken(Option<String>, Token),
+    Values(Vec<Option<String>>),
+    Rejected,
+    Expired,
+}
+
+pub type Token = Vec<u64>;
+
+/// A client, and its number for this request.
+pub type RequestId = (u64, u64);
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum Step {
+    Get(String),
+    Put(String, String),
+    Delete(String),
+    Increment(String, i64),
+    Expect(String, Option<String>),
 }

@@ -11,10 +11,7 @@ use specification::{
     Cluster, SINGLE_NODE, bad_network, crashes, unusual_keys_survive_a_power_failure,
 };
 
-const THREE_NODES: Cluster = Cluster {
-    nodes: 3,
-    tolerates_a_failure: false,
-};
+const THREE_NODES: Cluster = SINGLE_NODE.with_nodes(3);
 
 #[test]
 fn one_node_stores_and_deletes_values() {

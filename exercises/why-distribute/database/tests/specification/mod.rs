@@ -11,7 +11,7 @@ use simulator::{
 };
 
 use crate::Database;
-use crate::api::{Request, Response};
+use crate::api::{Request, Response, Step};
 
 pub const DEADLINE: Duration = secs(5);
 pub const ONE_STORE: &str = "the nodes act as one store";
@@ -19,7 +19,7 @@ pub const ONE_STORE: &str = "the nodes act as one store";
 const EVENTS_PER_NODE: u32 = 4_000;
 
 /// Keeps generated keys and values easy to read in a story. Unusual ones have a scenario of their own.
-const SMALL_NUMBERS: u64 = 1_000;
+pub const SMALL_NUMBERS: u64 = 1_000;
 
 /// A cluster, and what it promises.
 #[derive(Clone, Copy)]
@@ -27,34 +27,47 @@ pub struct Cluster {
     pub nodes: usize,
     /// Whether calls are answered while one node is unavailable.
     pub tolerates_a_failure: bool,
+    /// Adds the milestone's requests and promises.
+    pub contract: fn(Cluster, Specification<Database>) -> Specification<Database>,
+    /// Ends each run of a search.
+    pub ending: fn(Cluster, &mut Simulation<Database>),
 }
 
 pub const SINGLE_NODE: Cluster = Cluster {
     nodes: 1,
     tolerates_a_failure: false,
+    contract: Cluster::key_value_contract,
+    ending: Cluster::read_back,
 };
 
 impl Cluster {
-    #[track_caller]
-    pub fn specification(self, faults: Faults) -> Specification<Database> {
+    pub const fn with_nodes(self, nodes: usize) -> Cluster {
+        Cluster { nodes, ..self }
+    }
+
+    fn key_value_contract(self, basis: Specification<Database>) -> Specification<Database> {
         let deadline = if self.tolerates_a_failure {
-            Deadline::new("calls are answered while one node is unavailable", DEADLINE)
-                .when(misses_at_most_one_node)
+            despite_one_failure(DEADLINE)
         } else {
             Deadline::new("calls are answered once the faults end", DEADLINE)
         };
-
-        specification(|_| Database::default())
-            .nodes(self.nodes)
+        basis
             .requests(write)
             .reads(read)
+            .safety(is_linearizable)
+            .deadline(deadline)
+    }
+
+    #[track_caller]
+    pub fn specification(self, faults: Faults) -> Specification<Database> {
+        let basis = specification(|_| Database::default())
+            .nodes(self.nodes)
             .clients(6)
             .max_requests(300)
             .max_latency(ms(20))
             .max_events_per_second(EVENTS_PER_NODE * self.nodes as u32)
-            .faults(faults)
-            .safety(is_linearizable)
-            .deadline(deadline)
+            .faults(faults);
+        (self.contract)(self, basis)
     }
 
     /// Begins a scenario whose check makes all calls and faults.
@@ -64,11 +77,17 @@ impl Cluster {
         scenario.promise(ONE_STORE)
     }
 
+    /// Like `script`, for a check that makes random choices.
+    #[track_caller]
+    pub fn random_script(self, runs: u64) -> Scenario<Database> {
+        self.script().workload(|_| {}).schedules(0).seeds(runs)
+    }
+
     /// Searches the standard runs under these faults. `effort` is the number of seeds, and scales the other kinds of run.
     #[track_caller]
     pub fn search(self, faults: Faults, effort: u64) {
         self.standard(faults, effort)
-            .check(move |sim| self.read_back(sim));
+            .check(move |sim| (self.ending)(self, sim));
     }
 
     /// Searches with every fault of the contract, including the long sequences of them that break a failover.
@@ -76,7 +95,7 @@ impl Cluster {
     pub fn search_all_faults(self, effort: u64, interleaved_runs: u64) {
         self.standard(all_faults(), effort)
             .interleaved_runs(interleaved_runs)
-            .check(move |sim| self.read_back(sim));
+            .check(move |sim| (self.ending)(self, sim));
     }
 
     #[track_caller]
@@ -94,13 +113,13 @@ impl Cluster {
     }
 
     /// Ends the faults, and reads what the run has left.
-    fn read_back(self, sim: &mut Simulation<Database>) {
+    pub fn read_back(self, sim: &mut Simulation<Database>) {
         sim.check_promises();
         sim.heal();
 
         // An up-to-date node can hide what the others have lost, so some runs first read without it.
         let mut random = sim.random();
-        if self.tolerates_a_failure && sim.fault_changes().len() > 1 {
+        if self.tolerates_a_failure && self.nodes > 1 && sim.fault_changes().len() > 1 {
             for _ in 0..random.below(3) {
                 let absent = *random.pick(&sim.nodes());
                 sim.isolate(absent);
@@ -140,6 +159,11 @@ fn all_faults() -> Faults {
         .drift(10_000)
 }
 
+pub fn despite_one_failure(within: Duration) -> Deadline<Database> {
+    Deadline::new("calls are answered while one node is unavailable", within)
+        .when(misses_at_most_one_node)
+}
+
 fn misses_at_most_one_node(faults: &FaultState, node: NodeId) -> bool {
     faults.connected_to(node).len() + 1 >= faults.nodes().count() && faults.is_in_majority(node)
 }
@@ -158,14 +182,14 @@ fn any_key(g: &mut Generator<Database>) -> String {
 }
 
 /// Often returns the key of an earlier request, because most bugs need several calls with one key.
-fn likely_key(g: &mut Generator<Database>, chance_of_reuse: f64) -> String {
+pub fn likely_key(g: &mut Generator<Database>, chance_of_reuse: f64) -> String {
     match g.retry() {
         Some(earlier) if g.random().chance(chance_of_reuse) => key_of(earlier).to_owned(),
         _ => any_key(g),
     }
 }
 
-fn write(g: &mut Generator<Database>) -> Option<Request> {
+pub fn write(g: &mut Generator<Database>) -> Option<Request> {
     let key = likely_key(g, 0.25);
     if g.random().chance(0.2) {
         return Some(Request::Delete(key));
@@ -174,13 +198,39 @@ fn write(g: &mut Generator<Database>) -> Option<Request> {
     Some(Request::Put(key, (g.value() % SMALL_NUMBERS).to_string()))
 }
 
-fn read(g: &mut Generator<Database>) -> Option<Request> {
+pub fn read(g: &mut Generator<Database>) -> Option<Request> {
     Some(Request::Get(likely_key(g, 0.95)))
 }
 
-fn key_of(request: &Request) -> &str {
+/// Returns a request's first key.
+pub fn key_of(request: &Request) -> &str {
     match request {
-        Request::Get(key) | Request::Put(key, _) | Request::Delete(key) => key,
+        Request::Get(key)
+        | Request::Put(key, _)
+        | Request::Delete(key)
+        | Request::GetStale(key)
+        | Request::SessionWrite(key, _)
+        | Request::SessionRead(key, _)
+        | Request::Swap(_, key, ..)
+        | Request::Increment(_, key, _) => key,
+        Request::Transaction(_, steps) => steps.first().map_or("", key_of_step),
+    }
+}
+
+pub fn key_of_step(step: &Step) -> &str {
+    match step {
+        Step::Get(key)
+        | Step::Put(key, _)
+        | Step::Delete(key)
+        | Step::Increment(key, _)
+        | Step::Expect(key, _) => key,
+    }
+}
+
+pub fn keys_of(request: &Request) -> Vec<&str> {
+    match request {
+        Request::Transaction(_, steps) => steps.iter().map(key_of_step).collect(),
+        _ => vec![key_of(request)],
     }
 }
 
@@ -189,10 +239,13 @@ fn is_linearizable(sim: &Simulation<Database>) {
         Request::Get(key) => Some(Operation::Get(key)),
         Request::Put(key, value) => Some(Operation::Put(key, value)),
         Request::Delete(key) => Some(Operation::Delete(key)),
+        _ => None,
     };
     let meaning = |_: &Request, response: &Response| match response.clone() {
         Response::Value(value) => Meaning::Answered(Answer::Value(value)),
         Response::Done => Meaning::Answered(Answer::Done),
+        // No request of these milestones can have this answer, so the check fails.
+        _ => Meaning::Answered(Answer::Swapped(false)),
     };
     sim.history()
         .translate(operation, meaning)
@@ -200,11 +253,12 @@ fn is_linearizable(sim: &Simulation<Database>) {
 }
 
 /// Makes a call, and waits as long as the contract allows.
-pub fn call(sim: &mut Simulation<Database>, node: NodeId, request: Request) {
+pub fn call(sim: &mut Simulation<Database>, node: NodeId, request: Request) -> Option<Response> {
     // Calls at the same moment count as concurrent, which would excuse a stale value.
     sim.run_for(ms(1));
-    sim.request(node, request);
+    let pending = sim.request(node, request);
     sim.await_answers();
+    sim.response(pending)
 }
 
 pub fn put(sim: &mut Simulation<Database>, node: NodeId, key: &str, value: &str) {
@@ -217,14 +271,25 @@ pub fn get(sim: &mut Simulation<Database>, node: NodeId, key: &str) {
     sim.check_promises();
 }
 
-/// Reads the keys of the first write and of the latest ones.
-fn read_written_keys(sim: &mut Simulation<Database>, node: NodeId) {
+/// Returns the keys of the first write and of the latest ones.
+pub fn written_keys(sim: &Simulation<Database>) -> BTreeSet<String> {
+    let is_read = |it: &Request| {
+        matches!(
+            it,
+            Request::Get(_) | Request::GetStale(_) | Request::SessionRead(..)
+        )
+    };
     let requests = sim.calls().map(|(_, request, _)| request);
-    let writes = Vec::from_iter(requests.filter(|request| !matches!(request, Request::Get(_))));
+    let writes = Vec::from_iter(requests.filter(|request| !is_read(request)));
     let chosen = writes.iter().take(1).chain(writes.iter().rev().take(6));
-    let keys = BTreeSet::from_iter(chosen.map(|write| key_of(write).to_owned()));
+    chosen
+        .flat_map(|write| keys_of(write))
+        .map(str::to_owned)
+        .collect()
+}
 
-    for key in keys {
+pub fn read_written_keys(sim: &mut Simulation<Database>, node: NodeId) {
+    for key in written_keys(sim) {
         call(sim, node, Request::Get(key));
     }
     sim.check_promises();

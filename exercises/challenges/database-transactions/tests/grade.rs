@@ -1,0 +1,151 @@
+//! How milestone 7 of the database is graded.
+
+// No milestone uses all of the shared code.
+#![allow(dead_code)]
+
+#[path = "../../../why-distribute/database/tests/later_milestones/mod.rs"]
+mod later_milestones;
+#[path = "../../../why-distribute/database/tests/sharding/mod.rs"]
+mod sharding;
+#[path = "../../../why-distribute/database/tests/specification/mod.rs"]
+mod specification;
+
+use database_transactions::{Database, api};
+use simulator::{Faults, Random, Simulation};
+
+use api::{Request, RequestId, Step};
+use later_milestones::{TRANSACTIONS, growth, scripts};
+use specification::{
+    Cluster, call, crashes, read_written_keys, unusual_keys_survive_a_power_failure,
+};
+
+const NINE_NODES: Cluster = TRANSACTIONS.with_nodes(9);
+
+#[test]
+fn a_transaction_takes_effect_whole_or_not_at_all() {
+    NINE_NODES.random_script(60).check(one_at_a_time);
+}
+
+#[test]
+fn concurrent_transactions_take_effect_in_one_order() {
+    NINE_NODES
+        .random_script(100)
+        .check(|sim| scripts::compete(sim, transfer));
+}
+
+#[test]
+fn other_requests_and_retries_respect_transactions() {
+    NINE_NODES.search(Faults::none(), 60);
+}
+
+#[test]
+fn no_key_stays_locked_when_a_node_fails() {
+    NINE_NODES
+        .random_script(400)
+        .check(|sim| scripts::interrupt_a_call(sim, transfer));
+}
+
+#[test]
+fn state_does_not_grow_with_the_number_of_transactions() {
+    NINE_NODES.script().check(|sim| {
+        sim.crash(*sim.random().pick(&sim.nodes()));
+        growth::state_is_bounded(sim, any_request);
+    });
+}
+
+#[test]
+fn a_retry_is_recognized_after_many_other_calls() {
+    TRANSACTIONS
+        .random_script(5)
+        .check(|sim| scripts::retry_much_later(sim, transfer));
+}
+
+#[test]
+fn stale_reads_and_tokens_still_work() {
+    TRANSACTIONS
+        .random_script(80)
+        .check(scripts::stale_reads_and_tokens);
+}
+
+#[test]
+fn the_data_is_still_sharded() {
+    TRANSACTIONS.with_nodes(27).script().check(|sim| {
+        sharding::stores_its_share(sim);
+        sharding::calls_are_cheap(
+            sim,
+            &[("Increment", |key| Request::Increment((1, 1), key, 1))],
+        );
+    });
+}
+
+#[test]
+fn any_key_survives_a_power_failure() {
+    NINE_NODES
+        .script()
+        .check(unusual_keys_survive_a_power_failure);
+}
+
+#[test]
+fn a_single_node_still_works() {
+    TRANSACTIONS.with_nodes(1).search(crashes(), 30);
+}
+
+#[test]
+fn three_nodes_keep_all_promises_despite_all_faults() {
+    TRANSACTIONS.search_all_faults(120, 400);
+}
+
+#[test]
+fn nine_nodes_keep_all_promises_despite_all_faults() {
+    NINE_NODES.search_all_faults(240, 600);
+}
+
+fn one_at_a_time(sim: &mut Simulation<Database>) {
+    let mut random = sim.random();
+    for number in 1..=3 {
+        let length = *random.pick(&[0, 1, 2, 2, 3, 3, 4, 8]);
+        let steps = (0..length).map(|_| any_step(&mut random)).collect();
+        call(
+            sim,
+            *random.pick(&sim.nodes()),
+            Request::Transaction((1, number), steps),
+        );
+        sim.check_promises();
+    }
+    read_written_keys(sim, sim.nodes()[0]);
+}
+
+fn any_step(random: &mut Random) -> Step {
+    let key = growth::any_key(random);
+    let value = random.pick(&["1", "1", "2", "x", ""]).to_string();
+    match random.below(12) {
+        0 | 1 => Step::Get(key),
+        2..5 => Step::Put(key, value),
+        5 => Step::Delete(key),
+        6 | 7 => Step::Expect(key, random.chance(0.4).then_some(value)),
+        _ => Step::Increment(key, *random.pick(&[1, 1, 1, -2, i64::MAX])),
+    }
+}
+
+/// Mostly moves an amount between two of three accounts. Some transactions only read or test one of them.
+fn transfer(random: &mut Random, id: RequestId, prefix: &str) -> Request {
+    let mut accounts = ['a', 'b', 'c'].map(|letter| format!("{prefix}{letter}"));
+    random.shuffle(&mut accounts);
+    let [from, to, _] = accounts;
+
+    let amount = 1 + random.below(9) as i64;
+    let first = match random.below(8) {
+        0 => Step::Get(from),
+        1 => Step::Expect(from, None),
+        _ => Step::Increment(from, -amount),
+    };
+    Request::Transaction(id, vec![first, Step::Increment(to, amount)])
+}
+
+fn any_request(random: &mut Random, id: RequestId) -> Request {
+    match random.below(4) {
+        0 => Request::Get(growth::any_key(random)),
+        1 => Request::Put(growth::any_key(random), "1".to_owned()),
+        _ => Request::Transaction(id, vec![any_step(random), any_step(random)]),
+    }
+}

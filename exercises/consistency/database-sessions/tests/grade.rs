@@ -1,0 +1,82 @@
+//! How milestone 5 of the database is graded.
+
+// No milestone uses all of the shared code.
+#![allow(dead_code)]
+
+#[path = "../../../why-distribute/database/tests/later_milestones/mod.rs"]
+mod later_milestones;
+#[path = "../../../why-distribute/database/tests/sharding/mod.rs"]
+mod sharding;
+#[path = "../../../why-distribute/database/tests/specification/mod.rs"]
+mod specification;
+
+use database_sessions::{Database, api};
+use simulator::Faults;
+
+use api::Request;
+use later_milestones::{SESSIONS, clients, scripts};
+use specification::{Cluster, crashes, unusual_keys_survive_a_power_failure};
+
+const NINE_NODES: Cluster = SESSIONS.with_nodes(9);
+
+#[test]
+fn clients_read_their_own_writes() {
+    NINE_NODES.search(Faults::none(), 30);
+}
+
+#[test]
+fn a_stale_node_does_not_serve_a_newer_token() {
+    SESSIONS
+        .random_script(60)
+        .check(scripts::a_token_reaches_a_stale_node);
+}
+
+#[test]
+fn tokens_work_at_any_of_nine_nodes() {
+    NINE_NODES
+        .random_script(60)
+        .check(scripts::a_token_reaches_a_stale_node);
+}
+
+#[test]
+fn one_recent_copy_is_enough() {
+    NINE_NODES
+        .random_script(10)
+        .check(scripts::one_copy_serves_a_token);
+}
+
+#[test]
+fn the_data_is_still_sharded() {
+    SESSIONS.with_nodes(27).script().check(|sim| {
+        sharding::stores_its_share(sim);
+        sharding::calls_are_cheap(
+            sim,
+            &[
+                ("SessionWrite", |key| Request::SessionWrite(key, None)),
+                ("SessionRead", clients::read_with_latest_token),
+            ],
+        );
+    });
+}
+
+#[test]
+fn any_key_survives_a_power_failure() {
+    NINE_NODES
+        .script()
+        .check(unusual_keys_survive_a_power_failure);
+}
+
+#[test]
+fn a_single_node_still_works() {
+    SESSIONS.with_nodes(1).search(crashes(), 30);
+}
+
+#[test]
+fn three_nodes_keep_all_promises_despite_all_faults() {
+    SESSIONS.search_all_faults(400, 1_500);
+}
+
+#[test]
+fn nine_nodes_keep_all_promises_despite_all_faults() {
+    NINE_NODES.search_all_faults(160, 200);
+}

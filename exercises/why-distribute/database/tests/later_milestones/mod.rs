@@ -1,0 +1,111 @@
+//! What milestones 4 to 7 add to the specification. It is separate, so that the first three need not compile it.
+
+pub mod clients;
+pub mod executions;
+pub mod growth;
+pub mod model;
+pub mod scripts;
+pub mod staleness;
+
+use std::time::Duration;
+
+use simulator::{Deadline, FaultState, NodeId, Simulation, Specification, secs};
+
+use crate::Database;
+use crate::api::Request;
+use crate::specification::{Cluster, DEADLINE, despite_one_failure};
+
+const DEADLINE_WITH_TRANSACTIONS: Duration = secs(10);
+
+/// Three nodes, as in each of the following.
+pub const STALE_READS: Cluster = Cluster {
+    nodes: 3,
+    tolerates_a_failure: true,
+    contract: |_, basis| {
+        promises(basis, despite_one_failure(DEADLINE))
+            .requests(crate::specification::write)
+            .reads(clients::stale_read)
+    },
+    ending,
+};
+
+pub const SESSIONS: Cluster = Cluster {
+    contract: |_, basis| {
+        promises(basis, despite_one_failure(DEADLINE))
+            .requests(clients::session_write)
+            .reads(clients::session_read)
+    },
+    ..STALE_READS
+};
+
+pub const UPDATES: Cluster = Cluster {
+    contract: |_, basis| {
+        promises(basis, despite_one_failure(DEADLINE).allow_starvation())
+            .requests(clients::update)
+            .reads(clients::any_read)
+    },
+    ..STALE_READS
+};
+
+pub const TRANSACTIONS: Cluster = Cluster {
+    contract: |_, basis| {
+        promises(
+            basis,
+            despite_one_failure(DEADLINE_WITH_TRANSACTIONS).allow_starvation(),
+        )
+        .requests(clients::transaction)
+        .reads(clients::read_of_accounts)
+        .max_requests(80)
+    },
+    ..STALE_READS
+};
+
+fn promises(basis: Specification<Database>, usual: Deadline<Database>) -> Specification<Database> {
+    let without_token = |request: &Request| match request {
+        Request::GetStale(_) => true,
+        Request::SessionRead(_, token) => token.is_empty(),
+        _ => false,
+    };
+    let stale = Deadline::new(
+        "stale reads are answered while two nodes are out of reach",
+        DEADLINE,
+    );
+    let session = Deadline::new(
+        "reads with a token are answered once the faults end",
+        DEADLINE,
+    );
+
+    basis
+        .before_sending(clients::follow_the_rules)
+        .safety(responses_are_right)
+        .deadline(usual.only(|request| !executions::may_be_stale(request)))
+        .deadline(stale.only(without_token).when(misses_at_most_two_nodes))
+        .deadline(session.only(|request| matches!(request, Request::SessionRead(..))))
+}
+
+fn misses_at_most_two_nodes(faults: &FaultState, node: NodeId) -> bool {
+    faults.connected_to(node).len() + 2 >= faults.nodes().count()
+}
+
+fn responses_are_right(sim: &Simulation<Database>) {
+    let history = sim.history();
+    let executions = executions::of(&history);
+
+    executions::check_retries(&history, &executions);
+    model::check(&executions);
+    staleness::check(sim, &executions);
+}
+
+fn ending(cluster: Cluster, sim: &mut Simulation<Database>) {
+    sim.check_promises();
+    sim.heal();
+    sim.await_answers();
+
+    // A retry or a `Get` can repair what the nodes must also repair without one, so each run tries only one of these.
+    match sim.random().below(1_000) % 4 {
+        0 => scripts::settle_and_read_copies(sim),
+        1 => scripts::retry_latest_requests(sim),
+        _ => {}
+    }
+    cluster.read_back(sim);
+}

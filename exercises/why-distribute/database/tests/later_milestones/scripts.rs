@@ -1,0 +1,335 @@
+//! Situations that several milestones set up. None of them needs to know where a key is stored.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use simulator::{Blame, NodeId, Random, Simulation, broken, ms, secs};
+
+use super::clients::read_with_latest_token;
+use super::executions::id_of;
+use super::staleness::TIME_TO_SETTLE;
+use crate::Database;
+use crate::api::{Request, RequestId, Response};
+use crate::specification::{DEADLINE, call, put, read_written_keys, written_keys};
+
+pub fn random_key(random: &mut Random) -> String {
+    format!("k{}", random.below(100))
+}
+
+/// Calls a node while it is cut off, so that it can use only its own copy. If it waits, the partition heals.
+pub fn call_in_isolation(sim: &mut Simulation<Database>, node: NodeId, request: Request) {
+    if sim.nodes().len() > 1 {
+        sim.isolate(node);
+    }
+    call(sim, node, request);
+    if !sim.waiting().is_empty() {
+        sim.run_for(ms(5));
+    }
+    sim.mend();
+    sim.await_answers();
+}
+
+pub fn settle(sim: &mut Simulation<Database>) {
+    // A delayed message counts as a fault until it arrives.
+    sim.run_for(TIME_TO_SETTLE + ms(100));
+}
+
+/// Lets the writes settle, and looks at the copies of three nodes, sometimes right after a restart.
+pub fn settle_and_read_copies(sim: &mut Simulation<Database>) {
+    settle(sim);
+
+    let (mut random, mut nodes) = (sim.random(), sim.nodes());
+    random.shuffle(&mut nodes);
+    for node in nodes.into_iter().take(3) {
+        if random.chance(0.3) {
+            sim.reboot(node);
+        }
+        for key in written_keys(sim).into_iter().take(3) {
+            call_in_isolation(sim, node, Request::GetStale(key));
+        }
+    }
+    sim.check_promises();
+}
+
+/// Sends each client's latest request again.
+pub fn retry_latest_requests(sim: &mut Simulation<Database>) {
+    let with_ids = sim
+        .calls()
+        .filter_map(|(_, request, _)| Some((id_of(request)?, request)));
+    let in_order = BTreeMap::from_iter(with_ids).into_iter();
+    let latest = BTreeMap::from_iter(in_order.map(|(id, request)| (id.0, request.clone())));
+
+    let mut random = sim.random();
+    let nodes = Vec::from_iter(sim.nodes().into_iter().filter(|node| sim.is_up(*node)));
+    for request in latest.into_values() {
+        call(sim, *random.pick(&nodes), request);
+    }
+    sim.check_promises();
+}
+
+/// Cuts off each pair of nodes in turn, and checks one of the remaining nodes.
+pub fn without_any_two_nodes(
+    sim: &mut Simulation<Database>,
+    mut check: impl FnMut(&mut Simulation<Database>, NodeId),
+) {
+    let (mut random, nodes) = (sim.random(), sim.nodes());
+    for (place, &one) in nodes.iter().enumerate() {
+        for &other in &nodes[..place] {
+            let rest = Vec::from_iter(sim.others(one).into_iter().filter(|node| *node != other));
+            sim.partition(&[one, other], &rest);
+            check(sim, *random.pick(&rest));
+            sim.check_promises();
+            sim.mend();
+        }
+    }
+}
+
+/// A node misses writes. Nobody reads them, and other nodes may restart before they can pass them on.
+pub fn a_node_catches_up(sim: &mut Simulation<Database>) {
+    let mut random = sim.random();
+    let absent = *random.pick(&sim.nodes());
+    let others = sim.others(absent);
+    let first = random.below(100);
+    let count = *random.pick(&[1, 1, 2, 2, 3, 3, 6, 6, 20, 150]);
+    let keys = Vec::from_iter((first..first + count).map(|number| format!("k{number}")));
+
+    for key in keys.iter().take(random.below(4) as usize) {
+        put(sim, *random.pick(&others), key, "old");
+    }
+    sim.run_for(*random.pick(&[ms(10), secs(2)]));
+
+    if random.chance(0.5) {
+        sim.crash_losing_unsynced(absent);
+    } else {
+        sim.isolate(absent);
+    }
+    for key in &keys {
+        let choices = [
+            Request::Put(key.clone(), "new".to_owned()),
+            Request::Delete(key.clone()),
+        ];
+        call(sim, *random.pick(&others), random.pick(&choices).clone());
+    }
+    sim.run_for(*random.pick(&[ms(1), ms(1), secs(1), secs(30)]));
+    if random.chance(0.4) {
+        others.iter().for_each(|node| sim.reboot(*node));
+    }
+
+    sim.heal();
+    settle(sim);
+    if random.chance(0.4) {
+        sim.isolate(absent);
+        sim.reboot(absent);
+    }
+    for key in keys.into_iter().rev() {
+        call_in_isolation(sim, absent, Request::GetStale(key));
+    }
+}
+
+/// Reads with a token, in a situation in which that read must not wait.
+fn token_is_served(
+    sim: &mut Simulation<Database>,
+    node: NodeId,
+    read: Request,
+    promise: &'static str,
+) {
+    sim.run_for(ms(1));
+    if sim.ask(node, read, DEADLINE).is_err()
+        && let Some(call) = sim.history().calls().next_back()
+    {
+        broken!(
+            promise,
+            Blame::missed_deadline(call) => "Expected {node} to answer {:?} within 5 s; it did not.", call.request
+        );
+    }
+    sim.check_promises();
+}
+
+/// A write settles, and then only one copy of it is within reach.
+pub fn one_copy_serves_a_token(sim: &mut Simulation<Database>) {
+    let mut random = sim.random();
+    let key = random_key(&mut random);
+    let write = Request::SessionWrite(key.clone(), random.chance(0.7).then(|| "1".to_owned()));
+    let Some(Response::Token(token)) = call(sim, *random.pick(&sim.nodes()), write) else {
+        return;
+    };
+    settle(sim);
+
+    let restarts = random.chance(0.3);
+    without_any_two_nodes(sim, |sim, node| {
+        if restarts {
+            sim.nodes().into_iter().for_each(|node| sim.reboot(node));
+        }
+        let read = Request::SessionRead(key.clone(), token.clone());
+        token_is_served(
+            sim,
+            node,
+            read,
+            "a settled write's token is served by any copy",
+        );
+    });
+}
+
+/// Runs one of the scripts of milestones 4 and 5.
+pub fn stale_reads_and_tokens(sim: &mut Simulation<Database>) {
+    // The scripts start the same sequence again, so this choice must not follow their first one.
+    match sim.random().below(1_000) % 5 {
+        0 => one_copy_serves_a_token(sim),
+        1 | 2 => a_token_reaches_a_stale_node(sim),
+        _ => a_node_catches_up(sim),
+    }
+}
+
+/// A client takes its token to a node that has missed the write.
+pub fn a_token_reaches_a_stale_node(sim: &mut Simulation<Database>) {
+    let mut random = sim.random();
+    let key = random_key(&mut random);
+    let stale = *random.pick(&sim.nodes());
+    let others = sim.others(stale);
+    for _ in 0..random.below(3) {
+        put(sim, *random.pick(&sim.nodes()), &key, "old");
+        // A version of another key says nothing about this one.
+        put(sim, stale, &format!("{key}x"), "other");
+    }
+    sim.run_for(secs(1));
+
+    sim.isolate(stale);
+    if random.chance(0.3) {
+        sim.request(stale, Request::Put(key.clone(), "late".to_owned()));
+    }
+    if random.chance(0.3) {
+        others.iter().for_each(|node| sim.reboot(*node));
+    }
+    let value = random.chance(0.7).then(|| "new".to_owned());
+    call(
+        sim,
+        *random.pick(&others),
+        Request::SessionWrite(key.clone(), value),
+    );
+
+    let read = read_with_latest_token(key.clone());
+    if random.chance(0.7) {
+        let promise = "a write's token is served while one node is unavailable";
+        token_is_served(sim, *random.pick(&others), read.clone(), promise);
+    }
+    if random.chance(0.3) {
+        // A read's token must also cover what other clients have written.
+        put(sim, *random.pick(&others), &key, "newer");
+        sim.run_for(ms(300));
+        call(
+            sim,
+            *random.pick(&others),
+            Request::SessionRead(key, Vec::new()),
+        );
+    }
+
+    // A node must not give in after a timeout.
+    call(sim, stale, read);
+    let _ = sim.run_until(
+        |sim| sim.waiting().is_empty(),
+        *random.pick(&[ms(5), ms(5), secs(12)]),
+    );
+    sim.check_promises();
+    sim.mend();
+    sim.await_answers();
+}
+
+/// Draws a request with this id, for keys that begin with this text.
+pub type Draw = fn(&mut Random, RequestId, &str) -> Request;
+
+/// A node becomes unavailable at any step of a call. The others must go on with the same keys, before and after it returns.
+pub fn interrupt_a_call(sim: &mut Simulation<Database>, draw: Draw) {
+    let mut random = sim.random();
+    let key = random_key(&mut random);
+    let called = *random.pick(&sim.nodes());
+    sim.run_for(secs(1));
+
+    // The first call shows how long this design takes.
+    let start = sim.now();
+    call(sim, called, draw(&mut random, (1, 1), &key));
+    let millis = sim.now().since(start).as_millis() as u64;
+    sim.run_for(ms(50));
+
+    let request = draw(&mut random, (1, 2), &key);
+    sim.request(called, request.clone());
+    sim.run_for(ms(random.below(millis + 2)) + Duration::from_micros(500));
+
+    let any = *random.pick(&sim.nodes());
+    let absent = *random.pick(&[called, called, any]);
+    let others = sim.others(absent);
+    if random.chance(0.2) {
+        others.iter().for_each(|node| sim.reboot(*node));
+    }
+    match random.below(4) {
+        0 => sim.pause(absent),
+        1 => sim.isolate(absent),
+        _ => sim.crash_losing_unsynced(absent),
+    }
+
+    for number in 3..4 + random.below(3) {
+        let node = *random.pick(&others);
+        match random.below(4) {
+            0 => read_written_keys(sim, node),
+            // If the client of the interrupted call still has no response, it retries instead.
+            choice => {
+                let client = if choice == 1 { 2 } else { 1 };
+                call(sim, node, draw(&mut random, (client, number), &key));
+            }
+        }
+    }
+    sim.check_promises();
+
+    sim.heal();
+    sim.await_answers();
+    if random.chance(0.5) {
+        call(sim, any, request);
+    }
+    read_written_keys(sim, called);
+}
+
+/// Several clients use the same keys at almost the same time. None of them retries.
+pub fn compete(sim: &mut Simulation<Database>, draw: Draw) {
+    let mut random = sim.random();
+    let key = random_key(&mut random);
+    sim.run_for(secs(1));
+
+    for client in 0..*random.pick(&[2, 2, 3, 6]) {
+        sim.request(
+            *random.pick(&sim.nodes()),
+            draw(&mut random, (client, 1), &key),
+        );
+        sim.run_for(ms(*random.pick(&[0, 0, 1, 3, 8])));
+    }
+    sim.await_answers();
+    sim.check_promises();
+    read_written_keys(sim, sim.nodes()[0]);
+}
+
+/// A request is retried after enough calls to compact a log or fill a table, and after a node has caught up on them.
+pub fn retry_much_later(sim: &mut Simulation<Database>, draw: Draw) {
+    let mut random = sim.random();
+    let key = random_key(&mut random);
+    let absent = *random.pick(&sim.nodes());
+    let others = sim.others(absent);
+    sim.crash(absent);
+
+    let request = draw(&mut random, (0, 1), &key);
+    call(sim, others[0], request.clone());
+    let (calls, clients) = *random.pick(&[(40, 40), (140, 1), (290, 2)]);
+    for number in 1..=calls {
+        let id = (1 + number % clients, number);
+        call(sim, *random.pick(&others), draw(&mut random, id, &key));
+    }
+
+    sim.restart(absent);
+    sim.run_for(*random.pick(&[ms(1), secs(2), secs(70)]));
+    if random.chance(0.5) {
+        sim.nodes().into_iter().for_each(|node| sim.reboot(node));
+    }
+    for other in others {
+        sim.isolate(other);
+        call(sim, absent, request.clone());
+        read_written_keys(sim, absent);
+        sim.mend();
+    }
+}
