@@ -150,7 +150,9 @@ impl Database {
         };
 
         ctx.set_timer(RETRY_AFTER, Timer::Retry(id));
-        let (Request::Get(key) | Request::Put(key, _) | Request::Delete(key)) = &request;
+        let (Request::Get(key) | Request::Put(key, _) | Request::Delete(key)) = &request else {
+            return;
+        };
         let members = group(ctx, hash(key) as usize);
         if self.is_leader() && members.contains(&ctx.id()) {
             return self.propose(ctx, id, request);
@@ -197,6 +199,7 @@ impl Database {
             Request::Get(key) => return Response::Value(self.data.get(&key).cloned()),
             Request::Put(key, value) => (key, Some(value)),
             Request::Delete(key) => (key, None),
+            _ => return Response::Rejected,
         };
 
         if self.applied_writes.insert(id) {

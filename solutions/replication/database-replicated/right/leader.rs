@@ -190,6 +190,7 @@ impl Database {
             Request::Get(key) => return Response::Value(self.data.get(&key).cloned()),
             Request::Put(key, value) => (key, Some(value)),
             Request::Delete(key) => (key, None),
+            _ => return Response::Rejected,
         };
 
         if self.applied_writes.insert(id) {

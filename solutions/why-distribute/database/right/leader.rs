@@ -60,6 +60,7 @@ impl Node for Database {
                     Request::Get(key) => Response::Value(ctx.disk().read(&place_of(&key))),
                     Request::Put(key, value) => write_once(ctx, id, &key, Some(value)),
                     Request::Delete(key) => write_once(ctx, id, &key, None),
+                    _ => return,
                 };
                 ctx.send(from, Message::Reply { id, response });
             }
