@@ -1,22 +1,958 @@
-//! A node that never responds.
+//! A sharded database with leaders. A key's hash selects a group of three nodes, and each group keeps a log with Raft.
+//!
+//! The called node forwards each call until it has a response. Every member of the group applies the committed entries
+//! to its `Store`, in the same order and with the same results. A `Get` goes through the log, too.
+//!
+//! **Stale reads** skip the log: any member answers from the committed entries that it has applied. Raft already brings
+//! followers up to date, so this takes only two additions. Each node saves how much of its log is committed, because it
+//! may restart alone. And a new leader commits the entries that it inherits without waiting for a call.
+//!
+//! **A token** is a position in the group's log: the number of entries that had been applied when it was issued.
+//! Committed entries are the same on all members, so any member that has applied as many can serve the token.
+//!
+//! **Swaps and increments** are evaluated when their entries are applied, so nothing comes between the read and the
+//! write. A retry can put a request into the log twice, and the store recognizes it: see `retries`.
+//!
+//! **Snapshots** of the store replace the committed part of the log. A follower that needs a discarded entry gets the
+//! leader's store instead, in one message. A database with large shards would have to send it in pieces.
 
-use simulator::{Call, Context, Node, NodeId};
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+use simulator::{Call, Context, Node, NodeId, ms};
 
 #[path = "../../../../exercises/why-distribute/database/src/api.rs"]
 pub mod api;
 
 use api::{Request, Response};
+use log::Log;
+use placement::{Group, Placement};
+use store::Store;
+
+const RETRY_AFTER: Duration = ms(100);
+/// A value has 5 s to settle, so one sync can cover many commits.
+const SAVE_COMMITTED_AFTER: Duration = ms(500);
+
+/// Identifies a call: the index of its node, how often that node has started, and the call's number since then.
+type Id = (usize, u64, u64);
+
+/// What a group's log holds.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum Command {
+    /// Changes nothing, but commits the entries before it.
+    Noop,
+    /// Executes a client's request. The called node no longer waits for any call to this group before `oldest`.
+    Call {
+        id: Id,
+        request: Request,
+        oldest: Id,
+    },
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Entry {
+    term: u64,
+    command: Command,
+}
+
+/// The end of a log: the term of its last entry, and its length. A greater one is more up to date.
+type LogEnd = (u64, usize);
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub enum Message {
+    Forward(Command),
+    ReadStale { id: Id, key: String },
+    ReadAfter { id: Id, key: String, position: u64 },
+    Reply { id: Id, response: Response },
+    Raft(u64, Raft),
+}
+
+/// The messages that carry their sender's term.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub enum Raft {
+    RequestVote(LogEnd),
+    Vote,
+    Append {
+        after: LogEnd,
+        entries: Vec<Entry>,
+        committed: usize,
+    },
+    Snapshot(LogEnd, Box<Store>),
+    Accepted {
+        length: usize,
+    },
+    Rejected {
+        retry_from: usize,
+    },
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum Timer {
+    Retry(Id),
+    Election,
+    Heartbeat,
+    SaveCommitted,
+}
 
 #[derive(Debug, Default)]
-pub struct Database {}
+enum Role {
+    #[default]
+    Follower,
+    Candidate(BTreeSet<NodeId>),
+    Leader(BTreeMap<NodeId, Progress>),
+}
+
+/// How many entries a leader has sent to a follower, and how many the follower has accepted.
+#[derive(Clone, Copy, Debug)]
+struct Progress {
+    sent: usize,
+    accepted: usize,
+}
+
+/// An unanswered call, and the message that asks its group for the response.
+#[derive(Clone, Debug)]
+struct WaitingCall {
+    call: Call,
+    group: Group,
+    message: Message,
+}
+
+#[derive(Debug, Default)]
+pub struct Database {
+    placement: Placement,
+    starts: u64,
+    calls: u64,
+    waiting: BTreeMap<Id, WaitingCall>,
+
+    /// The other nodes that keep this node's log.
+    peers: Vec<NodeId>,
+    role: Role,
+    term: u64,
+    vote: Option<NodeId>,
+    log: Log,
+    /// How many entries are known to be committed. The store has applied exactly these.
+    committed: usize,
+    committed_on_disk: usize,
+
+    store: Store,
+}
 
 impl Node for Database {
-    type Message = ();
-    type Timer = ();
+    type Message = Message;
+    type Timer = Timer;
     type Request = Request;
     type Response = Response;
 
-    fn on_request(&mut self, _: &mut Context<Self>, _: Call, _: Request) {}
+    fn on_start(&mut self, ctx: &mut Context<Self>) {
+        // Messages from before a crash can still arrive, so ids must never repeat.
+        self.starts = ctx.disk().read("starts").unwrap_or(0) + 1;
+        ctx.disk().write("starts", &self.starts);
+        ctx.disk().sync();
 
-    fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, (): ()) {}
+        self.placement = Placement::new(ctx.id(), ctx.peers().len() + 1);
+        self.peers = self.placement.members(self.placement.own_group);
+        self.peers.retain(|member| *member != ctx.id());
+        (self.term, self.vote) = ctx.disk().read("term").unwrap_or_default();
+        self.load_snapshot_and_log(ctx);
+        elections::reset_election_timer(ctx);
+
+        // A stale read may arrive before any leader says what is committed.
+        self.committed_on_disk = ctx.disk().read("committed").unwrap_or(0);
+        self.commit(ctx, self.committed_on_disk);
+    }
+
+    fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, request: Request) {
+        let Some(key) = placement::key_of(&request) else {
+            return;
+        };
+
+        let group = self.placement.group_of(key);
+        self.calls += 1;
+        let id = (ctx.id().index(), self.starts, self.calls);
+
+        let message = match request {
+            Request::GetStale(key) => Message::ReadStale { id, key },
+            Request::SessionRead(key, token) => {
+                let position = token.first().copied().unwrap_or(0);
+                Message::ReadAfter { id, key, position }
+            }
+            request => {
+                let oldest = self.oldest_call_to(group).unwrap_or(id);
+                Message::Forward(Command::Call {
+                    id,
+                    request,
+                    oldest,
+                })
+            }
+        };
+        let waiting = WaitingCall {
+            call,
+            group,
+            message,
+        };
+        self.waiting.insert(id, waiting);
+        self.forward(ctx, id);
+    }
+
+    fn on_message(&mut self, ctx: &mut Context<Self>, from: NodeId, message: Message) {
+        // The sender asks every member, and keeps asking until one can serve it.
+        if !self.can_serve(&message) {
+            return;
+        }
+
+        match message {
+            Message::Forward(command) => self.propose(ctx, command),
+            Message::ReadStale { id, key } => {
+                let value = self.store.get(&key);
+                self.respond(ctx, id, Response::Value(value));
+            }
+            Message::ReadAfter { id, key, .. } => {
+                // The value may be newer than the client's token, so the client needs a new one.
+                let token = vec![self.position()];
+                let value = self.store.get(&key);
+                self.respond(ctx, id, Response::ValueAndToken(value, token));
+            }
+            Message::Reply { id, response } => self.respond(ctx, id, response),
+            Message::Raft(term, message) => self.on_raft(ctx, from, term, message),
+        }
+    }
+
+    fn on_timer(&mut self, ctx: &mut Context<Self>, timer: Timer) {
+        match timer {
+            Timer::Retry(id) => self.forward(ctx, id),
+            Timer::Election => self.campaign(ctx),
+            Timer::Heartbeat => self.heartbeat(ctx),
+            Timer::SaveCommitted => self.save_committed(ctx),
+        }
+    }
+}
+
+/// Calls.
+impl Database {
+    /// Stale reads and calls to other groups do not count, so a slow one does not make this group keep its receipts.
+    fn oldest_call_to(&self, group: Group) -> Option<Id> {
+        let (id, _) = self.waiting.iter().find(|(_, waiting)| {
+            waiting.group == group && matches!(waiting.message, Message::Forward(_))
+        })?;
+        Some(*id)
+    }
+
+    fn forward(&mut self, ctx: &mut Context<Self>, id: Id) {
+        let Some(WaitingCall { group, message, .. }) = self.waiting.get(&id).cloned() else {
+            return;
+        };
+
+        ctx.set_timer(RETRY_AFTER, Timer::Retry(id));
+        if group == self.placement.own_group && self.can_serve(&message) {
+            self.on_message(ctx, ctx.id(), message);
+        } else {
+            self.send_to_group(ctx, group, &message);
+        }
+    }
+
+    /// Sends to all members, so this node need not know which of them leads, or is within reach.
+    fn send_to_group(&self, ctx: &mut Context<Self>, group: Group, message: &Message) {
+        for member in self.placement.members(group) {
+            if member != ctx.id() {
+                ctx.send(member, message.clone());
+            }
+        }
+    }
+
+    fn can_serve(&self, message: &Message) -> bool {
+        match message {
+            Message::Forward(_) => self.is_leader(),
+            Message::ReadAfter { position, .. } => self.position() >= *position,
+            _ => true,
+        }
+    }
+
+    /// How recent the store is. Uncommitted entries do not count: they are not applied, and may still be replaced.
+    fn position(&self) -> u64 {
+        self.committed as u64
+    }
+
+    fn propose(&mut self, ctx: &mut Context<Self>, command: Command) {
+        // An entry of an earlier term commits only along with a new one, so it does not count.
+        let term = self.term;
+        let mut uncommitted = self.log.after(self.committed).iter();
+        if uncommitted.any(|entry| entry.term == term && entry.command == command) {
+            return;
+        }
+
+        self.log.append(ctx.disk(), Entry { term, command });
+        ctx.disk().sync();
+        self.replicate_to_all(ctx);
+        self.commit_what_a_majority_has(ctx);
+    }
+
+    fn commit(&mut self, ctx: &mut Context<Self>, length: usize) {
+        while self.committed < length {
+            // Only the first unsaved commit starts the timer. Restarting it would keep a busy node from ever saving.
+            if self.committed == self.committed_on_disk {
+                ctx.set_timer(SAVE_COMMITTED_AFTER, Timer::SaveCommitted);
+            }
+
+            let command = self.log.after(self.committed)[0].command.clone();
+            self.committed += 1;
+            self.apply(ctx, command);
+        }
+
+        self.compact_if_due(ctx);
+    }
+
+    fn save_committed(&mut self, ctx: &mut Context<Self>) {
+        self.committed_on_disk = self.committed;
+        ctx.disk().write("committed", &self.committed);
+        ctx.disk().sync();
+    }
+
+    fn apply(&mut self, ctx: &mut Context<Self>, command: Command) {
+        let Some((id, response)) = self.store.apply(command, self.position()) else {
+            return;
+        };
+
+        // Every member computes the same response, so only the leader sends it to another node.
+        if self.is_leader() || self.waiting.contains_key(&id) {
+            self.respond(ctx, id, response);
+        }
+    }
+
+    fn respond(&mut self, ctx: &mut Context<Self>, id: Id, response: Response) {
+        let called = NodeId::new(id.0);
+        if called != ctx.id() {
+            ctx.send(called, Message::Reply { id, response });
+        } else if let Some(waiting) = self.waiting.remove(&id) {
+            ctx.cancel_timer(Timer::Retry(id));
+            ctx.reply(waiting.call, response);
+        }
+    }
+}
+
+/// The state machine that a group replicates. It depends only on the log: it has no clock, disk or network.
+mod store {
+    use std::collections::BTreeMap;
+
+    use serde::{Deserialize, Serialize};
+
+    use super::api::{Request, RequestId, Response};
+    use super::retries::{Receipts, Sessions};
+    use super::{Command, Id};
+
+    #[derive(Clone, Debug, Default, Serialize, Deserialize)]
+    pub struct Store {
+        data: BTreeMap<String, String>,
+        sessions: Sessions,
+        /// The applied writes that have no id from their client, by the index of the called node.
+        writes: BTreeMap<usize, Receipts>,
+    }
+
+    impl Store {
+        pub(super) fn get(&self, key: &str) -> Option<String> {
+            self.data.get(key).cloned()
+        }
+
+        /// Roughly how many records a snapshot has.
+        pub(super) fn size(&self) -> usize {
+            self.data.len() + self.sessions.clients()
+        }
+
+        /// Applies the committed command at this position. Returns the call to answer, if any.
+        pub(super) fn apply(&mut self, command: Command, position: u64) -> Option<(Id, Response)> {
+            let Command::Call {
+                id,
+                request,
+                oldest,
+            } = command
+            else {
+                return None;
+            };
+
+            self.writes.entry(id.0).or_default().forget_before(oldest);
+            Some((id, self.execute(id, request, position)?))
+        }
+
+        /// Returns `None` for a request that does not belong in the log.
+        fn execute(&mut self, id: Id, request: Request, position: u64) -> Option<Response> {
+            Some(match request {
+                Request::Get(key) => Response::Value(self.get(&key)),
+                Request::Put(key, value) => {
+                    self.write_once(id, key, Some(value));
+                    Response::Done
+                }
+                Request::Delete(key) => {
+                    self.write_once(id, key, None);
+                    Response::Done
+                }
+                Request::SessionWrite(key, value) => {
+                    self.write_once(id, key, value);
+                    // A retry gets a later position than the write had, which covers the write, too.
+                    Response::Token(vec![position])
+                }
+                Request::Swap(request_id, key, old, new) => {
+                    self.update_once(request_id, |store| store.swap(key, old, new))
+                }
+                Request::Increment(request_id, key, amount) => {
+                    self.update_once(request_id, |store| store.increment(key, amount))
+                }
+                _ => return None,
+            })
+        }
+
+        fn write_once(&mut self, id: Id, key: String, value: Option<String>) {
+            if self.writes.entry(id.0).or_default().insert(id) {
+                self.set(key, value);
+            }
+        }
+
+        fn update_once(
+            &mut self,
+            id: RequestId,
+            update: impl FnOnce(&mut Self) -> Response,
+        ) -> Response {
+            if let Some(response) = self.sessions.response_to(id) {
+                return response;
+            }
+
+            // A rejection is recorded, too. Otherwise, a retry could succeed after the client was told that it failed.
+            let response = update(self);
+            self.sessions.record(id, response.clone());
+            response
+        }
+
+        fn swap(&mut self, key: String, old: Option<String>, new: String) -> Response {
+            if self.get(&key) != old {
+                return Response::Rejected;
+            }
+
+            self.set(key, Some(new));
+            Response::Done
+        }
+
+        fn increment(&mut self, key: String, amount: i64) -> Response {
+            let Some(sum) = add(self.get(&key).as_deref(), amount) else {
+                return Response::Rejected;
+            };
+
+            self.set(key, Some(sum.clone()));
+            Response::Value(Some(sum))
+        }
+
+        fn set(&mut self, key: String, value: Option<String>) {
+            match value {
+                Some(value) => self.data.insert(key, value),
+                None => self.data.remove(&key),
+            };
+        }
+    }
+
+    /// Returns `None` if the value is not a number, or the sum overflows.
+    fn add(value: Option<&str>, amount: i64) -> Option<String> {
+        let number: i64 = value.unwrap_or("0").parse().ok()?;
+        Some(number.checked_add(amount)?.to_string())
+    }
+}
+
+/// Recognizes retries without remembering every call. These records are part of the store, so one entry decides both an
+/// effect and its record, and snapshots include them.
+mod retries {
+    use std::cmp::Ordering;
+    use std::collections::{BTreeMap, BTreeSet};
+
+    use serde::{Deserialize, Serialize};
+
+    use super::Id;
+    use super::api::{RequestId, Response};
+
+    /// Each client's latest number and response. A client has one request at a time, so it needs no older response.
+    ///
+    /// A retry goes to the same group as the first attempt, so the groups need not share their sessions.
+    #[derive(Clone, Debug, Default, Serialize, Deserialize)]
+    pub struct Sessions(BTreeMap<u64, (u64, Response)>);
+
+    impl Sessions {
+        /// Returns `None` if the request is new.
+        pub fn response_to(&self, (client, number): RequestId) -> Option<Response> {
+            let (latest, response) = self.0.get(&client)?;
+            match number.cmp(latest) {
+                Ordering::Less => Some(Response::Expired),
+                Ordering::Equal => Some(response.clone()),
+                Ordering::Greater => None,
+            }
+        }
+
+        pub fn record(&mut self, (client, number): RequestId, response: Response) {
+            self.0.insert(client, (number, response));
+        }
+
+        pub fn clients(&self) -> usize {
+            self.0.len()
+        }
+    }
+
+    /// The commands of one sender that have been applied.
+    ///
+    /// Unlike a client, this sender has many in flight, and they arrive in any order. So each names the oldest one that
+    /// the sender still waits for. Anything older was answered or abandoned, and can be ignored without a receipt.
+    #[derive(Clone, Debug, Default, Serialize, Deserialize)]
+    pub struct Receipts {
+        oldest: Id,
+        applied: BTreeSet<Id>,
+    }
+
+    impl Receipts {
+        /// Records a command. Returns whether to apply it.
+        pub fn insert(&mut self, id: Id) -> bool {
+            id >= self.oldest && self.applied.insert(id)
+        }
+
+        pub fn forget_before(&mut self, oldest: Id) {
+            self.oldest = self.oldest.max(oldest);
+            self.applied.retain(|id| *id >= oldest);
+        }
+    }
+}
+
+/// Raft's terms and elections.
+mod elections {
+    use std::collections::BTreeSet;
+    use std::ops::Range;
+
+    use simulator::{Context, NodeId, ms};
+
+    use super::{Command, Database, LogEnd, Message, Progress, Raft, Role, Timer};
+
+    const ELECTION_MS: Range<u64> = 250..500;
+
+    impl Database {
+        pub(super) fn on_raft(
+            &mut self,
+            ctx: &mut Context<Self>,
+            from: NodeId,
+            term: u64,
+            message: Raft,
+        ) {
+            if term < self.term {
+                return;
+            }
+            if term > self.term {
+                self.role = Role::Follower;
+                self.save_term(ctx, term, None);
+            }
+
+            match message {
+                Raft::RequestVote(end) => self.on_request_vote(ctx, from, end),
+                Raft::Vote => self.on_vote(ctx, from),
+                Raft::Append {
+                    after,
+                    entries,
+                    committed,
+                } => self.on_append(ctx, from, after, entries, committed),
+                Raft::Snapshot(end, store) => self.on_snapshot(ctx, from, end, *store),
+                Raft::Accepted { length } => self.on_accepted(ctx, from, length),
+                Raft::Rejected { retry_from } => self.on_rejected(ctx, from, retry_from),
+            }
+        }
+
+        pub(super) fn campaign(&mut self, ctx: &mut Context<Self>) {
+            let me = ctx.id();
+            self.role = Role::Candidate(BTreeSet::new());
+            self.save_term(ctx, self.term + 1, Some(me));
+            reset_election_timer(ctx);
+
+            for peer in &self.peers {
+                self.send(
+                    ctx,
+                    *peer,
+                    Raft::RequestVote(self.log.end_at(self.log.len())),
+                );
+            }
+            self.on_vote(ctx, me);
+        }
+
+        fn on_request_vote(&mut self, ctx: &mut Context<Self>, candidate: NodeId, end: LogEnd) {
+            let is_free = self.vote.is_none_or(|vote| vote == candidate);
+            if is_free && end >= self.log.end_at(self.log.len()) {
+                self.save_term(ctx, self.term, Some(candidate));
+                reset_election_timer(ctx);
+                self.send(ctx, candidate, Raft::Vote);
+            }
+        }
+
+        fn on_vote(&mut self, ctx: &mut Context<Self>, voter: NodeId) {
+            let Role::Candidate(votes) = &mut self.role else {
+                return;
+            };
+
+            votes.insert(voter);
+            if votes.len() >= self.majority() {
+                let progress = Progress {
+                    sent: self.log.len(),
+                    accepted: 0,
+                };
+                self.role = Role::Leader(self.peers.iter().map(|peer| (*peer, progress)).collect());
+                self.heartbeat(ctx);
+
+                // Inherited entries may have been acknowledged, so stale reads must see them even if no call follows.
+                if self.committed < self.log.len() {
+                    self.propose(ctx, Command::Noop);
+                }
+            }
+        }
+
+        fn save_term(&mut self, ctx: &mut Context<Self>, term: u64, vote: Option<NodeId>) {
+            (self.term, self.vote) = (term, vote);
+            ctx.disk().write("term", &(term, vote));
+            ctx.disk().sync();
+        }
+
+        pub(super) fn send(&self, ctx: &mut Context<Self>, to: NodeId, message: Raft) {
+            ctx.send(to, Message::Raft(self.term, message));
+        }
+
+        pub(super) fn is_leader(&self) -> bool {
+            matches!(self.role, Role::Leader(_))
+        }
+
+        pub(super) fn majority(&self) -> usize {
+            let members = self.peers.len() + 1;
+            members / 2 + 1
+        }
+    }
+
+    pub fn reset_election_timer(ctx: &mut Context<Database>) {
+        let timeout = ms(ctx.random().within(ELECTION_MS));
+        ctx.set_timer(timeout, Timer::Election);
+    }
+}
+
+/// How a leader copies its log to its followers.
+mod replication {
+    use std::time::Duration;
+
+    use simulator::{Context, NodeId, ms};
+
+    use super::elections::reset_election_timer;
+    use super::{Database, Entry, LogEnd, Progress, Raft, Role, Timer};
+
+    const HEARTBEAT: Duration = ms(100);
+    const ENTRIES_PER_MESSAGE: usize = 64;
+
+    impl Database {
+        pub(super) fn heartbeat(&mut self, ctx: &mut Context<Self>) {
+            if self.is_leader() {
+                self.replicate_to_all(ctx);
+                ctx.set_timer(HEARTBEAT, Timer::Heartbeat);
+                reset_election_timer(ctx);
+            }
+        }
+
+        pub(super) fn replicate_to_all(&mut self, ctx: &mut Context<Self>) {
+            for peer in self.peers.clone() {
+                self.replicate(ctx, peer);
+            }
+        }
+
+        fn replicate(&mut self, ctx: &mut Context<Self>, follower: NodeId) {
+            let (discarded, committed) = (self.log.discarded(), self.committed);
+            let length = self.log.len();
+            let Some(progress) = self.progress_of(follower) else {
+                return;
+            };
+
+            if progress.sent < discarded {
+                progress.sent = committed;
+                return self.send(ctx, follower, self.snapshot());
+            }
+
+            let unsent = progress.sent..length.min(progress.sent + ENTRIES_PER_MESSAGE);
+            progress.sent = unsent.end;
+            let append = Raft::Append {
+                after: self.log.end_at(unsent.start),
+                entries: self.log.after(unsent.start)[..unsent.len()].to_vec(),
+                committed,
+            };
+            self.send(ctx, follower, append);
+        }
+
+        pub(super) fn on_append(
+            &mut self,
+            ctx: &mut Context<Self>,
+            leader: NodeId,
+            after: LogEnd,
+            entries: Vec<Entry>,
+            committed: usize,
+        ) {
+            self.role = Role::Follower;
+            reset_election_timer(ctx);
+
+            let (_, start) = after;
+            if start < self.log.discarded() {
+                // There is nothing left to compare, but committed entries always match the leader's.
+                let length = self.committed;
+                return self.send(ctx, leader, Raft::Accepted { length });
+            }
+            if start > self.log.len() {
+                let retry_from = self.log.len();
+                return self.send(ctx, leader, Raft::Rejected { retry_from });
+            }
+            if self.log.end_at(start) != after {
+                let retry_from = self.committed;
+                return self.send(ctx, leader, Raft::Rejected { retry_from });
+            }
+
+            // A late message must not remove entries that match the leader's.
+            let length = start + entries.len();
+            let pairs = self.log.after(start).iter().zip(&entries);
+            let known = pairs.take_while(|(own, new)| own.term == new.term).count();
+            if known < entries.len() {
+                self.log.truncate(ctx.disk(), start + known);
+                for entry in entries.into_iter().skip(known) {
+                    self.log.append(ctx.disk(), entry);
+                }
+                ctx.disk().sync();
+            }
+
+            self.send(ctx, leader, Raft::Accepted { length });
+            self.commit(ctx, committed.min(length));
+        }
+
+        pub(super) fn on_accepted(
+            &mut self,
+            ctx: &mut Context<Self>,
+            follower: NodeId,
+            length: usize,
+        ) {
+            let Some(progress) = self.progress_of(follower) else {
+                return;
+            };
+
+            progress.accepted = progress.accepted.max(length);
+            progress.sent = progress.sent.max(length);
+            if progress.sent < self.log.len() {
+                self.replicate(ctx, follower);
+            }
+            self.commit_what_a_majority_has(ctx);
+        }
+
+        pub(super) fn on_rejected(
+            &mut self,
+            ctx: &mut Context<Self>,
+            follower: NodeId,
+            retry_from: usize,
+        ) {
+            if let Some(progress) = self.progress_of(follower) {
+                progress.sent = progress.sent.min(retry_from).max(progress.accepted);
+                self.replicate(ctx, follower);
+            }
+        }
+
+        pub(super) fn commit_what_a_majority_has(&mut self, ctx: &mut Context<Self>) {
+            let Role::Leader(followers) = &self.role else {
+                return;
+            };
+
+            let mut lengths = Vec::from_iter(followers.values().map(|it| it.accepted));
+            lengths.push(self.log.len());
+            lengths.sort_unstable();
+            let length = lengths[lengths.len() - self.majority()];
+            if length <= self.committed {
+                return;
+            }
+
+            // A later leader could still replace an entry of an earlier term, even if a majority has it.
+            let (term, _) = self.log.end_at(length);
+            if term == self.term {
+                self.commit(ctx, length);
+            }
+        }
+
+        fn progress_of(&mut self, follower: NodeId) -> Option<&mut Progress> {
+            match &mut self.role {
+                Role::Leader(followers) => followers.get_mut(&follower),
+                _ => None,
+            }
+        }
+    }
+}
+
+/// Keeps the log short. Each node compacts on its own, so none waits for a node that is down.
+mod snapshots {
+    use simulator::{Context, NodeId};
+
+    use super::elections::reset_election_timer;
+    use super::log::Log;
+    use super::store::Store;
+    use super::{Database, LogEnd, Raft, Role};
+
+    const MIN_ENTRIES_PER_SNAPSHOT: usize = 32;
+
+    impl Database {
+        pub(super) fn load_snapshot_and_log(&mut self, ctx: &mut Context<Self>) {
+            let (end, store) = ctx.disk().read("snapshot").unwrap_or_default();
+            self.store = store;
+            self.log = Log::load(ctx.disk(), end);
+            self.committed = self.log.discarded();
+        }
+
+        pub(super) fn compact_if_due(&mut self, ctx: &mut Context<Self>) {
+            // A larger store is saved less often, which keeps the cost per entry constant.
+            let interval = MIN_ENTRIES_PER_SNAPSHOT.max(self.store.size());
+            if self.committed >= self.log.discarded() + interval {
+                self.save_snapshot(ctx, self.log.end_at(self.committed));
+            }
+        }
+
+        pub(super) fn snapshot(&self) -> Raft {
+            let end = self.log.end_at(self.committed);
+            Raft::Snapshot(end, Box::new(self.store.clone()))
+        }
+
+        pub(super) fn on_snapshot(
+            &mut self,
+            ctx: &mut Context<Self>,
+            leader: NodeId,
+            end: LogEnd,
+            store: Store,
+        ) {
+            self.role = Role::Follower;
+            reset_election_timer(ctx);
+
+            // A late snapshot must not undo newer entries.
+            let (_, length) = end;
+            if length > self.committed {
+                self.store = store;
+                self.committed = length;
+                self.save_snapshot(ctx, end);
+            }
+            self.send(ctx, leader, Raft::Accepted { length });
+        }
+
+        fn save_snapshot(&mut self, ctx: &mut Context<Self>, end: LogEnd) {
+            // One sync covers all three writes, so a crash cannot separate the log from its snapshot.
+            ctx.disk().write("snapshot", &(end, &self.store));
+            self.log.discard_through(ctx.disk(), end);
+            self.save_committed(ctx);
+        }
+    }
+}
+
+/// The entries after the latest snapshot, in memory and on disk. The caller decides when to sync.
+mod log {
+    use simulator::Disk;
+
+    use super::{Entry, LogEnd};
+
+    /// All lengths include the discarded entries, so compaction changes no position and no token.
+    #[derive(Debug, Default)]
+    pub struct Log {
+        snapshot_end: LogEnd,
+        entries: Vec<Entry>,
+    }
+
+    impl Log {
+        pub fn load(disk: &Disk, snapshot_end: LogEnd) -> Self {
+            Log {
+                snapshot_end,
+                entries: disk.read_from("log", 0),
+            }
+        }
+
+        pub fn discarded(&self) -> usize {
+            self.snapshot_end.1
+        }
+
+        pub fn len(&self) -> usize {
+            self.discarded() + self.entries.len()
+        }
+
+        pub fn after(&self, length: usize) -> &[Entry] {
+            &self.entries[length - self.discarded()..]
+        }
+
+        pub fn end_at(&self, length: usize) -> LogEnd {
+            let last = self.entries[..length - self.discarded()].last();
+            last.map_or(self.snapshot_end, |entry| (entry.term, length))
+        }
+
+        pub fn append(&mut self, disk: &mut Disk, entry: Entry) {
+            disk.append("log", &entry);
+            self.entries.push(entry);
+        }
+
+        pub fn truncate(&mut self, disk: &mut Disk, length: usize) {
+            let kept = length - self.discarded();
+            disk.truncate("log", kept);
+            self.entries.truncate(kept);
+        }
+
+        pub fn discard_through(&mut self, disk: &mut Disk, end: LogEnd) {
+            // Entries that continue the snapshot must stay, because a leader may have counted them toward a majority.
+            let (_, length) = end;
+            if length <= self.len() && self.end_at(length) == end {
+                self.entries.drain(..length - self.discarded());
+            } else {
+                self.entries.clear();
+            }
+
+            self.snapshot_end = end;
+            disk.write("log", &self.entries);
+        }
+    }
+}
+
+/// Which nodes store a key.
+mod placement {
+    use simulator::NodeId;
+
+    use super::api::Request;
+
+    const GROUP_SIZE: usize = 3;
+
+    /// A group's number. Group 0 has the first three nodes, and so on.
+    pub type Group = usize;
+
+    #[derive(Clone, Copy, Debug, Default)]
+    pub struct Placement {
+        pub own_group: Group,
+        nodes: usize,
+    }
+
+    impl Placement {
+        pub fn new(me: NodeId, nodes: usize) -> Self {
+            let own_group = me.index() / GROUP_SIZE;
+            Placement { own_group, nodes }
+        }
+
+        pub fn members(self, group: Group) -> Vec<NodeId> {
+            let indexes = group * GROUP_SIZE..self.nodes;
+            indexes.take(GROUP_SIZE).map(NodeId::new).collect()
+        }
+
+        pub fn group_of(self, key: &str) -> Group {
+            hash(key) as usize % self.nodes.div_ceil(GROUP_SIZE)
+        }
+    }
+
+    /// Returns `None` for the requests of later milestones.
+    pub fn key_of(request: &Request) -> Option<&str> {
+        match request {
+            Request::Get(key)
+            | Request::Put(key, _)
+            | Request::Delete(key)
+            | Request::GetStale(key)
+            | Request::SessionWrite(key, _)
+            | Request::SessionRead(key, _)
+            | Request::Swap(_, key, ..)
+            | Request::Increment(_, key, _) => Some(key),
+            _ => None,
+        }
+    }
+
+    /// FNV-1a. Placement needs a hash that stays the same on every node and with every compiler.
+    fn hash(key: &str) -> u32 {
+        let step = |hash: u32, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193);
+        key.bytes().fold(0x811c_9dc5, step)
+    }
 }
