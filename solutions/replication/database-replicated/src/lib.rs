@@ -144,6 +144,7 @@ impl Database {
                     value: None,
                 }
             }
+            _ => return,
         }
         operation.phase = Phase::Store;
         operation.heard.clear();
@@ -165,7 +166,7 @@ impl Database {
         if let Some(operation) = self.operations.remove(&id) {
             let response = match operation.request {
                 Request::Get(_) => Response::Value(operation.newest.value),
-                Request::Put(..) | Request::Delete(_) => Response::Done,
+                _ => Response::Done,
             };
             ctx.cancel_timer(Retry(id));
             ctx.reply(operation.call, response);
@@ -176,7 +177,10 @@ impl Database {
 impl Operation {
     /// Sends this phase's message to the replicas that have not responded, which can include this node.
     fn send(&self, ctx: &mut Context<Database>, id: Id) {
-        let (Request::Get(key) | Request::Put(key, _) | Request::Delete(key)) = &self.request;
+        let (Request::Get(key) | Request::Put(key, _) | Request::Delete(key)) = &self.request
+        else {
+            return;
+        };
         for replica in replicas(ctx) {
             if self.heard.contains(&replica) {
                 continue;

@@ -90,6 +90,7 @@ impl Node for Database {
                 write(ctx, &key, None);
                 (key, Response::Done)
             }
+            _ => return,
         };
 
         // Even a read waits for the other nodes, because its value may come from an unfinished write.
