@@ -1,22 +1,1127 @@
-//! A node that never responds.
+//! A leaderless, sharded database with transactions: Paxos for each key, and write intents across keys.
+//!
+//! # One key, in the style of CASPaxos
+//!
+//! A key's hash selects three replicas, which agree on its *register*: its value, and a record of the requests that it has
+//! applied. There is no election and no log. The called node runs a *round* of two phases:
+//!
+//! 1. Prepare: a majority promises to reject lower ballots, and reports the registers that it has accepted.
+//! 2. Accept: the node applies its calls to the latest of these. Once a majority accepts the result, it is *chosen*.
+//!
+//! A round that seems to fail may still take effect, because another node can build on what one replica accepted. The
+//! register therefore recognizes every write that it has already applied.
+//!
+//! An accepted register may also never be chosen, so stale reads use separate *copies*. After each round, the node saves
+//! the chosen entry as a *hint*, and resends it until every replica has a copy. A token is a version, and a read with a
+//! token takes the first copy that is at least that new.
+//!
+//! # Several keys, in the style of Percolator
+//!
+//! A transaction is a series of commands for single registers. The last of its keys in sorted order is its *primary*.
+//!
+//! 1. Lock: it leaves an *intent* on each other key, and reads the value. Sorted order rules out deadlocks.
+//! 2. Commit: the primary executes the steps and saves the response. This receipt is the *commit record*, and the whole
+//!    transaction takes effect when it is chosen.
+//! 3. Release: each other key takes its new value from the response, and drops the intent.
+//!
+//! An intent holds the whole transaction, and every command is safe to repeat. A node that an intent keeps waiting simply
+//! runs that transaction, too. Unlike in Percolator, nothing is aborted, so mistaking a slow node for a dead one is harmless.
+//!
+//! For a design with leaders, see `right/leader.rs`.
 
-use simulator::{Call, Context, Node, NodeId};
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+use simulator::{Call, Context, Node, NodeId, ms};
 
 #[path = "../../../../exercises/why-distribute/database/src/api.rs"]
 pub mod api;
 
-use api::{Request, Response};
+use api::{Request, Response, Token};
+use coordinator::Coordinator;
+use hints::Hints;
+use placement::replicas;
+use proposer::Proposer;
+use register::{Command, Outcome, Register};
+use steps::Transaction;
+
+const RETRY_AFTER: Duration = ms(100);
+
+/// Identifies a call: the index of its node, how often that node has started, and the call's number since then.
+type Id = (usize, u64, u64);
+
+/// Counts the writes to a key.
+type Version = u64;
+
+/// Orders rounds: a counter, and to break ties, the index of the proposing node and how often it has started.
+type Ballot = (u64, usize, u64);
+
+/// A key's value. A deleted key keeps its version, or an older copy would bring back its value.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct Entry {
+    version: Version,
+    value: Option<String>,
+}
+
+impl Entry {
+    /// Tokens compare like their versions, and the empty token is older than all of them.
+    fn token(&self) -> Token {
+        vec![self.version]
+    }
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub enum Message {
+    // Paxos. Each message begins with the key and the ballot of its round.
+    Prepare(String, Ballot),
+    /// With the register that the sender accepted last, and the ballot of that round.
+    Promise(String, Ballot, (Ballot, Register)),
+    Accept(String, Ballot, Register),
+    Accepted(String, Ballot),
+    /// With the higher ballot that the sender has promised.
+    Outbid(String, Ballot, Ballot),
+
+    // The copies for stale reads.
+    Query {
+        id: Id,
+        key: String,
+    },
+    Found {
+        id: Id,
+        entry: Entry,
+    },
+    Handoff {
+        key: String,
+        entry: Entry,
+    },
+    Received {
+        key: String,
+        version: Version,
+    },
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum Timer {
+    Retry(Id),
+    Round(String),
+    Handoff,
+}
+
+/// A call for one key, in progress.
+#[derive(Debug)]
+struct Operation {
+    call: Call,
+    request: Request,
+    key: String,
+    /// Whether the proposer has been given this call.
+    is_proposed: bool,
+}
 
 #[derive(Debug, Default)]
-pub struct Database {}
+pub struct Database {
+    starts: u64,
+    calls: u64,
+    operations: BTreeMap<Id, Operation>,
+    coordinator: Coordinator,
+    proposer: Proposer,
+    hints: Hints,
+}
 
 impl Node for Database {
-    type Message = ();
-    type Timer = ();
+    type Message = Message;
+    type Timer = Timer;
     type Request = Request;
     type Response = Response;
 
-    fn on_request(&mut self, _: &mut Context<Self>, _: Call, _: Request) {}
+    fn on_start(&mut self, ctx: &mut Context<Self>) {
+        // Messages from before a crash can still arrive, so ids and ballots must never repeat.
+        self.starts = ctx.disk().read("starts").unwrap_or(0) + 1;
+        ctx.disk().write("starts", &self.starts);
+        ctx.disk().sync();
 
-    fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, (): ()) {}
+        self.proposer = Proposer::new(self.starts);
+        self.hints.recover(ctx);
+    }
+
+    fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, request: Request) {
+        let key = match &request {
+            Request::Get(key)
+            | Request::Put(key, _)
+            | Request::Delete(key)
+            | Request::GetStale(key)
+            | Request::SessionWrite(key, _)
+            | Request::SessionRead(key, _)
+            | Request::Swap(_, key, ..)
+            | Request::Increment(_, key, _) => key.clone(),
+            Request::Transaction(_, steps) if steps.is_empty() => {
+                return ctx.reply(call, Response::Values(Vec::new()));
+            }
+            Request::Transaction(id, steps) => {
+                let (id, steps) = (*id, steps.clone());
+                let commands = self.coordinator.run(Transaction { id, steps }, Some(call));
+                return self.submit_all(ctx, commands);
+            }
+        };
+
+        self.calls += 1;
+        let id = (ctx.id().index(), self.starts, self.calls);
+        let mut operation = Operation {
+            call,
+            request,
+            key,
+            is_proposed: false,
+        };
+        match operation.request {
+            Request::GetStale(_) | Request::SessionRead(..) => operation.query_copies(ctx, id),
+            _ => operation.propose(ctx, id, &mut self.proposer),
+        }
+        self.operations.insert(id, operation);
+    }
+
+    fn on_message(&mut self, ctx: &mut Context<Self>, from: NodeId, message: Message) {
+        match message {
+            Message::Prepare(key, ballot) => {
+                let reply = acceptor::prepare(ctx.disk(), key, ballot);
+                ctx.send(from, reply);
+            }
+            Message::Promise(key, ballot, accepted) => {
+                self.proposer.on_promise(ctx, from, &key, ballot, accepted);
+            }
+            Message::Accept(key, ballot, register) => {
+                let reply = acceptor::accept(ctx.disk(), key, ballot, register);
+                ctx.send(from, reply);
+            }
+            Message::Accepted(key, ballot) => self.on_accepted(ctx, from, &key, ballot),
+            Message::Outbid(key, ballot, promised) => {
+                self.proposer.on_outbid(ctx, &key, ballot, promised);
+            }
+
+            Message::Query { id, key } => {
+                let entry = copies::load(ctx.disk(), &key);
+                ctx.send(from, Message::Found { id, entry });
+            }
+            Message::Found { id, entry } => self.on_found(ctx, id, entry),
+            Message::Handoff { key, entry } => {
+                copies::save_if_newer(ctx.disk(), &key, &entry);
+                let version = entry.version;
+                ctx.send(from, Message::Received { key, version });
+            }
+            Message::Received { key, version } => self.hints.on_received(ctx, from, &key, version),
+        }
+    }
+
+    fn on_timer(&mut self, ctx: &mut Context<Self>, timer: Timer) {
+        match timer {
+            Timer::Retry(id) => self.retry_stale_read(ctx, id),
+            Timer::Round(key) => self.proposer.on_timer(ctx, &key),
+            Timer::Handoff => self.hints.resend(ctx),
+        }
+    }
+}
+
+impl Database {
+    fn on_accepted(&mut self, ctx: &mut Context<Self>, from: NodeId, key: &str, ballot: Ballot) {
+        let Some((entry, outcomes)) = self.proposer.on_accepted(ctx, from, key, ballot) else {
+            return;
+        };
+
+        // Even a `Get` leaves a hint, because the node that wrote its value may have crashed before it could.
+        self.hints.add(ctx, key, entry, replicas(ctx, key));
+        for outcome in outcomes {
+            self.on_outcome(ctx, key, outcome);
+        }
+    }
+
+    fn on_outcome(&mut self, ctx: &mut Context<Self>, key: &str, outcome: Outcome) {
+        let commands = match outcome {
+            Outcome::Executed(id, response) => return self.finish(ctx, id, response),
+            Outcome::Locked(id, value) => self.coordinator.on_locked(id, key, value),
+            Outcome::Decided(id, response) => self.coordinator.on_decided(ctx, id, response),
+            Outcome::Released(id) => return self.coordinator.on_released(ctx, id),
+            Outcome::Blocked(holder) => self.coordinator.run(holder, None),
+        };
+        self.submit_all(ctx, commands);
+    }
+
+    fn submit_all(&mut self, ctx: &mut Context<Self>, commands: coordinator::Commands) {
+        for (key, command) in commands {
+            self.proposer.submit(ctx, &key, command);
+        }
+    }
+
+    fn on_found(&mut self, ctx: &mut Context<Self>, id: Id, entry: Entry) {
+        let Some(operation) = self.operations.get(&id) else {
+            return;
+        };
+
+        let token = entry.token();
+        let response = match &operation.request {
+            Request::SessionRead(_, oldest) if token < *oldest => return,
+            Request::SessionRead(..) => Response::ValueAndToken(entry.value, token),
+            _ => Response::Value(entry.value),
+        };
+        self.finish(ctx, id, response);
+    }
+
+    fn retry_stale_read(&mut self, ctx: &mut Context<Self>, id: Id) {
+        let Some(operation) = self.operations.get_mut(&id) else {
+            return;
+        };
+        operation.query_copies(ctx, id);
+
+        // The node that issued the token may have failed before it delivered its hint. A round finds the value anyway.
+        if matches!(operation.request, Request::SessionRead(..)) && !operation.is_proposed {
+            operation.propose(ctx, id, &mut self.proposer);
+        }
+    }
+
+    fn finish(&mut self, ctx: &mut Context<Self>, id: Id, response: Response) {
+        if let Some(operation) = self.operations.remove(&id) {
+            ctx.cancel_timer(Timer::Retry(id));
+            ctx.reply(operation.call, response);
+        }
+    }
+}
+
+impl Operation {
+    fn propose(&mut self, ctx: &mut Context<Database>, id: Id, proposer: &mut Proposer) {
+        self.is_proposed = true;
+        proposer.submit(ctx, &self.key, Command::Execute(id, self.request.clone()));
+    }
+
+    fn query_copies(&self, ctx: &mut Context<Database>, id: Id) {
+        for replica in replicas(ctx, &self.key) {
+            let key = self.key.clone();
+            ctx.send(replica, Message::Query { id, key });
+        }
+        ctx.set_timer(RETRY_AFTER, Timer::Retry(id));
+    }
+}
+
+/// Takes transactions through their three stages. It saves nothing, because any node can start them over.
+mod coordinator {
+    use std::collections::BTreeMap;
+
+    use simulator::{Call, Context};
+
+    use super::Database;
+    use super::api::{RequestId, Response};
+    use super::register::Command;
+    use super::steps::{Transaction, Values};
+
+    /// What to propose next, and for which keys.
+    pub type Commands = Vec<(String, Command)>;
+
+    /// This node's progress with one transaction.
+    #[derive(Debug)]
+    struct Run {
+        transaction: Transaction,
+        /// Empty if this node only wants the transaction out of its way.
+        calls: Vec<Call>,
+        /// The keys that are locked so far. Their values cannot change before the commit.
+        locked: Values,
+        response: Option<Response>,
+        pending_releases: usize,
+    }
+
+    #[derive(Debug, Default)]
+    pub struct Coordinator {
+        runs: BTreeMap<RequestId, Run>,
+    }
+
+    impl Coordinator {
+        /// Starts a transaction that has at least one step, or joins it if this node is already running it.
+        pub fn run(&mut self, transaction: Transaction, call: Option<Call>) -> Commands {
+            if let Some(run) = self.runs.get_mut(&transaction.id) {
+                run.calls.extend(call);
+                return Commands::new();
+            }
+
+            let run = Run {
+                transaction,
+                calls: Vec::from_iter(call),
+                locked: Values::new(),
+                response: None,
+                pending_releases: 0,
+            };
+            let commands = run.lock_or_commit();
+            self.runs.insert(run.transaction.id, run);
+            commands
+        }
+
+        pub fn on_locked(&mut self, id: RequestId, key: &str, value: Option<String>) -> Commands {
+            let Some(run) = self.runs.get_mut(&id) else {
+                return Commands::new();
+            };
+
+            run.locked.insert(key.to_owned(), value);
+            run.lock_or_commit()
+        }
+
+        pub fn on_decided(
+            &mut self,
+            ctx: &mut Context<Database>,
+            id: RequestId,
+            response: Response,
+        ) -> Commands {
+            let Some(run) = self.runs.get_mut(&id) else {
+                return Commands::new();
+            };
+
+            // Another node may have locked more keys than this one has, so release all but the primary.
+            let mut keys = run.transaction.keys();
+            keys.pop();
+            let release = |key| (key, Command::Release(id, response.clone()));
+            let commands = Commands::from_iter(keys.into_iter().map(release));
+
+            run.pending_releases = commands.len();
+            run.response = Some(response);
+            self.answer_if_released(ctx, id);
+            commands
+        }
+
+        pub fn on_released(&mut self, ctx: &mut Context<Database>, id: RequestId) {
+            if let Some(run) = self.runs.get_mut(&id) {
+                run.pending_releases -= 1;
+                self.answer_if_released(ctx, id);
+            }
+        }
+
+        /// The client's next request may replace the commit record, so the client waits until no intent needs that record.
+        fn answer_if_released(&mut self, ctx: &mut Context<Database>, id: RequestId) {
+            if let Some(run) = self.runs.get(&id)
+                && let Some(response) = &run.response
+                && run.pending_releases == 0
+            {
+                for call in &run.calls {
+                    ctx.reply(*call, response.clone());
+                }
+                self.runs.remove(&id);
+            }
+        }
+    }
+
+    impl Run {
+        fn lock_or_commit(&self) -> Commands {
+            let (keys, next) = (self.transaction.keys(), self.locked.len());
+            let command = if next + 1 < keys.len() {
+                Command::Lock(self.transaction.clone())
+            } else {
+                Command::Commit(self.transaction.clone(), self.locked.clone())
+            };
+            vec![(keys[next].clone(), command)]
+        }
+    }
+}
+
+/// What the steps of a transaction compute.
+mod steps {
+    use std::collections::BTreeMap;
+
+    use serde::{Deserialize, Serialize};
+
+    use super::api::{RequestId, Step};
+
+    pub type Values = BTreeMap<String, Option<String>>;
+
+    #[derive(Clone, Debug, Serialize, Deserialize)]
+    pub struct Transaction {
+        pub id: RequestId,
+        pub steps: Vec<Step>,
+    }
+
+    impl Transaction {
+        /// Returns the keys in sorted order. Those that are only read count, too, since they must not change either.
+        pub fn keys(&self) -> Vec<String> {
+            let mut keys = Vec::from_iter(self.steps.iter().map(key_of).cloned());
+            keys.sort();
+            keys.dedup();
+            keys
+        }
+
+        /// Returns the value after each step, or `None` if a step is rejected.
+        pub fn execute(&self, mut values: Values) -> Option<Vec<Option<String>>> {
+            let mut results = Vec::new();
+            for step in &self.steps {
+                let value = values.entry(key_of(step).clone()).or_default();
+                match step {
+                    Step::Expect(_, expected) if expected != value => return None,
+                    Step::Get(_) | Step::Expect(..) => {}
+                    Step::Put(_, new) => *value = Some(new.clone()),
+                    Step::Delete(_) => *value = None,
+                    Step::Increment(_, amount) => *value = Some(add(value, *amount)?),
+                }
+                results.push(value.clone());
+            }
+            Some(results)
+        }
+
+        pub fn last_step_with(&self, key: &str) -> Option<usize> {
+            self.steps.iter().rposition(|step| key_of(step) == key)
+        }
+    }
+
+    fn key_of(step: &Step) -> &String {
+        match step {
+            Step::Get(key)
+            | Step::Put(key, _)
+            | Step::Delete(key)
+            | Step::Increment(key, _)
+            | Step::Expect(key, _) => key,
+        }
+    }
+
+    /// Returns `None` if the value is not a number, or if the sum overflows.
+    pub fn add(value: &Option<String>, amount: i64) -> Option<String> {
+        let number: i64 = value.as_deref().unwrap_or("0").parse().ok()?;
+        Some(number.checked_add(amount)?.to_string())
+    }
+}
+
+/// The state of one key, and what each command does to it. Applying a command again never repeats its effect.
+mod register {
+    use std::cmp::Ordering;
+    use std::collections::BTreeMap;
+
+    use serde::{Deserialize, Serialize};
+
+    use super::api::{Request, RequestId, Response};
+    use super::steps::{Transaction, Values, add};
+    use super::{Entry, Id};
+
+    #[derive(Debug)]
+    pub enum Command {
+        Execute(Id, Request),
+        Lock(Transaction),
+        /// With the values of all other keys.
+        Commit(Transaction, Values),
+        Release(RequestId, Response),
+    }
+
+    /// The result of a command. It counts only once the register is chosen.
+    #[derive(Debug)]
+    pub enum Outcome {
+        Executed(Id, Response),
+        Locked(RequestId, Option<String>),
+        Decided(RequestId, Response),
+        Released(RequestId),
+        /// The command must wait for this transaction.
+        Blocked(Transaction),
+    }
+
+    #[derive(Clone, Debug, Default, Serialize, Deserialize)]
+    pub struct Register {
+        pub entry: Entry,
+        /// The transaction that has locked this key.
+        intent: Option<Transaction>,
+        /// For each client, the number and the response of its latest request for this key.
+        receipts: BTreeMap<u64, (u64, Response)>,
+        /// For each node, its latest write that had no id from a client.
+        writers: BTreeMap<usize, Id>,
+    }
+
+    impl Register {
+        pub fn apply(&mut self, key: &str, command: &Command) -> Outcome {
+            // A decided transaction must not write this key again. Nor may it wait here: the holder could be waiting for a
+            // later key, which this transaction has yet to release.
+            if let Command::Lock(transaction) | Command::Commit(transaction, _) = command
+                && let Some(response) = self.receipt(transaction.id)
+            {
+                return Outcome::Decided(transaction.id, response);
+            }
+
+            match (command, &self.intent) {
+                (Command::Release(id, response), _) => self.release(key, *id, response),
+                (Command::Lock(transaction), Some(holder)) if holder.id == transaction.id => {
+                    self.lock(transaction)
+                }
+                // Even a read waits, because the holder may have committed already.
+                (_, Some(holder)) => Outcome::Blocked(holder.clone()),
+                (Command::Execute(id, request), None) => {
+                    Outcome::Executed(*id, self.execute(*id, request))
+                }
+                (Command::Lock(transaction), None) => self.lock(transaction),
+                (Command::Commit(transaction, others), None) => {
+                    self.commit(key, transaction, others)
+                }
+            }
+        }
+
+        fn lock(&mut self, transaction: &Transaction) -> Outcome {
+            self.intent = Some(transaction.clone());
+            Outcome::Locked(transaction.id, self.entry.value.clone())
+        }
+
+        fn commit(&mut self, key: &str, transaction: &Transaction, others: &Values) -> Outcome {
+            let mut values = others.clone();
+            values.insert(key.to_owned(), self.entry.value.clone());
+            let results = transaction.execute(values);
+            let response = results.map_or(Response::Rejected, Response::Values);
+
+            self.apply_decision(key, transaction, &response);
+            Outcome::Decided(transaction.id, response)
+        }
+
+        fn release(&mut self, key: &str, id: RequestId, response: &Response) -> Outcome {
+            // Another node may have released the key first, and another transaction may hold it by now.
+            if let Some(transaction) = self.intent.take_if(|holder| holder.id == id) {
+                self.apply_decision(key, &transaction, response);
+            }
+            Outcome::Released(id)
+        }
+
+        fn apply_decision(&mut self, key: &str, transaction: &Transaction, response: &Response) {
+            if let Response::Values(results) = response
+                && let Some(step) = transaction.last_step_with(key)
+                && let Some(value) = results.get(step)
+            {
+                self.write(value.clone());
+            }
+            self.save_receipt(transaction.id, response);
+        }
+
+        fn execute(&mut self, call: Id, request: &Request) -> Response {
+            match request {
+                Request::Put(_, value) => {
+                    self.write_once(call, Some(value.clone()));
+                    Response::Done
+                }
+                Request::Delete(_) => {
+                    self.write_once(call, None);
+                    Response::Done
+                }
+                Request::SessionWrite(_, value) => {
+                    self.write_once(call, value.clone());
+                    Response::Token(self.entry.token())
+                }
+                Request::Swap(id, _, old, new) => self.update_once(*id, |it| it.swap(old, new)),
+                Request::Increment(id, _, amount) => {
+                    self.update_once(*id, |it| it.increment(*amount))
+                }
+                Request::SessionRead(..) => {
+                    Response::ValueAndToken(self.entry.value.clone(), self.entry.token())
+                }
+                _ => Response::Value(self.entry.value.clone()),
+            }
+        }
+
+        /// Repeating a write could undo a later one. A node proposes its writes in order, so one id covers all earlier ones.
+        fn write_once(&mut self, call: Id, value: Option<String>) {
+            let (node, ..) = call;
+            if self.writers.get(&node).is_none_or(|latest| *latest < call) {
+                self.writers.insert(node, call);
+                self.write(value);
+            }
+        }
+
+        fn update_once(
+            &mut self,
+            id: RequestId,
+            update: impl FnOnce(&mut Self) -> Response,
+        ) -> Response {
+            if let Some(response) = self.receipt(id) {
+                return response;
+            }
+
+            let response = update(self);
+            self.save_receipt(id, &response);
+            response
+        }
+
+        /// Returns the response to a retry, or `None` if the request is new.
+        fn receipt(&self, (client, number): RequestId) -> Option<Response> {
+            let (latest, response) = self.receipts.get(&client)?;
+            match number.cmp(latest) {
+                Ordering::Less => Some(Response::Expired),
+                Ordering::Equal => Some(response.clone()),
+                Ordering::Greater => None,
+            }
+        }
+
+        fn save_receipt(&mut self, (client, number): RequestId, response: &Response) {
+            self.receipts.insert(client, (number, response.clone()));
+        }
+
+        fn swap(&mut self, old: &Option<String>, new: &str) -> Response {
+            if self.entry.value != *old {
+                return Response::Rejected;
+            }
+            self.write(Some(new.to_owned()));
+            Response::Done
+        }
+
+        fn increment(&mut self, amount: i64) -> Response {
+            let Some(sum) = add(&self.entry.value, amount) else {
+                return Response::Rejected;
+            };
+            self.write(Some(sum.clone()));
+            Response::Value(Some(sum))
+        }
+
+        fn write(&mut self, value: Option<String>) {
+            self.entry.version += 1;
+            self.entry.value = value;
+        }
+    }
+}
+
+/// The called node's half of Paxos. It runs one round at a time per key, for all commands that wait for that key.
+mod proposer {
+    use std::collections::{BTreeMap, BTreeSet};
+    use std::mem;
+    use std::ops::Range;
+
+    use simulator::{Context, NodeId, ms};
+
+    use super::api::RequestId;
+    use super::placement::{majority, replicas};
+    use super::register::{Command, Outcome, Register};
+    use super::{Ballot, Database, Entry, Message, RETRY_AFTER, Timer};
+
+    const MIN_BACKOFF_MS: u64 = 40;
+    /// Leaves time for several rounds, even on slow links.
+    const MAX_BACKOFF_MS: u64 = 640;
+    /// How long blocked commands wait before they try again.
+    const LOCK_WAIT_MS: Range<u64> = 100..300;
+
+    #[derive(Clone, Copy, Debug, Default, PartialEq)]
+    enum Phase {
+        /// A new command starts a round immediately.
+        #[default]
+        Idle,
+        Prepare,
+        Accept,
+        /// Another node has a higher ballot, and gets time to finish.
+        Backoff,
+    }
+
+    #[derive(Debug, Default)]
+    struct Round {
+        ballot: Ballot,
+        phase: Phase,
+        /// The replicas that have responded in this phase.
+        heard: BTreeSet<NodeId>,
+        /// First the latest register that a replica has reported, and then the one that this round proposes.
+        register: Register,
+        /// The ballot with which that replica accepted it.
+        based_on: Ballot,
+        /// One for each command that was waiting when the second phase began.
+        outcomes: Vec<Outcome>,
+    }
+
+    /// This node's unfinished work on one key.
+    #[derive(Debug, Default)]
+    struct Proposal {
+        commands: Vec<Command>,
+        round: Round,
+        /// Whether this round began immediately after another was outbid.
+        is_second_try: bool,
+        backoff_ms: u64,
+        /// The transaction that blocked commands in the last chosen round.
+        blocked_by: Option<RequestId>,
+    }
+
+    #[derive(Debug, Default)]
+    pub struct Proposer {
+        starts: u64,
+        /// At least the counter of every ballot that this node has used, or lost to, since it started.
+        counter: u64,
+        proposals: BTreeMap<String, Proposal>,
+    }
+
+    impl Proposer {
+        pub fn new(starts: u64) -> Proposer {
+            Proposer {
+                starts,
+                ..Proposer::default()
+            }
+        }
+
+        /// Keeps proposing a command until `on_accepted` returns its outcome.
+        pub fn submit(&mut self, ctx: &mut Context<Database>, key: &str, command: Command) {
+            let proposal = self.proposals.entry(key.to_owned()).or_default();
+            proposal.commands.push(command);
+            if proposal.round.phase == Phase::Idle {
+                self.begin_round(ctx, key);
+            }
+        }
+
+        fn begin_round(&mut self, ctx: &mut Context<Database>, key: &str) {
+            if let Some(proposal) = self.proposals.get_mut(key) {
+                self.counter += 1;
+                proposal.round = Round {
+                    ballot: (self.counter, ctx.id().index(), self.starts),
+                    phase: Phase::Prepare,
+                    ..Round::default()
+                };
+                proposal.round.send(ctx, key);
+            }
+        }
+
+        pub fn on_promise(
+            &mut self,
+            ctx: &mut Context<Database>,
+            from: NodeId,
+            key: &str,
+            ballot: Ballot,
+            (accepted, register): (Ballot, Register),
+        ) {
+            let proposal = self.running(key, ballot);
+            let Some(proposal) = proposal.filter(|it| it.round.phase == Phase::Prepare) else {
+                return;
+            };
+
+            let round = &mut proposal.round;
+            if accepted > round.based_on {
+                (round.based_on, round.register) = (accepted, register);
+            }
+            round.heard.insert(from);
+            if round.heard.len() < majority(ctx) {
+                return;
+            }
+
+            // With releases first, the command that has waited longest gets the key, and no write overtakes a blocked one.
+            let is_release = |command: &Command| matches!(command, Command::Release(..));
+            proposal.commands.sort_by_key(|it| !is_release(it));
+            for command in &proposal.commands {
+                round.outcomes.push(round.register.apply(key, command));
+            }
+
+            // Even a read needs the second phase, because the register that it found may not be chosen yet.
+            round.phase = Phase::Accept;
+            round.heard.clear();
+            round.send(ctx, key);
+        }
+
+        /// Once the register is chosen, returns its entry and the outcomes of its commands.
+        pub fn on_accepted(
+            &mut self,
+            ctx: &mut Context<Database>,
+            from: NodeId,
+            key: &str,
+            ballot: Ballot,
+        ) -> Option<(Entry, Vec<Outcome>)> {
+            let proposal = self.running(key, ballot)?;
+            proposal.round.heard.insert(from);
+            if proposal.round.heard.len() < majority(ctx) {
+                return None;
+            }
+
+            let round = mem::take(&mut proposal.round);
+            proposal.is_second_try = false;
+            proposal.backoff_ms = 0;
+            let has_new_commands = proposal.commands.len() > round.outcomes.len();
+            let outcomes = proposal.remove_finished(round.outcomes);
+
+            if proposal.commands.is_empty() {
+                self.proposals.remove(key);
+                ctx.cancel_timer(Timer::Round(key.to_owned()));
+            } else if has_new_commands {
+                self.begin_round(ctx, key);
+            } else {
+                let wait = ms(ctx.random().within(LOCK_WAIT_MS));
+                ctx.set_timer(wait, Timer::Round(key.to_owned()));
+            }
+            Some((round.register.entry, outcomes))
+        }
+
+        /// Abandons the round. Waiting for the other two replicas could take forever, because one of them may be down.
+        pub fn on_outbid(
+            &mut self,
+            ctx: &mut Context<Database>,
+            key: &str,
+            ballot: Ballot,
+            (promised, ..): Ballot,
+        ) {
+            // Skipping a number also beats the next ballot of a busy rival.
+            self.counter = self.counter.max(promised + 1);
+            let Some(proposal) = self.running(key, ballot) else {
+                return;
+            };
+
+            // A first ballot is only a guess, and the round that beat it has usually ended long ago.
+            if proposal.round.phase == Phase::Prepare && !proposal.is_second_try {
+                proposal.is_second_try = true;
+                return self.begin_round(ctx, key);
+            }
+
+            // Without random waits, two nodes could outbid each other forever.
+            proposal.round.phase = Phase::Backoff;
+            proposal.is_second_try = false;
+            proposal.backoff_ms = (2 * proposal.backoff_ms).clamp(MIN_BACKOFF_MS, MAX_BACKOFF_MS);
+            let wait = ms(ctx.random().within(1..proposal.backoff_ms));
+            ctx.set_timer(wait, Timer::Round(key.to_owned()));
+        }
+
+        pub fn on_timer(&mut self, ctx: &mut Context<Database>, key: &str) {
+            match self.proposals.get(key) {
+                Some(proposal) if proposal.round.is_running() => proposal.round.send(ctx, key),
+                _ => self.begin_round(ctx, key),
+            }
+        }
+
+        /// Returns the proposal that a reply belongs to, unless its round has ended.
+        fn running(&mut self, key: &str, ballot: Ballot) -> Option<&mut Proposal> {
+            let proposal = self.proposals.get_mut(key);
+            proposal.filter(|it| it.round.ballot == ballot && it.round.is_running())
+        }
+    }
+
+    impl Proposal {
+        /// Keeps the blocked commands and the new ones, and returns the outcomes that the node must act on.
+        fn remove_finished(&mut self, outcomes: Vec<Outcome>) -> Vec<Outcome> {
+            let earlier_holder = self.blocked_by.take();
+            let new_commands = self.commands.split_off(outcomes.len());
+            let mut reported = Vec::new();
+
+            for (command, outcome) in mem::take(&mut self.commands).into_iter().zip(outcomes) {
+                if let Outcome::Blocked(holder) = &outcome {
+                    self.commands.push(command);
+                    self.blocked_by = Some(holder.id);
+
+                    // Most holders finish by themselves, and helping them would only compete with their rounds.
+                    if self.blocked_by != earlier_holder {
+                        continue;
+                    }
+                }
+                reported.push(outcome);
+            }
+
+            self.commands.extend(new_commands);
+            reported
+        }
+    }
+
+    impl Round {
+        fn is_running(&self) -> bool {
+            matches!(self.phase, Phase::Prepare | Phase::Accept)
+        }
+
+        /// Sends this phase's message to the replicas that have not responded, which can include this node.
+        fn send(&self, ctx: &mut Context<Database>, key: &str) {
+            for replica in replicas(ctx, key) {
+                if self.heard.contains(&replica) {
+                    continue;
+                }
+                let message = if self.phase == Phase::Prepare {
+                    Message::Prepare(key.to_owned(), self.ballot)
+                } else {
+                    Message::Accept(key.to_owned(), self.ballot, self.register.clone())
+                };
+                ctx.send(replica, message);
+            }
+            ctx.set_timer(RETRY_AFTER, Timer::Round(key.to_owned()));
+        }
+    }
+}
+
+/// A replica's half of Paxos. A proposer relies on each reply, so the replica syncs first.
+mod acceptor {
+    use simulator::Disk;
+
+    use super::register::Register;
+    use super::{Ballot, Message};
+
+    pub fn prepare(disk: &mut Disk, key: String, ballot: Ballot) -> Message {
+        if let Err(promised) = promise(disk, &key, ballot) {
+            return Message::Outbid(key, ballot, promised);
+        }
+
+        disk.sync();
+        let accepted = disk.read(&place_of(&key)).unwrap_or_default();
+        Message::Promise(key, ballot, accepted)
+    }
+
+    pub fn accept(disk: &mut Disk, key: String, ballot: Ballot, register: Register) -> Message {
+        // Accepting is also a promise, because this replica may have missed the `Prepare`.
+        if let Err(promised) = promise(disk, &key, ballot) {
+            return Message::Outbid(key, ballot, promised);
+        }
+
+        disk.write(&place_of(&key), &(ballot, register));
+        disk.sync();
+        Message::Accepted(key, ballot)
+    }
+
+    /// Promises to reject lower ballots, or returns the higher ballot that rules this one out.
+    fn promise(disk: &mut Disk, key: &str, ballot: Ballot) -> Result<(), Ballot> {
+        let place = format!("promised/{key}");
+        let promised = disk.read(&place).unwrap_or_default();
+        if ballot < promised {
+            return Err(promised);
+        }
+
+        if ballot > promised {
+            disk.write(&place, &ballot);
+        }
+        Ok(())
+    }
+
+    fn place_of(key: &str) -> String {
+        format!("accepted/{key}")
+    }
+}
+
+/// Which nodes store a key.
+mod placement {
+    use simulator::{Context, NodeId};
+
+    use super::Database;
+
+    const COPIES: usize = 3;
+
+    pub fn replicas(ctx: &Context<Database>, key: &str) -> Vec<NodeId> {
+        let nodes = ctx.peers().len() + 1;
+        let first = hash(key) as usize % nodes;
+        let places = first..first + COPIES.min(nodes);
+        places.map(|place| NodeId::new(place % nodes)).collect()
+    }
+
+    /// FNV-1a. Placement needs a hash that stays the same on every node and with every compiler.
+    fn hash(key: &str) -> u32 {
+        let step = |hash: u32, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193);
+        key.bytes().fold(0x811c_9dc5, step)
+    }
+
+    pub fn majority(ctx: &Context<Database>) -> usize {
+        let copies = COPIES.min(ctx.peers().len() + 1);
+        copies / 2 + 1
+    }
+}
+
+/// The chosen entries that this replica has received. Only stale reads use them.
+mod copies {
+    use simulator::Disk;
+
+    use super::Entry;
+
+    pub fn load(disk: &Disk, key: &str) -> Entry {
+        disk.read(&place_of(key)).unwrap_or_default()
+    }
+
+    pub fn save_if_newer(disk: &mut Disk, key: &str, entry: &Entry) {
+        if entry.version > load(disk, key).version {
+            disk.write(&place_of(key), entry);
+            disk.sync();
+        }
+    }
+
+    /// The prefix keeps the keys of clients apart from the node's own.
+    fn place_of(key: &str) -> String {
+        format!("data/{key}")
+    }
+}
+
+/// Hinted handoff: this node keeps an entry, and resends it, until every replica has it.
+mod hints {
+    use std::collections::BTreeMap;
+    use std::time::Duration;
+
+    use serde::{Deserialize, Serialize};
+    use simulator::{Context, NodeId, secs};
+
+    use super::{Database, Entry, Message, Timer, Version};
+
+    const PREFIX: &str = "hint/";
+    const RESEND_AFTER: Duration = secs(1);
+    /// Keeps a long outage from flooding the network.
+    const MAX_RESENDS: usize = 500;
+
+    #[derive(Debug, Serialize, Deserialize)]
+    struct Hint {
+        entry: Entry,
+        /// The replicas that may lack the entry.
+        missing: Vec<NodeId>,
+    }
+
+    #[derive(Debug, Default)]
+    pub struct Hints {
+        by_key: BTreeMap<String, Hint>,
+    }
+
+    impl Hints {
+        pub fn recover(&mut self, ctx: &mut Context<Database>) {
+            for place in ctx.disk().keys() {
+                if let Some(key) = place.strip_prefix(PREFIX)
+                    && let Some(hint) = ctx.disk().read(&place)
+                {
+                    self.by_key.insert(key.to_owned(), hint);
+                }
+            }
+            self.resend(ctx);
+        }
+
+        /// Makes sure that the `missing` replicas get this entry or a newer one, even if this node crashes.
+        pub fn add(
+            &mut self,
+            ctx: &mut Context<Database>,
+            key: &str,
+            entry: Entry,
+            missing: Vec<NodeId>,
+        ) {
+            // Replicas need only the newest entry, so one hint per key is enough.
+            let earlier = self.by_key.get(key);
+            let is_covered = earlier.is_some_and(|hint| hint.entry.version >= entry.version);
+            if is_covered || missing.is_empty() {
+                return;
+            }
+
+            let hint = Hint { entry, missing };
+            ctx.disk().write(&place_of(key), &hint);
+            ctx.disk().sync();
+            hint.send(ctx, key);
+
+            // Restarting a running timer would let a stream of calls postpone it forever.
+            if self.by_key.is_empty() {
+                ctx.set_timer(RESEND_AFTER, Timer::Handoff);
+            }
+            self.by_key.insert(key.to_owned(), hint);
+        }
+
+        pub fn on_received(
+            &mut self,
+            ctx: &mut Context<Database>,
+            from: NodeId,
+            key: &str,
+            version: Version,
+        ) {
+            let hint = self.by_key.get_mut(key);
+            let Some(hint) = hint.filter(|it| it.entry.version <= version) else {
+                return;
+            };
+
+            hint.missing.retain(|replica| *replica != from);
+            if hint.missing.is_empty() {
+                // This needs no sync: if a crash brings the hint back, it is only delivered again.
+                ctx.disk().remove(&place_of(key));
+                self.by_key.remove(key);
+            }
+            if self.by_key.is_empty() {
+                ctx.cancel_timer(Timer::Handoff);
+            }
+        }
+
+        pub fn resend(&self, ctx: &mut Context<Database>) {
+            for (key, hint) in self.by_key.iter().take(MAX_RESENDS) {
+                hint.send(ctx, key);
+            }
+            if !self.by_key.is_empty() {
+                ctx.set_timer(RESEND_AFTER, Timer::Handoff);
+            }
+        }
+    }
+
+    impl Hint {
+        fn send(&self, ctx: &mut Context<Database>, key: &str) {
+            for replica in &self.missing {
+                let (key, entry) = (key.to_owned(), self.entry.clone());
+                ctx.send(*replica, Message::Handoff { key, entry });
+            }
+        }
+    }
+
+    fn place_of(key: &str) -> String {
+        format!("{PREFIX}{key}")
+    }
 }
