@@ -1,11 +1,11 @@
 //! The costs that the debriefs of all milestones compare.
 
-use simulator::{Cost, Scenario, Simulation, secs, specification};
+use simulator::{Cost, NodeId, Scenario, Simulation, secs, specification};
 
 use crate::Database;
 use crate::api::{Request, Response};
 
-type Figures = Vec<(&'static str, f64)>;
+pub type Figures = Vec<(&'static str, f64)>;
 
 #[track_caller]
 pub fn cluster(nodes: usize) -> Scenario<Database> {
@@ -15,30 +15,44 @@ pub fn cluster(nodes: usize) -> Scenario<Database> {
         .scenario()
 }
 
-fn write(number: u64) -> Request {
+pub fn write(number: u64) -> Request {
     Request::Put(format!("k{number}"), "1".to_owned())
 }
 
-fn read(number: u64) -> Request {
+pub fn read(number: u64) -> Request {
     Request::Get(format!("k{number}"))
 }
 
-fn is_success(response: &Response) -> bool {
-    *response != Response::Value(None)
+pub fn is_success(response: &Response) -> bool {
+    !matches!(
+        response,
+        Response::Value(None)
+            | Response::ValueAndToken(None, _)
+            | Response::Rejected
+            | Response::Expired
+    )
+}
+
+/// Returns the cost of a call at each node, because it can be lower at some, such as a leader.
+pub fn at_each_node(
+    sim: &mut Simulation<Database>,
+    request: impl Fn(NodeId, u64) -> Request,
+) -> Vec<Cost> {
+    let nodes = sim.nodes().into_iter();
+    nodes
+        .map(|node| sim.cost_per_call(node, |number| request(node, number), is_success))
+        .collect()
+}
+
+pub fn mean(costs: &[Cost], figure: fn(&Cost) -> f64) -> f64 {
+    costs.iter().map(figure).sum::<f64>() / costs.len() as f64
 }
 
 pub fn of_calls(sim: &mut Simulation<Database>) -> Figures {
     // Elections at the start are not a cost of the calls.
     sim.run_for(secs(2));
-
-    // Calls can be cheaper at some nodes, such as a leader, so every node gets its turn.
-    let [writes, reads] = [write, read].map(|request| {
-        let nodes = sim.nodes().into_iter();
-        Vec::from_iter(nodes.map(|node| sim.cost_per_call(node, request, is_success)))
-    });
-    let mean = |costs: &[Cost], figure: fn(&Cost) -> f64| {
-        costs.iter().map(figure).sum::<f64>() / costs.len() as f64
-    };
+    let writes = at_each_node(sim, |_, number| write(number));
+    let reads = at_each_node(sim, |_, number| read(number));
 
     vec![
         ("messages per write", mean(&writes, |cost| cost.messages)),
@@ -50,17 +64,23 @@ pub fn of_calls(sim: &mut Simulation<Database>) -> Figures {
 
 pub fn of_calls_and_failures(sim: &mut Simulation<Database>) -> Figures {
     let mut figures = of_calls(sim);
+    figures.push(("ms after a crash", millis_after_a_crash(sim, |_| write(0))));
+    figures
+}
 
+/// Crashes each node in turn, and returns the longest time that a call then takes.
+pub fn millis_after_a_crash(
+    sim: &mut Simulation<Database>,
+    request: impl Fn(NodeId) -> Request,
+) -> f64 {
     let mut longest: f64 = 0.0;
     for node in sim.nodes() {
         let start = sim.now();
         sim.crash(node);
-        sim.complete(sim.others(node)[0], [write(0)], is_success);
+        sim.complete(sim.others(node)[0], [request(node)], is_success);
         longest = longest.max(sim.now().since(start).as_secs_f64() * 1_000.0);
         sim.restart(node);
         sim.run_for(secs(1));
     }
-
-    figures.push(("ms after a crash", longest));
-    figures
+    longest
 }
