@@ -2,12 +2,12 @@
 
 use simulator::{Generator, Random};
 
+use super::Database;
+use super::api::{Request, RequestId, Response, Step, Token};
 use super::executions::id_of;
 use super::model::steps_of;
+use super::specification::{SMALL_NUMBERS, key_of, likely_key, read, write};
 use super::staleness::token_in;
-use crate::Database;
-use crate::api::{Request, RequestId, Response, Step, Token};
-use crate::specification::{SMALL_NUMBERS, key_of, likely_key, read, write};
 
 pub const CLIENTS: u64 = 6;
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use simulator::history::{CallRecord, History};
 use simulator::{Blame, assert_kept};
 
-use crate::api::{Request, RequestId, Response};
+use super::api::{Request, RequestId, Response};
 
 pub type Call = CallRecord<Request, Response>;
 

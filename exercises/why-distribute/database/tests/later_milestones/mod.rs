@@ -1,4 +1,6 @@
 //! What milestones 4 to 7 add to the specification. It is separate, so that the first three need not compile it.
+//!
+//! The files that `redis/suite.rs` includes must import through `super`, because `live` has another crate root.
 
 pub mod clients;
 pub mod executions;
@@ -12,8 +14,8 @@ use std::time::Duration;
 use simulator::{Deadline, FaultState, NodeId, Simulation, Specification, secs};
 
 use crate::Database;
-use crate::api::Request;
-use crate::specification::{Cluster, DEADLINE, despite_one_failure};
+use crate::api::{self, Request};
+use crate::specification::{self, Cluster, DEADLINE, despite_one_failure};
 
 const DEADLINE_WITH_TRANSACTIONS: Duration = secs(10);
 

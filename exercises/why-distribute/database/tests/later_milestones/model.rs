@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use simulator::history::{History, LinearizabilityError, Meaning, Model};
 
+use super::api::{Request, RequestId, Response, Step};
 use super::executions::{Execution, id_of, may_be_stale};
-use crate::api::{Request, RequestId, Response, Step};
-use crate::specification::{key_of, key_of_step, keys_of};
+use super::specification::{key_of, key_of_step, keys_of};
 
 /// Many unanswered increments can make a history too hard to decide. Such a run is no evidence against the nodes.
 const MAX_STEPS: u64 = 100_000;
@@ -125,7 +125,7 @@ fn execute(data: &mut Data, request: &Request) -> Response {
 }
 
 /// Returns the value after each step, or `None` if one is rejected.
-fn execute_steps(data: &mut Data, steps: &[Step]) -> Option<Vec<Option<String>>> {
+pub fn execute_steps(data: &mut Data, steps: &[Step]) -> Option<Vec<Option<String>>> {
     let mut values = Vec::new();
     for step in steps {
         let key = key_of_step(step);
@@ -150,6 +150,11 @@ fn execute_steps(data: &mut Data, steps: &[Step]) -> Option<Vec<Option<String>>>
 }
 
 pub fn check(executions: &[Execution]) {
+    check_within(MAX_STEPS, executions);
+}
+
+/// Returns whether this many steps were enough to decide.
+pub fn check_within(steps: u64, executions: &[Execution]) -> bool {
     let mut store = Store::default();
     let mut calls = Vec::new();
     for execution in executions {
@@ -175,10 +180,10 @@ pub fn check(executions: &[Execution]) {
             _ => Meaning::Answered(response.clone()),
         },
     );
-    if let Err(LinearizabilityError::Violated(_)) =
-        translated.linearizable_within(MAX_STEPS, &store)
-    {
+    let result = translated.linearizable_within(steps, &store);
+    if let Err(LinearizabilityError::Violated(_)) = result {
         // This also blames the calls, which a story needs.
         translated.assert_linearizable(&store);
     }
+    result.is_ok()
 }

@@ -7,11 +7,11 @@ use std::time::Duration;
 
 use simulator::{Blame, Simulation, Time, assert_kept, broken, secs};
 
+use super::Database;
+use super::api::{Request, Response, Step, Token};
 use super::executions::{Call, Execution, may_be_stale};
 use super::model::steps_of;
-use crate::Database;
-use crate::api::{Request, Response, Step, Token};
-use crate::specification::{key_of, key_of_step, keys_of};
+use super::specification::{key_of, key_of_step, keys_of};
 
 pub const TIME_TO_SETTLE: Duration = secs(5);
 const MAX_TOKEN_LENGTH: usize = 8;
@@ -160,13 +160,17 @@ pub fn token_in(response: &Response) -> Option<&Token> {
 }
 
 pub fn check(sim: &Simulation<Database>, executions: &[Execution]) {
-    let calls = executions.iter().map(|execution| execution.first);
-    calls.clone().for_each(check_form);
-
     let periods = sim.stable_periods().into_iter();
     let long_enough = periods
         .filter(|(start, end, faults)| faults.is_healthy() && end.since(*start) >= TIME_TO_SETTLE);
     let healthy = Vec::from_iter(long_enough.map(|(start, end, _)| (start, end)));
+    check_reads(executions, &healthy);
+}
+
+/// Values settle only during the `healthy` periods.
+pub fn check_reads(executions: &[Execution], healthy: &[(Time, Time)]) {
+    let calls = executions.iter().map(|execution| execution.first);
+    calls.clone().for_each(check_form);
 
     let reads = calls.filter(|call| may_be_stale(&call.request));
     for key in BTreeSet::from_iter(reads.map(|call| key_of(&call.request))) {
@@ -174,7 +178,7 @@ pub fn check(sim: &Simulation<Database>, executions: &[Execution]) {
         check_key(
             key,
             &Vec::from_iter(executions.iter().filter(uses_key)),
-            &healthy,
+            healthy,
         );
     }
 }

@@ -10,8 +10,8 @@ use simulator::{
     specification,
 };
 
-use crate::Database;
-use crate::api::{Request, Response, Step};
+use super::Database;
+use super::api::{Request, Response, Step};
 
 pub const DEADLINE: Duration = secs(5);
 pub const ONE_STORE: &str = "the nodes act as one store";
