@@ -5,13 +5,18 @@ use std::fmt::Debug;
 use simulator::history::{CallRecord, History, LinearizabilityError};
 use simulator::{Node, NodeId, Random};
 
-use crate::{Reply, node_ids};
+use crate::dialog::{Dialog, REQUEST};
+use crate::{Reply, node_ids, wire};
 
 pub(crate) type Request<C> = <<C as Contract>::Node as Node>::Request;
 pub(crate) type Response<C> = <<C as Contract>::Node as Node>::Response;
 
 /// The calls of a run, live or simulated.
 pub type Calls<C> = History<Request<C>, Response<C>>;
+
+/// Gets a request, and all earlier ones with their responses so far. Returns the request to send instead, if any.
+pub type BeforeSending<C> =
+    fn(&Request<C>, &[(&Request<C>, Option<&Response<C>>)]) -> Option<Request<C>>;
 
 /// Translates between Redis commands and an exercise's requests, and says what its nodes promise.
 pub trait Contract: 'static {
@@ -30,6 +35,11 @@ pub trait Contract: 'static {
     const NODES: usize = 3;
     /// Added to every `TIMEOUT` error, to say when the contract lets a call wait. Default: nothing.
     const TIMEOUT_NOTE: Option<&str> = None;
+    /// Lets a storm's requests depend on earlier responses, even while a failure is shrunk. It works like
+    /// [`simulator::Specification::before_sending`]. Default: requests are sent as they were drawn.
+    const BEFORE_SENDING: Option<BeforeSending<Self>> = None;
+    /// Whether a panic in [`Contract::judge`] means a broken promise, so that it can call a suite's checks. Default: no.
+    const JUDGE_ASSERTS: bool = false;
 
     /// Creates a node.
     fn node(id: NodeId) -> Self::Node;
@@ -41,6 +51,11 @@ pub trait Contract: 'static {
 
     /// The term in which the node believes that it leads. Default: none.
     fn leads(_id: NodeId, _node: &Self::Node) -> Option<u64> {
+        None
+    }
+
+    /// Creates the state of a new connection, which sees each of its commands first. Default: there is none.
+    fn dialog() -> Option<Box<dyn Dialog<Request<Self>, Response<Self>>>> {
         None
     }
 
@@ -85,6 +100,16 @@ pub trait Contract: 'static {
     /// A command of the storm that reads, and that every node accepts. Default: the example.
     fn read(_random: &mut Random) -> String {
         Self::EXAMPLES[1].to_owned()
+    }
+
+    /// A request that the storm sends to any node in place of [`Contract::write`]'s command. Default: none.
+    fn write_request(_random: &mut Random, _number: u64) -> Option<Request<Self>> {
+        None
+    }
+
+    /// A request that the storm sends to any node in place of [`Contract::read`]'s command. Default: none.
+    fn read_request(_random: &mut Random) -> Option<Request<Self>> {
+        None
     }
 
     /// Judges what clients saw. It must not rely on deadlines, since a real machine keeps none.
@@ -187,8 +212,20 @@ pub(crate) fn is_read<C: Contract>(words: &[String]) -> bool {
     C::EXAMPLES[1].split(' ').next() == words.first().map(String::as_str)
 }
 
+/// The request that a dialog has sent as this command, if it is one.
+pub(crate) fn dialog_request<C: Contract>(words: &[String]) -> Option<Request<C>> {
+    match words {
+        [name, json] if name == REQUEST && C::dialog().is_some() => wire::decode(json).ok(),
+        _ => None,
+    }
+}
+
 /// Whether a command can be relayed again if its answer is lost.
 pub(crate) fn is_repeatable<C: Contract>(words: &[String]) -> bool {
+    if let Some(request) = dialog_request::<C>(words) {
+        return C::once(0, 0, &request).is_some();
+    }
+
     let has_id = |node| match C::command(node, &strs(words)) {
         Some(Then::Ask(request)) => C::once(0, 0, &request).is_some(),
         _ => true,

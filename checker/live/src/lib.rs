@@ -9,6 +9,8 @@ mod console;
 mod contract;
 mod control;
 mod dashboard;
+mod dialog;
+mod ids;
 mod net;
 mod node;
 mod ports;
@@ -28,10 +30,13 @@ use course::exit::Exit;
 use course::model::{Course, Exercise};
 use simulator::{NodeId, secs};
 
-pub use contract::{Calls, Contract, Kill, Objection, Then, all_equal, is_before, number};
+pub use contract::{
+    BeforeSending, Calls, Contract, Kill, Objection, Then, all_equal, is_before, number,
+};
 pub use dashboard::percentile;
+pub use dialog::{Dialog, Next};
 pub use ports::Ports;
-pub use resp::Reply;
+pub use resp::{Reply, Value};
 
 /// The nodes of a cluster of this size.
 fn node_ids(count: usize) -> Vec<NodeId> {

@@ -42,6 +42,36 @@ impl Reply {
     }
 }
 
+/// The reply of a [`Dialog`](crate::Dialog). Unlike a [`Reply`], it can be negative or nested.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Value {
+    /// A word such as `OK` or `QUEUED`.
+    Status(&'static str),
+    /// An error, whose first word is its kind.
+    Error(String),
+    /// An integer.
+    Integer(i64),
+    /// A string, or `nil`.
+    Text(Option<String>),
+    /// An array, or `nil`.
+    Array(Option<Vec<Value>>),
+}
+
+impl Value {
+    pub(crate) fn encode(self, as_resp3: bool) -> Vec<u8> {
+        match self {
+            Value::Text(None) | Value::Array(None) if as_resp3 => "_\r\n".into(),
+            Value::Status(word) => format!("+{word}\r\n").into(),
+            Value::Error(text) => Reply::Error(text).encode(),
+            Value::Integer(number) => format!(":{number}\r\n").into(),
+            Value::Text(text) => Reply::Text(text).encode(),
+            Value::Array(None) => "*-1\r\n".into(),
+            Value::Array(Some(items)) => array(items.into_iter().map(|it| it.encode(as_resp3))),
+        }
+    }
+}
+
 pub(crate) fn encode(words: &[impl AsRef<str>]) -> Vec<u8> {
     let mut bytes = format!("*{}\r\n", words.len()).into_bytes();
     for word in words.iter().map(AsRef::as_ref) {

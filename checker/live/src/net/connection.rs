@@ -13,6 +13,7 @@ use super::decoder::{Decoder, Frame};
 use super::session::{About, Session, Step};
 use super::{Command, MESSAGE, is_internal};
 use crate::Reply;
+use crate::dialog::JsonDialog;
 use crate::system::SHORT_READ_DRAINS;
 
 /// When this many bytes wait for a peer, messages to it are lost.
@@ -63,6 +64,10 @@ pub struct Connection {
     state: State,
     decoder: Decoder,
     session: Session,
+    /// When the command that waits was passed on.
+    busy_since: Instant,
+    /// A further request of that command, which the next turn passes on.
+    follow_up: Option<Vec<String>>,
     input: Vec<u8>,
     /// How much of `input` has been decoded.
     used: usize,
@@ -78,14 +83,21 @@ pub struct Connection {
 }
 
 impl Connection {
-    pub fn new(token: Token, stream: TcpStream, role: Role) -> Connection {
+    pub fn new(
+        token: Token,
+        stream: TcpStream,
+        role: Role,
+        dialog: Option<JsonDialog>,
+    ) -> Connection {
         Connection {
             role,
             token,
             stream,
             state: State::Open,
             decoder: Decoder::default(),
-            session: Session::new(token.0 as u64),
+            session: Session::new(token.0 as u64, dialog),
+            busy_since: Instant::now(),
+            follow_up: None,
             input: Vec::new(),
             used: 0,
             output: Vec::new(),
@@ -110,7 +122,7 @@ impl Connection {
     }
 
     pub fn is_ready(&self, reads_ahead: bool) -> bool {
-        self.can_read(reads_ahead) || self.can_decode()
+        self.can_read(reads_ahead) || self.can_decode() || self.follow_up.is_some()
     }
 
     fn can_read(&self, reads_ahead: bool) -> bool {
@@ -134,6 +146,10 @@ impl Connection {
                 self.input.extend_from_slice(&turn.buffer[..count]);
                 self.has_input = true;
             }
+        }
+        if let Some(words) = self.follow_up.take() {
+            turn.commands
+                .push(self.command(words, self.busy_since.elapsed()));
         }
         while self.can_decode() {
             let mut rest = &self.input[self.used..];
@@ -166,13 +182,19 @@ impl Connection {
             Step::Pass(words) => {
                 if !matches!(&words[..], [name, _] if name == MESSAGE) {
                     self.state = State::Busy;
+                    self.busy_since = Instant::now();
                 }
-                turn.commands.push(Command {
-                    client: self.token,
-                    words,
-                    has_greeted: self.session.has_greeted,
-                });
+                turn.commands.push(self.command(words, Duration::ZERO));
             }
+        }
+    }
+
+    fn command(&self, words: Vec<String>, waited: Duration) -> Command {
+        Command {
+            client: self.token,
+            words,
+            has_greeted: self.session.has_greeted,
+            waited,
         }
     }
 
@@ -183,11 +205,17 @@ impl Connection {
         }
     }
 
-    /// Queues the answer to the command that waits.
+    /// Queues the answer to the command that waits, unless it needs another request.
     pub fn answer(&mut self, reply: &Reply) {
-        if self.state == State::Busy {
-            self.output.append(&mut self.session.encode(reply));
-            self.state = State::Open;
+        if self.state != State::Busy {
+            return;
+        }
+
+        self.state = State::Open;
+        match self.session.resume(reply) {
+            Step::Answer(mut bytes) => self.output.append(&mut bytes),
+            Step::Quit => self.close(&Reply::Ok),
+            Step::Pass(words) => (self.state, self.follow_up) = (State::Busy, Some(words)),
         }
     }
 

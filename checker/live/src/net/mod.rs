@@ -34,6 +34,8 @@ pub struct Command {
     pub words: Vec<String>,
     /// Whether the client has said `HELLO`, as libraries do. Most of them cannot follow `MOVED`.
     pub has_greeted: bool,
+    /// How long the client has already waited for earlier requests of the same command.
+    pub waited: Duration,
 }
 
 /// The answer to a command whose outcome is still unknown after this long.

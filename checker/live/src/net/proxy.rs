@@ -19,13 +19,19 @@ pub fn start(service: Service, is_repeatable: fn(&[String]) -> bool) -> io::Resu
     let port = sockets.about.ports[0];
     thread::Builder::new().spawn(move || {
         loop {
-            for Command { client, words, .. } in sockets.receive(ms(100)) {
+            for Command {
+                client,
+                words,
+                waited,
+                ..
+            } in sockets.receive(ms(100))
+            {
                 sockets.relay(Errand {
                     client,
                     is_repeatable: is_repeatable(&words),
                     words,
                     node: None,
-                    deadline: Instant::now() + LIBRARY_DEADLINE,
+                    deadline: Instant::now() + LIBRARY_DEADLINE.saturating_sub(waited),
                 });
             }
             sockets.flush();

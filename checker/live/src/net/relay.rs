@@ -14,7 +14,8 @@ use simulator::{NodeId, ms, secs};
 use super::connection::FULL;
 use super::service::Service;
 use super::{BUSY, LIBRARY_DEADLINE, timeout};
-use crate::cluster::fresh_seed;
+use crate::dialog::REQUEST;
+use crate::ids::new_session;
 use crate::ports::address;
 use crate::resp::Client;
 use crate::{Reply, node_ids};
@@ -122,8 +123,7 @@ impl Courier {
     fn new(service: Service) -> Courier {
         Courier {
             service,
-            // Small enough for any arithmetic that a learner may do with it.
-            session: fresh_seed() >> 16,
+            session: new_session(),
             number: 0,
             node: NodeId::new(0),
             connections: (0..service.node_count).map(|_| None).collect(),
@@ -131,6 +131,17 @@ impl Courier {
     }
 
     fn carry(&mut self, errand: &Errand) -> Reply {
+        let reply = self.try_nodes(errand);
+
+        // A dialog's session has one open request at most, and the nodes may still be working on this one.
+        let is_unanswered = matches!(&reply, Reply::Error(error) if error != DOWN);
+        if is_unanswered && errand.is_repeatable && errand.words[0] == REQUEST {
+            (self.session, self.number) = (new_session(), 0);
+        }
+        reply
+    }
+
+    fn try_nodes(&mut self, errand: &Errand) -> Reply {
         self.number += 1;
         self.node = errand.node.unwrap_or(self.node);
         let head = [
@@ -208,6 +219,16 @@ mod tests {
     /// Relays a command to nodes that give these answers in turn, or hang up if there is none. Other nodes are down. Returns
     /// the answer, and how many copies of the command arrived.
     fn relay(is_repeatable: bool, script: &[(usize, &str)]) -> (Reply, usize) {
+        let (reply, copies, _) = relay_command("ADD", is_repeatable, script);
+        (reply, copies)
+    }
+
+    /// The same for any command. Also returns whether the courier has kept its session.
+    fn relay_command(
+        name: &str,
+        is_repeatable: bool,
+        script: &[(usize, &str)],
+    ) -> (Reply, usize, bool) {
         let ports = Ports::take(None, 20_001).unwrap();
         let first = ports.first;
         let (seen, copies) = channel();
@@ -227,10 +248,13 @@ mod tests {
             node_count: 3,
             commands: &[],
             timeout_note: None,
+            new_dialog: || None,
         };
-        let reply = Courier::new(service).carry(&Errand {
+        let mut courier = Courier::new(service);
+        let session = courier.session;
+        let reply = courier.carry(&Errand {
             client: Token(0),
-            words: vec!["ADD".to_owned()],
+            words: vec![name.to_owned()],
             node: None,
             is_repeatable,
             deadline: Instant::now()
@@ -242,7 +266,18 @@ mod tests {
         });
         let copies: Vec<_> = copies.try_iter().collect();
         assert!(copies.iter().all(|copy| *copy == copies[0]), "{copies:?}");
-        (reply, copies.len())
+        (reply, copies.len(), courier.session == session)
+    }
+
+    #[test]
+    fn a_dialog_gets_a_new_session_only_after_a_request_that_may_still_be_open() {
+        let keeps_session = |name, script| relay_command(name, true, script).2;
+        let in_doubt = &[(0, ""), (1, "-OOM\r\n")][..];
+
+        assert!(!keeps_session(REQUEST, in_doubt));
+        assert!(keeps_session("ADD", in_doubt));
+        assert!(keeps_session(REQUEST, &[(0, ""), (1, "+OK\r\n")]));
+        assert!(keeps_session(REQUEST, &[]));
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! What the nodes and the proxy know about the cluster that they serve.
 
 use crate::Contract;
+use crate::dialog::{AsJson, JsonDialog};
 
 #[derive(Clone, Copy)]
 pub struct Service {
@@ -8,6 +9,7 @@ pub struct Service {
     pub node_count: usize,
     pub commands: &'static [&'static str],
     pub timeout_note: Option<&'static str>,
+    pub new_dialog: fn() -> Option<JsonDialog>,
 }
 
 impl Service {
@@ -17,6 +19,7 @@ impl Service {
             node_count: C::NODES,
             commands: C::COMMANDS,
             timeout_note: C::TIMEOUT_NOTE,
+            new_dialog: || Some(Box::new(AsJson(C::dialog()?))),
         }
     }
 }

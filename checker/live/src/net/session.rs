@@ -1,7 +1,9 @@
 //! The commands that are about a connection, and never reach the learner's node: handshakes and transactions.
 
 use super::decoder::Frame;
+use super::is_internal;
 use crate::Reply;
+use crate::dialog::{JsonDialog, Next, REQUEST};
 use crate::resp::{array, bulk};
 
 /// Libraries choose their features by this number. It is the first Redis that knew all of their handshake.
@@ -29,7 +31,7 @@ pub struct About {
 pub enum Step {
     Answer(Vec<u8>),
     Quit,
-    /// Have it carried out, and pass the answer through [`Session::encode`].
+    /// Have it carried out, and pass the answer to [`Session::resume`].
     Pass(Vec<String>),
 }
 
@@ -54,12 +56,16 @@ pub struct Session {
     transaction: Transaction,
     /// A client may send its transaction before it has read that `WATCH` was refused.
     wanted_to_watch: bool,
+    dialog: Option<JsonDialog>,
+    /// The name of the command for which the dialog awaits a response.
+    dialog_command: Option<String>,
 }
 
 impl Session {
-    pub fn new(id: u64) -> Session {
+    pub fn new(id: u64, dialog: Option<JsonDialog>) -> Session {
         Session {
             id,
+            dialog,
             ..Session::default()
         }
     }
@@ -68,6 +74,10 @@ impl Session {
         use Transaction::{Empty, Holds, None, Refused, Running};
         let name = frame.iter().flatten().next();
         let name = name.map(|name| name.to_ascii_uppercase());
+        if let Some(step) = self.offer_to_dialog(name.as_deref(), &frame) {
+            return step;
+        }
+
         let state = std::mem::take(&mut self.transaction);
         let (state, reply) = match (state, &name.unwrap_or_default()[..], frame) {
             (_, b"QUIT", _) => return Step::Quit,
@@ -97,8 +107,48 @@ impl Session {
         Step::Answer(reply.encode())
     }
 
-    /// The answer to a command that was passed on.
-    pub fn encode(&mut self, reply: &Reply) -> Vec<u8> {
+    fn offer_to_dialog(&mut self, name: Option<&[u8]>, frame: &Frame) -> Option<Step> {
+        let dialog = self.dialog.as_mut()?;
+        let is_reserved = name.is_some_and(|name| name == b"QUIT" || is_internal(name));
+        if is_reserved || !matches!(self.transaction, Transaction::None) {
+            return None;
+        }
+
+        let name = name.map(String::from_utf8_lossy);
+        let words = frame.iter().flatten().map(|word| str::from_utf8(word));
+        let (Some(name), Ok(mut words)) = (&name, words.collect::<Result<Vec<_>, _>>()) else {
+            dialog.on_failure(name.as_deref());
+            return None;
+        };
+
+        words[0] = name;
+        let next = dialog.on_command(&words)?;
+        Some(self.follow_dialog(name.to_string(), next))
+    }
+
+    fn follow_dialog(&mut self, command: String, next: Next<String>) -> Step {
+        match next {
+            Next::Reply(value) => Step::Answer(value.encode(self.speaks_resp3)),
+            Next::Ask(json) => {
+                self.dialog_command = Some(command);
+                Step::Pass(vec![REQUEST.to_owned(), json])
+            }
+        }
+    }
+
+    /// Continues with the answer to a command that was passed on.
+    pub fn resume(&mut self, reply: &Reply) -> Step {
+        if let (Some(dialog), Some(command)) = (&mut self.dialog, self.dialog_command.take()) {
+            if let Reply::Text(Some(json)) = reply {
+                let next = dialog.on_response(json.clone());
+                return self.follow_dialog(command, next);
+            }
+            dialog.on_failure(Some(&command));
+        }
+        Step::Answer(self.encode(reply))
+    }
+
+    fn encode(&mut self, reply: &Reply) -> Vec<u8> {
         let bytes = self.plain(reply);
         self.finish(bytes)
     }
@@ -295,7 +345,7 @@ mod tests {
             ports: Vec::new(),
             own_port: 0,
         };
-        let mut session = Session::new(1);
+        let mut session = Session::new(1, None);
         let answers = lines.split(", ").map(|line| {
             let words = line.split(' ').map(Vec::from).collect();
             let frame = (line != "!").then_some(words).ok_or("LARGE");
@@ -351,7 +401,7 @@ mod tests {
             own_port: 7,
         };
         let ask = |what: &str| {
-            let answer = Session::new(1).answer(&["CLUSTER".into(), what.into()], &about);
+            let answer = Session::new(1, None).answer(&["CLUSTER".into(), what.into()], &about);
             let text = String::from_utf8(answer.unwrap())
                 .unwrap()
                 .replace(&"0".repeat(39), "#");

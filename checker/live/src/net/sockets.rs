@@ -40,7 +40,7 @@ pub struct Sockets {
     /// Whether the listener may have another connection.
     has_visitors: bool,
     most_clients: usize,
-    first_port: u16,
+    service: Service,
     connections: BTreeMap<Token, Connection>,
     peers: BTreeMap<NodeId, Token>,
     relay: Relay,
@@ -71,7 +71,7 @@ impl Sockets {
             listener,
             has_visitors: false,
             most_clients: most_clients(),
-            first_port: service.first_port,
+            service,
             connections: BTreeMap::new(),
             peers: BTreeMap::new(),
             last: WAKER,
@@ -121,7 +121,7 @@ impl Sockets {
         let known = self.peers.get(&to).copied();
         let known = known.filter(|token| self.connections.contains_key(token));
         let token = known.or_else(|| {
-            let stream = TcpStream::connect(address(self.first_port, to)).ok()?;
+            let stream = TcpStream::connect(address(self.service.first_port, to)).ok()?;
             self.add(stream, Role::Peer)
         });
         if let Some(token) = token
@@ -190,7 +190,8 @@ impl Sockets {
             .registry()
             .register(&mut stream, self.last, both)
             .ok()?;
-        let connection = Connection::new(self.last, stream, role);
+        let dialog = (self.service.new_dialog)();
+        let connection = Connection::new(self.last, stream, role, dialog);
         self.connections.insert(self.last, connection);
         Some(self.last)
     }

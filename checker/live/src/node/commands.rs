@@ -8,11 +8,12 @@ use simulator::{Time, secs};
 use super::gauge::{Gauge, Room};
 use super::host::Output;
 use super::{Runtime, not_json};
-use crate::contract::{Request, Response, is_read, is_repeatable, strs};
+use crate::contract::{Request, Response, dialog_request, is_read, is_repeatable, strs};
 use crate::control::{Report, Stop};
+use crate::dialog::REQUEST;
 use crate::net::{self, BUSY, Command, Errand, LIBRARY_DEADLINE, RELAY};
 use crate::ports::address;
-use crate::recording::Cause;
+use crate::recording::{Cause, micros};
 use crate::{Contract, Reply, Then, wire};
 
 /// The command of the storm's clients: a call's number and its request, as JSON. The answer is the response, as JSON.
@@ -38,6 +39,8 @@ pub struct Waiting {
     since: Time,
     /// Whether the node has had a request for it.
     has_begun: bool,
+    /// Whether it is a dialog's request that no relay has given an id.
+    needs_id: bool,
 }
 
 impl Waiting {
@@ -56,11 +59,25 @@ impl<C: Contract> Runtime<'_, C> {
             id = session.parse().ok().zip(number.parse().ok());
             command.words.drain(..3);
         }
+        let from_dialog = dialog_request::<C>(&command.words);
+        let since = self
+            .host
+            .now()
+            .as_micros()
+            .saturating_sub(micros(command.waited));
         let waiting = Waiting {
             bytes: command.words.iter().map(String::len).sum(),
             command,
-            since: self.host.now(),
+            since: Time::from_micros(since),
             has_begun: false,
+            needs_id: from_dialog.is_some() && id.is_none(),
+        };
+
+        let node = self.host.setup.id;
+        let translate = |words: &[&str]| {
+            from_dialog
+                .map(Then::Ask)
+                .or_else(|| C::command(node, words))
         };
         let then = match (
             self.host.setup.is_recorded,
@@ -74,7 +91,7 @@ impl<C: Contract> Runtime<'_, C> {
             (true, _) => Then::Reply(Reply::error(
                 "ERR other clients are not allowed during a storm",
             )),
-            (_, words) => match (C::command(self.host.setup.id, words), id) {
+            (_, words) => match (translate(words), id) {
                 (Some(Then::Ask(request)), Some((session, number))) => {
                     Then::Ask(C::once(session, number, &request).unwrap_or(request))
                 }
@@ -155,6 +172,7 @@ impl<C: Contract> Runtime<'_, C> {
     }
 
     pub(super) fn on_response(&mut self, call: u32, response: Response<C>) -> Result<(), Stop> {
+        self.ids.take_back(call);
         if self.census.take_if(|census| *census == call).is_some() {
             let size = C::size(&response);
             if size >= C::WARNING_SIZE {
@@ -171,7 +189,7 @@ impl<C: Contract> Runtime<'_, C> {
             self.gauge.change();
         }
         let then = match &strs(&waiting.command.words)[..] {
-            [CALL, ..] => Then::Reply(Reply::text(
+            [CALL | REQUEST, ..] => Then::Reply(Reply::text(
                 wire::encode(&response, &mut self.json).map_err(not_json)?,
             )),
             words => C::response_to(words, response),
@@ -198,7 +216,20 @@ impl<C: Contract> Runtime<'_, C> {
         self.requests.retain(|(waiting, _)| stays(waiting));
     }
 
-    fn call(&mut self, call: u32, mut waiting: Waiting, request: Request<C>) -> Result<(), Stop> {
+    fn call(
+        &mut self,
+        call: u32,
+        mut waiting: Waiting,
+        mut request: Request<C>,
+    ) -> Result<(), Stop> {
+        if waiting.needs_id {
+            let (session, number) = self.ids.lend(call);
+            match C::once(session, number, &request) {
+                Some(with_id) => request = with_id,
+                None => self.ids.take_back(call),
+            }
+        }
+
         waiting.has_begun = true;
         self.calls.insert(call, waiting);
         self.handle(Cause::Call(call), Input::Request(call, request))

@@ -19,6 +19,7 @@ use self::gauge::Gauge;
 use self::host::{Host, Output};
 use crate::contract::{Request, Response};
 use crate::control::{self, Report, Setup, Stop};
+use crate::ids::IdPool;
 use crate::net::{MESSAGE, Service};
 use crate::recording::{self, Callback, Cause, Did, Origin};
 use crate::{Contract, resp, system, wire};
@@ -54,6 +55,7 @@ struct Runtime<'a, C: Contract> {
     to_itself: VecDeque<(Time, Message<C>)>,
     calls: BTreeMap<u32, Waiting>,
     last_call: u32,
+    ids: IdPool,
     /// Requests that wait for their turn.
     requests: VecDeque<(Waiting, Request<C>)>,
     gauge: Gauge,
@@ -77,6 +79,7 @@ impl<'a, C: Contract> Runtime<'a, C> {
             calls: BTreeMap::new(),
             // A peer may still hold calls from before a crash, so do not start at the same number again.
             last_call: host.now().as_micros() as u32,
+            ids: IdPool::default(),
             requests: VecDeque::new(),
             gauge: Gauge::new(Time::ZERO, None, 0),
             census: None,

@@ -77,11 +77,11 @@ impl<C: Contract> Clients<C> {
                 .find(|node| self.traffic.gets_write[node.index()].swap(false, SeqCst));
             node = wanted.unwrap_or(node);
             let reads = self.traffic.only_reads.load(SeqCst) || random.chance(0.6);
-            let command = match reads && wanted.is_none() {
-                true => C::read(random),
-                false => C::write(random, self.writes.fetch_add(1, SeqCst)),
+            let (to, request) = if reads && wanted.is_none() {
+                Self::draw_read(random, node)
+            } else {
+                self.draw_write(random, node)
             };
-            let (to, request) = route::<C>(node, &command);
             let response = self.ask(client, &mut connections[to.index()], to, request);
             let is_served = response.as_ref().is_some_and(is_success::<C>);
             self.traffic.successes.fetch_add(is_served.into(), SeqCst);
@@ -91,18 +91,40 @@ impl<C: Contract> Clients<C> {
         }
     }
 
+    fn draw_read(random: &mut Random, node: NodeId) -> (NodeId, Request<C>) {
+        match C::read_request(random) {
+            Some(request) => (node, request),
+            None => route::<C>(node, &C::read(random)),
+        }
+    }
+
+    fn draw_write(&self, random: &mut Random, node: NodeId) -> (NodeId, Request<C>) {
+        let number = self.writes.fetch_add(1, SeqCst);
+        match C::write_request(random, number) {
+            Some(request) => (node, request),
+            None => route::<C>(node, &C::write(random, number)),
+        }
+    }
+
     /// Makes a call, unless the node is down.
     pub fn ask(
         &self,
         client: usize,
         connection: &mut Option<Client>,
         node: NodeId,
-        request: Request<C>,
+        mut request: Request<C>,
     ) -> Option<Response<C>> {
         let mut open = connection
             .take()
             .or_else(|| Client::connect(address(self.first_port, node), PATIENCE).ok())?;
         let mut calls = self.calls();
+        if let Some(adapt) = C::BEFORE_SENDING {
+            let earlier = calls
+                .iter()
+                .map(|call| (&call.request, call.outcome.response()));
+            request = adapt(&request, &Vec::from_iter(earlier)).unwrap_or(request);
+        }
+
         let number = calls.len();
         let mut buffer = Vec::new();
         let json = wire::encode(&(number, &request), &mut buffer).ok()?;

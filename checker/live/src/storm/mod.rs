@@ -4,6 +4,7 @@
 //! failure begins with empty disks and is short enough for the simulator.
 
 mod clients;
+mod judge;
 pub mod nemesis;
 mod replay;
 mod timeline;
@@ -17,11 +18,11 @@ use checker::report::layout::{field, paragraph, row};
 use colored::Colorize;
 use course::error::Result;
 use course::exit::Exit;
-use simulator::history::History;
 use simulator::{Time, ms, secs};
 use story::words::counted;
 
 use self::clients::{CLIENTS, Call, Clients};
+use self::judge::judge;
 use self::nemesis::{Abort, Nemesis, Outage};
 pub use self::replay::replay;
 use self::timeline::Timeline;
@@ -53,7 +54,7 @@ pub fn run<C: Contract>(job: Job, length: Duration) -> Result<Exit> {
     while timeline.length < length {
         let (round, abort) = Round::<C>::play(&site)?;
         timeline.add(round.end, &round.times(), &round.outages);
-        let (text, exit) = match (C::judge(&History::new(round.calls.clone())), abort) {
+        let (text, exit) = match (judge::<C>(round.calls.clone()), abort) {
             (_, Some(Abort::Error(error))) => return Err(error),
             (_, Some(Abort::Panic(text))) | (Err(Objection::Broken(text)), _) => {
                 (text, Exit::Broken)
@@ -163,7 +164,7 @@ fn await_recovery<C: Contract>(nemesis: &mut Nemesis, clients: &Clients<C>) -> R
         // After a wrong answer, there is nothing to wait for.
         let is_broken = || {
             matches!(
-                C::judge(&History::new(clients.calls().clone())),
+                judge::<C>(clients.calls().clone()),
                 Err(Objection::Broken(_))
             )
         };

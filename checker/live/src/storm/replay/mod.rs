@@ -16,7 +16,7 @@ use runner::grading::{draw_run, saved_plan};
 use simulator::driver::to_json;
 use simulator::plan::{Fault, PLAN_FORMAT, Plan, PlannedOperation};
 use simulator::record::{Story, Verdict};
-use simulator::{Random, Replayer, Scenario, Simulation, ms, scenario, secs};
+use simulator::{Random, Replayer, Scenario, Simulation, ms, scenario, secs, specification};
 use story::picture::About;
 
 use self::sketch::{Search, Sketch};
@@ -96,7 +96,11 @@ pub fn replay<C: Contract>(job: Job) -> Result<Exit> {
 
 /// The storm's nodes and clients in the simulator.
 fn cluster<C: Contract>() -> Scenario<C::Node> {
-    scenario(C::node).nodes(C::NODES).client_patience(PATIENCE)
+    let scenario = match C::BEFORE_SENDING {
+        Some(adapt) => specification(C::node).before_sending(adapt).scenario(),
+        None => scenario(C::node),
+    };
+    scenario.nodes(C::NODES).client_patience(PATIENCE)
 }
 
 /// A scenario with the storm's checks.
