@@ -3,7 +3,7 @@
 #[path = "../../why-distribute/database/tests/redis/mod.rs"]
 mod redis;
 
+const MILESTONE: u8 = 3;
 const NODES: usize = 9;
-const TOLERATES_A_FAILURE: bool = true;
 
-pub type Live = redis::Cluster<NODES, TOLERATES_A_FAILURE>;
+pub type Live = redis::Cluster<MILESTONE, NODES>;

@@ -3,7 +3,7 @@
 #[path = "tests/redis/mod.rs"]
 mod redis;
 
+const MILESTONE: u8 = 1;
 const NODES: usize = 3;
-const TOLERATES_A_FAILURE: bool = false;
 
-pub type Live = redis::Cluster<NODES, TOLERATES_A_FAILURE>;
+pub type Live = redis::Cluster<MILESTONE, NODES>;

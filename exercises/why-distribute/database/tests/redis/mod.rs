@@ -1,97 +1,115 @@
-//! The Redis commands and the storm's check, which the `live.rs` of all milestones share. They fit any design.
+//! The Redis commands and the storm, which the `live.rs` of all milestones share. They fit any design.
 
-use live::{Calls, Contract, Objection, Reply, Then};
-use simulator::history::key_value_map::{Answer, Operation};
-use simulator::history::{KeyValueMap, Meaning};
+mod command;
+mod connection;
+mod milestone;
+mod parse;
+mod storm;
+mod suite;
+mod token;
+mod transaction;
+
+use live::{BeforeSending, Calls, Contract, Dialog, Objection, Reply, Then};
 use simulator::{NodeId, Random};
 
+use self::connection::Connection;
+use self::milestone::{REPLICATION, SESSIONS, STALE_READS, TRANSACTIONS, UPDATES};
 use crate::exercise::Database;
 use crate::exercise::api::{Request, Response};
 
-/// Enough keys to reach several shards, but so few that a storm reads most writes.
-const KEYS: [&str; 5] = ["x", "y", "z", "user:1", "cart/é"];
+/// A cluster of this size, with the commands of this milestone.
+pub struct Cluster<const MILESTONE: u8, const NODES: usize>;
 
-const ONE_KEY: &str =
-    "ERR the nodes cannot do this to several keys atomically; send one command per key";
-const NO_OPTIONS: &str = "ERR SET takes no options; put quotes around a value with spaces";
-
-/// A cluster of this size, and whether it answers calls while one node is unavailable.
-pub struct Cluster<const NODES: usize, const TOLERATES_A_FAILURE: bool>;
-
-impl<const NODES: usize, const TOLERATES_A_FAILURE: bool> Contract
-    for Cluster<NODES, TOLERATES_A_FAILURE>
-{
+impl<const MILESTONE: u8, const NODES: usize> Contract for Cluster<MILESTONE, NODES> {
     type Node = Database;
 
     const NODES: usize = NODES;
-    const EXAMPLES: &[&str] = &["SET x 5", "GET x", "DEL x"];
-    const COMMANDS: &[&str] = &["SET x 5", "GET x", "DEL x", "DELETE x", "EXISTS x"];
-    const PROMISE: &str = "the nodes act as one store";
-    const TIMEOUT_NOTE: Option<&str> = Some(if TOLERATES_A_FAILURE {
-        "a call may wait while its node, or any two nodes, are down, paused or cut off"
-    } else {
-        "in this milestone, a call may wait while any node is down, paused or cut off"
+    const COMMANDS: &[&str] = parse::USAGES;
+    const EXAMPLES: &[&str] = match MILESTONE {
+        ..STALE_READS => &["SET x 5", "GET x", "DEL x"],
+        STALE_READS => &["SET x 5", "GET x", "GETSTALE x", "DEL x"],
+        SESSIONS => &["SET x 5", "GET x", "SESSIONSET x 6", "SESSIONGET x [token]"],
+        UPDATES => &["SET x 5", "GET x", "INCR x", "SET x 7 IFEQ 6", "SETNX y 1"],
+        TRANSACTIONS.. => &[
+            "SET x 5",
+            "GET x",
+            "MSET x 1 y 2",
+            "MGET x y",
+            "WATCH x",
+            "MULTI",
+            "EXEC",
+        ],
+    };
+    const TIMEOUT_NOTE: Option<&str> = Some(match MILESTONE {
+        ..REPLICATION => {
+            "in this milestone, a call may wait while any node is down, paused or cut off"
+        }
+        REPLICATION..SESSIONS => {
+            "a call may wait while its node, or any two nodes, are down, paused or cut off"
+        }
+        SESSIONS.. => {
+            "a call may wait while its node, or any two nodes, are down, paused or cut off; \
+            a read may also wait for its token's value"
+        }
     });
+
+    const PROMISE: &str = storm::promise(MILESTONE);
+    const JUDGE_ASSERTS: bool = MILESTONE >= STALE_READS;
+    const BEFORE_SENDING: Option<BeforeSending<Self>> = if MILESTONE >= SESSIONS {
+        Some(suite::clients::follow_the_rules)
+    } else {
+        None
+    };
 
     fn node(_: NodeId) -> Database {
         Database::default()
     }
 
+    fn dialog() -> Option<Box<dyn Dialog<Request, Response>>> {
+        Some(Box::new(Connection::new(MILESTONE)))
+    }
+
+    // The dialog takes the commands of clients. This is the read by which a storm sees that the nodes have recovered.
     fn command(_: NodeId, words: &[&str]) -> Option<Then<Request>> {
-        Some(match *words {
-            ["GET" | "EXISTS" | "DEL", key] => Then::Ask(Request::Get(key.into())),
-            ["SET", key, value] => Then::Ask(Request::Put(key.into(), value.into())),
-            ["DELETE", key] => Then::Ask(Request::Delete(key.into())),
-            ["SET", _, _, _, ..] => Then::Reply(Reply::error(NO_OPTIONS)),
-            ["DEL" | "DELETE" | "EXISTS" | "MGET", _, _, ..] | ["MSET", _, _, _, _, ..] => {
-                Then::Reply(Reply::error(ONE_KEY))
+        match *words {
+            ["GET", key] => Some(Then::Ask(Request::Get(key.into()))),
+            _ => None,
+        }
+    }
+
+    // No response is a refusal, so a storm counts each as a success.
+    fn response(_: &str, response: Response) -> Then<Request> {
+        Then::Reply(match response {
+            Response::Value(value) => Reply::Text(value),
+            _ => Reply::Ok,
+        })
+    }
+
+    fn once(client: u64, number: u64, request: &Request) -> Option<Request> {
+        let mut request = request.clone();
+        match &mut request {
+            Request::Get(_) | Request::GetStale(_) | Request::SessionRead(..) => {}
+            Request::Put(..) | Request::Delete(_) | Request::SessionWrite(..) => return None,
+            Request::Swap(id, ..) | Request::Increment(id, ..) | Request::Transaction(id, _) => {
+                *id = (client, number);
             }
-            _ => return None,
-        })
-    }
-
-    // `Delete` does not say whether the key existed, so `DEL` reads it first. Two concurrent ones can both count it.
-    fn response_to(words: &[&str], response: Response) -> Then<Request> {
-        match (words, response) {
-            (&["DEL", key], Response::Value(Some(_))) => Then::Ask(Request::Delete(key.into())),
-            (_, response) => Self::response(words[0], response),
         }
+        Some(request)
     }
 
-    fn response(command: &str, response: Response) -> Then<Request> {
-        Then::Reply(match (command, response) {
-            ("DEL" | "EXISTS", Response::Value(value)) => Reply::Integer(value.is_some().into()),
-            ("DEL", Response::Done) => Reply::Integer(1),
-            (_, Response::Value(value)) => Reply::Text(value),
-            (_, Response::Done) => Reply::Ok,
-        })
+    fn write_request(random: &mut Random, number: u64) -> Option<Request> {
+        Some(storm::write(MILESTONE, random, number))
     }
 
-    fn write(random: &mut Random, number: u64) -> String {
-        let key = *random.pick(&KEYS);
-        if random.chance(0.1) {
-            format!("DELETE {key}")
-        } else {
-            format!("SET {key} {number}")
-        }
-    }
-
-    fn read(random: &mut Random) -> String {
-        format!("GET {}", random.pick(&KEYS))
+    fn read_request(random: &mut Random) -> Option<Request> {
+        Some(storm::read(MILESTONE, random))
     }
 
     fn judge(calls: &Calls<Self>) -> Result<(), Objection> {
-        let calls = calls.translate(
-            |request| match request.clone() {
-                Request::Get(key) => Some(Operation::Get(key)),
-                Request::Put(key, value) => Some(Operation::Put(key, value)),
-                Request::Delete(key) => Some(Operation::Delete(key)),
-            },
-            |_, response| match response.clone() {
-                Response::Value(value) => Meaning::Answered(Answer::Value(value)),
-                Response::Done => Meaning::Answered(Answer::Done),
-            },
-        );
-        Ok(calls.linearizable(KeyValueMap::empty())?)
+        if Self::JUDGE_ASSERTS {
+            storm::judge_like_the_suite(calls)
+        } else {
+            storm::judge_as_a_map(calls)
+        }
     }
 }

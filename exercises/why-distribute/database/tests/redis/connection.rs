@@ -1,0 +1,255 @@
+//! The state of one client's connection.
+
+use std::collections::BTreeSet;
+use std::mem;
+
+use live::{Dialog, Value};
+
+use super::command::{Command, Format, NO_ID, NOT_AN_INTEGER, OK};
+use super::milestone::{TRANSACTIONS, require};
+use super::parse;
+use super::transaction::{CONFLICT, Transaction, aborted, check_length};
+use crate::exercise::api::{Request, Response, Step};
+
+type Next = live::Next<Request>;
+
+const WITHOUT_ARGUMENTS: [&str; 6] = [
+    "MULTI",
+    "EXEC",
+    "DISCARD",
+    "UNWATCH",
+    "READONLY",
+    "READWRITE",
+];
+
+const NOT_IN_MULTI: &str = "ERR MULTI takes only GET, SET, DEL, DELETE, EXISTS, MGET, MSET and increments; \
+    for a condition, use WATCH before MULTI";
+const SEVERAL_COMMANDS: &str = "MULTI with several commands (until then, use a pipeline without MULTI; in redis-py, transaction=False)";
+
+#[derive(Default)]
+pub struct Connection {
+    milestone: u8,
+    /// Whether `READONLY` has turned `GET` into a stale read.
+    reads_stale: bool,
+    is_in_multi: bool,
+    transaction: Transaction,
+    pending: Option<Pending>,
+}
+
+/// What the last request was for.
+enum Pending {
+    Command(Command, Origin),
+    Watch(BTreeSet<String>),
+    Exec(Transaction),
+    /// It reads the keys of this transaction, to see why it was rejected.
+    Explanation(Transaction),
+}
+
+enum Origin {
+    Alone,
+    /// A single command is atomic anyway, so any milestone can execute it in `MULTI`.
+    Multi,
+}
+
+impl Dialog<Request, Response> for Connection {
+    fn on_command(&mut self, words: &[&str]) -> Option<Next> {
+        let name = words[0];
+        if !self.is_in_multi && parse::usage(name).is_none() && !WITHOUT_ARGUMENTS.contains(&name) {
+            return None;
+        }
+
+        Some(self.begin(words).unwrap_or_else(|error| {
+            self.note_error(name, &error);
+            Next::Reply(Value::Error(error))
+        }))
+    }
+
+    fn on_response(&mut self, response: Response) -> Next {
+        self.resume(&response).unwrap_or_else(|| {
+            Next::Reply(Value::Error(format!(
+                "ERR the node's response {response:?} does not fit the request; `cargo checker run` can help you find the bug"
+            )))
+        })
+    }
+
+    fn on_failure(&mut self, name: Option<&str>) {
+        self.pending = None;
+        match name {
+            Some(name) => self.note_error(name, &format!("an earlier {name} failed")),
+            // It may have been a `WATCH`.
+            None => self
+                .transaction
+                .fail("an earlier command was empty or too large"),
+        }
+    }
+}
+
+impl Connection {
+    pub fn new(milestone: u8) -> Connection {
+        Connection {
+            milestone,
+            ..Connection::default()
+        }
+    }
+
+    fn note_error(&mut self, name: &str, error: &str) {
+        // The commands after a rejected `MULTI` may already be on their way, and must not run one by one.
+        self.is_in_multi |= name == "MULTI";
+        if self.is_in_multi || name == "WATCH" {
+            self.transaction.fail(error);
+        }
+    }
+
+    fn begin(&mut self, words: &[&str]) -> Result<Next, String> {
+        parse::check_milestone(words, self.milestone)?;
+
+        match *words {
+            [name @ ("EXEC" | "DISCARD")] if !self.is_in_multi => {
+                return Err(format!("ERR {name} without MULTI"));
+            }
+            ["EXEC"] => return Ok(self.exec()),
+            ["DISCARD"] => drop(self.end_transaction()),
+            _ if self.is_in_multi => return self.queue(words),
+
+            ["MULTI"] => self.is_in_multi = true,
+            ["WATCH", _, ..] => return self.watch(&words[1..]),
+            ["UNWATCH"] => drop(self.end_transaction()),
+
+            ["READONLY"] => self.reads_stale = true,
+            ["READWRITE"] => self.reads_stale = false,
+            ["GET", key] if self.reads_stale => return self.begin(&["GETSTALE", key]),
+
+            _ => return Ok(self.send(parse::command(words, self.milestone)?, Origin::Alone)),
+        }
+        Ok(Next::Reply(OK))
+    }
+
+    fn send(&mut self, command: Command, origin: Origin) -> Next {
+        let request = command.request.clone();
+        self.pending = Some(Pending::Command(command, origin));
+        Next::Ask(request)
+    }
+
+    fn send_steps(&mut self, steps: Vec<Step>, pending: Pending) -> Next {
+        self.pending = Some(pending);
+        Next::Ask(Request::Transaction(NO_ID, steps))
+    }
+
+    fn watch(&mut self, keys: &[&str]) -> Result<Next, String> {
+        let watched = &self.transaction.watched;
+        let mut keys = BTreeSet::from_iter(keys.iter().map(|&key| key.to_owned()));
+        keys.retain(|key| !watched.contains_key(key));
+        check_length(watched.len() + keys.len())?;
+
+        let reads = keys.iter().cloned().map(Step::Get).collect();
+        Ok(self.send_steps(reads, Pending::Watch(keys)))
+    }
+
+    fn queue(&mut self, words: &[&str]) -> Result<Next, String> {
+        if !self.transaction.commands.is_empty() {
+            require(TRANSACTIONS, self.milestone, SEVERAL_COMMANDS)?;
+        }
+        if parse::usage(words[0]).is_none() || words[0] == "WATCH" {
+            return Err(NOT_IN_MULTI.into());
+        }
+
+        let command = parse::command(words, self.milestone)?;
+        let steps = command.steps().ok_or(NOT_IN_MULTI)?;
+        check_length(self.transaction.steps().len() + steps.len())?;
+
+        self.transaction.commands.push(command);
+        Ok(Next::Reply(Value::Status("QUEUED")))
+    }
+
+    fn end_transaction(&mut self) -> Transaction {
+        self.is_in_multi = false;
+        mem::take(&mut self.transaction)
+    }
+
+    fn exec(&mut self) -> Next {
+        let mut transaction = self.end_transaction();
+        if let Some(error) = &transaction.error {
+            return Next::Reply(aborted(error));
+        }
+        if transaction.has_conflict {
+            return Next::Reply(CONFLICT);
+        }
+
+        if self.milestone >= TRANSACTIONS {
+            return self.send_steps(transaction.steps(), Pending::Exec(transaction));
+        }
+        match transaction.commands.pop() {
+            Some(only) => self.send(only, Origin::Multi),
+            None => Next::Reply(Value::Array(Some(Vec::new()))),
+        }
+    }
+
+    /// Returns `None` if the response does not fit the request.
+    fn resume(&mut self, response: &Response) -> Option<Next> {
+        match (self.pending.take()?, response) {
+            (Pending::Command(command, origin), _) => {
+                self.resume_command(&command, origin, response)
+            }
+
+            (Pending::Watch(keys), Response::Values(values)) if keys.len() == values.len() => {
+                self.transaction
+                    .watched
+                    .extend(keys.into_iter().zip(values.clone()));
+                Some(Next::Reply(OK))
+            }
+            (Pending::Watch(_), _) => {
+                self.on_failure(Some("WATCH"));
+                None
+            }
+
+            (Pending::Exec(transaction), Response::Values(values)) => {
+                transaction.replies(values).map(Next::Reply)
+            }
+            (Pending::Exec(transaction), Response::Rejected) => self.on_rejection(transaction),
+            (Pending::Explanation(transaction), Response::Values(values)) => {
+                Some(Next::Reply(transaction.explain_rejection(values)))
+            }
+            _ => None,
+        }
+    }
+
+    fn resume_command(
+        &mut self,
+        command: &Command,
+        origin: Origin,
+        response: &Response,
+    ) -> Option<Next> {
+        self.transaction.observe(&command.request, response);
+
+        if command.format == Format::CountAndDelete
+            && let (Request::Get(key), Response::Value(Some(_))) = (&command.request, response)
+        {
+            let delete = Command {
+                request: Request::Delete(key.clone()),
+                format: Format::Flag,
+            };
+            return Some(self.send(delete, origin));
+        }
+
+        let reply = command.reply(response)?;
+        Some(Next::Reply(match origin {
+            Origin::Alone => reply,
+            Origin::Multi => Value::Array(Some(vec![reply])),
+        }))
+    }
+
+    /// `Rejected` does not say which step has failed. But clients retry after a conflict, so a key that holds no number must
+    /// not look like one.
+    fn on_rejection(&mut self, transaction: Transaction) -> Option<Next> {
+        let has_watch = !transaction.watched.is_empty();
+        match (has_watch, transaction.has_increment()) {
+            (true, true) => {
+                let reads = transaction.keys().into_iter().map(Step::Get).collect();
+                Some(self.send_steps(reads, Pending::Explanation(transaction)))
+            }
+            (true, false) => Some(Next::Reply(CONFLICT)),
+            (false, true) => Some(Next::Reply(aborted(NOT_AN_INTEGER))),
+            (false, false) => None,
+        }
+    }
+}
