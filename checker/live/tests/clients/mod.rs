@@ -1,8 +1,11 @@
 //! redis-py, ioredis and node-redis, with their default settings.
 
+mod bank;
+
 use std::io::{BufRead, BufReader, Lines, Write};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{ChildStdout, Command, Stdio};
+use std::sync::Once;
 
 use crate::support::{Owned, Run, eventually, root};
 use crate::{STORE, finish, protocol::is_transient, solution};
@@ -88,14 +91,23 @@ impl Client {
     }
 }
 
+/// Installs the libraries, and returns their folder.
+fn installed() -> PathBuf {
+    static INSTALL: Once = Once::new();
+    let folder = root().join("target/redis-clients");
+    INSTALL.call_once(|| {
+        let install = root().join("checker/live/tests/clients/install");
+        let (code, text) = finish(Command::new(install).arg(&folder));
+        assert_eq!(code, 0, "this test needs Python's venv, and npm\n{text}");
+    });
+    folder
+}
+
 #[test]
 #[ignore = "needs npm and Python's venv"]
 fn three_libraries_write_read_and_survive_a_kill_of_the_leader() {
     const WRITES: usize = 30;
-    let installed = root().join("target/redis-clients");
-    let install = root().join("checker/live/tests/clients/install");
-    let (code, text) = finish(Command::new(install).arg(&installed));
-    assert_eq!(code, 0, "this test needs Python's venv, and npm\n{text}");
+    let installed = installed();
 
     let mut run = Run::start(&mut solution(STORE));
     let follower = (run.leader() + 1) % 3;

@@ -1,7 +1,10 @@
 //! The milestones of the database: designs that expose nothing, on three nodes and on nine.
 
+mod commands;
+
 use std::fs;
 use std::path::Path;
+use std::process::Command;
 
 use crate::support::{Run, eventually, root};
 use crate::{Tmux, connect, finish, solution, solution_file, storm, with_code};
@@ -9,20 +12,45 @@ use crate::{Tmux, connect, finish, solution, solution_file, storm, with_code};
 const FIRST: &str = "why-distribute/database";
 const REPLICATED: &str = "replication/database-replicated";
 const SHARDED: &str = "partitions/database-sharded";
+const STALE_READS: &str = "cap/database-stale-reads";
+const SESSIONS: &str = "consistency/database-sessions";
+const CONSENSUS: &str = "coordination/database-consensus";
+pub const TRANSACTIONS: &str = "challenges/database-transactions";
+
+const LEADERLESS: &str = "src/lib.rs";
+const LEADER: &str = "right/leader.rs";
+pub const DESIGNS: [&str; 2] = [LEADERLESS, LEADER];
+
+pub fn design(milestone: &str, file: &str) -> Command {
+    with_code(
+        milestone,
+        &root().join("solutions").join(milestone).join(file),
+    )
+}
 
 #[test]
-fn both_designs_of_each_milestone_weather_a_storm() {
+fn both_designs_of_the_first_three_milestones_weather_a_storm() {
     for (milestone, nodes) in [(FIRST, 3), (REPLICATED, 3), (SHARDED, 9)] {
-        for design in ["src/lib.rs", "right/leader.rs"] {
-            let file = root().join("solutions").join(milestone).join(design);
-            let (code, text) = storm(with_code(milestone, &file), "1");
+        for file in DESIGNS {
+            let (code, text) = storm(design(milestone, file), "1");
             println!("{text}");
-            assert_eq!(
-                (code, text.matches("\n  n").count()),
-                (0, nodes),
-                "{design}"
-            );
+            assert_eq!((code, text.matches("\n  n").count()), (0, nodes), "{file}");
         }
+    }
+}
+
+/// Each design costs a build, and the last milestone's storm sends every kind of request.
+#[test]
+fn the_later_milestones_weather_a_storm() {
+    for (milestone, file) in [
+        (STALE_READS, LEADER),
+        (SESSIONS, LEADERLESS),
+        (TRANSACTIONS, LEADERLESS),
+        (TRANSACTIONS, LEADER),
+    ] {
+        let (code, text) = storm(design(milestone, file), "1");
+        println!("{text}");
+        assert_eq!(code, 0, "{file}");
     }
 }
 
@@ -90,6 +118,22 @@ fn a_missing_sync_on_nine_nodes_is_caught_and_replayed() {
     assert!(code == 1 && text.contains("The simulator has replayed"));
     assert_eq!(finish(with_code(SHARDED, &file).arg("--replay")).0, 1);
     assert_eq!(finish(solution(SHARDED).arg("--replay")).0, 0);
+}
+
+#[test]
+fn an_update_that_is_applied_twice_is_caught_and_replayed() {
+    let original = root().join("solutions").join(CONSENSUS).join(LEADER);
+    let code = fs::read_to_string(original).unwrap();
+    let code = code.replace("../../../..", root().to_str().unwrap());
+    let (before, after) = code.split_once("Equal => Some(response.clone())").unwrap();
+    let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("retries-are-applied-again.rs");
+    fs::write(&file, [before, "Equal => None", after].concat()).unwrap();
+
+    let (code, text) = storm(with_code(CONSENSUS, &file), "300");
+    println!("{text}");
+    assert!(code == 1 && text.contains("The simulator has replayed"));
+    assert!(!text.contains("panicked"));
+    assert_eq!(finish(with_code(CONSENSUS, &file).arg("--replay")).0, 1);
 }
 
 #[test]

@@ -32,7 +32,7 @@ fn talk(port: u16, lines: &str) -> Vec<String> {
 }
 
 /// The same, until the machine is quick enough. `@` is a new prefix in each attempt.
-fn settled(port: u16, lines: &str) -> Vec<String> {
+pub fn settled(port: u16, lines: &str) -> Vec<String> {
     let mut attempt = 0;
     eventually(|| {
         attempt += 1;
