@@ -95,6 +95,28 @@ fn the_path_of_the_program_means_the_current_milestone() {
     }
 }
 
+#[cfg(unix)]
+#[test]
+#[ignore = "slow: builds a course"]
+fn a_copy_of_a_built_course_grades_its_own_program() {
+    let passes = |course: &Course| {
+        course
+            .command(&["run", "tripling"])
+            .output()
+            .unwrap()
+            .status
+            .success()
+    };
+    let (original, copy) = (project(), project());
+    assert!(!passes(&original));
+
+    let mut copying = std::process::Command::new("cp");
+    copying.arg("-Rp").args([original.path("."), copy.path("")]);
+    assert!(copying.status().unwrap().success());
+    copy.replace(MODULE, "(2)", "(3)");
+    assert!(passes(&copy));
+}
+
 #[test]
 fn a_route_lists_its_lessons_and_their_sum() {
     let wanted = [

@@ -1,6 +1,7 @@
-//! Builds a suite, with at most one call of cargo.
+//! Builds a suite, normally with at most one call of cargo.
 
 mod command;
+mod copied;
 mod inputs;
 mod last_build;
 mod warnings;
@@ -76,6 +77,22 @@ pub async fn build_with(
 }
 
 async fn cargo(
+    root: &Path,
+    package: &str,
+    options: &[&str],
+    color: bool,
+    on_event: &dyn Fn(Event),
+) -> Result<Output> {
+    let output = cargo_once(root, package, options, color, on_event).await?;
+    match output.packages.get(package) {
+        Some(built) if copied::discard(root, built) => {
+            cargo_once(root, package, options, color, on_event).await
+        }
+        _ => Ok(output),
+    }
+}
+
+async fn cargo_once(
     root: &Path,
     package: &str,
     options: &[&str],
