@@ -11,7 +11,7 @@ mod sharding;
 mod specification;
 
 use database_transactions::{Database, api};
-use simulator::{Faults, Random, Simulation};
+use simulator::{Faults, Random, Simulation, ms, secs};
 
 use api::{Request, RequestId, Step};
 use later_milestones::{TRANSACTIONS, growth, scripts};
@@ -31,6 +31,14 @@ fn concurrent_transactions_take_effect_in_one_order() {
     NINE_NODES
         .random_script(100)
         .check(|sim| scripts::compete(sim, transfer));
+}
+
+#[test]
+fn no_client_sees_half_of_a_transaction() {
+    NINE_NODES
+        .random_script(200)
+        .faults(Faults::none().loss(0.15))
+        .check(read_during_a_transaction);
 }
 
 #[test]
@@ -63,7 +71,7 @@ fn a_retry_is_recognized_after_many_other_calls() {
 #[test]
 fn stale_reads_and_tokens_still_work() {
     TRANSACTIONS
-        .random_script(80)
+        .random_script(150)
         .check(scripts::stale_reads_and_tokens);
 }
 
@@ -113,6 +121,28 @@ fn one_at_a_time(sim: &mut Simulation<Database>) {
         sim.check_promises();
     }
     read_written_keys(sim, sim.nodes()[0]);
+}
+
+fn read_during_a_transaction(sim: &mut Simulation<Database>) {
+    let mut random = sim.random();
+    let keys = [(); 2].map(|()| scripts::random_key(&mut random));
+    let steps = keys.clone().map(|key| Step::Put(key, "1".to_owned()));
+    sim.run_for(secs(1));
+
+    sim.request(
+        *random.pick(&sim.nodes()),
+        Request::Transaction((1, 1), steps.to_vec()),
+    );
+    let patience = *random.pick(&[ms(8), ms(15), ms(50), secs(1)]);
+    let _ = sim.run_until(|sim| sim.waiting().is_empty(), patience);
+
+    for key in keys.into_iter().cycle().take(3) {
+        sim.run_for(ms(1));
+        let _ = sim.ask(*random.pick(&sim.nodes()), Request::Get(key), secs(10));
+        sim.check_promises();
+    }
+    sim.heal();
+    sim.await_answers();
 }
 
 fn any_step(random: &mut Random) -> Step {

@@ -27,7 +27,7 @@ fn clients_read_their_own_writes() {
 #[test]
 fn a_stale_node_does_not_serve_a_newer_token() {
     SESSIONS
-        .random_script(60)
+        .random_script(200)
         .check(scripts::a_token_reaches_a_stale_node);
 }
 
@@ -43,6 +43,13 @@ fn one_recent_copy_is_enough() {
     NINE_NODES
         .random_script(10)
         .check(scripts::one_copy_serves_a_token);
+}
+
+#[test]
+fn a_token_outlives_any_one_node() {
+    SESSIONS
+        .random_script(20)
+        .check(scripts::a_token_outlives_a_node);
 }
 
 #[test]

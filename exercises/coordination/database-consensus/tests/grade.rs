@@ -68,7 +68,7 @@ fn a_retry_is_recognized_after_many_other_calls() {
 #[test]
 fn stale_reads_and_tokens_still_work() {
     UPDATES
-        .random_script(80)
+        .random_script(150)
         .check(scripts::stale_reads_and_tokens);
 }
 

@@ -12,6 +12,13 @@ use crate::Database;
 use crate::api::{Request, RequestId, Response};
 use crate::specification::{DEADLINE, call, put, read_written_keys, written_keys};
 
+const DESPITE_ONE_FAILURE: &str = "a write's token is served while one node is unavailable";
+
+/// Returns a time below this many milliseconds at which messages are in flight.
+fn between_steps(random: &mut Random, millis: u64) -> Duration {
+    ms(random.below(millis)) + Duration::from_micros(500)
+}
+
 pub fn random_key(random: &mut Random) -> String {
     format!("k{}", random.below(100))
 }
@@ -170,12 +177,34 @@ pub fn one_copy_serves_a_token(sim: &mut Simulation<Database>) {
     });
 }
 
+/// A node becomes unavailable just as a write is acknowledged, and may be the only one that knows of that.
+pub fn a_token_outlives_a_node(sim: &mut Simulation<Database>) {
+    let mut random = sim.random();
+    let key = random_key(&mut random);
+    let [writer, any] = [(); 2].map(|()| *random.pick(&sim.nodes()));
+    let write = Request::SessionWrite(key.clone(), Some("1".to_owned()));
+    let Ok(Response::Token(token)) = sim.ask(writer, write, DEADLINE) else {
+        return sim.await_answers();
+    };
+
+    let absent = *random.pick(&[writer, any]);
+    sim.isolate(absent);
+    let reader = *random.pick(&sim.others(absent));
+    token_is_served(
+        sim,
+        reader,
+        Request::SessionRead(key, token),
+        DESPITE_ONE_FAILURE,
+    );
+}
+
 /// Runs one of the scripts of milestones 4 and 5.
 pub fn stale_reads_and_tokens(sim: &mut Simulation<Database>) {
     // The scripts start the same sequence again, so this choice must not follow their first one.
-    match sim.random().below(1_000) % 5 {
+    match sim.random().below(1_000) % 6 {
         0 => one_copy_serves_a_token(sim),
         1 | 2 => a_token_reaches_a_stale_node(sim),
+        3 => a_token_outlives_a_node(sim),
         _ => a_node_catches_up(sim),
     }
 }
@@ -201,16 +230,28 @@ pub fn a_token_reaches_a_stale_node(sim: &mut Simulation<Database>) {
         others.iter().for_each(|node| sim.reboot(*node));
     }
     let value = random.chance(0.7).then(|| "new".to_owned());
-    call(
-        sim,
+    sim.request(
         *random.pick(&others),
         Request::SessionWrite(key.clone(), value),
     );
+    if random.chance(0.5) {
+        // The token may then come from a second attempt.
+        sim.run_for(between_steps(&mut random, 5));
+        sim.isolate(*random.pick(&others));
+        sim.run_for(ms(2));
+        sim.mend();
+        sim.isolate(stale);
+    }
+    sim.await_answers();
 
     let read = read_with_latest_token(key.clone());
-    if random.chance(0.7) {
-        let promise = "a write's token is served while one node is unavailable";
-        token_is_served(sim, *random.pick(&others), read.clone(), promise);
+    if random.chance(0.5) {
+        token_is_served(
+            sim,
+            *random.pick(&others),
+            read.clone(),
+            DESPITE_ONE_FAILURE,
+        );
     }
     if random.chance(0.3) {
         // A read's token must also cover what other clients have written.
@@ -252,7 +293,7 @@ pub fn interrupt_a_call(sim: &mut Simulation<Database>, draw: Draw) {
 
     let request = draw(&mut random, (1, 2), &key);
     sim.request(called, request.clone());
-    sim.run_for(ms(random.below(millis + 2)) + Duration::from_micros(500));
+    sim.run_for(between_steps(&mut random, millis + 2));
 
     let any = *random.pick(&sim.nodes());
     let absent = *random.pick(&[called, called, any]);
