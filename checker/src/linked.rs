@@ -5,7 +5,7 @@
 
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::io::{self, Write};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use course::error::{Error, Result};
 use course::exit::Exit;
@@ -15,6 +15,9 @@ use crate::color::Color;
 use crate::{shared_crates, subcommand};
 use runner::cargo::{Call, Severity};
 use runner::scratch::Workspace;
+
+/// The crate by which a program uses a file that replaces the learner's code.
+pub(crate) const OTHER_CODE: &str = "other_code";
 
 /// A program to generate.
 #[derive(Clone, Copy, Debug)]
@@ -42,7 +45,17 @@ impl Program<'_> {
     /// # Errors
     /// Like [`Program::build`], and if the program cannot be started.
     pub fn enter(&self, course: &Course, color: Color) -> Result<Exit> {
-        match self.build(course, color.stderr)? {
+        self.enter_with(course, None, color)
+    }
+
+    /// Like [`Program::enter`]. The file `code` is the root of [`OTHER_CODE`]: as a module, it could not use `crate::`.
+    pub(crate) fn enter_with(
+        &self,
+        course: &Course,
+        code: Option<&Path>,
+        color: Color,
+    ) -> Result<Exit> {
+        match self.build_with(course, code, color.stderr)? {
             Built::Ready(program) => subcommand::exec_program(&program, self.package),
             Built::DoesNotCompile(messages) => {
                 io::stderr().write_all(messages.as_bytes())?;
@@ -56,6 +69,10 @@ impl Program<'_> {
     /// # Errors
     /// If the folder `target` cannot be written, or if something other than the learner's code does not build.
     pub fn build(&self, course: &Course, color: bool) -> Result<Built> {
+        self.build_with(course, None, color)
+    }
+
+    fn build_with(&self, course: &Course, code: Option<&Path>, color: bool) -> Result<Built> {
         let Program {
             package,
             exercise,
@@ -64,13 +81,16 @@ impl Program<'_> {
         shared_crates::synchronize(course, exercise)?;
 
         // Programs that differ must not replace each other while they start.
-        let hash = BuildHasherDefault::<DefaultHasher>::new().hash_one(main) as u32;
+        let hash = BuildHasherDefault::<DefaultHasher>::new().hash_one((main, code)) as u32;
         let name = format!("{package}-{}-{hash:08x}", exercise.id);
         let workspace = Workspace::shared(course, &format!("linked/{name}"));
         let _lock = workspace.lock()?;
         let folder = course.root.join("checker").join(package);
         let libraries = [(package, &*folder), (&exercise.id, &exercise.folder)];
         workspace.write_program(course, exercise, &name, &libraries, main)?;
+        if let Some(file) = code {
+            workspace.add_library(course, &name, OTHER_CODE, file)?;
+        }
 
         let options = workspace.options();
         let mut wanted = Call::new(&course.root, &["build"]).with(&options);
@@ -80,11 +100,17 @@ impl Program<'_> {
             let built = output.packages.get(name);
             built.is_some_and(|built| built.texts(Severity::Error).next().is_some())
         };
+        let other_code_has_errors = output.packages.get(&name).is_some_and(|built| {
+            let mut diagnostics = built.diagnostics.iter();
+            diagnostics.any(|it| it.severity == Severity::Error && it.is_about("lib"))
+        });
         let built = output.packages.get(&name).filter(|_| output.succeeded);
         let messages = output.complaints();
         match built.and_then(|built| built.program("bin", &name)) {
             Some(program) => Ok(Built::Ready(program)),
-            None if has_errors(&exercise.id) => Ok(Built::DoesNotCompile(messages)),
+            None if has_errors(&exercise.id) || other_code_has_errors => {
+                Ok(Built::DoesNotCompile(messages))
+            }
             // An outdated adapter is not the learner's fault.
             None if has_errors(&name) && messages.contains(runner::outdated::HEADING) => {
                 Ok(Built::DoesNotCompile(messages))

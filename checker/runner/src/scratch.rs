@@ -172,6 +172,24 @@ impl Workspace {
         self.write_root(course, &root)
     }
 
+    /// Gives a program that has been written a library, whose root `file` is compiled where it is.
+    ///
+    /// # Errors
+    /// Like [`Workspace::write`].
+    pub fn add_library(
+        &self,
+        course: &Course,
+        program: &str,
+        library: &str,
+        file: &Path,
+    ) -> Result<()> {
+        let path = self.root.join("packages").join(program).join("Cargo.toml");
+        let mut manifest = document(&path, course)?;
+        set(&mut manifest, "lib", "name", library);
+        set(&mut manifest, "lib", "path", &file.to_string_lossy());
+        write_if_changed(&path, manifest.to_string().as_bytes())
+    }
+
     fn write_root(&self, course: &Course, manifest: &DocumentMut) -> Result<()> {
         write_if_changed(
             &self.root.join("Cargo.toml"),

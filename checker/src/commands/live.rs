@@ -6,7 +6,7 @@ use course::model::{Course, Exercise};
 
 use crate::cli::LiveArgs;
 use crate::color::Color;
-use crate::linked::Program;
+use crate::linked::{OTHER_CODE, Program};
 pub use crate::report::activities::LIVE_FILE;
 
 /// Builds the program that runs the nodes, and replaces this process with it.
@@ -19,23 +19,26 @@ pub fn live(course: &Course, args: &LiveArgs, color: Color) -> Result<Exit> {
     if !contract.exists() {
         return Err(Error::Usage(not_live(course, exercise)));
     }
-    let code = match &args.code {
-        None => format!("use {} as exercise;", exercise.id.replace('-', "_")),
-        Some(file) => {
-            let file = file.canonicalize().map_err(|error| {
-                let doing = format!("find `{}`", file.display());
-                Error::system(doing, error, "Pass another file to `--code`.")
-            })?;
-            format!("#[path = {file:?}]\nmod exercise;")
-        }
+    let file = args.code.as_ref().map(|file| {
+        file.canonicalize().map_err(|error| {
+            let doing = format!("find `{}`", file.display());
+            Error::system(doing, error, "Pass another file to `--code`.")
+        })
+    });
+    let file = file.transpose()?;
+    let library = match file {
+        Some(_) => OTHER_CODE.to_owned(),
+        None => exercise.id.replace('-', "_"),
     };
-    let main = format!("{code}\n#[path = {contract:?}]\nmod contract;\n\n{MAIN}");
+
+    let main =
+        format!("use {library} as exercise;\n#[path = {contract:?}]\nmod contract;\n\n{MAIN}");
     let program = Program {
         package: "live",
         exercise,
         main: &main,
     };
-    program.enter(course, color)
+    program.enter_with(course, file.as_deref(), color)
 }
 
 fn not_live(course: &Course, exercise: &Exercise) -> String {
