@@ -6,8 +6,8 @@ use std::io::{self, Write};
 use std::process::ExitCode;
 
 use checker::cli::{
-    self, ClassCommand, Cli, Command, DiffArgs, ExperimentArgs, Format, MissedArgs, Name, RunArgs,
-    TextArgs, added_flags,
+    self, AdoptArgs, ClassCommand, Cli, Command, DiffArgs, ExperimentArgs, Format, MissedArgs,
+    Name, RepositoryArgs, RunArgs, TextArgs, added_flags,
 };
 use checker::color::Color;
 use checker::quiz::ask::at_desk;
@@ -112,7 +112,12 @@ fn carry_out(command: Option<Command>, color: Color) -> Result<Exit> {
         Some(Command::Solution(args)) if added_flags::<DiffArgs>().diff => {
             commands::solution_diff(&course()?, &args, &mut out())
         }
-        Some(Command::Solution(args)) => commands::solution(&course()?, &args, &mut out()),
+        Some(Command::Solution(args)) => match added_flags::<AdoptArgs>() {
+            wanted if wanted.adopt.is_some() || wanted.restore.is_some() => {
+                commands::adopt(&course()?, &args, &wanted, &mut out())
+            }
+            _ => commands::solution(&course()?, &args, &mut out()),
+        },
         Some(Command::Hunt(args)) => at_desk(|desk| commands::hunt(&course()?, &args, desk)),
         Some(Command::Sabotage(args)) => {
             at_desk(|desk| commands::sabotage(&course()?, &args, color, desk))
@@ -123,6 +128,11 @@ fn carry_out(command: Option<Command>, color: Color) -> Result<Exit> {
         Some(Command::Doctor) => commands::doctor(&mut out()),
         Some(Command::Play(_)) => subcommand::exec(Package::Play, "play"),
         Some(Command::Authoring(command)) => subcommand::exec(Package::Authoring, command.name()),
+        Some(Command::Class(ClassCommand::Submit(_)))
+            if added_flags::<RepositoryArgs>().repository.is_some() =>
+        {
+            commands::submit_repository(&course()?)
+        }
         Some(Command::Class(ClassCommand::Submit(args))) => {
             commands::submit(&course()?, &args, &mut out())
         }

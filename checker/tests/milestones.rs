@@ -216,3 +216,173 @@ fn watch_mode_follows_the_program() {
     let screen = tmux.shows(&[], &["Add `pub use math::multiply;` to lib.rs."]);
     assert!(!screen.contains("You saved"), "{screen}");
 }
+
+fn words(command: &str) -> Vec<&str> {
+    command.split(' ').collect()
+}
+
+#[test]
+fn an_adopted_design_replaces_all_modules_until_they_are_restored() {
+    let course = project();
+    let [api, nested] = ["api.rs", "deep/é.txt"].map(|it| format!("{FIRST}/src/{it}"));
+    course.write(&nested, "one\r\n").replace(
+        "solutions/beyond/tripling/src/lib.rs",
+        "around.",
+        "around. See `right/repeated-addition.rs`.",
+    );
+    let own_files = || [CODE, MODULE, &nested].map(|it| course.read(it));
+    let (before, given) = (own_files(), course.read(&api));
+
+    let adopt = words("solution tripling --adopt solution --reveal --yes");
+    assert_says(&course, &adopt, &["--restore doubling-1"], &[]);
+    let adopted = course.read(CODE);
+    for leftover in ["#[path", "right/", "SOLUTION"] {
+        assert!(!adopted.contains(leftover), "{adopted}");
+    }
+    assert_eq!(
+        course.path(FIRST).join("src").read_dir().unwrap().count(),
+        2
+    );
+    assert_eq!(course.read(&api), given);
+    assert_says(
+        &course,
+        &["list"],
+        &["started from the course's design `solution`"],
+        &[],
+    );
+
+    course.write(&api, "// updated");
+    course.run(&words("solution --restore doubling-1 --yes"));
+    assert_eq!(own_files(), before);
+    assert_eq!(course.read(&api), "// updated");
+    assert_eq!(
+        course.read(".faultline/backups/doubling-2/src/lib.rs"),
+        adopted
+    );
+    assert_says(&course, &["list"], &[], &["started from"]);
+    assert_says(
+        &course,
+        &words("solution --restore .. --yes"),
+        &["exit code 2", "doubling-1\n  doubling-2"],
+        &[],
+    );
+}
+
+#[test]
+fn a_rejected_adoption_changes_and_reveals_nothing() {
+    let course = project();
+    let before = course.read(CODE);
+    for (command, message) in [
+        ("solution tripling --adopt", "  repeated-addition"),
+        ("solution tripling --adopt other", "  repeated-addition"),
+        (
+            "solution tripling --adopt rep --yes",
+            "solution doubling --adopt repeated-addition --reveal",
+        ),
+        ("solution tripling --adopt rep --reveal", "`--yes`"),
+        (
+            "solution doubts --adopt rep --reveal --yes",
+            "not a milestone",
+        ),
+        ("solution --restore", "no backup"),
+        ("solution --adopt rep --restore a", "cannot be used with"),
+    ] {
+        assert_says(&course, &words(command), &["exit code 2", message], &[]);
+    }
+
+    course
+        .replace("course.toml", "\n\n", "\nedition = \"students\"\n\n")
+        .write(&format!("{FIRST}/stub.rs"), "")
+        .write("exercises/basics/doubts/stub.rs", "");
+    for command in ["solution --adopt", "solution --adopt rep --reveal --yes"] {
+        assert_says(
+            &course,
+            &words(command),
+            &["has no solutions"],
+            &["repeated"],
+        );
+    }
+    assert_eq!(course.read(CODE), before);
+    assert!(!course.path(".faultline/backups").exists());
+}
+
+#[test]
+#[ignore = "slow: builds a course"]
+fn a_pass_names_the_adopted_design_until_the_readers_own_passes() {
+    let course = project();
+    let adopt = words("solution tripling --adopt rep --reveal --yes");
+    course.run(&adopt);
+    assert_says(
+        &course,
+        &["run", "tripling"],
+        &["9/9 points", "started from"],
+        &[],
+    );
+    assert_says(
+        &course,
+        &["run", "--format=json"],
+        &["started-from", r#""milestone": "tripling""#],
+        &[],
+    );
+
+    course.run(&words("solution --restore doubling-1 --yes"));
+    assert_says(&course, &["run"], &["0/9 points"], &["started from"]);
+    assert_says(&course, &["list"], &["You passed `tripling` with"], &[]);
+
+    course.replace(MODULE, "(2)", "(3)").run(&["run"]);
+    course.run(&adopt);
+    course.run(&["run"]);
+    assert_says(&course, &["list"], &["started from"], &["You passed"]);
+}
+
+#[test]
+#[ignore = "slow: builds a course"]
+fn hints_skip_the_steps_that_already_pass() {
+    let course = project();
+    let manifest = format!("{FIRST}/exercise.toml");
+    course
+        .write(
+            &manifest,
+            course.read(&manifest) + "[[hint]]\ntext = 'Steps 2 and 3: Wrap.'\n",
+        )
+        .replace(&manifest, "test = \"small", "stage = 1\ntest = \"small")
+        .replace(&manifest, "test = \"large", "stage = 2\ntest = \"large")
+        .replace(MODULE, "wrapping", "saturating");
+    assert_says(&course, &["hint"], &["hint 1 of"], &[]);
+
+    assert_says(&course, &["run"], &["step 2 of 2"], &[]);
+    assert_says(
+        &course,
+        &["hint"],
+        &["Steps 2 and 3: Wrap."],
+        &["hint 2 of"],
+    );
+    assert_says(&course, &["hint"], &["hint 2 of"], &[]);
+}
+
+#[test]
+#[ignore = "slow: builds a course"]
+fn live_compiles_other_code_as_a_crate_of_its_own() {
+    let course = project();
+    let live = "pub fn main<T>() -> std::process::ExitCode { (size_of::<T>() as u8).into() }";
+    course
+        .write(
+            "checker/live/Cargo.toml",
+            "[package]\nname = \"live\"\nedition = \"2024\"\n",
+        )
+        .write("checker/live/src/lib.rs", live)
+        .write(
+            &format!("{LATER}/live.rs"),
+            "pub use crate::exercise::Live;",
+        )
+        .write(
+            "other/lib.rs",
+            "mod node;\nconst SIZE: usize = 42;\npub use node::Live;",
+        )
+        .write("other/node.rs", "pub type Live = [u8; crate::SIZE];");
+    let command = words("live tripling --code other/lib.rs");
+    assert_says(&course, &command, &["exit code 42"], &[]);
+
+    course.replace("other/node.rs", "SIZE", "TYPO");
+    assert_says(&course, &command, &["exit code 3"], &["Your code compiles"]);
+}

@@ -1,5 +1,7 @@
 //! More flags for commands whose arguments are released types, which cannot get fields.
 
+use std::path::PathBuf;
+
 use clap::{Arg, Args, Command, ValueEnum};
 
 /// The flags of `T`, to be added to a command.
@@ -48,6 +50,40 @@ pub struct DiffArgs {
     /// Show only how the solution differs from your code
     #[arg(long)]
     pub diff: bool,
+}
+
+/// The flags of `solution` that replace a project's program.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
+#[non_exhaustive]
+pub struct AdoptArgs {
+    /// In a project: back up your program, and replace it with this design for the milestone [default: list the designs]
+    #[arg(
+        long,
+        value_name = "DESIGN",
+        group = "replacement",
+        conflicts_with = "diff"
+    )]
+    pub adopt: Option<Option<String>>,
+    /// In a project: back up your program, and replace it with this backup [default: list the backups]
+    #[arg(
+        long,
+        value_name = "BACKUP",
+        group = "replacement",
+        conflicts_with = "diff"
+    )]
+    pub restore: Option<Option<String>>,
+    /// Do not ask for confirmation
+    #[arg(long, short, requires = "replacement")]
+    pub yes: bool,
+}
+
+/// More flags of `submit`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
+#[non_exhaustive]
+pub struct RepositoryArgs {
+    /// Write your project to this new folder instead, as a standalone repository with its test results; covers the milestones up to the named one, or the last that you passed
+    #[arg(long, value_name = "FOLDER", conflicts_with = "out")]
+    pub repository: Option<PathBuf>,
 }
 
 /// More flags of `quiz`.

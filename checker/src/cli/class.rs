@@ -7,7 +7,7 @@ use std::str::FromStr;
 
 use clap::{Args, Subcommand, ValueEnum};
 
-use super::added::{self, AssessmentArgs};
+use super::added::{self, AssessmentArgs, RepositoryArgs};
 use super::{Level, RosterArgs};
 
 /// Commands for a class.
@@ -17,6 +17,7 @@ pub enum ClassCommand {
     #[command(args = added::flags::<AssessmentArgs>())]
     Grade(Box<GradeArgs>),
     /// Pack your work into one file to hand in, and check it against the submission rules
+    #[command(args = added::flags::<RepositoryArgs>())]
     Submit(SubmitArgs),
 }
 

@@ -18,8 +18,8 @@ use clap::{Args, Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
 
 pub use added::{
-    AssessmentArgs, DebugArgs, DebuggerName, DiffArgs, ExperimentArgs, MissedArgs, ProjectArgs,
-    SelectionArgs, TextArgs,
+    AdoptArgs, AssessmentArgs, DebugArgs, DebuggerName, DiffArgs, ExperimentArgs, MissedArgs,
+    ProjectArgs, RepositoryArgs, SelectionArgs, TextArgs,
 };
 pub use authoring::{
     AuthoringCommand, ExportArgs, NewArgs, NewKind, RecordArgs, RemoveArgs, RenameArgs, SchemaArgs,
@@ -88,7 +88,7 @@ pub enum Command {
     #[command(args = added::flags::<ExperimentArgs>())]
     Debrief(DebriefArgs),
     /// Show the annotated solution to an exercise you have passed
-    #[command(args = added::flags::<DiffArgs>())]
+    #[command(args = added::flags::<DiffArgs>(), args = added::flags::<AdoptArgs>())]
     Solution(SolutionArgs),
     /// After a pass: read the story of a failure, and name its bug
     Hunt(HuntArgs),

@@ -41,7 +41,14 @@ pub fn hint(course: &Course, args: &HintArgs, out: &mut dyn Write) -> Result<Exi
 /// If progress cannot be read or written.
 pub fn open_hint(course: &Course, exercise: &Exercise, next: &str) -> Result<String> {
     let before = progress::read(&course.root)?.record(&exercise.id).hints as usize;
-    let (_, open) = progress::update(&course.root, |progress| progress.open_hint(exercise))?;
+    let (_, open) = progress::update_with_extras(&course.root, |progress, extras| {
+        let step = extras.exercises.get(&exercise.id).and_then(|it| it.step);
+        if let Some(earlier) = step.and_then(|step| hints_before(exercise, step)) {
+            let record = progress.exercises.entry(exercise.id.clone()).or_default();
+            record.hints = record.hints.max(earlier as u64);
+        }
+        progress.open_hint(exercise)
+    })?;
     let all = exercise.hints.len();
     let first = if before >= all { 1 } else { open };
     let mut text = String::new();
@@ -60,6 +67,22 @@ pub fn open_hint(course: &Course, exercise: &Exercise, next: &str) -> Result<Str
         format!("That was the last hint. Each scenario also has its own:\n`cargo checker hint {id} --scenario NAME`\n")
     });
     Ok(text)
+}
+
+/// How many hints precede the first one with a line that begins like `Step 3:` or `Steps 2 and 3:`.
+fn hints_before(exercise: &Exercise, step: u64) -> Option<usize> {
+    let names_step = |line: &str| {
+        let label = line.strip_prefix("Step").and_then(|it| it.split_once(':'));
+        label.is_some_and(|(numbers, _)| numbers.split([' ', ',']).any(|it| it.parse() == Ok(step)))
+    };
+    let is_about_step = |hint: &String| hint.lines().any(names_step);
+
+    // Hints before that of the first step are general ones.
+    exercise
+        .hints
+        .iter()
+        .position(is_about_step)
+        .filter(|_| step > 1)
 }
 
 /// The whole hint of a failure, which the screen of its story may have cut off. Empty if it has none.

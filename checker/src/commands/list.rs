@@ -3,6 +3,7 @@
 use std::io::Write;
 
 use crate::cli::ListArgs;
+use crate::origin::Origin;
 use crate::progress::{self, Day, Progress};
 use crate::quiz;
 use crate::report::layout::WIDTH;
@@ -56,6 +57,9 @@ pub fn list(course: &Course, args: &ListArgs, out: &mut dyn Write) -> Result<Exi
         writeln!(out, "{line}")?;
     }
     writeln!(out)?;
+    for note in origin_notes(course)? {
+        writeln!(out, "{}\n", wrap(&note, WIDTH).join("\n"))?;
+    }
     if current.is_some() {
         let hours = hours(&outline, &progress);
         writeln!(out, "{}\n", wrap(&hours, WIDTH).join("\n"))?;
@@ -104,6 +108,34 @@ pub fn list(course: &Course, args: &ListArgs, out: &mut dyn Write) -> Result<Exi
         Entry::new(&course.root, "leftovers").read_or_write(&key, &|| leftovers_text(course));
     write!(out, "{leftovers}")?;
     Ok(Exit::AllPassed)
+}
+
+/// Says which programs and which passes build on one of the course's designs.
+fn origin_notes(course: &Course) -> Result<Vec<String>> {
+    let extras = progress::read_extras(&course.root)?;
+    let (mut notes, mut passes) = (Vec::new(), Vec::new());
+    for exercise in course.exercises() {
+        let id = exercise.id.as_str();
+        if let Some(origin) = Origin::of(exercise)
+            && !exercise.is_later_milestone()
+        {
+            notes.push(format!("Your program `{id}` started from {origin}."));
+        }
+        let origin = extras
+            .exercises
+            .get(id)
+            .and_then(|it| it.passed_from.as_deref());
+        passes.extend(origin.map(|origin| (id, origin)));
+    }
+
+    for group in passes.chunk_by(|(_, one), (_, other)| one == other) {
+        let (_, origin) = group[0];
+        let ids = Vec::from_iter(group.iter().map(|(id, _)| *id)).join("`, `");
+        notes.push(format!(
+            "You passed `{ids}` with code that started from {origin}."
+        ));
+    }
+    Ok(notes)
 }
 
 /// Covers all that the outline and the leftovers depend on. For both, the whole book has to be parsed.

@@ -1,5 +1,6 @@
 //! The commands, one per file. Each one uses the other modules to do its work.
 
+mod adopt;
 mod book;
 mod completions;
 mod continue_exercise;
@@ -19,6 +20,7 @@ mod solution;
 mod submit;
 mod update;
 
+pub use adopt::adopt;
 pub use book::{book, book_as_text};
 pub use completions::completions;
 pub use continue_exercise::{continue_exercise, offer};
@@ -36,7 +38,7 @@ pub use reset::reset;
 pub use run::{remember, run};
 pub use sabotage::sabotage;
 pub use solution::{solution, solution_diff};
-pub use submit::submit;
+pub use submit::{submit, submit_repository};
 pub use update::update;
 
 use std::io::{self, Write};

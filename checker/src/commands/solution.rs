@@ -64,6 +64,23 @@ fn name_other_designs(course: &Course, exercise: &Exercise, out: &mut dyn Write)
     for file in designs {
         writeln!(out, "  {}", exercise.relative(&course.root, &file))?;
     }
+    writeln!(
+        out,
+        "To continue from one, run `cargo checker solution {} --adopt`.",
+        exercise.id
+    )?;
+    Ok(())
+}
+
+/// Fails in the students' edition.
+pub(super) fn require_solutions(course: &Course, id: &str) -> Result<()> {
+    if course.edition == Edition::Students {
+        return Err(Error::Usage(format!(
+            "this edition of the course has no solutions\n\
+             `cargo checker hint {id}` helps without giving the answer away. For the\n\
+             solution, ask the person who gave you the course."
+        )));
+    }
     Ok(())
 }
 
@@ -72,18 +89,17 @@ fn unlocked<'c>(course: &'c Course, args: &SolutionArgs) -> Result<(&'c Exercise
     let progress = progress::read(&course.root)?;
     let exercise = chosen(course, args.exercise.as_deref(), &progress)?;
     let id = &exercise.id;
-    if course.edition == Edition::Students {
-        return Err(Error::Usage(format!(
-            "this edition of the course has no solutions\n\
-             `cargo checker hint {id}` helps without giving the answer away. For the\n\
-             solution, ask the person who gave you the course."
-        )));
-    }
+    require_solutions(course, id)?;
     if !args.reveal && !progress.record(id).passed() {
+        let way_back = if read_milestone(exercise).is_some() {
+            "\nTo continue from one of the course's designs, add `--adopt`."
+        } else {
+            ""
+        };
         return Err(Error::Usage(format!(
             "you have not passed `{id}` yet\n\
              `cargo checker hint {id}` helps without giving the answer away. To see the\n\
-             solution anyway, run `cargo checker solution {id} --reveal`."
+             solution anyway, run `cargo checker solution {id} --reveal`.{way_back}"
         )));
     }
     let source = read(course, exercise, &exercise.solution_file())?;

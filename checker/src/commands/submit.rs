@@ -7,7 +7,7 @@ use std::path::Path;
 use crate::cli::SubmitArgs;
 use crate::subcommand::{self, Package};
 use crate::submission::{Files, Submission, unchecked};
-use crate::zip;
+use crate::{shared_crates, zip};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
@@ -45,6 +45,17 @@ pub fn submit(course: &Course, args: &SubmitArgs, out: &mut dyn Write) -> Result
     }
     out.flush()?;
     subcommand::exec(Package::Submit, "submit").or_else(|error| unchecked(&args.out, &error, out))
+}
+
+/// Starts `submit --repository`. It is part of `class`, so that the first build of the checker does not wait for it.
+///
+/// # Errors
+/// If a manifest cannot be written, or `class` does not build.
+pub fn submit_repository(course: &Course) -> Result<Exit> {
+    for exercise in course.exercises().filter(|it| !it.is_later_milestone()) {
+        shared_crates::synchronize(course, exercise)?;
+    }
+    subcommand::exec(Package::Submit, "submit")
 }
 
 /// Says which milestone a program is handed in for, because the name of a project is also that of its first milestone.

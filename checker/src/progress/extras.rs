@@ -1,11 +1,11 @@
 //! The keys of the progress file that the released type `Progress` has no fields for.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use course::diagnostics::problem::Problem;
 use course::diagnostics::source::Source;
 use course::manifest::table::{Keys, Reader};
-use toml_edit::{Array, DocumentMut, TomlError, value};
+use toml_edit::{Array, DocumentMut, Item, TomlError, value};
 
 use super::document::{set, set_or_remove};
 use super::parse::names;
@@ -17,6 +17,17 @@ pub(crate) struct Extras {
     pub before_route: Option<String>,
     /// The questions that were missed, and then answered right before they were due. They stay in the first box.
     pub corrected: BTreeSet<String>,
+    /// More about each exercise, by its id.
+    pub exercises: BTreeMap<String, RecordExtras>,
+}
+
+/// More keys of an exercise's record. Only milestones have them.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct RecordExtras {
+    /// The design that the code started from, in words, unless the reader's own design has passed, too.
+    pub passed_from: Option<String>,
+    /// The earliest step that failed when it was last graded.
+    pub step: Option<u64>,
 }
 
 impl Extras {
@@ -25,7 +36,22 @@ impl Extras {
             return Ok(Extras::default());
         }
         Reader::parse(source, Keys::Any, |top| {
+            let mut exercises = BTreeMap::new();
+            top.table("exercise", "[exercise]", Keys::Any, |records| {
+                records.each_table("[exercise.<id>]", Keys::Any, |id, table| {
+                    let record = RecordExtras {
+                        passed_from: table.optional_text("passed-from").map(|(text, _)| text),
+                        step: table
+                            .optional_number("step", 1..=1_000)
+                            .map(|(step, _)| step),
+                    };
+                    exercises.insert(id.to_owned(), record);
+                });
+                Some(())
+            });
+
             Some(Extras {
+                exercises,
                 before_route: top.optional_text("before-route").map(|(id, _)| id),
                 corrected: names(top, "corrected"),
             })
@@ -40,6 +66,18 @@ impl Extras {
         match self.corrected.is_empty() {
             true => drop(top.remove("corrected")),
             false => set(top, "corrected", value(Array::from_iter(&self.corrected))),
+        }
+
+        for (id, record) in &self.exercises {
+            let records = top.get_mut("exercise").and_then(Item::as_table_like_mut);
+            let Some(table) = records.and_then(|it| it.get_mut(id)?.as_table_like_mut()) else {
+                continue;
+            };
+            set_or_remove(table, "passed-from", record.passed_from.as_deref());
+            match record.step {
+                Some(step) => set(table, "step", value(step as i64)),
+                None => drop(table.remove("step")),
+            }
         }
         Ok(document.to_string())
     }

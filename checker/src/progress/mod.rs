@@ -17,7 +17,7 @@ mod store;
 
 pub use date::{Day, TODAY};
 pub use document::edit;
-pub(crate) use extras::Extras;
+pub(crate) use extras::{Extras, RecordExtras};
 pub use lock::lock;
 pub use model::{Card, Progress, Record};
 pub use parse::{PROGRESS_FORMAT, parse};

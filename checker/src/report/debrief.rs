@@ -6,6 +6,7 @@ use std::path::Path;
 use super::activities::Activities;
 use super::layout::{field, markdown, verbatim};
 use course::book::debrief::Debrief;
+use course::manifest::read_milestone;
 use course::model::{Edition, Exercise};
 
 /// The debrief of an exercise in the course in `root`, with all that there is to try. An empty line follows each part.
@@ -13,6 +14,14 @@ pub fn debrief(root: &Path, edition: Edition, exercise: &Exercise, page: &Debrie
     let mut lines = review(page);
     for activity in Activities::read(root, edition, exercise).offered {
         lines.extend(activity.lines(exercise));
+    }
+    if read_milestone(exercise).is_some() {
+        let command = format!("cargo checker submit {} --repository FOLDER", exercise.id);
+        lines.extend(verbatim("Keep", &command));
+        lines.extend(field(
+            "",
+            "Write your program and its results as a standalone repository.",
+        ));
     }
     if edition == Edition::Authors {
         lines.extend(another_design(root, exercise).unwrap_or_default());

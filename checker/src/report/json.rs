@@ -6,6 +6,7 @@ use serde::Serialize;
 
 use super::Report;
 use super::story::pointing;
+use crate::origin::Origin;
 use course::exit::Exit;
 use runner::grading::outcome::{Crash, Graded, Outcome, ScenarioResult, Stuck};
 use runner::grading::{Scan, earned, exit, points, primary_failure, story};
@@ -67,6 +68,7 @@ fn document<'a>(report: &Report<'a>) -> Document<'a> {
         messages,
         told,
         warnings: Scan::of(report.root, report.exercise).warnings,
+        started_from: report.origin(),
         scenarios,
     }
 }
@@ -105,6 +107,8 @@ struct Document<'a> {
     /// Uses of real time or a logger in the code.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     warnings: Vec<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    started_from: Option<Origin>,
     scenarios: Vec<Scenario<'a>>,
 }
 

@@ -28,6 +28,7 @@ pub(crate) mod what_if;
 
 use std::path::Path;
 
+use crate::origin::Origin;
 use course::model::{Edition, Exercise};
 use runner::grading::Graded;
 
@@ -69,6 +70,14 @@ pub struct Report<'a> {
     pub edition: Edition,
     /// What the reader does next.
     pub next: Next,
+}
+
+impl Report<'_> {
+    /// The design that the graded code started from.
+    fn origin(&self) -> Option<Origin> {
+        // A submission or a sabotaged copy is not the code in the exercise's folder.
+        Origin::of(self.exercise).filter(|_| self.next != Next::Elsewhere)
+    }
 }
 
 /// What happens after the report.

@@ -14,7 +14,7 @@ use runner::grading::outcome::Kind;
 use runner::grading::outcome::{Graded, Outcome, ScenarioResult};
 use runner::grading::{Scan, Steps, by_symptom, earned, is_regression, points, primary_failure};
 use runner::interface::unmentioned_requests;
-use story::text::count;
+use story::text::{count, wrap};
 
 /// The whole result of an exercise: one line per passed scenario, one line per other failure, one failure in full, the
 /// score, and finally what to do next. At most 80 columns wide, except for commands and compiler messages.
@@ -104,6 +104,9 @@ fn ran(
     lines.extend(warned(report, compiler));
     if told.is_some() {
         lines.extend(requests_to_add(report));
+    }
+    if let Some(origin) = report.origin() {
+        lines.extend(wrap(&format!("This code started from {origin}."), WIDTH));
     }
     let step = told.and_then(|told| Steps::read(report.exercise).of(&told.test));
     lines.extend(step.map(|step| format!("You are on {step}.")));

@@ -18,6 +18,13 @@ pub struct Step {
     total: usize,
 }
 
+impl Step {
+    /// Its number, counted from one.
+    pub fn number(self) -> usize {
+        self.number
+    }
+}
+
 impl fmt::Display for Step {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "step {} of {}", self.number, self.total)

@@ -10,7 +10,8 @@ use self::deep::search_on;
 use super::{chosen, destination, offer, switch_to, warn};
 use crate::cli::{Format, RunArgs};
 use crate::color::Color;
-use crate::progress::{self, Progress};
+use crate::origin::Origin;
+use crate::progress::{self, Progress, RecordExtras};
 use crate::report::layout::{WIDTH, field, verbatim};
 use crate::report::{self, Bar, CompilerWarnings, Next, Report};
 use crate::shared_crates;
@@ -19,7 +20,7 @@ use course::exit::Exit;
 use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
 use runner::grading::outcome::Kind;
-use runner::grading::{self, Graded, Settings};
+use runner::grading::{self, Graded, ScenarioResult, Settings, Steps};
 use story::text::wrap;
 
 /// Grades an exercise and prints the result in the chosen format.
@@ -140,9 +141,13 @@ pub fn remember(
     graded: &Graded,
     stamp: String,
 ) -> Result<()> {
-    progress::update(&course.root, |progress| {
+    progress::update_with_extras(&course.root, |progress, extras| {
         // Code that does not compile is not an attempt.
         if let Graded::Ran(results) = graded {
+            if read_milestone(exercise).is_some() {
+                let record = extras.exercises.entry(exercise.id.clone()).or_default();
+                remember_milestone(exercise, results, progress, record);
+            }
             progress.attempted(exercise, grading::points(results).0);
         }
         let record = progress.exercises.get_mut(&exercise.id);
@@ -155,4 +160,22 @@ pub fn remember(
         }
     })?;
     Ok(())
+}
+
+/// Saves the reader's step, and whose design has passed.
+fn remember_milestone(
+    exercise: &Exercise,
+    results: &[ScenarioResult],
+    before: &Progress,
+    record: &mut RecordExtras,
+) {
+    let steps = Steps::read(exercise);
+    let failure = steps.earliest_failure(results);
+    record.step = failure.and_then(|it| Some(steps.of(&it.test)?.number() as u64));
+
+    // Trying one of the course's designs does not take away a pass with the reader's own.
+    let has_own_pass = before.record(&exercise.id).passed() && record.passed_from.is_none();
+    if failure.is_none() && !has_own_pass {
+        record.passed_from = Origin::of(exercise).map(|it| it.to_string());
+    }
 }

@@ -1,0 +1,234 @@
+//! `solution --adopt` and `--restore`: replace a project's program with one of the course's designs, or with a backup.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::io::Write;
+use std::path::Path;
+
+use course::error::{Error, Result};
+use course::exit::Exit;
+use course::manifest::read_milestone;
+use course::model::{Course, Exercise};
+use runner::stub::read_if_exists;
+use story::text::wrap;
+use walkdir::WalkDir;
+
+use super::chosen;
+use super::reset::confirmed;
+use super::solution::require_solutions;
+use crate::cli::{AdoptArgs, SolutionArgs};
+use crate::design::Design;
+use crate::origin::Origin;
+use crate::own_files::{self, MAIN};
+use crate::progress::{self, Progress};
+use crate::report::layout::{WIDTH, verbatim};
+use crate::stub::back_up_crate;
+use crate::submission::Files;
+
+/// Replaces the reader's program, after a confirmation and a backup.
+///
+/// # Errors
+/// If the exercise is not a milestone, the design or backup is not available, or a file cannot be read or written.
+pub fn adopt(
+    course: &Course,
+    args: &SolutionArgs,
+    wanted: &AdoptArgs,
+    out: &mut dyn Write,
+) -> Result<Exit> {
+    let progress = progress::read(&course.root)?;
+    let milestone = chosen(course, args.exercise.as_deref(), &progress)?;
+    let (id, project) = (&milestone.id, course.code_owner(milestone));
+    if read_milestone(milestone).is_none() {
+        return Err(Error::Usage(format!(
+            "`{id}` is not a milestone of a project\nName a milestone. `cargo checker list` shows all exercises."
+        )));
+    }
+
+    let (program, description) = if let Some(name) = &wanted.restore {
+        let name = name.as_deref().unwrap_or_default();
+        (
+            read_backup(course, project, name)?,
+            format!("the backup `{name}`"),
+        )
+    } else {
+        require_solutions(course, id)?;
+        let design = Design::named(milestone, wanted.adopt.clone().flatten().as_deref())?;
+        if !args.reveal && !progress.record(id).passed() {
+            return Err(not_passed(milestone, &design.origin, &progress));
+        }
+        let code = design.code(course, milestone)?.into_bytes();
+        ([(MAIN.to_owned(), code)].into(), design.origin.to_string())
+    };
+
+    let question = format!("This replaces your whole program with {description}.");
+    let question = wrap(&question, WIDTH).join("\n") + "\nContinue?";
+    if !wanted.yes && !confirmed(&question, out)? {
+        writeln!(out, "Nothing was changed.")?;
+        return Ok(Exit::AllPassed);
+    }
+
+    let backup = replace_program(course, project, &program)?;
+    let backup_name = backup.rsplit('/').next().unwrap_or(&backup);
+    let mut summary = format!("Your program is now {description}.");
+    if Origin::of(project).is_some() {
+        summary += " Your results will say which design it started from.";
+    }
+    summary +=
+        " The code that it replaces is backed up, with all its modules. `api.rs` is unchanged.";
+
+    let mut lines = wrap(&summary, WIDTH);
+    lines.extend(verbatim(
+        "Code",
+        &project.relative(&course.root, &project.learner_file()),
+    ));
+    lines.extend(verbatim("Backup", &backup));
+    lines.extend(verbatim(
+        "Undo",
+        &format!("cargo checker solution {id} --restore {backup_name}"),
+    ));
+    lines.extend(next_steps(course, milestone, wanted, &progress));
+    writeln!(out, "{}", lines.join("\n"))?;
+    Ok(Exit::AllPassed)
+}
+
+/// A reader who is stuck may want a new start for this milestone, and not its answer.
+fn not_passed(milestone: &Exercise, origin: &Origin, progress: &Progress) -> Error {
+    let command = |id: &str| {
+        let reveal = if progress.record(id).passed() {
+            ""
+        } else {
+            " --reveal"
+        };
+        format!(
+            "\n  cargo checker solution {id} --adopt {}{reveal}",
+            origin.design
+        )
+    };
+
+    let mut text = format!("you have not passed `{}` yet", milestone.id);
+    if let Some(previous) = &milestone.continues
+        && milestone.is_later_milestone()
+    {
+        text += "\nTo solve it yourself, start from the design for the previous milestone:";
+        text += &command(previous);
+    }
+    text += "\nTo take the design that already solves it:";
+    Error::Usage(text + &command(&milestone.id))
+}
+
+fn next_steps(
+    course: &Course,
+    milestone: &Exercise,
+    wanted: &AdoptArgs,
+    progress: &Progress,
+) -> Vec<String> {
+    let id = &milestone.id;
+    let all = course.sharing_code(milestone).into_iter();
+    let next = all.skip_while(|it| it.id != *id).nth(1);
+
+    let mut lines = Vec::new();
+    if wanted.adopt.is_some() && !progress.record(id).passed() {
+        lines.extend(verbatim("Grade", &format!("cargo checker run {id}")));
+    }
+    lines.push(match next.filter(|_| wanted.adopt.is_some()) {
+        Some(next) => format!("Continue with `cargo checker {}`.", next.id),
+        None => "Continue with `cargo checker`.".to_owned(),
+    });
+    lines
+}
+
+/// Makes `program` the reader's only files in `src`, and returns the folder of the backup.
+fn replace_program(course: &Course, project: &Exercise, program: &Files) -> Result<String> {
+    let added = own_files::added(course, project)?;
+    // With the given files, the backup compiles, so `live --code` can run it.
+    let mut saved = added.clone();
+    for name in own_files::given(course, project) {
+        saved.extend(read_if_exists(&project.folder.join(&name))?.map(|bytes| (name, bytes)));
+    }
+    let backup = back_up_crate(course, project, &saved)?;
+
+    // Removing comes first, because some file systems treat `Log.rs` and `log.rs` as one file.
+    let obsolete = added
+        .keys()
+        .filter(|it| it.starts_with("src/") && !program.contains_key(*it));
+    let replace = || {
+        for name in obsolete {
+            remove(&project.folder, name)?;
+        }
+        own_files::write(&project.folder, program)
+    };
+    replace().map_err(|mut error| {
+        if let Error::System { advice, .. } = &mut error {
+            *advice += &format!("\nAll of your code is in {backup}.");
+        }
+        error
+    })?;
+    Ok(backup)
+}
+
+/// Removes a file, and the folders that this empties. A file in a linked folder stays, since other programs may use it.
+fn remove(root: &Path, name: &str) -> Result<()> {
+    let folders = Path::new(name).ancestors().skip(1);
+    let folders = Vec::from_iter(folders.take_while(|it| *it != Path::new("src")));
+    if folders.iter().any(|it| root.join(it).is_symlink()) {
+        return Ok(());
+    }
+
+    fs::remove_file(root.join(name)).map_err(|error| {
+        Error::system(
+            format!("remove `{name}`"),
+            error,
+            "Check that you can write to its folder.",
+        )
+    })?;
+    for folder in folders {
+        // This fails if the folder has other files.
+        let _ = fs::remove_dir(root.join(folder));
+    }
+    Ok(())
+}
+
+/// The reader's files in the `src` of a backup. The given ones are left out, because an update may have changed them.
+fn read_backup(course: &Course, project: &Exercise, name: &str) -> Result<Files> {
+    let backups = progress::folder(&course.root).join("backups");
+    let names = backup_names(&backups, project);
+    if names.is_empty() {
+        return Err(Error::Usage(format!(
+            "`{}` has no backup folder\nLook for single files in `.faultline/backups`, and copy one back by hand.",
+            project.id
+        )));
+    }
+    if !names.iter().any(|known| known == name) {
+        return Err(Error::Usage(format!(
+            "`--restore` needs the name of a backup\nChoose one of:\n  {}",
+            names.join("\n  ")
+        )));
+    }
+
+    let (folder, given) = (backups.join(name), own_files::given(course, project));
+    let mut files = Files::new();
+    for entry in WalkDir::new(folder.join("src")) {
+        let entry = entry.map_err(|error| {
+            Error::system("read the backup", error.into(), "Check its permissions.")
+        })?;
+        let file = project.relative(&folder, entry.path());
+        if entry.path().is_file() && !given.contains(&file) {
+            files.extend(read_if_exists(entry.path())?.map(|bytes| (file, bytes)));
+        }
+    }
+    Ok(files)
+}
+
+/// The project's backup folders, in the order of their numbers.
+fn backup_names(backups: &Path, project: &Exercise) -> Vec<String> {
+    let prefix = format!("{}-", project.id);
+    let mut numbers = BTreeSet::<u64>::new();
+    for entry in fs::read_dir(backups).into_iter().flatten().flatten() {
+        if let Some(number) = entry.file_name().to_string_lossy().strip_prefix(&prefix)
+            && entry.path().join("src").is_dir()
+        {
+            numbers.extend(number.parse::<u64>());
+        }
+    }
+    numbers.iter().map(|it| format!("{prefix}{it}")).collect()
+}
