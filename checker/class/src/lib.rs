@@ -34,6 +34,7 @@ mod output;
 pub mod points;
 pub mod register;
 pub mod report;
+mod repository;
 pub mod roster;
 mod rules;
 pub mod run;

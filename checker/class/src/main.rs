@@ -3,8 +3,9 @@
 use std::io;
 use std::process::ExitCode;
 
-use checker::cli::{ClassCommand, Entered, added_flags};
+use checker::cli::{ClassCommand, Entered, RepositoryArgs, added_flags};
 use checker::program;
+use checker::terminal::plain;
 use clap::Parser;
 use class::cli::Command;
 use class::commands;
@@ -21,7 +22,13 @@ fn main() -> ExitCode {
                 out,
             ),
             Command::Class(ClassCommand::Submit(args)) => {
-                commands::submit(&course::read(&course::find_root()?)?, &args, out)
+                let course = course::read(&course::find_root()?)?;
+                match added_flags::<RepositoryArgs>().repository {
+                    Some(folder) => {
+                        commands::repository(&course, &args, &folder, &mut plain::Stdout)
+                    }
+                    None => commands::submit(&course, &args, out),
+                }
             }
             Command::Confined(args) => commands::confined(&args),
             Command::Probe(args) => commands::probe(&args, out),

@@ -7,10 +7,12 @@ mod dry_run;
 mod grade;
 mod isolation;
 mod print;
+mod repository;
 mod submit;
 mod summary;
 mod term;
 
 pub use confined::{confined, probe};
 pub use grade::{grade, grade_with};
+pub use repository::repository;
 pub use submit::submit;

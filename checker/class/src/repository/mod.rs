@@ -1,0 +1,48 @@
+//! A project's program as a standalone repository.
+//!
+//! The reader's crate is at the top. The course's files keep their layout in one folder, so the paths among them stay valid.
+
+mod cluster;
+mod crates;
+mod destination;
+mod manifest;
+mod project;
+mod readme;
+mod results;
+mod sources;
+
+pub use destination::Destination;
+pub use project::Project;
+pub use readme::readme;
+pub use results::{Measurements, SuiteResult, grade};
+
+use checker::submission::Files;
+use course::error::Result;
+
+use self::crates::Crates;
+use self::project::SUPPLIED;
+
+/// All files but the README and the lock file, by their paths in the repository.
+pub fn gather(project: &Project) -> Result<Files> {
+    let mut files = sources::supplied(project)?;
+    files.extend(sources::own(project, &files)?);
+
+    let mut crates = Crates::new(project)?;
+    let mut manifest = manifest::package(project, &mut crates)?;
+    if project.runs_live() {
+        files.extend(cluster::files(project, &mut crates)?);
+    }
+    manifest::add_workspace(&mut manifest, project, &mut crates)?;
+    files.extend(crates.files);
+
+    let generated = [
+        ("Cargo.toml", manifest::text(manifest)),
+        (".gitignore", "/target\n".to_owned()),
+        (
+            ".gitattributes",
+            format!("/{SUPPLIED}/** linguist-vendored\n"),
+        ),
+    ];
+    files.extend(generated.map(|(name, text)| (name.to_owned(), text.into_bytes())));
+    Ok(files)
+}

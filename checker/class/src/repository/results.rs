@@ -1,0 +1,84 @@
+//! Tests and measures the program as it is now. The reader's progress says nothing about that.
+
+use checker::report::Bar;
+use course::error::{Error, Result};
+use course::manifest::debrief::WhatIf;
+use course::manifest::read_experiments;
+use course::model::{Course, Exercise};
+use course::recordings::debrief::Figure;
+use runner::debrief::{self, Suite};
+use runner::grading::{self, Build, Graded, Outcome, ScenarioResult, Settings};
+
+/// The results of one milestone's suite.
+pub struct SuiteResult<'c> {
+    pub milestone: &'c Exercise,
+    pub scenarios: Vec<ScenarioResult>,
+}
+
+impl SuiteResult<'_> {
+    /// How many scenarios pass.
+    pub fn passed(&self) -> usize {
+        self.scenarios
+            .iter()
+            .filter(|it| it.outcome == Outcome::Passed)
+            .count()
+    }
+
+    pub fn passes(&self) -> bool {
+        self.passed() == self.scenarios.len()
+    }
+
+    pub fn score(&self) -> String {
+        format!(
+            "{} of {} scenarios pass",
+            self.passed(),
+            self.scenarios.len()
+        )
+    }
+}
+
+/// Makes the same runs as `cargo test`, which does not know the course's number of seeds.
+pub fn grade(course: &Course, milestone: &Exercise) -> Result<Graded> {
+    let settings = Settings {
+        seeds: None,
+        ..Settings::new(&course.grading)
+    };
+    let bar = Bar::new();
+    grading::grade(&course.root, milestone, &settings, &|event| {
+        bar.take_in(&event)
+    })
+}
+
+/// The ungraded results. Default: none.
+#[derive(Default)]
+pub struct Measurements {
+    pub costs: Option<Vec<Figure>>,
+    pub what_ifs: Vec<(WhatIf, Outcome)>,
+}
+
+impl Measurements {
+    pub fn take(course: &Course, milestone: &Exercise) -> Result<Measurements> {
+        let experiments = read_experiments(milestone);
+        let mut measurements = Measurements::default();
+        if experiments.tests().is_empty() {
+            return Ok(measurements);
+        }
+
+        let bar = Bar::new();
+        let suite =
+            match debrief::build(course, milestone, None, false, &|event| bar.take_in(&event))? {
+                Build::Ready { suite } => Suite::new(course, milestone, suite),
+                Build::DoesNotCompile { .. } => return Ok(measurements),
+                Build::Broken { messages } => return Err(Error::DoesNotBuild { messages }),
+            };
+
+        if experiments.costs.is_some() {
+            measurements.costs = suite.costs()?.ok();
+        }
+        for what_if in experiments.what_ifs {
+            let outcome = suite.what_if(&what_if)?.outcome;
+            measurements.what_ifs.push((what_if, outcome));
+        }
+        Ok(measurements)
+    }
+}
