@@ -98,10 +98,13 @@ fn without_references(code: &str, is_left_behind: &dyn Fn(&str) -> bool) -> Stri
 
         let text = Vec::from_iter(paragraph.iter().map(|line| &line[prefix.len()..])).join(" ");
         let kept = String::from_iter(text.split_inclusive(". ").filter(|it| !has_reference(it)));
-        for line in wrap(kept.trim(), COMMENT_WIDTH)
-            .iter()
-            .filter(|it| !it.is_empty())
-        {
+        if kept.is_empty() {
+            // The empty comment line above it has nothing left to separate.
+            let separator = format!("{}\n", prefix.trim_end());
+            result.truncate(result.trim_end_matches(&separator).len());
+            continue;
+        }
+        for line in wrap(kept.trim(), COMMENT_WIDTH) {
             result += &format!("{prefix}{line}\n");
         }
     }
@@ -122,8 +125,9 @@ mod tests {
     #[test]
     fn only_sentences_about_missing_files_are_removed() {
         let rest = "//!\n//! See\n//! `api.rs`.\nconst A: &str = \"`b.rs`\";\n";
-        let code =
-            format!("//! One. For another, see\n//! `b.rs`. Two.\n{rest}    // As in `b.rs`.\n");
+        let code = format!(
+            "//! One. For another, see\n//! `b.rs`. Two.\n{rest}    //\n    // As in `b.rs`.\n"
+        );
         let cleaned = without_references(&code, &|name| name == "b.rs");
         assert_eq!(cleaned, format!("//! One. Two.\n{rest}"));
     }
