@@ -58,7 +58,7 @@ fn project() -> Course {
         )
         .write(
             CODE,
-            "//! My design.\npub mod api;\nmod math;\npub use math::multiply;\n",
+            "//! My design.\n//!\n//! # Details\npub mod api;\nmod math;\npub use math::multiply;\n",
         );
     course
 }
@@ -108,7 +108,8 @@ fn the_readme_has_the_results_of_the_exported_code() {
     assert_has(
         &readme(&passing),
         &[
-            "My design.",
+            "My design.\n\n**All",
+            "## Design\n\n### Details",
             "All 2 test scenarios pass",
             "20 simulated runs",
             "milestone 1 of 2",

@@ -18,8 +18,12 @@ pub fn readme(
     suites: &[SuiteResult],
     measurements: &Measurements,
 ) -> Result<String> {
+    // Only the first paragraph comes before the results, so that a long description cannot bury a failure.
+    let description = description(project).unwrap_or_default();
+    let mut description = description.splitn(2, "\n\n").filter(|it| !it.is_empty());
+
     let mut paragraphs = vec![format!("# {}", project.first.id)];
-    paragraphs.extend(description(project));
+    paragraphs.extend(description.next().map(str::to_owned));
     paragraphs.extend(overview(project, suites)?);
 
     paragraphs.push("## Try it".to_owned());
@@ -27,6 +31,7 @@ pub fn readme(
         paragraphs.push(template(include_str!("templates/run.txt")));
     }
     paragraphs.push(template(include_str!("templates/test.txt")));
+    paragraphs.extend(description.next().map(design));
     paragraphs.extend(costs(project, measurements));
 
     paragraphs.push(template(include_str!("templates/promises.txt")));
@@ -57,6 +62,24 @@ fn description(project: &Project) -> Option<String> {
     let lines = own.filter_map(|line| line.strip_prefix("//!"));
     let text = Vec::from_iter(lines.map(|it| it.strip_prefix(' ').unwrap_or(it))).join("\n");
     Some(text.trim().to_owned()).filter(|it| !it.is_empty())
+}
+
+/// The rest of the description, with its headings two levels lower.
+fn design(text: &str) -> String {
+    let mut section = "## Design\n".to_owned();
+    let mut is_code = false;
+    for line in text.lines() {
+        if line.starts_with("```") {
+            is_code = !is_code;
+        }
+        let levels = if line.starts_with('#') && !is_code {
+            "##"
+        } else {
+            ""
+        };
+        section += &format!("\n{levels}{line}");
+    }
+    section
 }
 
 fn overview(project: &Project, suites: &[SuiteResult]) -> Result<Vec<String>> {
