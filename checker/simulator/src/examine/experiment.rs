@@ -113,6 +113,7 @@ pub(crate) struct Settings {
     pub interleaved_runs: u64,
     pub what_if: Option<crate::world::WhatIf>,
     pub before_sending: Option<crate::world::BeforeSending>,
+    pub has_long_calls: bool,
     pub limits: Limits,
     /// The suite's source file. A panic there is a broken promise; a panic elsewhere is a crash.
     pub suite: String,

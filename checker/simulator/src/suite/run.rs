@@ -258,6 +258,8 @@ impl<N: Node> Experiment for Ready<N> {
         sim.world.shown_peeks.clone_from(&watch.shown_peeks);
         if watch.verbatim {
             sim.world.record_verbatim();
+        } else if settings.has_long_calls {
+            sim.world.record_long_calls();
         }
         if let Some(since) = watch.sightings {
             sim.world.sight_from(since);

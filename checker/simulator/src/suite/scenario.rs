@@ -65,6 +65,7 @@ fn default_settings() -> Settings {
         interleaved_runs: 0,
         what_if: None,
         before_sending: None,
+        has_long_calls: false,
         limits: Limits::default(),
         suite: tidy(Location::caller().file()),
     }

@@ -254,6 +254,12 @@ impl<N: Node> Specification<N> {
         self
     }
 
+    /// Lets stories show up to 160 characters of each request and response. Default: 36.
+    pub fn long_calls_in_stories(mut self) -> Self {
+        self.scenario.settings.has_long_calls = true;
+        self
+    }
+
     /// Adds a promise about the state of the nodes, which is checked after every event. See [`Scenario::always`].
     pub fn always(mut self, title: &str, holds: fn(&Simulation<N>) -> Result<(), String>) -> Self {
         self.scenario = self.scenario.always(title, holds);

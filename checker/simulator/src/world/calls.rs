@@ -297,6 +297,13 @@ impl World {
         }
     }
 
+    pub fn record_long_calls(&mut self) {
+        const LONGEST: usize = 160;
+        if let Some(recorder) = &mut self.recorder {
+            recorder.words = |payload| payload.label(LONGEST);
+        }
+    }
+
     /// An answer that no client waits for is not in the history. Without a note, the story would show a node that never answers.
     fn note_late_answer(&mut self, call: usize, response: &dyn Payload) {
         let Some(words) = self.recorder.as_ref().map(|it| it.words) else {

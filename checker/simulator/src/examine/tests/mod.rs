@@ -2,7 +2,6 @@
 
 mod analysis;
 mod any_design;
-mod before_sending;
 mod budgets;
 mod charts;
 mod deadlines;
@@ -22,6 +21,7 @@ mod peeks;
 pub(super) mod quorum;
 mod rare_moments;
 mod replays;
+mod requests;
 mod scripts;
 mod standard;
 mod time_and_faults;

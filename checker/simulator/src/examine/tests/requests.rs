@@ -1,8 +1,8 @@
-//! Requests that depend on earlier responses.
+//! Requests that depend on earlier responses, and long ones.
 
 use super::{broken, replay};
 use crate::record::Verdict;
-use crate::{Call, Context, Node, NodeId, specification};
+use crate::{Call, Context, Node, NodeId, Specification, ms, specification};
 
 /// Responds with the request plus 10.
 #[derive(Debug)]
@@ -19,6 +19,36 @@ impl Node for Adder {
     }
 
     fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, (): ()) {}
+}
+
+/// Ignores its requests.
+#[derive(Debug)]
+struct Silent;
+
+impl Node for Silent {
+    type Message = ();
+    type Timer = ();
+    type Request = Vec<u64>;
+    type Response = ();
+
+    fn on_request(&mut self, _: &mut Context<Self>, _: Call, _: Vec<u64>) {}
+
+    fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, (): ()) {}
+}
+
+#[test]
+fn a_long_request_is_shown_whole_only_if_the_specification_says_so() {
+    let is_whole = |contract: Specification<Silent>| {
+        let scenario = contract.scenario().ready(|sim| {
+            assert!(
+                sim.ask(NodeId::new(0), Vec::from_iter(100..120), ms(1))
+                    .is_ok()
+            );
+        });
+        broken(&scenario).operations[0].contains("119]")
+    };
+    assert!(!is_whole(specification(|_| Silent)));
+    assert!(is_whole(specification(|_| Silent).long_calls_in_stories()));
 }
 
 #[test]
