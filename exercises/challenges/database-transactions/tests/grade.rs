@@ -11,19 +11,25 @@ mod sharding;
 mod specification;
 
 use database_transactions::{Database, api};
-use simulator::{Faults, Random, Simulation, ms, secs};
+use simulator::{Faults, NodeId, Random, Simulation, Workload, ms, secs};
 
 use api::{Request, RequestId, Step};
 use later_milestones::{TRANSACTIONS, growth, scripts};
-use specification::{
-    Cluster, call, crashes, read_written_keys, unusual_keys_survive_a_power_failure,
-};
+use specification::{Cluster, crashes, read_written_keys, unusual_keys_survive_a_power_failure};
 
 const NINE_NODES: Cluster = TRANSACTIONS.with_nodes(9);
 
 #[test]
 fn a_transaction_takes_effect_whole_or_not_at_all() {
-    NINE_NODES.random_script(60).check(one_at_a_time);
+    NINE_NODES
+        .random_script(100)
+        .workload(one_at_a_time)
+        .operations(1, 4)
+        .client_patience(secs(20))
+        .check(|sim| {
+            sim.check_promises();
+            read_written_keys(sim, NodeId::new(0));
+        });
 }
 
 #[test]
@@ -108,19 +114,18 @@ fn nine_nodes_keep_all_promises_despite_all_faults() {
     NINE_NODES.search_all_faults(240, 600);
 }
 
-fn one_at_a_time(sim: &mut Simulation<Database>) {
-    let mut random = sim.random();
-    for number in 1..=3 {
-        let length = *random.pick(&[0, 1, 2, 2, 3, 3, 4, 8]);
-        let steps = (0..length).map(|_| any_step(&mut random)).collect();
-        call(
-            sim,
-            *random.pick(&sim.nodes()),
-            Request::Transaction((1, number), steps),
-        );
-        sim.check_promises();
+fn one_at_a_time(w: &mut Workload<Request>) {
+    let lengths: &[usize] = if w.size() < 3 {
+        &[1, 2, 2, 3]
+    } else {
+        &[0, 2, 3, 4, 8]
+    };
+    for number in 1..=w.size() as u64 {
+        let length = *w.random().pick(lengths);
+        let steps = (0..length).map(|_| any_step(w.random())).collect();
+        let node = NodeId::new(w.random().below(9) as usize);
+        w.ask(0, node, Request::Transaction((1, number), steps));
     }
-    read_written_keys(sim, sim.nodes()[0]);
 }
 
 fn read_during_a_transaction(sim: &mut Simulation<Database>) {

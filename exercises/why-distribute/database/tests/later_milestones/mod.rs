@@ -4,6 +4,7 @@
 
 pub mod clients;
 pub mod executions;
+pub mod explanation;
 pub mod growth;
 pub mod model;
 pub mod scripts;
@@ -78,6 +79,7 @@ fn promises(basis: Specification<Database>, usual: Deadline<Database>) -> Specif
     );
 
     basis
+        .long_calls_in_stories()
         .before_sending(clients::follow_the_rules)
         .safety(responses_are_right)
         .deadline(usual.only(|request| !executions::may_be_stale(request)))

@@ -6,6 +6,7 @@ use simulator::history::{History, LinearizabilityError, Meaning, Model};
 
 use super::api::{Request, RequestId, Response, Step};
 use super::executions::{Execution, id_of, may_be_stale};
+use super::explanation;
 use super::specification::{key_of, key_of_step, keys_of};
 
 /// Many unanswered increments can make a history too hard to decide. Such a run is no evidence against the nodes.
@@ -181,9 +182,8 @@ pub fn check_within(steps: u64, executions: &[Execution]) -> bool {
         },
     );
     let result = translated.linearizable_within(steps, &store);
-    if let Err(LinearizabilityError::Violated(_)) = result {
-        // This also blames the calls, which a story needs.
-        translated.assert_linearizable(&store);
+    if let Err(LinearizabilityError::Violated(violation)) = &result {
+        explanation::fail(history.calls().as_slice(), violation);
     }
     result.is_ok()
 }

@@ -230,15 +230,13 @@ pub fn a_token_reaches_a_stale_node(sim: &mut Simulation<Database>) {
         others.iter().for_each(|node| sim.reboot(*node));
     }
     let value = random.chance(0.7).then(|| "new".to_owned());
-    sim.request(
-        *random.pick(&others),
-        Request::SessionWrite(key.clone(), value),
-    );
+    let writer = *random.pick(&others);
+    sim.request(writer, Request::SessionWrite(key.clone(), value));
     if random.chance(0.5) {
         // The token may then come from a second attempt.
         sim.run_for(between_steps(&mut random, 5));
-        sim.isolate(*random.pick(&others));
-        sim.run_for(ms(2));
+        sim.cut(&sim.others(writer), &[writer]);
+        sim.run_for(ms(10));
         sim.mend();
         sim.isolate(stale);
     }
@@ -275,6 +273,15 @@ pub fn a_token_reaches_a_stale_node(sim: &mut Simulation<Database>) {
     sim.await_answers();
 }
 
+/// For a few steps, only a part of a node's work gets through.
+fn reach_only_some_nodes(sim: &mut Simulation<Database>, random: &mut Random, node: NodeId) {
+    let mut others = sim.others(node);
+    random.shuffle(&mut others);
+    sim.partition(&[node], &others[..others.len() / 2]);
+    sim.run_for(between_steps(random, 12));
+    sim.mend();
+}
+
 /// Draws a request with this id, for keys that begin with this text.
 pub type Draw = fn(&mut Random, RequestId, &str) -> Request;
 
@@ -293,7 +300,15 @@ pub fn interrupt_a_call(sim: &mut Simulation<Database>, draw: Draw) {
 
     let request = draw(&mut random, (1, 2), &key);
     sim.request(called, request.clone());
-    sim.run_for(between_steps(&mut random, millis + 2));
+    if random.chance(0.7) {
+        sim.run_for(between_steps(&mut random, millis + 2));
+    } else {
+        // A design may have work left when it responds.
+        let _ = sim.run_until(|sim| sim.waiting().is_empty(), DEADLINE);
+    }
+    if random.chance(0.4) {
+        reach_only_some_nodes(sim, &mut random, called);
+    }
 
     let any = *random.pick(&sim.nodes());
     let absent = *random.pick(&[called, called, any]);

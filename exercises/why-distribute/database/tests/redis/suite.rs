@@ -7,6 +7,8 @@
 pub mod clients;
 #[path = "../later_milestones/executions.rs"]
 pub mod executions;
+#[path = "../later_milestones/explanation.rs"]
+pub mod explanation;
 #[path = "../later_milestones/model.rs"]
 pub mod model;
 #[path = "../specification/mod.rs"]
