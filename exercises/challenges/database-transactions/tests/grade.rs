@@ -178,9 +178,13 @@ fn transfer(random: &mut Random, id: RequestId, prefix: &str) -> Request {
 }
 
 fn any_request(random: &mut Random, id: RequestId) -> Request {
-    match random.below(4) {
+    match random.below(5) {
         0 => Request::Get(growth::any_key(random)),
         1 => Request::Put(growth::any_key(random), "1".to_owned()),
+        2 => {
+            let rejected = Step::Expect(growth::any_key(random), Some("never".to_owned()));
+            Request::Transaction(id, vec![any_step(random), rejected])
+        }
         _ => Request::Transaction(id, vec![any_step(random), any_step(random)]),
     }
 }

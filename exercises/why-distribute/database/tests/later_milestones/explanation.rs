@@ -19,7 +19,6 @@ pub fn fail(calls: &[Call], violation: &Violation) -> ! {
         .fold(Blame::wrong_answer(wrong), |blame, place| {
             blame.and(&calls[*place])
         });
-    related.sort_unstable();
 
     let mut text = format!(
         "Expected {} for {} at {}; got {}.",
@@ -31,7 +30,8 @@ pub fn fail(calls: &[Call], violation: &Violation) -> ! {
     if !omitted.is_empty() {
         text += &format!("\n    … {} more …", omitted.len());
     }
-    for call in related.iter().map(|place| &calls[*place]) {
+    for place in (0..calls.len()).filter(|place| related.contains(place)) {
+        let call = &calls[place];
         let end = call
             .outcome
             .answered_at()

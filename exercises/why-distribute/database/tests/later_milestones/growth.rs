@@ -26,7 +26,7 @@ fn size_of_node(sim: &Simulation<Database>, node: NodeId) -> (usize, usize) {
     )
 }
 
-/// Makes many calls at the nodes that are up.
+/// Makes many calls, and measures the nodes that are up.
 pub fn state_is_bounded(
     sim: &mut Simulation<Database>,
     draw: fn(&mut Random, RequestId) -> Request,
@@ -37,7 +37,8 @@ pub fn state_is_bounded(
 
     for number in 1..=ALL_CALLS {
         let request = draw(&mut random, (number % CLIENTS, number));
-        call(sim, *random.pick(&nodes), request);
+        // Spread over many nodes, a leak at the called one would stay small.
+        call(sim, *random.pick(&nodes[..2]), request);
 
         // Missing an early peak could fail a correct design, but missing a late one cannot.
         let is_early = number <= EARLY_CALLS;

@@ -1,11 +1,10 @@
 //! Situations that several milestones set up. None of them needs to know where a key is stored.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use simulator::{Blame, NodeId, Random, Simulation, broken, ms, secs};
 
-use super::clients::read_with_latest_token;
+use super::clients::{CLIENTS, read_with_latest_token};
 use super::executions::id_of;
 use super::staleness::TIME_TO_SETTLE;
 use crate::Database;
@@ -60,16 +59,13 @@ pub fn settle_and_read_copies(sim: &mut Simulation<Database>) {
 
 /// Sends each client's latest request again.
 pub fn retry_latest_requests(sim: &mut Simulation<Database>) {
-    let with_ids = sim
-        .calls()
-        .filter_map(|(_, request, _)| Some((id_of(request)?, request)));
-    let in_order = BTreeMap::from_iter(with_ids).into_iter();
-    let latest = BTreeMap::from_iter(in_order.map(|(id, request)| (id.0, request.clone())));
-
     let mut random = sim.random();
-    let nodes = Vec::from_iter(sim.nodes().into_iter().filter(|node| sim.is_up(*node)));
-    for request in latest.into_values() {
-        call(sim, *random.pick(&nodes), request);
+    for client in 0..CLIENTS {
+        let requests = sim.calls().map(|(_, request, _)| request);
+        let own = requests.filter(|request| id_of(request).is_some_and(|id| id.0 == client));
+        if let Some(latest) = own.max_by_key(|request| id_of(request)).cloned() {
+            call(sim, *random.pick(&sim.nodes()), latest);
+        }
     }
     sim.check_promises();
 }

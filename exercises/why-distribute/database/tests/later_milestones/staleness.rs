@@ -67,9 +67,15 @@ impl<'h> Versions<'h> {
             versions.add_get(execution.first);
         }
         versions
-            .observations
-            .sort_by_key(|it| it.call.outcome.answered_at());
-        versions
+    }
+
+    /// Keeps the observations in the order of their responses.
+    fn observe(&mut self, call: &'h Call, writes: Vec<usize>) {
+        let is_earlier =
+            |other: &Observation| other.call.outcome.answered_at() <= call.outcome.answered_at();
+        let place = self.observations.partition_point(is_earlier);
+        self.observations
+            .insert(place, Observation { call, writes });
     }
 
     fn add_write(&mut self, key: &str, execution: &Execution<'h>) {
@@ -81,7 +87,7 @@ impl<'h> Versions<'h> {
         let done_by = call.outcome.answered_at();
         if done_by.is_some() {
             let writes = vec![self.writes.len()];
-            self.observations.push(Observation { call, writes });
+            self.observe(call, writes);
         }
         self.writes.push(Write {
             written,
@@ -108,7 +114,7 @@ impl<'h> Versions<'h> {
                 .min();
             write.current_until = write.current_until.max(call.called);
         }
-        self.observations.push(Observation { call, writes });
+        self.observe(call, writes);
     }
 
     /// Returns the writes from which a read may have got this value.
@@ -173,7 +179,9 @@ pub fn check_reads(executions: &[Execution], healthy: &[(Time, Time)]) {
     calls.clone().for_each(check_form);
 
     let reads = calls.filter(|call| may_be_stale(&call.request));
-    for key in BTreeSet::from_iter(reads.map(|call| key_of(&call.request))) {
+    let mut keys = BTreeSet::new();
+    keys.extend(reads.map(|call| key_of(&call.request)));
+    for key in keys {
         let uses_key = |it: &&Execution| keys_of(&it.first.request).contains(&key);
         check_key(
             key,

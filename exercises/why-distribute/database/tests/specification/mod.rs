@@ -282,10 +282,11 @@ pub fn written_keys(sim: &Simulation<Database>) -> BTreeSet<String> {
     let requests = sim.calls().map(|(_, request, _)| request);
     let writes = Vec::from_iter(requests.filter(|request| !is_read(request)));
     let chosen = writes.iter().take(1).chain(writes.iter().rev().take(6));
-    chosen
-        .flat_map(|write| keys_of(write))
-        .map(str::to_owned)
-        .collect()
+
+    // `collect` would add a sorting algorithm to each build of a suite.
+    let mut keys = BTreeSet::new();
+    keys.extend(chosen.flat_map(|write| keys_of(write)).map(str::to_owned));
+    keys
 }
 
 pub fn read_written_keys(sim: &mut Simulation<Database>, node: NodeId) {
@@ -313,7 +314,8 @@ pub fn unusual_keys_survive_a_power_failure(sim: &mut Simulation<Database>) {
     write_and_read_back(sim, &[("a", "1")]);
     // A client may happen to choose a name under which the node saves something of its own.
     let names_on_disk = nodes.iter().flat_map(|node| sim.disk_usage(*node));
-    let names: BTreeSet<String> = names_on_disk.map(|(name, _)| name).collect();
+    let mut names = BTreeSet::new();
+    names.extend(names_on_disk.map(|(name, _)| name));
     for name in names.iter().take(12) {
         write_and_read_back(sim, &[(name, "2")]);
     }
