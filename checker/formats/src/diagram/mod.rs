@@ -26,6 +26,7 @@ use std::ops::Range;
 use crate::analysis::Analysis;
 pub use crate::label::condense;
 use crate::label::{fit, shorten};
+use crate::order::OrderBy;
 #[doc(hidden)]
 pub use crate::selection::{Cited, cited, listed_calls, singled_out};
 use crate::trace::{Fate, Trace, TraceEventKind, TraceMessage, TraceSpan, TraceSpanKind};
@@ -168,6 +169,18 @@ struct Layout {
     crowded_out: Vec<usize>,
 }
 
+/// Returns the nodes that get no column if only `most` fit. The nodes of the listed calls keep theirs.
+fn crowded_out(trace: &Trace, shown: &[bool], most: usize) -> Vec<usize> {
+    let mut nodes = Vec::from_iter((0..shown.len()).filter(|node| shown[*node]));
+    if nodes.len() <= most {
+        return Vec::new();
+    }
+
+    let calls = listed_calls(trace);
+    nodes.order_by_key(|node| calls.iter().all(|call| trace.calls[*call].node != *node));
+    nodes.split_off(most)
+}
+
 impl Layout {
     fn new(trace: &Trace, shown: &[bool], width: usize) -> Layout {
         let has_clients = !trace.calls.is_empty();
@@ -183,18 +196,18 @@ impl Layout {
         let first = TIME + 3;
         let client = has_clients.then_some(first);
         let mut next = first + usize::from(has_clients) * pitch;
-        let (mut idle, mut crowded_out) = (Vec::new(), Vec::new());
+        let mut idle = Vec::new();
+        let crowded_out = crowded_out(trace, shown, (width - next).div_ceil(pitch));
         let mut place = |(node, shown): (usize, &bool)| {
             if !shown {
                 idle.push(node);
                 return None;
             }
-            let column = next;
-            next += pitch;
-            if column >= width {
-                crowded_out.push(node);
+            if crowded_out.contains(&node) {
                 return None;
             }
+            let column = next;
+            next += pitch;
             Some(column)
         };
         let nodes = shown.iter().enumerate().map(&mut place).collect();

@@ -114,6 +114,7 @@ pub(crate) struct Settings {
     pub what_if: Option<crate::world::WhatIf>,
     pub before_sending: Option<crate::world::BeforeSending>,
     pub has_long_calls: bool,
+    pub reports_simplest_failure: bool,
     pub limits: Limits,
     /// The suite's source file. A panic there is a broken promise; a panic elsewhere is a crash.
     pub suite: String,

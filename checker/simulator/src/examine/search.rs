@@ -21,6 +21,10 @@ const LONG: u64 = 50_000;
 /// How many random runs to try for a shorter one that fails.
 const NEXT: u64 = 30;
 
+/// The limits on runs and events in the search for the simplest failure. A reader is waiting for it.
+const SIMPLER_RUNS: u64 = 100;
+const SIMPLER_EVENTS: u64 = 100_000;
+
 /// Searches with the scenario's systematic runs, this many random runs, and its exploration.
 pub(crate) fn search(inquiry: &mut Inquiry<'_>, seeds: u64) -> Ending {
     let mut grounds = Vec::new();
@@ -98,6 +102,7 @@ fn simplest_first(inquiry: &mut Inquiry<'_>, grounds: &[Ground], found: &Found) 
 /// place: shrinking takes hundreds of runs, and each would take as long.
 fn random_run(inquiry: &mut Inquiry<'_>, seed: u64, seeds: u64) -> Ending {
     let shrinks = inquiry.shrinks;
+    let wants_simplest = shrinks && inquiry.experiment.settings().reports_simplest_failure;
     let mut attempt = |seed| {
         let before = inquiry.effort.events;
         let ending = inquiry.try_seed(seed, seeds);
@@ -105,6 +110,13 @@ fn random_run(inquiry: &mut Inquiry<'_>, seed: u64, seeds: u64) -> Ending {
     };
     match attempt(seed) {
         (Err(Stop::Failed(found)), _) if found.is_charted => Err(Stop::Failed(found)),
+        (Err(Stop::Failed(found)), _)
+            if wants_simplest && without_story(&found.failure).is_none() =>
+        {
+            let simplest = simplest_seed(inquiry, &found, seed, seeds);
+            inquiry.try_seed(simplest, seeds)?;
+            Err(Stop::Failed(found))
+        }
         (long @ Err(Stop::Failed(_)), LONG..) if shrinks => {
             let mut next = (seed + 1..=seeds.min(seed + NEXT)).map(attempt);
             let short = next.find(|tried| matches!(tried, (Err(Stop::Failed(_)), ..LONG)));
@@ -112,6 +124,30 @@ fn random_run(inquiry: &mut Inquiry<'_>, seed: u64, seeds: u64) -> Ending {
         }
         (ending, _) => ending,
     }
+}
+
+/// Returns the seed from `first` on that fails like `found` with the fewest faults, and then with the fewest events.
+fn simplest_seed(inquiry: &mut Inquiry<'_>, found: &Found, first: u64, of: u64) -> u64 {
+    let last_event = inquiry.effort.events + SIMPLER_EVENTS;
+    let mut failures = Vec::new();
+    for seed in first..=of.min(first + SIMPLER_RUNS) {
+        let watch = Watch {
+            faults: true,
+            ..Watch::default()
+        };
+        let outcome = inquiry.run(&inquiry.seeded(seed), Run::Seed { seed, of }, watch);
+        if outcome
+            .failure
+            .is_some_and(|it| it.cause == found.failure.cause)
+        {
+            let faults = outcome.happened.len() + outcome.scripted.len();
+            failures.push((faults, outcome.events, seed));
+        }
+        if inquiry.effort.events > last_event {
+            break;
+        }
+    }
+    failures.into_iter().min().map_or(first, |(.., seed)| seed)
 }
 
 fn workloads(inquiry: &Inquiry<'_>) -> Vec<Input> {

@@ -133,6 +133,7 @@ where
             what_if: None,
             before_sending: None,
             has_long_calls: false,
+            reports_simplest_failure: false,
             limits: Limits::default(),
             suite: tidy(Location::caller().file()),
         },

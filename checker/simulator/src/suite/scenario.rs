@@ -66,6 +66,7 @@ fn default_settings() -> Settings {
         what_if: None,
         before_sending: None,
         has_long_calls: false,
+        reports_simplest_failure: false,
         limits: Limits::default(),
         suite: tidy(Location::caller().file()),
     }
@@ -219,6 +220,13 @@ impl<N: Node> Scenario<N> {
     /// Sets the number of random runs. Default: 500.
     pub fn seeds(mut self, count: u64) -> Self {
         self.settings.seeds = count;
+        self
+    }
+
+    /// After a random run has failed, tries up to 100 more seeds, and reports the failure of that kind with the fewest faults.
+    /// Use it if the check itself makes random calls and faults, because shrinking cannot remove those.
+    pub fn simplest_failure(mut self) -> Self {
+        self.settings.reports_simplest_failure = true;
         self
     }
 

@@ -1,4 +1,4 @@
-//! Requests that depend on earlier responses, and long ones.
+//! The settings that keep stories readable if requests are long, dependent, or made by the check.
 
 use super::{broken, replay};
 use crate::record::Verdict;
@@ -69,4 +69,39 @@ fn adapted_requests_are_shrunk_shown_and_replayed() {
         replay(&scenario, story.plan.unwrap()),
         Verdict::Broken(_)
     ));
+}
+
+#[test]
+fn the_simplest_failure_of_a_random_script_is_reported_on_request() {
+    let script = || {
+        specification(|_| Adder)
+            .scenario()
+            .workload(|_| {})
+            .schedules(0)
+    };
+    let check = |sim: &mut crate::Simulation<Adder>| {
+        for _ in 0..sim.random().within(1..20) {
+            sim.reboot(NodeId::new(0));
+            sim.run_for(ms(1));
+        }
+        panic!("wrong");
+    };
+    assert!(broken(&script().ready(check)).faults.len() > 1);
+    assert_eq!(
+        broken(&script().simplest_failure().ready(check))
+            .faults
+            .len(),
+        1
+    );
+}
+
+#[test]
+fn a_crowded_diagram_keeps_the_column_of_the_called_node() {
+    let scenario = specification(|_| Adder).nodes(9).scenario().ready(|sim| {
+        sim.nodes().into_iter().for_each(|node| sim.reboot(node));
+        assert_eq!(sim.ask(NodeId::new(8), 1, ms(1)), Ok(0));
+    });
+    let rows = formats::diagram::draw(&broken(&scenario).trace.unwrap());
+    assert!(rows[0].contains("n8"), "{rows:#?}");
+    assert!(rows.concat().contains("lack of room"), "{rows:#?}");
 }
