@@ -124,8 +124,12 @@ pub fn a_node_catches_up(sim: &mut Simulation<Database>) {
         sim.isolate(absent);
         sim.reboot(absent);
     }
-    for key in keys.into_iter().rev() {
+    for (earlier, key) in keys.into_iter().rev().enumerate() {
         call_in_isolation(sim, absent, Request::GetStale(key));
+        // A story should end at the wrong response, but checking after each of many reads would be slow.
+        if earlier < 10 {
+            sim.check_promises();
+        }
     }
 }
 
@@ -260,6 +264,7 @@ pub fn a_token_reaches_a_stale_node(sim: &mut Simulation<Database>) {
 
     // A node must not give in after a timeout.
     call(sim, stale, read);
+    sim.check_promises();
     let _ = sim.run_until(
         |sim| sim.waiting().is_empty(),
         *random.pick(&[ms(5), ms(5), secs(12)]),

@@ -80,7 +80,11 @@ impl Cluster {
     /// Like `script`, for a check that makes random choices.
     #[track_caller]
     pub fn random_script(self, runs: u64) -> Scenario<Database> {
-        self.script().workload(|_| {}).schedules(0).seeds(runs)
+        self.script()
+            .workload(|_| {})
+            .schedules(0)
+            .seeds(runs)
+            .simplest_failure()
     }
 
     /// Searches the standard runs under these faults. `effort` is the number of seeds, and scales the other kinds of run.
