@@ -65,10 +65,7 @@ fn adapted_requests_are_shrunk_shown_and_replayed() {
         .iter()
         .filter_map(|it| it.split('`').nth(1));
     assert_eq!(Vec::from_iter(requests), ["1", "11", "21"]);
-    assert!(matches!(
-        replay(&scenario, story.plan.unwrap()),
-        Verdict::Broken(_)
-    ));
+    assert!(matches!(replay(&scenario, story.plan), Verdict::Broken(_)));
 }
 
 #[test]
