@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use course::model::{Exercise, Kind};
 use course::rust_source::functions::{functions, without_tests};
 use course::rust_source::lexer::tokens;
+use formats::order::OrderBy;
 use story::escape::visible;
 use walkdir::WalkDir;
 
@@ -205,7 +206,7 @@ fn patterns(words: &[&str], line_of: &dyn Fn(usize) -> SourceLine) -> Vec<Patter
     }
 
     arms.extend(bindings);
-    arms.sort_by_key(|it| it.is_ignored);
+    arms.order_by_key(|it| it.is_ignored);
     arms
 }
 

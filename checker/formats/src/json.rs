@@ -1,4 +1,6 @@
 //! Reads and writes the formats as JSON. Serde's code is large, and would otherwise be compiled in every package that calls it.
+//!
+//! This package is optimized, which takes several times as long, so it has only the functions that suites need.
 
 use serde_json::{Result, Value};
 
@@ -48,10 +50,4 @@ pub fn write_analysis(analysis: &Analysis) -> Result<String> {
 #[inline(never)]
 pub fn write_sample(run: &SampledRun) -> Result<String> {
     serde_json::to_string(run)
-}
-
-/// Parses such a line.
-#[inline(never)]
-pub fn read_sample(text: &str) -> Result<SampledRun> {
-    serde_json::from_str(text)
 }

@@ -2,12 +2,14 @@
 
 use std::ops::Range;
 
+use formats::order::OrderBy;
+
 /// A piece of a text, and what takes its place.
 pub type Edit = (Range<usize>, String);
 
 /// Makes the changes. Those inside a larger one are left out.
 pub fn apply(text: &str, edits: &mut Vec<Edit>) -> String {
-    edits.sort_by_key(|(span, _)| (span.start, usize::MAX - span.end));
+    edits.order_by_key(|(span, _)| (span.start, usize::MAX - span.end));
     let mut end = 0;
     edits.retain(|(span, _)| {
         let is_free = span.start >= end;

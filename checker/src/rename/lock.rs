@@ -1,5 +1,7 @@
 //! Renames and removes packages in `Cargo.lock`, as cargo would.
 
+use formats::order::OrderBy;
+
 use super::change::Name;
 
 const PACKAGE: &str = "[[package]]\n";
@@ -27,7 +29,7 @@ pub fn edited(text: &str, names: &[Name]) -> String {
         Some(format!("\n[{rest}\n"))
     });
     packages.retain(|package| removed.iter().all(|name| !package.starts_with(name)));
-    packages.sort_by_key(|package| package.lines().next());
+    packages.order_by_key(|package| package.lines().next());
     let packages: Vec<String> = packages
         .iter()
         .map(|package| format!("{PACKAGE}{package}\n"))

@@ -20,7 +20,7 @@
 
 mod moments;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use crate::analysis::Analysis;
@@ -140,18 +140,20 @@ fn usual<'t>(
 ) -> Option<&'t TraceMessage> {
     const MANY: usize = 50;
     let left_out = (0..moments.len()).filter(|index| !chosen.contains(index));
-    let mut times: BTreeMap<_, (usize, &TraceMessage)> = BTreeMap::new();
+    let mut messages = Vec::new();
     let mut count = 0;
     for index in left_out {
         count += 1;
         if let What::Event(TraceEventKind::Deliver { message }, _) = moments[index].what {
-            let message = &trace.messages[*message];
-            let alike = (message.from, message.to, message.label.as_str());
-            times.entry(alike).or_insert((0, message)).0 += 1;
+            messages.push(&trace.messages[*message]);
         }
     }
-    let (most, message) = times.into_values().max_by_key(|(times, _)| *times)?;
-    (count >= MANY && 2 * most > count).then_some(message)
+
+    let key = |message: &&'t TraceMessage| (message.from, message.to, &message.label);
+    messages.order_by_key(key);
+    let mut groups = messages.chunk_by(|one, other| key(one) == key(other));
+    let most = groups.find(|alike| 2 * alike.len() > count)?;
+    (count >= MANY).then_some(most[0])
 }
 
 /// The positions of the columns.

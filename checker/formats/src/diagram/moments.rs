@@ -241,8 +241,14 @@ fn most_telling(trace: &Trace, moments: &[Moment<'_>], analysis: &Analysis) -> B
         .take(HEAD)
         .chain(listed.iter().rev().take(MOST - HEAD));
     let mut chosen = BTreeSet::from_iter(ends.copied());
-    let mut notes = BTreeSet::new();
-    let is_new_note = |index: &usize| matches!(moments[*index].what, What::Event(TraceEventKind::Note { text }, node) if notes.insert((text, node)));
+    let mut notes = Vec::new();
+    let is_new_note = |index: &usize| match moments[*index].what {
+        What::Event(TraceEventKind::Note { text }, node) if !notes.contains(&(text, node)) => {
+            notes.push((text, node));
+            true
+        }
+        _ => false,
+    };
     chosen.extend(
         (0..moments.len())
             .rev()

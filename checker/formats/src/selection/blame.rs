@@ -1,6 +1,6 @@
 //! Finds the callback in which a promise broke: from the failure's evidence, or else from its text.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use super::cited::cited;
 use crate::callbacks::Callback;
@@ -93,23 +93,25 @@ impl Blame {
 /// The calls that a text describes in prose: the last of each that it quotes, and, unless it marks a call as wrong, the
 /// open or final call to each node that it names.
 fn quoted_calls(trace: &Trace, text: &str, nodes: &[usize], is_open: bool) -> BTreeSet<usize> {
-    let mut last = BTreeMap::new();
-    for (index, call) in trace.calls.iter().enumerate() {
+    let most = if nodes.is_empty() { 2 } else { 4 };
+    let mut found = BTreeSet::new();
+    let mut kinds = Vec::new();
+    for (index, call) in trace.calls.iter().enumerate().rev() {
         let is_named = is_open && (nodes.is_empty() || nodes.contains(&call.node));
         let is_quoted =
             |words: &str| words.contains(['(', ' ']) && text.contains(words.trim_end_matches('…'));
-        if is_quoted(&call.request) || is_named && call.response.as_deref().is_some_and(is_quoted) {
-            last.insert(
-                (call.node, Some((&call.request, call.answered.is_some()))),
-                index,
-            );
+        let has_quoted_response = is_named && call.response.as_deref().is_some_and(is_quoted);
+        let kind = if is_quoted(&call.request) || has_quoted_response {
+            (call.node, Some((&call.request, call.answered.is_some())))
         } else if is_named && (call.answered.is_none() || call.answered == trace.violation) {
-            last.insert((call.node, None), index);
+            (call.node, None)
+        } else {
+            continue;
+        };
+        if found.len() < most && !kinds.contains(&kind) {
+            kinds.push(kind);
+            found.insert(index);
         }
     }
-    let all: BTreeSet<usize> = last.into_values().collect();
-    all.into_iter()
-        .rev()
-        .take(if nodes.is_empty() { 2 } else { 4 })
-        .collect()
+    found
 }

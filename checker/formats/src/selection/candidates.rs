@@ -76,18 +76,18 @@ pub fn rank(
     let typical = run.typical(analysis);
     let first_typical = typical.iter().position(|it| *it >= TYPICAL);
 
-    let mut by_shape: BTreeMap<u64, Vec<usize>> = BTreeMap::new();
+    let mut eligible = Vec::new();
     for (number, features) in features.iter().enumerate() {
         let starts = trace.events[callbacks[number].event].what == TraceEventKind::Start;
-        if let Some(shape) = features.first()
-            && (!starts || blame.wrong == Some(number))
-        {
-            by_shape.entry(*shape).or_default().push(number);
+        if !features.is_empty() && (!starts || blame.wrong == Some(number)) {
+            eligible.push(number);
         }
     }
+    let shape = |number: &usize| features[*number][0];
+    eligible.order_by_key(shape);
 
     let mut best = Vec::new();
-    for alike in by_shape.values() {
+    for alike in eligible.chunk_by(|one, other| shape(one) == shape(other)) {
         let scored = alike.iter().map(|&callback| {
             let mut signs = run.signs(callback);
             signs.extend((first_typical == Some(callback)).then_some(FIRST_TYPICAL));

@@ -39,7 +39,7 @@ pub fn sample(
     let record = record.map_err(|error| failed("start the suite", error))?;
     let mut runs = record
         .lines()
-        .filter_map(|line| formats::json::read_sample(line).ok());
+        .filter_map(|line| serde_json::from_str::<SampledRun>(line).ok());
     Ok(runs.find(|run| can_be_drawn(&run.trace)))
 }
 

@@ -2,6 +2,7 @@
 
 use std::future::Future;
 use std::io;
+use std::pin::Pin;
 
 use course::error::{Error, Result};
 
@@ -13,6 +14,13 @@ use super::failed;
 /// # Errors
 /// If it was interrupted, or if no runtime can be created.
 pub fn block_on<T>(future: impl Future<Output = T>) -> Result<T> {
+    let mut output = None;
+    run_until_interrupted(Box::pin(async { output = Some(future.await) }))?;
+    output.ok_or(Error::Interrupted)
+}
+
+/// This is not generic, so that the runtime's scheduler is compiled only once.
+fn run_until_interrupted(future: Pin<Box<dyn Future<Output = ()> + '_>>) -> Result<()> {
     let failed = |error| failed("prepare to start processes", error);
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
@@ -22,9 +30,10 @@ pub fn block_on<T>(future: impl Future<Output = T>) -> Result<T> {
         let mut interruption = Interruption::listen().map_err(failed)?;
         tokio::select! {
             biased;
-            () = interruption.next() => Err(Error::Interrupted),
-            value = future => Ok(value),
+            () = interruption.next() => {}
+            () = future => {}
         }
+        Ok(())
     })
 }
 

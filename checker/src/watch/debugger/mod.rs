@@ -12,6 +12,7 @@ use std::path::PathBuf;
 
 use crossterm::event::KeyCode;
 use formats::analysis::Analysis;
+use formats::order::OrderBy;
 use story::timeline::{ROWS, Table, Timeline};
 
 use crate::report::Sources;
@@ -140,7 +141,7 @@ impl Debugger {
             self.remark = "This row has no fields.";
         }
         // This is their order in the pane.
-        fields.sort_by_key(|field| !field.is_changed);
+        fields.order_by_key(|field| !field.is_changed);
         if !is_forward {
             fields.reverse();
         }

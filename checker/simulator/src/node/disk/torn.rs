@@ -151,7 +151,7 @@ impl Disk {
                 .as_ref()
                 .filter(|it| index == victim && leaves_garbage && !it.written.is_empty());
             if garbage.is_none() && (index == victim || random.chance(loss)) {
-                incomplete.insert(key);
+                incomplete.insert(key.clone());
                 continue;
             }
 

@@ -1,5 +1,6 @@
 //! Finds the rows that an author names: by lane, by kind, or by time and words.
 
+use formats::order::OrderBy;
 use formats::trace::{Trace, TraceEventKind, TraceSpanKind};
 
 use super::super::faults::fault_style;
@@ -88,7 +89,7 @@ pub fn find<'t>(trace: &Trace, all: &[Moment], step: &Step<'t>) -> Result<usize,
         },
         [] => {
             let mut rows = Vec::from_iter(0..all.len());
-            rows.sort_by_key(|row| {
+            rows.order_by_key(|row| {
                 (
                     !on_time.contains(row),
                     all[*row]
