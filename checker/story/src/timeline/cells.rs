@@ -4,7 +4,7 @@ use formats::Time;
 use formats::order::OrderBy;
 use formats::trace::{Fate, TraceMessage, TraceSpanKind};
 
-use super::changes::{Change, LONGEST, elide};
+use super::changes::{Change, LONGEST, elide, fields, unchanged_inside};
 use super::row::{self, named};
 use super::steps::{Input, Step, words};
 use super::{Row, Timeline};
@@ -141,7 +141,7 @@ impl Timeline<'_> {
             .iter()
             .map(|line| Effect::new(Style::Printed, Priority::Essential, line));
         cells.effects = [
-            self.changes(step),
+            self.changes(index),
             self.output(step, &row, Notation::Arrows),
         ]
         .concat();
@@ -162,13 +162,7 @@ impl Timeline<'_> {
         cells.effects.extend(printed);
 
         if self.is_suspect(index) {
-            let unchanged = self
-                .fields(index)
-                .into_iter()
-                .filter(|it| step.is_whole && !it.is_changed);
-            cells.unchanged = unchanged
-                .map(|it| short_ids(&format!("{}={}", it.name, it.value)))
-                .collect();
+            cells.unchanged = self.unchanged(index);
             if !row.is_wrong {
                 cells.style = Style::Suspect;
             }
@@ -178,6 +172,27 @@ impl Timeline<'_> {
             (cells.time, cells.node) = ("end".to_owned(), String::new());
         }
         cells
+    }
+
+    /// The fields that a step left as they were, even inside a struct that it changed. Empty ones and handles of calls come last.
+    pub(super) fn unchanged(&self, index: usize) -> Vec<String> {
+        let step = &self.steps[index];
+        if !step.is_whole {
+            return Vec::new();
+        }
+
+        let mut all = Vec::new();
+        for (field, (name, value)) in self.fields(index).iter().zip(fields(&step.state)) {
+            if field.is_changed {
+                all.extend(unchanged_inside(&name, value, &step.changes));
+            } else {
+                all.push(format!("{}={}", field.name, field.value));
+            }
+        }
+        all.order_by_key(|it| it.ends_with("=[]") || it.ends_with("={}") || it.contains("Call("));
+        all.iter()
+            .map(|it| short_ids(&named(&self.trace, it)))
+            .collect()
     }
 
     pub(super) fn input(&self, step: &Step) -> String {
@@ -208,24 +223,22 @@ impl Timeline<'_> {
         named(trace, &text)
     }
 
-    /// A value that seldom goes back comes first, and nested fields and removals last.
-    fn changes(&self, step: &Step) -> Vec<Effect> {
+    /// What a restart reads from the disk comes first, then a value that seldom goes back, and nested fields and removals last.
+    fn changes(&self, index: usize) -> Vec<Effect> {
+        let step = &self.steps[index];
         let is_bookkeeping = |it: &Change| {
-            let is_handle = it
-                .before
-                .iter()
-                .chain(&it.after)
-                .any(|value| value.contains("Call("));
-            if step.answered.is_empty() {
-                is_handle && matches!(step.input, Input::Call(_))
+            if matches!(step.input, Input::Call(_)) {
+                it.has_handle()
             } else {
-                is_handle || it.after.is_none()
+                !step.answered.is_empty() && (it.has_handle() || it.after.is_none())
             }
         };
+        let restored = self.restored_fields(index);
         let mut changes = Vec::from_iter(&step.changes);
         changes.order_by_key(|it| {
             (
                 is_bookkeeping(it),
+                !restored.contains(&it.field),
                 it.path.contains("]."),
                 !it.goes_back || self.change_counts[&it.field][1] > RARE,
                 it.after.is_none(),
@@ -236,7 +249,7 @@ impl Timeline<'_> {
         let mut effects = Vec::new();
         for it in changes.iter().take(MOST) {
             let priority = match effects.len() {
-                _ if is_bookkeeping(it) => Priority::Routine,
+                _ if is_bookkeeping(it) && it.has_handle() => Priority::Routine,
                 0 => Priority::Leading,
                 _ => Priority::Ordinary,
             };

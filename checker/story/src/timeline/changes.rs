@@ -25,6 +25,20 @@ pub struct Change {
     pub goes_back: bool,
 }
 
+impl Change {
+    /// Whether its value holds the handle of a call.
+    pub fn has_handle(&self) -> bool {
+        let mut values = self.before.iter().chain(&self.after);
+        values.any(|value| value.contains("Call("))
+    }
+
+    /// Whether the other change is to the same value, or to a part of it.
+    pub fn contains(&self, other: &Change) -> bool {
+        let rest = other.path.strip_prefix(&self.path);
+        rest.is_some_and(|it| it.is_empty() || it.starts_with(['.', '[']))
+    }
+}
+
 impl fmt::Display for Change {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let path = if self.path.is_empty() {
@@ -62,6 +76,33 @@ pub fn fields(state: &str) -> Vec<(String, &str)> {
         _ if state.is_empty() => Vec::new(),
         _ => vec![(String::new(), state)],
     }
+}
+
+/// The paths and values of the fields that stayed the same inside those structs of a value that have one of these changes.
+pub fn unchanged_inside(path: &str, value: &str, changes: &[Change]) -> Vec<String> {
+    let rests =
+        |path: &str| Vec::from_iter(changes.iter().filter_map(|it| it.path.strip_prefix(path)));
+    let has_change_inside = |path: &str| rests(path).iter().any(|it| it.starts_with(['.', '[']));
+    if !has_change_inside(path) {
+        return Vec::new();
+    }
+
+    let (value, mut found) = (Value::shallow(value), Vec::new());
+    let is_struct = !value.name.is_empty();
+    for (index, (key, part)) in value.parts.iter().enumerate() {
+        let path = match (key, is_struct) {
+            (Some(_), true) => format!("{path}.{}", key_of(key)),
+            (Some(_), false) => format!("{path}[{}]", with_units(&key_of(key))),
+            (None, true) => path.to_owned(),
+            (None, false) => format!("{path}[{index}]"),
+        };
+        if has_change_inside(&path) {
+            found.extend(unchanged_inside(&path, part.text, changes));
+        } else if is_struct && !rests(&path).contains(&"") {
+            found.push(format!("{path}={}", text(part, &key_of(key))));
+        }
+    }
+    found
 }
 
 type Part<'a> = (Option<Value<'a>>, Value<'a>);

@@ -83,11 +83,7 @@ impl Timeline<'_> {
         } else {
             row.input
         };
-        let last_change = || {
-            self.before(index)
-                .find(|(_, it)| it.has_changed())
-                .map(|(index, _)| index)
-        };
+        let last_change = || self.last_change(index);
         let (handler, source) = match &step.input {
             Input::Message(message) => {
                 let message = &trace.messages[*message];

@@ -1,5 +1,5 @@
-//! Sets a row in lines. Its effects stand in one column beside its input, or else below it. A row that has too few lines omits
-//! whole effects, and says how many.
+//! Sets a row in lines. Its effects stand in one column beside its input, or else below it. In a row that has too few lines, they
+//! share lines. If that is not enough, it omits whole effects, and says how many.
 
 use formats::order::OrderBy;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
@@ -18,6 +18,8 @@ const MARGIN: usize = 3;
 /// The space between columns, and the indentation of effects below their input.
 const GAP: usize = 2;
 const UNCHANGED: &str = "unchanged:";
+/// The most lines of unchanged fields.
+const UNCHANGED_LINES: usize = 3;
 
 /// The widths of the columns.
 #[derive(Clone, Copy, Debug, Default)]
@@ -30,12 +32,39 @@ pub struct Columns {
     body: usize,
 }
 
-/// Whether changes may share a line, and likewise timers.
-#[derive(Clone, Copy, PartialEq, Eq)]
+/// Which effects may share a line.
+#[derive(Clone, Copy)]
 enum Packing {
     Separate,
-    Joined,
+    /// Changes with changes, and timers with timers.
+    Alike,
+    Any,
 }
+
+/// Where the effects of a row stand.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Place {
+    /// In their column if all fit there, and otherwise below the input.
+    Column,
+    Below,
+    /// They begin beside the input, in their column if it is free, and continue below.
+    Beside,
+    /// Right after the input if all fit there, because a line is worth more than their alignment. Otherwise below.
+    OneLine,
+}
+
+type Form = (Packing, Place);
+
+/// The forms of a row, from the easiest to read.
+const FORMS: [Form; 7] = [
+    (Packing::Separate, Place::Column),
+    (Packing::Alike, Place::Column),
+    (Packing::Alike, Place::Below),
+    (Packing::Any, Place::Column),
+    (Packing::Alike, Place::Beside),
+    (Packing::Any, Place::OneLine),
+    (Packing::Any, Place::Beside),
+];
 
 impl Columns {
     /// The columns in which the most of these rows have their effects beside their input.
@@ -88,21 +117,26 @@ impl Columns {
 
     /// The lines that a row needs for its effects up to this priority.
     pub fn height(&self, row: &Cells, least: Priority) -> usize {
-        let kept = row.effects.iter().filter(|it| it.priority <= least).count();
-        self.body(row, kept.max(1), Packing::Joined).len()
+        let count = row.effects.iter().filter(|it| it.priority <= least).count();
+        let mut kept = by_priority(&row.effects);
+        kept.truncate(count.max(1));
+        self.least_height(row, &kept)
+    }
+
+    fn least_height(&self, row: &Cells, kept: &[usize]) -> usize {
+        let height = |place| self.arrange(row, kept, (Packing::Any, place)).len();
+        height(Place::OneLine).min(height(Place::Beside))
     }
 
     /// A row with as many effects as fit into `height` lines. It takes more if its input and one effect need them.
     pub fn lines(&self, row: &Cells, mark: char, height: usize) -> Vec<StyledLine> {
-        let all = row.effects.len();
-        let forms = (1..=all).rev().map(|kept| (kept, Packing::Joined));
-        let mut forms = [(all, Packing::Separate)]
-            .into_iter()
-            .chain(forms)
-            .map(|(kept, packing)| self.body(row, kept, packing));
-        let body = forms
-            .find(|lines| lines.len() <= height)
-            .unwrap_or_else(|| self.body(row, 1, Packing::Joined));
+        // The first line of unchanged fields matters more than routine effects, and the others less.
+        let spare = |least| height.saturating_sub(self.height(row, least));
+        let fields = match spare(Priority::Ordinary) {
+            0 => Vec::new(),
+            _ => self.unchanged(row, spare(Priority::Routine).clamp(1, UNCHANGED_LINES)),
+        };
+        let body = [self.body(row, height - fields.len()), fields].concat();
 
         let mark_style = match row.style {
             Style::Wrong | Style::Suspect => row.style,
@@ -134,111 +168,145 @@ impl Columns {
         vec![(Style::Faint, format!(" {mark} {:rest$}", ""))]
     }
 
-    /// The input, and this many of the most important effects.
-    fn body(&self, row: &Cells, kept: usize, packing: Packing) -> Vec<StyledLine> {
-        let effects = most_important(&row.effects, kept);
-        let count = match row.effects.len() - effects.len() {
-            0 => String::new(),
-            omitted => format!(" [+{omitted}]"),
-        };
-        let after_input = row.input.width() + GAP;
-        let column = match effects[..] {
-            _ if !row.unchanged.is_empty() => None,
-            // A line is worth more than the alignment of a single effect.
-            [only] if packing == Packing::Joined => {
-                let columns = [self.input.max(after_input), after_input];
-                columns
-                    .into_iter()
-                    .find(|it| it + only.text.width() + count.len() <= self.body)
-            }
-            _ if self.fits_beside(row, effects.iter().copied()) => Some(self.input),
-            _ => None,
-        };
-        let indent = column.unwrap_or(GAP);
-        let room = self.body.saturating_sub(indent);
-
-        let input = hanging(&row.input, self.body).into_iter();
-        let mut lines = Vec::from_iter(input.map(|text| vec![(row.style, text)]));
-        let mut shared = lines.pop_if(|_| column.is_some() && !effects.is_empty());
-        for piece in flow(&effects, packing, room).into_iter().chain(unchanged(
-            &row.unchanged,
-            packing,
-            room,
-        )) {
-            let mut line = shared.take().unwrap_or_default();
-            line.push((Style::Plain, " ".repeat(indent - width(&line))));
-            line.push(piece);
-            lines.push(line);
+    /// The input and every effect for which there is room, in the most readable form that holds them.
+    fn body(&self, row: &Cells, height: usize) -> Vec<StyledLine> {
+        let mut kept = by_priority(&row.effects);
+        let roomy = self.arrange(row, &kept, FORMS[0]);
+        if roomy.len() <= height {
+            return roomy;
         }
 
-        if !count.is_empty() {
-            match lines
-                .iter_mut()
-                .rfind(|line| width(line) + count.len() <= self.body)
+        let fitting = |kept: &[usize], forms: &[Form], height| {
+            let mut forms = forms.iter().copied();
+            forms.find(|form| self.arrange(row, kept, *form).len() <= height)
+        };
+        let others = kept.split_off(kept.len().min(1));
+        let height = height.max(self.least_height(row, &kept));
+        let mut form = fitting(&kept, &FORMS[1..], height).unwrap_or(FORMS[0]);
+        let important = row
+            .effects
+            .iter()
+            .filter(|it| it.priority < Priority::Routine)
+            .count();
+        for index in others {
+            let is_routine = row.effects[index].priority == Priority::Routine;
+            if is_routine && kept.len() < important {
+                break;
+            }
+
+            // Timers and the like are not worth a denser form, except at the suspect.
+            let forms = if is_routine && row.style != Style::Suspect {
+                &[form]
+            } else {
+                &FORMS[1..]
+            };
+            if let Some(next) = fitting(&[&kept[..], &[index]].concat(), forms, height) {
+                kept.push(index);
+                form = next;
+            }
+        }
+        self.arrange(row, &kept, form)
+    }
+
+    /// The input, the effects with these indices, and the number of the others.
+    fn arrange(&self, row: &Cells, kept: &[usize], (packing, place): Form) -> Vec<StyledLine> {
+        let indices = (0..row.effects.len()).filter(|index| kept.contains(index));
+        let effects = indices.map(|index| &row.effects[index]);
+        let input = hanging(&row.input, self.body).into_iter();
+        let mut lines = Vec::from_iter(input.map(|text| vec![(row.style, text)]));
+
+        let after_input = width(&lines[lines.len() - 1]) + GAP;
+        let has_fields = !row.unchanged.is_empty();
+        let is_block = has_fields && row.style == Style::Suspect && row.effects.len() > 1;
+        let (start, indent) = match place {
+            _ if is_block || lines.len() > 1 => (self.body, GAP),
+            Place::Column if !has_fields && self.fits_beside(row, effects.clone()) => {
+                (self.input, self.input)
+            }
+            Place::Column | Place::Below => (self.body, GAP),
+            Place::Beside => (self.input.max(after_input), GAP),
+            Place::OneLine => (after_input, GAP),
+        };
+
+        // The lines that do not end in the middle of a value.
+        let mut ends = vec![lines.len() - 1];
+        let mut previous = None;
+        for Effect { style, text, .. } in effects {
+            let separator = match previous.replace(*style) {
+                None => Some(" ".repeat((start + GAP).saturating_sub(after_input))),
+                Some(other) => packing.joins(other, *style).then(|| "; ".to_owned()),
+            };
+            let last = lines.len() - 1;
+            match separator.filter(|it| width(&lines[last]) + it.len() + text.width() <= self.body)
             {
-                Some(line) => line.push((Style::Faint, count)),
+                Some(it) => lines[last].extend([(Style::Plain, it), (*style, text.clone())]),
+                None => lines.extend(self.indented(*style, text, indent)),
+            }
+            ends.push(lines.len() - 1);
+        }
+
+        if kept.len() < row.effects.len() {
+            let count = format!(" [+{}]", row.effects.len() - kept.len());
+            let has_room = |line: &usize| width(&lines[*line]) + count.len() <= self.body;
+            match ends.into_iter().rfind(has_room) {
+                Some(line) => lines[line].push((Style::Faint, count)),
                 None => lines.push(vec![(Style::Faint, " ".repeat(indent - 1) + &count)]),
+            }
+        }
+        if place == Place::OneLine && lines.len() > 1 {
+            return self.arrange(row, kept, (packing, Place::Below));
+        }
+        lines
+    }
+
+    fn indented(&self, style: Style, text: &str, indent: usize) -> Vec<StyledLine> {
+        let lines = hanging(text, self.body.saturating_sub(indent)).into_iter();
+        Vec::from_iter(lines.map(|line| vec![(Style::Plain, " ".repeat(indent)), (style, line)]))
+    }
+
+    /// The first of a row's unchanged fields that fit whole into `height` lines.
+    pub fn unchanged(&self, row: &Cells, height: usize) -> Vec<StyledLine> {
+        let (mut kept, mut lines) = (vec![UNCHANGED], Vec::new());
+        for field in row
+            .unchanged
+            .iter()
+            .filter(|it| it.len() < self.body * height)
+        {
+            let more = if kept.len() < row.unchanged.len() {
+                " …"
+            } else {
+                ""
+            };
+            let text = format!("{} {field}{more}", kept.join(" "));
+            let longer = self.indented(Style::Faint, &text, GAP);
+            if longer.len() <= height {
+                kept.push(field);
+                lines = longer;
             }
         }
         lines
     }
 }
 
-/// This many effects, in their own order.
-fn most_important(effects: &[Effect], count: usize) -> Vec<&Effect> {
-    let mut places = Vec::from_iter(0..effects.len());
-    places.order_by_key(|place| effects[*place].priority);
-    places.truncate(count);
-    places.sort_unstable();
-    places.into_iter().map(|place| &effects[place]).collect()
+impl Packing {
+    fn joins(self, one: Style, next: Style) -> bool {
+        match self {
+            Packing::Separate => false,
+            Packing::Alike => one == next && matches!(one, Style::Change | Style::Faint),
+            Packing::Any => one != Style::Printed && next != Style::Printed,
+        }
+    }
+}
+
+/// The indices of effects, from the most important.
+fn by_priority(effects: &[Effect]) -> Vec<usize> {
+    let mut indices = Vec::from_iter(0..effects.len());
+    indices.order_by_key(|index| effects[*index].priority);
+    indices
 }
 
 fn width(line: &[(Style, String)]) -> usize {
     line.iter().map(|(_, text)| text.width()).sum()
-}
-
-/// The lines of these effects.
-fn flow(effects: &[&Effect], packing: Packing, room: usize) -> Vec<(Style, String)> {
-    let mut lines: Vec<(Style, String)> = Vec::new();
-    for Effect { style, text, .. } in effects {
-        let may_join = packing == Packing::Joined && matches!(style, Style::Change | Style::Faint);
-        match lines.last_mut() {
-            Some((other, last))
-                if may_join && other == style && last.width() + 2 + text.width() <= room =>
-            {
-                *last += &format!("; {text}");
-            }
-            _ => lines.extend(hanging(text, room).into_iter().map(|line| (*style, line))),
-        }
-    }
-    lines
-}
-
-/// As many whole fields as fit. The longest are the first to go.
-fn unchanged(fields: &[String], packing: Packing, room: usize) -> Vec<(Style, String)> {
-    let height = match packing {
-        Packing::Separate => 3,
-        Packing::Joined => 1,
-    };
-    let mut kept = Vec::from_iter(
-        fields
-            .iter()
-            .map(String::as_str)
-            .filter(|it| it.len() < room * height),
-    );
-    while let Some(longest) = (0..kept.len()).max_by_key(|place| kept[*place].len()) {
-        let more = if kept.len() < fields.len() {
-            " …"
-        } else {
-            ""
-        };
-        let lines = hanging(&format!("{UNCHANGED} {}{more}", kept.join(" ")), room);
-        if lines.len() <= height {
-            return lines.into_iter().map(|line| (Style::Faint, line)).collect();
-        }
-        kept.remove(longest);
-    }
-    Vec::new()
 }
 
 /// The sign in the margin of a row that is not part of a loop.

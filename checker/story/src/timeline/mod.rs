@@ -1,9 +1,10 @@
 //! The timeline of a run: for each callback, what came in, which fields changed, and what went out.
 //!
 //! `steps` groups the events of a trace, with the `changes` of each callback; [`formats::selection`] ranks them, and `suspect`
-//! points at one. `cells` puts a step into words, `layout` sets those in lines, and `table` chooses the rows for a screen, with
-//! `loops` folded. `details` has all of one step, `why` the step that explains it, `row` its form in JSON, and `cause` looks for
-//! known patterns.
+//! points at one, with the steps that are `related` to it.
+//!
+//! `cells` puts a step into words, `layout` sets those in lines, and `table` chooses the rows for a screen, with `loops` folded.
+//! `details` has all of one step, `why` the step that explains it, `row` its form in JSON, and `cause` looks for known patterns.
 
 mod cause;
 mod cells;
@@ -12,10 +13,13 @@ mod details;
 mod faults;
 mod layout;
 mod loops;
+mod related;
 mod repeats;
 mod row;
 mod steps;
 mod suspect;
+#[cfg(test)]
+mod suspect_tests;
 mod table;
 #[cfg(test)]
 mod table_tests;

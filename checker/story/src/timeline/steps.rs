@@ -102,7 +102,12 @@ impl Step {
 
     /// Whether it changed its node's memory or disk.
     pub fn has_changed(&self) -> bool {
-        !(self.changes.is_empty() && self.synced.is_empty() && self.unsynced.is_empty())
+        !self.changes.is_empty() || self.has_written()
+    }
+
+    /// Whether it changed its node's disk.
+    pub fn has_written(&self) -> bool {
+        !(self.synced.is_empty() && self.unsynced.is_empty())
     }
 
     /// Whether it sent a message or an answer.

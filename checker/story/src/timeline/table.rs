@@ -7,15 +7,27 @@ use super::layout::{Columns, Line, StyledLine, mark};
 use super::steps::Input;
 use super::{ROWS, Timeline};
 
-/// This many of the most important steps get a row before any but the suspect gets more than its essential effects.
-const FIRST: usize = 9;
-/// This many of those then get their main effects before any further row is added.
+/// This many of the most important steps get a row before the suspect gets more than its leading effects and half of the lines.
+const NEAREST: usize = 4;
+/// This many get a row before the suspect gets more than two thirds.
 const DETAILED: usize = 6;
+/// This many get a row before the suspect gets a line for its routine effects.
+const FIRST: usize = 7;
+/// This many get a row before any but the suspect gets more than its leading effects.
+const SKETCHED: usize = 9;
+
+/// The least priority of a row's effects, and the most lines of its unchanged fields.
+type Extent = (Priority, usize);
+const BRIEF: Extent = (Priority::Leading, 0);
+const MAIN: Extent = (Priority::Ordinary, 1);
+const FULL: Extent = (Priority::Routine, 2);
 
 /// Some steps of a timeline, laid out in columns.
 #[derive(Clone, Debug, Default)]
 pub struct Table {
     columns: Columns,
+    /// The row that lists its unchanged fields, as the suspect does.
+    runner_up: Option<usize>,
     /// The steps that have a row, and the most lines of each.
     pub rows: BTreeMap<usize, usize>,
 }
@@ -29,6 +41,7 @@ impl Table {
         let latest = last.map(|step| milliseconds(step.at)).unwrap_or_default();
         Table {
             columns: Columns::new(width, &latest, &timeline.trace.nodes, &rows),
+            runner_up: None,
             rows: BTreeMap::new(),
         }
     }
@@ -47,26 +60,43 @@ impl Table {
 
     /// Adds the most important steps before `end` that fit into `room` more lines.
     pub fn fill(&mut self, timeline: &Timeline<'_>, end: usize, room: usize) {
+        self.runner_up = timeline.runner_up();
         let steps = timeline
             .shown()
             .iter()
             .copied()
             .filter(|step| *step < end && !self.rows.contains_key(step));
-        let all = Vec::from_iter(steps.take(ROWS).map(|step| (step, timeline.cells(step))));
+        let all = Vec::from_iter(
+            steps
+                .take(ROWS)
+                .map(|step| (step, self.cells(timeline, step))),
+        );
         let is_marked =
             |(_, row): &&(usize, Cells)| matches!(row.style, Style::Wrong | Style::Suspect);
         let marked = &all[..all.iter().take_while(is_marked).count()];
         let detailed = &all[..all.len().min(DETAILED)];
+        let others = |count: usize| &all[marked.len()..all.len().min(count)];
         let limit = self.height(timeline).saturating_add(room);
 
         self.grow(timeline, marked, Priority::Essential, limit);
+
         // The suspect may be innocent, so it gets its last lines only after the rows around it have theirs.
-        self.grow_suspect(timeline, room / 2, limit);
-        self.grow(timeline, detailed, Priority::Essential, limit);
-        self.grow_suspect(timeline, room, limit);
+        let suspect = timeline.suspect().map(|it| it.step);
+        self.expand(timeline, suspect, BRIEF, room * 2 / 3, limit);
+        self.expand(timeline, suspect, MAIN, room / 2, limit);
+        self.grow(timeline, others(NEAREST), Priority::Essential, limit);
+        self.expand(timeline, suspect, MAIN, room * 2 / 3, limit);
+        self.grow(timeline, others(NEAREST), Priority::Leading, limit);
+        self.grow(timeline, others(DETAILED), Priority::Essential, limit);
+        self.expand(timeline, suspect, MAIN, room, limit);
+        self.grow(timeline, others(DETAILED), Priority::Leading, limit);
+        self.expand(timeline, self.runner_up, MAIN, room, limit);
+        self.grow(timeline, others(FIRST), Priority::Essential, limit);
+        self.expand(timeline, suspect, FULL, room, limit);
+
         for (rows, least) in [
-            (&all[..all.len().min(FIRST)], Priority::Essential),
-            (&detailed[marked.len()..], Priority::Leading),
+            (others(FIRST), Priority::Leading),
+            (others(SKETCHED), Priority::Essential),
             (detailed, Priority::Ordinary),
             (&all, Priority::Leading),
             (&all, Priority::Ordinary),
@@ -84,15 +114,32 @@ impl Table {
         }
     }
 
-    /// Gives the suspect's row as many of the lines that it needs as fit, up to `most`.
-    fn grow_suspect(&mut self, timeline: &Timeline<'_>, most: usize, limit: usize) {
-        if let Some(suspect) = timeline.suspect()
-            && let Some(&own) = self.rows.get(&suspect.step)
+    fn cells(&self, timeline: &Timeline<'_>, step: usize) -> Cells {
+        let mut row = timeline.cells(step);
+        if self.runner_up == Some(step) {
+            row.unchanged = timeline.unchanged(step);
+        }
+        row
+    }
+
+    /// Gives a row as many lines for its effects and unchanged fields as fit, up to `most`.
+    fn expand(
+        &mut self,
+        timeline: &Timeline<'_>,
+        step: Option<usize>,
+        (least, fields): Extent,
+        most: usize,
+        limit: usize,
+    ) {
+        if let Some(step) = step
+            && let Some(&own) = self.rows.get(&step)
         {
-            let row = timeline.cells(suspect.step);
-            for height in own..=self.columns.height(&row, Priority::Routine).min(most) {
+            let row = self.cells(timeline, step);
+            let needed =
+                self.columns.height(&row, least) + self.columns.unchanged(&row, fields).len();
+            for height in own..=needed.min(most) {
                 let used = self.columns.lines(&row, ' ', height).len();
-                self.try_height(timeline, suspect.step, used, limit);
+                self.try_height(timeline, step, used, limit);
             }
         }
     }
@@ -155,7 +202,7 @@ impl Table {
     ) -> impl Iterator<Item = (usize, Vec<StyledLine>)> {
         let loops = timeline.loops(&self.steps());
         self.rows.range(first..).map(move |(&step, &height)| {
-            let row = timeline.cells(step);
+            let row = self.cells(timeline, step);
             let own_loop = loops.iter().find(|it| it.steps.contains(&step));
             let mark = match own_loop.filter(|_| row.style == Style::Plain) {
                 Some(it) if it.steps[0] == step => '┌',
