@@ -125,7 +125,10 @@ impl Columns {
 
     fn least_height(&self, row: &Cells, kept: &[usize]) -> usize {
         let height = |place| self.arrange(row, kept, (Packing::Any, place)).len();
-        height(Place::OneLine).min(height(Place::Beside))
+        match height(Place::Beside) {
+            2 => height(Place::OneLine).min(2),
+            lines => lines,
+        }
     }
 
     /// A row with as many effects as fit into `height` lines. It takes more if its input and one effect need them.

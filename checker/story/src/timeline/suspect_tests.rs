@@ -116,6 +116,7 @@ fn a_restart_that_reads_nothing_stays_the_suspect_and_the_saved_change_follows()
     run.receives(0, "Ask", "vote: 1, leader: 0").syncs();
     run.receives(0, "Ping", "vote: 1, leader: 1")
         .restarts("vote: 0, leader: 0");
+    assert_eq!(run.timeline().loss(6).map(|it| it.writer), Some(3));
     assert_eq!(run.timeline().shown()[1..3], [6, 3]);
 }
 

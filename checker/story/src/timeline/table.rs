@@ -105,6 +105,9 @@ impl Table {
             self.grow(timeline, rows, least, limit);
         }
         for (step, row) in &all {
+            if self.height(timeline) >= limit {
+                break;
+            }
             self.try_height(
                 timeline,
                 *step,
@@ -131,15 +134,18 @@ impl Table {
         most: usize,
         limit: usize,
     ) {
-        if let Some(step) = step
+        let spare = limit.saturating_sub(self.height(timeline));
+        if spare > 0
+            && let Some(step) = step
             && let Some(&own) = self.rows.get(&step)
         {
             let row = self.cells(timeline, step);
             let needed =
                 self.columns.height(&row, least) + self.columns.unchanged(&row, fields).len();
-            for height in own..=needed.min(most) {
-                let used = self.columns.lines(&row, ' ', height).len();
-                self.try_height(timeline, step, used, limit);
+            let height = needed.min(most).min(own.saturating_add(spare));
+            if height > own {
+                self.rows
+                    .insert(step, self.columns.lines(&row, ' ', height).len().max(own));
             }
         }
     }
