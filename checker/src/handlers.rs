@@ -16,6 +16,9 @@ use walkdir::WalkDir;
 /// Names that do not tell one input from another.
 const WRAPPERS: [&str; 5] = ["Some", "None", "Ok", "Err", "NodeId"];
 
+/// The callbacks of `Node`. An exercise with a trait of its own may have others, such as `on_answer`.
+const CALLBACKS: [&str; 4] = ["on_start", "on_request", "on_message", "on_timer"];
+
 /// A line of code.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SourceLine {
@@ -115,15 +118,19 @@ impl Handlers {
     /// The lines at which `method` may handle `input`, which is the name of a variant, a label or a `Debug` text.
     ///
     /// These are the patterns that name the variant, in the method or else in a function that it calls. Without any, they are
-    /// the first lines of all methods of that name.
+    /// the first lines of all methods of that name. If there is no such method, the patterns are in the exercise's own callbacks.
     pub fn find(&self, method: &str, input: &str) -> Vec<&SourceLine> {
         let names = tokens(input).map(|it| &input[it.span]);
         let names = Vec::from_iter(names.filter(|it| is_variant(it)));
         let methods = Vec::from_iter(self.0.iter().filter(|it| it.name == method));
         let is_called = |it: &&Function| methods.iter().any(|by| by.calls.contains(&it.name));
         let helpers = Vec::from_iter(self.0.iter().filter(is_called));
+        let is_substitute = |it: &&Function| {
+            methods.is_empty() && it.name.starts_with("on_") && !CALLBACKS.contains(&&*it.name)
+        };
+        let substitutes = Vec::from_iter(self.0.iter().filter(is_substitute));
 
-        for functions in [&methods, &helpers] {
+        for functions in [&methods, &helpers, &substitutes] {
             let mut found = Vec::from_iter(functions.iter().flat_map(|it| it.matching(&names)));
             if functions.len() > 1 {
                 found.retain(|(pattern, _)| !pattern.is_ignored);
@@ -280,6 +287,20 @@ fn tick(timer: Timer) {
             let found = Vec::from_iter(found.map(|it| format!("{}:{}", it.file, it.line)));
             assert_eq!(found.join(" "), expected, "{input}");
         }
+    }
+
+    #[test]
+    fn an_exercise_may_have_other_names_for_its_callbacks() {
+        let mut handlers = Handlers::default();
+        handlers.add(
+            "service",
+            "fn on_timer() { match timer { Timer::Paid => a() } }
+            fn on_answer() { match message { Message::Paid => b() } }",
+        );
+
+        let found = handlers.find("on_message", "Paid");
+        assert_eq!(Vec::from_iter(found.iter().map(|it| it.line)), [2]);
+        assert!(handlers.find("on_message", "Charge").is_empty());
     }
 
     #[test]
