@@ -233,7 +233,11 @@ impl Timeline<'_> {
                 !step.answered.is_empty() && (it.has_handle() || it.after.is_none())
             }
         };
-        let restored = self.restored_fields(index);
+        let mut restored = self.restored_fields(index);
+        // After an interrupted callback, these are usually just that callback's own changes.
+        if !restored.is_empty() && self.before(index).take(2).any(|(_, it)| it.is_interrupted) {
+            restored.clear();
+        }
         let mut changes = Vec::from_iter(&step.changes);
         changes.order_by_key(|it| {
             (

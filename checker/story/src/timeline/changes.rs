@@ -313,6 +313,10 @@ fn by_element(path: &str, before: &Value<'_>, after: &Value<'_>, found: &mut Vec
     } else if is_list && !is_shifted && !old.is_empty() && !new.is_empty() {
         let values = [old, new].map(|parts| Some(listed(&Vec::from_iter(parts))));
         push(found, &format!("{path}[{first}..]"), values, true);
+    } else if is_list && old.is_empty() && !new.is_empty() && first < before.parts.len() {
+        // Without its place, an insertion would look like an append.
+        let place = format!("{path}[{first}..{}]", first + new.len());
+        gone_and_added(&place, &[], &Vec::from_iter(new), found);
     } else {
         let gone: Vec<_> = old.iter().filter(|part| !new.contains(part)).collect();
         let added: Vec<_> = new.iter().filter(|part| !old.contains(part)).collect();

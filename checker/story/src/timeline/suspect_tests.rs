@@ -211,3 +211,15 @@ fn a_tall_suspect_leaves_room_for_the_next_rows() {
         "{table}"
     );
 }
+
+#[test]
+fn a_restart_after_an_interrupted_callback_shows_first_what_goes_back() {
+    let mut run = Run::new("paid: 0, issued: 0");
+    run.answers("Pay", "paid: 0, issued: 1").syncs();
+    run.receives(0, "Charged", "").syncs();
+    run.restarts("paid: 1, issued: 0");
+
+    let mut timeline = run.timeline();
+    timeline.steps[4].is_interrupted = true;
+    assert_eq!(timeline.cells(6).effects[0].text, "issued 1 → 0");
+}

@@ -235,6 +235,12 @@ fn only_what_differs_is_shown() {
             "state free, 3 left) → free, 2 left)",
             true,
         ),
+        (
+            "Node { log: [Entry(2, Put(third, 3000000))] }",
+            "Node { log: [Entry(1, Put(first, 1000000)), Entry(2, Put(third, 3000000))] }",
+            "log[0..1] gains Entry(1, Put(first, 1000000))",
+            false,
+        ),
     ] {
         let found = changes(before, after);
         let found: Vec<_> = found
@@ -243,6 +249,14 @@ fn only_what_differs_is_shown() {
             .collect();
         assert_eq!(found, [(said.to_owned(), goes_back)]);
     }
+}
+
+#[test]
+fn an_immediate_restart_has_a_time_instead_of_a_period() {
+    let mut trace = recorded("crash-and-restart");
+    trace.spans[0].until = trace.spans[0].from;
+    let faults = Timeline::of(&trace).unwrap().faults();
+    assert!(faults[0].contains(" down (at "), "{faults:?}");
 }
 
 #[test]
