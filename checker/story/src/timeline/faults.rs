@@ -61,10 +61,12 @@ impl Timeline<'_> {
         };
         let node = span.what.node().map_or("", |node| &self.trace.nodes[node]);
         let (from, until) = (milliseconds(span.from), milliseconds(span.until));
-        let period = match has_ended(&self.trace, span) {
-            true if from == until => format!("at {from} ms"),
-            true => format!("{from}–{until} ms"),
-            false => format!("since {from} ms"),
+        let period = if !has_ended(&self.trace, span) {
+            format!("since {from} ms")
+        } else if from == until {
+            format!("at {from} ms")
+        } else {
+            format!("{from}–{until} ms")
         };
         Some(format!("{node} {what} ({period})").trim_start().to_owned())
     }
