@@ -2,7 +2,7 @@
 
 use std::alloc::{GlobalAlloc, Layout, System};
 
-use super::free_lists::SizeClass;
+use super::free_lists::{SizeClass, system_alloc};
 use super::memory::LEFT;
 
 struct Limited;
@@ -10,13 +10,10 @@ struct Limited;
 #[global_allocator]
 static ALLOCATOR: Limited = Limited;
 
-/// Takes `bytes` from the remaining memory. Returns whether there was enough.
+/// Takes `bytes` from the remaining memory. Returns whether there was enough. No layout is larger than `isize::MAX`.
 fn take(bytes: usize) -> bool {
-    let Ok(bytes) = isize::try_from(bytes) else {
-        return false;
-    };
     LEFT.try_with(|left| {
-        let rest = left.get().wrapping_sub(bytes);
+        let rest = left.get().wrapping_sub(bytes.cast_signed());
         let enough = rest >= 0;
         if enough {
             left.set(rest);
@@ -27,7 +24,7 @@ fn take(bytes: usize) -> bool {
 }
 
 fn give_back(bytes: usize) {
-    let _ = LEFT.try_with(|left| left.set(left.get().saturating_add_unsigned(bytes)));
+    let _ = LEFT.try_with(|left| left.set(left.get().saturating_add(bytes.cast_signed())));
 }
 
 // SAFETY: a block's layout alone decides whether the free lists or the system serve it. A call can get null, which the
@@ -41,7 +38,7 @@ unsafe impl GlobalAlloc for Limited {
         match SizeClass::of(layout) {
             Some(class) => class.allocate(),
             // SAFETY: the caller keeps the contract of `alloc`.
-            None => unsafe { System.alloc(layout) },
+            None => unsafe { system_alloc(layout) },
         }
     }
 

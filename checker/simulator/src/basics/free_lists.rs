@@ -77,7 +77,7 @@ impl SizeClass {
     pub fn allocate(self) -> *mut u8 {
         // SAFETY: the size is not zero.
         self.pop()
-            .unwrap_or_else(|| unsafe { System.alloc(self.layout()) })
+            .unwrap_or_else(|| unsafe { system_alloc(self.layout()) })
     }
 
     /// Takes a block back.
@@ -98,6 +98,17 @@ impl SizeClass {
             }
         });
     }
+}
+
+/// Allocates from the system. Inlined, this would make every allocation save registers.
+///
+/// # Safety
+/// The size must not be zero.
+#[cold]
+#[inline(never)]
+pub(super) unsafe fn system_alloc(layout: Layout) -> *mut u8 {
+    // SAFETY: the size is not zero.
+    unsafe { System.alloc(layout) }
 }
 
 /// While this exists, its thread keeps freed blocks. Other threads keep none, so they leak none when they end.

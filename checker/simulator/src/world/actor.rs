@@ -9,7 +9,7 @@ use crate::node::store::{Handle, Store, Typed};
 use crate::{Call, Context, Node, NodeId};
 
 /// The callbacks of a [`Node`], for an event loop that does not know its types.
-pub(crate) trait Actor {
+pub(crate) trait Actor: Any {
     fn start(&mut self, own: &mut Own, store: &mut dyn Store);
     fn request(
         &mut self,

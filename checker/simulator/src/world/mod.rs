@@ -748,13 +748,11 @@ impl World {
     }
 
     /// Returns a node if it is up.
-    pub fn node(&self, node: NodeId) -> Option<&dyn Any> {
+    #[inline]
+    pub fn node<N: 'static>(&self, node: NodeId) -> Option<&N> {
         self.inspected.set(true);
-        self.slots
-            .get(node.index())?
-            .actor
-            .as_ref()
-            .map(|actor| actor.node())
+        let actor: &dyn Any = self.slots.get(node.index())?.actor.as_deref()?;
+        actor.downcast_ref().map(|Shell(node)| node)
     }
 
     /// Returns how often nodes have changed something on their disks.

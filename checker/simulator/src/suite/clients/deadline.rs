@@ -130,31 +130,22 @@ impl Rule {
         self.recovery + self.within
     }
 
-    /// Returns the calls from the index `first` on that have this deadline, and when they were made.
-    fn calls<'w>(
-        &self,
-        world: &'w World,
-        first: usize,
-    ) -> impl Iterator<Item = (u64, &'w CallState)> {
-        let is_meant = |call: &&CallState| {
-            call.client != UNSEEN
-                && call.node.index() < world.node_count()
-                && !world.is_liar(call.node)
-                && (self.applies_to)(&*call.request)
-        };
-        world.calls()[first..]
-            .iter()
-            .filter(is_meant)
-            .filter_map(|call| Some((call.called?.as_micros(), call)))
+    /// Returns whether a call has this deadline.
+    fn covers(&self, world: &World, call: &CallState) -> bool {
+        call.client != UNSEEN
+            && call.node.index() < world.node_count()
+            && !world.is_liar(call.node)
+            && (self.applies_to)(&*call.request)
     }
 
     /// Returns when the time for this call began to count, if that was no earlier than `start`.
     fn start(&self, world: &World, call: &CallState, mut start: u64) -> u64 {
         while self.allows_starvation && start + self.within < call.ended.unwrap_or(u64::MAX) {
-            let rivals = self
-                .calls(world, 0)
-                .filter(|(_, other)| other.node != call.node);
-            let ends = rivals.filter_map(|(_, other)| other.ended);
+            let rivals = world
+                .calls()
+                .iter()
+                .filter(|other| other.node != call.node && self.covers(world, other));
+            let ends = rivals.filter_map(|other| other.ended);
             match ends
                 .filter(|at| (start + 1..=start + self.within).contains(at))
                 .max()
@@ -172,7 +163,12 @@ impl Rule {
         let needs_a_look = |(called, call): &(u64, &CallState)| {
             self.expected.is_some() || call.ended.unwrap_or(u64::MAX) - called > self.within
         };
-        let mut calls = self.calls(world, first).filter(needs_a_look).peekable();
+        let mut calls = world.calls()[first..]
+            .iter()
+            .filter_map(|call| Some((call.called?.as_micros(), call)))
+            .filter(needs_a_look)
+            .filter(|(_, call)| self.covers(world, call))
+            .peekable();
         // Usually, every call was answered quickly.
         calls.peek()?;
 

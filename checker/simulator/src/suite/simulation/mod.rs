@@ -209,8 +209,9 @@ impl<N: Node> Simulation<N> {
 
     /// Returns the node itself, or `None` while it is down. Use it only for what the contract lets a node report, such
     /// as a status.
+    #[inline]
     pub fn node(&self, node: NodeId) -> Option<&N> {
-        self.world.node(node)?.downcast_ref()
+        self.world.node(node)
     }
 
     /// Makes a call now, without waiting for its answer. Such calls are concurrent: each has its own client.
