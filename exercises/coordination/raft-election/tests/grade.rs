@@ -98,9 +98,16 @@ fn then_recovers(script: fn(&mut Sim, &mut Record)) -> impl Fn(&mut Sim) {
 
 /// What each node that is up reports about itself.
 fn statuses(sim: &Sim) -> impl Iterator<Item = (NodeId, Status)> {
-    // This runs after every event, and `sim.nodes()` would allocate.
-    let nodes = (0..MOST_NODES).map(NodeId::new);
-    nodes.filter_map(|node| Some((node, sim.node(node)?.status())))
+    // This runs after every event. `sim.nodes()` would allocate, and `filter_map` is slow in this profile.
+    let mut indices = 0..MOST_NODES;
+    std::iter::from_fn(move || {
+        loop {
+            let node = NodeId::new(indices.next()?);
+            if let Some(server) = sim.node(node) {
+                return Some((node, server.status()));
+            }
+        }
+    })
 }
 
 /// The same in words: "n0 leads in term 1, n1 follows in term 1".

@@ -180,9 +180,16 @@ pub fn assert_one_store(sim: &Simulation<Server>) {
 
 /// What each node that is up reports about itself.
 pub fn statuses(sim: &Simulation<Server>) -> impl Iterator<Item = (NodeId, Status)> {
-    // This runs often, and `sim.nodes()` would allocate.
-    let nodes = (0..MOST_NODES).map(NodeId::new);
-    nodes.filter_map(|node| Some((node, sim.node(node)?.status())))
+    // This runs often. `sim.nodes()` would allocate, and `filter_map` is slow in this profile.
+    let mut indices = 0..MOST_NODES;
+    std::iter::from_fn(move || {
+        loop {
+            let node = NodeId::new(indices.next()?);
+            if let Some(server) = sim.node(node) {
+                return Some((node, server.status()));
+            }
+        }
+    })
 }
 
 /// The node that leads these nodes: the leader of the newest term that one of them is in.
