@@ -260,10 +260,13 @@ impl World {
 
     /// Cancels the running timer that equals `timer`.
     fn stop_timer(&mut self, node: NodeId, timer: Handle) {
-        let timers = &mut self.slots[node.index()].timers;
-        let is_same = |running: &Running| self.store.is_same_timer(running.timer, timer);
-        if let Some(index) = timers.iter().position(is_same) {
-            self.store.drop_timer(timers.remove(index).timer);
-        }
+        let store = &mut self.store;
+        self.slots[node.index()].timers.retain(|running| {
+            let same = store.is_same_timer(running.timer, timer);
+            if same {
+                store.drop_timer(running.timer);
+            }
+            !same
+        });
     }
 }
