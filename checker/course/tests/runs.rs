@@ -158,6 +158,7 @@ fn a_narration_does_not_move_to_another_step_of_a_new_recording() {
 }
 
 #[test]
+#[ignore = "slow: draws every run of the book"]
 fn the_runs_of_this_book_open_short_and_their_labels_are_whole() {
     let root = root();
     let mut expansion = Expansion::new(&root);

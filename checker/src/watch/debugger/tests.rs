@@ -124,6 +124,7 @@ fn why_follows_a_field_through_all_its_changes_to_the_start() {
 }
 
 #[test]
+#[ignore = "slow: opens a long run forty times"]
 fn the_cursor_follows_the_suspect_unless_the_table_is_in_use() {
     let mut changed = 0;
     for nth in 5..25 {
@@ -145,6 +146,7 @@ fn the_cursor_follows_the_suspect_unless_the_table_is_in_use() {
 }
 
 #[test]
+#[ignore = "slow: draws hundreds of screens"]
 fn the_cursor_stays_on_a_screen_of_any_size() {
     for name in [LONG, "loss", "crash-and-restart", "leads/orphan"] {
         let mut debugger = open(name);

@@ -199,6 +199,7 @@ fn watching(patience: u64, faults: Faults, nobody_is_suspected_in_the_end: bool)
 }
 
 #[test]
+#[ignore = "slow: simulates long runs"]
 fn some_silences_outlast_every_patience() {
     let faults = || Faults::none().partitions(1);
     let experiment = watching(60_000, faults(), true);

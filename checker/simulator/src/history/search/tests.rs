@@ -173,9 +173,19 @@ fn is_explained(calls: &[Call]) -> bool {
 
 #[test]
 fn each_search_agrees_with_trying_every_order() {
+    compare_with_trying_every_order(4_000);
+}
+
+#[test]
+#[ignore = "slow: tries every order of many histories"]
+fn each_search_agrees_with_trying_every_order_of_many_histories() {
+    compare_with_trying_every_order(40_000);
+}
+
+fn compare_with_trying_every_order(histories: usize) {
     let mut random = Xoshiro256PlusPlus::seed_from_u64(1);
     let (mut explained, mut impossible) = (0, 0);
-    for _ in 0..40_000 {
+    for _ in 0..histories {
         let size = random.random_range(1..=7);
         let clients = random.random_range(1..=4);
         let calls = random_calls(&mut random, size, clients, 0.2);
@@ -185,7 +195,7 @@ fn each_search_agrees_with_trying_every_order() {
         impossible += usize::from(fails);
     }
     assert!(
-        explained > 10_000 && impossible > 10_000,
+        explained > histories / 4 && impossible > histories / 4,
         "{explained} explained, {impossible} impossible"
     );
 }
