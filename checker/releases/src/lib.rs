@@ -18,11 +18,12 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 /// The released commits, oldest first. `add-release` extends the list.
-pub const RELEASES: [&str; 4] = [
+pub const RELEASES: [&str; 5] = [
     "4a2e31e", // 0.1.0
     "ede3515", // 0.1.1
     "b1a9991", // 0.1.2
     "9b7d623", // 0.1.3
+    "4ebeeb5", // 0.1.4
 ];
 
 /// The first release whose points and hidden seeds must stay.
