@@ -5,6 +5,7 @@
 use serde_json::{Result, Value};
 
 use crate::analysis::Analysis;
+use crate::cost_note::{CostNote, RECORD_KEY};
 use crate::plan::Plan;
 use crate::record::Line;
 use crate::sample::SampledRun;
@@ -32,6 +33,14 @@ pub fn write_plan(plan: &Plan) -> Result<String> {
 #[inline(never)]
 pub fn write_line(line: &Line) -> Result<String> {
     serde_json::to_string(line)
+}
+
+/// The last line of a record, with a note. The released [`Line`] cannot get another field.
+#[inline(never)]
+pub fn write_line_with_note(line: &Line, note: &CostNote) -> Result<String> {
+    let (line, note) = (write_line(line)?, serde_json::to_string(note)?);
+    let fields = line.strip_suffix('}').unwrap_or(&line);
+    Ok(format!("{fields},\"{RECORD_KEY}\":{note}}}"))
 }
 
 /// The text of a trace's file.

@@ -13,6 +13,8 @@ pub mod chart;
 #[doc(hidden)]
 pub mod connection;
 #[doc(hidden)]
+pub mod cost_note;
+#[doc(hidden)]
 pub mod debrief;
 pub mod diagram;
 #[doc(hidden)]

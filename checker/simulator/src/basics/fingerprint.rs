@@ -7,6 +7,7 @@ use serde::ser::{self, Serialize};
 
 use crate::basics::map_order;
 use crate::basics::random::mix;
+use crate::basics::work::{self, Size};
 
 /// Returns a hash of the contents of `value`.
 #[inline]
@@ -20,13 +21,30 @@ pub(crate) fn shape<T: Serialize + ?Sized>(value: &T) -> u64 {
     hashed(value).map_or(UNSERIALIZABLE, |hasher| hasher.shape)
 }
 
-/// One pass gives both hashes. A second serializer would be compiled again for every type of every exercise.
+/// Like [`fingerprint`], and counts `message` as sent this many times.
+#[inline]
+pub(crate) fn fingerprint_sent<T: Serialize>(message: &T, copies: usize) -> u64 {
+    match &hashed(message) {
+        Some(hasher) => hasher.sent(copies, formats::label::type_name::<T>),
+        None => UNSERIALIZABLE,
+    }
+}
+
+/// Returns the bytes of the numbers, variants and strings in `value`.
+pub(crate) fn bytes_of<T: Serialize>(value: &T) -> u64 {
+    hashed(value).map_or(0, |hasher| hasher.size.bytes)
+}
+
+/// One pass gives both hashes and the size. A second serializer would be compiled again for every type of every exercise.
 #[inline]
 fn hashed<T: Serialize + ?Sized>(value: &T) -> Option<Fingerprint> {
     let mut hasher = Fingerprint {
         contents: 0x51_7c_c1_b7_27_22_0a_95,
         shape: 0,
         depth: 0,
+        size: Size::default(),
+        names: [""; 3],
+        name_count: 0,
     };
     value.serialize(&mut hasher).ok().map(|()| hasher)
 }
@@ -44,9 +62,42 @@ struct Fingerprint {
     shape: u64,
     /// The number of lists and maps that are open.
     depth: u32,
+    size: Size,
+    /// The first variants outside of lists and maps, which name a message.
+    names: [&'static str; 3],
+    name_count: usize,
 }
 
 impl Fingerprint {
+    #[inline(never)]
+    fn sent(&self, copies: usize, type_name: fn() -> &'static str) -> u64 {
+        for _ in 0..copies {
+            work::count_message(self.size, || match self.name_count {
+                0 => type_name().to_owned(),
+                count => self.names[..count].join(" "),
+            });
+        }
+        mix(self.contents)
+    }
+
+    /// Adds a value of this many bytes to the size.
+    #[inline]
+    fn count(&mut self, bytes: usize) {
+        self.size.values += 1;
+        self.size.bytes += bytes as u64;
+    }
+
+    #[inline]
+    fn variant(&mut self, index: u32, name: &'static str) {
+        self.choice(u64::from(index));
+        if self.depth == 0
+            && let Some(free) = self.names.get_mut(self.name_count)
+        {
+            *free = name;
+            self.name_count += 1;
+        }
+    }
+
     #[inline]
     fn word(&mut self, word: u64) {
         self.contents = (self.contents.rotate_left(5) ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15);
@@ -55,6 +106,7 @@ impl Fingerprint {
     /// Adds one of a few alternatives, which is a part of the shape.
     #[inline]
     fn choice(&mut self, word: u64) {
+        self.count(1);
         self.word(word);
         self.outline(word);
     }
@@ -69,6 +121,7 @@ impl Fingerprint {
     /// Begins a list or a map.
     #[inline]
     fn open(&mut self, length: Option<usize>) {
+        self.count(1);
         self.word(length.map_or(u64::MAX, |length| length as u64));
         self.outline(u64::from(length == Some(0)));
         self.depth += 1;
@@ -87,6 +140,7 @@ impl Fingerprint {
     }
 
     fn bytes(&mut self, bytes: &[u8]) {
+        self.count(bytes.len());
         self.word(bytes.len() as u64);
         let mut words = bytes.chunks_exact(8);
         for word in &mut words {
@@ -163,6 +217,7 @@ macro_rules! words {
     ($($method:ident: $type:ty),* $(,)?) => {
         $(#[inline]
         fn $method(self, value: $type) -> Done {
+            self.count(size_of::<$type>());
             self.word(value as u64);
             Ok(())
         })*
@@ -206,12 +261,14 @@ impl<'a> ser::Serializer for &'a mut Fingerprint {
 
     #[inline]
     fn serialize_f32(self, value: f32) -> Done {
+        self.count(size_of::<f32>());
         self.word(u64::from(value.to_bits()));
         Ok(())
     }
 
     #[inline]
     fn serialize_f64(self, value: f64) -> Done {
+        self.count(size_of::<f64>());
         self.word(value.to_bits());
         Ok(())
     }
@@ -253,8 +310,8 @@ impl<'a> ser::Serializer for &'a mut Fingerprint {
     }
 
     #[inline]
-    fn serialize_unit_variant(self, _: &'static str, variant: u32, _: &'static str) -> Done {
-        self.choice(u64::from(variant));
+    fn serialize_unit_variant(self, _: &'static str, variant: u32, name: &'static str) -> Done {
+        self.variant(variant, name);
         Ok(())
     }
 
@@ -268,10 +325,10 @@ impl<'a> ser::Serializer for &'a mut Fingerprint {
         self,
         _: &'static str,
         variant: u32,
-        _: &'static str,
+        name: &'static str,
         value: &T,
     ) -> Done {
-        self.choice(u64::from(variant));
+        self.variant(variant, name);
         value.serialize(self)
     }
 
@@ -296,10 +353,10 @@ impl<'a> ser::Serializer for &'a mut Fingerprint {
         self,
         _: &'static str,
         variant: u32,
-        _: &'static str,
+        name: &'static str,
         _: usize,
     ) -> Result<Self, Unserializable> {
-        self.choice(u64::from(variant));
+        self.variant(variant, name);
         Ok(self)
     }
 
@@ -344,10 +401,10 @@ impl<'a> ser::Serializer for &'a mut Fingerprint {
         self,
         _: &'static str,
         variant: u32,
-        _: &'static str,
+        name: &'static str,
         _: usize,
     ) -> Result<Self, Unserializable> {
-        self.choice(u64::from(variant));
+        self.variant(variant, name);
         Ok(self)
     }
 

@@ -18,3 +18,4 @@ pub(crate) mod pulse;
 pub(crate) mod random;
 pub(crate) mod safety;
 pub(crate) mod salt;
+pub(crate) mod work;

@@ -2,22 +2,22 @@
 
 use std::cell::RefCell;
 
-/// The number of events between two signs of life. Ordinary runs are shorter.
-const EVENTS: u64 = 1 << 14;
+/// The number of steps of a search between two signs of life.
+const STEPS: u64 = 1 << 10;
 
 thread_local! {
     static LISTENER: RefCell<Option<Box<dyn Fn()>>> = const { RefCell::new(None) };
 }
 
-/// Sets the function that long runs on this thread call from time to time.
+/// Sets the function that runs on this thread call. They do so often, so it must be cheap.
 pub(crate) fn listen(listener: impl Fn() + 'static) {
     LISTENER.set(Some(Box::new(listener)));
 }
 
-/// Gives a sign of life if one is due after this many events of a run, or steps of a search.
+/// Gives a sign of life if one is due after this many steps of a search.
 #[inline]
-pub(crate) fn beat(events: u64) {
-    if events.is_multiple_of(EVENTS) {
+pub(crate) fn beat(steps: u64) {
+    if steps.is_multiple_of(STEPS) {
         now();
     }
 }

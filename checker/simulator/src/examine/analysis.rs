@@ -13,6 +13,7 @@ use crate::basics::{call_sites, pulse};
 use crate::evidence::{Evidence, FailureKind};
 use crate::record::Verdict;
 use crate::trace::Trace;
+use crate::world::Allowance;
 
 /// A sample tries this many runs, or fewer if they have this many events in all.
 const RUNS: u64 = 300;
@@ -148,8 +149,12 @@ fn sample(experiment: &dyn Experiment, order: &Order, features: &[u64]) -> Sampl
         }
         pulse::now();
         let input = seeded(experiment, order.salt, seed);
-        let outcome = experiment.run(&input, Watch::default());
-        events += outcome.events;
+        let watch = Watch {
+            allowance: Allowance::Data(EVENTS),
+            ..Watch::default()
+        };
+        let outcome = experiment.run(&input, watch);
+        events += outcome.work();
         let failed = match outcome.failure.map(|it| it.cause) {
             Some(Cause::Suite | Cause::NotImplemented) => continue,
             cause => usize::from(cause.is_some()),

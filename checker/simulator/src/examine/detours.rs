@@ -9,6 +9,7 @@ use std::rc::Rc;
 
 use super::experiment::{Cause, FaultChoice, Input, Operation, Watch};
 use super::inquiry::{Ending, Found, Inquiry, Stop};
+use super::work_budget::as_made;
 use crate::Time;
 use crate::basics::random::{Random, combine};
 use crate::faults::{Episode, Faults, Turn};
@@ -25,8 +26,6 @@ const FIRST: u64 = 4;
 const DEEPEST: u32 = 6;
 /// The rarest of this many kinds gets the next detour.
 const RIVALS: usize = 3;
-/// The search ends early if its runs have more events than this on average, so that busy nodes take no longer.
-const EVENTS: u64 = 2_000;
 /// How many detours each kind of callback gets that only the long run shows.
 const TRIES: u64 = 24;
 /// How many times as many detours a thorough search takes.
@@ -72,11 +71,10 @@ pub(super) fn search(inquiry: &mut Inquiry<'_>) -> Ending {
         return Ok(());
     };
     let runs = detouring.runs * if inquiry.is_thorough { THOROUGH } else { 1 };
-    let last_event = inquiry.effort.events + runs * EVENTS;
     let mut seen = Seen::default();
     for number in 1..=runs {
-        if inquiry.effort.events > last_event {
-            break;
+        if inquiry.work.skips_run() {
+            continue;
         }
         let random = &mut Random::from_seed(inquiry.salt.part(number, 20));
         let is_fresh =
@@ -130,7 +128,11 @@ impl Seen {
             ..Watch::default()
         };
         inquiry.effort.detours += 1;
-        let outcome = inquiry.run(&trail.input, run, watch);
+        let outcome = inquiry.run_within_allowance(&trail.input, run, watch);
+        trail.input = as_made(trail.input, &outcome);
+        if outcome.failure.is_none() {
+            inquiry.work.add_passed(&trail.input, &outcome);
+        }
         match (outcome.failure, outcome.sightings) {
             // The history was too much for the check, which says nothing about the nodes.
             (Some(failure), _) if failure.cause == Cause::Suite => {}

@@ -14,7 +14,10 @@ use crate::node::storm::Storm;
 use crate::plan::{Detour, Fault, MessageKey};
 use crate::record::Place;
 use crate::trace::Trace;
-use crate::world::{Contents, Copying, Eventful, Journal, Kinds, Limits, Sightings, Spent, World};
+use crate::world::{
+    Allowance, Contents, Copying, Eventful, Journal, Kinds, Limits, Overrun, Sightings, Spent,
+    World,
+};
 use crate::{Chart, NodeId, Random, Time};
 
 /// A scenario without its types.
@@ -131,6 +134,11 @@ impl Settings {
             || self.what_if == Some(crate::world::WhatIf::TornWrites)
     }
 
+    /// Returns the number of interleaved runs, which is in proportion to that of the seeds.
+    pub fn interleaved_runs_for(&self, seeds: u64) -> u64 {
+        self.interleaved_runs.saturating_mul(seeds) / self.seeds.max(1)
+    }
+
     /// Returns whether the scenario is a script: nothing in it depends on a seed.
     pub fn is_script(&self) -> bool {
         !self.has_workload && self.faults.declared() == Kinds::default()
@@ -210,6 +218,9 @@ pub(crate) struct Watch {
     /// The node whose contents to record when the state is measured.
     pub contents_of: Option<usize>,
     pub journal: Journaling,
+    pub allowance: Allowance,
+    /// The length to which crashes, pauses and partitions are shortened, in microseconds.
+    pub outage_limit: Option<u64>,
 }
 
 /// Whether to announce every callback.
@@ -235,6 +246,13 @@ pub(crate) struct Outcome {
     pub kinds: Kinds,
     pub fingerprint: u64,
     pub events: u64,
+    /// The cost of what the nodes sent, wrote and read, in events.
+    pub data_work: u64,
+    /// The simulated microseconds, multiplied by the number of nodes.
+    pub node_time: u64,
+    pub overrun: Option<Overrun>,
+    /// See [`Watch::outage_limit`].
+    pub outage_limit: Option<u64>,
     pub messages: u64,
     /// The messages that the workload took.
     pub spent: Spent,
@@ -253,6 +271,13 @@ pub(crate) struct Outcome {
     pub keys: Vec<(MessageKey, u32)>,
     pub eventful: Option<Eventful>,
     pub sightings: Option<Box<Sightings>>,
+}
+
+impl Outcome {
+    /// Returns the number of events, or the cost of the data if that is more.
+    pub fn work(&self) -> u64 {
+        self.events.max(self.data_work)
+    }
 }
 
 /// Why a run failed.

@@ -3,24 +3,26 @@
 use std::ops::Range;
 
 use super::experiment::{FaultChoice, Input};
-use super::inquiry::{Ending, Inquiry};
+use super::inquiry::{Ending, Inquiry, SEEDS_PER_GENERATED_RUN};
 use crate::faults::Pattern;
 use crate::record::Run;
 
-/// There is one generated run for this many seeds.
-const SEEDS_PER_RUN: u64 = 4;
 /// How often an interleaved run suspends a node.
 const ROUNDS: Range<u64> = 3..14;
 
 /// Makes the generated runs of a standard scenario with this many seeds.
 pub(super) fn search(inquiry: &mut Inquiry<'_>, seeds: u64) -> Ending {
-    make_runs(inquiry, &|_| Pattern::Generated, seeds / SEEDS_PER_RUN, 32)
+    make_runs(
+        inquiry,
+        &|_| Pattern::Generated,
+        seeds / SEEDS_PER_GENERATED_RUN,
+        32,
+    )
 }
 
-/// Makes its interleaved runs. With fewer or more seeds than the scenario's own, their number changes in proportion.
+/// Makes its interleaved runs.
 pub(super) fn search_interleaved(inquiry: &mut Inquiry<'_>, seeds: u64) -> Ending {
-    let settings = inquiry.experiment.settings();
-    let count = settings.interleaved_runs.saturating_mul(seeds) / settings.seeds.max(1);
+    let count = inquiry.experiment.settings().interleaved_runs_for(seeds);
     // Short runs come first, because they have the best stories.
     let rounds = |number| ROUNDS.start + (ROUNDS.end - ROUNDS.start) * (number - 1) / count;
     make_runs(
@@ -42,6 +44,9 @@ fn make_runs(
         return Ok(());
     }
     for number in 1..=count {
+        if inquiry.work.skips_run() {
+            continue;
+        }
         let input = Input {
             random: inquiry.salt.part(number, part),
             operations: Vec::new(),

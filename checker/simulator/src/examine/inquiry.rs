@@ -4,12 +4,14 @@ use super::budget::Costs;
 use super::experiment::{
     Cause, Experiment, Failure, FaultChoice, Input, Journaling, Outcome, Watch,
 };
-use crate::basics::marks;
+use super::work_budget::{WorkBudget, as_made};
+use crate::Time;
 use crate::basics::salt::Salt;
+use crate::basics::{marks, work};
 use crate::faults::Pattern;
 use crate::plan::Plan;
 use crate::record::{Effort, Explored, Extent, Line, Place, Run, Verdict, signature};
-use crate::world::{Eventful, Journal, Kinds};
+use crate::world::{Allowance, Eventful, Journal, Kinds, Overrun};
 
 /// The request of whoever runs the suite.
 #[derive(Clone)]
@@ -46,11 +48,25 @@ const PATIENCE: usize = 16;
 /// The story of a long run keeps this many events of its end.
 pub(super) const LAST_EVENTS: u64 = 1_000;
 
+/// A standard scenario has one generated run for this many seeds.
+pub(super) const SEEDS_PER_GENERATED_RUN: u64 = 4;
+
+/// An outage that was too expensive is divided by this.
+const SHORTENING: u64 = 4;
+
+/// The end of a run that only watches the traffic of an idle cluster.
+const IDLE_UNTIL: Time = Time::from_micros(1_200_000_000);
+
+/// A journal ends with the run in which it reaches this many events. The run that it is meant for
+/// comes sooner, and a journal of a whole search would take gigabytes.
+const JOURNALED_EVENTS: u64 = 100_000;
+
 /// An examination in progress. It counts its runs and reports on them.
 pub(crate) struct Inquiry<'a> {
     pub experiment: &'a dyn Experiment,
     pub salt: Salt,
     pub effort: Effort,
+    pub work: WorkBudget,
     /// Whether a failure is made as small as possible.
     pub shrinks: bool,
     /// Whether the exploration gets more room, and there are more detours.
@@ -62,6 +78,7 @@ pub(crate) struct Inquiry<'a> {
     expected: u64,
     progress: &'a mut dyn FnMut(Line),
     journal: Option<(u64, &'a MakeJournal<'a>)>,
+    journaled_events: u64,
     /// How many runs were judged, or should have been.
     looked_at: usize,
     /// Why the check could not judge some of them.
@@ -102,17 +119,23 @@ impl<'a> Inquiry<'a> {
         journal: Option<(u64, &'a MakeJournal<'a>)>,
     ) -> Inquiry<'a> {
         let settings = experiment.settings();
-        let expected = if settings.is_script() {
+        let mut expected = if settings.is_script() {
             1
         } else {
             settings.schedules + seeds
         } + settings.detours.as_ref().map_or(0, |detours| detours.runs);
+        if experiment.is_standard() {
+            expected += seeds / SEEDS_PER_GENERATED_RUN + settings.interleaved_runs_for(seeds);
+        }
+        let is_thorough = matches!(order.which, Which::Thorough);
         Inquiry {
             experiment,
+            work: WorkBudget::new(expected, !order.is_untrusted && !is_thorough),
+            journaled_events: 0,
             salt: order.salt,
             effort: Effort::default(),
             shrinks: !matches!(order.which, Which::UntilFound),
-            is_thorough: matches!(order.which, Which::Thorough),
+            is_thorough,
             is_untrusted: order.is_untrusted,
             runs: 0,
             expected,
@@ -145,7 +168,7 @@ impl<'a> Inquiry<'a> {
 
     /// Tries one run. The search continues if the run keeps its promises.
     pub fn try_once(&mut self, run: Run, input: Input) -> Ending {
-        let outcome = self.run(&input, run, Watch::default());
+        let outcome = self.run_within_allowance(&input, run, Watch::default());
         self.ending(run, input, outcome)
     }
 
@@ -155,25 +178,82 @@ impl<'a> Inquiry<'a> {
             eventful: true,
             ..Watch::default()
         };
-        let mut outcome = self.run(&input, run, watch);
+        let mut outcome = self.run_within_allowance(&input, run, watch);
         let eventful = outcome.eventful.take();
         (self.ending(run, input, outcome), eventful)
     }
 
     /// Makes the same run twice, and checks that both are equal.
     pub fn try_twice(&mut self, run: Run, input: Input) -> Ending {
-        let first = self.run(&input, run, Watch::default());
-        let second = self.run(&input, run, Watch::default());
+        let first = self.run_within_allowance(&input, run, Watch::default());
+        let second = self.run_within_allowance(&input, run, Watch::default());
         if !same(&first, &second) {
-            return Err(Stop::Differed(run, Box::new(input)));
+            return Err(Stop::Differed(run, Box::new(as_made(input, &first))));
         }
         self.ending(run, input, first)
+    }
+
+    /// Makes a run of the search, and repeats it with shorter outages while it is too expensive.
+    pub fn run_within_allowance(&mut self, input: &Input, run: Run, mut watch: Watch) -> Outcome {
+        if !self.experiment.settings().is_written {
+            watch.allowance = self.work.allowance();
+        }
+        loop {
+            let outcome = self.run(input, run, watch.clone());
+            let Some(Overrun::Outage(length)) = outcome.overrun else {
+                return outcome;
+            };
+            self.expected += 1;
+            watch.outage_limit = Some(length / SHORTENING);
+            // The seed alone no longer repeats this run.
+            watch.faults = true;
+        }
+    }
+
+    /// Repeats a failed run of the nemesis, because only a plan can be shrunk and saved.
+    fn try_as_plan(&mut self, run: Run, plan: Input) -> Ending {
+        let outcome = self.run(&plan, run, Watch::default());
+        self.ending(run, plan, outcome)
+    }
+
+    /// The heavy load of the nemesis may excuse a storm, so this repeats the run with no more calls
+    /// than a random run has.
+    fn try_with_usual_load(&mut self, run: Run, mut plan: Input) -> Ending {
+        self.work.skipped_runs += 1;
+        plan.operations.truncate(self.experiment.settings().sizes.1);
+
+        let outcome = self.run_within_allowance(&plan, run, Watch::default());
+        match outcome.failure.as_ref().map(|failure| &failure.cause) {
+            // Like the whole run, it is exempt from witnesses and message budgets.
+            None | Some(Cause::Suite) => Ok(()),
+            Some(_) => self.ending(run, plan, outcome),
+        }
+    }
+
+    /// Repeats a run that has passed, and then leaves the cluster idle to see if its traffic grows.
+    fn try_idling(&mut self, run: Run, mut input: Input) -> Ending {
+        input.check_at = Some(IDLE_UNTIL);
+        let watch = Watch {
+            allowance: Allowance::UntilSteady,
+            ..Watch::default()
+        };
+
+        // The scenario's check may not expect such a wait, so no other failure counts.
+        let outcome = self.run(&input, run, watch);
+        if outcome.overrun == Some(Overrun::UnboundedTraffic) {
+            return self.ending(run, input, outcome);
+        }
+        Ok(())
     }
 
     /// Returns whether to announce the callbacks of this run.
     pub fn journaling(&self, run: Run) -> Journaling {
         match &self.journal {
-            Some((after, make)) if self.runs >= *after => Journaling::To(make(&in_words(run))),
+            Some((after, make))
+                if self.runs >= *after && self.journaled_events < JOURNALED_EVENTS =>
+            {
+                Journaling::To(make(&in_words(run)))
+            }
             _ => Journaling::Silent,
         }
     }
@@ -184,11 +264,19 @@ impl<'a> Inquiry<'a> {
         // silent for a few.
         (self.progress)(Line::Progress {
             done: self.runs,
-            of: self.expected.max(self.runs),
+            of: self
+                .expected
+                .saturating_sub(self.work.skipped_runs)
+                .max(self.runs),
         });
         let journal = self.journaling(run);
+        let is_journaled = matches!(journal, Journaling::To(_));
         self.runs += 1;
         let outcome = self.experiment.run(input, Watch { journal, ..watch });
+        if is_journaled {
+            self.journaled_events += outcome.events;
+        }
+        self.work.add(&outcome);
         self.effort.events += outcome.events;
         self.effort.messages += outcome.messages;
         outcome
@@ -229,17 +317,25 @@ impl<'a> Inquiry<'a> {
     /// Decides what a run means for the search.
     pub fn ending(&mut self, run: Run, input: Input, outcome: Outcome) -> Ending {
         if let Some(plan) = outcome.replay {
-            // Only a plan can be shrunk and saved.
-            let outcome = self.run(&plan, run, Watch::default());
-            return match outcome.failure.as_ref().map(|failure| &failure.cause) {
-                // The load may be too much for the simulator or the check. The other runs find real storms.
-                Some(Cause::Storm | Cause::Suite) => Ok(()),
-                _ => self.ending(run, *plan, outcome),
+            return match outcome.failure.map(|failure| failure.cause) {
+                // The load may be too much for the check.
+                Some(Cause::Suite) => Ok(()),
+                Some(Cause::Storm) if outcome.overrun != Some(Overrun::UnboundedTraffic) => {
+                    self.try_with_usual_load(run, *plan)
+                }
+                _ => self.try_as_plan(run, *plan),
             };
         }
         self.looked_at += 1;
+        let input = as_made(input, &outcome);
         let Some(failure) = outcome.failure else {
             self.note_clean(run, &input, &outcome);
+            let can_idle = self.experiment.is_standard()
+                && run != Run::Plan
+                && !matches!(input.faults, FaultChoice::Nemesis { .. });
+            if can_idle && self.work.suspects_growth(&outcome) {
+                return self.try_idling(run, input);
+            }
             return Ok(());
         };
         if failure.cause == Cause::Suite {
@@ -266,6 +362,7 @@ impl<'a> Inquiry<'a> {
     /// Records what happened in a run that did not fail.
     fn note_clean(&mut self, run: Run, input: &Input, outcome: &Outcome) {
         self.kinds.add(outcome.kinds);
+        self.work.add_passed(input, outcome);
         let settings = self.experiment.settings();
         if let FaultChoice::Nemesis { .. } = input.faults {
             // Its long faults and idle periods say nothing about the usual cost or progress.
@@ -311,7 +408,8 @@ impl<'a> Inquiry<'a> {
     /// Makes a run whose prints the checker can find.
     fn marked(&mut self, input: &Input, run: Run, watch: Watch) -> Outcome {
         let sign = |outcome: &Outcome| signature(outcome.trace.as_ref());
-        marks::around(|| self.run(input, run, watch), sign)
+        // The story of a storm names the most expensive message.
+        work::with_breakdown(|| marks::around(|| self.run(input, run, watch), sign)).0
     }
 
     /// Returns the `seed`-th of the smallest workloads, without faults.

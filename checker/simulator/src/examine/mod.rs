@@ -26,6 +26,7 @@ mod tell;
 #[cfg(test)]
 mod tests;
 mod verdict;
+mod work_budget;
 
 pub(crate) use analysis::{analyze, sampled_run};
 pub(crate) use breakpoint::run_to_breakpoint;
@@ -38,4 +39,4 @@ pub(crate) use experiment::{
 pub(crate) use inquiry::{MakeJournal, Order, Which, in_words, without_story};
 pub(crate) use one_kind::limit_to;
 pub(crate) use repeat::{planned, trace};
-pub(crate) use verdict::examine;
+pub(crate) use verdict::{Examined, examine, examine_with_note};

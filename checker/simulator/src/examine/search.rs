@@ -8,6 +8,7 @@ use super::explore::explore;
 use super::inquiry::{Ending, Found, Inquiry, Stop, without_story};
 use super::schedules::{Ground, Schedules};
 use crate::record::Run;
+use crate::world::Allowance;
 
 /// The number of workloads on which faults are placed.
 const WORKLOADS: u64 = 8;
@@ -16,7 +17,7 @@ const WORKLOADS: u64 = 8;
 /// ones, and pairs find more.
 const SINGLES: u64 = 6;
 
-/// A run with more events than this takes very long.
+/// A run with more work than this takes very long.
 const LONG: u64 = 50_000;
 /// How many random runs to try for a shorter one that fails.
 const NEXT: u64 = 30;
@@ -24,6 +25,9 @@ const NEXT: u64 = 30;
 /// The limits on runs and events in the search for the simplest failure. A reader is waiting for it.
 const SIMPLER_RUNS: u64 = 100;
 const SIMPLER_EVENTS: u64 = 100_000;
+
+/// The limit on the work of each part of that search.
+const SIMPLER_WORK: u64 = 3_000_000;
 
 /// Searches with the scenario's systematic runs, this many random runs, and its exploration.
 pub(crate) fn search(inquiry: &mut Inquiry<'_>, seeds: u64) -> Ending {
@@ -60,7 +64,13 @@ fn in_turns(inquiry: &mut Inquiry<'_>, grounds: &[Ground], seeds: u64) -> Ending
     while turn < turns || seed < seeds {
         if seed < seeds && seed * turns <= turn * seeds {
             seed += 1;
-            random_run(inquiry, seed, seeds)?;
+            if !inquiry.work.skips_run() {
+                random_run(inquiry, seed, seeds)?;
+            }
+            continue;
+        }
+        if inquiry.work.skips_run() {
+            turn += 1;
             continue;
         }
         let ending = match turn % 10 {
@@ -81,13 +91,20 @@ fn in_turns(inquiry: &mut Inquiry<'_>, grounds: &[Ground], seeds: u64) -> Ending
 fn simplest_first(inquiry: &mut Inquiry<'_>, grounds: &[Ground], found: &Found) -> Ending {
     let settings = inquiry.experiment.settings();
     let mut schedules = Schedules::earliest_first(grounds, &settings.faults);
+    let work_limit = inquiry.work.spent + SIMPLER_WORK;
     for _ in schedules.tried..(settings.schedules * SINGLES).div_ceil(10) {
+        if inquiry.work.spent > work_limit {
+            break;
+        }
         schedules.single(inquiry).transpose()?;
     }
-    while schedules.silence(inquiry).transpose()?.is_some() {}
+    while inquiry.work.spent <= work_limit && schedules.silence(inquiry).transpose()?.is_some() {}
     explore(inquiry)?;
     schedules.shuffle();
     for _ in schedules.tried..settings.schedules {
+        if inquiry.work.spent > work_limit {
+            break;
+        }
         // Another mistake with two faults may be no simpler than this one.
         if let Some(Err(Stop::Failed(pair))) = schedules.pair(inquiry)
             && pair.failure.cause == found.failure.cause
@@ -104,9 +121,9 @@ fn random_run(inquiry: &mut Inquiry<'_>, seed: u64, seeds: u64) -> Ending {
     let shrinks = inquiry.shrinks;
     let wants_simplest = shrinks && inquiry.experiment.settings().reports_simplest_failure;
     let mut attempt = |seed| {
-        let before = inquiry.effort.events;
+        let before = inquiry.work.spent;
         let ending = inquiry.try_seed(seed, seeds);
-        (ending, inquiry.effort.events - before)
+        (ending, inquiry.work.spent - before)
     };
     match attempt(seed) {
         (Err(Stop::Failed(found)), _) if found.is_charted => Err(Stop::Failed(found)),
@@ -118,9 +135,17 @@ fn random_run(inquiry: &mut Inquiry<'_>, seed: u64, seeds: u64) -> Ending {
             Err(Stop::Failed(found))
         }
         (long @ Err(Stop::Failed(_)), LONG..) if shrinks => {
-            let mut next = (seed + 1..=seeds.min(seed + NEXT)).map(attempt);
-            let short = next.find(|tried| matches!(tried, (Err(Stop::Failed(_)), ..LONG)));
-            short.map_or(long, |(ending, _)| ending)
+            let mut spent = 0;
+            for next in seed + 1..=seeds.min(seed + NEXT) {
+                match attempt(next) {
+                    (short @ Err(Stop::Failed(_)), ..LONG) => return short,
+                    (_, work) => spent += work,
+                }
+                if spent > SIMPLER_WORK {
+                    break;
+                }
+            }
+            long
         }
         (ending, _) => ending,
     }
@@ -129,10 +154,12 @@ fn random_run(inquiry: &mut Inquiry<'_>, seed: u64, seeds: u64) -> Ending {
 /// Returns the seed from `first` on that fails like `found` with the fewest faults, and then with the fewest events.
 fn simplest_seed(inquiry: &mut Inquiry<'_>, found: &Found, first: u64, of: u64) -> u64 {
     let last_event = inquiry.effort.events + SIMPLER_EVENTS;
+    let work_limit = inquiry.work.spent + SIMPLER_WORK;
     let mut failures = Vec::new();
     for seed in first..=of.min(first + SIMPLER_RUNS) {
         let watch = Watch {
             faults: true,
+            allowance: Allowance::Data(SIMPLER_WORK),
             ..Watch::default()
         };
         let outcome = inquiry.run(&inquiry.seeded(seed), Run::Seed { seed, of }, watch);
@@ -143,7 +170,7 @@ fn simplest_seed(inquiry: &mut Inquiry<'_>, found: &Found, first: u64, of: u64) 
             let faults = outcome.happened.len() + outcome.scripted.len();
             failures.push((faults, outcome.events, seed));
         }
-        if inquiry.effort.events > last_event {
+        if inquiry.effort.events > last_event || inquiry.work.spent > work_limit {
             break;
         }
     }

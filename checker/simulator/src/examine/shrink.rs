@@ -12,13 +12,15 @@ use crate::history::with_cheap_explanations;
 use crate::plan::{Detour, Fault, MessageKey};
 use crate::record::Run;
 use crate::trace::Fate;
-use crate::world::{Kinds, is_every_message};
+use crate::world::{Allowance, Kinds, is_every_message};
 
 /// The maximum number of runs for shrinking.
 const BUDGET: u64 = 4_000;
 /// The maximum number of events in these runs. One run that floods the network for ten minutes has millions.
 /// A planned fault costs about as much as an event, so it counts as one.
 const EVENTS: u64 = 30_000_000;
+/// The maximum work that large messages and writes may add to those events.
+const DATA_WORK: u64 = 4_000_000;
 
 /// In a standard run, an operation counts as at least this many events. A failure that needs thousands cannot shrink much anyway.
 const EVENTS_PER_OPERATION: u64 = 200;
@@ -61,6 +63,8 @@ pub(crate) fn shrink(inquiry: &mut Inquiry<'_>, run: Run, input: Input, goal: Go
         run,
         left: BUDGET,
         last_event: inquiry.effort.events + EVENTS,
+        data_limit: inquiry.work.spent_on_data() + DATA_WORK,
+        allowance: Allowance::Unlimited,
         inquiry,
     };
     let planned = match &input.faults {
@@ -147,12 +151,16 @@ struct Shrinker<'a, 'b> {
     run: Run,
     left: u64,
     last_event: u64,
+    data_limit: u64,
+    allowance: Allowance,
     inquiry: &'a mut Inquiry<'b>,
 }
 
 impl Shrinker<'_, '_> {
     fn is_spent(&self) -> bool {
-        self.left == 0 || self.inquiry.effort.events > self.last_event
+        self.left == 0
+            || self.inquiry.effort.events > self.last_event
+            || self.inquiry.work.spent_on_data() > self.data_limit
     }
 
     fn reaches(&mut self, candidate: &Candidate) -> bool {
@@ -170,11 +178,19 @@ impl Shrinker<'_, '_> {
             self.last_event = self.last_event.saturating_sub(cost);
         }
         self.inquiry.effort.shrinks += 1;
-        let outcome = with_cheap_explanations(|| {
-            self.inquiry
-                .run(&candidate.input(), self.run, Watch::default())
-        });
-        self.goal.is_reached(&outcome)
+        let watch = Watch {
+            allowance: self.allowance,
+            ..Watch::default()
+        };
+        let outcome =
+            with_cheap_explanations(|| self.inquiry.run(&candidate.input(), self.run, watch));
+
+        let is_reached = self.goal.is_reached(&outcome);
+        if is_reached {
+            // A run that no longer fails early can go on to cost any amount.
+            self.allowance = Allowance::Data(2 * outcome.data_work + DATA_WORK / 16);
+        }
+        is_reached
     }
 
     fn fewer_faults(&mut self, best: Candidate) -> Candidate {

@@ -1,5 +1,7 @@
 //! The complete examination of a scenario: search for a failure, shrink it, and tell its story.
 
+use formats::cost_note::CostNote;
+
 use super::experiment::{Cause, Experiment, FaultChoice, Watch};
 use super::inquiry::{Ending, Found, Inquiry, MakeJournal, Order, Stop, Which, without_story};
 use super::repeat::{matched, planned, scripted};
@@ -16,6 +18,23 @@ use crate::record::{Effort, Line, READABLE_FAULTS, Run, Verdict};
 const OTHER_FAILURES: usize = 3;
 const OTHER_EVENTS: u64 = 3_000_000;
 
+/// The result of an examination.
+pub(crate) struct Examined {
+    pub verdict: Verdict,
+    pub effort: Effort,
+    pub cost_note: Option<CostNote>,
+}
+
+impl From<(Verdict, Effort)> for Examined {
+    fn from((verdict, effort): (Verdict, Effort)) -> Examined {
+        Examined {
+            verdict,
+            effort,
+            cost_note: None,
+        }
+    }
+}
+
 /// Examines `experiment` according to `order`. Returns the verdict and the effort that it took.
 pub(crate) fn examine<'a>(
     experiment: &'a dyn Experiment,
@@ -23,14 +42,25 @@ pub(crate) fn examine<'a>(
     progress: &'a mut dyn FnMut(Line),
     journal: Option<(u64, MakeJournal<'a>)>,
 ) -> (Verdict, Effort) {
+    let examined = examine_with_note(experiment, order, progress, journal);
+    (examined.verdict, examined.effort)
+}
+
+/// Like [`examine`], with the note on an expensive pass.
+pub(crate) fn examine_with_note<'a>(
+    experiment: &'a dyn Experiment,
+    order: &Order,
+    progress: &'a mut dyn FnMut(Line),
+    journal: Option<(u64, MakeJournal<'a>)>,
+) -> Examined {
     let journal = journal.as_ref().map(|(after, make)| (*after, make));
     map_order::ignore(false);
     let usual = examine_once(experiment, order, progress, journal);
     // Maps of unknown types may be why runs differ, or why a plan misses its messages.
-    let differs = matches!(usual.0, Verdict::NotDeterministic(_));
-    if (differs || usual.1.unmatched > 0) && map_order::ignore(true) {
+    let differs = matches!(usual.verdict, Verdict::NotDeterministic(_));
+    if (differs || usual.effort.unmatched > 0) && map_order::ignore(true) {
         let again = examine_once(experiment, order, progress, journal);
-        if differs || again.1.unmatched < usual.1.unmatched {
+        if differs || again.effort.unmatched < usual.effort.unmatched {
             return again;
         }
     }
@@ -43,7 +73,7 @@ fn examine_once<'a>(
     order: &Order,
     progress: &'a mut dyn FnMut(Line),
     journal: Option<(u64, &'a MakeJournal<'a>)>,
-) -> (Verdict, Effort) {
+) -> Examined {
     let settings = experiment.settings();
     let seeds = match &order.which {
         Which::All { seeds } => seeds.unwrap_or(settings.seeds),
@@ -52,7 +82,15 @@ fn examine_once<'a>(
     };
     let mut inquiry = Inquiry::new(experiment, order, seeds, progress, journal);
     let verdict = inquiry.verdict(&order.which, seeds);
-    (verdict, inquiry.effort)
+    let cost_note = match verdict {
+        Verdict::Passed => inquiry.work.note(experiment),
+        _ => None,
+    };
+    Examined {
+        verdict,
+        effort: inquiry.effort,
+        cost_note,
+    }
 }
 
 fn unfit(flaw: &str) -> Verdict {
@@ -148,6 +186,7 @@ impl Inquiry<'_> {
         };
         let cause = found.failure.cause.clone();
         let last_event = self.effort.events + OTHER_EVENTS;
+        let data_limit = self.work.spent_on_data() + OTHER_EVENTS;
         let simplifies = self.shrinks && !found.is_charted;
         let mut left = if simplifies { OTHER_FAILURES } else { 0 };
         let mut best = self.judge(found);
@@ -155,7 +194,10 @@ impl Inquiry<'_> {
             let Some(fewest) = faults(&best).filter(|faults| *faults > READABLE_FAULTS) else {
                 break;
             };
-            if left == 0 || self.effort.events > last_event {
+            if left == 0
+                || self.effort.events > last_event
+                || self.work.spent_on_data() > data_limit
+            {
                 break;
             }
             if let Err(Stop::Failed(other)) = self.try_seed(seed, seeds)

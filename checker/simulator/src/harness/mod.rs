@@ -28,7 +28,8 @@ use self::reporter::Record;
 use self::rerun::{NTH_VARIABLE, Test};
 use crate::basics::{cut, marks, memory, pulse, safety};
 use crate::examine::{
-    Experiment, Order, Which, analyze, examine, run_to_breakpoint, sampled_run, trace,
+    Examined, Experiment, Order, Which, analyze, examine, examine_with_note, run_to_breakpoint,
+    sampled_run, trace,
 };
 use crate::plan::Plan;
 use crate::record::{
@@ -71,7 +72,7 @@ pub(crate) fn conclude(experiment: &dyn Experiment) {
             write_analysis(experiment, order, &file);
             // This must never count as a pass.
             let reason = format!("nothing is graded while `{ANALYSIS_VARIABLE}` is set");
-            return (Verdict::SuiteFault(reason), Effort::default());
+            return (Verdict::SuiteFault(reason), Effort::default()).into();
         }
         if let Some(breakpoint) = orders::trusted_path(BREAKPOINT_VARIABLE)
             && run_to_breakpoint(experiment, order, &breakpoint.to_string_lossy()).is_some()
@@ -80,7 +81,7 @@ pub(crate) fn conclude(experiment: &dyn Experiment) {
             // Judging it would hit the reader's breakpoints again. This must never count as a pass.
             std::process::exit(1);
         }
-        examine(
+        examine_with_note(
             experiment,
             order,
             &mut reporter.progress(),
@@ -123,13 +124,18 @@ pub(crate) fn report(
     judge: impl FnOnce(&Order, Reporter) -> (Verdict, Effort),
     passing: impl FnOnce(&Order) -> Option<Trace>,
 ) {
-    report_with(scenario, judge, passing, None);
+    report_with(
+        scenario,
+        |order, reporter| judge(order, reporter).into(),
+        passing,
+        None,
+    );
 }
 
 /// Like [`report`]. If the scenario is an `experiment`, its plans can be replayed and its runs sampled.
 fn report_with(
     scenario: &str,
-    judge: impl FnOnce(&Order, Reporter) -> (Verdict, Effort),
+    judge: impl FnOnce(&Order, Reporter) -> Examined,
     passing: impl FnOnce(&Order) -> Option<Trace>,
     experiment: Option<&dyn Experiment>,
 ) {
@@ -156,10 +162,13 @@ fn report_with(
         token: token.clone(),
         scenario: scenario.to_owned(),
     });
-    let (verdict, effort) = match order(&orders) {
+    let Examined {
+        verdict,
+        effort,
+        cost_note,
+    } = match order(&orders) {
         Ok(order) => {
-            let alive = record.clone();
-            pulse::listen(move || alive.write(&Line::Running));
+            pulse::listen(record.clone().signs_of_life());
             if orders.get(MARKS_VARIABLE).is_some() {
                 marks::listen(|word| {
                     println!("{MARK}{word}");
@@ -171,15 +180,15 @@ fn report_with(
                 journal_after: orders.number(JOURNAL_VARIABLE),
             };
             let examined = judge(&order, reporter);
-            write_trace(&orders, &examined.0, || passing(&order));
+            write_trace(&orders, &examined.verdict, || passing(&order));
             if let Some(experiment) = experiment.filter(|_| orders.get(SAMPLE_VARIABLE).is_some())
-                && let Some(run) = sampled_run(experiment, &order, &examined.0)
+                && let Some(run) = sampled_run(experiment, &order, &examined.verdict)
             {
                 record.write_sample(&run);
             }
             examined
         }
-        Err(problem) => (Verdict::SuiteFault(problem), Default::default()),
+        Err(problem) => (Verdict::SuiteFault(problem), Effort::default()).into(),
     };
     memory::limit(usize::MAX);
     let verdict = match orders::is_untrusted() {
@@ -193,6 +202,9 @@ fn report_with(
     if is_alone && passed && effort.unmatched > 0 {
         note(scenario, UNMATCHED);
     }
+    if let Some(cost_note) = cost_note.as_ref().filter(|_| is_alone) {
+        note(scenario, &cost_note.to_string());
+    }
     if let Some(test) = test.filter(|_| !passed) {
         let fails = |plan: Plan| {
             let Some((experiment, order)) = experiment.zip(order(&orders).ok()) else {
@@ -204,11 +216,12 @@ fn report_with(
         };
         failure::follow_up(&test, &verdict, &fails);
     }
-    record.write(&Line::Finished {
+    let last_line = Line::Finished {
         token,
         verdict: Box::new(verdict),
         effort,
-    });
+    };
+    record.finish(&last_line, cost_note.as_ref());
     if !passed {
         // Everything has been reported, so unwind without printing a panic message.
         std::panic::resume_unwind(Box::new("the promise was broken"));

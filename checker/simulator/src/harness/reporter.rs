@@ -1,11 +1,12 @@
 //! Writes the record, from which the checker learns how a scenario is doing and how it ended.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::fs::File;
 use std::io::Write;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
+use formats::cost_note::CostNote;
 use formats::sample::SampledRun;
 
 use crate::examine::MakeJournal;
@@ -43,8 +44,7 @@ impl Reporter {
         Some((self.journal_after?, self.record.clone().journal()))
     }
 
-    /// Reports progress, but not after every short run. This is the only real clock here, and no verdict
-    /// depends on it.
+    /// Reports progress, but not after every short run. No verdict depends on the real clock.
     pub fn progress(&self) -> impl FnMut(Line) + use<> {
         const PAUSE: Duration = Duration::from_millis(2);
         let record = self.record.clone();
@@ -74,6 +74,27 @@ impl Record {
     pub fn write(&self, line: &Line) {
         if self.is_open() {
             self.append(formats::json::write_line(line).ok());
+        }
+    }
+
+    /// Writes the last line.
+    pub fn finish(&self, line: &Line, note: Option<&CostNote>) {
+        match note {
+            Some(note) => self.append(formats::json::write_line_with_note(line, note).ok()),
+            None => self.write(line),
+        }
+    }
+
+    /// Returns a function that tells the checker that the suite is not stuck. It goes by the real
+    /// clock, because the checker's patience does, however slow the nodes or the machine are.
+    pub fn signs_of_life(self) -> impl Fn() {
+        const PAUSE: Duration = Duration::from_millis(100);
+        let last = Cell::new(self.is_open().then(Instant::now));
+        move || {
+            if last.get().is_some_and(|last| last.elapsed() >= PAUSE) {
+                last.set(Some(Instant::now()));
+                self.write(&Line::Running);
+            }
         }
     }
 

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use crate::basics::call_sites;
-use crate::basics::fingerprint::fingerprint;
+use crate::basics::fingerprint::fingerprint_sent;
 use crate::basics::random::{Random, combine};
 use crate::node::disk::Disk;
 use crate::node::payload::Payload;
@@ -288,7 +288,7 @@ impl<'a, N: Node> Context<'a, N> {
     #[inline]
     #[track_caller]
     pub fn send(&mut self, to: NodeId, message: N::Message) {
-        let contents = fingerprint(&message);
+        let contents = fingerprint_sent(&message, 1);
         let message = self.store.messages.put(contents, message);
         self.own.send(self.store, to, message, contents);
     }
@@ -296,8 +296,8 @@ impl<'a, N: Node> Context<'a, N> {
     /// Sends `message` to every other node.
     #[track_caller]
     pub fn broadcast(&mut self, message: N::Message) {
-        let contents = fingerprint(&message);
         let peers = self.peers();
+        let contents = fingerprint_sent(&message, peers.len());
         let Some((last, others)) = peers.split_last() else {
             return;
         };

@@ -6,7 +6,7 @@ mod torn;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use crate::basics::call_sites;
+use crate::basics::{call_sites, cut, work};
 use formats::label::shorten;
 use formats::order::OrderBy;
 use serde::de::DeserializeOwned;
@@ -171,8 +171,14 @@ impl Disk {
     #[track_caller]
     fn write_json(&mut self, key: &str, value: serde_json::Result<Value>) {
         let value = writable(key, value);
+        work::count_write(key, &value);
         call_sites::note("write");
-        self.write_down(|| (key.to_owned(), Some(Readable(&value).to_string())));
+        self.write_down(|| {
+            (
+                key.to_owned(),
+                Some(cut::text(&Readable(&value).to_string())),
+            )
+        });
         self.remember(key, || Change::Whole(Unsynced::Written(value.clone())));
         self.cached.insert(key.to_owned(), Unsynced::Written(value));
     }
@@ -206,12 +212,13 @@ impl Disk {
     #[track_caller]
     fn append_json(&mut self, key: &str, item: serde_json::Result<Value>) {
         let item = writable(key, item);
+        work::count_write(key, &item);
         call_sites::note("append");
         let length = self.length(key);
         self.write_down(|| {
             (
                 format!("{key}[{length}]"),
-                Some(Readable(&item).to_string()),
+                Some(cut::text(&Readable(&item).to_string())),
             )
         });
         self.change(key, length, Some(item));
@@ -515,6 +522,7 @@ fn writable(key: &str, value: serde_json::Result<Value>) -> Value {
 
 #[track_caller]
 fn decode<T: DeserializeOwned>(key: &str, value: &Value) -> T {
+    work::count_read(value);
     match from_json(value) {
         Ok(value) => value,
         Err(error) => unreadable(key, value, error),

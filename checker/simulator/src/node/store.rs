@@ -5,7 +5,8 @@ use std::any::Any;
 use std::collections::BTreeMap;
 
 use crate::Node;
-use crate::basics::fingerprint::shape;
+use crate::basics::cut;
+use crate::basics::fingerprint::{bytes_of, shape};
 use crate::node::payload::wrong_type;
 use formats::label;
 
@@ -27,6 +28,8 @@ pub(crate) trait Store: Any {
     fn show_message(&self, message: Handle) -> String;
     /// Returns the message as a label for an arrow.
     fn label_message(&self, message: Handle) -> String;
+    /// Calls `visit` with the bytes of each message.
+    fn measure_messages(&self, visit: &mut dyn FnMut(u64));
     fn drop_timer(&mut self, timer: Handle);
     fn show_timer(&self, timer: Handle) -> String;
     fn is_same_timer(&self, one: Handle, other: Handle) -> bool;
@@ -103,9 +106,15 @@ impl<N: Node> Store for Typed<N> {
     fn label_message(&self, message: Handle) -> String {
         let name = label::type_name::<N::Message>();
         label::fit(
-            &label::compact(&self.show_message(message), name),
+            &label::compact(&cut::text(&self.show_message(message)), name),
             label::LONGEST,
         )
+    }
+
+    fn measure_messages(&self, visit: &mut dyn FnMut(u64)) {
+        for message in self.messages.values.iter().flatten() {
+            visit(bytes_of(message));
+        }
     }
 
     fn drop_timer(&mut self, timer: Handle) {

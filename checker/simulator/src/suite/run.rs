@@ -23,6 +23,7 @@ use crate::plan::Fault;
 use crate::trace::SCRIPT;
 use crate::world::{
     Copying, Eventful, Lies, Limits, Make, Setup, Treatments, Weather, World, ignored,
+    shorten_outages,
 };
 use crate::{Blame, Detours, Node, NodeId, Random, Scope, Simulation, Time, Workload, secs};
 
@@ -389,7 +390,7 @@ pub(crate) fn world(
     input: &Input,
     watch: &Watch,
 ) -> World {
-    let (weather, timed) = match &input.faults {
+    let (weather, mut timed) = match &input.faults {
         FaultChoice::Given(faults) => (Weather::Planned(Treatments::new(faults)), faults.clone()),
         FaultChoice::Nemesis { seed, pattern } => {
             let (faults, nodes) = (&settings.faults, settings.names.len());
@@ -415,6 +416,9 @@ pub(crate) fn world(
             (Weather::Drawn(settings.faults.odds(*seed)), timed)
         }
     };
+    if let Some(limit) = watch.outage_limit {
+        shorten_outages(&mut timed, limit);
+    }
     let mut world = World::new(Setup {
         names: Rc::clone(&settings.names),
         make: Rc::clone(make),
@@ -426,6 +430,8 @@ pub(crate) fn world(
         limits: Limits {
             traced_from: watch.traced_from.unwrap_or(u64::MAX),
             traced_period: watch.traced_period,
+            allowance: watch.allowance,
+            outage: watch.outage_limit,
             ..settings.limits
         },
         trace: watch.trace,
@@ -487,6 +493,10 @@ pub(crate) fn finish(mut world: World, failure: Option<Failure>) -> Outcome {
         kinds: world.standing().kinds,
         fingerprint: world.fingerprint,
         events: world.events,
+        data_work: world.data_work(),
+        node_time: world.now.saturating_mul(world.node_count() as u64),
+        overrun: world.overrun,
+        outage_limit: world.outage_limit(),
         messages: world.messages,
         spent: world.spent,
         held: Vec::new(),

@@ -7,6 +7,7 @@ use formats::order::OrderBy;
 
 use super::calls::Clients;
 use super::lateness::Lateness;
+use super::meter::Meter;
 use super::queue::{Event, Place, Queue};
 use super::{Actor, Slot, Standing, Status, Weather, World};
 use crate::basics::random::{combine, mix};
@@ -125,6 +126,7 @@ impl World {
         self.lateness = None;
         self.paused = 0;
         self.events = 0;
+        self.meter = Meter::start();
         // Invalidate this, because the calls of another state may have changed the same number of times.
         self.calls_changed = u64::MAX;
         self.step_back(state, copying, None);

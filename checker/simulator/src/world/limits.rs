@@ -2,6 +2,7 @@
 
 use std::panic::panic_any;
 
+use crate::basics::work;
 use crate::node::storm::Storm;
 use formats::micros::micros_in_words;
 
@@ -20,6 +21,22 @@ pub(crate) struct Limits {
     pub traced_from: u64,
     /// The only period in which callbacks are traced, in microseconds.
     pub traced_period: Option<(u64, u64)>,
+    pub allowance: Allowance,
+    /// How long a crash, a pause or a partition of the search may last, in microseconds.
+    pub outage: Option<u64>,
+}
+
+/// When a run stops without being judged.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) enum Allowance {
+    #[default]
+    Unlimited,
+    /// When its data has taken this much work.
+    Data(u64),
+    /// After this much work, but only if it has an outage that can be shortened.
+    WithOutage { ordinary: u64, long: u64 },
+    /// When the traffic of the idle cluster has stopped growing.
+    UntilSteady,
 }
 
 impl Default for Limits {
@@ -27,10 +44,13 @@ impl Default for Limits {
         Limits {
             events: 50_000,
             rate: 1,
-            actions: 5_000,
+            // After a long outage, one callback may answer every retry that has piled up.
+            actions: 100_000,
             traced_events: 2_000,
             traced_from: u64::MAX,
             traced_period: None,
+            allowance: Allowance::Unlimited,
+            outage: None,
         }
     }
 }
@@ -50,9 +70,19 @@ impl Limits {
 
     /// Ends the run because it had too many events.
     pub fn exceeded(&self, events: u64, now: u64, messages: u64) -> ! {
-        panic_any(Storm(format!(
+        storm(&format!(
             "{events} events ({messages} messages) within {} of simulated time, and no end in sight",
             micros_in_words(now)
-        )))
+        ))
     }
+}
+
+/// Ends the run as a message storm. The run of a story also names its two most expensive messages,
+/// because a storm is often a loop in which each answers the other.
+pub(super) fn storm(finding: &str) -> ! {
+    panic_any(Storm(match &work::messages_by_bytes()[..] {
+        [] => finding.to_owned(),
+        [only] => format!("{finding}\nThe nodes sent {only}."),
+        [first, second, ..] => format!("{finding}\nThe nodes sent {first}\nand {second}."),
+    }))
 }

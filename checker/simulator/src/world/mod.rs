@@ -21,6 +21,7 @@ mod inject;
 mod lateness;
 mod liars;
 mod limits;
+mod meter;
 mod network;
 mod queue;
 mod recorder;
@@ -31,6 +32,7 @@ pub(crate) mod snapshot;
 #[cfg(test)]
 mod tests;
 mod torn;
+mod traffic;
 mod unplanned;
 mod what_if;
 
@@ -49,7 +51,8 @@ pub use fault_log::FaultState;
 pub(crate) use fork::{Copying, Pending, State};
 pub(crate) use inject::Kinds;
 pub(crate) use liars::Lies;
-pub(crate) use limits::Limits;
+pub(crate) use limits::{Allowance, Limits};
+pub(crate) use meter::{Overrun, shorten_outages};
 pub(crate) use network::{Network, Odds, Treatments, Weather};
 pub(crate) use queue::{LATEST, MOST_EVENTS, Place};
 pub(crate) use sightings::{Sent, Sighting, Sightings};
@@ -64,11 +67,11 @@ use self::detour::Away;
 use self::inject::Standing;
 use self::lateness::Lateness;
 use self::liars::Liar;
+use self::meter::Meter;
 use self::network::Treatment;
 use self::queue::{Delivery, Event, Line, Queue, Running, UNTRACED};
 use self::recorder::Recorder;
 use self::what_if::BrokenAssumption;
-use crate::basics::pulse;
 use crate::node::context::Own;
 use crate::node::store::{Handle, Store};
 use crate::plan::{Fault, MessageKey};
@@ -148,6 +151,8 @@ pub(crate) struct World {
     broken_assumption: Option<Box<BrokenAssumption>>,
     standing: Standing,
     limits: Limits,
+    meter: Meter,
+    pub overrun: Option<Overrun>,
     /// The number of paused nodes.
     paused: u32,
     timers: u32,
@@ -338,6 +343,8 @@ impl World {
             broken_assumption: setup.what_if.map(BrokenAssumption::new),
             standing: Standing::new(setup.list_faults),
             limits: setup.limits,
+            meter: Meter::start(),
+            overrun: None,
             paused: 0,
             timers: 0,
             journal: setup.journal,
@@ -405,7 +412,9 @@ impl World {
             self.limits
                 .exceeded(self.events - 1, self.now, self.messages);
         }
-        pulse::beat(self.events);
+        if self.meter.is_check_due(self.events) {
+            self.check_work();
+        }
         self.handle(event);
         true
     }

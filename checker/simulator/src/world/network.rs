@@ -150,6 +150,10 @@ impl Network {
         cuts.fold(0, |to, cut| to | cut.to)
     }
 
+    pub fn has_cuts(&self) -> bool {
+        !self.cuts.is_empty()
+    }
+
     pub fn is_cut(&self, from: NodeId, to: NodeId) -> bool {
         !self.cuts.is_empty() && {
             let (from, to) = (bit(from), bit(to));

@@ -19,6 +19,9 @@ const WINDOW: usize = 250;
 const WINDOWS: usize = 12;
 /// The bytes of states and messages after the beginning. Both can grow for as long as a run lasts.
 const BYTES: usize = 8 << 20;
+/// Once a trace has seen this many bytes of text, it cuts long texts even in its beginning, and
+/// takes only the messages that it needs.
+const WHOLE_BYTES: usize = 32 << 20;
 /// With states of more bytes than this, even a short run takes seconds to record.
 const SLOW: usize = 4 << 10;
 /// The maximum number of timers of one callback.
@@ -35,6 +38,7 @@ pub(crate) struct Recorder {
     windows_left: usize,
     /// `None` until something has been left out.
     bytes_left: Option<usize>,
+    bytes_seen: usize,
     /// Whether the end of the run is near, where every callback is recorded.
     is_ending: bool,
     /// The event that a node is handling, if there was no room for it. It is added if it leads to an answer or a failure.
@@ -73,6 +77,7 @@ impl Recorder {
             events_left: events,
             windows_left: WINDOWS,
             bytes_left: None,
+            bytes_seen: 0,
             is_ending: false,
             skipped: None,
             words: |payload| payload.label(LONGEST),
@@ -118,10 +123,19 @@ impl Recorder {
             pulse::now();
         }
         let Some(left) = &mut self.bytes_left else {
-            return text;
+            return self.whole_or_cut(text);
         };
         *left = left.saturating_sub(text.len());
         cut::text(&text)
+    }
+
+    fn whole_or_cut(&mut self, text: String) -> String {
+        self.bytes_seen = self.bytes_seen.saturating_add(text.len());
+        if self.bytes_seen > WHOLE_BYTES {
+            cut::text(&text)
+        } else {
+            text
+        }
     }
 
     /// Records an event if there is room for it. `state` returns the present state of its node.
@@ -268,6 +282,9 @@ impl Recorder {
     /// Returns whether there is room for another message. Stories name the messages that faults hit, so there is more room
     /// for those.
     pub fn takes_message(&self, is_hit: bool) -> bool {
+        if !self.has_room() && self.bytes_seen > WHOLE_BYTES * (1 + usize::from(is_hit)) {
+            return false;
+        }
         let messages = self.trace.messages.len();
         messages < MESSAGES * (1 + usize::from(is_hit))
             || self.has_room() && messages < MESSAGES * 3
@@ -283,7 +300,7 @@ impl Recorder {
     ) -> usize {
         let contents = match self.has_room() {
             true => self.spend(contents),
-            false => contents,
+            false => self.whole_or_cut(contents),
         };
         self.trace.messages.push(TraceMessage {
             from: from.index(),

@@ -27,6 +27,7 @@ mod scripts;
 mod standard;
 mod time_and_faults;
 mod torn_writes;
+mod waste;
 mod what_if;
 mod written;
 

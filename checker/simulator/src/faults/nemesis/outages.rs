@@ -176,7 +176,8 @@ impl Nemesis<'_> {
                 .begin_unplanned(Fault::LoseUnsynced { node, at });
         }
         let index = self.target.world().begin_unplanned(fault.clone());
-        let latest_end = now.saturating_add(self.faults.longest(&fault));
+        let limit = self.target.world().outage_limit().unwrap_or(u64::MAX);
+        let latest_end = now.saturating_add(self.faults.longest(&fault).min(limit));
         self.outages.push(Outage {
             fault: Some((fault, index)),
             latest_end,

@@ -1,0 +1,219 @@
+//! Measures the work of a run, and ends a run that does too much.
+//!
+//! The *work* of a run is the number of its events, or the cost of its data in events if that is
+//! more. For an ordinary design, it is the number of events.
+
+use std::panic::panic_any;
+
+use formats::cost_note::bytes_in_words;
+use formats::micros::micros_in_words;
+
+use super::World;
+use super::limits::{Allowance, storm};
+use super::traffic::{IdleTraffic, Trend};
+use crate::basics::panics::SuiteAtFault;
+use crate::basics::pulse;
+use crate::basics::work::{self, EVENT_COST};
+use crate::plan::Fault;
+
+/// The work between two checks.
+const CHECK_EVERY: u64 = 32;
+
+/// Beyond these limits, a run is a message storm. The first two come before memory runs out.
+const LARGEST_MESSAGE: u64 = 16 << 20;
+const MOST_BYTES_IN_FLIGHT: u64 = 256 << 20;
+const MOST_DATA_WORK: u64 = 250_000_000;
+
+/// With more bytes in flight than this, outages are shortened.
+const BACKLOG_BYTES: u64 = MOST_BYTES_IN_FLIGHT / 8;
+/// Outages up to this length are never shortened, so that no amount of waste avoids them.
+const BRIEF_OUTAGE: u64 = 1_000_000;
+const LONG_OUTAGE: u64 = 20_000_000;
+
+/// Why the meter ended a run, if the search needs to know.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Overrun {
+    /// It exceeded its allowance, after an outage of this many microseconds.
+    Outage(u64),
+    UnboundedTraffic,
+}
+
+pub(super) struct Meter {
+    cost_at_start: u64,
+    /// The thread's total cost at which a check is due, however few events there were.
+    next_check: u64,
+    /// The thread's total of sent bytes at which the messages in flight are measured again.
+    next_measurement: u64,
+    /// The work at which outages are examined again, which means reading the list of all faults.
+    next_outage_check: u64,
+    calls_changed: u64,
+    idle: IdleTraffic,
+}
+
+impl Meter {
+    pub fn start() -> Meter {
+        let totals = work::totals();
+        Meter {
+            cost_at_start: totals.cost,
+            next_check: totals.cost + CHECK_EVERY * EVENT_COST,
+            next_measurement: totals.sent_bytes + LARGEST_MESSAGE,
+            next_outage_check: 0,
+            calls_changed: 0,
+            idle: IdleTraffic::new(0, totals.sent_bytes),
+        }
+    }
+
+    #[inline]
+    pub fn is_check_due(&self, events: u64) -> bool {
+        events.is_multiple_of(CHECK_EVERY) || work::totals().cost >= self.next_check
+    }
+}
+
+impl World {
+    /// Returns the cost of the run's data so far, in events.
+    pub fn data_work(&self) -> u64 {
+        (work::totals().cost - self.meter.cost_at_start) / EVENT_COST
+    }
+
+    /// Gives a sign of life, and ends the run if it has done too much.
+    #[cold]
+    pub(super) fn check_work(&mut self) {
+        pulse::now();
+        let totals = work::totals();
+        self.meter.next_check = totals.cost + CHECK_EVERY * EVENT_COST;
+
+        self.check_allowance();
+        if totals.sent_bytes >= self.meter.next_measurement {
+            self.check_messages_in_flight(totals.sent_bytes);
+        }
+        self.check_idle_traffic(totals.sent_bytes);
+
+        if self.data_work() > MOST_DATA_WORK {
+            storm(&format!(
+                "in {} of simulated time, the nodes sent, wrote and read more data than a run can handle",
+                micros_in_words(self.now)
+            ));
+        }
+    }
+
+    fn check_allowance(&mut self) {
+        let work = self.data_work().max(self.events);
+        match self.limits.allowance {
+            Allowance::Data(most) if self.data_work() > most => stop_unjudged(),
+            Allowance::WithOutage { ordinary, long }
+                if work > long.max(self.meter.next_outage_check) =>
+            {
+                self.meter.next_outage_check = work + work / 8;
+                self.stop_if_outage_exceeds(if work > ordinary {
+                    BRIEF_OUTAGE
+                } else {
+                    LONG_OUTAGE
+                });
+            }
+            _ => {}
+        }
+    }
+
+    fn check_messages_in_flight(&mut self, sent_bytes: u64) {
+        let (mut total, mut largest) = (0, 0);
+        self.store.measure_messages(&mut |bytes| {
+            pulse::now();
+            total += bytes;
+            largest = largest.max(bytes);
+        });
+        self.meter.next_measurement = sent_bytes + LARGEST_MESSAGE.max(total / 4);
+
+        if largest > LARGEST_MESSAGE {
+            storm(&format!(
+                "a single message has grown to {}",
+                bytes_in_words(largest)
+            ));
+        }
+        if total > BACKLOG_BYTES && matches!(self.limits.allowance, Allowance::WithOutage { .. }) {
+            self.stop_if_outage_exceeds(BRIEF_OUTAGE);
+        }
+        if total > MOST_BYTES_IN_FLIGHT {
+            storm(&format!(
+                "{} of messages are in flight at once",
+                bytes_in_words(total)
+            ));
+        }
+    }
+
+    fn check_idle_traffic(&mut self, sent_bytes: u64) {
+        if self.meter.calls_changed != self.calls_changed || self.has_outage() {
+            self.meter.calls_changed = self.calls_changed;
+            self.meter.idle = IdleTraffic::new(self.now, sent_bytes);
+        }
+
+        match self.meter.idle.observe(self.now, sent_bytes) {
+            Trend::Unbounded { idle, from, to } => {
+                self.overrun = Some(Overrun::UnboundedTraffic);
+                storm(&format!(
+                    "traffic keeps growing: in {} s without a new call or an outage, it rose from {} to {} per second",
+                    idle / 1_000_000,
+                    bytes_in_words(from),
+                    bytes_in_words(to)
+                ));
+            }
+            Trend::Steady if matches!(self.limits.allowance, Allowance::UntilSteady) => {
+                stop_unjudged()
+            }
+            Trend::Steady | Trend::Unknown => {}
+        }
+    }
+
+    fn has_outage(&self) -> bool {
+        let mut nodes = self.slots[..self.cluster].iter();
+        self.paused > 0 || self.network.has_cuts() || nodes.any(|slot| slot.actor.is_none())
+    }
+
+    /// Only the search's own outages count, because those of a script cannot be shortened.
+    fn stop_if_outage_exceeds(&mut self, length: u64) {
+        let length_so_far = |fault: &Fault| {
+            let elapsed = self.now.saturating_sub(fault.begins()?.as_micros());
+            // An outage of the nemesis has no length until it ends.
+            let planned = fault.length().filter(|length| *length > 0);
+            Some(elapsed.min(planned.unwrap_or(u64::MAX)))
+        };
+        let outages = self
+            .standing
+            .happened
+            .iter()
+            .filter(|fault| is_outage(fault));
+        let longest = outages.filter_map(length_so_far).max().unwrap_or(0);
+        let longest = longest.min(self.limits.outage.unwrap_or(u64::MAX));
+
+        if longest > length {
+            self.overrun = Some(Overrun::Outage(longest));
+            stop_unjudged();
+        }
+    }
+
+    /// Returns how long a crash, a pause or a partition may last in this run, in microseconds.
+    pub fn outage_limit(&self) -> Option<u64> {
+        self.limits.outage
+    }
+}
+
+fn is_outage(fault: &Fault) -> bool {
+    matches!(
+        fault,
+        Fault::Crash { .. } | Fault::Pause { .. } | Fault::Partition { .. }
+    )
+}
+
+/// Ends each crash, pause and partition after at most `limit` microseconds.
+pub(crate) fn shorten_outages(faults: &mut [Fault], limit: u64) {
+    for fault in faults {
+        if is_outage(fault) && fault.length().is_some_and(|length| length > limit) {
+            *fault = fault.of_length(limit);
+        }
+    }
+}
+
+fn stop_unjudged() -> ! {
+    panic_any(SuiteAtFault(
+        "the run exceeded its allowance of work".to_owned(),
+    ))
+}
