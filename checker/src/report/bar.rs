@@ -56,6 +56,28 @@ struct Runs {
 }
 
 impl Bar {
+    /// Whether this process can draw a bar.
+    pub(super) fn is_visible(&self) -> bool {
+        self.drawer.is_some()
+    }
+
+    /// The numbers of runs and scenarios, without the bar.
+    pub(super) fn counts(&self) -> String {
+        self.progress
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .counts()
+    }
+
+    /// Prints lines that stay above the bar.
+    pub(super) fn print(&self, lines: &[String]) {
+        let mut stderr = io::stderr().lock();
+        if self.is_visible() {
+            let _ = execute!(stderr, MoveToColumn(0), Clear(ClearType::CurrentLine));
+        }
+        let _ = writeln!(stderr, "{}", lines.join("\n"));
+    }
+
     /// Creates a bar, which appears only after a delay.
     pub fn new() -> Bar {
         let progress = Arc::<Mutex<Progress>>::default();
@@ -162,18 +184,28 @@ impl Progress {
         if self.runs.is_empty() {
             return self.building.clone();
         }
+        let (done, of) = self.all_runs();
+        let filled = (done * LENGTH).checked_div(of).unwrap_or(0).min(LENGTH) as usize;
+        let bar = format!("{:<30}", "=".repeat(filled) + ">");
+        format!("{} {}", &bar[..LENGTH as usize], self.counts())
+    }
+
+    /// The number of runs that are done, and of all runs.
+    fn all_runs(&self) -> (u64, u64) {
         let sum = |number: fn(&Reached) -> u64| -> u64 {
             self.runs.iter().map(|runs| number(&runs.reached)).sum()
         };
-        let (done, of) = (sum(|reached| reached.done), sum(|reached| reached.of));
-        let filled = (done * LENGTH).checked_div(of).unwrap_or(0).min(LENGTH) as usize;
-        let bar = format!("{:<30}", "=".repeat(filled) + ">");
+        (sum(|reached| reached.done), sum(|reached| reached.of))
+    }
+
+    fn counts(&self) -> String {
+        let (done, of) = self.all_runs();
         let scenarios = || {
             let finished = self.runs.iter().filter(|runs| runs.finished).count();
             format!("{finished}/{} scenarios", self.runs.len())
         };
         let remark = self.remark.clone().unwrap_or_else(scenarios);
-        format!("{} {done}/{of} runs, {remark}", &bar[..LENGTH as usize])
+        format!("{done}/{of} runs, {remark}")
     }
 }
 

@@ -1,5 +1,6 @@
 //! The report for programs.
 
+use formats::cost_note::CostNote;
 use formats::evidence::Evidence;
 use formats::record::{Difference, Effort, Place, Story};
 use serde::Serialize;
@@ -127,6 +128,9 @@ struct Scenario<'a> {
     score: Score,
     hint: &'a str,
     effort: Effort,
+    /// Present if a pass was expensive or cut short.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cost_note: Option<CostNote>,
     /// The picture of the failure, relative to the course.
     #[serde(skip_serializing_if = "Option::is_none")]
     picture: Option<String>,
@@ -230,6 +234,7 @@ impl<'a> Scenario<'a> {
             },
             hint: &result.hint,
             effort: result.effort,
+            cost_note: report.cost_notes().of(&result.test).cloned(),
             picture: result
                 .picture
                 .as_ref()

@@ -28,6 +28,9 @@ fn suite(report: &Report<'_>) -> Suite {
         Graded::Ran(results) => {
             let (earned, possible) = points(results);
             suite = Suite::new(exercise.id.clone(), earned, possible);
+            if let Some(note) = report.cost_notes().merged() {
+                suite.property("cost-note", &note.to_string());
+            }
             for result in results {
                 let mark = mark(report, result);
                 let earned = grading::earned(results, result);

@@ -8,6 +8,7 @@ mod debrief;
 mod finish;
 mod hours;
 mod hunt;
+mod interim;
 mod json;
 pub mod junit;
 pub mod layout;
@@ -30,7 +31,7 @@ use std::path::Path;
 
 use crate::origin::Origin;
 use course::model::{Edition, Exercise};
-use runner::grading::Graded;
+use runner::grading::{CostNotes, Graded};
 
 pub use self::story::Detail;
 pub(crate) use activities::{Activities, Activity};
@@ -42,6 +43,7 @@ pub use debrief::debrief;
 pub use finish::{closing_page, finish};
 pub use hours::hours;
 pub use hunt::hunted;
+pub(crate) use interim::Interim;
 pub use json::{FORMAT, json, json_of_all};
 pub use junit::{junit, junit_of_all};
 pub use listing::Listing;
@@ -53,7 +55,7 @@ pub(crate) use route_lessons::RouteLessons;
 pub use sabotage::sabotage;
 pub(crate) use source::Sources;
 pub(crate) use story_parts::{paint, row_title, sentences, suspicion};
-pub(crate) use text::{analyzed_failure, analyzed_replay, score_of, text_with_warnings};
+pub(crate) use text::{analyzed_failure, analyzed_replay, cost_note, score_of, text_with_warnings};
 pub use text::{failure, others, pass, replay, score, styled, text, warnings};
 pub(crate) use warnings::CompilerWarnings;
 
@@ -73,6 +75,16 @@ pub struct Report<'a> {
 }
 
 impl Report<'_> {
+    /// The notes on passes that were expensive or cut short.
+    fn cost_notes(&self) -> CostNotes {
+        match self.graded {
+            Graded::Ran(results) if self.next != Next::Elsewhere => {
+                CostNotes::read(self.root, self.exercise, results)
+            }
+            _ => CostNotes::default(),
+        }
+    }
+
     /// The design that the graded code started from.
     fn origin(&self) -> Option<Origin> {
         // A submission or a sabotaged copy is not the code in the exercise's folder.

@@ -279,8 +279,7 @@ const EXIT_ADVICE: &str =
     "A node must not end the process it runs in. Remove the call to `std::process::exit`.";
 
 const KILLED_ADVICE: &str = "\
-SIGABRT means a call to `std::process::abort` or a panic during another panic: remove it. SIGXCPU means that the \
-scenario used up its processor time.";
+SIGABRT means a call to `std::process::abort` or a panic during another panic: remove it.";
 
 const NOT_DETERMINISTIC_ADVICE: &str = "\
 The usual causes are the iteration order of a `HashMap` or `HashSet`, a real clock (`Instant`, `SystemTime`), other \

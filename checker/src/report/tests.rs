@@ -638,3 +638,25 @@ fn one_symptom_under_several_promises_is_one_entry_headed_by_what_was_seen() {
     };
     assert_snapshot!("symptoms", story::words::uncolored(&text(&report)));
 }
+
+#[test]
+fn a_long_grading_shows_its_first_failure_once() {
+    use runner::grading::Event;
+
+    let interim = super::Interim::new(true);
+    let after = |seconds, event| {
+        interim
+            .lines_for(event, std::time::Duration::from_secs(seconds))
+            .join("\n")
+    };
+    let progress = || Event::Reached {
+        scenario: 0,
+        reached: Default::default(),
+    };
+    let failures = results([(); 3].map(|()| Outcome::Broken(usual_story())));
+    let failed = |index: usize| Event::Failed(Box::new(failures[index].clone()));
+
+    assert_eq!(after(1, failed(1)) + &after(2, progress()), "");
+    insta::assert_snapshot!("interim-failure", after(5, progress()));
+    assert_eq!(after(6, failed(2)) + &after(7, progress()), "");
+}

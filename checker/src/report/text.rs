@@ -2,6 +2,7 @@
 
 use colored::{Color, Colorize};
 use formats::analysis::Analysis;
+use formats::cost_note::CostNote;
 use formats::record::{Effort, Explored, Extent, Run};
 
 use super::layout::{WIDTH, field, hanging, paragraph, row};
@@ -102,6 +103,7 @@ fn ran(
     }
     lines.push(String::new());
     lines.extend(warned(report, compiler));
+    lines.extend(cost_note(report));
     if told.is_some() {
         lines.extend(requests_to_add(report));
     }
@@ -140,12 +142,19 @@ pub fn others(
     );
     let like_told = told.map_or_else(Vec::new, |_| entries.remove(0).split_off(1));
 
+    let notes = report.cost_notes();
     let mut lines = Vec::new();
     for entry in passed.chunks(1).chain(entries.iter().map(Vec::as_slice)) {
         let result = entry[0];
         let kind = result.outcome.kind();
         let is_plan = report.exercise.kind == course::model::Kind::BreakIt;
         let right = match kind {
+            Kind::Passed if notes.of(&result.test).is_some_and(CostNote::is_cut_short) => {
+                format!(
+                    "cut short · {}",
+                    effort_and_points(result, earned(results, result))
+                )
+            }
             Kind::Passed => effort_and_points(result, earned(results, result)),
             // To break something is the task of a plan, so "broken" would read as a success.
             Kind::Broken if is_plan => "not yet".to_owned(),
@@ -213,6 +222,24 @@ pub fn warnings(scan: &Scan) -> Vec<String> {
         .map(|line| line.yellow().to_string())
         .chain(end)
         .collect()
+}
+
+/// The note on expensive passes, followed by an empty line if there is one.
+pub(crate) fn cost_note(report: &Report<'_>) -> Vec<String> {
+    let Some(note) = report.cost_notes().merged() else {
+        return Vec::new();
+    };
+
+    let mut text = format!("{note} Waste costs no points");
+    text += if note.skipped_runs > 0 {
+        ", but grading in a class searches further."
+    } else {
+        "."
+    };
+    let lines = field("Note", &text)
+        .into_iter()
+        .map(|line| line.yellow().to_string());
+    lines.chain([String::new()]).collect()
 }
 
 fn requests_to_add(report: &Report<'_>) -> Vec<String> {

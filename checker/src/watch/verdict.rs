@@ -91,12 +91,20 @@ impl<'c> Verdict<'c> {
         is_first
     }
 
+    /// Lets the next failure replace the first, unless the reader has begun to inspect that.
+    pub fn withdraw_early_failure(&mut self) {
+        if !self.has_ended() && !self.inspection.as_ref().is_some_and(Inspection::is_in_use) {
+            self.early = None;
+        }
+    }
+
     /// Takes in the result of the grading.
     pub fn end(&mut self, graded: Result<Graded, String>) {
         if let Ok(graded @ Graded::Ran(_)) = &graded {
             self.stages = read_stages(self.exercise);
             self.offer = self.offer(graded);
-            self.debrief = report::pass(&self.report(graded));
+            let report = self.report(graded);
+            self.debrief = [report::cost_note(&report), report::pass(&report)].concat();
             self.read_warnings();
         }
         self.graded = Some(graded);

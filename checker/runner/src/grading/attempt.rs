@@ -43,6 +43,17 @@ const UNWATCHED_TICK: Duration = Duration::from_millis(60);
 /// together instead of one after the other.
 const PERMIT_TIMEOUT: Duration = Duration::from_millis(250);
 
+/// While a reader waits, a process also lets others start after this long. One of those may fail
+/// immediately.
+const PERMIT_LEASE: Duration = Duration::from_secs(2);
+
+/// How often the progress is reported during a single long run.
+const REPORT_EVERY: Duration = Duration::from_secs(1);
+
+/// How many times longer a suite may be silent if its journal shows that no callback is running.
+/// It is then probably checking or drawing a large run.
+const PATIENCE_OUTSIDE_CALLBACKS: u32 = 4;
+
 /// How long a test may take to give its first sign of life. macOS and Windows scan a new program before it starts.
 const START_TIMEOUT: Duration = Duration::from_secs(60);
 
@@ -72,12 +83,10 @@ pub struct Call<'a> {
 pub enum Mode {
     /// As fast as possible, for as long as there is progress.
     Plain,
-    /// Each callback is recorded after the first `after` runs, until it is still making progress after `limit`.
+    /// Each callback is recorded for a while, after the first `after` runs.
     Journal {
         /// The number of runs that are known to be harmless.
         after: u64,
-        /// When to give up.
-        limit: Duration,
     },
 }
 
@@ -88,8 +97,6 @@ pub enum End {
     Exited(ExitStatus),
     /// It was killed because it wrote nothing for too long.
     Silent,
-    /// It was killed because it exceeded the time limit of a journal.
-    TooLong,
     /// It was killed because it slept for longer than this.
     Overslept(Duration),
     /// It was killed because its record was no longer valid.
@@ -150,7 +157,8 @@ pub async fn attempt(
     let mut used = cpu_time::used(group.id());
     let mut is_starting = matches!(call.settings.launch, Launch::Test);
     let mut sleep = Sleep::start();
-    let mut reported = Reached::default();
+    let (mut reported, mut reported_at) = (Reached::default(), begun);
+    let lets_others_start = ProcessOptions::current().lets_others_start;
     let mut ticks = interval(match call.settings.launch {
         Launch::Test => TICK,
         Launch::Confined(_) => UNWATCHED_TICK,
@@ -175,11 +183,11 @@ pub async fn attempt(
                     last_progress = Instant::now();
                     used = cpu_time::used(group.id());
                 }
-                if last_progress.elapsed() >= PERMIT_TIMEOUT {
+                if last_progress.elapsed() >= PERMIT_TIMEOUT || lets_others_start && begun.elapsed() >= PERMIT_LEASE {
                     *permit = None;
                 }
-                if record.reached != reported {
-                    reported = record.reached;
+                if record.reached != reported || last_progress >= reported_at + REPORT_EVERY {
+                    (reported, reported_at) = (record.reached, last_progress);
                     on_reached(reported);
                 }
                 if record.flaw == Some(Flaw::TooLong) {
@@ -189,16 +197,18 @@ pub async fn attempt(
                 if silence >= call.settings.patience && (!is_starting || silence >= START_TIMEOUT) {
                     let now = cpu_time::used(group.id());
                     let meanwhile = now.zip(used).map(|(now, used)| now.saturating_sub(used));
-                    if cpu_time::is_timed_out(silence, meanwhile, call.settings.patience, call.settings.idle) {
+                    let mut patience = call.settings.patience;
+                    if mode != Mode::Plain && record.entering().is_none() {
+                        patience *= PATIENCE_OUTSIDE_CALLBACKS;
+                    }
+                    let asleep_for = call.settings.patience * call.settings.idle;
+                    let is_asleep = silence >= asleep_for && !cpu_time::is_waiting_for_the_machine(group.id());
+                    if is_asleep || cpu_time::is_timed_out(silence, meanwhile, patience) {
                         break End::Silent;
                     }
                 }
                 if let Some(limit) = call.settings.sleep && sleep.total(group.id()) > limit {
                     break End::Overslept(limit);
-                }
-                // Silence has its own limit, in processor time, which can take much longer on a busy machine.
-                if matches!(mode, Mode::Journal { limit, .. } if last_progress - begun >= limit) {
-                    break End::TooLong;
                 }
             }
         }
@@ -256,7 +266,7 @@ fn orders(settings: &Settings, mode: Mode, token: &str) -> Vec<(&'static str, Os
     let trace = settings.trace.as_deref().map(OsString::from);
     let journal = match mode {
         Mode::Plain => None,
-        Mode::Journal { after, .. } => Some(after),
+        Mode::Journal { after } => Some(after),
     };
     let number = |number: Option<u64>| number.map(|number| OsString::from(number.to_string()));
     let orders = [

@@ -84,6 +84,12 @@ pub fn classify(test: &str, status: ExitStatus, attempt: &Attempt) -> Ending {
             return Ending::Crash(Cause::OutOfMemory);
         }
         if let Some(signal) = signal(status) {
+            // A faster machine might have finished, so this is no verdict on the code.
+            if signal == "SIGXCPU" {
+                return Ending::Unknown(format!(
+                    "`{test}` used up its processor time; grade it on a faster machine, or set its points with an override"
+                ));
+            }
             return match OUTSIDE.contains(&signal.as_str()) {
                 true => Ending::Outside(signal),
                 false => Ending::Crash(Cause::Signal(signal)),

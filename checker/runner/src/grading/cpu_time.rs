@@ -87,22 +87,21 @@ pub fn used(_id: Option<u32>) -> Option<Duration> {
     None
 }
 
-/// Whether a process has had enough time, after being silent for `silence` and using `used` processor time meanwhile. See
-/// [`Settings::idle`](super::Settings::idle).
-pub fn is_timed_out(
-    silence: Duration,
-    used: Option<Duration>,
-    patience: Duration,
-    idle: u32,
-) -> bool {
-    match used {
-        None => silence >= patience,
-        // Up to one tick can be missing at either end.
-        Some(used) => {
-            silence >= patience
-                && (used + Duration::from_millis(30) >= patience || silence >= patience * idle)
-        }
-    }
+/// Whether a thread of the process is ready to run, or waits for a disk. Only Linux tells.
+pub fn is_waiting_for_the_machine(id: Option<u32>) -> bool {
+    let waits = |thread: std::fs::DirEntry| {
+        let text = std::fs::read_to_string(thread.path().join("stat")).unwrap_or_default();
+        text.rsplit_once(") ")
+            .is_some_and(|(_, state)| state.starts_with(['R', 'D']))
+    };
+    let threads = id.and_then(|id| std::fs::read_dir(format!("/proc/{id}/task")).ok());
+    threads.is_some_and(|threads| threads.flatten().any(waits))
+}
+
+/// Whether a process has had enough time, after being silent for `silence` and using `used` processor time meanwhile.
+pub fn is_timed_out(silence: Duration, used: Option<Duration>, patience: Duration) -> bool {
+    // Up to one tick can be missing at either end.
+    silence >= patience && used.is_none_or(|used| used + Duration::from_millis(30) >= patience)
 }
 
 #[cfg(test)]
@@ -112,12 +111,17 @@ mod tests {
     #[test]
     fn a_loop_is_told_from_a_wait() {
         let (second, patience) = (Duration::from_secs(1), Duration::from_secs(3));
-        assert!(is_timed_out(3 * second, Some(3 * second), patience, 4));
-        assert!(!is_timed_out(4 * second, Some(second), patience, 4));
-        assert!(!is_timed_out(2 * second, Some(3 * second), patience, 4));
-        assert!(is_timed_out(30 * second, Some(Duration::ZERO), patience, 4));
-        assert!(!is_timed_out(30 * second, Some(second), patience, 40));
-        assert!(is_timed_out(3 * second, None, patience, 4));
+        assert!(is_timed_out(3 * second, Some(3 * second), patience));
+        assert!(!is_timed_out(300 * second, Some(second), patience));
+        assert!(!is_timed_out(2 * second, Some(3 * second), patience));
+        assert!(is_timed_out(3 * second, None, patience));
+    }
+
+    #[cfg(target_os = "linux")]
+    #[test]
+    fn a_running_process_is_not_asleep() {
+        assert!(is_waiting_for_the_machine(Some(std::process::id())));
+        assert!(!is_waiting_for_the_machine(Some(u32::MAX)));
     }
 
     #[cfg(any(target_os = "linux", target_os = "macos", windows))]

@@ -10,9 +10,11 @@ use tokio::sync::Notify;
 use tokio::time::timeout;
 
 use super::build::{Build, build};
+use super::cost_notes::CostNotes;
 use super::event::Event;
 use super::mistakes::give_hints;
 use super::outcome::{Graded, ScenarioResult, story};
+use super::process_options::letting_others_start;
 use super::reuse::VerdictCache;
 use super::scenario::{announce, run_all};
 use super::steps::{FailureGate, Steps};
@@ -51,8 +53,8 @@ pub async fn grade(
 /// `last` is one of them that failed before. It runs first, after its saved plan. If that plan still fails, only an
 /// [`Event::Failed`] says so: the result does not depend on it.
 ///
-/// In an exercise with [`Steps`], the step of `last` runs first. A failure of a later step is reported only after all steps
-/// before it have finished.
+/// In an exercise with [`Steps`], the step of `last` runs first. A failure of a later step waits a few seconds for the steps
+/// before it.
 ///
 /// # Errors
 /// If cargo cannot be started, or if the course does not build.
@@ -96,7 +98,11 @@ async fn build_and_run(
         ..settings.clone()
     };
     let cache = VerdictCache::new(root, exercise, &suite, settings).filter(|_| !scan.reads_clock);
-    let mut results = match cache.as_ref().and_then(|cache| cache.read(scenarios)) {
+    let cached = cache.as_ref().and_then(|cache| cache.read(scenarios));
+    // Without its note, a pass could look more thorough than it was.
+    let mut results = match cached
+        .filter(|results| CostNotes::stored(root, exercise, results).is_some())
+    {
         Some(results) => {
             for (index, result) in results.iter().enumerate() {
                 announce(result, index, on_event);
@@ -137,7 +143,7 @@ async fn run(
     let gate = RefCell::new(FailureGate::new(steps, &in_order, current));
     let through_gate = |event| gate.borrow_mut().forward(event, on_event);
     let replayed = Notify::new();
-    let ((), runs) = tokio::join!(
+    let ((), mut runs) = tokio::join!(
         async {
             if let Some(last) = last {
                 replay(root, exercise, suite, last, settings, on_event).await;
@@ -146,12 +152,17 @@ async fn run(
         },
         async {
             let _ = timeout(HEAD_START, replayed.notified()).await;
-            run_all(suite, &exercise.folder, &in_order, settings, &through_gate).await
+            let all = run_all(suite, &exercise.folder, &in_order, settings, &through_gate);
+            letting_others_start(all).await
         }
     );
 
-    let mut results: Vec<ScenarioResult> = runs.into_iter().map(|run| run.result).collect();
-    results.order_by_key(|result| scenarios.iter().position(|it| it.test == result.test));
+    runs.order_by_key(|run| scenarios.iter().position(|it| it.test == run.result.test));
+    let notes = CostNotes::of_runs(&runs);
+    let results: Vec<ScenarioResult> = runs.into_iter().map(|run| run.result).collect();
+    if settings.plan.is_none() && settings.seed.is_none() {
+        notes.store(root, exercise, &results);
+    }
     start_order::remember(root, exercise, &results);
     results
 }

@@ -8,6 +8,7 @@ mod artifact;
 mod attempt;
 mod build;
 mod classify;
+mod cost_notes;
 mod cpu_time;
 pub mod deep;
 mod enclosing_function;
@@ -45,6 +46,7 @@ pub use artifact::{
     saved_plan, saved_trace, slug,
 };
 pub use build::{Build, compiler_warnings};
+pub use cost_notes::CostNotes;
 pub use event::{Event, Reached};
 pub use mistakes::give_hints;
 pub use outcome::{Graded, Outcome, ScenarioResult, story};

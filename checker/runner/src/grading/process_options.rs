@@ -11,6 +11,7 @@ tokio::task_local! {
 #[derive(Clone, Debug, Default)]
 pub(super) struct ProcessOptions {
     pub has_low_priority: bool,
+    pub lets_others_start: bool,
     pub ignored_request: Option<String>,
     pub analysis: Option<PathBuf>,
     pub costs: Option<PathBuf>,
@@ -35,6 +36,15 @@ pub async fn at_low_priority<T>(future: impl Future<Output = T>) -> T {
             future,
         )
         .await
+}
+
+/// Runs the suites of `future` so that no scenario waits long for slow ones to finish.
+pub(super) async fn letting_others_start<T>(future: impl Future<Output = T>) -> T {
+    let options = ProcessOptions {
+        lets_others_start: true,
+        ..ProcessOptions::current()
+    };
+    CURRENT.scope(options, future).await
 }
 
 /// Runs the suites of `future` so that nodes never get this variant of the requests.

@@ -1,9 +1,10 @@
-//! Runs one test, up to twice, and determines its outcome.
+//! Runs one test, and determines its outcome.
 
 use std::io;
 use std::path::Path;
 use std::time::Duration;
 
+use formats::cost_note::{CostNote, RECORD_KEY};
 use formats::record::{Effort, Verdict};
 use tokio::sync::Semaphore;
 
@@ -11,15 +12,12 @@ use super::Settings;
 use super::attempt::{Attempt, Call, End, JobPermit, Mode, attempt};
 use super::classify::{Cause, Ending, classify, output_tail};
 use super::enclosing_function;
-use super::event::Event;
+use super::event::{Event, Reached};
 use super::outcome::{Crash, Outcome, ScenarioResult};
 use super::prints::{self, Prints};
 use crate::processes::join_all;
 use course::model::Scenario;
 use course::recordings::record::Finished;
-
-/// The time limit for a suite that writes a journal.
-const JOURNAL_LIMIT: Duration = Duration::from_secs(60);
 
 /// The result of one scenario, and the bytes it was read from.
 #[derive(Clone, Debug, PartialEq)]
@@ -29,6 +27,17 @@ pub struct ScenarioRun {
     /// The last line of the record without its token; empty if there was no verdict. The same code and settings always give
     /// the same bytes.
     pub record: Vec<u8>,
+}
+
+impl ScenarioRun {
+    /// The note on a pass that was expensive or cut short.
+    pub fn cost_note(&self) -> Option<CostNote> {
+        if self.result.outcome != Outcome::Passed {
+            return None;
+        }
+        let line = formats::json::read_value(str::from_utf8(&self.record).ok()?).ok()?;
+        serde_json::from_str(&line.get(RECORD_KEY)?.to_string()).ok()
+    }
 }
 
 /// Runs all `scenarios` of a suite, several at the same time. The results are in the same order.
@@ -49,7 +58,7 @@ pub async fn run_all(
             test: &scenario.test,
             settings,
         };
-        let run = run(call, scenario, index, JOURNAL_LIMIT, &mut permit, on_event).await;
+        let run = run(call, scenario, index, &mut permit, on_event).await;
         announce(&run.result, index, on_event);
         run
     });
@@ -69,7 +78,6 @@ pub async fn run(
     call: Call<'_>,
     scenario: &Scenario,
     index: usize,
-    journal_limit: Duration,
     permit: &mut JobPermit<'_>,
     on_event: &dyn Fn(Event),
 ) -> ScenarioRun {
@@ -88,19 +96,33 @@ pub async fn run(
             None => {
                 let again = async || {
                     on_event(Event::LookingInto { scenario: index });
-                    let mode = Mode::Journal {
-                        after: first.record.reached.done,
-                        limit: journal_limit,
-                    };
-                    attempt(call, mode, permit, &on_reached).await
+                    journaled(call, first.record.reached.done, permit, &on_reached).await
                 };
-                explain(call, &first, journal_limit, again).await
+                explain(call, &first, again).await
             }
         },
     };
     ScenarioRun {
         result: ScenarioResult::new(scenario, conclusion.outcome, conclusion.effort),
         record: conclusion.bytes,
+    }
+}
+
+/// Runs a test with a journal. That covers only some runs, so it moves to wherever the suite falls
+/// silent next.
+async fn journaled(
+    call: Call<'_>,
+    mut after: u64,
+    permit: &mut JobPermit<'_>,
+    on_reached: &dyn Fn(Reached),
+) -> io::Result<Attempt> {
+    loop {
+        let latest = attempt(call, Mode::Journal { after }, permit, on_reached).await?;
+        let is_unexplained = latest.end == End::Silent && latest.record.entering().is_none();
+        if !is_unexplained || latest.record.reached.done <= after {
+            return Ok(latest);
+        }
+        after = latest.record.reached.done;
     }
 }
 
@@ -161,7 +183,6 @@ fn outcome(call: Call<'_>, finished: &Finished, prints: &[Prints]) -> Outcome {
 async fn explain(
     call: Call<'_>,
     first: &Attempt,
-    journal_limit: Duration,
     again: impl AsyncFnOnce() -> io::Result<Attempt>,
 ) -> Conclusion {
     match first.end {
@@ -175,15 +196,15 @@ async fn explain(
             (Some(flaw), _) => {
                 Conclusion::no_verdict(format!("the suite was killed after a long silence: {flaw}"))
             }
-            (None, Ok(second)) => silent(call, &second, journal_limit),
+            (None, Ok(second)) => silent(call, &second),
             (None, Err(error)) => {
                 Conclusion::no_verdict(format!("the suite could not be monitored: {error}"))
             }
         },
         End::Overslept(limit) => overslept(call, limit),
-        End::InvalidRecord | End::TooLong => Conclusion::no_verdict(match &first.record.flaw {
+        End::InvalidRecord => Conclusion::no_verdict(match &first.record.flaw {
             Some(flaw) => format!("the suite was killed: {flaw}"),
-            None => "the suite was killed: it took too long".to_owned(),
+            None => "the suite was killed".to_owned(),
         }),
     }
 }
@@ -230,7 +251,7 @@ fn crash_at(call: Call<'_>, cause: Cause, at: Option<super::outcome::Stuck>) -> 
 }
 
 /// The first run fell silent; `second` is the same run with a journal.
-fn silent(call: Call<'_>, second: &Attempt, journal_limit: Duration) -> Conclusion {
+fn silent(call: Call<'_>, second: &Attempt) -> Conclusion {
     if let Some(conclusion) = recorded_verdict(call, second) {
         return conclusion;
     }
@@ -248,10 +269,6 @@ fn silent(call: Call<'_>, second: &Attempt, journal_limit: Duration) -> Conclusi
             Ending::Unknown(reason) => Conclusion::no_verdict(reason),
         },
         (End::Overslept(limit), _) => overslept(call, limit),
-        (End::TooLong, _) => Conclusion::no_verdict(format!(
-            "the suite made no progress for {seconds} s; a second, slower run made progress but did not finish within {} s",
-            journal_limit.as_secs_f64()
-        )),
         (End::InvalidRecord, _) => Conclusion::no_verdict(match &second.record.flaw {
             Some(flaw) => format!("the suite was killed: {flaw}"),
             None => "the suite was killed".to_owned(),

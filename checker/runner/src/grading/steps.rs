@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
+use std::time::{Duration, Instant};
 
 use course::manifest::read_stages;
 use course::model::{Exercise, Scenario};
@@ -9,6 +10,9 @@ use formats::order::OrderBy;
 
 use super::event::Event;
 use super::outcome::{Outcome, ScenarioResult};
+
+/// How long a failure waits for earlier steps that are still making progress.
+const LONGEST_HOLD: Duration = Duration::from_secs(3);
 
 /// A step, which is displayed as `step 2 of 5`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -87,14 +91,16 @@ impl Steps {
     }
 }
 
-/// Holds back a failure beyond the current step until all earlier steps have finished. Code that is not written yet fails
-/// fastest, so its failure would otherwise be the first that the reader sees.
+/// Holds back a failure beyond the current step until all earlier steps have finished, unless they are slow. Code that
+/// is not written yet fails fastest, so its failure would otherwise be the first that the reader sees.
 pub(super) struct FailureGate<'s> {
     steps: &'s Steps,
     current: Option<Step>,
     /// The steps of the scenarios that have not finished, by the index that their events carry.
     unfinished: BTreeMap<usize, Option<Step>>,
     held: Vec<ScenarioResult>,
+    /// When the gate stops holding anything back, once there has been a failure.
+    opens_at: Option<Instant>,
 }
 
 impl<'s> FailureGate<'s> {
@@ -105,22 +111,28 @@ impl<'s> FailureGate<'s> {
             current,
             unfinished: unfinished.collect(),
             held: Vec::new(),
+            opens_at: None,
         }
     }
 
     /// Takes in an event, and passes on all that are due.
     pub fn forward(&mut self, event: Event, on_event: &dyn Fn(Event)) {
+        let is_open = matches!(event, Event::Reached { .. })
+            && self.opens_at.is_some_and(|time| time <= Instant::now());
         match event {
-            Event::Failed(failure) => self.held.push(*failure),
+            Event::Failed(failure) => {
+                self.held.push(*failure);
+                self.opens_at.get_or_insert(Instant::now() + LONGEST_HOLD);
+            }
             Event::Finished { scenario } => {
                 self.unfinished.remove(&scenario);
                 on_event(event);
             }
-            _ => return on_event(event),
+            _ => on_event(event),
         }
 
         self.held.order_by_key(|it| self.steps.of(&it.test));
-        let due = self.held.partition_point(|it| self.is_due(it));
+        let due = self.held.partition_point(|it| is_open || self.is_due(it));
         for failure in self.held.drain(..due) {
             on_event(Event::Failed(Box::new(failure)));
         }
@@ -198,6 +210,31 @@ mod tests {
     fn a_later_failure_waits_for_earlier_steps() {
         let steps = Steps::new(&STAGES);
         assert_eq!(reported(&steps, None, [1, 2, 0, 3]), ["", "", "ac", "db"]);
+    }
+
+    #[test]
+    fn a_later_failure_does_not_wait_for_slow_steps() {
+        let (steps, scenarios) = (Steps::new(&STAGES), scenarios());
+        let mut gate = FailureGate::new(&steps, &scenarios, None);
+        let outcome = Outcome::NoVerdict {
+            reason: String::new(),
+        };
+        let failed = Event::Failed(Box::new(ScenarioResult::new(
+            &scenarios[1],
+            outcome,
+            Default::default(),
+        )));
+        let progress = Event::Reached {
+            scenario: 0,
+            reached: Default::default(),
+        };
+        let seen = RefCell::new(Vec::new());
+        let note = |event| seen.borrow_mut().push(event);
+
+        gate.forward(failed.clone(), &note);
+        gate.opens_at = gate.opens_at.map(|time| time - LONGEST_HOLD);
+        gate.forward(progress.clone(), &note);
+        assert_eq!(seen.take(), [progress, failed]);
     }
 
     #[test]

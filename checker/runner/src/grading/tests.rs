@@ -1,6 +1,5 @@
 //! Tests of everything a suite can do to the process that runs it. The suite is `tests/fixtures/fake_suite.rs`.
 
-use std::cell::RefCell;
 use std::env;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -10,13 +9,10 @@ use std::time::Duration;
 
 use formats::record::{Effort, Place, Run};
 
-use super::attempt::Call;
 use super::outcome::{Crash, Outcome, Stuck};
-use super::scenario::{ScenarioRun, run};
-use super::{Event, Reached, Settings, run_recorded};
+use super::scenario::ScenarioRun;
+use super::{Settings, run_recorded};
 use course::model::{Grading, Scenario};
-
-use crate::processes::block_on;
 
 const EFFORT: Effort = Effort {
     detours: 0,
@@ -223,45 +219,16 @@ fn silence_alone_is_no_verdict() {
 
 #[test]
 #[ignore = "slow: waits for a timeout"]
-fn a_journal_without_end_is_given_up() {
-    let (suite, cwd) = suite();
-    let settings = impatient();
-    let scenario = scenario("never_ends_with_a_journal");
-    let call = Call {
-        suite,
-        cwd,
-        test: &scenario.test,
-        settings: &settings,
-    };
-    let events = RefCell::new(Vec::new());
-    let on_event = |event| events.borrow_mut().push(event);
-    let found = block_on(run(
-        call,
-        &scenario,
-        0,
-        Duration::from_secs(2),
-        &mut None,
-        &on_event,
-    ))
-    .unwrap();
-    let Outcome::NoVerdict { reason } = found.result.outcome else {
-        panic!("{found:?}")
-    };
-    assert_eq!(
-        reason,
-        "the suite made no progress for 1 s; a second, slower run made progress but did not finish within 2 s"
-    );
-    let runs = Event::Reached {
-        scenario: 0,
-        reached: Reached {
-            done: 16,
-            of: 500,
-            ..Reached::default()
-        },
-    };
-    assert_eq!(
-        *events.borrow(),
-        [runs.clone(), Event::LookingInto { scenario: 0 }, runs]
+fn a_journal_moves_to_where_the_suite_falls_silent() {
+    assert_eq!(outcome_of_silence("is_slow_in_two_places"), Outcome::Passed);
+}
+
+#[cfg(unix)]
+#[test]
+fn a_limit_on_processor_time_is_no_verdict() {
+    assert_no_verdict(
+        "runs_out_of_time",
+        "`runs_out_of_time` used up its processor time; grade it on a faster machine, or set its points with an override",
     );
 }
 

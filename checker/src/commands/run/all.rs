@@ -49,7 +49,12 @@ pub fn run_all(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Writ
                 if args.seeds.is_none() {
                     remember(course, exercise, &graded, stamp)?;
                 }
-                let result = result(exercise, &graded, before.record(&exercise.id).passed());
+                let result = result(
+                    course,
+                    exercise,
+                    &graded,
+                    before.record(&exercise.id).passed(),
+                );
                 all.push((exercise, graded));
                 result
             }
@@ -93,13 +98,20 @@ fn is_failure(exit: Exit) -> bool {
 }
 
 /// The mark and the words in an exercise's line.
-fn result(exercise: &Exercise, graded: &Graded, has_passed: bool) -> (Kind, String) {
+fn result(
+    course: &Course,
+    exercise: &Exercise,
+    graded: &Graded,
+    has_passed: bool,
+) -> (Kind, String) {
     let (kind, words) = match graded {
         Graded::DoesNotCompile { .. } => (Kind::Broken, "does not compile".to_owned()),
         Graded::Ran(results) => {
             let (earned, possible) = grading::points(results);
             let points = format!("{earned}/{}", count(possible, "point"));
+            let notes = grading::CostNotes::read(&course.root, exercise, results);
             match grading::primary_failure(exercise, results).map(|told| told.outcome.kind()) {
+                None if notes.is_cut_short() => (Kind::Passed, format!("cut short · {points}")),
                 None => (Kind::Passed, points),
                 Some(kind) => (kind, format!("{} · {points}", kind.words())),
             }

@@ -13,7 +13,7 @@ use crate::color::Color;
 use crate::origin::Origin;
 use crate::progress::{self, Progress, RecordExtras};
 use crate::report::layout::{WIDTH, field, verbatim};
-use crate::report::{self, Bar, CompilerWarnings, Next, Report};
+use crate::report::{self, CompilerWarnings, Interim, Next, Report};
 use crate::shared_crates;
 use course::error::Result;
 use course::exit::Exit;
@@ -40,11 +40,12 @@ pub fn run(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Write) -
     let settings = settings(course, args, color)?;
     shared_crates::synchronize(course, exercise)?;
     warn(course, exercise);
-    let (stamp, bar) = (progress::stamp(course, exercise), Bar::new());
+    let stamp = progress::stamp(course, exercise);
+    let interim = Interim::new(args.format == Format::Text);
     let graded = grading::grade(&course.root, exercise, &settings, &|event| {
-        bar.take_in(&event)
+        interim.take_in(event)
     })?;
-    drop(bar);
+    drop(interim);
     // Runs with `--seeds` or `--deep` prove less or more than the course asks for.
     if args.seeds.is_none() && args.deep.is_none() {
         remember(course, exercise, &graded, stamp)?;

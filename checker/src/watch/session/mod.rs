@@ -257,6 +257,13 @@ impl<'c> Session<'c> {
 
     /// Shows the first failure while the job goes on.
     fn fail(&mut self, failure: ScenarioResult) -> Result<Step> {
+        // A failure beyond the current step is shown only because the earlier steps are slow.
+        let step = |scenario: &Scenario| self.context.steps.of(&scenario.test);
+        let shown = self.failed().and_then(step);
+        if shown > self.last.and_then(step) && shown > self.context.steps.of(&failure.test) {
+            self.verdict.withdraw_early_failure();
+        }
+
         if !self.verdict.fail(failure) {
             return Ok(Step::Stay);
         }
