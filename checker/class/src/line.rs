@@ -4,6 +4,9 @@
 //! was split into shards, how many submissions were graded at the same time, and how often the run was killed. A line
 //! contains everything that the reports need.
 
+use std::collections::BTreeMap;
+
+use formats::cost_note::CostNote;
 use serde::{Deserialize, Serialize};
 
 pub use crate::confine::Level;
@@ -88,9 +91,19 @@ pub struct Origin {
     /// The scenarios in which the work broke a safety promise. This belongs to the finding, whose types cannot get more fields.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub unsafe_scenarios: Vec<String>,
+    /// The passes that were expensive or cut short, by their tests. This belongs to the finding, too.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub cost_notes: BTreeMap<String, CostNote>,
     /// Whether the work is a project's program that may have been handed in for another milestone.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub assumed_milestone: bool,
+}
+
+/// What belongs to a [`Finding`], but is stored in the [`Origin`].
+#[derive(Default, PartialEq)]
+pub(crate) struct FindingExtras {
+    pub unsafe_scenarios: Vec<String>,
+    pub cost_notes: BTreeMap<String, CostNote>,
 }
 
 /// The maximum number of ignored paths to list.
@@ -275,10 +288,34 @@ impl Line {
         self.origin.as_ref().map_or(&[], |it| &it.unsafe_scenarios)
     }
 
-    /// Records them.
-    pub(crate) fn set_unsafe_scenarios(&mut self, tests: Vec<String>) {
-        if self.origin.is_some() || !tests.is_empty() {
-            self.origin.get_or_insert_default().unsafe_scenarios = tests;
+    /// The note on the pass of one scenario.
+    pub(crate) fn cost_note(&self, test: &str) -> Option<&CostNote> {
+        self.origin.as_ref()?.cost_notes.get(test)
+    }
+
+    /// One note for all scenarios, if the search of any was cut short.
+    pub(crate) fn cut_short(&self) -> Option<CostNote> {
+        let notes = self.origin.as_ref()?.cost_notes.values().cloned();
+        notes.reduce(CostNote::merge).filter(CostNote::is_cut_short)
+    }
+
+    pub(crate) fn finding_extras(&self) -> FindingExtras {
+        let Origin {
+            unsafe_scenarios,
+            cost_notes,
+            ..
+        } = self.origin.clone().unwrap_or_default();
+        FindingExtras {
+            unsafe_scenarios,
+            cost_notes,
+        }
+    }
+
+    pub(crate) fn set_finding_extras(&mut self, extras: FindingExtras) {
+        if self.origin.is_some() || extras != FindingExtras::default() {
+            let origin = self.origin.get_or_insert_default();
+            origin.unsafe_scenarios = extras.unsafe_scenarios;
+            origin.cost_notes = extras.cost_notes;
         }
     }
 

@@ -221,9 +221,9 @@ impl<'c> Run<'_, 'c> {
         }
         line.running_stub =
             found.is_stub && matches!(line.finding, Finding::Ran { .. }) && !line.is_unwritten();
-        let unsafe_scenarios = line.unsafe_scenarios().to_vec();
+        let extras = line.finding_extras();
         (line.sender, line.origin, line.ignored) = (found.sender, found.origin, found.ignored);
-        line.set_unsafe_scenarios(unsafe_scenarios);
+        line.set_finding_extras(extras);
         if let Some(identity) = line
             .origin
             .as_mut()

@@ -208,6 +208,34 @@ fn right_work_gets_all_points_and_wrong_work_gets_fewer() {
 }
 
 #[test]
+fn a_search_that_is_cut_short_is_reported_to_instructor_and_student() {
+    let file = "checker/tests/wasteful/programs/database-replicated/raft-figure-2.rs";
+    let office = Office::new();
+    office.write(
+        "1/ada/lib.rs",
+        fs::read_to_string(root().join(file)).unwrap(),
+    );
+    office.write("1/bo/lib.rs", BROKEN);
+    let printed = office.grade(
+        "@1 --exercise database-replicated --no-cache --out @grades",
+        0,
+    );
+
+    assert_eq!(cells(&office), ["ada,+", "bo,0"]);
+    assert!(printed.contains("Search cut short: ada\n"), "{printed}");
+    assert!(
+        office
+            .read("grades/class.html")
+            .contains("<h3>Search cut short")
+    );
+    assert!(
+        office
+            .read("grades/gradescope/ada.json")
+            .contains("`Raft Append`")
+    );
+}
+
+#[test]
 fn the_results_of_a_release_stay_as_they_are() {
     let office = Office::new();
     let released =

@@ -11,7 +11,7 @@ use course::error::{Error, Result};
 use course::exit::Exit;
 use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
-use runner::grading::Graded;
+use runner::grading::{CostNotes, Graded};
 use story::text::wrap;
 
 use crate::repository::{self, Destination, Measurements, Project, SuiteResult};
@@ -37,6 +37,7 @@ pub fn repository(
         let suite = match repository::grade(course, milestone)? {
             Graded::Ran(scenarios) => SuiteResult {
                 milestone,
+                is_cut_short: CostNotes::read(&course.root, milestone, &scenarios).is_cut_short(),
                 scenarios,
             },
             Graded::DoesNotCompile { messages } => {

@@ -96,6 +96,9 @@ pub fn summary(
         matches!(line.finding, Finding::Ran { .. }) && line.points == 0 && !line.is_empty_handed()
     };
     list("Passes no scenario", &|offers| offers.iter().any(is_wrong))?;
+    list("Search cut short", &|offers| {
+        offers.iter().any(|offer| offer.line.cut_short().is_some())
+    })?;
     // One reason can hold for all of a student's exercises.
     let mut reasons = BTreeMap::<_, Vec<&str>>::new();
     for Offer { line, .. } in offers {

@@ -68,7 +68,14 @@ impl Grader<'_> {
         let Some(scenario) = &control.scenario else {
             return Ok(());
         };
-        let result = self.scenario(&control.program, scenario, &Search::default())?;
+        let result = self
+            .scenario(
+                &control.program,
+                super::PROCESSOR,
+                scenario,
+                &Search::default(),
+            )?
+            .result;
         let why = match &result.outcome {
             Outcome::NoVerdict { reason } => reason,
             outcome if outcome.kind() == Kind::Crashed => "it crashed",

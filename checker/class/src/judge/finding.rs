@@ -1,10 +1,11 @@
 //! Turns the results of a submission's scenarios into a finding.
 
+use formats::cost_note::CostNote;
 use formats::evidence::take_unsafe_mark;
 use formats::plan::Fault;
 
 use super::failure::{describe, trace_mut};
-use crate::line::{Finding, Scenario, cut};
+use crate::line::{Finding, FindingExtras, Scenario, cut};
 use checker::report::{Next, Report};
 use course::model::{Course, Exercise};
 use runner::grading::outcome::{Crash, Kind, Outcome, ScenarioResult};
@@ -41,10 +42,21 @@ pub struct Examined {
     pub is_thorough: bool,
     /// Whether it passed with an exploration that stopped too early.
     pub is_early: bool,
+    pub cost_note: Option<CostNote>,
+}
+
+pub fn take_extras(examined: &mut [Examined]) -> FindingExtras {
+    let notes = examined
+        .iter_mut()
+        .filter_map(|scenario| Some((scenario.result.test.clone(), scenario.cost_note.take()?)));
+    FindingExtras {
+        cost_notes: notes.collect(),
+        unsafe_scenarios: take_unsafe_scenarios(examined),
+    }
 }
 
 /// The scenarios in which the suite has marked the failure as a broken safety promise. Removes the marks from the stories.
-pub fn take_unsafe_scenarios(examined: &mut [Examined]) -> Vec<String> {
+fn take_unsafe_scenarios(examined: &mut [Examined]) -> Vec<String> {
     let mut tests = Vec::new();
     for Examined { result, .. } in examined {
         let is_marked = trace_mut(&mut result.outcome).is_some_and(take_unsafe_mark);

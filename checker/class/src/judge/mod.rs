@@ -13,16 +13,17 @@ use std::path::{Path, PathBuf};
 use std::slice;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use formats::cost_note::CostNote;
 use tempfile::TempDir;
 
 use self::control::Control;
-use self::finding::{Examined, found, take_unsafe_scenarios};
+use self::finding::{Examined, found, take_extras};
 pub use self::finding::{FURTHER_ON, ON_HIDDEN_SEEDS, STOPPED_EARLY};
 use self::reach::Reach;
 pub(crate) use self::sample::Sampled;
 pub use self::scratch::scratch;
 use super::compile::{Build, Contract, Program, Stop};
-use super::line::{Basis, Finding, LINE_FORMAT, Line};
+use super::line::{Basis, Finding, FindingExtras, LINE_FORMAT, Line};
 use super::machine;
 use super::seal::{Secret, digest};
 use super::similar;
@@ -32,8 +33,8 @@ use crate::confine::{Confinement, Level, Limits, Purpose, runtime, starters};
 use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
 use course::model::{self, Course, Exercise};
-use runner::grading::outcome::{Kind, Outcome, ScenarioResult};
-use runner::grading::{self, Launch, Settings};
+use runner::grading::outcome::{Kind, Outcome};
+use runner::grading::{self, Launch, ScenarioRun, Settings};
 use runner::stub::{stub_of, without_api_path};
 
 // Released paths.
@@ -41,7 +42,10 @@ use runner::stub::{stub_of, without_api_path};
 pub use Grader as Desk;
 
 /// The limit on processor time for one scenario, in seconds.
-const PROCESSOR: u64 = 300;
+const PROCESSOR: u64 = 1_800;
+
+/// The same in a quick build. A submission that needs more starts over in an optimized one.
+const QUICK_PROCESSOR: u64 = 30;
 
 /// How long a scenario can sleep in all, in multiples of the course's patience. A single endless sleep is noticed sooner,
 /// and gets a better message.
@@ -141,8 +145,8 @@ impl<'c> Grader<'c> {
     /// # Errors
     /// If files cannot be written or programs cannot be started. Then there is no finding.
     pub fn grade(&self, task: &Task<'_>, student: &str, taken: &Taken) -> Result<Line> {
-        let mut unsafe_scenarios = Vec::new();
-        let finding = self.find(task, student, taken, &mut unsafe_scenarios)?;
+        let mut extras = FindingExtras::default();
+        let finding = self.find(task, student, taken, &mut extras)?;
         let points = match &finding {
             Finding::Ran { scenarios } => scenarios.iter().map(|scenario| scenario.points).sum(),
             _ => 0,
@@ -168,19 +172,19 @@ impl<'c> Grader<'c> {
             seal: String::new(),
         };
         if line.is_judged() {
-            line.set_unsafe_scenarios(unsafe_scenarios);
+            line.set_finding_extras(extras);
         }
         line.seal = self.secret.seal(&line);
         Ok(line)
     }
 
-    /// Also notes the scenarios in which the work breaks a safety promise.
+    /// Also fills in `extras`.
     fn find(
         &self,
         task: &Task<'_>,
         student: &str,
         taken: &Taken,
-        unsafe_scenarios: &mut Vec<String>,
+        extras: &mut FindingExtras,
     ) -> Result<Finding> {
         let work = match taken.clone() {
             Taken::Missing => return Ok(Finding::Missing),
@@ -190,10 +194,10 @@ impl<'c> Grader<'c> {
             Taken::Work(work) => work,
         };
         let control = self.control(task)?;
-        let mut finding = self.try_with(false, task, student, &work, unsafe_scenarios)?;
+        let mut finding = self.try_with(false, task, student, &work, extras)?;
         if matches!(finding, Finding::NoVerdict { .. }) {
-            // In a quick build, honest code can be so slow that it seems stuck.
-            finding = self.try_with(true, task, student, &work, unsafe_scenarios)?;
+            // In a quick build, honest code can be so slow that it runs out of time.
+            finding = self.try_with(true, task, student, &work, extras)?;
         }
         if let Finding::Ran { scenarios } = &finding {
             let mut crashes = scenarios
@@ -213,7 +217,7 @@ impl<'c> Grader<'c> {
         task: &Task<'_>,
         student: &str,
         work: &Work,
-        unsafe_scenarios: &mut Vec<String>,
+        extras: &mut FindingExtras,
     ) -> Result<Finding> {
         let (contract, mut tree) = (self.contract(task)?, scratch(self.course)?);
         let build = |tree: &TempDir| {
@@ -238,8 +242,13 @@ impl<'c> Grader<'c> {
         }
         match built {
             Ok(program) => {
-                let mut examined = self.run(task, student, &program)?;
-                *unsafe_scenarios = take_unsafe_scenarios(&mut examined);
+                let seconds = if is_optimized {
+                    PROCESSOR
+                } else {
+                    QUICK_PROCESSOR
+                };
+                let mut examined = self.run(task, student, &program, seconds)?;
+                *extras = take_extras(&mut examined);
                 Ok(found(self.course, task.exercise, &examined))
             }
             Err(Stop::Failed(messages) | Stop::Exhausted(messages)) => {
@@ -275,7 +284,13 @@ impl<'c> Grader<'c> {
         Ok(Arc::clone(known.insert(Arc::new(contract))))
     }
 
-    fn run(&self, task: &Task<'_>, student: &str, program: &Program) -> Result<Vec<Examined>> {
+    fn run(
+        &self,
+        task: &Task<'_>,
+        student: &str,
+        program: &Program,
+        seconds: u64,
+    ) -> Result<Vec<Examined>> {
         let exercise = task.exercise;
         let hidden = self.secret.seeds(&exercise.id, student);
         let mut all = Vec::new();
@@ -283,12 +298,23 @@ impl<'c> Grader<'c> {
             // What fails on the usual seeds also fails for the student, who can replay it. Only scenarios that pass are
             // worth running on hidden seeds.
             let mut search = Search::default();
-            let mut examined = self.examine(task, program, scenario, &mut search)?;
+            let mut examined = self.examine(task, program, seconds, scenario, &mut search)?;
             if !examined.is_early && examined.result.outcome == Outcome::Passed {
                 search.secret = Some(hidden.clone());
-                examined = self.examine(task, program, scenario, &mut search)?;
+                let usual_note = examined.cost_note;
+                examined = self.examine(task, program, seconds, scenario, &mut search)?;
+                if examined.result.outcome == Outcome::Passed {
+                    let notes = usual_note.into_iter().chain(examined.cost_note);
+                    examined.cost_note = notes.reduce(CostNote::merge);
+                }
             }
+
+            let lacks_verdict = examined.result.outcome.kind() == Kind::NoVerdict;
             all.push(examined);
+            if lacks_verdict {
+                // The exercise then has none, whatever the other scenarios do.
+                break;
+            }
         }
         Ok(all)
     }
@@ -299,11 +325,12 @@ impl<'c> Grader<'c> {
         &self,
         task: &Task<'_>,
         program: &Program,
+        seconds: u64,
         scenario: &model::Scenario,
         search: &mut Search,
     ) -> Result<Examined> {
-        let result = self.scenario(program, scenario, search)?;
-        let reach = Reach::of(&result);
+        let run = self.scenario(program, seconds, scenario, search)?;
+        let reach = Reach::of(&run.result);
         let covers = |file: &Path, search: &Search| {
             self.reach(task, file, scenario, search)
                 .map(|other| reach.covers(other))
@@ -312,13 +339,14 @@ impl<'c> Grader<'c> {
         let mut is_early = reach != Reach::Complete && !covers(&solution, &Search::default())?;
         if is_early && !search.is_thorough {
             search.is_thorough = true;
-            return self.examine(task, program, scenario, search);
+            return self.examine(task, program, seconds, scenario, search);
         }
         for file in task.exercise.other_designs().iter().chain([&solution]) {
             is_early = is_early && !covers(file, search)?;
         }
         Ok(Examined {
-            result,
+            cost_note: run.cost_note(),
+            result: run.result,
             is_hidden: search.secret.is_some(),
             is_thorough: search.is_thorough,
             is_early,
@@ -347,7 +375,7 @@ impl<'c> Grader<'c> {
                 &without_api_path(&source.text).into(),
             )
             .map_err(course_fault)?;
-        let result = self.scenario(&design, scenario, search)?;
+        let result = self.scenario(&design, PROCESSOR, scenario, search)?.result;
         // A run that was killed would count as complete, and raise the bar for the whole class.
         if let Outcome::NoVerdict { reason } = &result.outcome {
             let file = task.exercise.relative(&self.course.root, file);
@@ -362,19 +390,21 @@ impl<'c> Grader<'c> {
     fn scenario(
         &self,
         program: &Program,
+        seconds: u64,
         scenario: &model::Scenario,
         search: &Search,
-    ) -> Result<ScenarioResult> {
+    ) -> Result<ScenarioRun> {
         let settings = Settings {
             secret: search.secret.clone(),
             is_thorough: search.is_thorough,
-            ..self.settings(&program.suite)
+            ..self.settings(&program.suite, seconds)
         };
         let (Program { suite, folder }, scenarios) = (program, slice::from_ref(scenario));
-        Ok(grading::run_suite(suite, folder, scenarios, &settings, &|_| {})?.remove(0))
+        Ok(grading::run_recorded(suite, folder, scenarios, &settings, &|_| {})?.remove(0))
     }
 
-    fn settings(&self, suite: &Path) -> Settings {
+    /// `seconds` is the limit on processor time.
+    fn settings(&self, suite: &Path, seconds: u64) -> Settings {
         let settings = Settings::new(&self.course.grading);
         let confinement = Confinement {
             level: self.level,
@@ -383,7 +413,7 @@ impl<'c> Grader<'c> {
             execute: starters(suite),
             write: Vec::new(),
             limits: Limits {
-                processor: PROCESSOR,
+                processor: seconds,
                 memory: settings.memory.saturating_mul(4),
                 // The record is the only file that it can write.
                 file: 512 << 20,

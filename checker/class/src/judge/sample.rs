@@ -40,7 +40,7 @@ impl Grader<'_> {
             for seed in seeds.clone() {
                 let settings = Settings {
                     seed: Some(seed),
-                    ..self.settings(&program.suite)
+                    ..self.settings(&program.suite, super::PROCESSOR)
                 };
                 // Code that never returns takes long to give up on, and would do so with the next seed, too.
                 let Some(run) =

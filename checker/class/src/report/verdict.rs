@@ -5,7 +5,9 @@ use std::borrow::Cow;
 use super::about::About;
 use crate::line::{Finding, Line, lacks_verdict};
 use crate::sanitize::shown;
+use checker::report::layout::WIDTH;
 use runner::grading::outcome::Kind;
+use story::text::wrap;
 
 /// The verdicts that reports distinguish.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -124,14 +126,14 @@ pub struct Row<'a> {
     pub possible: u32,
     /// The verdict.
     pub verdict: Verdict,
-    /// The full story as it was recorded; empty if it passed. To show it, use [`Row::shown`].
+    /// The full story as it was recorded, or the note on an expensive pass. To show it, use [`Row::shown`].
     told: Cow<'a, str>,
     /// What it takes to break the promise.
     pub counterexample: Option<&'a str>,
 }
 
 impl Row<'_> {
-    /// The full story, cut and safe to show; empty if it passed.
+    /// The full story or the note, cut and safe to show.
     pub fn shown(&self) -> String {
         shown(&self.told)
     }
@@ -172,7 +174,12 @@ pub fn rows<'a>(line: &'a Line, about: &'a About) -> Vec<Row<'a>> {
                 points: scenario.points,
                 possible: scenario.possible,
                 verdict: Verdict::of(&scenario.outcome),
-                told: Cow::from(&scenario.told),
+                told: match line.cost_note(&scenario.test) {
+                    Some(note) if scenario.told.is_empty() => {
+                        wrap(&note.to_string(), WIDTH).join("\n").into()
+                    }
+                    _ => Cow::from(&scenario.told),
+                },
                 counterexample: scenario.counterexample.as_deref(),
             })
             .collect();

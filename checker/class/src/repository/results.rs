@@ -13,6 +13,8 @@ use runner::grading::{self, Build, Graded, Outcome, ScenarioResult, Settings};
 pub struct SuiteResult<'c> {
     pub milestone: &'c Exercise,
     pub scenarios: Vec<ScenarioResult>,
+    /// Whether a search tested less than its scenario asks for.
+    pub is_cut_short: bool,
 }
 
 impl SuiteResult<'_> {
@@ -29,8 +31,13 @@ impl SuiteResult<'_> {
     }
 
     pub fn score(&self) -> String {
+        let remark = if self.is_cut_short {
+            " (search cut short)"
+        } else {
+            ""
+        };
         format!(
-            "{} of {} scenarios pass",
+            "{} of {} scenarios pass{remark}",
             self.passed(),
             self.scenarios.len()
         )

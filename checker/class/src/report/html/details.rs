@@ -66,7 +66,10 @@ fn work(work: &Work<'_>, room: &mut usize) -> Markup {
 fn row(row: &Row<'_>, room: &mut usize) -> Markup {
     let title = html! { (name(&row.title)) " " small { (row.points) " of " (row.possible) } };
     if row.verdict == Verdict::Passed {
-        return html! { p.cl-passed { "✓ " (title) } };
+        return html! {
+            p.cl-passed { "✓ " (title) }
+            @if row.is_told() { p.cl-quiet { (row.shown()) } }
+        };
     }
     let failure = html! {
         @if row.verdict.is_judged() { "✗ " } @else { "? " }

@@ -11,6 +11,7 @@ use super::{commas, head, name, paths};
 use crate::line::{Finding, Level, Line};
 use crate::report::Asked;
 use crate::report::verdict::{Row, Verdict};
+use crate::sanitize::shown;
 use crate::similar::is_too_short;
 
 /// The maximum length of a list.
@@ -25,6 +26,10 @@ pub fn section(class: &Class<'_>, groups: &[Group<'_>]) -> Markup {
         reason(work, Verdict::Unjudged).filter(|_| !is_unclear(work))
     });
     let refused = entries(class, |work| reason(work, Verdict::Refused));
+    let cut_short = entries(class, |work| {
+        let note = work.line.cut_short()?;
+        Some(html! { (shown(&note.to_string())) })
+    });
     let absent = class.about.absent.iter();
     let absent: Vec<Markup> = absent
         .map(|student| html! { bdi { (name(student)) } })
@@ -38,6 +43,7 @@ pub fn section(class: &Class<'_>, groups: &[Group<'_>]) -> Markup {
         (list("Unclear", &unclear, "It is unclear which file is meant, so these have no grade. Look at each submission, or ask the student."))
         (list("No verdict", &unjudged, "These could not be graded. This may not be the students' fault. The next run will grade them again."))
         (list("Refused", &refused, "These were not graded and earn no points, unless you decide otherwise."))
+        (list("Search cut short", &cut_short, "These keep their points, but were tested less than others. Check how they handle a long outage."))
         (list("Handed in nothing", &absent, "These students are on the roster. The numbers on this page do not include them."))
         @if !groups.is_empty() { (alike(class, groups)) }
         @if !ignored.is_empty() { details {
