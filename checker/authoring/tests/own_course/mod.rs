@@ -58,6 +58,19 @@ fn exported(export: &Export) -> Vec<String> {
 }
 
 #[test]
+fn a_selection_in_format_1_is_still_read() {
+    let export = Export {
+        course: Course::new(),
+        students: tempfile::tempdir().unwrap(),
+    };
+    let stored =
+        "format = 1\nexercises = [\n    \"doubling\",\n]\nchapters = [\n    \"beyond\",\n]\n";
+    export.course.write("export.toml", stored);
+    export.run();
+    assert_eq!(exported(&export), ["doubling", "tripling"]);
+}
+
+#[test]
 fn a_remembered_selection_follows_renames_and_removals() {
     let export = Export {
         course: Course::new(),
