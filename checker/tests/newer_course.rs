@@ -428,3 +428,25 @@ fn a_changed_contract_of_a_milestone_is_reported() {
         assert_eq!(reader.read(&name), text, "{name}");
     }
 }
+
+#[test]
+#[ignore = "needs rustfmt"]
+fn a_stub_that_cargo_fmt_has_changed_is_still_updated() {
+    let world = World::new();
+    let formatted = world.course.read(&code("idle"));
+    for name in [code("idle"), file("idle", "stub.rs")] {
+        world.course.write(&name, &formatted.replace("\n    ", " "));
+    }
+    world.course.list_export();
+
+    let student = world.unzip("student");
+    student.write(&code("idle"), &formatted);
+    world.release();
+    world.course.list_export();
+
+    student.update(FROM);
+    assert_eq!(
+        student.read(&code("idle")),
+        world.course.read(&code("idle"))
+    );
+}

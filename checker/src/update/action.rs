@@ -95,9 +95,11 @@ pub fn is_work(name: &str) -> bool {
 
 /// Whether the file holds a reader's preferences.
 fn is_setting(name: &str) -> bool {
-    matches!(name, ".gitattributes" | ".gitignore" | "rust-analyzer.toml")
-        || matches!(
-            name.split_once('/'),
-            Some((".cargo" | ".helix" | ".vscode" | ".zed", _))
-        )
+    matches!(
+        name,
+        ".gitattributes" | ".gitignore" | "rust-analyzer.toml" | "rustfmt.toml"
+    ) || matches!(
+        name.split_once('/'),
+        Some((".cargo" | ".helix" | ".vscode" | ".zed", _))
+    )
 }

@@ -107,7 +107,7 @@ impl Tree {
         }
         let name = code(&solutions);
         let Some(solution) = self.text(&name) else {
-            return self.stamps.get(&format!("{folder}/stub.rs")).cloned();
+            return self.included_stub(folder);
         };
         let solution = Source::new(&name, &solution);
         let earlier = manifest.get("continues").map(|_| Earlier::Kept);
@@ -116,6 +116,17 @@ impl Tree {
         let written = self.text(&code(folder));
         let written = written.filter(|text| is_same_code(text.as_bytes(), &stub));
         Some(stamp(written.unwrap_or(stub).as_bytes()))
+    }
+
+    /// The stamp of the stub in a students' edition, or of the code if only `cargo fmt` changed it.
+    fn included_stub(&self, folder: &str) -> Option<String> {
+        let (stub, code) = (format!("{folder}/stub.rs"), code(folder));
+        let texts = self.text(&stub).zip(self.text(&code));
+        let is_same = texts
+            .is_some_and(|(stub, code)| is_same_code(code.as_bytes(), &stub.replace("\r\n", "\n")));
+        self.stamps
+            .get(if is_same { &code } else { &stub })
+            .cloned()
     }
 
     /// Whether the exercise's code is its stub. `None` if that cannot be told.

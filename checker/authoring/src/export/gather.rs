@@ -7,7 +7,7 @@ use super::Files;
 use course::diagnostics::problem::{Code, Problem};
 
 /// The packages that learners need. Their manifests and sources are exported. `class` has `submit`.
-pub const PACKAGES: [&str; 10] = [
+pub const PACKAGES: [&str; 11] = [
     "checker",
     "checker/class",
     "checker/consistency",
@@ -15,13 +15,14 @@ pub const PACKAGES: [&str; 10] = [
     "checker/formats",
     "checker/live",
     "checker/play",
+    "checker/profiles",
     "checker/runner",
     "checker/simulator",
     "checker/story",
 ];
 
 /// Files to export, if the course has them.
-pub const FILES: [&str; 19] = [
+pub const FILES: [&str; 20] = [
     ".cargo/config.toml",
     ".devcontainer/devcontainer.json",
     ".gitattributes",
@@ -41,6 +42,7 @@ pub const FILES: [&str; 19] = [
     "course.toml",
     course::manifest::releases::FILE,
     "rust-analyzer.toml",
+    "rustfmt.toml",
 ];
 
 /// Folders to export with everything in them, if the course has them.

@@ -15,6 +15,10 @@ use course::manifest::STUDENTS;
 const README: &str = include_str!("../../templates/students.md");
 /// The title that the book is shipped with.
 const OUR_TITLE: &str = "Faultline";
+const UNFORMATTED_TOOLS: &str = "\
+# This edition omits the tools' test modules, without which `cargo fmt` would fail here.
+disable_all_formatting = true
+";
 
 /// Rewrites these files for an edition without solutions. The README and the book get the course's `title`.
 ///
@@ -32,6 +36,7 @@ pub fn rewrite(title: &str, files: &mut Files) -> Result<()> {
         edit(&format!("{package}/Cargo.toml"), &without_tests);
     }
     edit("checker/class/Cargo.toml", &without_time_zones);
+    edit("checker/profiles/Cargo.toml", &without_missing_tools);
     edit("book/book.toml", &|settings, _| entitle(settings, title));
     edit("Cargo.toml", &members);
     edit(".cargo/config.toml", &without_xtask);
@@ -40,6 +45,9 @@ pub fn rewrite(title: &str, files: &mut Files) -> Result<()> {
     }
     let readme = README.replace("__TITLE__", title);
     files.insert("README.md".to_owned(), readme.into_bytes());
+    if files.contains_key("rustfmt.toml") {
+        files.insert("checker/rustfmt.toml".to_owned(), UNFORMATTED_TOOLS.into());
+    }
     if files.contains_key("Cargo.lock") {
         let packages = lock::prune(files)?;
         rewrite_file(files, "Cargo.toml", &|manifest, files| {
@@ -95,6 +103,20 @@ fn without_time_zones(manifest: &mut DocumentMut, _: &Files) {
         .and_then(Item::as_table_mut)
     {
         dependencies.remove("jiff");
+    }
+}
+
+/// Removes the dependencies of `checker/profiles` on tools that are not exported.
+fn without_missing_tools(manifest: &mut DocumentMut, files: &Files) {
+    let keys = ["target", "cfg(any())", "dependencies"];
+    let table = keys.iter().try_fold(manifest.as_item_mut(), |item, key| {
+        item.as_table_like_mut()?.get_mut(key)
+    });
+
+    if let Some(table) = table.and_then(Item::as_table_mut) {
+        table.retain(|name, entry| {
+            entry.get("path").is_none() || files.contains_key(&format!("checker/{name}/Cargo.toml"))
+        });
     }
 }
 

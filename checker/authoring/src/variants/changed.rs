@@ -26,6 +26,7 @@ const HARMLESS: &[&str] = &[
     "checker/installer/",
     "checker/live/",
     "checker/play/",
+    "checker/profiles/",
     "checker/releases/",
     "checker/runner/tests/",
     "checker/schemas/",

@@ -38,6 +38,8 @@ pub fn run(shell: &Shell, only: Option<&str>) -> Result<()> {
         );
         metadata.ignore_stdout().run()?;
     }
+    check_cargo_commands(shell)?;
+
     // In a shared folder, the edition and the course would keep overwriting each other's builds.
     let student = |program| shell.cmd(program).env_remove("CARGO_TARGET_DIR");
     let checker = |line: &str| student("cargo".into()).arg("checker").args(line.split(' '));
@@ -55,4 +57,18 @@ pub fn run(shell: &Shell, only: Option<&str>) -> Result<()> {
     let hand_in = student(root.join("checker/class/tests/hand-in"));
     hand_in.arg(&edition).run()?;
     Ok(follow_book.run()?)
+}
+
+/// The edition has fewer packages and files than the course, which matters to these commands.
+fn check_cargo_commands(shell: &Shell) -> Result<()> {
+    cmd!(shell, "cargo fmt --package checker --check").run()?;
+
+    let before = shell.read_file("Cargo.toml")?;
+    cmd!(shell, "cargo add --package request-reply serde_json").run()?;
+    cmd!(shell, "cargo remove --package request-reply serde_json").run()?;
+    ensure!(
+        shell.read_file("Cargo.toml")? == before,
+        "`cargo remove` deletes build settings: list their packages in checker/profiles/Cargo.toml"
+    );
+    Ok(())
 }
