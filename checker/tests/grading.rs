@@ -203,7 +203,10 @@ fn a_course_that_does_not_build_is_not_the_learners_fault() {
     let cargo = scratch.run(&["run", "answer"]);
     assert_eq!(cargo.code, Some(4));
     assert!(
-        cargo.stderr.contains("This is not your code") && cargo.stderr.contains("name = 3"),
+        cargo
+            .stderr
+            .contains("listed in\n  exercises/basics/answer/Cargo.toml")
+            && cargo.stderr.contains("name = 3"),
         "{}",
         cargo.stderr
     );

@@ -72,6 +72,9 @@ impl Error {
             } => {
                 format!("error: could not {doing}: {source}\n{advice}")
             }
+            Error::DoesNotBuild { messages } if messages.contains(MANIFEST_HEADING) => {
+                messages.trim_end().to_owned()
+            }
             Error::DoesNotBuild { messages } => {
                 // The compiler's messages already begin with `error`.
                 format!("{}\n\n{DOES_NOT_BUILD}", messages.trim_end())
@@ -147,6 +150,10 @@ impl From<io::Error> for Error {
         Error::Output(error)
     }
 }
+
+/// Begins the advice about an exercise's manifest, which replaces the advice about the course.
+#[doc(hidden)]
+pub const MANIFEST_HEADING: &str = "Cargo cannot load the crates that are listed in";
 
 const DOES_NOT_BUILD: &str = "\
 This is not your code's fault: the course or one of its dependencies does not

@@ -8,6 +8,7 @@ use std::path::Path;
 use tokio::io::AsyncRead;
 use tokio::process::Command;
 
+use super::manifest_errors;
 use super::messages::{Output, Warning};
 use crate::processes::{Group, drain, failed};
 use course::error::Result;
@@ -89,6 +90,9 @@ pub(crate) async fn call_with_warnings(
         group.wait_for_build(),
     );
     output.succeeded = status.map_err(cannot_start)?.success();
+    if !output.succeeded && output.packages.is_empty() {
+        said = manifest_errors::with_advice(call.root, said);
+    }
     output.said = said;
     Ok(output)
 }
