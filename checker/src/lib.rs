@@ -5,6 +5,7 @@
 //! The package `course` defines what a course is. Commands for authors and instructors are separate packages, which
 //! [`subcommand`] compiles on first use.
 
+mod backup_folders;
 pub mod book;
 pub mod cli;
 pub mod color;

@@ -4,7 +4,8 @@ use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-use crate::own_files::{self, MAIN, MANIFEST};
+use crate::backup_folders;
+use crate::own_files::{MAIN, MANIFEST};
 use crate::progress;
 use crate::submission::Files;
 use course::error::{Error, Result};
@@ -79,7 +80,7 @@ pub(crate) fn back_up_crate(course: &Course, exercise: &Exercise, added: &Files)
     let folder = file
         .map_err(|error| Error::system("back up your code", error, WRITABLE))?
         .with_extension("");
-    own_files::write(&folder, &files)?;
+    backup_folders::write(&folder, &files)?;
     Ok(exercise.relative(&course.root, &folder))
 }
 

@@ -263,9 +263,37 @@ fn an_adopted_design_replaces_all_modules_until_they_are_restored() {
     assert_says(
         &course,
         &words("solution --restore .. --yes"),
-        &["exit code 2", "doubling-1\n  doubling-2"],
+        &["exit code 2", "doubling-1  20", " UTC\n  doubling-2  20"],
         &[],
     );
+}
+
+#[test]
+fn only_complete_backups_are_offered_and_restored() {
+    let backup = |file: &str| format!(".faultline/backups/doubling-1/{file}");
+    let restore = words("solution --restore doubling-1 --yes");
+
+    // Backups of 0.1.4 have no index.
+    for has_index in [true, false] {
+        let course = project();
+        course.run(&words("solution tripling --adopt rep --reveal --yes"));
+        let adopted = course.read(CODE);
+        if !has_index {
+            course.remove(&backup(".backup.json"));
+        }
+
+        for file in ["src/lib.rs", "src/math.rs"].map(backup) {
+            let text = course.read(&file);
+            course.remove(&file);
+            assert_says(&course, &restore[..2], &["no backup"], &["doubling-1"]);
+            assert_says(&course, &restore, &["exit code 2", "is incomplete"], &[]);
+            assert_eq!(course.read(CODE), adopted);
+            course.write(&file, text);
+        }
+
+        assert_says(&course, &restore[..2], &["doubling-1  20", " UTC"], &[]);
+        assert_says(&course, &restore, &["exit code 0"], &[]);
+    }
 }
 
 #[test]

@@ -1,6 +1,5 @@
 //! `solution --adopt` and `--restore`: replace a project's program with one of the course's designs, or with a backup.
 
-use std::collections::BTreeSet;
 use std::fs;
 use std::io::Write;
 use std::path::Path;
@@ -16,6 +15,7 @@ use walkdir::WalkDir;
 use super::chosen;
 use super::reset::confirmed;
 use super::solution::require_solutions;
+use crate::backup_folders::{self, Backup};
 use crate::cli::{AdoptArgs, SolutionArgs};
 use crate::design::Design;
 use crate::origin::Origin;
@@ -147,15 +147,22 @@ fn replace_program(course: &Course, project: &Exercise, program: &Files) -> Resu
     }
     let backup = back_up_crate(course, project, &saved)?;
 
-    // Removing comes first, because some file systems treat `Log.rs` and `log.rs` as one file.
     let obsolete = added
         .keys()
         .filter(|it| it.starts_with("src/") && !program.contains_key(*it));
     let replace = || {
+        // If this is killed, the old `lib.rs` must not be left without its modules.
+        let (main, modules): (Files, Files) = program
+            .clone()
+            .into_iter()
+            .partition(|(name, _)| name == MAIN);
+        own_files::write(&project.folder, &main)?;
+
+        // Removing comes next, because some file systems treat `Log.rs` and `log.rs` as one file.
         for name in obsolete {
             remove(&project.folder, name)?;
         }
-        own_files::write(&project.folder, program)
+        own_files::write(&project.folder, &modules)
     };
     replace().map_err(|mut error| {
         if let Error::System { advice, .. } = &mut error {
@@ -191,21 +198,16 @@ fn remove(root: &Path, name: &str) -> Result<()> {
 /// The reader's files in the `src` of a backup. The given ones are left out, because an update may have changed them.
 fn read_backup(course: &Course, project: &Exercise, name: &str) -> Result<Files> {
     let backups = progress::folder(&course.root).join("backups");
-    let names = backup_names(&backups, project);
-    if names.is_empty() {
-        return Err(Error::Usage(format!(
-            "`{}` has no backup folder\nLook for single files in `.faultline/backups`, and copy one back by hand.",
-            project.id
-        )));
-    }
-    if !names.iter().any(|known| known == name) {
-        return Err(Error::Usage(format!(
-            "`--restore` needs the name of a backup\nChoose one of:\n  {}",
-            names.join("\n  ")
-        )));
+    let given = own_files::given(course, project);
+    let all = backup_folders::list(&backups, &project.id, &given);
+    if !all
+        .iter()
+        .any(|backup| backup.name == name && backup.is_complete)
+    {
+        return Err(not_restorable(project, name, &all));
     }
 
-    let (folder, given) = (backups.join(name), own_files::given(course, project));
+    let folder = backups.join(name);
     let mut files = Files::new();
     for entry in WalkDir::new(folder.join("src")) {
         let entry = entry.map_err(|error| {
@@ -219,16 +221,23 @@ fn read_backup(course: &Course, project: &Exercise, name: &str) -> Result<Files>
     Ok(files)
 }
 
-/// The project's backup folders, in the order of their numbers.
-fn backup_names(backups: &Path, project: &Exercise) -> Vec<String> {
-    let prefix = format!("{}-", project.id);
-    let mut numbers = BTreeSet::<u64>::new();
-    for entry in fs::read_dir(backups).into_iter().flatten().flatten() {
-        if let Some(number) = entry.file_name().to_string_lossy().strip_prefix(&prefix)
-            && entry.path().join("src").is_dir()
-        {
-            numbers.extend(number.parse::<u64>());
-        }
-    }
-    numbers.iter().map(|it| format!("{prefix}{it}")).collect()
+/// Says why `name` cannot be restored, and lists the backups that can.
+fn not_restorable(project: &Exercise, name: &str, all: &[Backup]) -> Error {
+    let complete = all.iter().filter(|backup| backup.is_complete);
+    let choices = Vec::from_iter(complete.map(Backup::line));
+
+    let problem = if all.iter().any(|backup| backup.name == name) {
+        format!("the backup `{name}` is incomplete, so nothing was changed")
+    } else if choices.is_empty() {
+        format!("`{}` has no backup of a whole program", project.id)
+    } else {
+        "`--restore` needs the name of a backup".to_owned()
+    };
+
+    let advice = if choices.is_empty() {
+        "Look for single files in `.faultline/backups`, and copy them back by hand.".to_owned()
+    } else {
+        format!("Choose one of:\n  {}", choices.join("\n  "))
+    };
+    Error::Usage(format!("{problem}\n{advice}"))
 }

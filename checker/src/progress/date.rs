@@ -8,10 +8,14 @@ use course::error::{Error, Result};
 
 /// The current time in UTC, in RFC 3339 format, to the second.
 pub fn now() -> String {
+    of(SystemTime::now())
+}
+
+/// Like [`now`], for any time.
+pub fn of(time: SystemTime) -> String {
     // A clock set before 1970 is wrong anyway.
     rfc3339(
-        SystemTime::now()
-            .duration_since(UNIX_EPOCH)
+        time.duration_since(UNIX_EPOCH)
             .map_or(0, |since| since.as_secs()),
     )
 }

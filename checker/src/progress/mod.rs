@@ -4,7 +4,7 @@
 //! it stays valid when these are added or removed. It is edited in place, never rewritten from scratch: entries that this
 //! version does not know are kept.
 
-mod date;
+pub(crate) mod date;
 mod document;
 mod extras;
 mod lock;
