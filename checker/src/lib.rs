@@ -28,7 +28,8 @@ mod released;
 pub mod rename;
 pub mod report;
 pub mod sabotage;
-mod shared_crates;
+#[doc(hidden)]
+pub mod shared_crates;
 pub mod stub;
 pub mod subcommand;
 pub mod submission;

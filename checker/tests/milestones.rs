@@ -1,5 +1,7 @@
 //! The reader's commands in a project, whose milestones grade one program.
 
+mod added_crates;
+
 use testkit::Course;
 
 const FIRST: &str = "exercises/basics/doubling";

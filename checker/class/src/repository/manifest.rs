@@ -1,5 +1,6 @@
 //! The repository's `Cargo.toml`.
 
+use checker::shared_crates::is_copy;
 use course::error::Result;
 use toml_edit::{Array, ArrayOfTables, DocumentMut, Item, Table, table, value};
 
@@ -29,7 +30,10 @@ pub fn package(project: &Project, crates: &mut Crates) -> Result<Table> {
                 && let Some(all) = manifest.entry(name).or_insert(table()).as_table_like_mut()
             {
                 for (name, entry) in added {
-                    all.insert(&name, entry);
+                    // A copy has a wider version requirement than the reader's own entry.
+                    if !(is_copy(&entry) && all.contains_key(&name)) {
+                        all.insert(&name, entry);
+                    }
                 }
             }
         }

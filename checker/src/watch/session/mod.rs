@@ -230,7 +230,7 @@ impl<'c> Session<'c> {
             };
             let (root, all) = (&course.root, &exercise.scenarios);
             let stamp = progress::stamp(course, exercise);
-            if let Err(error) = shared_crates::synchronize(course, exercise) {
+            if let Err(error) = shared_crates::synchronize_async(course, exercise).await {
                 return Done::Graded(Err(error), stamp);
             }
             Done::Graded(
