@@ -317,7 +317,7 @@ fn a_torn_record_is_dropped_but_a_damaged_or_full_disk_stops_the_node() {
     fs::write(run.file("n0.disk"), disk.replacen("Written", "Wrought", 1)).unwrap();
     assert_eq!(
         run.press("r", "stopped"),
-        "n0 stopped: cannot read the disk of n0: line 2 is damaged"
+        "n0 stopped: cannot read the disk of n0: line 3 is damaged"
     );
 
     std::os::unix::fs::symlink("/dev/full", run.file("n1.new")).unwrap();

@@ -31,6 +31,8 @@ const QUEUE_DEADLINE: Duration = secs(2);
 
 const NO_ROOM: &str =
     "OOM the store is full; this command had no effect, so delete or shorten something first";
+const NO_CALLS: &str =
+    "ERR this node has run out of call ids; connect to another node, or start a new run";
 
 /// A command that has no answer yet.
 pub struct Waiting {
@@ -149,22 +151,25 @@ impl<C: Contract> Runtime<'_, C> {
             let Some((waiting, request)) = self.requests.pop_front() else {
                 break;
             };
-            self.last_call = self.last_call.wrapping_add(1);
+            let Some(call) = self.host.new_call()? else {
+                self.proceed(waiting, Then::Reply(Reply::error(NO_CALLS)));
+                continue;
+            };
+
             match (room, C::capacity(self.driver.node(), &request)) {
                 (Room::Full, _) => self.proceed(waiting, Then::Reply(Reply::error(NO_ROOM))),
                 (Room::Unknown, Some((_, contents))) => {
                     self.requests.push_front((waiting, request));
                     // A node that does not answer has no limit.
                     self.gauge = Gauge::new(self.host.now(), self.term(), 0);
-                    self.census = Some(self.last_call);
-                    let call = self.last_call;
+                    self.census = Some(call);
                     self.handle(Cause::Call(call), Input::Request(call, contents))?;
                 }
                 (_, capacity) => {
                     if capacity.is_some() {
                         self.gauge.add(waiting.bytes);
                     }
-                    self.call(self.last_call, waiting, request)?;
+                    self.call(call, waiting, request)?;
                 }
             }
         }

@@ -10,6 +10,7 @@ use mio::Token;
 use simulator::driver::Changes;
 use simulator::{NodeId, Time, ms};
 
+use super::call_numbers::CallNumbers;
 use super::log::Log;
 use super::outbox::{Outbox, Step};
 use crate::control::{self, Order, Report, Setup, Stop};
@@ -32,6 +33,7 @@ pub struct Host<'a> {
     pub setup: Setup,
     pub log: Log,
     pub outbox: Outbox<Changes, Output>,
+    call_numbers: CallNumbers,
     sockets: Sockets,
     supervisor: &'a File,
     orders: Receiver<Order>,
@@ -69,6 +71,7 @@ impl<'a> Host<'a> {
             process::exit(0);
         });
         let host = Host {
+            call_numbers: CallNumbers::new(setup.id, &log),
             setup,
             log,
             outbox: Outbox::new(),
@@ -90,6 +93,13 @@ impl<'a> Host<'a> {
 
     pub fn now(&self) -> Time {
         self.setup.clock.now()
+    }
+
+    /// Returns a number that no other call of the cluster has, or `None` if none is left.
+    pub fn new_call(&mut self) -> Result<Option<u32>, Stop> {
+        self.call_numbers
+            .take(&mut self.log)
+            .map_err(|error| disk_failed(&self.setup, error))
     }
 
     /// Waits for commands and messages, but not beyond `until`.

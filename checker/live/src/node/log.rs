@@ -26,6 +26,15 @@ pub struct State {
     /// The number of syncs that changed something.
     pub revision: u64,
     pub values: BTreeMap<String, Value>,
+    /// How many calls the node may have numbered.
+    #[serde(default)]
+    pub reserved_calls: u32,
+}
+
+/// A record that raises [`State::reserved_calls`]. It is a JSON object, and a commit is a list.
+#[derive(Serialize, Deserialize)]
+struct Reservation {
+    reserved_calls: u32,
 }
 
 impl State {
@@ -55,6 +64,7 @@ impl Log {
                     format: FORMAT,
                     revision: 0,
                     values: BTreeMap::new(),
+                    reserved_calls: 0,
                 },
                 false,
             ),
@@ -79,12 +89,23 @@ impl Log {
         drop_overwritten(&mut syncs);
         let record = encode(&syncs)?;
         self.state.apply(syncs);
+        self.append(&record)
+    }
+
+    /// Durably records that the node may have numbered this many calls.
+    pub fn reserve_calls(&mut self, reserved_calls: u32) -> io::Result<()> {
+        self.state.reserved_calls = reserved_calls;
+        self.append(&encode(&Reservation { reserved_calls })?)
+    }
+
+    /// Writes and syncs a record that has already been applied to the state.
+    fn append(&mut self, record: &[u8]) -> io::Result<()> {
         if record.len() > self.free {
             // This closes the old file first, because Windows may refuse to replace an open one.
             (self.file, self.free) = write_draft(&self.path, &self.state)?;
             return publish_draft(&self.path, &self.file);
         }
-        self.file.write_all(&record)?;
+        self.file.write_all(record)?;
         self.free -= record.len();
         self.file.sync_data()
     }
@@ -143,13 +164,18 @@ fn recover(bytes: &[u8]) -> io::Result<(State, bool)> {
     let lines: Vec<&[u8]> = bytes[..end]
         .split_inclusive(|byte| *byte == b'\n')
         .collect();
-    let first = decode::<State>(lines.first().copied().unwrap_or_default())?;
+    let first = checked(lines.first().copied().unwrap_or_default());
     let mut state = first
+        .map(decode::<State>)
+        .transpose()?
         .filter(|state| state.format == FORMAT)
         .ok_or_else(|| damaged(1))?;
     for (number, line) in (2..).zip(&lines[1..]) {
-        match decode(line)? {
-            Some(syncs) => state.apply(syncs),
+        match checked(line) {
+            Some(json) if json.starts_with('{') => {
+                state.reserved_calls = decode::<Reservation>(json)?.reserved_calls;
+            }
+            Some(json) => state.apply(decode(json)?),
             None if number == lines.len() => return Ok((state, true)),
             None => return Err(damaged(number)),
         }
@@ -162,10 +188,9 @@ fn encode(record: &impl Serialize) -> io::Result<Vec<u8>> {
     Ok(format!("{:08x} {json}\n", crc32fast::hash(json.as_bytes())).into_bytes())
 }
 
-/// Returns `None` for a torn line. A whole line was synced, so it must not be dropped even if it cannot be read.
-fn decode<T: DeserializeOwned>(line: &[u8]) -> io::Result<Option<T>> {
-    let record = checked(line).map(serde_json::from_str).transpose();
-    record.map_err(|error| {
+/// A whole line was synced, so it must not be dropped even if it cannot be read.
+fn decode<T: DeserializeOwned>(json: &str) -> io::Result<T> {
+    serde_json::from_str(json).map_err(|error| {
         let text = format!("{error}; if you store a long chain of boxes, use a `Vec` instead");
         io::Error::new(io::ErrorKind::InvalidData, text)
     })

@@ -1,5 +1,6 @@
 //! The process of one node: one thread that waits for sockets and timers, runs callbacks, and carries out their effects.
 
+mod call_numbers;
 mod commands;
 mod gauge;
 mod host;
@@ -54,7 +55,6 @@ struct Runtime<'a, C: Contract> {
     timers: Vec<(Time, Origin, Timer<C>)>,
     to_itself: VecDeque<(Time, Message<C>)>,
     calls: BTreeMap<u32, Waiting>,
-    last_call: u32,
     ids: IdPool,
     /// Requests that wait for their turn.
     requests: VecDeque<(Waiting, Request<C>)>,
@@ -77,8 +77,6 @@ impl<'a, C: Contract> Runtime<'a, C> {
             timers: Vec::new(),
             to_itself: VecDeque::new(),
             calls: BTreeMap::new(),
-            // A peer may still hold calls from before a crash, so do not start at the same number again.
-            last_call: host.now().as_micros() as u32,
             ids: IdPool::default(),
             requests: VecDeque::new(),
             gauge: Gauge::new(Time::ZERO, None, 0),
