@@ -4,7 +4,7 @@
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use serde_json::Result;
+use serde_json::{Deserializer, Result};
 use simulator::driver::{EXTENSION_START, from_json, to_json};
 
 /// Returns the text of `value`, in a buffer that can be reused.
@@ -17,13 +17,42 @@ pub fn encode<'a>(value: &impl Serialize, buffer: &'a mut Vec<u8>) -> Result<&'a
     Ok(text(buffer))
 }
 
+/// How deeply a value may be nested.
+#[derive(Clone, Copy, PartialEq)]
+enum Depth {
+    /// At most 128 levels, so that a client's mistake cannot overflow the stack.
+    Limited,
+    Unlimited,
+}
+
+/// Reads a request or a response.
 pub fn decode<T: DeserializeOwned>(text: &str) -> Result<T> {
+    decode_to_depth(text, Depth::Limited)
+}
+
+/// Reads a message, which may be nested as deeply as in the simulator.
+pub fn decode_message<T: DeserializeOwned>(text: &str) -> Result<T> {
+    decode_to_depth(text, Depth::Unlimited)
+}
+
+fn decode_to_depth<T: DeserializeOwned>(text: &str, depth: Depth) -> Result<T> {
     if !has_extension(text)
-        && let Ok(value) = serde_json::from_str(text)
+        && let Ok(value) = parse(text, depth)
     {
         return Ok(value);
     }
-    from_json(&text.parse()?)
+    from_json(&parse(text, depth)?)
+}
+
+fn parse<T: DeserializeOwned>(text: &str, depth: Depth) -> Result<T> {
+    let mut parser = Deserializer::from_str(text);
+    if depth == Depth::Unlimited {
+        parser.disable_recursion_limit();
+    }
+
+    let value = T::deserialize(&mut parser)?;
+    parser.end()?;
+    Ok(value)
 }
 
 /// Plain JSON writes NaN, infinity and `Some(None)` as `null`.

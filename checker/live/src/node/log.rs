@@ -190,10 +190,9 @@ fn encode(record: &impl Serialize) -> io::Result<Vec<u8>> {
 
 /// A whole line was synced, so it must not be dropped even if it cannot be read.
 fn decode<T: DeserializeOwned>(json: &str) -> io::Result<T> {
-    serde_json::from_str(json).map_err(|error| {
-        let text = format!("{error}; if you store a long chain of boxes, use a `Vec` instead");
-        io::Error::new(io::ErrorKind::InvalidData, text)
-    })
+    let mut parser = serde_json::Deserializer::from_str(json);
+    parser.disable_recursion_limit();
+    T::deserialize(&mut parser).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }
 
 /// Returns the JSON of a line whose checksum is right.
@@ -244,10 +243,12 @@ mod tests {
     }
 
     #[test]
-    fn a_value_that_is_nested_too_deeply_is_not_dropped_as_torn() {
-        let chain = (0..200).fold(json!(0), |inner, _| json!([inner]));
-        let error = recover(file_after(vec![vec![write(chain)]]).as_bytes()).err();
-        assert!(error.unwrap().to_string().contains("use a `Vec`"));
+    fn a_whole_record_that_cannot_be_read_is_not_dropped_as_torn() {
+        for record in [json!([7]), json!({ "unknown": 7 })] {
+            let file = [file_after(vec![]).into_bytes(), encode(&record).unwrap()].concat();
+            let error = recover(&file).err().unwrap();
+            assert_eq!(error.kind(), io::ErrorKind::InvalidData);
+        }
     }
 
     #[test]

@@ -28,9 +28,23 @@ use crate::{Contract, resp, system, wire};
 type Message<C> = <<C as Contract>::Node as Node>::Message;
 type Timer<C> = <<C as Contract>::Node as Node>::Timer;
 
+/// Far more than a simulated node has, because decoding a nested value takes more stack than
+/// passing it on. The main thread has only 1 MiB on Windows.
+const STACK: usize = 64 << 20;
+
 /// Runs a node until it is killed or cannot go on.
 pub fn run<C: Contract>(setup: Setup) -> ExitCode {
     system::die_with_parent();
+    let builder = thread::Builder::new().stack_size(STACK);
+    match builder.spawn(|| serve_and_report::<C>(setup)) {
+        // A panic has already printed its message.
+        Ok(node) => drop(node.join()),
+        Err(error) => eprintln!("cannot start a thread: {error}; free some memory, then try again"),
+    }
+    ExitCode::FAILURE
+}
+
+fn serve_and_report<C: Contract>(setup: Setup) {
     let service = Service::of::<C>(setup.first_port);
     if let Ok(supervisor) = system::take_stdout()
         && let Err(stop) =
@@ -38,7 +52,6 @@ pub fn run<C: Contract>(setup: Setup) -> ExitCode {
     {
         let _ = control::write_line(&supervisor, &Report::Stopped(stop));
     }
-    ExitCode::FAILURE
 }
 
 struct Runtime<'a, C: Contract> {
@@ -124,7 +137,7 @@ impl<'a, C: Contract> Runtime<'a, C> {
     }
 
     fn on_message(&mut self, json: &str) -> Result<(), Stop> {
-        let (origin, message): (Origin, _) = wire::decode(json).map_err(not_json)?;
+        let (origin, message): (Origin, _) = wire::decode_message(json).map_err(not_json)?;
         if self.host.setup.unreachable.contains(&origin.node) {
             return Ok(());
         }
@@ -255,7 +268,6 @@ impl<'a, C: Contract> Runtime<'a, C> {
 /// The simulator passes messages as they are, so this is the first place where their type can be a problem.
 fn not_json(error: serde_json::Error) -> Stop {
     let advice = "On a real network, your `Message` travels as JSON. Derive `Serialize` and\n\
-                  `Deserialize` without `#[serde(...)]` attributes, and send a long chain\n\
-                  of boxes as a `Vec`.";
+                  `Deserialize` without `#[serde(...)]` attributes.";
     Stop::system("send a message as JSON", error, advice)
 }
