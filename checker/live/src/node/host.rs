@@ -32,6 +32,7 @@ pub enum Output {
 pub struct Host<'a> {
     pub setup: Setup,
     pub log: Log,
+    pub is_first_start: bool,
     pub outbox: Outbox<Changes, Output>,
     call_numbers: CallNumbers,
     sockets: Sockets,
@@ -46,6 +47,7 @@ pub struct Host<'a> {
 impl<'a> Host<'a> {
     pub fn new(setup: Setup, supervisor: &'a File, service: Service) -> Result<Host<'a>, Stop> {
         let file = |kind| control::file(&setup.folder, setup.id, kind);
+        let is_first_start = !file("disk").exists();
         let (log, was_torn) =
             Log::open(file("disk")).map_err(|error| disk_failed(&setup, error))?;
         let recording = setup
@@ -74,6 +76,7 @@ impl<'a> Host<'a> {
             call_numbers: CallNumbers::new(setup.id, &log),
             setup,
             log,
+            is_first_start,
             outbox: Outbox::new(),
             sockets,
             supervisor,

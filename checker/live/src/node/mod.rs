@@ -31,6 +31,9 @@ type Timer<C> = <<C as Contract>::Node as Node>::Timer;
 /// Far more than a simulated node has, because decoding a nested value takes more stack than
 /// passing it on. The main thread has only 1 MiB on Windows.
 const STACK: usize = 64 << 20;
+/// How long a chain of a node's messages to itself can get before other inputs have their turn. In
+/// the simulator, this many arrive while one message travels to a peer.
+const LONGEST_CHAIN: u128 = LATENCY.as_micros() / LOOPBACK.as_micros();
 
 /// Runs a node until it is killed or cannot go on.
 pub fn run<C: Contract>(setup: Setup) -> ExitCode {
@@ -66,6 +69,7 @@ struct Runtime<'a, C: Contract> {
     /// The last message. Its memory is reused.
     json: Vec<u8>,
     timers: Vec<(Time, Origin, Timer<C>)>,
+    /// Each message has the earliest time at which it can arrive.
     to_itself: VecDeque<(Time, Message<C>)>,
     calls: BTreeMap<u32, Waiting>,
     ids: IdPool,
@@ -105,7 +109,7 @@ impl<'a, C: Contract> Runtime<'a, C> {
             self.host
                 .end_round(C::leads(self.host.setup.id, self.driver.node()))?;
             let timer = self.timers.iter().map(|(due, ..)| *due).min();
-            let until = if self.next_turn().is_none() {
+            let until = if self.next_turn().is_none() && self.to_itself.is_empty() {
                 timer.unwrap_or(Time::MAX)
             } else {
                 Time::ZERO
@@ -117,6 +121,7 @@ impl<'a, C: Contract> Runtime<'a, C> {
                 }
             }
             self.make_calls()?;
+            self.deliver_to_itself(self.host.now())?;
             // Timers come last: after a slow sync, the heartbeat that restarts one may have been waiting.
             self.fire_timers()?;
             self.expire_calls();
@@ -131,6 +136,8 @@ impl<'a, C: Contract> Runtime<'a, C> {
                 Some(last) => self.driver.reseed(last.next_seed),
                 None => at = Time::ZERO,
             }
+        } else if self.host.is_first_start {
+            at = Time::ZERO;
         }
         let revision = self.revision;
         self.handle_at(at, Cause::Start { revision }, Input::Start)
@@ -169,13 +176,36 @@ impl<'a, C: Contract> Runtime<'a, C> {
     }
 
     fn handle_at(&mut self, at: Time, cause: Cause, input: Input<C::Node>) -> Result<(), Stop> {
+        // A node can keep sending to itself until a peer responds, so `serve` continues long chains.
+        let is_in_long_chain = !self.to_itself.is_empty();
+        let steps = if is_in_long_chain { 1 } else { LONGEST_CHAIN };
+
         self.call_back(at, cause, input)?;
-        while let Some((at, message)) = self.to_itself.pop_front() {
-            self.call_back(
-                at,
-                Cause::Itself,
-                Input::Message(self.host.setup.id, message),
-            )?;
+        for _ in 0..steps {
+            if self.to_itself.is_empty() {
+                break;
+            }
+            self.deliver_to_itself(Time::MAX)?;
+        }
+        Ok(())
+    }
+
+    /// Delivers the waiting messages that are due by `until`, but not those that they cause.
+    fn deliver_to_itself(&mut self, until: Time) -> Result<(), Stop> {
+        let waiting = self.to_itself.iter();
+        let count = waiting.take_while(|(due, _)| *due <= until).count();
+
+        for _ in 0..count {
+            let Some((due, message)) = self.to_itself.pop_front() else {
+                break;
+            };
+            let mut at = due.max(self.now);
+            // A plan cannot delay such a message, so a recorded run keeps the simulator's time.
+            if !self.host.setup.is_recorded {
+                at = at.max(self.host.now());
+            }
+            let input = Input::Message(self.host.setup.id, message);
+            self.call_back(at, Cause::Itself, input)?;
         }
         Ok(())
     }
@@ -225,7 +255,7 @@ impl<'a, C: Contract> Runtime<'a, C> {
                 let at = if is_recorded {
                     self.now + LOOPBACK
                 } else {
-                    self.now
+                    self.now + recording::TICK
                 };
                 self.to_itself.push_back((at, message));
             }
