@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use mio::Token;
 use mio::event::Event;
 use mio::net::TcpStream;
-use simulator::secs;
+use simulator::{Time, secs};
 
 use super::decoder::{Decoder, Frame};
 use super::session::{About, Session, Step};
@@ -72,6 +72,8 @@ pub struct Connection {
     /// How much of `input` has been decoded.
     used: usize,
     output: Vec<u8>,
+    /// The time of the callback that sent the last queued message.
+    last_sent: Option<Time>,
     /// Whether the socket may hold more bytes.
     is_readable: bool,
     /// Whether `input` may hold another command.
@@ -101,6 +103,7 @@ impl Connection {
             input: Vec::new(),
             used: 0,
             output: Vec::new(),
+            last_sent: None,
             is_readable: false,
             has_input: false,
             is_ending: false,
@@ -198,9 +201,11 @@ impl Connection {
         }
     }
 
-    /// Queues a message, unless the peer is far behind.
-    pub fn send(&mut self, bytes: &[u8]) {
-        if self.output.len() < PEER_BACKLOG {
+    /// Queues a message, unless the peer was already far behind before the callback at `sent`.
+    /// Otherwise, a callback that sends a lot would lose its last messages on every retry.
+    pub fn send(&mut self, bytes: &[u8], sent: Time) {
+        if self.output.len() < PEER_BACKLOG || self.last_sent == Some(sent) {
+            self.last_sent = Some(sent);
             self.output.extend_from_slice(bytes);
         }
     }

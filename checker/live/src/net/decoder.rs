@@ -10,7 +10,7 @@ const LARGEST_WORD: usize = 4 << 20;
 const LARGEST_COMMAND: usize = 3 * LARGEST_WORD;
 const MOST_WORDS: usize = 1 << 10;
 /// A message can hold a node's whole state.
-const LARGEST_MESSAGE: usize = 64 << 20;
+pub const LARGEST_MESSAGE: usize = 64 << 20;
 /// A greater count or length is taken for garbage, and not skipped.
 const LARGEST_NUMBER: usize = 512 << 20;
 

@@ -13,6 +13,7 @@ use std::time::Duration;
 use mio::Token;
 use simulator::secs;
 
+pub use self::decoder::LARGEST_MESSAGE;
 pub use self::relay::{Errand, RELAY};
 pub use self::service::Service;
 pub use self::sockets::Sockets;

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use mio::net::{TcpListener, TcpStream};
 use mio::{Events, Interest, Poll, Token, Waker};
-use simulator::NodeId;
+use simulator::{NodeId, Time};
 
 use super::Command;
 use super::connection::{Connection, FULL, Role, Turn};
@@ -117,7 +117,7 @@ impl Sockets {
     }
 
     /// Queues a message. It is lost if the peer is down or far behind.
-    pub fn send(&mut self, to: NodeId, bytes: &[u8]) {
+    pub fn send(&mut self, to: NodeId, bytes: &[u8], sent: Time) {
         let known = self.peers.get(&to).copied();
         let known = known.filter(|token| self.connections.contains_key(token));
         let token = known.or_else(|| {
@@ -128,7 +128,7 @@ impl Sockets {
             && let Some(connection) = self.connections.get_mut(&token)
         {
             self.peers.insert(to, token);
-            connection.send(bytes);
+            connection.send(bytes, sent);
         }
     }
 

@@ -14,16 +14,20 @@ use super::call_numbers::CallNumbers;
 use super::log::Log;
 use super::outbox::{Outbox, Step};
 use crate::control::{self, Order, Report, Setup, Stop};
-use crate::net::{Command, Errand, Service, Sockets};
+use crate::net::{Command, Errand, LARGEST_MESSAGE, MESSAGE, Service, Sockets};
 use crate::ports::address;
 use crate::recording::{self, Callback};
-use crate::{Reply, node_ids, system};
+use crate::{Reply, node_ids, resp, system};
 
 /// How often a node reports to the supervisor.
 const REPORT_EVERY: Duration = ms(100);
 
 pub enum Output {
-    Message(NodeId, Vec<u8>),
+    Message {
+        to: NodeId,
+        bytes: Vec<u8>,
+        sent: Time,
+    },
     /// With the time at which the command arrived, if it has succeeded.
     Answer(Token, Reply, Option<Time>),
     Relay(Errand),
@@ -40,6 +44,7 @@ pub struct Host<'a> {
     orders: Receiver<Order>,
     recording: Option<File>,
     dies_in_sync: bool,
+    has_dropped_large_message: bool,
     latencies: Vec<u64>,
     next_report: Time,
 }
@@ -83,6 +88,7 @@ impl<'a> Host<'a> {
             orders,
             recording,
             dies_in_sync: false,
+            has_dropped_large_message: false,
             latencies: Vec::new(),
             next_report: Time::ZERO,
         };
@@ -103,6 +109,20 @@ impl<'a> Host<'a> {
         self.call_numbers
             .take(&mut self.log)
             .map_err(|error| disk_failed(&self.setup, error))
+    }
+
+    /// Adds a message to the outbox, unless it is too large for its receiver.
+    pub fn send(&mut self, to: NodeId, json: &str, sent: Time) {
+        if MESSAGE.len() + json.len() <= LARGEST_MESSAGE {
+            let bytes = resp::encode(&[MESSAGE, json]);
+            self.outbox.output(Output::Message { to, bytes, sent });
+        } else if !self.has_dropped_large_message {
+            self.has_dropped_large_message = true;
+            self.report(&Report::Note(format!(
+                "dropped a message of over {} MiB; send it in parts",
+                LARGEST_MESSAGE >> 20
+            )));
+        }
     }
 
     /// Waits for commands and messages, but not beyond `until`.
@@ -184,7 +204,7 @@ impl<'a> Host<'a> {
         let now = self.now();
         for output in outputs {
             match output {
-                Output::Message(to, bytes) => self.sockets.send(to, &bytes),
+                Output::Message { to, bytes, sent } => self.sockets.send(to, &bytes, sent),
                 Output::Relay(errand) => self.sockets.relay(errand),
                 Output::Answer(client, reply, asked) => {
                     self.sockets.answer(client, &reply);

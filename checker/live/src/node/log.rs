@@ -3,7 +3,7 @@
 //! A commit is one record, because a crash must lose all of a sync or nothing. The first record holds the whole state. Zeros
 //! follow the last one, so that a sync does not have to change the file's size. When they run out, the file is rewritten.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::io::{self, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
@@ -113,7 +113,7 @@ impl Log {
 
 /// Of ten snapshots in one commit, only the last has to be written.
 fn drop_overwritten(syncs: &mut [Changes]) {
-    let mut overwritten = Vec::new();
+    let mut overwritten = BTreeSet::new();
     for changes in syncs.iter_mut().rev() {
         changes.retain(|key, _| !overwritten.contains(key));
         let written = changes

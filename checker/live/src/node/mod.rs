@@ -17,13 +17,13 @@ use simulator::{Node, NodeId, Time};
 pub use self::commands::CALL;
 use self::commands::Waiting;
 use self::gauge::Gauge;
-use self::host::{Host, Output};
+use self::host::Host;
 use crate::contract::{Request, Response};
 use crate::control::{self, Report, Setup, Stop};
 use crate::ids::IdPool;
 use crate::net::{MESSAGE, Service};
 use crate::recording::{self, Callback, Cause, Did, Origin};
-use crate::{Contract, resp, system, wire};
+use crate::{Contract, system, wire};
 
 type Message<C> = <<C as Contract>::Node as Node>::Message;
 type Timer<C> = <<C as Contract>::Node as Node>::Timer;
@@ -288,9 +288,7 @@ impl<'a, C: Contract> Runtime<'a, C> {
 
     fn send(&mut self, origin: Origin, to: NodeId, message: &Message<C>) -> Result<(), Stop> {
         let json = wire::encode(&(origin, message), &mut self.json).map_err(not_json)?;
-        self.host
-            .outbox
-            .output(Output::Message(to, resp::encode(&[MESSAGE, json])));
+        self.host.send(to, json, origin.at);
         Ok(())
     }
 }

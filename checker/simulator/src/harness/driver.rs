@@ -15,13 +15,16 @@ use crate::node::context::{Action, Own};
 pub use crate::node::disk::{Changes, Unsynced};
 use crate::node::payload::view;
 use crate::node::store::Typed;
-use crate::world::{self, Limits};
+use crate::world;
 use crate::{Call, Context, Disk, Node, NodeId, Time};
 
 /// How long a simulated message takes at least.
 pub const LATENCY: Duration = Duration::from_micros(world::LATENCY);
 /// How long a simulated message from a node to itself takes.
 pub const LOOPBACK: Duration = Duration::from_micros(world::LOOPBACK);
+/// The limit that ends an endless loop in a callback. It is far above a simulated node's, because a
+/// design that sends one message per key meets many more keys on a real network.
+const MOST_ACTIONS: u32 = 1_000_000;
 
 /// The reason for a callback.
 pub enum Input<N: Node> {
@@ -103,7 +106,7 @@ impl<N: Node> Driver<N> {
     /// What went wrong and where, if it panics. The driver is useless after that.
     pub fn handle(&mut self, now: Time, input: Input<N>) -> Result<Vec<Effect<N>>, String> {
         self.own.now = now;
-        self.own.actions_left = Limits::default().actions;
+        self.own.actions_left = MOST_ACTIONS;
         let (node, ctx) = (
             &mut self.node,
             &mut Context::new(&mut self.own, &mut self.store),
