@@ -27,3 +27,19 @@ fn every_sync_of_a_released_node_is_recovered() {
     });
     assert_eq!(json!(log.state.values), values);
 }
+
+#[test]
+fn a_log_without_reserved_calls_can_reserve_some() {
+    for release in ["ede3515", "b1a9991", "9b7d623", "4ebeeb5"] {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("disk");
+        fs::copy(fixture(release, "node.disk"), &path).unwrap();
+        let (mut log, _) = log::Log::open(path.clone()).unwrap();
+        assert!(!log.state.values.is_empty(), "{release}");
+
+        log.reserve_calls(7).unwrap();
+        let (reopened, was_torn) = log::Log::open(path).unwrap();
+        assert_eq!((reopened.state.reserved_calls, was_torn), (7, false));
+        assert_eq!(reopened.state.values, log.state.values, "{release}");
+    }
+}
