@@ -212,11 +212,17 @@ fn solution(observed: &Observed) -> (Vec<String>, String) {
     };
     let runs = effort(|effort| effort.schedules + effort.seeds + effort.detours);
     let events = effort(|effort| effort.events);
-    let what = format!(
+    let mut what = format!(
         "passes every scenario, twice with the same bytes, and also with fresh seeds; {}, {}",
         count(runs, "run"),
         count(events, "event")
     );
+    // An author should know if even the best code gets this note.
+    for run in &observed.first {
+        if let Some(note) = run.cost_note() {
+            what += &format!("; readers get a note on `{}`: {note}", run.result.test);
+        }
+    }
     (reasons, what)
 }
 

@@ -213,7 +213,12 @@ impl<'a> Inquiry<'a> {
     /// Repeats a failed run of the nemesis, because only a plan can be shrunk and saved.
     fn try_as_plan(&mut self, run: Run, plan: Input) -> Ending {
         let outcome = self.run(&plan, run, Watch::default());
-        self.ending(run, plan, outcome)
+        match outcome.failure.as_ref().map(|failure| &failure.cause) {
+            // The load may be too much for the check.
+            Some(Cause::Suite) => Ok(()),
+            _ if is_overload(&outcome) => self.try_with_usual_load(run, plan),
+            _ => self.ending(run, plan, outcome),
+        }
     }
 
     /// The heavy load of the nemesis may excuse a storm, so this repeats the run with no more calls
@@ -315,15 +320,12 @@ impl<'a> Inquiry<'a> {
     }
 
     /// Decides what a run means for the search.
-    pub fn ending(&mut self, run: Run, input: Input, outcome: Outcome) -> Ending {
-        if let Some(plan) = outcome.replay {
-            return match outcome.failure.map(|failure| failure.cause) {
-                // The load may be too much for the check.
-                Some(Cause::Suite) => Ok(()),
-                Some(Cause::Storm) if outcome.overrun != Some(Overrun::UnboundedTraffic) => {
-                    self.try_with_usual_load(run, *plan)
-                }
-                _ => self.try_as_plan(run, *plan),
+    pub fn ending(&mut self, run: Run, input: Input, mut outcome: Outcome) -> Ending {
+        if let Some(plan) = outcome.replay.take() {
+            return if is_overload(&outcome) {
+                self.try_with_usual_load(run, *plan)
+            } else {
+                self.try_as_plan(run, *plan)
             };
         }
         self.looked_at += 1;
@@ -423,6 +425,12 @@ impl<'a> Inquiry<'a> {
             detour: None,
         }
     }
+}
+
+/// Returns whether a run ended in a storm that its load may have caused.
+fn is_overload(outcome: &Outcome) -> bool {
+    let cause = outcome.failure.as_ref().map(|failure| &failure.cause);
+    cause == Some(&Cause::Storm) && outcome.overrun != Some(Overrun::UnboundedTraffic)
 }
 
 /// Returns what to record when the run with this outcome is repeated for its story.
