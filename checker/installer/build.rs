@@ -2,6 +2,10 @@
 //!
 //! Only committed files are packed, so nothing else on this machine can reach a reader.
 
+#[cfg(feature = "compressed")]
+#[expect(dead_code, reason = "only examples/compress.rs compresses")]
+mod compression;
+
 use std::collections::BTreeMap;
 use std::io::{BufRead, Read, Write};
 use std::path::{Path, PathBuf};
@@ -13,6 +17,7 @@ type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 type Files = BTreeMap<String, (bool, Vec<u8>)>;
 
 const PACK: &str = "course.pack";
+const COMPRESSED_PACK: &str = "course.pack.lz";
 /// Cargo puts this file into its own checkouts.
 const CARGO_OK: &str = ".cargo-ok";
 
@@ -40,11 +45,27 @@ fn main() -> ExitCode {
 fn write_pack() -> Result<()> {
     let folder = |name| env::var(name).map(PathBuf::from);
     let package = folder("CARGO_MANIFEST_DIR")?;
-    let pack = match package.join(PACK) {
-        packed if packed.exists() => fs::read(packed)?,
-        _ => pack(package.ancestors().nth(2).ok_or(NO_COURSE)?)?,
+    let pack = if package.join(COMPRESSED_PACK).exists() {
+        decompress(&fs::read(package.join(COMPRESSED_PACK))?)?
+    } else if package.join(PACK).exists() {
+        fs::read(package.join(PACK))?
+    } else {
+        pack(package.ancestors().nth(2).ok_or(NO_COURSE)?)?
     };
     Ok(fs::write(folder("OUT_DIR")?.join(PACK), pack)?)
+}
+
+#[cfg(feature = "compressed")]
+fn decompress(compressed: &[u8]) -> Result<Vec<u8>> {
+    compression::decompress(compressed).map_err(|error| {
+        let advice = "Download the package again, or use `cargo install --git URL`.";
+        format!("cannot unpack the course: {error}\n{advice}").into()
+    })
+}
+
+#[cfg(not(feature = "compressed"))]
+fn decompress(_: &[u8]) -> Result<Vec<u8>> {
+    Err("this package is compressed\nInstall it without `--no-default-features`.".into())
 }
 
 fn pack(root: &Path) -> Result<Vec<u8>> {

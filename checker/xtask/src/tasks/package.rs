@@ -4,7 +4,7 @@ use crate::commands::forward_exit_code;
 use crate::files;
 use anyhow::{Context, Result, ensure};
 use std::env::consts::EXE_EXTENSION;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use xshell::{Shell, cmd};
 
 /// The largest package that Rust's registry accepts, in bytes.
@@ -33,6 +33,7 @@ pub fn build(shell: &Shell, options: &[String]) -> Result<PathBuf> {
             eprintln!("warning: {warning}");
         }
     }
+    compress(shell, &copy, &work.join("target"))?;
     forward_exit_code(cmd!(
         shell,
         "cargo package --manifest-path {copy}/Cargo.toml --target-dir {work}/target {options...}"
@@ -50,4 +51,21 @@ pub fn build(shell: &Shell, options: &[String]) -> Result<PathBuf> {
     let package = packages.join(files::name(&built));
     files::copy(&built, &package)?;
     Ok(package)
+}
+
+/// Compresses the pack in a copy of the installer, and turns on the feature that reads the result.
+fn compress(shell: &Shell, copy: &Path, target: &Path) -> Result<()> {
+    let manifest = copy.join("Cargo.toml");
+    forward_exit_code(cmd!(
+        shell,
+        "cargo run --quiet --release --example compress --manifest-path {manifest} --target-dir {target}"
+    ))?;
+
+    let text = shell.read_file(&manifest)?;
+    let edited = text.replace("default = []", r#"default = ["compressed"]"#);
+    ensure!(
+        edited != text,
+        "add `default = []` to the installer's features"
+    );
+    Ok(shell.write_file(&manifest, edited)?)
 }

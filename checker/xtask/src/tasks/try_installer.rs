@@ -47,9 +47,22 @@ impl Reader {
 
     fn install(&self, shell: &Shell, source: &[&str]) -> Result<()> {
         let install = self.runs(cmd!(shell, "cargo install --quiet {source...}"));
-        // With a home of its own, cargo keeps nothing of this, and has no registry.
-        Ok(install.env("CARGO_HOME", self.home.join("cargo")).run()?)
+        // With a home of its own, cargo keeps nothing of this.
+        let home = self.home.join("cargo");
+        copy_cargo_settings(shell, &home)?;
+        Ok(install.env("CARGO_HOME", home).run()?)
     }
+}
+
+/// The settings may name a mirror or a proxy, without which cargo cannot reach the registry.
+fn copy_cargo_settings(shell: &Shell, to: &Path) -> Result<()> {
+    let home = shell.var_os("CARGO_HOME").map(PathBuf::from);
+    let home = home.or_else(|| Some(std::env::home_dir()?.join(".cargo")));
+    let settings = home.map(|home| home.join("config.toml"));
+    if let Some(settings) = settings.filter(|file| file.exists()) {
+        files::copy(&settings, &to.join("config.toml"))?;
+    }
+    Ok(())
 }
 
 pub fn run(checkout: &Shell, share_build: bool) -> Result<()> {
