@@ -26,7 +26,7 @@ jobs:
       - uses: actions/checkout@v7
       - id: pages
         uses: actions/configure-pages@v6
-      - run: cargo install mdbook --version 0.5.2 --locked
+      - run: cargo install mdbook --version 0.5.4 --locked
       - run: mdbook build book --dest-dir "$RUNNER_TEMP/book"
         env:
           # Preview images need the full address, and so do the styles of the page for a missing address.

@@ -14,7 +14,12 @@
     });
   }
 
-  document.querySelector("#mdbook-searchbar")?.setAttribute("aria-label", "Search this book");
+  const search = document.querySelector("#mdbook-searchbar");
+  search?.setAttribute("aria-label", "Search this book");
+  search?.setAttribute("aria-describedby", "mdbook-searchresults-header");
+
+  // Since mdBook 0.5.4, a picture has a checkbox that zooms it. Without `alt`, that has no name.
+  for (const zoom of document.querySelectorAll("input.checkbox-img")) zoom.setAttribute("aria-label", "Enlarge the picture");
 
   // Code and tables that are wider than the page need the focus to be scrolled with the arrow keys.
   const observer = new ResizeObserver((entries) => {

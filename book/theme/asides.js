@@ -10,5 +10,5 @@
   }
 
   for (const event of ["load", "hashchange"]) addEventListener(event, () => unfold(":target"));
-  addEventListener("search-highlighted", () => unfold("mark[data-markjs]"));
+  for (const event of ["load", "search-highlighted"]) addEventListener(event, () => unfold("mark[data-markjs]"));
 })();

@@ -2,6 +2,8 @@
 // It reads the sidebar and the pages, so it also covers pages that an instructor has added.
 (() => {
   "use strict";
+  // header.hbs hides the book while it is parsed, but the following scripts measure it.
+  document.getElementById("paper-loading")?.remove();
   // Some servers leave out the extension.
   if (!/\/print(\.html)?$/.test(location.pathname)) return;
   const main = document.querySelector("main");

@@ -1,5 +1,6 @@
 // @ts-check
-// Loads mdBook's search when a reader first uses it. `index.hbs` names its scripts.
+// Loads mdBook's search for an instructor's edited index.hbs from 0.1.4, which only names the
+// scripts. With mdBook's own template, this does nothing.
 (() => {
   "use strict";
   const toggle = document.getElementById("mdbook-search-toggle");

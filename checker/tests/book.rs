@@ -15,7 +15,7 @@ use pty_process::{Size, blocking as pty};
 use rustix::process::{Pid, Signal, kill_process};
 use testkit::Course;
 
-const INSTALL: &str = "cargo install mdbook --locked --version 0.5.2";
+const INSTALL: &str = "cargo install mdbook --locked --version 0.5.4";
 
 /// A course with a book, in which `doubts` has no page.
 fn course() -> Course {

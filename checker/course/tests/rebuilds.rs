@@ -5,6 +5,7 @@ use std::fs::{self, File};
 use std::path::PathBuf;
 use std::time::UNIX_EPOCH;
 
+use course::book::site::is_generated_head;
 use course::book::{is_generated, preprocess};
 use serde_json::json;
 use testkit::{Course, root};
@@ -149,7 +150,8 @@ fn exactly_what_a_build_writes_counts_as_generated() {
     let sources = files(&course, "book");
     for path in build(&course).1.keys() {
         let name = path.strip_prefix(course.path("")).unwrap();
-        assert_eq!(is_generated(name), !sources.contains_key(path), "{name:?}");
+        let counts = is_generated(name) || is_generated_head(&course.path(""), name);
+        assert_eq!(counts, !sources.contains_key(path), "{name:?}");
     }
     let bundle = course.read("book/src/generated/bundle.js");
     assert!(bundle.contains("// quiz.js"));

@@ -1,14 +1,11 @@
 //! What the preprocessor adds for the website: descriptions, previews, and the groups of pages.
 
 use course::book::preprocess;
+use course::book::site::is_generated_head;
 use serde_json::{Value, json};
 use testkit::Course;
 
-fn course() -> Course {
-    let course = Course::new();
-    course.write("book/theme/index.hbs", "<head>{{{ title }}}</head>");
-    course
-}
+const HEAD: &str = "book/theme/head.hbs";
 
 /// The preprocessed texts of pages, which are named after their paths. `html` is the table `[output.html]`.
 fn built<const N: usize>(course: &Course, html: Value, pages: [(&str, &str); N]) -> [String; N] {
@@ -28,6 +25,16 @@ fn built<const N: usize>(course: &Course, html: Value, pages: [(&str, &str); N])
     })
 }
 
+/// The elements that `head.hbs` has for each page.
+fn heads<const N: usize>(course: &Course, html: Value, pages: [(&str, &str); N]) -> [String; N] {
+    built(course, html, pages);
+    let text = course.read(HEAD);
+    pages.map(|(path, _)| {
+        let (_, section) = text.split_once(&format!("(eq path {path:?})")).unwrap();
+        section.lines().nth(1).unwrap().to_owned()
+    })
+}
+
 fn meta(page: &str, key: &str) -> String {
     let (_, rest) = page.split_once(&format!("\"{key}\" content=\"")).unwrap();
     rest.split('"').next().unwrap().to_owned()
@@ -35,7 +42,7 @@ fn meta(page: &str, key: &str) -> String {
 
 #[test]
 fn a_description_is_the_first_prose_as_plain_text() {
-    let course = course();
+    let course = Course::new();
     let sentence = format!("{}end.", "word ".repeat(25));
     for (text, expected) in [
         ("# T\nA **bold**\n[link](a.md).\n\nMore.", "A bold link."),
@@ -43,33 +50,37 @@ fn a_description_is_the_first_prose_as_plain_text() {
         ("# T\n\n```text\na\n\nb\n```\n\n| c |\n\nProse.", "Prose."),
         ("# T\n\n<!-- description: Mine. -->\n\nProse.", "Mine."),
         ("> [!NOTE]\n> Quoted.", "Quoted."),
-        ("`\"<b>{x}`", "&quot;&lt;b&gt;{x&#125;"),
+        ("`\"<b>{x}`", "&quot;&lt;b&gt;&#123;x&#125;"),
         ("<details>\n\nA spoiler.", "a.md. A page of CS 451."),
         ("", "a.md. A page of CS 451."),
         (&format!("{sentence} {sentence}"), &sentence),
         (&"é".repeat(300), &("é".repeat(199) + "…")),
     ] {
-        let [page] = built(&course, json!({}), [("a.md", text)]);
+        let [page] = heads(&course, json!({}), [("a.md", text)]);
         assert_eq!(meta(&page, "description"), expected, "{text}");
     }
 }
 
 #[test]
 fn pages_that_open_alike_get_different_descriptions() {
-    let pages = built(&course(), json!({}), [("a.md", "Same."), ("b.md", "Same.")]);
+    let pages = heads(
+        &Course::new(),
+        json!({}),
+        [("a.md", "Same."), ("b.md", "Same.")],
+    );
     let descriptions = pages.map(|page| meta(&page, "og:description"));
     assert_eq!(descriptions, ["a.md. Same.", "b.md. Same."]);
 }
 
 #[test]
 fn a_preview_is_that_of_the_page_or_its_chapter_or_the_book() {
-    let course = course();
+    let course = Course::new();
     for image in ["a/previews/my page", "a/previews/index", "previews/index"] {
         course.write(&format!("book/src/{image}.png"), "");
     }
     let images = |address: &str| {
         let pages = [("a/my page.md", ""), ("a/b/c.md", ""), ("d/e.md", "")];
-        built(&course, json!({"site-url": address}), pages).map(|page| meta(&page, "og:image"))
+        heads(&course, json!({"site-url": address}), pages).map(|page| meta(&page, "og:image"))
     };
 
     let expected = ["a/previews/my%20page", "a/previews/index", "previews/index"]
@@ -81,9 +92,14 @@ fn a_preview_is_that_of_the_page_or_its_chapter_or_the_book() {
 
 #[test]
 fn an_own_title_or_template_keeps_working() {
-    let course = course();
+    let course = Course::new();
+    let [head] = heads(&course, json!({}), [("a.md", "{{#title A & B}}")]);
+    assert_eq!(meta(&head, "og:title"), "A &amp; B");
+
+    course.write("book/theme/index.hbs", "<head>{{{ title }}}</head>");
     let [page] = built(&course, json!({}), [("a.md", "{{#title A & B}}")]);
     assert!(page.contains("<title>A &amp; B</title>"), "{page}");
+    assert!(!course.read(HEAD).contains("<meta"));
 
     course.write("book/theme/index.hbs", "<title>{{ title }}</title>");
     let [page] = built(&course, json!({}), [("a.md", "Words.")]);
@@ -94,9 +110,35 @@ fn an_own_title_or_template_keeps_working() {
 fn the_clone_commands_need_a_configured_repository() {
     let pages = [("a.md", "# T\n\n<!-- clone commands -->\n")];
     let settings = json!({"git-repository-url": "https://example.edu/git"});
-    let [with] = built(&course(), settings, pages);
-    let [without] = built(&course(), json!({}), pages);
+    let [with] = built(&Course::new(), settings, pages);
+    let [without] = built(&Course::new(), json!({}), pages);
 
     assert!(with.contains("$ git clone https://example.edu/git faultline"));
     assert!(!without.contains("git clone"));
+}
+
+#[test]
+fn a_head_that_someone_has_written_or_edited_is_kept() {
+    let course = Course::new();
+    built(&course, json!({}), [("a.md", "Old.")]);
+    let edited = course.read(HEAD) + "<link>";
+
+    for text in [&edited, "<link>", "<link>\n<link>\n"] {
+        course.write(HEAD, text);
+        built(&course, json!({}), [("a.md", "New.")]);
+        assert_eq!(course.read(HEAD), text);
+    }
+    assert!(!is_generated_head(&course.path(""), HEAD));
+}
+
+#[test]
+fn extra_elements_follow_those_of_the_pages() {
+    let course = Course::new();
+    built(&course, json!({}), [("a.md", "Words.")]);
+    // Git may convert line breaks, which is not an edit.
+    course.write(HEAD, &course.read(HEAD).replace('\n', "\r\n"));
+
+    course.write("book/theme/extra-head.hbs", "<link>");
+    built(&course, json!({}), [("a.md", "Words.")]);
+    assert!(course.read(HEAD).ends_with("{{/if}}\n<link>"));
 }

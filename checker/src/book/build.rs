@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, UNIX_EPOCH};
 
 use course::book::is_generated;
+use course::book::site::is_generated_head;
 use course::error::Result;
 use walkdir::{DirEntry, WalkDir};
 
@@ -75,7 +76,9 @@ fn sources(root: &Path) -> String {
         let counts = |entry: &DirEntry| {
             let name = entry.file_name().to_string_lossy();
             let is_work = source == "exercises" && entry.depth() == 3 && WORK.contains(&&*name);
-            let is_output = entry.path().strip_prefix(root).is_ok_and(is_generated);
+            let path = entry.path().strip_prefix(root);
+            let is_output =
+                path.is_ok_and(|path| is_generated(path) || is_generated_head(root, path));
             !(is_work || is_output || name == "target" || name.starts_with('.'))
         };
         let walk = WalkDir::new(root.join(source)).follow_links(true);

@@ -18,7 +18,7 @@ use runner::processes::{Capture, Group, block_on, drain, failed};
 const OLDEST: (u32, u32) = (0, 5);
 
 /// Cargo's arguments. The version is exact, because a later one may need a newer Rust than the course does.
-const INSTALL: &str = "install mdbook --locked --version 0.5.2";
+const INSTALL: &str = "install mdbook --locked --version 0.5.4";
 
 /// An mdBook that can build the book. If there is none, asks a person at a terminal whether to install it.
 pub fn find_or_install() -> Result<PathBuf> {
@@ -97,7 +97,7 @@ pub fn find() -> Result<PathBuf, String> {
     Err(lack)
 }
 
-/// Reads an answer such as `mdbook v0.5.2`.
+/// Reads an answer such as `mdbook v0.5.4`.
 fn version(program: &Path) -> Option<(u32, u32)> {
     let mut ask = std::process::Command::new(program);
     let answer = ask.arg("--version").stdin(Stdio::null()).output().ok()?;

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use course::COURSE_FILE;
 use course::book::is_generated;
+use course::book::site::is_generated_head;
 use course::diagnostics::source::TEXT_LIMIT;
 use course::error::{Error, Result};
 use runner::rustfmt::formatted;
@@ -104,7 +105,7 @@ impl Plan {
                     sequel.as_deref(),
                 )?
             }
-            _ if is_generated(file) => return Ok(()),
+            _ if is_generated(file) || is_generated_head(root, file) => return Ok(()),
             SELECTION_FILE => selection::edited(text, &change.names),
             LOCK => lock::edited(text, &change.names),
             _ => {

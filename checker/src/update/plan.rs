@@ -18,6 +18,9 @@ use super::version::VERSION_FILE;
 const BACK_UP: &str = "-";
 /// Where the new versions of files go if the reader's own stay in place.
 pub const BESIDE: &str = ".faultline/new";
+/// The page template of release 0.1.4, with its stamp. Unlike other obsolete files, it stays in use
+/// for as long as it exists, so it is removed even if the reader's version is unknown.
+const OBSOLETE_TEMPLATE: (&str, &str) = ("book/theme/index.hbs", "29b83df4ed73365b");
 
 /// The steps of an update.
 #[derive(Default)]
@@ -187,7 +190,7 @@ impl Plan {
             Some(module) => format!("{module}.rs"),
             None => format!("{}/mod.rs", name.trim_end_matches(".rs")),
         };
-        if known.had(name) && known.is_untouched(name) {
+        if (known.had(name) && known.is_untouched(name)) || (name, stamp) == OBSOLETE_TEMPLATE {
             self.remove.insert(name.to_owned(), stamp.to_owned());
         } else if is_program && (known.had(name) || new.stamps.contains_key(&twin)) {
             self.remove.insert(name.to_owned(), BACK_UP.to_owned());

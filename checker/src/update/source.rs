@@ -143,7 +143,9 @@ fn copy(folder: &Path, new: &Path) -> io::Result<()> {
     let ignored: Vec<&str> = ignored.iter().flat_map(|it| it.split('\0')).collect();
     for name in names(folder, Links::Follow)? {
         let covers = |it: &&str| name == *it || it.ends_with('/') && name.starts_with(it);
-        if ignored.iter().any(covers) || course::book::is_generated(&name) {
+        let is_generated = course::book::is_generated(&name)
+            || course::book::site::is_generated_head(folder, &name);
+        if ignored.iter().any(covers) || is_generated {
             continue;
         }
         // Someone may have tried the exercises in a students' edition.

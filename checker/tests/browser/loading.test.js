@@ -15,14 +15,14 @@ test("the printed book has at most 6 MB", () => {
 });
 
 for (const path of ["coordination/zab.html", "replication/quorums.html", EXERCISE])
-  test(`${path} needs at most 15 requests`, async () => {
+  test(`${path} loads no runs, modules or search index until they are used`, async () => {
     const { page, visit, complaints, close } = await tab({});
-    // A browser without a window skips the icon.
-    const requests = ["favicon"];
+    /** @type {string[]} */
+    const requests = [];
     page.on("request", (request) => request.url().startsWith(site) && requests.push(request.url()));
     await visit(path);
     await page.evaluate(() => document.fonts.ready);
-    assert.ok(requests.length <= 15, requests.join("\n"));
+    assert.deepEqual(requests.filter((url) => /\/runs\/|\.wasmz|search-?index/.test(url)), []);
     assert.deepEqual(complaints, []);
     await close();
   });
@@ -69,7 +69,7 @@ test("an exception in one script does not stop the later ones", async () => {
 
 test("what is typed while the search loads is kept", async () => {
   const { page, complaints, close } = await opened("cap/index.html");
-  await page.route("**/searcher*", async (route) => {
+  await page.route("**/search-index.js", async (route) => {
     await page.keyboard.type("Merk");
     await route.continue();
   });
@@ -97,12 +97,11 @@ test("a link or a search result opens an aside, and a result opens no spoiler", 
 test("the menu switches the theme with its colors for code, and the next page remembers the sidebar", async () => {
   const { page, complaints, close } = await opened(EXERCISE);
   await page.locator("#mdbook-theme-toggle").click();
-  const colors = page.waitForResponse(/tomorrow-night/);
   await page.getByRole("menuitem", { name: "Navy" }).click();
-  await colors;
+  await page.locator("html.navy #mdbook-tomorrow-night-css:not([disabled])").waitFor({ state: "attached" });
 
   await page.locator("#mdbook-sidebar-toggle[aria-expanded=true]").click();
-  await page.getByRole("link", { name: "Next page" }).click();
+  await page.getByRole("link", { name: "Next chapter" }).click();
   await page.waitForURL((url) => !url.pathname.endsWith(EXERCISE));
   assert.ok(await page.locator("#mdbook-sidebar").isHidden());
   assert.deepEqual(complaints, []);

@@ -108,6 +108,10 @@ test("an instructor's book is built and served, and its sidebar follows the read
 
   const { page, complaints } = await opened(await serve(root));
   assert.equal(await page.locator("main h1").innerText(), "Twice");
+  for (const [file, title] of [["index", "Reading"], ["größer/zwei mal", "Twice"], ["basics/index", "Doubts"]]) {
+    const html = await (await fetch(new URL(`/${file}.html`, page.url()))).text();
+    assert.deepEqual(html.match(/(?<="og:title" content=")[^"]*/g), [title]);
+  }
   const expect = async (...wanted) => {
     const count = wanted.filter((text) => text.endsWith("passed")).length;
     await page.waitForFunction((count) => document.querySelectorAll(".sidebar-passed").length === count, count);
@@ -140,6 +144,30 @@ test("a released book.toml gets each bundle once, and then the instructor's own 
   const files = await page.locator("script[src], link").evaluateAll((all) => all.map((element) => element.src ?? element.href));
   assert.deepEqual(files.join(" ").match(/theme\/|bundle\.\w+|ours/g), ["bundle.css", "ours", "bundle.js", "ours"]);
   assert.deepEqual(await sidebar(page), ["Twice exercise"]);
+  assert.deepEqual(complaints, []);
+  await page.close();
+});
+
+test("an edited template from 0.1.4 keeps its title, search and styles for paper", async () => {
+  const { root, write, edit } = course("template");
+  cpSync(join(ROOT, "book/theme"), join(root, "book/theme"), { recursive: true });
+  cpSync(join(ROOT, "book/book.toml"), join(root, "book/book.toml"));
+  edit("book/book.toml", /^command = .*/m, `command = '"${join(ROOT, "target/book/debug/book-preprocessor")}"'`);
+  write("book/theme/index.hbs", execFileSync("git", ["show", "4ebeeb5:book/theme/index.hbs"], { cwd: ROOT }));
+  edit("book/theme/index.hbs", "</main>", "</main><footer>CS 451</footer>");
+  write("book/src/basics/doubling.md", "# Twice\n\nA walrus.");
+  write("book/src/SUMMARY.md", "- [Twice](basics/doubling.md)");
+
+  const { page, complaints } = await opened(await serve(root));
+  assert.equal(await page.title(), "Twice - Faultline");
+  assert.equal(await page.locator("footer").innerText(), "CS 451");
+  assert.deepEqual(await sidebar(page), ["Twice exercise"]);
+
+  await page.keyboard.type("/walrus");
+  await page.locator("#mdbook-searchresults a").first().waitFor();
+
+  await page.emulateMedia({ media: "print" });
+  assert.equal(await page.locator(":is(#mdbook-sidebar, #mdbook-menu-bar):visible").count(), 0);
   assert.deepEqual(complaints, []);
   await page.close();
 });

@@ -23,6 +23,7 @@ use std::iter::successors;
 use crate::milestones;
 use checker::commands::LIVE_FILE;
 use course::book::is_generated;
+use course::book::site::is_generated_head;
 use course::diagnostics::problem::{Code, Problem};
 use course::error::{Error, Result};
 use course::leftovers::leftovers;
@@ -89,7 +90,7 @@ pub fn gathered(course: &Course, withheld: &Withheld, revealed: &[&Exercise]) ->
     let (mut files, found) = gatherer.finish();
     problems.extend(found);
     // They are only there if the book has been built, and they quote pages that are withheld.
-    files.retain(|name, _| !is_generated(name));
+    files.retain(|name, _| !is_generated(name) && !is_generated_head(&course.root, name));
     for exercise in course.exercises().filter(|it| !withheld.exercise(&it.id)) {
         if !exercise.is_later_milestone() {
             given::add(&folder(exercise), &mut files);

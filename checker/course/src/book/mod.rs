@@ -53,6 +53,8 @@ pub const ASSETS: [(&str, &str); 4] = [
 ];
 
 /// Whether a build of the book writes this file or folder. The path is relative to the course's folder.
+///
+/// `head.hbs` may be an instructor's, so its path is not enough: use `site::is_generated_head`.
 pub fn is_generated(path: impl AsRef<Path>) -> bool {
     let copies = ASSETS.iter().map(|(copy, _)| *copy);
     let mut generated = copies.chain([

@@ -80,6 +80,7 @@ pub fn preprocess(input: &str) -> Result<String> {
     for (name, text) in ASSETS {
         write(&root, name, text)?;
     }
+    site.write_heads(&root)?;
     if is_bundled || root.join(bundle::LIST).exists() {
         bundle::write(&root, &in_bundle)?;
     }

@@ -7,6 +7,7 @@
 
 mod cases;
 mod folder;
+mod template;
 mod term;
 
 use std::env;

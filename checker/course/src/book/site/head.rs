@@ -1,7 +1,5 @@
-//! Writes the title, description and preview image of each page into its `<head>`, because crawlers run no scripts.
-//!
-//! A preprocessor cannot give mdBook's template new variables, but `{{#title …}}` sets one of them for a single page. So
-//! that directive carries all the elements, and `book/theme/index.hbs` inserts them without escaping.
+//! The description and preview image of each page. They belong in its `<head>`, because crawlers
+//! run no scripts.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -9,10 +7,10 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
-use super::{Page, description, is_standalone, setting};
+use super::{Page, description, is_standalone, partial, setting};
 use crate::book::sidebar::html_file;
 
-/// How a template inserts the elements.
+/// How the template of release 0.1.4 inserts the elements. An instructor may have an edited copy.
 const UNESCAPED_TITLE: &str = "{{{ title }}}";
 
 /// The settings that all heads share.
@@ -22,53 +20,70 @@ pub(super) struct Heads<'c> {
     book_title: &'c str,
     /// Where the book is published, without a slash at the end.
     address: Option<&'c str>,
+    /// Whether the template has [`UNESCAPED_TITLE`].
+    are_in_title: bool,
+}
+
+/// What fills the heads. One of the two fields is empty.
+#[derive(Default)]
+pub(super) struct Elements {
+    /// The text for `head.hbs`.
+    pub sections: String,
+    /// A `{{#title …}}` with all elements for the end of each page, by the page's path.
+    pub directives: BTreeMap<String, String>,
 }
 
 impl<'c> Heads<'c> {
-    /// `None` if the book has another template than ours, which would show the elements as its title.
-    pub fn new(context: &'c Value) -> Option<Heads<'c>> {
+    pub fn new(context: &'c Value) -> Heads<'c> {
         let setting = |pointer| setting(context, pointer);
-        let book = Path::new(setting("/root")?);
+        let book = Path::new(setting("/root").unwrap_or("."));
         let theme = book.join(setting("/config/output/html/theme").unwrap_or("theme"));
-        let template = fs::read_to_string(theme.join("index.hbs")).ok()?;
+        let template = fs::read_to_string(theme.join("index.hbs")).unwrap_or_default();
 
         let address = setting("/config/output/html/site-url").filter(|it| it.contains("://"));
-        template.contains(UNESCAPED_TITLE).then(|| Heads {
+        Heads {
             folder: book.join(setting("/config/book/src").unwrap_or("src")),
             book_title: setting("/config/book/title").unwrap_or("Faultline"),
             address: address.map(|it| it.trim_end_matches('/')),
-        })
+            are_in_title: template.contains(UNESCAPED_TITLE),
+        }
     }
 
-    /// The directive for the end of each page, by the page's path.
-    pub fn of(&self, pages: &[Page]) -> BTreeMap<String, String> {
+    /// The elements of all pages, in the form that the book's template takes.
+    pub fn of(&self, pages: &[Page]) -> Elements {
         let openings = Vec::from_iter(pages.iter().map(|page| description::of_page(page.text)));
         let mut uses = BTreeMap::<&str, usize>::new();
         for opening in openings.iter().flatten() {
             *uses.entry(opening).or_default() += 1;
         }
 
-        let heads = pages.iter().zip(&openings).map(|(page, opening)| {
+        let mut all = Elements::default();
+        for (number, (page, opening)) in pages.iter().zip(&openings).enumerate() {
             let description = match opening.as_deref() {
                 Some(opening) if uses[opening] == 1 => opening.to_owned(),
                 Some(opening) => format!("{}. {opening}", full_name(page)),
                 None => format!("{}. A page of {}.", full_name(page), self.book_title),
             };
             let elements = self.elements(page, &description);
-            (
-                page.path.clone(),
-                format!("\n\n{{{{#title {elements}}}}}\n"),
-            )
-        });
-        heads.collect()
+
+            if self.are_in_title {
+                all.directives
+                    .insert(page.path.clone(), self.directive(page, &elements));
+            } else {
+                all.sections += &partial::section(page.native_path, number == 0, &elements);
+            }
+        }
+        all
+    }
+
+    fn directive(&self, page: &Page, elements: &str) -> String {
+        let default_title = format!("{} - {}", page.name, self.book_title);
+        let title = escaped(own_title(page.text).unwrap_or(&default_title));
+        format!("\n\n{{{{#title <title>{title}</title>{elements}}}}}\n")
     }
 
     fn elements(&self, page: &Page, description: &str) -> String {
-        let own_title = own_title(page.text);
-        let default_title = format!("{} - {}", page.name, self.book_title);
-        let title = escaped(own_title.unwrap_or(&default_title));
-
-        let mut html = format!("<title>{title}</title>");
+        let mut html = String::new();
         let mut meta = |key: &str, content: &str| {
             let kind = if key.starts_with("og:") {
                 "property"
@@ -80,7 +95,7 @@ impl<'c> Heads<'c> {
         meta("description", description);
         meta("og:type", "website");
         meta("og:site_name", self.book_title);
-        meta("og:title", own_title.unwrap_or(page.name));
+        meta("og:title", own_title(page.text).unwrap_or(page.name));
         meta("og:description", description);
         // There is no `og:url`: a site that links to it would drop the settings from a shared address.
         if let Some(image) = self.preview(page) {
@@ -132,7 +147,7 @@ fn full_name(page: &Page) -> String {
     }
 }
 
-/// The text of the page's own `{{#title …}}`, which ours overrides.
+/// The text of the page's own `{{#title …}}`.
 fn own_title(text: &str) -> Option<&str> {
     const DIRECTIVE: &str = "{{#title ";
     // Without optimizations, `contains` is much faster than a search for the position.

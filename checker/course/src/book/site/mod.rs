@@ -3,13 +3,17 @@
 mod description;
 mod groups;
 mod head;
+mod partial;
 
-use std::collections::BTreeMap;
+use std::path::Path;
 
 use serde_json::Value;
 
 pub use groups::{INSTRUCTOR_PAGES, is_standalone};
-use head::Heads;
+use head::{Elements, Heads};
+pub use partial::is_generated_head;
+
+use crate::error::Result;
 
 /// Where a page wants the commands that clone the repository, if its address is configured.
 const CLONE_COMMANDS: &str = "<!-- clone commands -->";
@@ -17,6 +21,8 @@ const CLONE_COMMANDS: &str = "<!-- clone commands -->";
 /// A page as mdBook sends it.
 struct Page<'b> {
     path: String,
+    /// The path as mdBook spells it, which on Windows may have backslashes.
+    native_path: &'b str,
     /// Its title in the table of contents.
     name: &'b str,
     /// The title of the page that it is listed under.
@@ -26,8 +32,7 @@ struct Page<'b> {
 
 /// What to add to the pages of a book.
 pub(super) struct Site {
-    /// The directive that fills a page's `<head>`, by the page's path.
-    heads: BTreeMap<String, String>,
+    heads: Elements,
     groups: String,
     /// The paths of the pages with [`CLONE_COMMANDS`]. Searching the expanded pages would take much longer.
     cloning: Vec<String>,
@@ -45,11 +50,16 @@ impl Site {
             .iter()
             .filter(|page| repository.is_some() && page.text.contains(CLONE_COMMANDS));
         Site {
-            heads: Heads::new(context).map_or_else(BTreeMap::new, |heads| heads.of(&pages)),
+            heads: Heads::new(context).of(&pages),
             groups: groups::html(&pages),
             cloning: cloning.map(|page| page.path.clone()).collect(),
             repository: repository.map(str::to_owned),
         }
+    }
+
+    /// Writes `head.hbs` into the theme of the course in `root`.
+    pub fn write_heads(&self, root: &Path) -> Result<()> {
+        partial::write(root, &self.heads.sections)
     }
 
     /// Completes the expanded `content` of the page that has this path in the book.
@@ -63,7 +73,7 @@ impl Site {
         }
 
         content.push_str(&self.groups);
-        if let Some(head) = self.heads.get(path) {
+        if let Some(head) = self.heads.directives.get(path) {
             content.push_str(head);
         }
     }
@@ -82,6 +92,7 @@ fn collect_pages<'b>(parent: &'b Value, pages: &mut Vec<Page<'b>>) {
         if let (Some(path), Some(text)) = (page["path"].as_str(), page["content"].as_str()) {
             pages.push(Page {
                 path: path.replace('\\', "/"),
+                native_path: path,
                 name: page["name"].as_str().unwrap_or_default(),
                 parent: parent["name"].as_str(),
                 text,
