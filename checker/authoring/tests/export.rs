@@ -476,3 +476,20 @@ fn no_solution_leaks() {
         assert_eq!(named, None, "`{name}` names a file that students lack");
     }
 }
+
+#[test]
+fn an_instructors_head_is_exported_but_a_generated_one_is_not() {
+    const HEAD: &str = "book/theme/head.hbs";
+    let export = Export::new();
+
+    // A build writes the descriptions of withheld pages into it.
+    let input = serde_json::json!([{"root": export.course.path("book")}, {"items": []}]);
+    course::book::preprocess(&input.to_string()).unwrap();
+    assert!(export.course.path(HEAD).exists());
+    export.run();
+    assert!(!export.folder().join(HEAD).exists());
+
+    export.course.write(HEAD, "<link>\n");
+    export.run();
+    assert!(export.folder().join(HEAD).exists());
+}
