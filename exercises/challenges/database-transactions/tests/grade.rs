@@ -18,6 +18,8 @@ use later_milestones::{TRANSACTIONS, growth, scripts};
 use specification::{Cluster, crashes, read_written_keys, unusual_keys_survive_a_power_failure};
 
 const NINE_NODES: Cluster = TRANSACTIONS.with_nodes(9);
+/// How many calls the contract allows at once.
+const CLIENTS: usize = 6;
 
 #[test]
 fn a_transaction_takes_effect_whole_or_not_at_all() {
@@ -134,17 +136,29 @@ fn read_during_a_transaction(sim: &mut Simulation<Database>) {
     let steps = keys.clone().map(|key| Step::Put(key, "1".to_owned()));
     sim.run_for(secs(1));
 
-    sim.request(
+    let transaction = sim.request(
         *random.pick(&sim.nodes()),
         Request::Transaction((1, 1), steps.to_vec()),
     );
     let patience = *random.pick(&[ms(8), ms(15), ms(50), secs(1)]);
     let _ = sim.run_until(|sim| sim.waiting().is_empty(), patience);
 
-    for key in keys.into_iter().cycle().take(3) {
+    for key in keys.iter().cloned().cycle().take(3) {
         sim.run_for(ms(1));
         let _ = sim.ask(*random.pick(&sim.nodes()), Request::Get(key), secs(10));
         sim.check_promises();
+    }
+
+    // A slower design commits after those reads, so clients keep reading while it is at work.
+    let pause = *random.pick(&[ms(2), ms(5), ms(20)]);
+    for key in keys.into_iter().cycle().take(40) {
+        sim.run_for(pause);
+        if sim.response(transaction).is_some() {
+            break;
+        }
+        if sim.waiting().len() < CLIENTS {
+            sim.request(*random.pick(&sim.nodes()), Request::Get(key));
+        }
     }
     sim.heal();
     sim.await_answers();
