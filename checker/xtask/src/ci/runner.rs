@@ -30,7 +30,12 @@ impl Runner<'_> {
         let (mut outcomes, mut done, mut stopped) = (Vec::new(), 0, false);
         for (number, &(job, _)) in (1..).zip(plan) {
             let elapsed = start.elapsed().as_secs();
-            let is_late = |deadline| !ends_in_time(job.cost, done, elapsed, deadline);
+            let tools = job.needs.iter().map(|name| &self.table.tools[name]);
+            let cost = job.cost
+                + tools
+                    .map(|tool| tool.remaining_cost(self.shell))
+                    .sum::<u64>();
+            let is_late = |deadline| !ends_in_time(cost, done, elapsed, deadline);
             let outcome = if !self.force && self.cache.has_passed(job) {
                 Outcome::Cached
             } else if stopped {
@@ -44,7 +49,7 @@ impl Runner<'_> {
                     job.name,
                     plan.len()
                 );
-                done += job.cost;
+                done += cost;
                 self.judge(job)?
             };
             stopped |= matches!(outcome, Outcome::Failed(_)) && !self.keep_going;

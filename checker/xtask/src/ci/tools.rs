@@ -9,6 +9,9 @@ use xshell::{Shell, cmd};
 #[derive(Deserialize, Hash)]
 pub struct Tool {
     probe: String,
+    /// The seconds that installing it can take, if that matters for the deadline.
+    #[serde(default)]
+    cost: u64,
     #[serde(flatten)]
     if_missing: IfMissing,
 }
@@ -25,6 +28,15 @@ enum IfMissing {
 }
 
 impl Tool {
+    /// The seconds that [`Tool::provide`] may take now.
+    pub fn remaining_cost(&self, shell: &Shell) -> u64 {
+        if self.cost == 0 || succeeds(bash(shell, &self.probe)) {
+            0
+        } else {
+            self.cost
+        }
+    }
+
     pub fn provide(&self, shell: &Shell, name: &str) -> Result<()> {
         let is_there = || succeeds(bash(shell, &self.probe));
         if is_there() {
