@@ -136,7 +136,7 @@ fn extra_elements_follow_those_of_the_pages() {
     let course = Course::new();
     built(&course, json!({}), [("a.md", "Words.")]);
     // Git may convert line breaks, which is not an edit.
-    course.write(HEAD, &course.read(HEAD).replace('\n', "\r\n"));
+    course.write(HEAD, course.read(HEAD).replace('\n', "\r\n"));
 
     course.write("book/theme/extra-head.hbs", "<link>");
     built(&course, json!({}), [("a.md", "Words.")]);
