@@ -250,6 +250,8 @@ pub(crate) struct Outcome {
     pub data_work: u64,
     /// The simulated microseconds, multiplied by the number of nodes.
     pub node_time: u64,
+    /// The end of the long fault that the check waited for.
+    pub waited_until: Option<Time>,
     pub overrun: Option<Overrun>,
     /// See [`Watch::outage_limit`].
     pub outage_limit: Option<u64>,

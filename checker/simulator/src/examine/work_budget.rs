@@ -171,8 +171,9 @@ pub(super) fn as_made(mut input: Input, outcome: &Outcome) -> Input {
             FaultChoice::Given(faults) => shorten_outages(faults, limit),
             FaultChoice::Seeded(_) => input.faults = FaultChoice::Given(outcome.happened.clone()),
             // A failure of the nemesis brings its own plan.
-            FaultChoice::Nemesis { .. } => {}
+            FaultChoice::Nemesis { .. } => return input,
         }
+        input.check_at = input.check_at.max(outcome.waited_until);
     }
     input
 }

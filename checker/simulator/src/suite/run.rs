@@ -109,6 +109,7 @@ impl<N: Node> Ready<N> {
         }
         sim.world.end_workload();
         if let Some(end) = sim.world.silent_until() {
+            sim.world.waited_until = Some(end);
             sim.pass_until(end.max(sim.world.now));
         }
         let at = (sim.world.now, sim.world.calls().len());
@@ -495,6 +496,7 @@ pub(crate) fn finish(mut world: World, failure: Option<Failure>) -> Outcome {
         events: world.events,
         data_work: world.data_work(),
         node_time: world.now.saturating_mul(world.node_count() as u64),
+        waited_until: world.waited_until.map(Time::from_micros),
         overrun: world.overrun,
         outage_limit: world.outage_limit(),
         messages: world.messages,

@@ -566,8 +566,10 @@ impl World {
 
     /// Returns when the last long fault ends, before which the run cannot end, or `None` if none has begun.
     pub fn silent_until(&self) -> Option<u64> {
+        // A check may expect long faults to be over, even those that were shortened.
+        let long = self.limits.outage.map_or(LONG, |limit| limit.min(LONG));
         let ends = self.standing.happened.iter().filter_map(|fault| {
-            let length = fault.length().filter(|length| *length >= LONG)?;
+            let length = fault.length().filter(|length| *length >= long)?;
             fault.kind()?;
             Some(fault.begins()?.as_micros().saturating_add(length))
         });

@@ -170,6 +170,8 @@ pub(crate) struct World {
     pub fault_log: Option<FaultLog>,
     /// When the nemesis handed the run over to the check.
     pub nemesis_ended: Option<u64>,
+    /// The end of the long fault that the check waited for.
+    pub waited_until: Option<u64>,
     away: Option<Away>,
     /// The time at which the run leaves its scenario, or `u64::MAX`.
     horizon: u64,
@@ -354,6 +356,7 @@ impl World {
             sightings: None,
             fault_log: None,
             nemesis_ended: None,
+            waited_until: None,
             away: None,
             horizon: u64::MAX,
             syncs: Vec::new(),

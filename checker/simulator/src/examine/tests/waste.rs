@@ -121,11 +121,17 @@ fn only_a_wasteful_pass_has_a_note() {
 fn a_shortened_outage_is_reported_and_still_finds_bugs() {
     let tolerating = |node, ticks| {
         let partitioned = pair(node)
+            .workload(|w| {
+                w.wait(ms(500));
+                w.ask(0, N0, ());
+            })
             .faults(Faults::none().partitions(1))
             .schedules(0)
-            .seeds(150);
+            .seeds(250);
         partitioned.ready(move |sim| {
-            sim.run_for(ms(500));
+            // This outlasts an ordinary partition, and a long one must be over already.
+            sim.run_for(secs(2));
+            assert!(sim.node(N0).unwrap().silence <= 1);
             assert!(sim.node(N0).unwrap().longest_silence < ticks);
         })
     };
