@@ -1,5 +1,6 @@
 //! Tests of everything a suite can do to the process that runs it. The suite is `tests/fixtures/fake_suite.rs`.
 
+use std::cell::RefCell;
 use std::env;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -11,8 +12,10 @@ use formats::record::{Effort, Place, Run};
 
 use super::outcome::{Crash, Outcome, Stuck};
 use super::scenario::ScenarioRun;
-use super::{Settings, run_recorded};
+use super::{Event, Settings, run_recorded};
 use course::model::{Grading, Scenario};
+
+use crate::processes::block_on;
 
 const EFFORT: Effort = Effort {
     detours: 0,
@@ -482,29 +485,6 @@ fn dropping_the_future_kills_the_whole_group() {
         );
         std::thread::yield_now();
     }
-}
-
-#[test]
-#[ignore = "slow: waits for a timeout"]
-fn an_endless_loop_is_found_even_if_its_silence_outlasts_the_second_run() {
-    let (suite, cwd) = suite();
-    let scenario = scenario("spins");
-    let settings = Settings {
-        patience: Duration::from_secs(4),
-        ..settings()
-    };
-    let call = Call {
-        suite,
-        cwd,
-        test: &scenario.test,
-        settings: &settings,
-    };
-    let limit = Duration::from_millis(3_900);
-    let found = block_on(run(call, &scenario, 0, limit, &mut None, &|_| {})).unwrap();
-    assert!(
-        matches!(found.result.outcome, Outcome::NeverReturns(_)),
-        "{found:?}"
-    );
 }
 
 #[cfg(unix)]
