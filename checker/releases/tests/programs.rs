@@ -37,6 +37,15 @@ impl Exercise {
         exercises(project).into_iter().map(exercise).collect()
     }
 
+    /// The reader's file. That of a later milestone is in the first one's folder.
+    fn stub(&self) -> PathBuf {
+        let manifest = fs::read_to_string(self.folder.join("Cargo.toml")).unwrap();
+        let manifest: toml_edit::DocumentMut = manifest.parse().unwrap();
+        let library = manifest.get("lib");
+        let path = library.and_then(|library| library.get("path")?.as_str());
+        self.folder.join(path.unwrap_or("src/lib.rs"))
+    }
+
     fn solution(&self) -> (String, String) {
         (
             "solution".to_owned(),
@@ -46,7 +55,7 @@ impl Exercise {
 
     /// The solution, the stub and the right designs, each with a name.
     fn programs(&self) -> Vec<(String, String)> {
-        let stub = ("stub".to_owned(), inlined(&self.folder.join("src/lib.rs")));
+        let stub = ("stub".to_owned(), inlined(&self.stub()));
         let mut programs = vec![self.solution(), stub];
         for file in fs::read_dir(self.solution.join("right"))
             .into_iter()
@@ -66,7 +75,7 @@ impl Exercise {
     /// A module with this exercise's contract, and for each program a copy of the suite and of `live.rs`.
     fn with(&self, programs: &[(String, String)]) -> String {
         let exercise = format!("crate::{}::", self.name);
-        let api = inlined(&self.folder.join("src/api.rs"));
+        let api = inlined(&self.stub().with_file_name("api.rs"));
         let mut text = module("api", &api.replace("crate::", &exercise));
         for (name, source) in programs {
             let (program, suite) = (format!("{exercise}{name}::"), format!("{name}_suite"));
