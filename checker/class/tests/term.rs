@@ -222,7 +222,7 @@ fn a_search_that_is_cut_short_is_reported_to_instructor_and_student() {
     );
 
     assert_eq!(cells(&office), ["ada,+", "bo,0"]);
-    assert!(printed.contains("Search cut short: ada\n"), "{printed}");
+    assert!(printed.contains("Search cut short: ada "), "{printed}");
     assert!(
         office
             .read("grades/class.html")
