@@ -232,7 +232,7 @@ pub(crate) fn cost_note(report: &Report<'_>) -> Vec<String> {
 
     let mut text = format!("{note} Waste costs no points");
     text += if note.skipped_runs > 0 {
-        ", but grading in a class searches further."
+        ", but grading in a class may search further."
     } else {
         "."
     };
