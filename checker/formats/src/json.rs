@@ -5,7 +5,8 @@
 use serde_json::{Result, Value};
 
 use crate::analysis::Analysis;
-use crate::cost_note::{CostNote, RECORD_KEY};
+use crate::cost_note::{self, CostNote};
+use crate::extended_search::{self, SearchNote};
 use crate::plan::Plan;
 use crate::record::Line;
 use crate::sample::SampledRun;
@@ -37,10 +38,31 @@ pub fn write_line(line: &Line) -> Result<String> {
 
 /// The last line of a record, with a note. The released [`Line`] cannot get another field.
 #[inline(never)]
-pub fn write_line_with_note(line: &Line, note: &CostNote) -> Result<String> {
-    let (line, note) = (write_line(line)?, serde_json::to_string(note)?);
-    let fields = line.strip_suffix('}').unwrap_or(&line);
-    Ok(format!("{fields},\"{RECORD_KEY}\":{note}}}"))
+pub fn write_line_with_notes(
+    line: &Line,
+    cost: Option<&CostNote>,
+    search: Option<&SearchNote>,
+) -> Result<String> {
+    let mut line = write_line(line)?;
+    if let Some(cost) = cost {
+        add_field(
+            &mut line,
+            cost_note::RECORD_KEY,
+            &serde_json::to_string(cost)?,
+        );
+    }
+    if let Some(search) = search {
+        add_field(
+            &mut line,
+            extended_search::RECORD_KEY,
+            &serde_json::to_string(search)?,
+        );
+    }
+    Ok(line)
+}
+
+fn add_field(object: &mut String, key: &str, value: &str) {
+    object.insert_str(object.len() - 1, &format!(",\"{key}\":{value}"));
 }
 
 /// The text of a trace's file.

@@ -20,6 +20,8 @@ pub mod diagram;
 #[doc(hidden)]
 pub mod difference;
 pub mod evidence;
+#[doc(hidden)]
+pub mod extended_search;
 mod fault;
 #[doc(hidden)]
 pub mod fault_summary;

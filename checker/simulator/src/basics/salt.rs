@@ -19,6 +19,15 @@ impl Salt {
         Salt::Secret([0, 1].map(|half| sip_hash([half, 0], word.as_bytes())))
     }
 
+    /// Returns a salt with other seeds, which are as secret as these.
+    pub fn derived(self, number: u64) -> Salt {
+        let key = [40, 41].map(|half| self.part(number, half));
+        match self {
+            Salt::Open(_) => Salt::Open(key[0]),
+            Salt::Secret(_) => Salt::Secret(key),
+        }
+    }
+
     /// Returns the seed with this number.
     pub fn seed(self, number: u64) -> u64 {
         match self {

@@ -114,6 +114,8 @@ pub(crate) struct Settings {
     pub tolerated_delay: u64,
     /// The number of runs in which work is suspended and resumed.
     pub interleaved_runs: u64,
+    /// The work of the extended search, if the author has set it.
+    pub extended_work: Option<u64>,
     pub what_if: Option<crate::world::WhatIf>,
     /// If messages use connections: the longest time until a node learns of a break, in microseconds.
     pub connection_notice: Option<u64>,
@@ -244,6 +246,7 @@ pub(crate) struct Outcome {
     /// The faults that the check itself causes.
     pub scripted: Vec<Fault>,
     pub kinds: Kinds,
+    pub nodes: usize,
     pub fingerprint: u64,
     pub events: u64,
     /// The cost of what the nodes sent, wrote and read, in events.

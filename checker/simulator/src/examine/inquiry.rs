@@ -31,6 +31,8 @@ pub(crate) enum Which {
     UntilFound,
     /// The scenario's own runs, with more room for its exploration.
     Thorough,
+    /// One part of the extended search.
+    Part { number: u64, shrinks: bool },
     /// One seed.
     Seed(u64),
     /// A saved plan.
@@ -86,6 +88,8 @@ pub(crate) struct Inquiry<'a> {
     pub(super) witnessed: Vec<u64>,
     pub(super) judged: u64,
     pub(super) kinds: Kinds,
+    /// The cluster sizes of the runs that have passed, as bits.
+    pub(super) cluster_sizes: u128,
     pub(super) costs: Costs,
 }
 
@@ -134,7 +138,10 @@ impl<'a> Inquiry<'a> {
             journaled_events: 0,
             salt: order.salt,
             effort: Effort::default(),
-            shrinks: !matches!(order.which, Which::UntilFound),
+            shrinks: !matches!(
+                order.which,
+                Which::UntilFound | Which::Part { shrinks: false, .. }
+            ),
             is_thorough,
             is_untrusted: order.is_untrusted,
             runs: 0,
@@ -146,6 +153,7 @@ impl<'a> Inquiry<'a> {
             witnessed: vec![0; settings.witnesses.len()],
             judged: 0,
             kinds: Kinds::default(),
+            cluster_sizes: 0,
             costs: Costs::default(),
         }
     }
@@ -364,6 +372,7 @@ impl<'a> Inquiry<'a> {
     /// Records what happened in a run that did not fail.
     fn note_clean(&mut self, run: Run, input: &Input, outcome: &Outcome) {
         self.kinds.add(outcome.kinds);
+        self.cluster_sizes |= 1 << outcome.nodes;
         self.work.add_passed(input, outcome);
         let settings = self.experiment.settings();
         if let FaultChoice::Nemesis { .. } = input.faults {

@@ -10,6 +10,7 @@ mod determinism;
 mod detours;
 mod experiment;
 mod explore;
+mod extended;
 mod generated;
 mod growing_part;
 mod growth;

@@ -15,9 +15,14 @@ pub(crate) fn limit_to(kind: Option<String>) {
     KIND.set(kind);
 }
 
+/// Returns the kind that was set.
+pub(super) fn chosen() -> Option<String> {
+    KIND.with_borrow(Clone::clone)
+}
+
 /// Searches with the kind that was set; `None` if there is none.
 pub(super) fn search(inquiry: &mut Inquiry<'_>, seeds: u64) -> Option<Ending> {
-    let kind = KIND.with_borrow(Clone::clone)?;
+    let kind = chosen()?;
     Some(match kind.as_str() {
         "systematic" => search::search(inquiry, 0),
         "detours" => detours::search(inquiry),

@@ -19,7 +19,7 @@ pub(crate) fn trace(experiment: &dyn Experiment, order: &Order) -> Option<Trace>
         Which::Plan(plan) | Which::Shrunk(plan) => planned(experiment, plan).ok()?,
         Which::Seed(seed) => seeded(experiment, order.salt, *seed),
         _ if experiment.settings().is_script() => scripted(experiment, order.salt),
-        Which::All { .. } | Which::UntilFound | Which::Thorough => {
+        Which::All { .. } | Which::UntilFound | Which::Thorough | Which::Part { .. } => {
             seeded(experiment, order.salt, 1)
         }
     };

@@ -1,6 +1,7 @@
 //! The complete examination of a scenario: search for a failure, shrink it, and tell its story.
 
 use formats::cost_note::CostNote;
+use formats::extended_search::SearchNote;
 
 use super::experiment::{Cause, Experiment, FaultChoice, Watch};
 use super::inquiry::{Ending, Found, Inquiry, MakeJournal, Order, Stop, Which, without_story};
@@ -8,7 +9,7 @@ use super::repeat::{matched, planned, scripted};
 use super::search::search;
 use super::shrink::{Goal, shrink};
 use super::tell::{Finding, tell};
-use super::{charted, determinism, detours, generated, one_kind, plan_flaws};
+use super::{charted, determinism, detours, extended, generated, one_kind, plan_flaws};
 use crate::basics::map_order;
 use crate::basics::panics::catch;
 use crate::plan::{Plan, UNFIT};
@@ -23,6 +24,7 @@ pub(crate) struct Examined {
     pub verdict: Verdict,
     pub effort: Effort,
     pub cost_note: Option<CostNote>,
+    pub search_note: Option<SearchNote>,
 }
 
 impl From<(Verdict, Effort)> for Examined {
@@ -31,6 +33,7 @@ impl From<(Verdict, Effort)> for Examined {
             verdict,
             effort,
             cost_note: None,
+            search_note: None,
         }
     }
 }
@@ -77,19 +80,19 @@ fn examine_once<'a>(
     let settings = experiment.settings();
     let seeds = match &order.which {
         Which::All { seeds } => seeds.unwrap_or(settings.seeds),
-        Which::UntilFound | Which::Thorough => settings.seeds,
+        Which::UntilFound | Which::Thorough | Which::Part { .. } => settings.seeds,
         Which::Seed(_) | Which::Plan(_) | Which::Shrunk(_) => 1,
     };
     let mut inquiry = Inquiry::new(experiment, order, seeds, progress, journal);
     let verdict = inquiry.verdict(&order.which, seeds);
-    let cost_note = match verdict {
-        Verdict::Passed => inquiry.work.note(experiment),
-        _ => None,
-    };
+    if verdict != Verdict::Passed {
+        return (verdict, inquiry.effort).into();
+    }
     Examined {
         verdict,
         effort: inquiry.effort,
-        cost_note,
+        cost_note: inquiry.work.note(experiment),
+        search_note: extended::note(&inquiry, &order.which, seeds),
     }
 }
 
@@ -108,6 +111,10 @@ impl Inquiry<'_> {
             Which::Plan(plan) => return self.replay_saved(plan),
             Which::Shrunk(plan) => return self.replay(plan, true),
             Which::Seed(seed) => self.one_seed(*seed),
+            Which::Part { number, .. } => {
+                let ending = extended::search(self, *number);
+                return self.conclude(ending);
+            }
             _ if self.experiment.settings().is_script() => self.script(),
             Which::All { .. } | Which::UntilFound | Which::Thorough => search(self, seeds),
         };

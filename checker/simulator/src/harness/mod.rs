@@ -166,6 +166,7 @@ fn report_with(
         verdict,
         effort,
         cost_note,
+        search_note,
     } = match order(&orders) {
         Ok(order) => {
             pulse::listen(record.clone().signs_of_life());
@@ -221,7 +222,7 @@ fn report_with(
         verdict: Box::new(verdict),
         effort,
     };
-    record.finish(&last_line, cost_note.as_ref());
+    record.finish(&last_line, cost_note.as_ref(), search_note.as_ref());
     if !passed {
         // Everything has been reported, so unwind without printing a panic message.
         std::panic::resume_unwind(Box::new("the promise was broken"));

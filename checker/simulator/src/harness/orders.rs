@@ -15,6 +15,8 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
+use formats::extended_search::PART_VARIABLE;
+
 use crate::basics::salt::Salt;
 use crate::examine::{Order, Which};
 use crate::plan::{PLAN_FORMAT, Plan};
@@ -162,6 +164,11 @@ pub(super) fn order(orders: &Orders) -> Result<Order, String> {
         Which::Plan(plan(&path)?)
     } else if let Some(seed) = orders.number(SEED_VARIABLE) {
         Which::Seed(std::cmp::max(seed, 1))
+    } else if let Some(number) = orders.number(PART_VARIABLE) {
+        Which::Part {
+            number: std::cmp::max(number, 1),
+            shrinks: orders.get(UNSHRUNK_VARIABLE).is_none(),
+        }
     } else if orders.get(UNSHRUNK_VARIABLE).is_some() {
         Which::UntilFound
     } else if orders.get(THOROUGH_VARIABLE).is_some() {

@@ -7,6 +7,7 @@ use std::rc::Rc;
 use std::time::{Duration, Instant};
 
 use formats::cost_note::CostNote;
+use formats::extended_search::SearchNote;
 use formats::sample::SampledRun;
 
 use crate::examine::MakeJournal;
@@ -78,10 +79,9 @@ impl Record {
     }
 
     /// Writes the last line.
-    pub fn finish(&self, line: &Line, note: Option<&CostNote>) {
-        match note {
-            Some(note) => self.append(formats::json::write_line_with_note(line, note).ok()),
-            None => self.write(line),
+    pub fn finish(&self, line: &Line, cost: Option<&CostNote>, search: Option<&SearchNote>) {
+        if self.is_open() {
+            self.append(formats::json::write_line_with_notes(line, cost, search).ok());
         }
     }
 

@@ -52,6 +52,7 @@ where
             detours: None,
             tolerated_delay: 0,
             interleaved_runs: 0,
+            extended_work: None,
             what_if: None,
             connection_notice: None,
             before_sending: None,

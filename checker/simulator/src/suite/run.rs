@@ -492,6 +492,7 @@ pub(crate) fn finish(mut world: World, failure: Option<Failure>) -> Outcome {
         happened: world.standing().happened.clone(),
         scripted: world.standing().scripted.clone(),
         kinds: world.standing().kinds,
+        nodes: world.node_count(),
         fingerprint: world.fingerprint,
         events: world.events,
         data_work: world.data_work(),

@@ -63,6 +63,7 @@ fn default_settings() -> Settings {
         detours: None,
         tolerated_delay: 0,
         interleaved_runs: 0,
+        extended_work: None,
         what_if: None,
         connection_notice: None,
         before_sending: None,
@@ -349,6 +350,16 @@ impl<N: Node> Scenario<N> {
     /// They come last, and their number grows with the seeds that the checker asks for. Default: none.
     pub fn interleaved_runs(mut self, count: u64) -> Self {
         self.settings.interleaved_runs = count;
+        self
+    }
+
+    /// Sets about how many events the *extended search* of a [standard](crate::Specification::standard)
+    /// scenario has. The checker runs it after a pass, and `cargo test` does not. Nodes that are
+    /// expensive in the scenario's own runs get more. With 0, there is no extended search.
+    ///
+    /// Default: 4,000 for each seed.
+    pub fn extended_search(mut self, events: u64) -> Self {
+        self.settings.extended_work = Some(events);
         self
     }
 

@@ -121,6 +121,8 @@ fn a_call_survives_an_outage_without_a_flood() {
 #[test]
 fn the_kiosk_stops_asking_once_it_has_an_answer() {
     with_calls(contract::<420>().standard())
+        // A newcomer should not have to wait for a pass.
+        .extended_search(0)
         .promise("every call is answered, and then the nodes fall silent")
         .many_operations(300)
         .seeds(448)

@@ -248,6 +248,8 @@ fn many_stubs_get_correct_totals() {
 #[test]
 fn a_call_survives_a_partition() {
     peers(3, contract().standard())
+        // A newcomer should not have to wait for a pass.
+        .extended_search(0)
         .promise(
             "calls survive a partition: every call is answered, and is carried out exactly once",
         )

@@ -1,0 +1,63 @@
+//! The extended search of a standard scenario. See [`formats::extended_search`].
+
+use formats::extended_search::{MOST_PARTS, SearchNote};
+
+use super::inquiry::{Ending, Inquiry, Which};
+use super::{generated, one_kind};
+use crate::world::Kinds;
+
+/// The work of one part.
+const PART_WORK: u64 = 250_000;
+/// The work of an extended search for each seed, unless the author has set it.
+const WORK_PER_SEED: u64 = 4_000;
+
+/// Makes the runs of one part.
+pub(super) fn search(inquiry: &mut Inquiry<'_>, part: u64) -> Ending {
+    inquiry.salt = inquiry.salt.derived(part);
+    generated::search(inquiry, 400)
+}
+
+/// Returns what is left to try after a search with this many seeds has passed.
+pub(super) fn note(inquiry: &Inquiry<'_>, which: &Which, seeds: u64) -> Option<SearchNote> {
+    if !inquiry.experiment.is_standard() {
+        return None;
+    }
+
+    let mut note = SearchNote::default();
+    note.unused = unused(inquiry);
+    note.parts = match which {
+        Which::Seed(_) | Which::Plan(_) | Which::Shrunk(_) => return None,
+        Which::Part { .. } => 0,
+        _ if one_kind::chosen().is_some() => 0,
+        Which::All { .. } | Which::UntilFound | Which::Thorough => parts(inquiry, seeds),
+    };
+    Some(note)
+}
+
+fn parts(inquiry: &Inquiry<'_>, seeds: u64) -> u64 {
+    let settings = inquiry.experiment.settings();
+    let planned = match settings.extended_work {
+        Some(0) => return 0,
+        Some(work) => work.saturating_mul(seeds) / settings.seeds.max(1),
+        None => seeds.saturating_mul(WORK_PER_SEED),
+    };
+
+    // Otherwise, a design with more traffic would be tested in fewer runs.
+    let work = planned.max(inquiry.work.spent);
+    (work / PART_WORK).min(MOST_PARTS)
+}
+
+/// Names the declared cluster sizes and faults that no run had.
+fn unused(inquiry: &Inquiry<'_>) -> Vec<String> {
+    let settings = inquiry.experiment.settings();
+    let sizes = (settings.names.len()..=inquiry.experiment.most_nodes())
+        .filter(|size| inquiry.cluster_sizes >> size & 1 == 0)
+        .map(|size| format!("{size} nodes"));
+
+    let declared = settings.faults.declared();
+    let faults = Kinds::NAMED
+        .iter()
+        .filter(|(kind, ..)| declared.has(*kind) && !inquiry.kinds.has(*kind))
+        .map(|(_, name, _)| (*name).to_owned());
+    sizes.chain(faults).collect()
+}
