@@ -4,7 +4,7 @@
 pub const ONLY_VARIABLE: &str = "FAULTLINE_ONLY";
 
 /// The names of all kinds.
-pub const RUN_KINDS: [&str; 14] = [
+pub const RUN_KINDS: [&str; 16] = [
     "systematic",
     "random",
     "rare-callbacks",
@@ -18,5 +18,7 @@ pub const RUN_KINDS: [&str; 14] = [
     "longest-outage",
     "detours",
     "generated",
-    "interleaved",
+    "dense",
+    "broken-link",
+    "rare-work",
 ];

@@ -8,6 +8,7 @@ pub(crate) mod cut;
 pub(crate) mod fingerprint;
 #[cfg(feature = "allocator")]
 pub(crate) mod free_lists;
+pub(crate) mod generated_numbers;
 pub(crate) mod json;
 pub(crate) mod map_order;
 pub(crate) mod marks;

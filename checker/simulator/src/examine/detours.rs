@@ -73,6 +73,9 @@ pub(super) fn search(inquiry: &mut Inquiry<'_>) -> Ending {
     let runs = detouring.runs * if inquiry.is_thorough { THOROUGH } else { 1 };
     let mut seen = Seen::default();
     for number in 1..=runs {
+        if inquiry.work.is_used_up() {
+            return Ok(());
+        }
         if inquiry.work.skips_run() {
             continue;
         }

@@ -41,6 +41,10 @@ pub(crate) trait Experiment {
     fn most_nodes(&self) -> usize {
         self.settings().names.len()
     }
+    /// Returns the size of the smallest one.
+    fn fewest_nodes(&self) -> usize {
+        self.settings().names.len()
+    }
     /// Returns whether the scenario was made from a specification.
     fn has_specification(&self) -> bool {
         false
@@ -112,7 +116,7 @@ pub(crate) struct Settings {
     pub detours: Option<DetourSettings>,
     /// How much longer than usual a link may steadily take without that counting as a fault, in microseconds.
     pub tolerated_delay: u64,
-    /// The number of runs in which work is suspended and resumed.
+    /// The number of dense runs among the scenario's own runs.
     pub interleaved_runs: u64,
     /// The work of the extended search, if the author has set it.
     pub extended_work: Option<u64>,
@@ -136,7 +140,7 @@ impl Settings {
             || self.what_if == Some(crate::world::WhatIf::TornWrites)
     }
 
-    /// Returns the number of interleaved runs, which is in proportion to that of the seeds.
+    /// Returns the number of its own dense runs, which is in proportion to that of the seeds.
     pub fn interleaved_runs_for(&self, seeds: u64) -> u64 {
         self.interleaved_runs.saturating_mul(seeds) / self.seeds.max(1)
     }
@@ -193,7 +197,12 @@ pub(crate) enum FaultChoice {
     /// Faults drawn from this seed, as declared.
     Seeded(u64),
     /// The calls and faults that the nemesis chooses in a run of this kind.
-    Nemesis { seed: u64, pattern: Pattern },
+    Nemesis {
+        seed: u64,
+        pattern: Pattern,
+        /// The size of the cluster. By default, it is drawn from the seed.
+        nodes: Option<usize>,
+    },
     /// Exactly these faults.
     Given(Vec<Fault>),
 }
@@ -247,6 +256,7 @@ pub(crate) struct Outcome {
     pub scripted: Vec<Fault>,
     pub kinds: Kinds,
     pub nodes: usize,
+    pub calls: u64,
     pub fingerprint: u64,
     pub events: u64,
     /// The cost of what the nodes sent, wrote and read, in events.

@@ -174,6 +174,36 @@ impl<'a> Inquiry<'a> {
         seeded(self.experiment, self.salt, seed)
     }
 
+    /// Returns the input of a run of the nemesis. `stream` and the next number select its seeds.
+    pub fn nemesis_input(
+        &self,
+        number: u64,
+        stream: u64,
+        pattern: Pattern,
+        nodes: Option<usize>,
+    ) -> Input {
+        Input {
+            random: self.salt.part(number, stream),
+            operations: Vec::new(),
+            faults: FaultChoice::Nemesis {
+                seed: self.salt.part(number, stream + 1),
+                pattern,
+                nodes,
+            },
+            check_at: None,
+            detour: None,
+        }
+    }
+
+    /// Counts a run that a record has no word for. Like a schedule, it is repeated by its plan, and
+    /// not by a seed.
+    pub fn next_schedule(&mut self) -> Run {
+        self.effort.schedules += 1;
+        Run::Schedule {
+            schedule: self.effort.schedules,
+        }
+    }
+
     /// Tries one run. The search continues if the run keeps its promises.
     pub fn try_once(&mut self, run: Run, input: Input) -> Ending {
         let outcome = self.run_within_allowance(&input, run, Watch::default());
@@ -510,6 +540,7 @@ pub(super) fn seeded(experiment: &dyn Experiment, salt: Salt, seed: u64) -> Inpu
             faults: FaultChoice::Nemesis {
                 seed: salt.part(seed, 31),
                 pattern: Pattern::of(seed / 2, limits),
+                nodes: None,
             },
             check_at: None,
             detour: None,

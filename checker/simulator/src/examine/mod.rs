@@ -6,6 +6,7 @@ mod analysis;
 mod breakpoint;
 mod budget;
 mod charted;
+mod dense;
 mod determinism;
 mod detours;
 mod experiment;
@@ -15,6 +16,7 @@ mod generated;
 mod growing_part;
 mod growth;
 mod inquiry;
+mod merge;
 mod one_kind;
 mod plan_flaws;
 mod repeat;
@@ -26,6 +28,7 @@ mod summary;
 mod tell;
 #[cfg(test)]
 mod tests;
+mod values;
 mod verdict;
 mod work_budget;
 

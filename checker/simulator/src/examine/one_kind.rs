@@ -3,8 +3,12 @@
 use std::cell::RefCell;
 
 use super::experiment::FaultChoice;
+use super::extended::{self, Kind};
 use super::inquiry::{Ending, Inquiry};
 use super::{detours, generated, search};
+
+/// The work for a kind that only the extended search has.
+const WORK_PER_SEED: u64 = 1_000;
 
 thread_local! {
     static KIND: RefCell<Option<String>> = const { RefCell::new(None) };
@@ -27,7 +31,9 @@ pub(super) fn search(inquiry: &mut Inquiry<'_>, seeds: u64) -> Option<Ending> {
         "systematic" => search::search(inquiry, 0),
         "detours" => detours::search(inquiry),
         "generated" => generated::search(inquiry, seeds),
-        "interleaved" => generated::search_interleaved(inquiry, seeds),
+        "dense" => extended::search_with(inquiry, Kind::Dense, seeds * WORK_PER_SEED),
+        "broken-link" => extended::search_with(inquiry, Kind::BrokenLink, seeds * WORK_PER_SEED),
+        "rare-work" => extended::search_with(inquiry, Kind::RareWork, seeds * WORK_PER_SEED),
         kind => (1..=seeds).try_for_each(|seed| {
             let own = match inquiry.seeded(seed).faults {
                 FaultChoice::Nemesis { pattern, .. } => pattern.name(),

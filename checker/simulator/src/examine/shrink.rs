@@ -7,10 +7,12 @@
 use super::budget::Budget;
 use super::experiment::{Cause, FaultChoice, Input, Operation, Outcome, Watch};
 use super::inquiry::Inquiry;
+use super::merge::{covering, merge_losses, sent_messages};
+use super::values;
 use crate::Time;
 use crate::history::with_cheap_explanations;
 use crate::plan::{Detour, Fault, MessageKey};
-use crate::record::Run;
+use crate::record::{READABLE_FAULTS, Run};
 use crate::trace::Fate;
 use crate::world::{Allowance, Kinds, is_every_message};
 
@@ -65,6 +67,7 @@ pub(crate) fn shrink(inquiry: &mut Inquiry<'_>, run: Run, input: Input, goal: Go
         last_event: inquiry.effort.events + EVENTS,
         data_limit: inquiry.work.spent_on_data() + DATA_WORK,
         allowance: Allowance::Unlimited,
+        nodes: usize::MAX,
         inquiry,
     };
     let planned = match &input.faults {
@@ -109,6 +112,7 @@ pub(crate) fn shrink(inquiry: &mut Inquiry<'_>, run: Run, input: Input, goal: Go
         best = shrinker.milder(best);
         best = shrinker.shorter_detour(best);
     } else {
+        best = shrinker.merged(best);
         best = shrinker.earlier_check(best);
         best = shrinker.at_other_times(best);
         best = shrinker.milder(best);
@@ -117,7 +121,8 @@ pub(crate) fn shrink(inquiry: &mut Inquiry<'_>, run: Run, input: Input, goal: Go
     }
     best = shrinker.fewer_faults(best);
     best = shrinker.fewer_operations(best);
-    shrinker.plainer(best).input()
+    best = shrinker.plainer(best);
+    shrinker.smaller_values(best).input()
 }
 
 #[derive(Clone)]
@@ -132,6 +137,16 @@ struct Candidate {
 impl Candidate {
     fn len(&self) -> (usize, usize) {
         (self.operations.len(), self.faults.len())
+    }
+
+    /// Returns it with the operations and faults of a plan.
+    fn changed_to(&self, plan: Input) -> Candidate {
+        let mut changed = self.clone();
+        changed.operations = plan.operations;
+        if let FaultChoice::Given(faults) = plan.faults {
+            changed.faults = faults;
+        }
+        changed
     }
 
     fn input(&self) -> Input {
@@ -153,6 +168,8 @@ struct Shrinker<'a, 'b> {
     last_event: u64,
     data_limit: u64,
     allowance: Allowance,
+    /// The size of the cluster so far. It would grow if a plan lost the fault that marks its size.
+    nodes: usize,
     inquiry: &'a mut Inquiry<'b>,
 }
 
@@ -185,8 +202,9 @@ impl Shrinker<'_, '_> {
         let outcome =
             with_cheap_explanations(|| self.inquiry.run(&candidate.input(), self.run, watch));
 
-        let is_reached = self.goal.is_reached(&outcome);
+        let is_reached = self.goal.is_reached(&outcome) && outcome.nodes <= self.nodes;
         if is_reached {
+            self.nodes = outcome.nodes;
             // A run that no longer fails early can go on to cost any amount.
             self.allowance = Allowance::Data(2 * outcome.data_work + DATA_WORK / 16);
         }
@@ -215,6 +233,65 @@ impl Shrinker<'_, '_> {
             })
         });
         Candidate { operations, ..best }
+    }
+
+    /// Turns lost messages into partitions, and lengthens partitions to replace other faults.
+    fn merged(&mut self, mut best: Candidate) -> Candidate {
+        let declared = &self.inquiry.experiment.settings().faults;
+        if best.faults.len() <= READABLE_FAULTS || !declared.may_partition_freely(false) {
+            return best;
+        }
+
+        let mut plan = best.input();
+        merge_losses(self.inquiry, self.run, &mut plan);
+        let candidate = best.changed_to(plan);
+        if self.reaches(&candidate) {
+            best = candidate;
+        }
+
+        while let Some(fewer) = self.with_a_longer_partition(&best) {
+            best = self.fewer_faults(fewer);
+        }
+        best
+    }
+
+    fn with_a_longer_partition(&mut self, best: &Candidate) -> Option<Candidate> {
+        let (sent, _) = sent_messages(self.inquiry, self.run, &best.input());
+        for (kept, partition) in best.faults.iter().enumerate() {
+            for (replaced, other) in best.faults.iter().enumerate() {
+                let Some(longer) = covering(partition, other, &sent).filter(|_| kept != replaced)
+                else {
+                    continue;
+                };
+                let mut candidate = best.clone();
+                candidate.faults[kept] = longer;
+                candidate.faults.remove(replaced);
+                if self.reaches(&candidate) {
+                    return Some(candidate);
+                }
+            }
+        }
+        None
+    }
+
+    /// Replaces each large number that the failure does not need.
+    fn smaller_values(&mut self, mut best: Candidate) -> Candidate {
+        // Only the generators of a specification are known to accept any number.
+        if !self.inquiry.experiment.has_specification() {
+            return best;
+        }
+        for large in values::large_numbers(&best.input()) {
+            if !self.is_spent()
+                && let Some(plan) =
+                    values::with_smaller(self.inquiry, self.run, &best.input(), large)
+            {
+                let candidate = best.changed_to(plan);
+                if self.reaches(&candidate) {
+                    best = candidate;
+                }
+            }
+        }
+        best
     }
 
     /// Removes operations and faults under other seeds. The seed decides how writes tear, so a run with fewer writes may

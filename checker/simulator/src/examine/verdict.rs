@@ -9,7 +9,7 @@ use super::repeat::{matched, planned, scripted};
 use super::search::search;
 use super::shrink::{Goal, shrink};
 use super::tell::{Finding, tell};
-use super::{charted, determinism, detours, extended, generated, one_kind, plan_flaws};
+use super::{charted, dense, determinism, detours, extended, generated, one_kind, plan_flaws};
 use crate::basics::map_order;
 use crate::basics::panics::catch;
 use crate::plan::{Plan, UNFIT};
@@ -92,7 +92,8 @@ fn examine_once<'a>(
         verdict,
         effort: inquiry.effort,
         cost_note: inquiry.work.note(experiment),
-        search_note: extended::note(&inquiry, &order.which, seeds),
+        search_note: extended::note(&inquiry, &order.which, seeds)
+            .filter(|_| one_kind::chosen().is_none()),
     }
 }
 
@@ -128,7 +129,7 @@ impl Inquiry<'_> {
                     // These come last: they have the longest stories, and must not delay any other failure.
                     let ending = detours::search(self)
                         .and_then(|()| generated::search(self, seeds))
-                        .and_then(|()| generated::search_interleaved(self, seeds));
+                        .and_then(|()| dense::search(self, seeds));
                     self.conclude(ending)
                 }
                 failed => failed,

@@ -33,12 +33,20 @@ const WASTEFUL_PERIOD: u64 = 4_000;
 /// The first run that is checked for growing traffic has this much work.
 const FIRST_SUSPECT_WORK: u64 = 5_000;
 
+/// About how many events take as long as the grader spends on a run, and on a call.
+const RUN_OVERHEAD: u64 = 30;
+const CALL_OVERHEAD: u64 = 10;
+
 /// The work of one search.
 #[derive(Default)]
 pub(crate) struct WorkBudget {
     /// The work of all runs so far.
     pub spent: u64,
     events: u64,
+    /// The cost of setting up runs, and of drawing and checking their calls, in events.
+    overhead: u64,
+    /// The cost at which a part of the extended search ends.
+    pub cost_limit: Option<u64>,
     node_time: u64,
     /// The work after which runs are skipped, if they may be.
     limit: Option<u64>,
@@ -71,6 +79,7 @@ impl WorkBudget {
     pub fn add(&mut self, outcome: &Outcome) {
         self.spent += outcome.work();
         self.events += outcome.events;
+        self.overhead += RUN_OVERHEAD + CALL_OVERHEAD * outcome.calls;
         self.node_time = self.node_time.saturating_add(outcome.node_time);
     }
 
@@ -90,6 +99,16 @@ impl WorkBudget {
                 work,
             });
         }
+    }
+
+    /// Returns the work of the nodes and of the grader so far.
+    pub fn cost(&self) -> u64 {
+        self.spent + self.overhead
+    }
+
+    /// Returns whether this is a part of the extended search, and has done its share.
+    pub fn is_used_up(&self) -> bool {
+        self.cost_limit.is_some_and(|limit| self.cost() >= limit)
     }
 
     /// Returns the work that large data has added to that of the events.

@@ -281,6 +281,16 @@ impl Faults {
         self.crashes > 0 && named.is_none_or(|nodes| nodes.contains(&node))
     }
 
+    /// Returns whether such partitions are declared, and may last for any time.
+    pub(crate) fn may_partition_freely(&self, one_way: bool) -> bool {
+        let declared = if one_way {
+            self.one_way_partitions
+        } else {
+            self.partitions
+        };
+        declared > 0 && !self.are_short
+    }
+
     /// Returns whether a crash may keep only some unsynced writes.
     pub(crate) fn may_tear(&self) -> bool {
         self.torn_writes

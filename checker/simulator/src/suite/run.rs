@@ -68,7 +68,7 @@ impl<N: Node> Ready<N> {
         }
         // A board only replays plans, so this keeps the nemesis out of the book's modules.
         if !cfg!(target_family = "wasm")
-            && let FaultChoice::Nemesis { seed, pattern } = input.faults
+            && let FaultChoice::Nemesis { seed, pattern, .. } = input.faults
             && let Some(Contract { clients, .. }) = self.standard()
         {
             let target = &mut (&mut *sim, clients);
@@ -80,9 +80,11 @@ impl<N: Node> Ready<N> {
                 seed,
             )
             .run(pattern);
-            sim.world.sightings = None;
             sim.world.nemesis_ended = Some(sim.world.now);
             sim.pass_until(sim.world.now);
+            if !pattern.has_final_check() {
+                return sim.check_promises();
+            }
         }
         if let Some(at) = input.check_at {
             sim.pass_until(at.as_micros());
@@ -186,6 +188,12 @@ impl<N: Node> Experiment for Ready<N> {
         most.max(self.settings.names.len())
     }
 
+    fn fewest_nodes(&self) -> usize {
+        let usual = self.settings.names.len();
+        self.standard()
+            .map_or(usual, |it| it.fewest_nodes.min(usual))
+    }
+
     fn has_specification(&self) -> bool {
         self.contract.is_some()
     }
@@ -237,7 +245,7 @@ impl<N: Node> Experiment for Ready<N> {
         }
         let (settings, size_marker) = resized(
             &self.settings,
-            self.standard().map_or(0, |it| it.most_nodes),
+            self.fewest_nodes()..=self.most_nodes(),
             input,
         );
         let mut sim = Simulation::new(
@@ -393,11 +401,14 @@ pub(crate) fn world(
 ) -> World {
     let (weather, mut timed) = match &input.faults {
         FaultChoice::Given(faults) => (Weather::Planned(Treatments::new(faults)), faults.clone()),
-        FaultChoice::Nemesis { seed, pattern } => {
+        FaultChoice::Nemesis { seed, pattern, .. } => {
             let (faults, nodes) = (&settings.faults, settings.names.len());
             let mut lasting = faults.clocks(*seed, nodes);
             if *pattern == Pattern::Generated {
                 lasting.extend(faults.slow_links(*seed, nodes, settings.tolerated_delay));
+            }
+            if let Pattern::InterruptedSurvey(interruption) = pattern {
+                lasting.extend(interruption.planned_faults());
             }
             (Weather::Planned(Treatments::new(&[])), lasting)
         }
@@ -493,6 +504,7 @@ pub(crate) fn finish(mut world: World, failure: Option<Failure>) -> Outcome {
         scripted: world.standing().scripted.clone(),
         kinds: world.standing().kinds,
         nodes: world.node_count(),
+        calls: world.calls().len() as u64,
         fingerprint: world.fingerprint,
         events: world.events,
         data_work: world.data_work(),

@@ -343,9 +343,9 @@ impl<N: Node> Scenario<N> {
         self.detours(detours.runs(count))
     }
 
-    /// Sets the number of *interleaved* runs of a [standard](crate::Specification::standard) scenario. Each cuts off one node
-    /// after another in the middle of its work, lets the others finish calls, and then delivers the messages that it has held
-    /// back. They find bugs in failover without knowing the design. Declare partitions, loss and delay for them.
+    /// Adds this many *dense* runs to a [standard](crate::Specification::standard) scenario's own runs, so that `cargo test`
+    /// makes them, too. In each, one majority after another is interrupted in the middle of its work, and old messages
+    /// arrive. They find bugs in failover without knowing the design. Declare partitions, loss and delay for them.
     ///
     /// They come last, and their number grows with the seeds that the checker asks for. Default: none.
     pub fn interleaved_runs(mut self, count: u64) -> Self {

@@ -32,6 +32,7 @@ pub fn specification<N: Node>(make: impl Fn(NodeId) -> N + 'static) -> Specifica
             safety: Vec::new(),
             remembering: Vec::new(),
             most_nodes: 0,
+            fewest_nodes: usize::MAX,
             eventually: Vec::new(),
             assumption: |_| true,
             is_standard: false,
@@ -107,6 +108,18 @@ impl<N: Node> Specification<N> {
     pub fn max_nodes(mut self, most: usize) -> Self {
         assert!(most <= 64, "`max_nodes` takes at most 64, not {most}");
         self.contract.most_nodes = most;
+        self
+    }
+
+    /// Lets some runs of the [extended search](Scenario::extended_search) have fewer nodes, down to
+    /// this many. That search tries every size up to [`max_nodes`](Self::max_nodes).
+    ///
+    /// # Panics
+    /// If the number is 0.
+    #[track_caller]
+    pub fn min_nodes(mut self, fewest: usize) -> Self {
+        assert!(fewest > 0, "`min_nodes` takes at least 1");
+        self.contract.fewest_nodes = fewest;
         self
     }
 
@@ -379,7 +392,8 @@ impl<N: Node> Specification<N> {
     /// | a long outage | backoff without a limit |
     ///
     /// Then comes one *generated* run for every four seeds: steady trains of requests at any pace, faults of any length that
-    /// overlap them, simultaneous calls, and slow links.
+    /// overlap them, simultaneous calls, and slow links. After a pass, the checker adds the
+    /// [extended search](Scenario::extended_search).
     ///
     /// You can change any setting, such as [`Scenario::seeds`] (default: 640). End it with `.check(Simulation::recover)`.
     pub fn standard(mut self) -> Scenario<N> {

@@ -8,6 +8,8 @@ use crate::plan::MessageKey;
 pub(crate) struct Eventful {
     /// All messages in the order in which they were sent, without duplicates.
     pub messages: Vec<MessageKey>,
+    /// When each of them was sent, in microseconds. [`Eventful::beyond`] leaves this empty.
+    pub sent_at: Vec<u64>,
     /// The times, in microseconds, at which an event happened at a node.
     pub moments: Vec<(u64, NodeId)>,
     /// Every sync.
@@ -23,6 +25,7 @@ impl Eventful {
         }
         Eventful {
             messages: new(self.messages, &other.messages, most),
+            sent_at: Vec::new(),
             moments: new(self.moments, &other.moments, most),
             syncs: new(self.syncs, &other.syncs, most),
         }

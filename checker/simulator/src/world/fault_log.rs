@@ -93,11 +93,12 @@ pub(crate) struct FaultLog {
 
 impl FaultLog {
     /// Adds the fault of a message or a timer.
-    pub fn add_unreliable(&mut self, during: Range<u64>) {
-        match self.unreliable.last_mut() {
-            Some(last) if during.start <= last.end => last.end = last.end.max(during.end),
-            _ => self.unreliable.push(during),
+    pub fn add_unreliable(&mut self, mut during: Range<u64>) {
+        // The delay of a held message is known only afterward, and can span earlier entries.
+        while let Some(last) = self.unreliable.pop_if(|last| during.start <= last.end) {
+            during = last.start.min(during.start)..last.end.max(during.end);
         }
+        self.unreliable.push(during);
     }
 
     pub fn was_unreliable(&self, from: u64, to: u64) -> bool {

@@ -49,6 +49,7 @@ pub(crate) use eventful::{Eventful, SyncPoint};
 pub(crate) use fault_log::FaultLog;
 pub use fault_log::FaultState;
 pub(crate) use fork::{Copying, Pending, State};
+pub(crate) use held::MessageFilter;
 pub(crate) use inject::Kinds;
 pub(crate) use liars::Lies;
 pub(crate) use limits::{Allowance, Limits};
@@ -143,7 +144,7 @@ pub(crate) struct World {
     pub before_sending: Option<BeforeSending>,
     network: Network,
     connections: connections::Connections,
-    pub held: held::Held,
+    held: Option<Box<held::Held>>,
     pub slow_links: slow_links::SlowLinks,
     clients: Clients,
     timed: Vec<Fault>,
@@ -337,7 +338,7 @@ impl World {
             before_sending: None,
             network: Network::new(setup.weather, spare.copies),
             connections: Default::default(),
-            held: Default::default(),
+            held: None,
             slow_links: Default::default(),
             clients: Clients::default(),
             timed: Vec::new(),
@@ -418,7 +419,9 @@ impl World {
         if self.meter.is_check_due(self.events) {
             self.check_work();
         }
-        self.handle(event);
+        if self.held.is_none() || !self.is_filtered_out(event) {
+            self.handle(event);
+        }
         true
     }
 
@@ -597,6 +600,7 @@ impl World {
         let key = self.network.key(link[0], link[1], contents);
         if let Some(eventful) = &mut self.eventful {
             eventful.messages.push(key);
+            eventful.sent_at.push(self.now);
         }
         let mut treatment = self.network.treatment(key);
         if self.away.is_some() {
@@ -625,7 +629,7 @@ impl World {
             self.set_fate(traced, Fate::Cut(sent));
             self.store.drop_message(message);
         } else {
-            if self.sightings.is_some() {
+            if self.sightings.is_some() && self.held.is_none() {
                 self.sight_send(key, message);
             }
             if treatment.delay > 0
@@ -645,9 +649,10 @@ impl World {
                 traced,
                 passes_cuts: false,
             });
-            if self.held.applies_to(key) {
-                self.held.add(key, at, delivery);
-            } else if treatment.delay == 0 && slowness == 0 {
+            if let Some(held) = &mut self.held {
+                held.track(key, at);
+            }
+            if treatment.delay == 0 && slowness == 0 {
                 self.queue.push_in_line(Line::Messages, at, delivery);
             } else {
                 self.queue.push(at, delivery);
@@ -770,6 +775,15 @@ impl World {
     /// Returns how often nodes have changed something on their disks.
     pub fn writes(&self) -> u64 {
         self.slots.iter().map(|slot| slot.own.disk.writes()).sum()
+    }
+
+    /// Returns how often one node has.
+    pub fn writes_of(&self, node: NodeId) -> u64 {
+        self.slots[node.index()].own.disk.writes()
+    }
+
+    pub fn uses_connections(&self) -> bool {
+        self.connections.are_used()
     }
 
     pub fn node_count(&self) -> usize {

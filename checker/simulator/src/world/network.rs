@@ -219,7 +219,7 @@ impl Treatments {
         Treatments(treatments)
     }
 
-    fn of(&self, key: MessageKey) -> Treatment {
+    pub fn of(&self, key: MessageKey) -> Treatment {
         let found = self.0.binary_search_by_key(&coarse(key), |(key, _)| *key);
         found.map_or_else(|_| Treatment::default(), |index| self.0[index].1)
     }

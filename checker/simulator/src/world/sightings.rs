@@ -16,6 +16,8 @@ const MOST_EVENTS: u64 = 4_000;
 pub(crate) struct Sightings {
     /// Callbacks before this time, in microseconds, are known already.
     since: u64,
+    /// Nothing is recorded after this many events.
+    last_event: u64,
     pub callbacks: Vec<Sighting>,
     /// The messages that the network took, in order.
     pub sent: Vec<Sent>,
@@ -25,7 +27,7 @@ pub(crate) struct Sightings {
     /// Whether the scenario's check has begun.
     pub is_checking: bool,
     /// Whether the last check of a detour has begun. No plan can leave that one.
-    pub(super) is_over: bool,
+    pub is_over: bool,
 }
 
 /// What is known of a node after its latest callback.
@@ -51,6 +53,12 @@ pub(crate) struct Sighting {
     pub before: u64,
     /// The numbers of its syncs among those of the node at this time.
     pub syncs: Range<u32>,
+    /// The shape of its message, or else the number of its [`Callback`].
+    pub input: u64,
+    /// How often it changed the disk.
+    pub writes: u64,
+    /// Whether it sends a message or a response.
+    pub speaks: bool,
     /// Whether it leaves writes that are not synced.
     pub is_dirty: bool,
     /// The number of events before it.
@@ -71,9 +79,18 @@ impl World {
     pub fn sight_from(&mut self, since: u64) {
         self.sightings = Some(Box::new(Sightings {
             since,
+            last_event: MOST_EVENTS,
             nodes: vec![Past::default(); self.slots.len()],
             ..Sightings::default()
         }));
+    }
+
+    /// Records all callbacks from now on, however long the run gets.
+    pub fn sight_all(&mut self) {
+        self.sight_from(self.now);
+        if let Some(sightings) = &mut self.sightings {
+            sightings.last_event = u64::MAX;
+        }
     }
 
     #[cold]
@@ -106,7 +123,7 @@ impl World {
         let past = &mut sightings.nodes[node.index()];
         let written = writes - std::mem::replace(&mut past.writes, writes);
         let (from, input) = sightings.input.take().unwrap_or((node, callback as u64));
-        if self.now < sightings.since || sightings.is_over || self.events >= MOST_EVENTS {
+        if self.now < sightings.since || sightings.is_over || self.events >= sightings.last_event {
             return;
         }
         // A set, as bits: how many nodes get a message, and how many calls an answer, makes no new kind.
@@ -127,7 +144,8 @@ impl World {
         };
         let speaks = |action: &Action| matches!(action, Action::Send { .. } | Action::Reply { .. });
         let is_dirty = slot.own.disk.has_unsynced();
-        let is_exposed = is_dirty && slot.own.actions.iter().any(speaks);
+        let speaks = slot.own.actions.iter().any(speaks);
+        let is_exposed = is_dirty && speaks;
         let disk = u64::from(is_exposed) << 16 | written.min(3) << 8 | u64::from(syncs.min(3));
         let signature = combine(combine(input, outputs), disk);
         if signature != past.signature {
@@ -140,6 +158,9 @@ impl World {
             signature,
             before: past.before,
             syncs: first..first + syncs,
+            input,
+            writes: written,
+            speaks,
             is_dirty,
             events: self.events,
             is_checking: sightings.is_checking,

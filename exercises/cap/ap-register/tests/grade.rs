@@ -23,6 +23,7 @@ const NEVER_BACK: &str = "a node never goes back, even after a crash";
 
 fn contract() -> Specification<Replica> {
     specification(Replica::new)
+        .min_nodes(2)
         .max_nodes(12)
         .requests(|g| Some(Request::Write(value(g))))
         .reads(|_| Some(Request::Read))

@@ -23,6 +23,7 @@ const NO_NEEDLESS_FAILURE: &str = "a call succeeds if its node can reach a major
 
 fn contract() -> Specification<Replica> {
     specification(Replica::new)
+        .min_nodes(2)
         .max_nodes(7)
         // Few calls are writes: they hide what earlier writes have left.
         .requests(|g| g.random().chance(0.6).then(|| Request::Write(g.value())))

@@ -49,6 +49,7 @@ fn contract() -> Specification<Server> {
                 after: g.random().below(4),
             })
         })
+        .min_nodes(3)
         .max_nodes(MOST_NODES)
         .reads(|_| Some(WHO_LEADS))
         .clients(100)

@@ -49,6 +49,7 @@ fn contract() -> Specification<Detector> {
         .pause_for(ms(100)..secs(6));
     specification(Detector::new)
         .reads(|_| Some(Request::Suspects))
+        .min_nodes(2)
         .max_nodes(7)
         .max_requests(300)
         .faults(faults.skew(secs(10)).drift(20_000))

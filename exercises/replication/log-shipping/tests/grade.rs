@@ -36,6 +36,7 @@ fn contract() -> Specification<Replica> {
     let at_once = Deadline::new("only a read for a position may wait", Duration::ZERO)
         .only(|it| !matches!(it, Request::Read { at_least: 1.. }));
     specification(Replica::new)
+        .min_nodes(2)
         .max_nodes(MOST_NODES)
         .requests(request)
         .reads(|_| Some(Request::Read { at_least: 0 }))

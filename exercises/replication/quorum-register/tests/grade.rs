@@ -376,6 +376,7 @@ fn a_write_survives_a_restart_of_every_node() {
 fn acknowledged_writes_survive_crashes() {
     let random = writes_and_reads(2, &[N0, N1]);
     contract()
+        .min_nodes(2)
         .max_nodes(7)
         .standard()
         .client_patience(SOON)

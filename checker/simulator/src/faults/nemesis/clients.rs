@@ -19,7 +19,7 @@ pub(super) struct Stream {
 }
 
 #[derive(Clone, Copy, PartialEq)]
-enum Wanted {
+pub(super) enum Wanted {
     Any,
     Read,
     /// If possible, a request of this shape.
@@ -57,7 +57,7 @@ impl Nemesis<'_> {
     }
 
     /// Makes a call, unless the node takes none or the contract allows no more. Returns its index.
-    fn try_call(&mut self, node: NodeId, wanted: Wanted) -> Option<usize> {
+    pub(super) fn try_call(&mut self, node: NodeId, wanted: Wanted) -> Option<usize> {
         self.collect_answers();
         let client = self.idle_client(node)?;
         let index = self.target.world().calls().len();
@@ -97,12 +97,20 @@ impl Nemesis<'_> {
     }
 
     /// Returns `None` while the node may still answer.
-    fn has_succeeded(&mut self, call: usize) -> Option<bool> {
+    pub(super) fn has_succeeded(&mut self, call: usize) -> Option<bool> {
         let call = &self.target.world().calls()[call];
         call.ended?;
         Some(
             matches!(call.status.clone(), Status::Answered { response, .. } if self.target.is_success(&*response)),
         )
+    }
+
+    pub(super) fn calls_waiting_at(&mut self, nodes: &[NodeId]) -> usize {
+        let calls = self.target.world().calls();
+        let waiting = self.waiting.iter().map(|call| &calls[*call]);
+        waiting
+            .filter(|call| call.ended.is_none() && nodes.contains(&call.node))
+            .count()
     }
 
     pub(super) fn call(&mut self, node: NodeId) {

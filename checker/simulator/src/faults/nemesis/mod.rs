@@ -1,16 +1,19 @@
 //! Chooses the calls and faults of a run while it is in progress, so that they follow the timing of the code under test.
 //!
-//! `pattern` lists the kinds of runs, which are in this file, `rounds`, `extremes`, `generated` and `interleaved`. `clients` and
-//! `trains` make calls and let time pass, and `outages` begins and ends faults.
+//! `pattern` lists the kinds of runs, which are in this file, `rounds`, `extremes`, `generated`, `dense`, `broken_link` and
+//! `rare_work`. `clients`, `trains` and `majorities` make calls and let time pass, and `outages` begins and ends faults.
 //! Each action gets a microsecond without any other event, so an ordinary plan repeats the run.
 //! All times are in microseconds.
 
+mod broken_link;
 mod clients;
+mod dense;
 mod extremes;
 mod generated;
-mod interleaved;
+mod majorities;
 mod outages;
 mod pattern;
+mod rare_work;
 mod rounds;
 mod trains;
 
@@ -83,6 +86,8 @@ pub(crate) struct Nemesis<'a> {
     seen: HashMap<u64, u64>,
     /// How many more rare callbacks are followed by a read at every node.
     probes: u32,
+    /// The time at which a repeated survey stops.
+    horizon: u64,
 }
 
 impl<'a> Nemesis<'a> {
@@ -108,6 +113,7 @@ impl<'a> Nemesis<'a> {
             outages: Vec::new(),
             seen: HashMap::new(),
             probes: 0,
+            horizon: u64::MAX,
         }
     }
 
@@ -124,10 +130,21 @@ impl<'a> Nemesis<'a> {
             Pattern::LongOutage => self.long_outage(),
             Pattern::LongestOutage => self.longest_outage(),
             Pattern::Generated => self.generated(),
-            Pattern::Interleaved(rounds) => self.interleaved(rounds),
+            Pattern::Dense { rounds, chances } => self.dense(rounds, chances),
+            Pattern::BrokenLink => self.broken_link(),
+            Pattern::Survey => self.survey(),
+            Pattern::InterruptedSurvey(interruption) => self.interrupted_survey(interruption),
         }
         self.streams.clear();
         self.end_outages();
+
+        let world = self.target.world();
+        world.lose_held();
+        match &mut world.sightings {
+            // The search chooses its interruptions among these.
+            Some(sightings) if pattern == Pattern::Survey => sightings.is_over = true,
+            sightings => *sightings = None,
+        }
     }
 
     /// Begins a short run: at once, after a quiet period, or after some ordinary calls.

@@ -104,7 +104,7 @@ impl Nemesis<'_> {
         self.crash(node, Some(sync));
     }
 
-    fn crash(&mut self, node: NodeId, sync: Option<u32>) -> bool {
+    pub(super) fn crash(&mut self, node: NodeId, sync: Option<u32>) -> bool {
         let crashed = self
             .outages
             .iter()
@@ -131,6 +131,13 @@ impl Nemesis<'_> {
                 end,
                 messages_last,
             })
+    }
+
+    pub(super) fn resume(&mut self, paused: NodeId) {
+        let is_its_pause = |outage: &Outage| matches!(outage.fault, Some((Fault::Pause { node, .. }, _)) if node == paused);
+        if let Some(position) = self.outages.iter().position(is_its_pause) {
+            self.end_outage(position);
+        }
     }
 
     fn is_stopped(&self, meant: NodeId) -> bool {

@@ -1,6 +1,7 @@
 //! The kinds of runs that the nemesis makes, and their shares of the seeds.
 
 use super::LoadLimits;
+use crate::NodeId;
 
 /// A kind of run. Each has a method of the same name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,8 +18,39 @@ pub(crate) enum Pattern {
     LongestOutage,
     /// No script, but primitive actions at any scale. These runs come after all seeds.
     Generated,
-    /// Work is suspended this many times. Only scenarios that ask for these runs have them, after the generated ones.
-    Interleaved(u64),
+    /// `chances` is the seed that decides how likely each action is.
+    Dense {
+        rounds: u64,
+        chances: u64,
+    },
+    BrokenLink,
+    Survey,
+    InterruptedSurvey(Interruption),
+}
+
+/// A fault that hits one callback of a survey.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Interruption {
+    /// The time of the callback, in microseconds.
+    pub(super) at: u64,
+    pub(super) node: NodeId,
+    /// The sender of its message, or the node itself.
+    pub(super) sender: NodeId,
+    pub(super) effect: Effect,
+}
+
+/// What happens to an interrupted callback.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Effect {
+    /// The node crashes at this sync, and may lose what the sync would have saved.
+    Crash {
+        sync: u32,
+        loses: bool,
+    },
+    /// The node crashes just after the callback.
+    Restart,
+    RepeatMessages,
+    DelayMessages,
 }
 
 impl Pattern {
@@ -39,6 +71,15 @@ impl Pattern {
         }
     }
 
+    /// Returns whether the run ends with the scenario's check, which can cost more than a dense run
+    /// itself. The others are still checked for safety.
+    pub fn has_final_check(self) -> bool {
+        match self {
+            Pattern::Dense { chances, .. } => chances.is_multiple_of(8),
+            _ => true,
+        }
+    }
+
     /// Returns its name among the [`RUN_KINDS`](formats::run_kinds::RUN_KINDS).
     pub fn name(self) -> &'static str {
         match self {
@@ -52,7 +93,9 @@ impl Pattern {
             Pattern::LongOutage => "long-outage",
             Pattern::LongestOutage => "longest-outage",
             Pattern::Generated => "generated",
-            Pattern::Interleaved(_) => "interleaved",
+            Pattern::Dense { .. } => "dense",
+            Pattern::BrokenLink => "broken-link",
+            Pattern::Survey | Pattern::InterruptedSurvey(_) => "rare-work",
         }
     }
 }

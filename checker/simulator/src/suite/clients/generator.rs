@@ -3,13 +3,13 @@
 use std::marker::PhantomData;
 use std::rc::Rc;
 
+use crate::basics::generated_numbers::{EXTREMES, FIRST_FALLING};
 use crate::basics::random::combine;
 use crate::examine::Operation;
 use crate::node::payload::{Payload, view};
 use crate::world::{CallState, Status};
 use crate::{Node, NodeId, Random};
 
-const EXTREMES: [u64; 6] = [0, u64::MAX, 1 << 32, u64::MAX - 1, 1 << 63, (1 << 32) + 1];
 /// What an encoding may fail to escape, trim away, or change. They come in groups to keep stories readable.
 const SPECIAL_CHARACTERS: [&str; 4] = ["=:,;|", "/.\\#-_", "\"'É@&", "\0\t\n "];
 
@@ -55,7 +55,7 @@ impl RequestContext<'_> {
         // A detour mixes distributions, so they must not share a value.
         match combine(self.run_seed, 1) % 8 {
             0 if self.earlier.len() < EXTREMES.len() => EXTREMES[self.earlier.len()],
-            1 | 2 => 99_999 - number,
+            1 | 2 => FIRST_FALLING - number,
             _ => number + 1,
         }
     }
