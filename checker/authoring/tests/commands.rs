@@ -176,10 +176,6 @@ fn a_patch_can_apply_to_another_design(course: &Course) {
         "✓ wrong/shows-the-smallest",
     );
     expect(&["wrong", "refresh", "outlet"], "exit code 0");
-    expect(
-        &["wrong", "edit", "shows-the-smallest"],
-        "a patch to `right/all-numbers.rs`",
-    );
     assert_eq!(course.read(patch), text);
     course.replace(patch, "all-numbers", "../src/lib");
     expect(&["record", "outlet"], "has no design `../src/lib`");

@@ -199,6 +199,70 @@ fn the_solution_can_change_again_before_it_is_committed() {
     insta::assert_snapshot!("again", refresh(&course));
 }
 
+const DESIGN: &str = "solutions/basics/doubling/right/another.rs";
+
+/// A patch to [`DESIGN`], whose text is `code`, that replaces `right` with `wrong`.
+fn design_patch(code: &str, right: &str, wrong: &str) -> String {
+    let diff = diff_of(code, &code.replace(right, wrong));
+    format!("Bug: a slip\nCaught-by: small_numbers\nDesign: another\n{diff}")
+}
+
+#[test]
+fn a_patch_follows_its_design_instead_of_the_solution() {
+    let course = course();
+    course.write(DESIGN, CODE);
+    course.write(&patch("slip"), design_patch(CODE, " > ", " != "));
+    commit(&course);
+    course.write(SOLUTION, CODE.replace("complete", "contiguous"));
+
+    // The second change starts from a version that git does not have.
+    for name in ["all_up_to", "gapless"] {
+        let code = CODE.replace("complete", name);
+        course.write(DESIGN, &code);
+        let told = refresh(&course);
+        assert!(told.contains("0 left to edit"), "{told}");
+        assert_eq!(
+            course.read(&patch("slip")),
+            design_patch(&code, " > ", " != ")
+        );
+    }
+}
+
+#[test]
+fn a_conflict_with_a_design_is_resolved_in_a_draft() {
+    let course = Course::new();
+    let old = course.read(SOLUTION);
+    course.write(DESIGN, &old);
+    course.write(&patch("slip"), design_patch(&old, "= 2;", "= 3;"));
+    commit(&course);
+
+    let new = old.replace("= 2;", "= 1 + 1;");
+    course.write(DESIGN, &new);
+    let told = session(&course, &[&["wrong", "refresh"]]);
+    assert!(told.contains(&format!("at {DESIGN}:")), "{told}");
+
+    let edit = || session(&course, &[&["wrong", "edit", "slip"]]);
+    let draft = "solutions/basics/doubling/wrong/slip.rs";
+    edit();
+    assert!(course.read(draft).contains("1 + 1"));
+
+    course.write(draft, new.replace("1 + 1", "1 + 2"));
+    let told = edit();
+    assert_eq!(
+        course.read(&patch("slip")),
+        design_patch(&new, "1 + 1", "1 + 2"),
+        "{told}"
+    );
+}
+
+#[test]
+fn a_missing_design_is_reported() {
+    let course = course();
+    course.write(&patch("slip"), design_patch(CODE, " > ", " != "));
+    let told = refresh(&course);
+    assert!(told.contains("has no design `another`"), "{told}");
+}
+
 #[test]
 fn without_git_a_draft_shows_where_a_change_belongs() {
     let course = course();

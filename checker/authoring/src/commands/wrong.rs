@@ -91,7 +91,7 @@ fn refresh(course: &Course, exercises: &[&Exercise], out: &mut dyn Write) -> Res
     let (mut read, mut problems) = (Vec::new(), Vec::new());
     for exercise in exercises {
         match Patches::read(course, exercise) {
-            Ok(patches) => read.push(patches),
+            Ok(groups) => read.extend(groups),
             Err(found) => problems.extend(found),
         }
     }

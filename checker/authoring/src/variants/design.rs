@@ -1,12 +1,33 @@
 //! Wrong implementations of another design: with `Design: NAME`, a patch applies to `right/NAME.rs`.
 
+use std::path::PathBuf;
+
 use course::diagnostics::problem::{Code, Problem};
 use course::diagnostics::source::Source;
 use course::error::Result;
 use course::model::{Course, Exercise};
 use runner::stub::read;
 
-use super::patch::{self, diff_of};
+use super::patch::{self, WrongPatch, diff_of};
+
+/// The file that a patch applies to: its design, or else the solution.
+///
+/// # Errors
+/// If the exercise has no such design.
+pub fn patched_file(exercise: &Exercise, patch: &WrongPatch) -> Result<PathBuf, Problem> {
+    let Some((name, span)) = &patch.design else {
+        return Ok(exercise.solution_file());
+    };
+
+    let file = exercise.solution.join(format!("right/{name}.rs"));
+    if name.contains(['/', '\\']) || !file.is_file() {
+        let message = format!("`{}` has no design `{name}`", exercise.id);
+        return Err(Problem::new(Code::DanglingId, message)
+            .at(&patch.source, span.clone(), "")
+            .help("name a file in `right/`, without the folder and `.rs`"));
+    }
+    Ok(file)
+}
 
 /// The same wrong implementation as a patch to the solution.
 ///
@@ -14,20 +35,10 @@ use super::patch::{self, diff_of};
 /// If the patch is malformed, or does not fit its design.
 pub fn on_solution(course: &Course, exercise: &Exercise, source: Source) -> Result<Source> {
     let patch = patch::parse(&source)?;
-    let Some((name, span)) = &patch.design else {
+    if patch.design.is_none() {
         return Ok(source);
-    };
-    let file = exercise.solution.join(format!("right/{name}.rs"));
-    if name.contains(['/', '\\']) || !file.is_file() {
-        let problem = Problem::new(
-            Code::DanglingId,
-            format!("`{}` has no design `{name}`", exercise.id),
-        );
-        return Err(problem
-            .at(&source, span.clone(), "")
-            .help("name a file in `right/`, without the folder and `.rs`")
-            .into());
     }
+    let file = patched_file(exercise, &patch)?;
     let wrong = patch.apply(&read(course, exercise, &file)?)?;
     let solution = read(course, exercise, &exercise.solution_file())?;
     Ok(Source::new(

@@ -7,7 +7,7 @@ mod batch;
 mod build;
 mod changed;
 mod compile;
-mod design;
+pub mod design;
 pub mod given;
 pub mod patch;
 mod program;

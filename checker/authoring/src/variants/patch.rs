@@ -192,7 +192,7 @@ impl WrongPatch {
                 format!("this hunk does not apply to `{}`", solution.name),
             )
             .help(if self.design.is_some() {
-                REMAKE_DESIGN
+                REFRESH_DESIGN
             } else {
                 REFRESH
             })
@@ -218,7 +218,7 @@ pub fn diff_of(solution: &str, wrong: &str) -> String {
 
 const REFRESH: &str = "if the solution has changed, run `cargo checker wrong refresh`";
 
-const REMAKE_DESIGN: &str = "edit a copy of the design, then run `diff -u` on the two files";
+const REFRESH_DESIGN: &str = "if the design has changed, run `cargo checker wrong refresh`";
 
 const REMAKE: &str =
     "create the diff again: edit a copy of the solution, then run `diff -u` on the two files";

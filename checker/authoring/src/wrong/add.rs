@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use super::history;
 use crate::git;
+use crate::variants::design::patched_file;
 use crate::variants::patch::{self, WrongPatch, diff_of};
 use crate::variants::{self, Kind, Sharing, Variant};
 use crate::verify::check::Line;
@@ -40,7 +41,7 @@ pub struct Bug<'b> {
     pub exercise: &'b Exercise,
     /// The path of its patch.
     pub path: &'b Path,
-    /// The solution.
+    /// The solution, or the design that the patch names.
     pub solution: &'b str,
     /// The solution with the bug.
     pub code: &'b str,
@@ -142,6 +143,7 @@ pub fn save(course: &Course, bug: &Bug, header_for: &dyn Fn(&[&str]) -> String) 
         .collect();
     let text = header_for(&caught_by) + &diff;
     let patch = parsed(&name, &text)?;
+    let solution_file = patched_file(exercise, &patch)?;
     let caught_by: Vec<String> = patch
         .caught_by
         .iter()
@@ -153,7 +155,7 @@ pub fn save(course: &Course, bug: &Bug, header_for: &dyn Fn(&[&str]) -> String) 
         ..program.variant
     };
     let line = judge::judge(&saved, &[], &observed);
-    history::keep(course, exercise, bug.solution)?;
+    history::keep(course, exercise, &solution_file, bug.solution)?;
     Ok(Saved::Written {
         backed_up: history::replace(course, exercise, bug.path, &text)?,
         patch: name,

@@ -11,6 +11,7 @@ use super::add::{self, Bug, Saved};
 use super::history;
 use super::merge::{carry, distance, first_marker};
 use super::refresh::{Version, carried_over, patches, read};
+use crate::variants::design::patched_file;
 use crate::variants::given::is_as_given;
 use crate::variants::patch::{self, WrongPatch};
 use course::diagnostics::source::Source;
@@ -49,18 +50,15 @@ pub fn edit(course: &Course, slug: &str, exercise: Option<&str>) -> Result<Edite
         )));
     }
     let patch = patch::parse(&read(course, exercise, &file)?)?;
-    if let Some((design, _)) = &patch.design {
-        return Err(Error::Usage(format!(
-            "this is a patch to `right/{design}.rs`\nEdit a copy of that file, and replace the diff with the output of `diff -u`."
-        )));
-    }
+    let solution_file = patched_file(exercise, &patch)?;
     let path = file.with_extension("rs");
-    let solution = read(course, exercise, &exercise.solution_file())?;
+    let solution = read(course, exercise, &solution_file)?;
     let draft = Draft {
         course,
         exercise,
         patch,
-        versions: Version::all(course, exercise, &solution),
+        versions: Version::all(course, exercise, &solution_file, &solution),
+        solution_file,
         solution,
         name: exercise.relative(&course.root, &path),
         path,
@@ -75,6 +73,8 @@ struct Draft<'c> {
     course: &'c Course,
     exercise: &'c Exercise,
     patch: WrongPatch,
+    /// The reference solution, or the design that the patch names.
+    solution_file: PathBuf,
     solution: Source,
     /// The earlier versions of the solution.
     versions: Vec<Version>,
@@ -95,7 +95,12 @@ impl Draft<'_> {
     }
 
     fn write(&self, text: &str, is_new: bool) -> Result<Edited> {
-        history::keep(self.course, self.exercise, &self.solution.text)?;
+        history::keep(
+            self.course,
+            self.exercise,
+            &self.solution_file,
+            &self.solution.text,
+        )?;
         history::replace(self.course, self.exercise, &self.path, text)?;
         Ok(self.open(is_new, first_marker(text)))
     }

@@ -1,4 +1,4 @@
-//! Earlier versions of an exercise's solution and of its patches: in git, and in the backups.
+//! Earlier versions of an exercise's solution, designs and patches: in git, and in the backups.
 
 use std::fs;
 use std::path::Path;
@@ -10,34 +10,39 @@ use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 use runner::files;
 
-/// The known versions of a solution, latest first: those that [`keep`] kept, then those in git.
-pub fn versions(course: &Course, exercise: &Exercise) -> Vec<String> {
-    let mut versions = kept(course, exercise);
-    let file = exercise.relative(&course.root, &exercise.solution_file());
+/// The known versions of the solution or design at `path`, latest first: those that [`keep`] kept, then those in git.
+pub fn versions(course: &Course, exercise: &Exercise, path: &Path) -> Vec<String> {
+    let mut versions = kept(course, exercise, path);
+    let file = exercise.relative(&course.root, path);
     versions.extend(git::versions(&course.root, &file));
     versions
 }
 
-/// Keeps the solution from which a patch was made, unless it is committed. Then the patch can be carried over even if the
-/// solution changes again before the next commit.
+/// Keeps the version of `path` from which a patch was made, unless it is committed. Then the patch
+/// can be carried over even if the file changes again before the next commit.
 ///
 /// # Errors
 /// If it cannot be written.
-pub fn keep(course: &Course, exercise: &Exercise, solution: &str) -> Result<()> {
-    let file = exercise.relative(&course.root, &exercise.solution_file());
-    let is_there = |version: String| version == solution;
+pub fn keep(course: &Course, exercise: &Exercise, path: &Path, text: &str) -> Result<()> {
+    let file = exercise.relative(&course.root, path);
+    let is_there = |version: String| version == text;
     if git::committed(&course.root, &file).is_some_and(is_there)
-        || kept(course, exercise).into_iter().any(is_there)
+        || kept(course, exercise, path).into_iter().any(is_there)
     {
         return Ok(());
     }
-    let written = back_up(&course.root, &kept_as(exercise), "rs", solution.as_bytes());
+    let written = back_up(
+        &course.root,
+        &kept_as(exercise, path),
+        "rs",
+        text.as_bytes(),
+    );
     written.map_err(|error| Error::system(format!("back up `{file}`"), error, WRITABLE))?;
     Ok(())
 }
 
-fn kept(course: &Course, exercise: &Exercise) -> Vec<String> {
-    let names = (1..).map(|number| format!("{}-{number}.rs", kept_as(exercise)));
+fn kept(course: &Course, exercise: &Exercise, path: &Path) -> Vec<String> {
+    let names = (1..).map(|number| format!("{}-{number}.rs", kept_as(exercise, path)));
     let folder = progress::folder(&course.root).join("backups");
     let texts = names.map_while(|name| fs::read_to_string(folder.join(name)).ok());
     let mut kept: Vec<String> = texts.collect();
@@ -45,8 +50,13 @@ fn kept(course: &Course, exercise: &Exercise) -> Vec<String> {
     kept
 }
 
-fn kept_as(exercise: &Exercise) -> String {
-    format!("{}-solution", exercise.id)
+fn kept_as(exercise: &Exercise, path: &Path) -> String {
+    if path == exercise.solution_file() {
+        format!("{}-solution", exercise.id)
+    } else {
+        let design = path.file_stem().unwrap_or_default().display();
+        format!("{}-right-{design}", exercise.id)
+    }
 }
 
 /// Writes a patch or a draft of one. If git does not have what was there before, backs it up and returns `true`.

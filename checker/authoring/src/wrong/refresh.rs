@@ -1,10 +1,14 @@
 //! Carries wrong implementations over to the solution as it is now, so that their patches apply again.
+//!
+//! For a patch with `Design:`, that design takes the place of the solution.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::history;
 use super::merge::{Carried, Names, Unclear, carry, distance};
+use crate::variants::design::patched_file;
 use crate::variants::given::is_as_given;
 use crate::variants::patch::{self, WrongPatch, diff_of};
 use course::diagnostics::problem::Problem;
@@ -12,10 +16,12 @@ use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::Result;
 use course::model::{Course, Exercise};
 
-/// The solution of an exercise, and its wrong implementations.
+/// One solution of an exercise, and the patches to it.
 pub struct Patches<'c> {
     /// The exercise.
     pub exercise: &'c Exercise,
+    /// The reference solution, or a design in `right/`.
+    solution_file: PathBuf,
     /// The solution as it is now.
     pub solution: Source,
     /// The patches, sorted by name.
@@ -38,31 +44,48 @@ pub enum Fate {
 }
 
 impl Patches<'_> {
-    /// Reads the files.
+    /// Reads an exercise's patches, grouped by the file that they apply to.
     ///
     /// # Errors
-    /// All problems with the patches, or the problem with the solution.
-    pub fn read<'c>(course: &Course, exercise: &'c Exercise) -> Result<Patches<'c>, Vec<Problem>> {
-        let solution =
-            read(course, exercise, &exercise.solution_file()).map_err(|problem| vec![problem])?;
-        let (mut parsed, mut problems) = (Vec::new(), Vec::new());
+    /// All problems with the patches and those files.
+    pub fn read<'c>(
+        course: &Course,
+        exercise: &'c Exercise,
+    ) -> Result<Vec<Patches<'c>>, Vec<Problem>> {
+        let parse = |path: &Path| -> Result<_, Vec<Problem>> {
+            let source = read(course, exercise, path).map_err(|problem| vec![problem])?;
+            let patch = patch::parse(&source)?;
+            let file = patched_file(exercise, &patch).map_err(|problem| vec![problem])?;
+            Ok((file, patch))
+        };
+
+        let mut by_file = BTreeMap::from([(exercise.solution_file(), Vec::new())]);
+        let mut problems = Vec::new();
         let mut paths = patches(exercise);
         paths.retain(|path| !is_as_given(exercise, path));
         for path in paths {
-            let source = read(course, exercise, &path).map_err(|problem| vec![problem]);
-            match source.and_then(|source| patch::parse(&source)) {
-                Ok(patch) if patch.design.is_some() => {}
-                Ok(patch) => parsed.push((path, patch)),
+            match parse(&path) {
+                Ok((file, patch)) => by_file.entry(file).or_default().push((path, patch)),
                 Err(found) => problems.extend(found),
             }
         }
-        match problems.is_empty() {
-            true => Ok(Patches {
-                exercise,
-                solution,
-                patches: parsed,
-            }),
-            false => Err(problems),
+
+        let mut groups = Vec::new();
+        for (solution_file, patches) in by_file {
+            match read(course, exercise, &solution_file) {
+                Ok(solution) => groups.push(Patches {
+                    exercise,
+                    solution_file,
+                    solution,
+                    patches,
+                }),
+                Err(problem) => problems.push(problem),
+            }
+        }
+        if problems.is_empty() {
+            Ok(groups)
+        } else {
+            Err(problems)
         }
     }
 
@@ -71,7 +94,7 @@ impl Patches<'_> {
     /// # Errors
     /// If a file cannot be written.
     pub fn refresh(&self, course: &Course) -> Result<Vec<(&Path, Fate)>> {
-        let versions = Version::all(course, self.exercise, &self.solution);
+        let versions = Version::all(course, self.exercise, &self.solution_file, &self.solution);
         let mut fates = Vec::new();
         for (path, patch) in &self.patches {
             let carried = carried_over(patch, &self.solution, &versions);
@@ -87,7 +110,12 @@ impl Patches<'_> {
                 Some(carried) => {
                     let text =
                         patch.header().to_owned() + &diff_of(&self.solution.text, &carried.text);
-                    history::keep(course, self.exercise, &self.solution.text)?;
+                    history::keep(
+                        course,
+                        self.exercise,
+                        &self.solution_file,
+                        &self.solution.text,
+                    )?;
                     Fate::CarriedOver {
                         backed_up: history::replace(course, self.exercise, path, &text)?,
                     }
@@ -108,9 +136,14 @@ pub struct Version {
 }
 
 impl Version {
-    /// All known versions, latest first.
-    pub fn all(course: &Course, exercise: &Exercise, solution: &Source) -> Vec<Version> {
-        let versions = history::versions(course, exercise).into_iter();
+    /// All known versions of `file`, which now contains `solution`, latest first.
+    pub fn all(
+        course: &Course,
+        exercise: &Exercise,
+        file: &Path,
+        solution: &Source,
+    ) -> Vec<Version> {
+        let versions = history::versions(course, exercise, file).into_iter();
         let version = |text: String| Version {
             names: Names::changed(&text, &solution.text),
             text,
