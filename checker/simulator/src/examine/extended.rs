@@ -15,7 +15,7 @@ const PART_WORK: u64 = 250_000;
 const WORK_PER_SEED: u64 = 4_000;
 
 /// How many interruptions one survey gets. Another survey may show other work.
-const INTERRUPTIONS: usize = 24;
+const INTERRUPTIONS: usize = 40;
 
 /// The kind of runs in a part.
 #[derive(Clone, Copy, Debug, PartialEq)]

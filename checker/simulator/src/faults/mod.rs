@@ -8,7 +8,7 @@ mod nemesis;
 mod placed;
 
 pub(crate) use episode::{Episode, Turn};
-pub(crate) use nemesis::{LoadLimits, Nemesis, Pattern, Target};
+pub(crate) use nemesis::{DenseOutline, LoadLimits, Nemesis, Pattern, Target};
 
 use std::ops::Range;
 use std::time::Duration;

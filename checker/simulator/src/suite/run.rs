@@ -82,9 +82,6 @@ impl<N: Node> Ready<N> {
             .run(pattern);
             sim.world.nemesis_ended = Some(sim.world.now);
             sim.pass_until(sim.world.now);
-            if !pattern.has_final_check() {
-                return sim.check_promises();
-            }
         }
         if let Some(at) = input.check_at {
             sim.pass_until(at.as_micros());
@@ -404,11 +401,14 @@ pub(crate) fn world(
         FaultChoice::Nemesis { seed, pattern, .. } => {
             let (faults, nodes) = (&settings.faults, settings.names.len());
             let mut lasting = faults.clocks(*seed, nodes);
-            if *pattern == Pattern::Generated {
-                lasting.extend(faults.slow_links(*seed, nodes, settings.tolerated_delay));
-            }
-            if let Pattern::InterruptedSurvey(interruption) = pattern {
-                lasting.extend(interruption.planned_faults());
+            match pattern {
+                Pattern::Generated => {
+                    lasting.extend(faults.slow_links(*seed, nodes, settings.tolerated_delay))
+                }
+                Pattern::Dense(outline) if !outline.has_clock_faults => lasting.clear(),
+                Pattern::Survey => lasting.clear(),
+                Pattern::InterruptedSurvey(interruption) => lasting = interruption.planned_faults(),
+                _ => {}
             }
             (Weather::Planned(Treatments::new(&[])), lasting)
         }

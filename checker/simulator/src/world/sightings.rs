@@ -57,8 +57,8 @@ pub(crate) struct Sighting {
     pub input: u64,
     /// How often it changed the disk.
     pub writes: u64,
-    /// Whether it sends a message or a response.
-    pub speaks: bool,
+    /// How many messages it sends, up to 255.
+    pub sends: u8,
     /// Whether it leaves writes that are not synced.
     pub is_dirty: bool,
     /// The number of events before it.
@@ -144,8 +144,12 @@ impl World {
         };
         let speaks = |action: &Action| matches!(action, Action::Send { .. } | Action::Reply { .. });
         let is_dirty = slot.own.disk.has_unsynced();
-        let speaks = slot.own.actions.iter().any(speaks);
-        let is_exposed = is_dirty && speaks;
+        let is_exposed = is_dirty && slot.own.actions.iter().any(speaks);
+        let sends = slot
+            .own
+            .actions
+            .iter()
+            .filter(|action| matches!(action, Action::Send { .. }));
         let disk = u64::from(is_exposed) << 16 | written.min(3) << 8 | u64::from(syncs.min(3));
         let signature = combine(combine(input, outputs), disk);
         if signature != past.signature {
@@ -160,7 +164,7 @@ impl World {
             syncs: first..first + syncs,
             input,
             writes: written,
-            speaks,
+            sends: u8::try_from(sends.count()).unwrap_or(u8::MAX),
             is_dirty,
             events: self.events,
             is_checking: sightings.is_checking,

@@ -108,12 +108,12 @@ fn a_single_node_still_works() {
 
 #[test]
 fn three_nodes_keep_all_promises_despite_all_faults() {
-    TRANSACTIONS.search_all_faults(120, 400);
+    TRANSACTIONS.search_all_faults(120, 200);
 }
 
 #[test]
 fn nine_nodes_keep_all_promises_despite_all_faults() {
-    NINE_NODES.search_all_faults(240, 600);
+    NINE_NODES.search_all_faults(240, 300);
 }
 
 fn one_at_a_time(w: &mut Workload<Request>) {

@@ -80,10 +80,10 @@ fn a_single_node_still_works() {
 
 #[test]
 fn three_nodes_keep_all_promises_despite_all_faults() {
-    SESSIONS.search_all_faults(400, 1_500);
+    SESSIONS.search_all_faults(400, 750);
 }
 
 #[test]
 fn nine_nodes_keep_all_promises_despite_all_faults() {
-    NINE_NODES.search_all_faults(160, 200);
+    NINE_NODES.search_all_faults(160, 100);
 }

@@ -63,10 +63,10 @@ fn a_single_node_still_works() {
 
 #[test]
 fn three_nodes_still_work() {
-    THREE_NODES.search_all_faults(500, 2_000);
+    THREE_NODES.search_all_faults(500, 1_000);
 }
 
 #[test]
 fn nine_nodes_act_as_one_store_despite_all_faults() {
-    NINE_NODES.search_all_faults(400, 500);
+    NINE_NODES.search_all_faults(400, 250);
 }

@@ -53,5 +53,5 @@ fn a_single_node_still_works() {
 
 #[test]
 fn three_nodes_act_as_one_store_despite_all_faults() {
-    THREE_NODES.search_all_faults(1_000, 3_000);
+    THREE_NODES.search_all_faults(1_000, 1_500);
 }

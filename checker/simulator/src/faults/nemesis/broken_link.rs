@@ -20,6 +20,13 @@ impl Nemesis<'_> {
             let is_one_way = self.faults.one_way_partitions > 0 && self.random.chance(0.25);
             self.cut(vec![one], vec![other], is_one_way);
             self.await_takeover();
+            if self.random.chance(0.4) {
+                // These may have promised not to support a takeover.
+                for bystander in &nodes[2..] {
+                    self.restart(*bystander);
+                }
+            }
+            self.wait_up_to(&[10 * LATENCY]);
 
             self.complete_call(&[other], Wanted::Any);
             self.read(one);
@@ -27,12 +34,11 @@ impl Nemesis<'_> {
         }
     }
 
-    /// Waits until a node writes to its disk, as in an election, and then a few round trips more.
+    /// Waits until a node writes to its disk, as in an election.
     fn await_takeover(&mut self) {
         let longest = self.failover_time() / *self.random.pick(&[1, 4, 16]);
         let end = self.now() + self.random.below(longest);
         let before = self.target.world().writes();
         while self.target.world().writes() == before && self.step_until(end) {}
-        self.wait_up_to(&[10 * LATENCY]);
     }
 }

@@ -17,7 +17,7 @@ mod rare_work;
 mod rounds;
 mod trains;
 
-pub(crate) use pattern::Pattern;
+pub(crate) use pattern::{DenseOutline, Pattern};
 
 use std::collections::HashMap;
 use std::rc::Rc;
@@ -130,7 +130,7 @@ impl<'a> Nemesis<'a> {
             Pattern::LongOutage => self.long_outage(),
             Pattern::LongestOutage => self.longest_outage(),
             Pattern::Generated => self.generated(),
-            Pattern::Dense { rounds, chances } => self.dense(rounds, chances),
+            Pattern::Dense(outline) => self.dense(outline),
             Pattern::BrokenLink => self.broken_link(),
             Pattern::Survey => self.survey(),
             Pattern::InterruptedSurvey(interruption) => self.interrupted_survey(interruption),

@@ -1,7 +1,7 @@
 //! The kinds of runs that the nemesis makes, and their shares of the seeds.
 
 use super::LoadLimits;
-use crate::NodeId;
+use crate::{NodeId, Random};
 
 /// A kind of run. Each has a method of the same name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -18,14 +18,52 @@ pub(crate) enum Pattern {
     LongestOutage,
     /// No script, but primitive actions at any scale. These runs come after all seeds.
     Generated,
-    /// `chances` is the seed that decides how likely each action is.
-    Dense {
-        rounds: u64,
-        chances: u64,
-    },
+    Dense(DenseOutline),
     BrokenLink,
     Survey,
     InterruptedSurvey(Interruption),
+}
+
+/// Which of the rounds and actions that its seed offers a dense run really has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct DenseOutline {
+    /// The numbers of its rounds, as bits.
+    rounds: u32,
+    /// The kinds of actions that it leaves out, as bits.
+    pub(super) omitted: u32,
+    pub has_clock_faults: bool,
+}
+
+impl DenseOutline {
+    pub fn with_rounds(count: u64) -> DenseOutline {
+        DenseOutline {
+            rounds: (1 << count) - 1,
+            omitted: 0,
+            has_clock_faults: true,
+        }
+    }
+
+    pub(super) fn rounds(self) -> impl Iterator<Item = u32> {
+        (0..u32::BITS).filter(move |number| self.rounds >> number & 1 == 1)
+    }
+
+    /// Leaves out some random part.
+    pub fn simplified(mut self, random: &mut Random) -> DenseOutline {
+        let rounds = Vec::from_iter(self.rounds());
+        let round = if rounds.is_empty() {
+            0
+        } else {
+            *random.pick(&rounds)
+        };
+        match random.below(8) {
+            0 | 1 => self.rounds &= u32::MAX << round,
+            2 => self.rounds &= !(u32::MAX << round),
+            3 | 4 => self.rounds &= !(1 << round),
+            _ => self.omitted |= 1 << random.below(u32::BITS.into()),
+        }
+        self.has_clock_faults &= random.chance(0.5);
+        self
+    }
 }
 
 /// A fault that hits one callback of a survey.
@@ -42,15 +80,19 @@ pub(crate) struct Interruption {
 /// What happens to an interrupted callback.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Effect {
-    /// The node crashes at this sync, and may lose what the sync would have saved.
+    /// The node crashes at this sync, and may lose what the sync would have saved. Its message may
+    /// arrive again just after the restart.
     Crash {
         sync: u32,
         loses: bool,
+        repeats: bool,
     },
     /// The node crashes just after the callback.
     Restart,
-    RepeatMessages,
-    DelayMessages,
+    /// Its messages arrive again after this many calls.
+    RepeatMessages { calls: u32 },
+    /// They arrive only then.
+    DelayMessages { calls: u32 },
 }
 
 impl Pattern {
@@ -71,15 +113,6 @@ impl Pattern {
         }
     }
 
-    /// Returns whether the run ends with the scenario's check, which can cost more than a dense run
-    /// itself. The others are still checked for safety.
-    pub fn has_final_check(self) -> bool {
-        match self {
-            Pattern::Dense { chances, .. } => chances.is_multiple_of(8),
-            _ => true,
-        }
-    }
-
     /// Returns its name among the [`RUN_KINDS`](formats::run_kinds::RUN_KINDS).
     pub fn name(self) -> &'static str {
         match self {
@@ -93,7 +126,7 @@ impl Pattern {
             Pattern::LongOutage => "long-outage",
             Pattern::LongestOutage => "longest-outage",
             Pattern::Generated => "generated",
-            Pattern::Dense { .. } => "dense",
+            Pattern::Dense(_) => "dense",
             Pattern::BrokenLink => "broken-link",
             Pattern::Survey | Pattern::InterruptedSurvey(_) => "rare-work",
         }

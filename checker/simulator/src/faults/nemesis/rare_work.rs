@@ -13,7 +13,7 @@ use super::{MS, Nemesis};
 use crate::basics::random::combine;
 use crate::faults::Faults;
 use crate::plan::Fault;
-use crate::world::{LATENCY, MessageFilter, Sighting};
+use crate::world::{Callback, LATENCY, MessageFilter, Sighting};
 use crate::{NodeId, Random, Time};
 
 /// The limits of a survey, which every interruption repeats.
@@ -28,75 +28,103 @@ const RARITY: usize = 100;
 const EARLY_CALLBACKS: usize = 60;
 /// Of a callback that syncs in a loop, only this many first syncs and as many last ones are tried.
 const OUTER_SYNCS: u32 = 4;
+/// Most rare messages only carry a rare request, so all of them together get this many interruptions.
+const OTHER_INTERRUPTIONS: usize = 3;
 /// How long an interrupted node stays down.
 const DOWN: u64 = MS / 2;
 
 impl Faults {
-    /// Returns the ways to interrupt each rare kind of these callbacks. Crashes between two syncs
-    /// come first, because only they leave states that no other run has.
+    /// Returns ways to interrupt the callbacks of a survey: all ways for rare work on the disk and
+    /// for catching up, and a few for other rare messages.
     pub(crate) fn interruptions(
         &self,
         callbacks: &[Sighting],
         random: &mut Random,
     ) -> Vec<Interruption> {
-        let (mut between_syncs, mut others) = (Vec::new(), Vec::new());
+        let is_request = |callback: &Sighting| {
+            callback.from == callback.node && callback.input == Callback::Request as u64
+        };
+        let last_call = callbacks
+            .iter()
+            .rfind(|callback| is_request(callback))
+            .map_or(0, |callback| callback.at);
 
         let disk_use = |callback: &Sighting| {
-            let scale = callback.writes.checked_ilog2()?;
+            // Batches of a few writes differ only by chance.
+            let scale = callback.writes.checked_ilog(3)?;
             Some(combine(callback.syncs.len().min(9) as u64, scale.into()))
         };
         let message =
             |callback: &Sighting| (callback.from != callback.node).then_some(callback.input);
-        let rare_messages = rare_examples(callbacks, &message, random);
-        let mut rare = rare_examples(callbacks, &disk_use, random);
-        rare.retain(|callback| {
-            rare_messages
-                .iter()
-                .all(|other| other.events != callback.events)
-        });
 
-        for callback in rare.into_iter().chain(rare_messages) {
-            for effect in self.effects_on(callback) {
-                let list = match effect {
-                    Effect::Crash { sync, loses: false } if sync + 1 < callback.syncs.end => {
-                        &mut between_syncs
-                    }
-                    _ => &mut others,
-                };
-                list.push(Interruption {
+        let mut others = rare_examples(callbacks, &message, random);
+        let catching_up = others.extract_if(.., |callback| {
+            callback.at > last_call && callback.writes > 0
+        });
+        let mut chosen = Vec::from_iter(catching_up);
+        for callback in rare_examples(callbacks, &disk_use, random) {
+            if chosen.iter().all(|other| other.events != callback.events) {
+                chosen.push(callback);
+            }
+        }
+
+        let mut interruptions = self.interruptions_of(&chosen, random);
+        interruptions.extend(
+            self.interruptions_of(&others, random)
+                .into_iter()
+                .take(OTHER_INTERRUPTIONS),
+        );
+        interruptions
+    }
+
+    fn interruptions_of(&self, callbacks: &[&Sighting], random: &mut Random) -> Vec<Interruption> {
+        let mut interruptions = Vec::new();
+        for callback in callbacks {
+            interruptions.extend(self.effects_on(callback).into_iter().map(|effect| {
+                Interruption {
                     at: callback.at,
                     node: callback.node,
                     sender: callback.from,
                     effect,
-                });
-            }
+                }
+            }));
         }
-
-        random.shuffle(&mut between_syncs);
-        random.shuffle(&mut others);
-        between_syncs.extend(others);
-        between_syncs
+        random.shuffle(&mut interruptions);
+        interruptions
     }
 
     fn effects_on(&self, callback: &Sighting) -> Vec<Effect> {
+        let may_hold = callback.from != callback.node && !self.are_short;
+        let may_repeat = may_hold && self.duplication > 0.0;
+
         let mut effects = Vec::new();
         if self.may_crash(callback.node) && callback.writes > 0 {
             let syncs = &callback.syncs;
             let is_outer =
                 |sync: &u32| sync - syncs.start < OUTER_SYNCS || syncs.end - sync <= OUTER_SYNCS;
             for sync in syncs.clone().filter(is_outer) {
-                effects.push(Effect::Crash { sync, loses: false });
-                effects.extend(
-                    self.lose_unsynced
-                        .then_some(Effect::Crash { sync, loses: true }),
-                );
+                // The next crash in the list leaves the disk as this sync would have.
+                let loses = self.lose_unsynced;
+                let crash = |repeats| Effect::Crash {
+                    sync,
+                    loses,
+                    repeats,
+                };
+                effects.push(crash(false));
+                effects.extend((may_repeat && sync > syncs.start).then_some(crash(true)));
             }
             effects.push(Effect::Restart);
         }
 
-        if callback.from != callback.node && !self.are_short {
-            effects.extend((self.duplication > 0.0).then_some(Effect::RepeatMessages));
-            effects.extend(self.delay.is_some().then_some(Effect::DelayMessages));
+        if may_hold {
+            if may_repeat {
+                effects.extend([1, 3].map(|calls| Effect::RepeatMessages { calls }));
+            }
+            effects.extend(
+                self.delay
+                    .is_some()
+                    .then_some(Effect::DelayMessages { calls: 2 }),
+            );
         }
         effects
     }
@@ -132,7 +160,7 @@ fn rare_examples<'c>(
 impl Interruption {
     /// Returns the faults to plan before the run. The nemesis cannot act in the middle of a callback.
     pub(crate) fn planned_faults(self) -> Vec<Fault> {
-        let Effect::Crash { sync, loses } = self.effect else {
+        let Effect::Crash { sync, loses, .. } = self.effect else {
             return Vec::new();
         };
         let (node, at) = (self.node, Time::from_micros(self.at));
@@ -161,31 +189,40 @@ impl Nemesis<'_> {
             sender,
             effect,
         } = interruption;
-        self.horizon = match effect {
-            Effect::Crash { .. } | Effect::Restart => at,
-            Effect::RepeatMessages | Effect::DelayMessages => at - 1,
-        };
+        self.horizon = if sender == node { at } else { at - 1 };
         self.make_many_calls();
         self.horizon = u64::MAX;
-        self.random = Random::from_seed(combine(at, self.target.world().fingerprint));
+
+        let mut filter = self.holding_filter();
+        if matches!(effect, Effect::DelayMessages { .. }) && self.may_filter() {
+            filter.separate(&[node], &[sender]);
+        }
+        self.target.world().filter_messages(filter);
+        while self.step_until(at + 1) {}
 
         match effect {
-            Effect::Crash { .. } => self.idle(DOWN + 1),
-            Effect::Restart => _ = self.restart(node),
-            Effect::RepeatMessages | Effect::DelayMessages => {
-                let mut filter = self.holding_filter();
-                if effect == Effect::DelayMessages && self.may_filter() {
-                    filter.separate(&[node], &[sender]);
+            Effect::Crash { repeats, .. } => {
+                self.idle(DOWN + 1);
+                if repeats {
+                    self.release_all();
                 }
-                self.target.world().filter_messages(filter);
-                // This includes the replies.
-                self.idle(LATENCY + 1);
-                self.target
-                    .world()
-                    .filter_messages(MessageFilter::default());
+                self.target.world().lose_held();
             }
+            Effect::Restart => _ = self.restart(node),
+            // The replies are held, too.
+            Effect::RepeatMessages { .. } | Effect::DelayMessages { .. } => self.idle(LATENCY),
         }
-        self.rely_on(node, sender);
+        self.target
+            .world()
+            .filter_messages(MessageFilter::default());
+
+        self.random = Random::from_seed(self.target.world().fingerprint);
+
+        let calls = match effect {
+            Effect::RepeatMessages { calls } | Effect::DelayMessages { calls } => calls,
+            Effect::Crash { .. } | Effect::Restart => self.random.below(4) as u32,
+        };
+        self.rely_on(node, sender, calls);
     }
 
     fn make_many_calls(&mut self) {
@@ -247,12 +284,18 @@ impl Nemesis<'_> {
         }
     }
 
+    fn release_all(&mut self) {
+        for message in self.target.world().held_messages() {
+            self.release(message);
+        }
+    }
+
     fn has_reached_horizon(&mut self) -> bool {
         self.now() >= self.horizon
     }
 
     /// Makes writes that only a majority with this node has, and reads them in another majority.
-    fn rely_on(&mut self, node: NodeId, sender: NodeId) {
+    fn rely_on(&mut self, node: NodeId, sender: NodeId, calls: u32) {
         self.end_outages();
         let mut others = self.others(node);
         self.random.shuffle(&mut others);
@@ -264,12 +307,10 @@ impl Nemesis<'_> {
 
         let first = self.all_except(minorities[0]);
         self.cut(minorities[0].to_vec(), first.clone(), false);
-        for _ in 0..*self.random.pick(&[0, 1, 2, 3]) {
+        for _ in 0..calls {
             self.complete_call(&first, Wanted::Any);
         }
-        for message in self.target.world().held_messages() {
-            self.release(message);
-        }
+        self.release_all();
 
         self.end_outages();
         let second = self.all_except(minorities[1]);

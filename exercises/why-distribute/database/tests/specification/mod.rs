@@ -17,6 +17,8 @@ pub const DEADLINE: Duration = secs(5);
 pub const ONE_STORE: &str = "the nodes act as one store";
 /// What each node may do per second before the run counts as a message storm.
 const EVENTS_PER_NODE: u32 = 4_000;
+/// Scales the extended search with the scenario's own runs.
+const EVENTS_PER_DENSE_RUN: u64 = 6_000;
 
 /// Keeps generated keys and values easy to read in a story. Unusual ones have a scenario of their own.
 pub const SMALL_NUMBERS: u64 = 1_000;
@@ -91,14 +93,17 @@ impl Cluster {
     #[track_caller]
     pub fn search(self, faults: Faults, effort: u64) {
         self.standard(faults, effort)
+            // The search with all faults finds the same bugs, and more.
+            .extended_search(0)
             .check(move |sim| (self.ending)(self, sim));
     }
 
     /// Searches with every fault of the contract, including the long sequences of them that break a failover.
     #[track_caller]
-    pub fn search_all_faults(self, effort: u64, interleaved_runs: u64) {
+    pub fn search_all_faults(self, effort: u64, dense_runs: u64) {
         self.standard(all_faults(), effort)
-            .interleaved_runs(interleaved_runs)
+            .interleaved_runs(dense_runs)
+            .extended_search(EVENTS_PER_DENSE_RUN * dense_runs)
             .check(move |sim| (self.ending)(self, sim));
     }
 

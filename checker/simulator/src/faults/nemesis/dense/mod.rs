@@ -1,0 +1,498 @@
+//! Short runs in which one majority after another does a few steps of work.
+//!
+//! Two majorities in a row often share only one node, the *pivot*. Safety then rests on what that
+//! node remembers, so it gets the restarts. Rounds end at steps of the nodes, and not after a time,
+//! so these runs need not know a design's timeouts.
+
+mod chances;
+
+use self::chances::Chances;
+use super::clients::Wanted;
+use super::pattern::DenseOutline;
+use super::{MS, Nemesis};
+use crate::basics::random::combine;
+use crate::plan::MessageKey;
+use crate::world::{LATENCY, MessageFilter};
+use crate::{NodeId, Random};
+
+/// A run makes no calls beyond this many, because a long history is slow to check.
+const MOST_CALLS: usize = 80;
+/// How many calls may wait at one node. A node that is cut off must not use up all clients.
+const CALLS_PER_NODE: usize = 2;
+/// How often nodes may try to reach each other while all messages are stopped.
+const SILENT_ATTEMPTS: usize = 20;
+/// How many reads each majority serves at the end of a run.
+const FINAL_READS: usize = 2;
+/// Enough time for a few messages from a node to itself, and for no others.
+const MOMENT: u64 = LATENCY / 20;
+
+/// A callback that wrote to the disk, or was the first of its kind in a round.
+#[derive(Clone, Copy, PartialEq)]
+enum Step {
+    /// It sent several messages in response to one, which usually begins a new phase of a protocol.
+    Broadcast,
+    Other,
+}
+
+/// The places in a round that have random numbers of their own.
+#[derive(Clone, Copy)]
+enum Stage {
+    Faults,
+    Step,
+    Broadcast,
+    Reads,
+}
+
+/// A dense run in progress.
+struct DenseRun<'a, 'b> {
+    nemesis: &'a mut Nemesis<'b>,
+    chances: Chances,
+    majority: Vec<NodeId>,
+    minority: Vec<NodeId>,
+    /// The member of the majority that took the latest step.
+    active: NodeId,
+    /// The latest member to send several messages at once, such as a leader.
+    coordinator: NodeId,
+    round: Round,
+}
+
+/// What has happened since the majority changed.
+#[derive(Default)]
+struct Round {
+    seed: u64,
+    broadcasts: usize,
+    filter: MessageFilter,
+    has_served: bool,
+    /// Whether nothing has happened since its latest call, so that another would fare the same.
+    has_just_called: bool,
+    kinds_of_steps: Vec<u64>,
+    /// The callbacks that sent or received anything.
+    callbacks: usize,
+    /// The messages that have arrived since the latest step.
+    repetitions: usize,
+}
+
+impl Nemesis<'_> {
+    pub(super) fn dense(&mut self, outline: DenseOutline) {
+        let seed = self.random.below(u64::MAX);
+        let mut majority = self.find_replicas();
+        self.random.shuffle(&mut majority);
+        let minority = majority.split_off(majority.len() / 2 + 1);
+        self.target.world().sight_all();
+
+        let mut run = DenseRun {
+            nemesis: self,
+            chances: Chances::draw(&mut Random::from_seed(seed), outline.omitted),
+            active: majority[0],
+            coordinator: majority[0],
+            majority,
+            minority,
+            round: Round::default(),
+        };
+        for number in outline.rounds() {
+            run.next_round(combine(seed, number.into()));
+            if run.round.has_served && run.chance(run.chances.read_back) {
+                run.read_back(1);
+            }
+        }
+        run.nemesis.random = Random::from_seed(!seed);
+        run.read_back_everywhere();
+    }
+}
+
+impl DenseRun<'_, '_> {
+    /// Reads in another majority, or sometimes in the same, before later writes can hide a loss.
+    fn read_back(&mut self, reads: usize) {
+        let was_cut_off = self.minority.clone();
+        self.change_majority();
+        self.separate(self.nemesis.holding_filter(), None);
+        self.restart_some(&was_cut_off);
+        self.release_in_majority();
+        self.read_in_majority(reads);
+    }
+
+    /// Reads in one majority after another, so that each node has been cut off once.
+    fn read_back_everywhere(&mut self) {
+        let further_majorities = if self.chance(self.chances.read_everywhere) {
+            2
+        } else {
+            0
+        };
+        self.read_back(FINAL_READS);
+        for _ in 0..further_majorities {
+            let count = self.minority.len();
+            self.majority[..count].swap_with_slice(&mut self.minority);
+            self.majority.rotate_left(count);
+
+            self.separate(MessageFilter::default(), None);
+            self.read_in_majority(FINAL_READS);
+        }
+    }
+
+    fn read_in_majority(&mut self, reads: usize) {
+        for _ in 0..reads {
+            self.nemesis.server = None;
+            if !self.nemesis.complete_call(&self.majority, Wanted::Read) {
+                break;
+            }
+        }
+        self.take_step();
+        self.active = self.coordinator;
+    }
+
+    fn next_round(&mut self, seed: u64) {
+        self.nemesis.random = Random::from_seed(seed);
+        let was_cut_off = self.minority.clone();
+        let pivot = self.change_majority();
+        self.round = Round {
+            seed,
+            ..Round::default()
+        };
+        self.reseed(Stage::Faults, 0);
+
+        if self.chance(self.chances.time_out_together) {
+            self.time_out_together();
+        }
+        let filter = self.draw_filter();
+        let bridge = self.chance(self.chances.pivot_hears_all).then_some(pivot);
+        self.separate(filter, bridge);
+        if self.chance(self.chances.call_before_cutoff) {
+            self.call(self.active, self.chances.read);
+            self.nemesis.idle(MOMENT);
+        }
+        self.restart_some(&was_cut_off);
+        if self.chance(self.chances.crash_at_sync) {
+            self.nemesis.crash_at_sync(pivot);
+        }
+        self.stop_minority();
+        self.release_in_majority();
+
+        let old_messages = self.nemesis.target.world().held_messages();
+        self.reseed(Stage::Step, 0);
+        self.work();
+
+        self.reseed(Stage::Reads, 0);
+        if self.round.has_served {
+            self.active = self.coordinator;
+        }
+        if self.round.has_served && self.chance(self.chances.read_in_minority) {
+            for node in self.minority.clone() {
+                self.read_at_outdated(node, &old_messages);
+            }
+        }
+    }
+
+    /// Reads at a node that has missed this round. Old messages may tell it that nothing has changed.
+    fn read_at_outdated(&mut self, node: NodeId, old_messages: &[MessageKey]) {
+        self.nemesis.resume(node);
+        let reads_first = self.chance(0.5);
+        if reads_first {
+            self.call(node, 1.0);
+            self.nemesis.idle(MOMENT);
+        }
+
+        for message in old_messages.iter().filter(|message| message.to == node) {
+            if self.chance(0.7) {
+                self.nemesis.release(*message);
+            }
+        }
+        if !reads_first {
+            self.call(node, 1.0);
+        }
+        self.nemesis.idle(MOMENT);
+    }
+
+    /// Stops all messages until two nodes have written to their disks, as rival candidates do.
+    fn time_out_together(&mut self) {
+        if !self.nemesis.may_filter() {
+            return;
+        }
+        let mut filter = self.nemesis.holding_filter();
+        filter.stopped_shapes = 1.0;
+        self.nemesis.target.world().filter_messages(filter);
+        if self.chance(0.6) {
+            self.nemesis.end_outages();
+        }
+
+        let end = self.nemesis.now() + self.nemesis.failover_time() / 2;
+        let older = self.nemesis.target.world().held_messages();
+        let (mut writers, mut attempts) = (Vec::new(), 0);
+        self.take_step();
+        while writers.len() < 2 && attempts < SILENT_ATTEMPTS && self.nemesis.step_until(end) {
+            let sightings = self.nemesis.target.world().sightings.iter_mut();
+            for callback in sightings.flat_map(|seen| seen.callbacks.drain(..)) {
+                attempts += usize::from(callback.sends > 0);
+                if callback.writes > 0 && !writers.contains(&callback.node) {
+                    writers.push(callback.node);
+                }
+            }
+        }
+
+        // Nodes that ask before they write become rivals only if all get their answers at once.
+        if writers.is_empty() {
+            filter.stopped_shapes = 0.0;
+            self.nemesis.target.world().filter_messages(filter);
+            for message in self.nemesis.target.world().held_messages() {
+                if !older.contains(&message) {
+                    self.nemesis.release(message);
+                }
+            }
+            self.nemesis.idle(LATENCY);
+        }
+    }
+
+    /// Either the minority takes over with a pivot, or the active node gets a new partner. Returns
+    /// the node that connects the two rounds.
+    fn change_majority(&mut self) -> NodeId {
+        let random = &mut self.nemesis.random;
+        random.shuffle(&mut self.majority);
+        random.shuffle(&mut self.minority);
+        if let Some(index) = self.majority.iter().position(|node| *node == self.active) {
+            self.majority.swap(0, index);
+        }
+
+        let last = self.majority.len() - 1;
+        let chance = if self.round.has_served {
+            self.chances.replace_majority
+        } else {
+            0.5
+        };
+        if self.minority.is_empty() || random.chance(self.chances.keep_majority) {
+            self.majority[last]
+        } else if random.chance(chance) {
+            self.majority[..self.minority.len()].swap_with_slice(&mut self.minority);
+            self.majority[last]
+        } else {
+            std::mem::swap(&mut self.majority[last], &mut self.minority[0]);
+            self.majority[0]
+        }
+    }
+
+    fn draw_filter(&mut self) -> MessageFilter {
+        let mut filter = self.nemesis.holding_filter();
+        filter.holds_copies &= self.chance(self.chances.hold_copies);
+        if self.nemesis.may_filter() && self.chance(0.6) {
+            filter.seed = self.nemesis.random.below(u64::MAX);
+            filter.stopped_shapes = self.chances.stop_shape;
+            filter.passing_shapes = self.chances.pass_shape;
+        }
+        filter
+    }
+
+    /// Replaces all faults with a cut between the minority and the others, except for the bridge.
+    fn separate(&mut self, mut filter: MessageFilter, bridge: Option<NodeId>) {
+        let mut others = self.nemesis.all_except(&self.minority);
+        others.retain(|node| Some(*node) != bridge);
+
+        let may_filter = self.nemesis.may_filter();
+        if may_filter {
+            filter.separate(&self.minority, &others);
+        }
+        self.round.filter = filter;
+        self.nemesis.target.world().filter_messages(filter);
+
+        self.nemesis.end_outages();
+        if !may_filter {
+            self.nemesis.cut(self.minority.clone(), others, false);
+        }
+    }
+
+    fn restart_some(&mut self, was_cut_off: &[NodeId]) {
+        for node in self.majority.clone() {
+            let chance = if was_cut_off.contains(&node) {
+                self.chances.restart_returning
+            } else if node == self.active && !self.nemesis.target.world().has_unsynced(node) {
+                self.chances.restart_pivot / 3.0
+            } else {
+                self.chances.restart_pivot
+            };
+            if self.chance(chance) {
+                self.nemesis.restart(node);
+            }
+        }
+    }
+
+    /// A node that runs on alone times out, and then no longer acts on its old state.
+    fn stop_minority(&mut self) {
+        for node in self.minority.clone() {
+            if self.chance(self.chances.crash_minority) {
+                self.nemesis.crash(node, None);
+            } else if self.chance(self.chances.pause_minority) {
+                self.nemesis.pause(node);
+            }
+        }
+    }
+
+    fn release_in_majority(&mut self) {
+        self.take_step();
+        self.round.has_served = false;
+
+        for message in self.nemesis.target.world().held_messages() {
+            let is_inside =
+                self.majority.contains(&message.from) && self.majority.contains(&message.to);
+            if is_inside && self.chance(self.chances.release_held / 2.0) {
+                self.nemesis.release(message);
+            }
+        }
+    }
+
+    /// Lets the majority work until it has served a call, is stuck, or is interrupted.
+    fn work(&mut self) {
+        let end = self.nemesis.now() + self.nemesis.failover_time();
+        let size = self.majority.len() + self.minority.len();
+
+        while self.round.repetitions <= 4 * size && self.round.callbacks <= 25 * size {
+            if self.needs_call() {
+                self.call_majority();
+            } else if !self.nemesis.step_until(end) {
+                return;
+            }
+
+            let step = self.take_step();
+            let world = self.nemesis.target.world();
+            if self.round.has_served || !self.majority.iter().all(|node| world.is_up(*node)) {
+                return;
+            }
+            let Some(step) = step else {
+                continue;
+            };
+            let mut chance_of_end = self.chances.end_round * 3.0 / size as f64;
+            if step == Step::Broadcast {
+                chance_of_end += self.chances.end_round_at_broadcast;
+                self.round.broadcasts += 1;
+                self.reseed(Stage::Broadcast, self.round.broadcasts);
+            } else {
+                self.reseed(Stage::Step, self.round.kinds_of_steps.len());
+            }
+            if self.chance(chance_of_end) {
+                return;
+            }
+            self.disturb_active();
+        }
+    }
+
+    fn needs_call(&mut self) -> bool {
+        if self.round.has_just_called || self.nemesis.target.world().has_messages_in_flight() {
+            return false;
+        }
+        self.round.has_just_called = true;
+        self.nemesis.calls_waiting_at(&self.majority) == 0 || self.chance(0.2)
+    }
+
+    /// Calls one node after another, until one of them does not respond immediately.
+    fn call_majority(&mut self) {
+        let mut nodes = self.majority.clone();
+        self.nemesis.random.shuffle(&mut nodes);
+
+        for node in nodes {
+            self.call(node, self.chances.read);
+            if self.nemesis.calls_waiting_at(&[node]) > 0 {
+                return;
+            }
+        }
+    }
+
+    /// Looks at the majority's latest callbacks. Returns the last step among them.
+    fn take_step(&mut self) -> Option<Step> {
+        let (world, round) = (self.nemesis.target.world(), &mut self.round);
+        let mut step = None;
+        for callback in world
+            .sightings
+            .iter_mut()
+            .flat_map(|seen| seen.callbacks.drain(..))
+        {
+            let is_message = callback.from != callback.node;
+            let has_effect = is_message || callback.sends > 0 || callback.writes > 0;
+            if !has_effect || !self.majority.contains(&callback.node) {
+                continue;
+            }
+            if callback.sends > 1 {
+                self.coordinator = callback.node;
+            }
+            round.callbacks += 1;
+            round.repetitions += usize::from(is_message);
+
+            let kind = combine(callback.signature, callback.node.index() as u64);
+            if callback.writes > 0 || !round.kinds_of_steps.contains(&kind) {
+                round.kinds_of_steps.push(kind);
+                round.has_just_called &= !is_message;
+                (self.active, round.repetitions) = (callback.node, 0);
+                step = Some(if is_message && callback.sends > 1 {
+                    Step::Broadcast
+                } else {
+                    Step::Other
+                });
+            }
+        }
+
+        self.nemesis.server = None;
+        self.nemesis.collect_answers();
+        self.round.has_served |= self.nemesis.server.is_some();
+        step
+    }
+
+    /// Pauses the active node and stops its messages, so that its timers overtake its work.
+    fn pause_active(&mut self) {
+        if !self.nemesis.may_filter() || !self.nemesis.pause(self.active) {
+            return;
+        }
+        let mut filter = self.round.filter;
+        filter.stopped_shapes = 1.0;
+        self.nemesis.target.world().filter_messages(filter);
+
+        let longest = self.nemesis.failover_time() / 4;
+        let length = self.nemesis.random.at_any_scale(40 * MS, longest);
+        self.nemesis.idle(length);
+        self.nemesis.resume(self.active);
+        self.nemesis
+            .target
+            .world()
+            .filter_messages(self.round.filter);
+    }
+
+    fn disturb_active(&mut self) {
+        if self.chance(self.chances.pause_active) {
+            self.pause_active();
+        }
+        if self.chance(self.chances.call_active) {
+            self.call(self.active, self.chances.read);
+        }
+        if self.chance(self.chances.call_any) {
+            let node = self.nemesis.any_node();
+            self.call(node, self.chances.read);
+        }
+        if self.chance(self.chances.release_to_active) {
+            let mut held = self.nemesis.target.world().held_messages();
+            held.retain(|message| message.to == self.active);
+            if !held.is_empty() {
+                let message = *self.nemesis.random.pick(&held);
+                self.nemesis.release(message);
+            }
+        }
+    }
+
+    fn call(&mut self, node: NodeId, chance_of_read: f64) {
+        if self.nemesis.calls_waiting_at(&[node]) >= CALLS_PER_NODE
+            || self.nemesis.target.world().calls().len() >= MOST_CALLS
+        {
+            return;
+        }
+
+        // Some contracts have no reads.
+        if !self.chance(chance_of_read) || self.nemesis.try_call(node, Wanted::Read).is_none() {
+            self.nemesis.call(node);
+        }
+        // An immediate response is not the work of a majority.
+        self.nemesis.collect_answers();
+    }
+
+    /// Makes the next choices independent of earlier ones, so that a simpler outline keeps them.
+    fn reseed(&mut self, stage: Stage, number: usize) {
+        let of_stage = combine(self.round.seed, stage as u64);
+        self.nemesis.random = Random::from_seed(combine(of_stage, number as u64));
+    }
+
+    fn chance(&mut self, probability: f64) -> bool {
+        self.nemesis.random.chance(probability)
+    }
+}
