@@ -322,3 +322,45 @@ fn the_list_follows_the_book() {
         assert_eq!(course.run(&["list"]).stdout, listed);
     }
 }
+
+#[test]
+#[ignore = "slow: builds a course"]
+fn a_pass_without_its_extended_search_is_not_reused_as_a_full_pass() {
+    use runner::grading::process_options::without_extended_search;
+    use runner::grading::{Graded, Outcome, Settings, cancellable};
+    use runner::processes::block_on;
+
+    // The first scenario fails only in its extended search, and the second immediately.
+    let scratch = Scratch::new(60);
+    let answer = r#"if std::env::args().any(|word| word == "it_stays_right") { 41 } else { 1003 }"#;
+    scratch.answer("answer", answer);
+    let course = course::read(scratch.root()).unwrap();
+    let exercise = course::select(&course, "answer").unwrap();
+    let settings = Settings::new(&course.grading);
+    let first_passes = async |scenarios: usize| {
+        let (root, scenarios) = (&course.root, &exercise.scenarios[..scenarios]);
+        match cancellable::grade_scenarios(root, exercise, scenarios, None, &settings, &|_| {})
+            .await
+        {
+            Ok(Graded::Ran(results)) => results[0].outcome == Outcome::Passed,
+            other => panic!("{other:?}"),
+        }
+    };
+
+    assert!(block_on(first_passes(2)).unwrap());
+    assert!(!block_on(first_passes(1)).unwrap());
+    assert!(block_on(without_extended_search(first_passes(1))).unwrap());
+    assert!(!block_on(first_passes(1)).unwrap());
+}
+
+#[test]
+#[ignore = "slow: builds a course"]
+fn an_inherited_part_does_not_replace_the_own_runs() {
+    let scratch = Scratch::new(60);
+    let answer = r#"if std::env::var_os("FAULTLINE_PART").is_some() { 42 } else { 41 }"#;
+    scratch.answer("answer", answer);
+
+    let mut run = scratch.checker(&["run", "answer"]);
+    let output = run.env("FAULTLINE_PART", "1").output().unwrap();
+    assert_eq!(output.status.code(), Some(BROKEN));
+}

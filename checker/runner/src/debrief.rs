@@ -10,7 +10,7 @@ use course::manifest::debrief::{COSTS_TEST, SUITE, WhatIf};
 use course::model::{Course, Exercise, Scenario};
 use course::recordings::debrief::Figure;
 
-use crate::grading::cancellable::{build_with, run_recorded};
+use crate::grading::cancellable::{build_with, run_own};
 use crate::grading::process_options::measuring;
 use crate::grading::{self, Build, Event, Outcome, ScenarioResult, Settings};
 use crate::processes::block_on;
@@ -132,7 +132,8 @@ impl<'e> Suite<'e> {
 
     async fn run(&self, scenario: Scenario) -> ScenarioResult {
         let scenarios = slice::from_ref(&scenario);
-        let mut runs = run_recorded(
+        // No pass depends on these scenarios, so they are not worth an extended search.
+        let mut runs = run_own(
             &self.program,
             &self.exercise.folder,
             scenarios,

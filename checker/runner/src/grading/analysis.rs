@@ -29,12 +29,7 @@ pub async fn analyze(
         return Analysis::default();
     };
     let features = Vec::from_iter(features_of_run(trace).iter().map(u64::to_string)).join("\n");
-    let call = Call {
-        suite,
-        cwd: &exercise.folder,
-        test: &failure.test,
-        settings,
-    };
+    let call = Call::new(suite, &exercise.folder, &failure.test, settings);
     let (own, general) = tokio::join!(ask(call, Some(&story.plan), &features), async {
         let last = exercise.scenarios.last();
         let test = &last

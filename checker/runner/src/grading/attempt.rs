@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use formats::analysis::ANALYSIS_VARIABLE;
 use formats::debrief::COSTS_VARIABLE;
+use formats::extended_search::PART_VARIABLE;
 use formats::record::{
     IGNORE_VARIABLE, JOURNAL_VARIABLE, MARKS_VARIABLE, MEMORY_VARIABLE, PLAN_VARIABLE,
     RECORD_VARIABLE, SCENARIO_VARIABLE, SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE,
@@ -29,6 +30,7 @@ use super::prints::Prints;
 use super::process_options::ProcessOptions;
 use super::secret::token;
 use super::sleep::Sleep;
+use super::usage::{Share, Usage};
 use super::{Launch, SWITCH_VARIABLE, Settings};
 use crate::processes::{Capture, Group, PIECE, drain, read_some};
 use course::recordings::record::{Flaw, Record};
@@ -76,6 +78,30 @@ pub struct Call<'a> {
     pub test: &'a str,
     /// Limits and seeds.
     pub settings: &'a Settings,
+    /// The part of the extended search to run, instead of the test's own runs.
+    pub part: Option<Part<'a>>,
+}
+
+impl<'a> Call<'a> {
+    /// A call for the test's own runs.
+    pub fn new(suite: &'a Path, cwd: &'a Path, test: &'a str, settings: &'a Settings) -> Call<'a> {
+        Call {
+            suite,
+            cwd,
+            test,
+            settings,
+            part: None,
+        }
+    }
+}
+
+/// A part of an extended search.
+#[derive(Clone, Copy, Debug)]
+pub struct Part<'a> {
+    /// Its number, counted from one.
+    pub number: u64,
+    /// What all parts of the search have used. Limits apply to their sum.
+    pub usage: &'a Usage,
 }
 
 /// How closely to observe the test.
@@ -99,6 +125,8 @@ pub enum End {
     Silent,
     /// It was killed because it slept for longer than this.
     Overslept(Duration),
+    /// It was killed because its extended search had used up its processor time.
+    OutOfTime,
     /// It was killed because its record was no longer valid.
     InvalidRecord,
 }
@@ -151,6 +179,13 @@ pub async fn attempt(
         err_prints.push(bytes);
     };
     let mut record = Record::new(path, token, call.test.to_owned());
+
+    let unshared = Usage::default();
+    let usage = call.part.map_or(&unshared, |part| part.usage);
+    let (mut slept, mut computed) = (Share::of(&usage.sleep), Share::of(&usage.processor));
+    let processor_limit = call
+        .part
+        .and(ProcessOptions::current().extended_search_limit);
 
     let begun = Instant::now();
     let mut last_progress = begun;
@@ -207,8 +242,13 @@ pub async fn attempt(
                         break End::Silent;
                     }
                 }
-                if let Some(limit) = call.settings.sleep && sleep.total(group.id()) > limit {
+                if let Some(limit) = call.settings.sleep && slept.update(sleep.total(group.id())) > limit {
                     break End::Overslept(limit);
+                }
+                if let Some(limit) = processor_limit
+                    && computed.update(cpu_time::used(group.id()).unwrap_or_default()) > limit
+                {
+                    break End::OutOfTime;
                 }
             }
         }
@@ -236,7 +276,7 @@ pub(super) async fn start(
     record: &Path,
     token: &str,
 ) -> io::Result<Group> {
-    let orders = orders(call.settings, mode, token);
+    let orders = orders(call, mode, token);
     match &call.settings.launch {
         Launch::Test => Group::spawn(test(call, &orders, record), None).await,
         Launch::Confined(confine) => {
@@ -256,7 +296,8 @@ pub(super) async fn start(
 }
 
 /// The orders for the suite, under the names that [`formats::record`] defines.
-fn orders(settings: &Settings, mode: Mode, token: &str) -> Vec<(&'static str, OsString)> {
+fn orders(call: Call<'_>, mode: Mode, token: &str) -> Vec<(&'static str, OsString)> {
+    let settings = call.settings;
     let plan = settings.plan.as_deref().map(|plan| {
         // The suite runs in another folder, so the path must be absolute.
         std::path::absolute(plan)
@@ -274,6 +315,7 @@ fn orders(settings: &Settings, mode: Mode, token: &str) -> Vec<(&'static str, Os
         (MEMORY_VARIABLE, number(Some(settings.memory))),
         (SEEDS_VARIABLE, number(settings.seeds)),
         (SEED_VARIABLE, number(settings.seed)),
+        (PART_VARIABLE, number(call.part.map(|part| part.number))),
         (PLAN_VARIABLE, plan),
         (TRACE_VARIABLE, trace),
         (
@@ -323,6 +365,7 @@ fn test(call: Call<'_>, orders: &[(&str, OsString)], record: &Path) -> Command {
     for variable in [
         SEEDS_VARIABLE,
         SEED_VARIABLE,
+        PART_VARIABLE,
         PLAN_VARIABLE,
         SECRET_VARIABLE,
         JOURNAL_VARIABLE,

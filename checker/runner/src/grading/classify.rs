@@ -86,9 +86,7 @@ pub fn classify(test: &str, status: ExitStatus, attempt: &Attempt) -> Ending {
         if let Some(signal) = signal(status) {
             // A faster machine might have finished, so this is no verdict on the code.
             if signal == "SIGXCPU" {
-                return Ending::Unknown(format!(
-                    "`{test}` used up its processor time; grade it on a faster machine, or set its points with an override"
-                ));
+                return Ending::Unknown(out_of_time(test));
             }
             return match OUTSIDE.contains(&signal.as_str()) {
                 true => Ending::Outside(signal),
@@ -117,6 +115,13 @@ pub fn classify(test: &str, status: ExitStatus, attempt: &Attempt) -> Ending {
             quoted(&words)
         )),
     }
+}
+
+/// Why a test that has reached its limit on processor time has no verdict.
+pub fn out_of_time(test: &str) -> String {
+    format!(
+        "`{test}` used up its processor time; grade it on a faster machine, or set its points with an override"
+    )
 }
 
 /// The name of the signal that killed the process.

@@ -1,13 +1,13 @@
 //! Searches on after a pass: runs all scenarios again and again, thoroughly, and with a fresh secret in each round.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::path::Path;
 use std::time::Duration;
 
 use tokio::sync::mpsc::unbounded_channel;
 use tokio::time::timeout;
 
-use super::scenario::run_all;
+use super::extended_search::run_all;
 use super::{Event, ScenarioResult, Settings, fresh_secret};
 use crate::processes::block_on;
 use course::error::Result;
@@ -73,9 +73,12 @@ pub async fn rounds(
         round(&mut settings, &secret);
         let (failed, mut failures) = unbounded_channel();
         let done = RefCell::new(vec![0; scenarios.len()]);
+        let unfinished = Cell::new(scenarios.len());
         let on_event = |event| match event {
             Event::Failed(result) => drop(failed.send(*result)),
-            Event::Reached { scenario, reached } => {
+            Event::Finished { .. } => unfinished.set(unfinished.get() - 1),
+            // Extended searches report parts, so their runs count only at the end of the round.
+            Event::Reached { scenario, reached } if unfinished.get() > 0 => {
                 done.borrow_mut()[scenario] = reached.done;
                 let runs = depth.runs + done.borrow().iter().sum::<u64>();
                 on_depth(Depth { runs, ..depth });

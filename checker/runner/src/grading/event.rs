@@ -14,6 +14,9 @@ pub enum Event {
         scenarios: usize,
     },
     /// A scenario has made progress.
+    ///
+    /// Once every scenario has [finished](Event::Finished), this counts the parts of its extended
+    /// search instead of runs.
     Reached {
         /// Its index among the requested scenarios.
         scenario: usize,
@@ -27,7 +30,7 @@ pub enum Event {
     },
     /// A scenario or a saved plan has failed. Its hint is still that of the scenario.
     Failed(Box<ScenarioResult>),
-    /// A scenario has finished.
+    /// A scenario has finished its own runs. It can still fail in its extended search.
     Finished {
         /// Its index among the requested scenarios.
         scenario: usize,

@@ -12,11 +12,12 @@ use tokio::time::timeout;
 use super::build::{Build, build};
 use super::cost_notes::CostNotes;
 use super::event::Event;
+use super::extended_search::run_extended;
 use super::mistakes::give_hints;
 use super::outcome::{Graded, ScenarioResult, story};
 use super::process_options::letting_others_start;
 use super::reuse::VerdictCache;
-use super::scenario::{announce, run_all};
+use super::scenario::{announce, run_own};
 use super::steps::{FailureGate, Steps};
 use super::{Scan, Settings, artifact, start_order};
 use crate::interface::with_required_edits;
@@ -97,7 +98,8 @@ async fn build_and_run(
         keeps_prints: scan.prints,
         ..settings.clone()
     };
-    let cache = VerdictCache::new(root, exercise, &suite, settings).filter(|_| !scan.reads_clock);
+    let cache = VerdictCache::new(root, exercise, &suite, scenarios, settings)
+        .filter(|_| !scan.reads_clock);
     let cached = cache.as_ref().and_then(|cache| cache.read(scenarios));
     // Without its note, a pass could look more thorough than it was.
     let mut results = match cached
@@ -152,8 +154,12 @@ async fn run(
         },
         async {
             let _ = timeout(HEAD_START, replayed.notified()).await;
-            let all = run_all(suite, &exercise.folder, &in_order, settings, &through_gate);
-            letting_others_start(all).await
+            let folder = &exercise.folder;
+            let own = run_own(suite, folder, &in_order, settings, &through_gate);
+            let own = letting_others_start(own).await;
+            // Parts are spread evenly anyway, so their effort must not affect the order.
+            start_order::remember(root, exercise, &own);
+            run_extended(suite, folder, &in_order, own, settings, on_event).await
         }
     );
 
@@ -163,7 +169,6 @@ async fn run(
     if settings.plan.is_none() && settings.seed.is_none() {
         notes.store(root, exercise, &results);
     }
-    start_order::remember(root, exercise, &results);
     results
 }
 
@@ -189,7 +194,7 @@ async fn replay(
             on_event(event);
         }
     };
-    run_all(
+    run_own(
         suite,
         &exercise.folder,
         slice::from_ref(scenario),

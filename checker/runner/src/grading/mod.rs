@@ -1,4 +1,5 @@
-//! Builds an exercise's suite and runs it, with one supervised process per scenario.
+//! Builds an exercise's suite and runs it, with one supervised process per scenario, and one per
+//! part of an extended search.
 //!
 //! The functions here block. Ctrl-C interrupts them and kills every child process. Watch mode uses their `async` versions in
 //! [`cancellable`]: dropping the future kills the child processes immediately.
@@ -14,8 +15,10 @@ pub mod deep;
 mod enclosing_function;
 mod event;
 mod exercise;
+mod extended_search;
 pub mod mistakes;
 pub mod outcome;
+mod part_results;
 mod prints;
 pub mod process_options;
 mod ranking;
@@ -32,6 +35,7 @@ mod steps;
 mod symptom;
 #[cfg(test)]
 mod tests;
+mod usage;
 
 use std::path::Path;
 
@@ -121,5 +125,6 @@ pub mod cancellable {
     pub use super::analysis::analyze;
     pub use super::build::{build, build_with};
     pub use super::exercise::{grade, grade_scenarios};
-    pub use super::scenario::run_all as run_recorded;
+    pub use super::extended_search::{run_all as run_recorded, run_extended};
+    pub use super::scenario::run_own;
 }

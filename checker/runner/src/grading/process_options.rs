@@ -2,6 +2,7 @@
 
 use std::future::Future;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 tokio::task_local! {
     static CURRENT: ProcessOptions;
@@ -17,6 +18,8 @@ pub(super) struct ProcessOptions {
     pub costs: Option<PathBuf>,
     pub samples: bool,
     pub run_kind: Option<String>,
+    pub skips_extended_search: bool,
+    pub extended_search_limit: Option<Duration>,
 }
 
 impl ProcessOptions {
@@ -92,6 +95,25 @@ pub(crate) async fn measuring<T>(file: &Path, future: impl Future<Output = T>) -
 pub(super) async fn sampling<T>(future: impl Future<Output = T>) -> T {
     let options = ProcessOptions {
         samples: true,
+        ..ProcessOptions::current()
+    };
+    CURRENT.scope(options, future).await
+}
+
+/// Runs the suites of `future` so that scenarios make only their own runs, as under `cargo test`.
+pub async fn without_extended_search<T>(future: impl Future<Output = T>) -> T {
+    let options = ProcessOptions {
+        skips_extended_search: true,
+        ..ProcessOptions::current()
+    };
+    CURRENT.scope(options, future).await
+}
+
+/// Runs the suites of `future` so that a scenario has no verdict if the parts of its extended search
+/// together need more processor time than `limit`.
+pub async fn limiting_extended_search<T>(limit: Duration, future: impl Future<Output = T>) -> T {
+    let options = ProcessOptions {
+        extended_search_limit: Some(limit),
         ..ProcessOptions::current()
     };
     CURRENT.scope(options, future).await

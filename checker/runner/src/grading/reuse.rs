@@ -6,6 +6,7 @@ use course::model::{Exercise, Scenario};
 use formats::record::{Line, Verdict};
 
 use super::outcome::{Crash, Outcome, ScenarioResult};
+use super::process_options::ProcessOptions;
 use super::settings::{Launch, Settings};
 use crate::cache::{Entry, Key};
 
@@ -21,6 +22,7 @@ impl VerdictCache {
         root: &Path,
         exercise: &Exercise,
         suite: &Path,
+        scenarios: &[Scenario],
         settings: &Settings,
     ) -> Option<VerdictCache> {
         if settings.plan.is_some()
@@ -33,6 +35,15 @@ impl VerdictCache {
         key.file(suite).text(&format!("{settings:?}")).environment();
         // The suite runs in this folder, and may read data from it.
         key.folder(&exercise.folder, usize::MAX);
+
+        // Whether a pass includes its extended search depends on the other scenarios, too.
+        for scenario in scenarios {
+            key.text(&scenario.test);
+        }
+        if ProcessOptions::current().skips_extended_search {
+            key.text("without extended search");
+        }
+
         let entry = Entry::new(root, &format!("{}.verdicts", exercise.id));
         Some(VerdictCache { entry, key })
     }

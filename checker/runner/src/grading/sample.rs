@@ -29,12 +29,7 @@ pub fn sample(
     test: &str,
     settings: &Settings,
 ) -> Result<Option<SampledRun>> {
-    let call = Call {
-        suite,
-        cwd,
-        test,
-        settings,
-    };
+    let call = Call::new(suite, cwd, test, settings);
     let record = block_on(sampling(record_of(call)))?;
     let record = record.map_err(|error| failed("start the suite", error))?;
     let mut runs = record

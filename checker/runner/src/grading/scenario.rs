@@ -4,13 +4,14 @@ use std::io;
 use std::path::Path;
 use std::time::Duration;
 
-use formats::cost_note::{CostNote, RECORD_KEY};
+use formats::cost_note::{self, CostNote};
+use formats::extended_search::{self, MOST_PARTS, SearchNote};
 use formats::record::{Effort, Verdict};
 use tokio::sync::Semaphore;
 
 use super::Settings;
 use super::attempt::{Attempt, Call, End, JobPermit, Mode, attempt};
-use super::classify::{Cause, Ending, classify, output_tail};
+use super::classify::{Cause, Ending, classify, out_of_time, output_tail};
 use super::enclosing_function;
 use super::event::{Event, Reached};
 use super::outcome::{Crash, Outcome, ScenarioResult};
@@ -25,23 +26,46 @@ pub struct ScenarioRun {
     /// The result.
     pub result: ScenarioResult,
     /// The last line of the record without its token; empty if there was no verdict. The same code and settings always give
-    /// the same bytes.
+    /// the same bytes. After an extended search, the line sums up the records of all processes.
     pub record: Vec<u8>,
 }
 
 impl ScenarioRun {
     /// The note on a pass that was expensive or cut short.
     pub fn cost_note(&self) -> Option<CostNote> {
-        if self.result.outcome != Outcome::Passed {
+        serde_json::from_str(&self.note(cost_note::RECORD_KEY)?).ok()
+    }
+
+    /// The note on what the pass of a standard scenario has not tried.
+    #[doc(hidden)]
+    pub fn search_note(&self) -> Option<SearchNote> {
+        serde_json::from_str(&self.note(extended_search::RECORD_KEY)?).ok()
+    }
+
+    /// How many parts of its extended search this pass still lacks.
+    pub fn parts_left(&self) -> u64 {
+        self.search_note()
+            .map_or(0, |note| note.parts.min(MOST_PARTS))
+    }
+
+    /// Whether every run so far has passed.
+    pub fn has_passed(&self) -> bool {
+        self.result.outcome == Outcome::Passed
+    }
+
+    /// The JSON under this key in the record of a pass.
+    fn note(&self, key: &str) -> Option<String> {
+        if !self.has_passed() {
             return None;
         }
         let line = formats::json::read_value(str::from_utf8(&self.record).ok()?).ok()?;
-        serde_json::from_str(&line.get(RECORD_KEY)?.to_string()).ok()
+        Some(line.get(key)?.to_string())
     }
 }
 
-/// Runs all `scenarios` of a suite, several at the same time. The results are in the same order.
-pub async fn run_all(
+/// Makes the own runs of all `scenarios`, as `cargo test` does, without their extended searches.
+/// The results are in the same order.
+pub async fn run_own(
     suite: &Path,
     cwd: &Path,
     scenarios: &[Scenario],
@@ -52,12 +76,7 @@ pub async fn run_all(
     let runs = scenarios.iter().enumerate().map(async |(index, scenario)| {
         // The semaphore is never closed, so this always succeeds.
         let mut permit = permits.acquire().await.ok();
-        let call = Call {
-            suite,
-            cwd,
-            test: &scenario.test,
-            settings,
-        };
+        let call = Call::new(suite, cwd, &scenario.test, settings);
         let run = run(call, scenario, index, &mut permit, on_event).await;
         announce(&run.result, index, on_event);
         run
@@ -202,6 +221,7 @@ async fn explain(
             }
         },
         End::Overslept(limit) => overslept(call, limit),
+        End::OutOfTime => Conclusion::no_verdict(out_of_time(call.test)),
         End::InvalidRecord => Conclusion::no_verdict(match &first.record.flaw {
             Some(flaw) => format!("the suite was killed: {flaw}"),
             None => "the suite was killed".to_owned(),
@@ -269,6 +289,7 @@ fn silent(call: Call<'_>, second: &Attempt) -> Conclusion {
             Ending::Unknown(reason) => Conclusion::no_verdict(reason),
         },
         (End::Overslept(limit), _) => overslept(call, limit),
+        (End::OutOfTime, _) => Conclusion::no_verdict(out_of_time(call.test)),
         (End::InvalidRecord, _) => Conclusion::no_verdict(match &second.record.flaw {
             Some(flaw) => format!("the suite was killed: {flaw}"),
             None => "the suite was killed".to_owned(),

@@ -6,7 +6,7 @@ use std::path::Path;
 use course::model::{Exercise, Scenario};
 use formats::order::OrderBy;
 
-use super::outcome::ScenarioResult;
+use super::scenario::ScenarioRun;
 use crate::cache::{Entry, Key};
 
 /// Exploring a state takes about as long as this many events.
@@ -37,8 +37,8 @@ pub fn arrange(
 }
 
 /// Remembers the efforts for the next run.
-pub fn remember(root: &Path, exercise: &Exercise, results: &[ScenarioResult]) {
-    let mut results = Vec::from_iter(results);
+pub fn remember(root: &Path, exercise: &Exercise, runs: &[ScenarioRun]) {
+    let mut results = Vec::from_iter(runs.iter().map(|run| &run.result));
     results.order_by_key(|it| {
         let states = it.effort.explored.map_or(0, |explored| explored.states);
         Reverse(

@@ -1,5 +1,7 @@
 //! Tests of everything a suite can do to the process that runs it. The suite is `tests/fixtures/fake_suite.rs`.
 
+mod extended_search;
+
 use std::cell::RefCell;
 use std::env;
 use std::fs;
