@@ -29,6 +29,11 @@ pub const ON_HIDDEN_SEEDS: &str =
 /// The start of the story of a failure that only the longer exploration of a class finds.
 pub const FURTHER_ON: &str = "  This scenario passes for you only because its exploration stops early.\n  A longer one finds this failure.\n\n";
 
+/// The start of the story of a failure that the student's other failures may have hidden.
+const IN_EXTENDED_SEARCH: &str =
+    "  Only the longer search finds this failure. `cargo checker run` starts that
+  search once nothing else fails.\n\n";
+
 /// The start of the story of a failure that takes away the points of all other scenarios.
 const WORKED_BEFORE: &str =
     "  The given service passes this scenario. While it fails, no other earns points.\n\n";
@@ -40,6 +45,8 @@ pub struct Examined {
     pub is_hidden: bool,
     /// Whether it comes from an exploration with more room than at home.
     pub is_thorough: bool,
+    /// Whether it comes from the extended search.
+    pub is_extended: bool,
     /// Whether it passed with an exploration that stopped too early.
     pub is_early: bool,
     pub cost_note: Option<CostNote>,
@@ -98,6 +105,8 @@ pub fn found(course: &Course, exercise: &Exercise, examined: &[Examined]) -> Fin
         let passed = kind == Kind::Passed;
         if examined.is_hidden && !passed {
             told.insert_str(0, ON_HIDDEN_SEEDS);
+        } else if examined.is_extended && !passed {
+            told.insert_str(0, IN_EXTENDED_SEARCH);
         } else if examined.is_thorough && result.outcome != Outcome::Passed {
             told.insert_str(0, FURTHER_ON);
         }

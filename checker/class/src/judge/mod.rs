@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::slice;
 use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
 
 use formats::cost_note::CostNote;
 use tempfile::TempDir;
@@ -33,8 +34,11 @@ use crate::confine::{Confinement, Level, Limits, Purpose, runtime, starters};
 use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
 use course::model::{self, Course, Exercise};
+use runner::grading::cancellable::{run_extended, run_own};
 use runner::grading::outcome::{Kind, Outcome};
-use runner::grading::{self, Launch, ScenarioRun, Settings};
+use runner::grading::process_options::limiting_extended_search;
+use runner::grading::{Launch, ScenarioRun, Settings};
+use runner::processes::block_on;
 use runner::stub::{stub_of, without_api_path};
 
 // Released paths.
@@ -46,6 +50,10 @@ const PROCESSOR: u64 = 1_800;
 
 /// The same in a quick build. A submission that needs more starts over in an optimized one.
 const QUICK_PROCESSOR: u64 = 30;
+
+/// How many times that limit the parts of an extended search share, up to [`PROCESSOR`]. They take
+/// longer than the scenario's own runs, and starting over would waste them.
+const EXTENDED_SEARCH_FACTOR: u64 = 4;
 
 /// How long a scenario can sleep in all, in multiples of the course's patience. A single endless sleep is noticed sooner,
 /// and gets a better message.
@@ -329,7 +337,7 @@ impl<'c> Grader<'c> {
         scenario: &model::Scenario,
         search: &mut Search,
     ) -> Result<Examined> {
-        let run = self.scenario(program, seconds, scenario, search)?;
+        let mut run = self.scenario(program, seconds, scenario, search)?;
         let reach = Reach::of(&run.result);
         let covers = |file: &Path, search: &Search| {
             self.reach(task, file, scenario, search)
@@ -344,7 +352,15 @@ impl<'c> Grader<'c> {
         for file in task.exercise.other_designs().iter().chain([&solution]) {
             is_early = is_early && !covers(file, search)?;
         }
+
+        // One extended search is all that a class can afford. It gets the usual seeds, so that code
+        // that fails at home never passes here.
+        let is_extended = !is_early && search.secret.is_none() && run.parts_left() > 0;
+        if is_extended {
+            run = self.extended_search(program, seconds, scenario, run)?;
+        }
         Ok(Examined {
+            is_extended,
             cost_note: run.cost_note(),
             result: run.result,
             is_hidden: search.secret.is_some(),
@@ -387,6 +403,7 @@ impl<'c> Grader<'c> {
         Ok(*known.entry(key).or_insert(Reach::of(&result)))
     }
 
+    /// Makes a scenario's own runs.
     fn scenario(
         &self,
         program: &Program,
@@ -400,7 +417,24 @@ impl<'c> Grader<'c> {
             ..self.settings(&program.suite, seconds)
         };
         let (Program { suite, folder }, scenarios) = (program, slice::from_ref(scenario));
-        Ok(grading::run_recorded(suite, folder, scenarios, &settings, &|_| {})?.remove(0))
+        Ok(block_on(run_own(suite, folder, scenarios, &settings, &|_| {}))?.remove(0))
+    }
+
+    /// Adds the extended search to a scenario's `own` runs with the usual seeds.
+    fn extended_search(
+        &self,
+        program: &Program,
+        seconds: u64,
+        scenario: &model::Scenario,
+        own: ScenarioRun,
+    ) -> Result<ScenarioRun> {
+        let (Program { suite, folder }, scenarios) = (program, slice::from_ref(scenario));
+        let settings = self.settings(suite, seconds);
+        let search = run_extended(suite, folder, scenarios, vec![own], &settings, &|_| {});
+
+        // The system limits only single processes.
+        let limit = Duration::from_secs(PROCESSOR.min(EXTENDED_SEARCH_FACTOR * seconds));
+        Ok(block_on(limiting_extended_search(limit, search))?.remove(0))
     }
 
     /// `seconds` is the limit on processor time.

@@ -7,7 +7,9 @@ use course::manifest::read_experiments;
 use course::model::{Course, Exercise};
 use course::recordings::debrief::Figure;
 use runner::debrief::{self, Suite};
-use runner::grading::{self, Build, Graded, Outcome, ScenarioResult, Settings};
+use runner::grading::process_options::without_extended_search;
+use runner::grading::{Build, Graded, Outcome, ScenarioResult, Settings, cancellable};
+use runner::processes::block_on;
 
 /// The results of one milestone's suite.
 pub struct SuiteResult<'c> {
@@ -51,9 +53,9 @@ pub fn grade(course: &Course, milestone: &Exercise) -> Result<Graded> {
         ..Settings::new(&course.grading)
     };
     let bar = Bar::new();
-    grading::grade(&course.root, milestone, &settings, &|event| {
-        bar.take_in(&event)
-    })
+    let on_event = |event| bar.take_in(&event);
+    let graded = cancellable::grade(&course.root, milestone, &settings, &on_event);
+    block_on(without_extended_search(graded))?
 }
 
 /// The ungraded results. Default: none.
