@@ -40,6 +40,10 @@ fn a_new_exercise_passes_verify() {
     let course = empty_course("first");
     let told = course.run(&["new", "queues/first-exercise"]);
     assert!(told.starts_with("exit code 0\n"), "{told}");
+
+    // To stay quick, this test leaves an extended search only to the smaller scenario.
+    let suite = "exercises/queues/first-exercise/tests/grade.rs";
+    course.replace(suite, ".seeds(1_500)", ".seeds(1_500).extended_search(0)");
     let told = course.run(&["verify"]);
     assert!(told.starts_with("exit code 0\n"), "{told}");
     assert!(told.contains("of 1 exercise: all passed"), "{told}");

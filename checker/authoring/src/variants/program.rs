@@ -15,8 +15,8 @@ use course::error::Result;
 use course::model::{Course, Exercise, Scenario};
 use runner::grading::deep::{self, DeepFailure, Depth};
 use runner::grading::outcome::Crash;
-use runner::grading::process_options::{ignoring_request, with_only};
-use runner::grading::{self, Outcome, ScenarioResult, ScenarioRun, Settings, cancellable};
+use runner::grading::process_options::{ignoring_request, with_only, without_extended_search};
+use runner::grading::{Outcome, ScenarioResult, ScenarioRun, Settings, cancellable};
 use runner::processes::block_on;
 
 /// How many times longer a suite can be silent here than when a learner waits for it. A proof must not depend on how
@@ -34,8 +34,36 @@ pub struct Program<'c> {
     executable: PathBuf,
     seat: Option<Seat>,
     settings: Settings,
-    /// The results with the usual settings, by test.
-    known: Mutex<BTreeMap<String, ScenarioRun>>,
+    /// The results of the scenarios' own runs with the usual settings.
+    known_own: KnownRuns,
+    /// The same after their extended searches.
+    known_extended: KnownRuns,
+}
+
+/// Results by test.
+#[derive(Default)]
+struct KnownRuns(Mutex<BTreeMap<String, ScenarioRun>>);
+
+impl KnownRuns {
+    /// The results of these scenarios. Calls `run` for those that are not known yet.
+    fn get_or_run(
+        &self,
+        scenarios: &[Scenario],
+        run: impl FnOnce(&[Scenario]) -> Result<Vec<ScenarioRun>>,
+    ) -> Result<Vec<ScenarioRun>> {
+        // Each result is inserted in one step, so all of them are complete even if a thread panicked.
+        let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut new = scenarios.to_vec();
+        new.retain(|scenario| !known.contains_key(&scenario.test));
+        for run in run(&new)? {
+            known.insert(run.result.test.clone(), run);
+        }
+
+        let runs = scenarios
+            .iter()
+            .filter_map(|scenario| known.get(&scenario.test));
+        Ok(runs.cloned().collect())
+    }
 }
 
 impl<'c> Program<'c> {
@@ -59,7 +87,8 @@ impl<'c> Program<'c> {
             executable,
             seat,
             settings,
-            known: Mutex::default(),
+            known_own: KnownRuns::default(),
+            known_extended: KnownRuns::default(),
         }
     }
 
@@ -68,15 +97,19 @@ impl<'c> Program<'c> {
     /// # Errors
     /// If the reader interrupts it.
     pub fn usual(&self, scenarios: &[Scenario]) -> Result<Vec<ScenarioRun>> {
-        // Each result is inserted in one step, so all of them are complete even if a thread panicked.
-        let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut new = scenarios.to_vec();
-        new.retain(|scenario| !known.contains_key(&scenario.test));
-        for run in self.run(&new, |_| {})? {
-            known.insert(run.result.test.clone(), run);
+        let own = self.usual_own(scenarios)?;
+        if !own.iter().all(ScenarioRun::has_passed) {
+            return Ok(own);
         }
-        let runs = scenarios.iter().filter_map(|it| known.get(&it.test));
-        Ok(runs.cloned().collect())
+        self.known_extended.get_or_run(scenarios, |new| {
+            self.run_extended(new, self.usual_own(new)?, |_| {})
+        })
+    }
+
+    /// Like [`Program::usual`], without the extended searches.
+    pub(crate) fn usual_own(&self, scenarios: &[Scenario]) -> Result<Vec<ScenarioRun>> {
+        self.known_own
+            .get_or_run(scenarios, |new| self.run_own(new, |_| {}))
     }
 
     /// The usual results in the scenarios that the implementation is judged by.
@@ -97,11 +130,44 @@ impl<'c> Program<'c> {
         scenarios: &[Scenario],
         change: impl FnOnce(&mut Settings),
     ) -> Result<Vec<ScenarioRun>> {
+        let (folder, settings) = (&self.variant.exercise.folder, self.changed_settings(change));
+        let runs =
+            cancellable::run_recorded(&self.executable, folder, scenarios, &settings, &|_| {});
+        self.wait_for(runs)
+    }
+
+    /// Like [`Program::run`], without the extended searches.
+    pub(crate) fn run_own(
+        &self,
+        scenarios: &[Scenario],
+        change: impl FnOnce(&mut Settings),
+    ) -> Result<Vec<ScenarioRun>> {
+        let (folder, settings) = (&self.variant.exercise.folder, self.changed_settings(change));
+        let runs = cancellable::run_own(&self.executable, folder, scenarios, &settings, &|_| {});
+        self.wait_for(runs)
+    }
+
+    /// Adds the extended searches to the `own` runs of these scenarios, which have all passed.
+    pub(crate) fn run_extended(
+        &self,
+        scenarios: &[Scenario],
+        own: Vec<ScenarioRun>,
+        change: impl FnOnce(&mut Settings),
+    ) -> Result<Vec<ScenarioRun>> {
+        let (folder, settings) = (&self.variant.exercise.folder, self.changed_settings(change));
+        let runs =
+            cancellable::run_extended(&self.executable, folder, scenarios, own, &settings, &|_| {});
+        self.wait_for(runs)
+    }
+
+    fn changed_settings(&self, change: impl FnOnce(&mut Settings)) -> Settings {
         let mut settings = self.settings.clone();
         change(&mut settings);
-        let folder = &self.variant.exercise.folder;
-        let mut runs =
-            grading::run_recorded(&self.executable, folder, scenarios, &settings, &|_| {})?;
+        settings
+    }
+
+    fn wait_for(&self, runs: impl Future<Output = Vec<ScenarioRun>>) -> Result<Vec<ScenarioRun>> {
+        let mut runs = block_on(runs)?;
         for run in &mut runs {
             self.bring_home(&mut run.result.outcome);
         }
@@ -136,7 +202,7 @@ impl<'c> Program<'c> {
             .result)
     }
 
-    /// Whether a scenario passes on the usual seeds, with this patience. `None` if that is not known after `limit`.
+    /// Whether a scenario's own runs pass on the usual seeds, with this patience. `None` if that is not known after `limit`.
     ///
     /// # Errors
     /// If the reader interrupts it.
@@ -146,16 +212,26 @@ impl<'c> Program<'c> {
         patience: Duration,
         limit: Duration,
     ) -> Result<Option<bool>> {
+        let run = self.run_own_within(scenario, patience, limit)?;
+        Ok(run.as_ref().map(ScenarioRun::has_passed))
+    }
+
+    /// Like [`Program::passes`], but returns the unshrunk result.
+    pub(crate) fn run_own_within(
+        &self,
+        scenario: &Scenario,
+        patience: Duration,
+        limit: Duration,
+    ) -> Result<Option<ScenarioRun>> {
         let settings = Settings {
             shrinks: false,
             patience,
             ..self.settings.clone()
         };
         let (folder, scenarios) = (&self.variant.exercise.folder, slice::from_ref(scenario));
-        let run =
-            cancellable::run_recorded(&self.executable, folder, scenarios, &settings, &|_| {});
+        let run = cancellable::run_own(&self.executable, folder, scenarios, &settings, &|_| {});
         let runs = block_on(async { timeout(limit, run).await })?.ok();
-        Ok(runs.map(|runs| runs[0].result.outcome == Outcome::Passed))
+        Ok(runs.map(|mut runs| runs.remove(0)))
     }
 
     /// Whether a scenario passes even if the nodes never get this variant of the requests.
@@ -163,7 +239,7 @@ impl<'c> Program<'c> {
     /// # Errors
     /// If the reader interrupts it.
     pub fn passes_ignoring(&self, scenario: &Scenario, variant: &str) -> Result<bool> {
-        let run = self.run_unshrunk(scenario);
+        let run = without_extended_search(self.run_unshrunk(scenario));
         let outcome = block_on(ignoring_request(variant, run))?
             .remove(0)
             .result
@@ -201,14 +277,16 @@ impl<'c> Program<'c> {
         let Exercise {
             folder, scenarios, ..
         } = self.variant.exercise;
-        deep::search(
+        // The author repeats what this finds with `cargo test`, which has no extended search.
+        let rounds = deep::rounds(
             &self.executable,
             folder,
             scenarios,
             &self.settings,
-            limit,
             on_depth,
-        )
+        );
+        let found = block_on(async { timeout(limit, without_extended_search(rounds)).await })?;
+        found.ok().transpose()
     }
 
     /// Makes an outcome name the files and lines of the course, instead of those that were compiled.

@@ -222,8 +222,25 @@ fn solution(observed: &Observed) -> (Vec<String>, String) {
         if let Some(note) = run.cost_note() {
             what += &format!("; readers get a note on `{}`: {note}", run.result.test);
         }
+        if let Some(note) = unused_note(run) {
+            what += &format!("; {note}");
+        }
     }
     (reasons, what)
+}
+
+/// Names the declared cluster sizes and faults that no run of a standard scenario had.
+fn unused_note(run: &ScenarioRun) -> Option<String> {
+    let unused = run.search_note()?.unused;
+    if unused.is_empty() {
+        return None;
+    }
+    Some(format!(
+        "no run of `{}` had {}, which it declares: raise its `seeds` or `extended_search`, or \
+         declare only what can occur",
+        run.result.test,
+        unused.join(" or ")
+    ))
 }
 
 fn all_pass(runs: &[ScenarioRun]) -> Vec<String> {
@@ -431,4 +448,39 @@ pub(super) fn unstated_promises(mine: &[(&Built, &Option<Observed>)]) -> BTreeSe
         }
     }
     warnings
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn judge_solution(unused: &str) -> (Vec<String>, String) {
+        let result = ScenarioResult {
+            test: "elects".to_owned(),
+            title: String::new(),
+            points: 1,
+            hint: String::new(),
+            outcome: Outcome::Passed,
+            effort: Effort::default(),
+            picture: None,
+        };
+        let record = format!(r#"{{"search":{{"unused":[{unused}]}}}}"#).into_bytes();
+        solution(&Observed {
+            first: vec![ScenarioRun { result, record }],
+            again: Vec::new(),
+            fresh: None,
+        })
+    }
+
+    #[test]
+    fn a_size_or_fault_that_never_occurs_is_noted_but_fails_nothing() {
+        let (reasons, what) = judge_solution(r#""3 nodes","pauses""#);
+        assert!(reasons.is_empty(), "{reasons:?}");
+        assert!(
+            what.contains("no run of `elects` had 3 nodes or pauses"),
+            "{what}"
+        );
+
+        assert!(!judge_solution("").1.contains("no run of"));
+    }
 }

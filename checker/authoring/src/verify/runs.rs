@@ -13,7 +13,7 @@ const REPEATED_EVENTS: u64 = 200_000;
 pub struct Observed {
     /// Its scenarios, with the default seeds.
     pub first: Vec<ScenarioRun>,
-    /// One of these scenarios, or all of them, once more, if the bytes must be the same.
+    /// Some of these scenarios once more, if the bytes must be the same.
     pub again: Vec<ScenarioRun>,
     /// The same scenarios with seeds that nobody has seen before, if the seeds must not matter.
     pub fresh: Option<Fresh>,
@@ -59,7 +59,9 @@ pub fn observe(program: &Program) -> Result<Observed> {
         let runs = scenarios.iter().zip(&observed.first);
         // A suite that was ended left no bytes to compare.
         let told = runs.filter(|(_, run)| !run.record.is_empty());
-        let cheapest = told.min_by_key(|(_, run)| run.result.effort.events);
+        // On its own, a pass would get the extended search that another failure has prevented.
+        let complete = told.filter(|(_, run)| run.parts_left() == 0);
+        let cheapest = complete.min_by_key(|(_, run)| run.result.effort.events);
         if let Some((scenario, run)) = cheapest
             && run.result.effort.events <= REPEATED_EVENTS
         {
@@ -67,7 +69,12 @@ pub fn observe(program: &Program) -> Result<Observed> {
         }
     }
     if let Kind::Solution = kind {
-        observed.again = program.run(&scenarios, |_| {})?;
+        // Extended searches take too long to repeat. Since `first` includes them, only repetitions
+        // that differ from the own runs are left to be judged.
+        let own = program.usual_own(&scenarios)?;
+        observed.again = program.run_own(&scenarios, |_| {})?;
+        observed.again.retain(|run| !own.contains(run));
+
         let secret = grading::fresh_secret()?;
         let runs = program.run(&scenarios, |settings| {
             settings.secret = Some(secret.clone())

@@ -1,6 +1,7 @@
 //! `verify --standard`: what the standard scenarios catch without the help of scripted ones.
 
 use std::io::Write;
+use std::slice;
 
 use super::judge::{Caught, caught, words};
 use super::sources::suite_modules;
@@ -10,7 +11,7 @@ use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
 use course::rust_source::lexer::tokens;
 use course::rust_source::suite;
-use runner::grading::Outcome;
+use runner::grading::{ScenarioResult, ScenarioRun, Settings};
 use runner::pool;
 
 /// The tests of a suite that call `.standard()`, directly or through functions of the suite and its modules. Functions are
@@ -78,29 +79,58 @@ fn wrong_verdict(
     secrets: u32,
 ) -> Result<Option<String>> {
     let (name, is_wrong) = (program.variant.name(), program.variant.patch().is_some());
-    'secrets: for number in 0..=secrets {
+    for number in 0..=secrets {
         let secret = (number > 0).then(|| format!("secret-{number}"));
         let with = secret
             .as_ref()
             .map_or_else(String::new, |it| format!(" with {it}"));
-        for scenario in scenarios {
-            let result = program.run_one(scenario, |settings| {
-                settings.shrinks = false;
-                settings.secret.clone_from(&secret);
-            })?;
-            if !is_wrong && result.outcome != Outcome::Passed {
+        let failure = first_failure(program, scenarios, secret.as_deref())?;
+        match failure {
+            Some(result) if !is_wrong => {
                 return Ok(Some(format!(
                     "✗ {name} should pass `{}`{with}, but {}",
                     result.test,
                     words(&result)
                 )));
             }
-            if !matches!(caught(&result.outcome), Caught::Not) {
-                continue 'secrets;
-            }
+            None if is_wrong => return Ok(Some(format!("missed{with}: {name}"))),
+            _ => {}
         }
-        if is_wrong {
-            return Ok(Some(format!("missed{with}: {name}")));
+    }
+    Ok(None)
+}
+
+/// The first result that catches a wrong program, or that is not a pass for a right one. Extended
+/// searches come last, because most bugs do not need them.
+fn first_failure(
+    program: &Program,
+    scenarios: &[Scenario],
+    secret: Option<&str>,
+) -> Result<Option<ScenarioResult>> {
+    let change = |settings: &mut Settings| {
+        settings.shrinks = false;
+        settings.secret = secret.map(str::to_owned);
+    };
+    let is_failure = |run: &ScenarioRun| match program.variant.patch() {
+        Some(_) => !matches!(caught(&run.result.outcome), Caught::Not),
+        None => !run.has_passed(),
+    };
+
+    let mut unfinished = Vec::new();
+    for scenario in scenarios.iter().map(slice::from_ref) {
+        let own = program.run_own(scenario, change)?.remove(0);
+        if is_failure(&own) {
+            return Ok(Some(own.result));
+        }
+        if own.parts_left() > 0 {
+            unfinished.push((scenario, own));
+        }
+    }
+
+    for (scenario, own) in unfinished {
+        let run = program.run_extended(scenario, vec![own], change)?.remove(0);
+        if is_failure(&run) {
+            return Ok(Some(run.result));
         }
     }
     Ok(None)

@@ -4,6 +4,7 @@ use std::cell::Cell;
 use std::fs;
 use std::mem;
 use std::path::PathBuf;
+use std::slice;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
@@ -70,8 +71,10 @@ pub fn designs(designs: &[Design], built: &Built) -> Result<Vec<Probed>> {
         let mut took = Vec::new();
         for scenario in &design.variant.exercise.scenarios {
             let begun = Instant::now();
-            let result = probe.run_one(scenario, |settings| settings.shrinks = false)?;
-            if result.outcome != Outcome::Passed {
+            let runs = probe.run_own(slice::from_ref(scenario), |settings| {
+                settings.shrinks = false
+            })?;
+            if !runs[0].has_passed() {
                 return Err(unsound(design, "pass"));
             }
             took.push(begun.elapsed());
@@ -123,7 +126,7 @@ pub fn mutants<'d>(
         let mut failing = exercise.scenarios.clone();
         failing.retain(|scenario| scenario.test == found.result.test);
         let original = &built.originals[mutant.design];
-        let again = original.run(&failing, |settings| deep::round(settings, &found.secret))?;
+        let again = original.run_own(&failing, |settings| deep::round(settings, &found.secret))?;
         let file = design.folder.join(format!("hole-{}.rs", mutant.number));
         write_if_changed(&file, program.variant.code.as_bytes())?;
         let hole = Fate::Hole {
@@ -147,19 +150,31 @@ fn passes(
     left.sort_by_cached_key(|&it| took[it] / (1 + catches[it].load(Ordering::Relaxed)));
     // Many mutants loop forever, so they get only the patience that a reader gets.
     let patience = course.grading.patience;
+    let mut passed = Vec::new();
     // A mutant that is slow in one scenario often fails another at once, so all of them get a short turn first.
     for extra in [patience / 10, SLOWER * patience] {
         for index in mem::take(&mut left) {
             let scenario = &program.variant.exercise.scenarios[index];
-            match program.passes(scenario, patience, SLOWER * took[index] + extra)? {
-                Some(true) => {}
-                Some(false) => {
+            match program.run_own_within(scenario, patience, SLOWER * took[index] + extra)? {
+                Some(own) if own.has_passed() => passed.push((scenario, own)),
+                Some(_) => {
                     catches[index].fetch_add(1, Ordering::Relaxed);
                     return Ok(Some(false));
                 }
                 None if extra > patience => return Ok(None),
                 None => left.push(index),
             }
+        }
+    }
+
+    // These need no time limit: a mutant that gets here is not much slower than its design.
+    for (scenario, own) in passed {
+        let runs = program.run_extended(slice::from_ref(scenario), vec![own], |settings| {
+            settings.shrinks = false;
+            settings.patience = patience;
+        })?;
+        if !runs[0].has_passed() {
+            return Ok(Some(false));
         }
     }
     Ok(Some(true))
