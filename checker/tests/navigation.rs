@@ -321,3 +321,31 @@ fn habits_from_cargo_lead_somewhere() {
             .contains("`cargo checker run` grades once")
     );
 }
+
+#[cfg(unix)]
+#[test]
+#[ignore = "slow: builds a course, and needs tmux"]
+fn the_reader_can_read_on_during_the_extended_search() {
+    const SO_FAR: &str = "Nothing has failed so far. A longer search is running.";
+    const BAR: &str = "no failure so far, longer search: 0%";
+
+    let scratch = course();
+    scratch.write("book/src/basics/second.md", "# The next page\n");
+    scratch.write("hold", "");
+    scratch.answer("answer", "1003");
+    let tmux = testkit::Tmux::small(scratch.root(), &[]);
+    tmux.shows(&[], &[SO_FAR, "n to read the next one", BAR]);
+    tmux.shows(&["n"], &["The next page", BAR]);
+    tmux.shows(&["q"], &[SO_FAR]);
+    assert_eq!(current(&scratch), "answer");
+
+    // A save does not wait for the search.
+    scratch.answer("answer", "41");
+    tmux.shows(&[], &["it is 41", "0/5 points"]);
+    scratch.answer("answer", "1003");
+    tmux.shows(&[], &[SO_FAR]);
+
+    fs::remove_file(scratch.root().join("hold")).unwrap();
+    let screen = tmux.shows(&[], &["it is 1003", "0/5 points"]);
+    assert!(!screen.contains(SO_FAR), "{screen}");
+}

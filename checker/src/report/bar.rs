@@ -45,6 +45,9 @@ struct Progress {
     building: String,
     /// One entry per scenario, once they run.
     runs: Vec<Runs>,
+    /// The parts of each scenario's extended search, once those have begun.
+    parts: Vec<Reached>,
+    has_failed: bool,
     /// A remark on the last event, shown instead of the count of scenarios.
     remark: Option<String>,
 }
@@ -67,6 +70,12 @@ impl Bar {
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
             .counts()
+    }
+
+    /// Whether the scenarios have passed their own runs, and the extended searches have begun.
+    pub(crate) fn is_in_extended_search(&self) -> bool {
+        let progress = self.progress.lock().unwrap_or_else(PoisonError::into_inner);
+        !progress.parts.is_empty()
     }
 
     /// Prints lines that stay above the bar.
@@ -150,7 +159,18 @@ impl Progress {
             // Cargo names the exercise long before it has finished the simulator.
             Event::Cargo(_) if self.building == SIMULATOR => {}
             Event::Cargo(doing) => doing.clone_into(&mut self.building),
-            Event::Built { scenarios } => self.runs = vec![Runs::default(); *scenarios],
+            Event::Built { scenarios } => {
+                *self = Progress {
+                    runs: vec![Runs::default(); *scenarios],
+                    ..Progress::default()
+                };
+            }
+            Event::Reached { scenario, reached } if self.runs.iter().all(|runs| runs.finished) => {
+                self.parts.resize(self.runs.len(), Reached::default());
+                if let Some(parts) = self.parts.get_mut(*scenario) {
+                    *parts = *reached;
+                }
+            }
             Event::Reached { scenario, reached } => {
                 if let Some(runs) = self.runs.get_mut(*scenario) {
                     runs.reached = *reached;
@@ -161,7 +181,7 @@ impl Progress {
                 }
             }
             Event::LookingInto { .. } => self.remark = Some("finding the cause".to_owned()),
-            Event::Failed(_) => {}
+            Event::Failed(_) => self.has_failed = true,
             Event::Finished { scenario } => {
                 if let Some(runs) = self.runs.get_mut(*scenario) {
                     runs.reached.done = runs.reached.of;
@@ -190,16 +210,30 @@ impl Progress {
         format!("{} {}", &bar[..LENGTH as usize], self.counts())
     }
 
-    /// The number of runs that are done, and of all runs.
+    /// The number of runs that are done, and of all runs. In an extended search, it counts parts.
     fn all_runs(&self) -> (u64, u64) {
         let sum = |number: fn(&Reached) -> u64| -> u64 {
-            self.runs.iter().map(|runs| number(&runs.reached)).sum()
+            if self.parts.is_empty() {
+                self.runs.iter().map(|runs| number(&runs.reached)).sum()
+            } else {
+                self.parts.iter().map(number).sum()
+            }
         };
         (sum(|reached| reached.done), sum(|reached| reached.of))
     }
 
     fn counts(&self) -> String {
         let (done, of) = self.all_runs();
+        if !self.parts.is_empty() {
+            let standing = if self.has_failed {
+                "found a failure"
+            } else {
+                "no failure so far"
+            };
+            let remark = self.remark.as_deref().unwrap_or(standing);
+            return format!("{remark}, longer search: {}%", 100 * done / of.max(1));
+        }
+
         let scenarios = || {
             let finished = self.runs.iter().filter(|runs| runs.finished).count();
             format!("{finished}/{} scenarios", self.runs.len())
@@ -230,6 +264,7 @@ mod tests {
             Event::LookingInto { scenario: 1 },
             Event::Finished { scenario: 1 },
             Event::Finished { scenario: 0 },
+            reached(1, 20, 20, (0, 0)),
         ];
         for (turn, event) in (0..).zip(events) {
             progress.take_in(&event);
@@ -246,6 +281,7 @@ mod tests {
         \ ====>                          110/700 runs, finding the cause           4s|
         - =========>                     210/700 runs, 1/2 scenarios               4s|
         / ============================== 700/700 runs, 2/2 scenarios               5s|
+        | ============================== no failure so far, longer search: 100%    6s|
         | ==============…   75s
         ");
     }

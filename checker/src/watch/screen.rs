@@ -1,5 +1,7 @@
 //! The screen of watch mode: a page that scrolls, and below it the score and the keys. It always fits the terminal.
 
+use std::path::Path;
+
 use colored::Colorize;
 
 use super::chooser::Chooser;
@@ -25,6 +27,10 @@ const PASS_KEYS: &str = "n next   h hint   p page   l list   ? more to try   q q
 const PASSED: &str = "Passed. Press n for the next exercise.";
 const LAST: &str = "All passed. Press n to see what you built.";
 const THEN_COSTS: &str = "Then press c for your costs and a target, and n to move on.";
+
+const SO_FAR: &str = "Nothing has failed so far. A longer search is running.";
+const READ_ON: &str = "Meanwhile, press p to read on.";
+const READ_AHEAD: &str = "Meanwhile, press p for this exercise's page, or n to read the next one.";
 
 const CHOOSE: &str = "↑ ↓ choose   enter open   esc return";
 
@@ -157,6 +163,9 @@ impl Screen<'_> {
         if is_verdict && self.verdict.is_pass() {
             lines.extend(self.next_action());
         }
+        if is_verdict && self.verdict.is_passing_so_far() {
+            lines.extend(self.while_waiting());
+        }
         if let Some(Exercise { id, .. }) = self.offered {
             let offer = format!("You saved {id}. Press y to switch to it.");
             lines.push(offer.yellow().to_string());
@@ -199,6 +208,26 @@ impl Screen<'_> {
             Some(step) => step.to_string(),
             None => self.exercise.id.clone(),
         }
+    }
+
+    /// What the reader is waiting for during the extended search, and what to do until it ends.
+    fn while_waiting(&self) -> Vec<String> {
+        let mut lines = wrap(SO_FAR, self.width);
+        if self.exercise.page.is_some() {
+            let keys = self.page_ahead().map_or(READ_ON, |_| READ_AHEAD);
+            lines.extend(wrap(keys, self.width));
+        }
+        lines
+    }
+
+    /// The next exercise's page, while the reader waits for a first pass of this one.
+    pub fn page_ahead(&self) -> Option<&Path> {
+        let (progress, id) = (&self.context.progress, &self.exercise.id);
+        let is_waiting = *self.view == View::Verdict && self.verdict.is_passing_so_far();
+        if !is_waiting || progress.record(id).passed() {
+            return None;
+        }
+        self.context.next_page.as_deref()
     }
 
     /// The one thing to do after a pass.

@@ -39,6 +39,7 @@ pub struct Verdict<'c> {
     early: Option<ScenarioResult>,
     /// Where such a run comes from.
     origin: &'static str,
+    has_begun_extended_search: bool,
     /// Which of the failures is shown.
     shown: usize,
     /// That failure, if it has a run with nodes.
@@ -72,6 +73,7 @@ impl<'c> Verdict<'c> {
             graded: None,
             early: None,
             origin: ONLY_THE_PLAN,
+            has_begun_extended_search: false,
             shown: 0,
             inspection: None,
             text: OnceCell::new(),
@@ -89,6 +91,16 @@ impl<'c> Verdict<'c> {
             self.inspect();
         }
         is_first
+    }
+
+    /// Takes in that every scenario has passed its own runs.
+    pub fn begin_extended_search(&mut self) {
+        self.has_begun_extended_search = true;
+    }
+
+    /// Whether only the extended search is left, and nothing has failed.
+    pub fn is_passing_so_far(&self) -> bool {
+        self.has_begun_extended_search && self.is_blank()
     }
 
     /// Lets the next failure replace the first, unless the reader has begun to inspect that.

@@ -14,6 +14,11 @@ const CHECKING: &str = "\
 The checker is building your code and running its scenarios. It starts over
 whenever you save. The first build is slow, because it includes the simulator.";
 
+const EXTENDED_SEARCH: &str = "\
+Your code has passed the quick runs of every scenario. A longer search is now
+looking for rare bugs, and the exercise counts as passed if it finds none.
+You can read pages and hints meanwhile. Saving or pressing enter starts over.";
+
 const NOT_BUILT: &str = "\
 Your code could not be built, so no scenario has run. Fix the first error and
 save the file. Later errors are often caused by the first.
@@ -141,6 +146,7 @@ impl Session<'_> {
             Some(failure) => failure,
             None if verdict.is_pass() => return self.pass_help(),
             None if verdict.has_ended() => return NOT_BUILT.to_owned(),
+            None if verdict.is_passing_so_far() => return EXTENDED_SEARCH.to_owned(),
             None => return CHECKING.to_owned(),
         };
 

@@ -104,7 +104,10 @@ impl Session<'_> {
                 Ok(Step::Start(Pause::Game(Game::Sabotage)))
             }
             KeyCode::Char('n') if self.view == View::Skip || self.has_passed()? => self.next(),
-            KeyCode::Char('n') => self.show(View::Skip),
+            KeyCode::Char('n') => match self.screen().page_ahead().map(TextPage::new) {
+                Some(page) => self.show_page(page, 0),
+                None => self.show(View::Skip),
+            },
             KeyCode::Char('h') => {
                 let own = self.verdict.failure().map(|it| {
                     commands::of_failure(it) + &commands::of_its_scenario(self.exercise, it)
@@ -183,6 +186,8 @@ impl Session<'_> {
             return self.show_page(TextPage::closing(Path::new(closing), pages), 0);
         }
 
+        // Opening a browser pauses watch mode, which would start the extended search over.
+        let as_text = as_text || self.verdict.is_passing_so_far();
         match self.exercise.page.clone() {
             Some(page) if as_text || !opener::has_browser() || mdbook::find().is_err() => {
                 self.show_page(TextPage::new(&page), 0)

@@ -80,6 +80,7 @@ pub async fn run<'c>(
             found = finished(&mut session.search) => session.end_search(found)?,
             analysis = finished(&mut session.analysis) => session.end_analysis(analysis)?,
             Some(failure) = session.failures.recv() => session.fail(failure)?,
+            Some(()) = session.extended_search_begun.recv() => session.begin_extended_search()?,
         };
         match step {
             Step::Stay => {}
@@ -155,6 +156,8 @@ struct Session<'c> {
     is_outdated: bool,
     /// The failures that the job finds before it ends.
     failures: UnboundedReceiver<ScenarioResult>,
+    /// Gets a message when the job begins the extended search.
+    extended_search_begun: UnboundedReceiver<()>,
     /// The scenario of the last story that was shown.
     last: Option<&'c Scenario>,
     /// A scenario of the earliest step in which the saved code is known to fail.
@@ -188,6 +191,7 @@ impl<'c> Session<'c> {
             builds_simulator: Rc::default(),
             is_outdated: false,
             failures: unbounded_channel().1,
+            extended_search_begun: unbounded_channel().1,
             last: None,
             earliest: None,
             verdict: Verdict::new(course, exercise),
@@ -209,6 +213,8 @@ impl<'c> Session<'c> {
         (self.search, self.analysis) = (None, None);
         let (found, failures) = unbounded_channel();
         self.failures = failures;
+        let (begun, extended_search_begun) = unbounded_channel();
+        self.extended_search_begun = extended_search_begun;
         // Each save would start the simulator's build over, and with automatic saves it would never end.
         self.is_outdated = self.job.is_some() && self.builds_simulator.get();
         if self.is_outdated {
@@ -222,7 +228,12 @@ impl<'c> Session<'c> {
                 if event.starts_the_simulator_build() || matches!(event, Event::Built { .. }) {
                     builds_simulator.set(event.starts_the_simulator_build());
                 }
+
+                let was_in_extended_search = bar.is_in_extended_search();
                 bar.take_in(&event);
+                if bar.is_in_extended_search() && !was_in_extended_search {
+                    let _ = begun.send(());
+                }
                 if let Event::Failed(failure) = event {
                     // Nobody listens if the code has been saved again.
                     let _ = found.send(*failure);
@@ -271,6 +282,15 @@ impl<'c> Session<'c> {
 
         // In plain mode, nothing can be taken back, so only the final choice is printed.
         if self.view == View::Verdict && !plain::is_on() {
+            self.show(View::Verdict)
+        } else {
+            Ok(Step::Stay)
+        }
+    }
+
+    fn begin_extended_search(&mut self) -> Result<Step> {
+        self.verdict.begin_extended_search();
+        if self.view == View::Verdict && self.verdict.is_passing_so_far() {
             self.show(View::Verdict)
         } else {
             Ok(Step::Stay)
