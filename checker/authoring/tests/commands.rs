@@ -43,7 +43,11 @@ fn a_new_exercise_passes_verify() {
 
     // To stay quick, this test leaves an extended search only to the smaller scenario.
     let suite = "exercises/queues/first-exercise/tests/grade.rs";
-    course.replace(suite, ".seeds(1_500)", ".seeds(1_500).extended_search(0)");
+    course.replace(
+        suite,
+        ".seeds(1_500)",
+        ".seeds(1_500)\n        .extended_search(0)",
+    );
     let told = course.run(&["verify"]);
     assert!(told.starts_with("exit code 0\n"), "{told}");
     assert!(told.contains("of 1 exercise: all passed"), "{told}");
