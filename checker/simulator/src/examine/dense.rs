@@ -37,12 +37,10 @@ pub(super) fn search(inquiry: &mut Inquiry<'_>, seeds: u64) -> Ending {
 /// Tries the dense run with this number.
 pub(super) fn try_run(inquiry: &mut Inquiry<'_>, number: u64) -> Ending {
     let random = &mut Random::from_seed(inquiry.salt.part(number, 36));
-    let (fewest, most) = (
-        inquiry.experiment.fewest_nodes(),
-        inquiry.experiment.most_nodes(),
-    );
     // Three nodes need the fewest steps, but some bugs need more nodes to count.
-    let nodes = (*random.pick(&[3, 3, 3, 3, 3, 4, 5, 5])).clamp(fewest, most);
+    let nodes = inquiry
+        .experiment
+        .nearest_size(*random.pick(&[3, 3, 3, 3, 3, 3, 4, 5, 5, 5]));
     let longest = MOST_ROUNDS.min(FEWEST_ROUNDS + number / RUNS_PER_LENGTH);
     let outline = DenseOutline::with_rounds(random.within(longest / 2..longest + 1));
 

@@ -37,13 +37,19 @@ pub(crate) trait Experiment {
     ) -> Option<Rc<dyn Payload>> {
         None
     }
+    /// Returns the sizes that a cluster can have, in ascending order.
+    fn cluster_sizes(&self) -> Vec<usize> {
+        vec![self.settings().names.len()]
+    }
     /// Returns the size of the largest cluster that a plan can use.
     fn most_nodes(&self) -> usize {
-        self.settings().names.len()
+        self.nearest_size(usize::MAX)
     }
-    /// Returns the size of the smallest one.
-    fn fewest_nodes(&self) -> usize {
-        self.settings().names.len()
+    /// Returns the smallest size of at least this many nodes, or else the largest.
+    fn nearest_size(&self, nodes: usize) -> usize {
+        let sizes = self.cluster_sizes();
+        let nearest = sizes.iter().find(|size| **size >= nodes).or(sizes.last());
+        nearest.copied().unwrap_or(0)
     }
     /// Returns whether the scenario was made from a specification.
     fn has_specification(&self) -> bool {

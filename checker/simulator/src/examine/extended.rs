@@ -28,14 +28,23 @@ pub(super) enum Kind {
     Detours,
 }
 
-/// The parts take these kinds in turn, as far as they apply.
-const TURNS: [Kind; 16] = {
+/// Returns the kinds that the parts take in turn, as far as they apply.
+fn turns(experiment: &dyn Experiment) -> Vec<Kind> {
     use Kind::{BrokenLink, Dense, Detours, Generated, RareWork, Seeds};
-    [
-        Dense, RareWork, BrokenLink, Generated, Dense, Seeds, Dense, RareWork, Dense, Generated,
-        Dense, Detours, Dense, RareWork, Dense, Generated,
-    ]
-};
+
+    // An author who asks for dense runs has a contract that rests on majorities.
+    let mut kinds = if experiment.settings().interleaved_runs > 0 {
+        let each_with = |other| [Dense, RareWork, other, Dense, Dense];
+        [BrokenLink, Generated, Seeds, Detours]
+            .map(each_with)
+            .concat()
+    } else {
+        let each_with = |other| [Generated, RareWork, Dense, Seeds, Generated, Dense, other];
+        [BrokenLink, Detours].map(each_with).concat()
+    };
+    kinds.retain(|kind| kind.applies_to(experiment));
+    kinds
+}
 
 impl Kind {
     fn applies_to(self, experiment: &dyn Experiment) -> bool {
@@ -56,8 +65,7 @@ impl Kind {
 
 /// Makes the runs of one part.
 pub(super) fn search(inquiry: &mut Inquiry<'_>, part: u64) -> Ending {
-    let mut kinds = TURNS.to_vec();
-    kinds.retain(|kind| kind.applies_to(inquiry.experiment));
+    let kinds = turns(inquiry.experiment);
     let kind = kinds[((part - 1) % kinds.len() as u64) as usize];
 
     inquiry.salt = inquiry.salt.derived(part);
@@ -92,15 +100,12 @@ pub(super) fn search_with(inquiry: &mut Inquiry<'_>, kind: Kind, work: u64) -> E
 
 /// Every third run takes the next of all allowed sizes. The others are small, and therefore fast.
 fn cluster_size(inquiry: &Inquiry<'_>, number: u64) -> usize {
-    let (fewest, most) = (
-        inquiry.experiment.fewest_nodes(),
-        inquiry.experiment.most_nodes(),
-    );
     if number.is_multiple_of(3) {
         let turn = inquiry.salt.seed(0) % 64 + number / 3;
-        fewest + turn as usize % (most - fewest + 1)
+        let sizes = inquiry.experiment.cluster_sizes();
+        sizes[turn as usize % sizes.len()]
     } else {
-        3.clamp(fewest, most)
+        inquiry.experiment.nearest_size(3)
     }
 }
 
@@ -178,7 +183,10 @@ fn parts(inquiry: &Inquiry<'_>, seeds: u64) -> u64 {
 /// Names the declared cluster sizes and faults that no run had.
 fn unused(inquiry: &Inquiry<'_>) -> Vec<String> {
     let settings = inquiry.experiment.settings();
-    let sizes = (inquiry.experiment.fewest_nodes()..=inquiry.experiment.most_nodes())
+    let sizes = inquiry
+        .experiment
+        .cluster_sizes()
+        .into_iter()
         .filter(|size| inquiry.cluster_sizes >> size & 1 == 0)
         .map(|size| format!("{size} nodes"));
 

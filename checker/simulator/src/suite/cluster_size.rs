@@ -5,65 +5,87 @@
 //! smaller. A cluster always includes every node that its plan names.
 
 use std::borrow::Cow;
-use std::ops::RangeInclusive;
 
 use crate::basics::random::combine;
 use crate::examine::{FaultChoice, Input, Settings};
 use crate::plan::Fault;
 use crate::{NodeId, Random};
 
-/// Returns the settings for one run, and the fault that records its size.
-pub(super) fn resized<'s>(
-    settings: &'s Settings,
-    allowed: RangeInclusive<usize>,
-    input: &Input,
-) -> (Cow<'s, Settings>, Option<Fault>) {
-    let (usual, (fewest, most)) = (settings.names.len(), allowed.into_inner());
-    let count = match &input.faults {
-        _ if fewest == most => usual,
-        FaultChoice::Seeded(_) => usual,
-        FaultChoice::Nemesis {
-            nodes: Some(nodes), ..
-        } => *nodes,
-        // Most bugs show soonest in a small cluster, and a large one is slow.
-        FaultChoice::Nemesis { seed, .. } => match Random::from_seed(combine(*seed, 5)).below(24) {
-            0 => most,
-            1..7 => usual + 1,
-            7..12 => usual + 2,
-            _ => usual,
-        },
-        FaultChoice::Given(faults) => {
-            let marked = (fewest..usual).find(|size| faults.contains(&marker(*size)));
-            let named = faults
-                .iter()
-                .flat_map(Fault::nodes)
-                .chain(input.operations.iter().map(|it| it.node));
-            named
-                .map(|node| node.index() + 1)
-                .fold(marked.unwrap_or(usual), usize::max)
-        }
-    };
-    let count = count.min(most);
-    if count == usual {
-        return (Cow::Borrowed(settings), None);
+/// The numbers of nodes that a scenario allows.
+#[derive(Clone, Copy)]
+pub(super) struct ClusterSizes<'a> {
+    pub usual: usize,
+    /// Every size from the usual one up to this is allowed.
+    pub most: usize,
+    pub others: &'a [usize],
+}
+
+impl ClusterSizes<'_> {
+    /// Returns them in ascending order.
+    pub fn all(self) -> Vec<usize> {
+        let is_allowed =
+            |size: &usize| (self.usual..=self.most).contains(size) || self.others.contains(size);
+        (0..=self.most.max(64)).filter(is_allowed).collect()
     }
 
-    let added = (usual..count).map(|index| NodeId::new(index).to_string());
-    let names = settings
+    fn of_run(self, input: &Input) -> usize {
+        match &input.faults {
+            _ if self.usual == self.most && self.others.is_empty() => self.usual,
+            FaultChoice::Seeded(_) => self.usual,
+            FaultChoice::Nemesis { seed, nodes, .. } => nodes.unwrap_or_else(|| self.draw(*seed)),
+            FaultChoice::Given(faults) => {
+                let mut others = self.others.iter().copied();
+                let marked = others.find(|size| faults.contains(&marker(*size)));
+                let called = input.operations.iter().map(|operation| operation.node);
+                let named = faults.iter().flat_map(Fault::nodes).chain(called);
+                let needed = named
+                    .map(|node| node.index() + 1)
+                    .fold(marked.unwrap_or(self.usual), usize::max);
+                self.all()
+                    .into_iter()
+                    .find(|size| *size >= needed)
+                    .unwrap_or(self.most)
+            }
+        }
+    }
+
+    /// Most bugs show soonest in a small cluster, and a large one is slow.
+    fn draw(self, seed: u64) -> usize {
+        let size = match Random::from_seed(combine(seed, 5)).below(24) {
+            0 => self.most,
+            1..7 => self.usual + 1,
+            7..12 => self.usual + 2,
+            _ => self.usual,
+        };
+        size.min(self.most)
+    }
+}
+
+/// Returns the settings for one run, and the fault that records its size.
+pub(super) fn resized<'s>(
+    usual: &'s Settings,
+    sizes: ClusterSizes<'_>,
+    input: &Input,
+) -> (Cow<'s, Settings>, Option<Fault>) {
+    let count = sizes.of_run(input);
+    if count == sizes.usual {
+        return (Cow::Borrowed(usual), None);
+    }
+
+    let mut settings = usual.clone();
+    let added = (sizes.usual..count).map(|index| NodeId::new(index).to_string());
+    settings.names = usual
         .names
         .iter()
         .take(count)
         .cloned()
         .chain(added)
         .collect();
+    // The author has set the limit with no more than `most` nodes in mind.
+    settings.limits.rate *= count.div_ceil(sizes.most) as u64;
+
     let is_drawn = matches!(input.faults, FaultChoice::Nemesis { .. });
-    (
-        Cow::Owned(Settings {
-            names,
-            ..settings.clone()
-        }),
-        is_drawn.then(|| marker(count)),
-    )
+    (Cow::Owned(settings), is_drawn.then(|| marker(count)))
 }
 
 fn marker(size: usize) -> Fault {

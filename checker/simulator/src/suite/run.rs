@@ -6,7 +6,7 @@ use std::time::Duration;
 use formats::micros::micros;
 use serde_json::Value;
 
-use super::cluster_size::resized;
+use super::cluster_size::{ClusterSizes, resized};
 use super::simulation::{Always, Check, Contract};
 use crate::basics::json::from_json;
 use crate::basics::panics::catch;
@@ -57,6 +57,15 @@ impl<N: Node> Ready<N> {
     /// Returns the contract, if the scenario has its standard runs.
     fn standard(&self) -> Option<&Contract<N>> {
         self.contract.as_deref().filter(|it| it.is_standard)
+    }
+
+    fn sizes(&self) -> ClusterSizes<'_> {
+        let (usual, contract) = (self.settings.names.len(), self.standard());
+        ClusterSizes {
+            usual,
+            most: contract.map_or(usual, |contract| contract.most_nodes.max(usual)),
+            others: contract.map_or(&[], |contract| &contract.other_sizes),
+        }
     }
 
     fn play(&self, sim: &mut Simulation<N>, input: &Input) {
@@ -180,15 +189,8 @@ impl<N: Node> Experiment for Ready<N> {
         contract.clients.detour_request(earlier, random, node)
     }
 
-    fn most_nodes(&self) -> usize {
-        let most = self.standard().map_or(0, |it| it.most_nodes);
-        most.max(self.settings.names.len())
-    }
-
-    fn fewest_nodes(&self) -> usize {
-        let usual = self.settings.names.len();
-        self.standard()
-            .map_or(usual, |it| it.fewest_nodes.min(usual))
+    fn cluster_sizes(&self) -> Vec<usize> {
+        self.sizes().all()
     }
 
     fn has_specification(&self) -> bool {
@@ -240,11 +242,7 @@ impl<N: Node> Experiment for Ready<N> {
         for begin in of_contract.chain(detour.iter().flat_map(|it| &it.0.always)) {
             always = always.iter().cloned().chain([begin()]).collect();
         }
-        let (settings, size_marker) = resized(
-            &self.settings,
-            self.fewest_nodes()..=self.most_nodes(),
-            input,
-        );
+        let (settings, size_marker) = resized(&self.settings, self.sizes(), input);
         let mut sim = Simulation::new(
             world(
                 &settings,

@@ -32,7 +32,7 @@ pub fn specification<N: Node>(make: impl Fn(NodeId) -> N + 'static) -> Specifica
             safety: Vec::new(),
             remembering: Vec::new(),
             most_nodes: 0,
-            fewest_nodes: usize::MAX,
+            other_sizes: Vec::new(),
             eventually: Vec::new(),
             assumption: |_| true,
             is_standard: false,
@@ -111,15 +111,20 @@ impl<N: Node> Specification<N> {
         self
     }
 
-    /// Lets some runs of the [extended search](Scenario::extended_search) have fewer nodes, down to
-    /// this many. That search tries every size up to [`max_nodes`](Self::max_nodes).
+    /// Adds cluster sizes to the [extended search](Scenario::extended_search), which already tries
+    /// every size from [`nodes`](Self::nodes) to [`max_nodes`](Self::max_nodes).
     ///
     /// # Panics
-    /// If the number is 0.
+    /// Unless each size is between 1 and 64.
     #[track_caller]
-    pub fn min_nodes(mut self, fewest: usize) -> Self {
-        assert!(fewest > 0, "`min_nodes` takes at least 1");
-        self.contract.fewest_nodes = fewest;
+    pub fn other_sizes(mut self, sizes: &[usize]) -> Self {
+        for size in sizes {
+            assert!(
+                (1..=64).contains(size),
+                "`other_sizes` takes 1 to 64, not {size}"
+            );
+        }
+        self.contract.other_sizes = sizes.to_vec();
         self
     }
 

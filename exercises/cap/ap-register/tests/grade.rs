@@ -23,7 +23,7 @@ const NEVER_BACK: &str = "a node never goes back, even after a crash";
 
 fn contract() -> Specification<Replica> {
     specification(Replica::new)
-        .min_nodes(2)
+        .other_sizes(&[2])
         .max_nodes(12)
         .requests(|g| Some(Request::Write(value(g))))
         .reads(|_| Some(Request::Read))
@@ -469,6 +469,7 @@ fn acknowledged_and_shown_writes_survive_a_crash() {
 fn every_promise_holds_whatever_goes_wrong() {
     contract()
         .standard()
+        .extended_search(4_000_000)
         .promise("whatever goes wrong, no node goes back, and all nodes agree in the end")
         .check(Simulation::recover);
 }

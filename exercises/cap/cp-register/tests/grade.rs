@@ -23,7 +23,7 @@ const NO_NEEDLESS_FAILURE: &str = "a call succeeds if its node can reach a major
 
 fn contract() -> Specification<Replica> {
     specification(Replica::new)
-        .min_nodes(2)
+        .other_sizes(&[2])
         .max_nodes(7)
         // Few calls are writes: they hide what earlier writes have left.
         .requests(|g| g.random().chance(0.6).then(|| Request::Write(g.value())))
@@ -511,6 +511,7 @@ fn two_writes_at_one_node_have_one_winner() {
 fn every_call_is_answered_by_its_deadline() {
     contract()
         .standard()
+        .extended_search(10_000_000)
         .witness("a write was acknowledged", has_written)
         .nodes(5)
         .promise("whatever happens to the network, every call gets a true answer by its deadline")

@@ -70,12 +70,12 @@ fn a_single_node_still_works() {
 
 #[test]
 fn three_nodes_keep_all_promises_despite_all_faults() {
-    STALE_READS.search_all_faults(400, 600);
+    STALE_READS.search_all_faults(400, 750);
 }
 
 #[test]
 fn nine_nodes_keep_all_promises_despite_all_faults() {
-    NINE_NODES.search_all_faults(160, 100);
+    NINE_NODES.search_all_faults(160, 150);
 }
 
 fn one_copy_is_enough(sim: &mut Simulation<Database>) {

@@ -36,6 +36,7 @@ fn lenient_contract() -> Specification<Replica> {
         .only(|request| level_of(request) == Level::One);
     specification(Replica::new)
         .max_nodes(7)
+        .other_sizes(&[2])
         .requests(|g| Some(Request::Write(g.unique(), *g.random().pick(&LEVELS))))
         .reads(|g| Some(Request::Read(*g.random().pick(&LEVELS))))
         .max_requests(80)
@@ -499,6 +500,7 @@ fn a_repeated_value_is_a_new_write(sim: &mut Simulation<Replica>) {
 fn calls_at_different_levels_keep_their_promises() {
     contract()
         .standard()
+        .extended_search(8_000_000)
         .spacing(Duration::ZERO)
         .witness("a read returned a written value", has_shown_a_write)
         .promise("concurrent calls at different levels each keep what their level promises")

@@ -108,7 +108,7 @@ fn a_single_node_still_works() {
 
 #[test]
 fn three_nodes_keep_all_promises_despite_all_faults() {
-    TRANSACTIONS.search_all_faults(120, 200);
+    TRANSACTIONS.search_all_faults(120, 400);
 }
 
 #[test]

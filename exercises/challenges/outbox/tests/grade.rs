@@ -156,7 +156,10 @@ fn orders_ship_on_a_quiet_day() {
 
 #[test]
 fn every_order_reaches_the_broker() {
-    let scenario = shop_contract().standard().spacing(ms(2));
+    let scenario = shop_contract()
+        .standard()
+        .extended_search(500_000)
+        .spacing(ms(2));
     scenario.check(recover_and_stay_idle);
 }
 

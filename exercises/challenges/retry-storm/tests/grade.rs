@@ -183,6 +183,7 @@ fn service_returns_after_each_of_several_disturbances() {
     contract()
         .faults(Faults::none().loss(0.01))
         .standard()
+        .extended_search(8_000_000)
         .operation_is_a("call")
         .promise("service returns after each disturbance, and goes on in a rush")
         .workload(|_| ())

@@ -172,7 +172,10 @@ fn any_node_can_be_rolled_back() {
 #[test]
 fn currencies_are_enabled_safely() {
     let upgrades = contract().requests(|g| request(g, 0.0, 0.3));
-    let scenario = upgrades.standard().operations(4, 40);
+    let scenario = upgrades
+        .standard()
+        .extended_search(2_000_000)
+        .operations(4, 40);
     scenario.seeds(1_600).check(recover_and_reboot);
 }
 

@@ -549,6 +549,7 @@ fn outages_on_a_bad_network_change_no_result() {
 fn every_promise_holds_whatever_goes_wrong() {
     contract()
         .standard()
+        .extended_search(3_000_000)
         .promise("every promise holds, whatever goes wrong")
         .operation_is_a("call")
         .workload(|w| match w.size() > 3 {

@@ -181,18 +181,27 @@ fn reboot_and_replay(sim: &mut Simulation<Machine>) {
 fn only_genuine_refunds_are_paid_once() {
     // With this many requests, the highest rate lasts for longer than an envelope is fresh.
     let contract = contract().max_requests(1_000);
-    let scenario = contract.faults(Faults::none().skew(MAX_SKEW)).standard();
+    let scenario = contract
+        .faults(Faults::none().skew(MAX_SKEW))
+        .standard()
+        .extended_search(6_000_000);
     scenario.check(Simulation::recover);
 }
 
 #[test]
 fn crashes_allow_no_replays() {
-    contract().standard().check(Simulation::recover);
+    contract()
+        .standard()
+        .extended_search(8_000_000)
+        .check(Simulation::recover);
 }
 
 #[test]
 fn keys_rotate_without_downtime() {
-    let scenario = contract().requests(|g| request(g, 0.5)).standard();
+    let scenario = contract()
+        .requests(|g| request(g, 0.5))
+        .standard()
+        .extended_search(6_000_000);
     scenario.operations(1, 40).check(Simulation::recover);
 }
 

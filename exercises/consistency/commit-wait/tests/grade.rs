@@ -324,6 +324,7 @@ fn every_promise_holds_whatever_goes_wrong() {
     contract()
         .assuming(|sim| promises::reads_are_valid(&sim.history()) && keys_stay_on_their_shards(sim))
         .standard()
+        .extended_search(12_000_000)
         .seeds(700)
         .schedules(0)
         .check(Simulation::recover);

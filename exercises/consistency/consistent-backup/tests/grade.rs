@@ -166,6 +166,10 @@ fn money_is_passed_on_during_a_backup() {
 
 #[test]
 fn backups_are_consistent_despite_delays() {
-    let scenario = contract().standard().operations(1, 30).spacing(ms(4));
+    let scenario = contract()
+        .standard()
+        .extended_search(12_000_000)
+        .operations(1, 30)
+        .spacing(ms(4));
     scenario.seeds(1_400).check(Simulation::recover);
 }

@@ -85,5 +85,5 @@ fn three_nodes_keep_all_promises_despite_all_faults() {
 
 #[test]
 fn nine_nodes_keep_all_promises_despite_all_faults() {
-    NINE_NODES.search_all_faults(160, 100);
+    NINE_NODES.search_all_faults(160, 150);
 }

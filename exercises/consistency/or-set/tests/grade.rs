@@ -883,6 +883,7 @@ fn acknowledged_changes_survive_a_crash() {
 fn every_promise_holds_whatever_goes_wrong() {
     contract()
         .standard()
+        .extended_search(4_000_000)
         .workload(shopping)
         .spacing(ms(30))
         .seeds(192)

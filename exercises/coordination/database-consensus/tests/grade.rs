@@ -102,12 +102,12 @@ fn a_single_node_still_works() {
 
 #[test]
 fn three_nodes_keep_all_promises_despite_all_faults() {
-    UPDATES.search_all_faults(400, 750);
+    UPDATES.search_all_faults(400, 900);
 }
 
 #[test]
 fn nine_nodes_keep_all_promises_despite_all_faults() {
-    NINE_NODES.search_all_faults(140, 100);
+    NINE_NODES.search_all_faults(140, 150);
 }
 
 fn edge_cases(sim: &mut Simulation<Database>) {

@@ -389,7 +389,7 @@ fn duplicate_messages_neither_take_nor_free_the_lock() {
     let quick = contract(2)
         .requests(|g| any_line(g, TIMES))
         .max_requests(16);
-    processes(quick.max_nodes(9).standard())
+    processes(quick.max_nodes(9).other_sizes(&[3]).standard())
         .promise("a duplicate message neither takes the lock from a worker nor gives it to one")
         .workload(lines(2, TIMES))
         .faults(Faults::none().duplication(0.4).skew(secs(1)))
@@ -559,6 +559,7 @@ fn every_answer_is_true_whatever_goes_wrong() {
 fn every_promise_holds_whatever_goes_wrong() {
     contract(3)
         .standard()
+        .extended_search(5_000_000)
         .promise("whatever goes wrong, every answer is true, and comes in time")
         .spacing(ms(40))
         .client_patience(LONG_PATIENCE)

@@ -507,6 +507,8 @@ fn every_promise_holds_whatever_goes_wrong() {
     contract(3)
         .max_nodes(5)
         .standard()
+        .interleaved_runs(50)
+        .extended_search(10_000_000)
         .promise(AGREEMENT)
         .operation_is_a("proposal")
         // A workload would wait for all answers, but the moment of the first one matters most.

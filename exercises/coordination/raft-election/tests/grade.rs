@@ -49,7 +49,7 @@ fn contract() -> Specification<Server> {
                 after: g.random().below(4),
             })
         })
-        .min_nodes(3)
+        .other_sizes(&[3, 4])
         .max_nodes(MOST_NODES)
         .reads(|_| Some(WHO_LEADS))
         .clients(100)
@@ -834,7 +834,7 @@ fn a_term_has_one_leader_whatever_goes_wrong() {
     contract()
         .nodes(5)
         .always_with(ONE_LEADER, look)
-        .standard()
+        .standard().interleaved_runs(50).extended_search(20_000_000)
         .operation_is_a("request")
         .witness(HAS_LEADER, somebody_leads)
         .promise("whatever goes wrong, no term has two leaders, no node's term goes back, and the cluster finally settles")

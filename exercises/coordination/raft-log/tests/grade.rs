@@ -440,6 +440,8 @@ fn leaders_of_five_nodes_fall_in_quick_succession() {
 fn nothing_is_lost_whatever_goes_wrong() {
     let detours = detours(any_command, Record::settles).runs(200);
     with_clients(in_full(contract()).standard())
+        .interleaved_runs(50)
+        .extended_search(18_000_000)
         .promise("whatever goes wrong, the nodes answer like one store")
         .schedules(200)
         .seeds(1_008)

@@ -777,6 +777,8 @@ fn every_promise_holds_whatever_goes_wrong() {
     let scenario = contract()
         .success(|response| matches!(response, Response::Value(_) | Response::Members(_)))
         .standard()
+        .interleaved_runs(50)
+        .extended_search(6_000_000)
         .promise(LIKE_ONE_MACHINE)
         .workload(|w| {
             // Most of these runs leave all requests to the operator, who knows the leader.

@@ -330,6 +330,8 @@ fn leaders_of_five_nodes_fall_in_quick_succession() {
 #[test]
 fn nothing_is_lost_whatever_goes_wrong() {
     with_clients(in_full(contract()).max_requests(1_000).standard())
+        .interleaved_runs(50)
+        .extended_search(15_000_000)
         .promise("whatever goes wrong, the nodes answer like one store")
         .seeds(840)
         .schedules(200)

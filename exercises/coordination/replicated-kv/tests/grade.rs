@@ -689,6 +689,8 @@ fn old_answers_are_removed() {
 #[test]
 fn the_nodes_answer_like_one_store_whatever_goes_wrong() {
     with_defaults(in_full(contract()).standard())
+        .interleaved_runs(50)
+        .extended_search(14_000_000)
         .operation_is_a("request")
         .promise("whatever goes wrong, each command takes effect once, and no read is stale")
         .warm_up(WARM_UP)

@@ -63,7 +63,7 @@ fn a_single_node_still_works() {
 
 #[test]
 fn three_nodes_still_work() {
-    THREE_NODES.search_all_faults(500, 1_000);
+    THREE_NODES.search_all_faults(500, 900);
 }
 
 #[test]

@@ -708,6 +708,7 @@ fn the_service_recovers_after_losing_touch_with_the_register() {
 fn every_answer_is_true_whatever_goes_wrong() {
     contract()
         .standard()
+        .extended_search(8_000_000)
         .promise("whatever goes wrong, the servers answer like one log, and recover fully")
         .warm_up(WARM_UP)
         .operations(2, 24)

@@ -37,6 +37,7 @@ fn contract() -> Specification<Member> {
     specification(Member::new)
         .nodes(5)
         .max_nodes(8)
+        .other_sizes(&[2, 3, 4])
         .reads(|_| Some(Request::Members))
         .max_requests(60)
         .faults(outages().loss(0.05))
@@ -430,6 +431,7 @@ fn partitions_of_ten_minutes_heal() {
 fn every_promise_holds_whatever_goes_wrong() {
     contract()
         .standard()
+        .extended_search(2_000_000)
         .promise("whatever goes wrong, the lists follow in time, with few messages")
         // A wrong list shows only while clients ask, so they keep asking.
         .workload(|w| {

@@ -49,7 +49,7 @@ fn contract() -> Specification<Detector> {
         .pause_for(ms(100)..secs(6));
     specification(Detector::new)
         .reads(|_| Some(Request::Suspects))
-        .min_nodes(2)
+        .other_sizes(&[2])
         .max_nodes(7)
         .max_requests(300)
         .faults(faults.skew(secs(10)).drift(20_000))
@@ -450,7 +450,7 @@ fn every_promise_holds_whatever_goes_wrong() {
     contract()
         // This slows down every event, and the short scripts have no use for it.
         .always_with("nodes send few messages", promises::messages_stay_few)
-        .standard()
+        .standard().extended_search(12_000_000)
         .promise("whatever goes wrong, nodes are trusted again in time, and a silent node is suspected in time")
         // A suspicion shows only while a client asks, so one keeps asking.
         .workload(|w| {

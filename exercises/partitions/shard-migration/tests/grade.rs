@@ -581,6 +581,7 @@ fn every_promise_holds_whatever_goes_wrong() {
         // The first scenarios need no disk, so this is not part of every recovery.
         .eventually(SOON, restarts_change_no_owner)
         .standard()
+        .extended_search(7_000_000)
         .promise("whatever goes wrong, the servers answer like one store, and every move ends")
         .client_patience(PATIENCE)
         .workload(|w| BUSY.draw(w))

@@ -36,7 +36,7 @@ fn contract() -> Specification<Replica> {
     let at_once = Deadline::new("only a read for a position may wait", Duration::ZERO)
         .only(|it| !matches!(it, Request::Read { at_least: 1.. }));
     specification(Replica::new)
-        .min_nodes(2)
+        .other_sizes(&[2])
         .max_nodes(MOST_NODES)
         .requests(request)
         .reads(|_| Some(Request::Read { at_least: 0 }))
@@ -602,7 +602,7 @@ fn followers_catch_up_after_a_long_partition() {
 #[test]
 fn every_promise_holds_whatever_goes_wrong() {
     contract()
-        .standard()
+        .standard().extended_search(10_000_000)
         .promise("whatever goes wrong, followers never go back, the lag is never too small, and they catch up in time")
         .seeds(1_500)
         .check(Sim::recover);

@@ -460,6 +460,7 @@ fn similar_keys_stay_apart() {
 #[test]
 fn all_copies_agree_once_all_faults_are_over() {
     replicas(contract().standard())
+        .extended_search(8_000_000)
         .promise("once all faults are over, all nodes have the same values: the last ones written")
         .workload(few_or_many_keys)
         .operations(2, 8)

@@ -376,9 +376,9 @@ fn a_write_survives_a_restart_of_every_node() {
 fn acknowledged_writes_survive_crashes() {
     let random = writes_and_reads(2, &[N0, N1]);
     contract()
-        .min_nodes(2)
+        .other_sizes(&[2])
         .max_nodes(7)
-        .standard()
+        .standard().interleaved_runs(50).extended_search(5_000_000)
         .client_patience(SOON)
         .witness("a write was acknowledged", has_written)
         .promise("no acknowledged write is lost, and no later read returns an older value, even if nodes crash and restart")
@@ -537,6 +537,8 @@ fn all_majorities_agree_on_concurrent_writes() {
 fn five_nodes_answer_like_a_single_machine() {
     contract()
         .standard()
+        .interleaved_runs(50)
+        .extended_search(4_000_000)
         .witness("a write was acknowledged", has_written)
         .nodes(5)
         .promise("whatever goes wrong, five nodes answer like a single machine")

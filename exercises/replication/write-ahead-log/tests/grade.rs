@@ -188,7 +188,10 @@ fn dropped_records_stay_dropped() {
 
 #[test]
 fn the_log_survives_any_crashes() {
-    let scenario = contract().standard().without_witnesses();
+    let scenario = contract()
+        .standard()
+        .extended_search(3_000_000)
+        .without_witnesses();
     scenario.seeds(300).schedules(300).check(|sim| {
         sim.recover();
         append_crash_read(sim, &[vec![0xee]], u64::MAX);

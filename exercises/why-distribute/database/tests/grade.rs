@@ -47,5 +47,5 @@ fn any_key_survives_a_power_failure() {
 
 #[test]
 fn three_nodes_act_as_one_store_despite_all_faults() {
-    THREE_NODES.search_all_faults(800, 300);
+    THREE_NODES.search_all_faults(800, 600);
 }

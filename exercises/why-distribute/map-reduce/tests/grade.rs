@@ -195,6 +195,10 @@ fn the_job_survives_a_power_outage() {
 
 #[test]
 fn the_job_finishes_whatever_goes_wrong() {
-    let scenario = contract().standard().spacing(ms(100)).without_witnesses();
+    let scenario = contract()
+        .standard()
+        .extended_search(3_000_000)
+        .spacing(ms(100))
+        .without_witnesses();
     scenario.seeds(300).detour_runs(200).check(Sim::recover);
 }

@@ -43,6 +43,7 @@ fn basics(workers: usize) -> Specification<Machine> {
     specification(machine)
         .names(&Vec::from_iter(names.take(1 + workers)))
         .max_nodes(16)
+        .other_sizes(&[3, 4, 5])
         .requests(request)
         .clients(12)
         .max_requests(300)
@@ -355,6 +356,7 @@ fn only_missing_parts_are_counted_again() {
 fn every_promise_holds_whatever_goes_wrong() {
     contract(5)
         .standard()
+        .extended_search(4_000_000)
         .workload(counts)
         .state_is_bounded_at([COORDINATOR])
         .operation_is_a("count")

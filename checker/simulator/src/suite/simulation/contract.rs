@@ -19,8 +19,8 @@ pub(crate) struct Contract<N: Node> {
     pub remembering: Vec<Remembering<N>>,
     /// How many nodes a standard run may have, if that is more than usual.
     pub most_nodes: usize,
-    /// How few, if that is fewer than usual.
-    pub fewest_nodes: usize,
+    /// Further cluster sizes, for the extended search.
+    pub other_sizes: Vec<usize>,
     /// The shortest time comes first.
     pub eventually: Vec<(Duration, Check<N>)>,
     pub assumption: fn(&Simulation<N>) -> bool,

@@ -18,7 +18,7 @@ pub const ONE_STORE: &str = "the nodes act as one store";
 /// What each node may do per second before the run counts as a message storm.
 const EVENTS_PER_NODE: u32 = 4_000;
 /// Scales the extended search with the scenario's own runs.
-const EVENTS_PER_DENSE_RUN: u64 = 6_000;
+const EVENTS_PER_DENSE_RUN: u64 = 5_000;
 
 /// Keeps generated keys and values easy to read in a story. Unusual ones have a scenario of their own.
 pub const SMALL_NUMBERS: u64 = 1_000;
@@ -64,6 +64,8 @@ impl Cluster {
     pub fn specification(self, faults: Faults) -> Specification<Database> {
         let basis = specification(|_| Database::default())
             .nodes(self.nodes)
+            // The largest cluster is too slow for a search of its own.
+            .other_sizes(if self.nodes == 9 { &[27] } else { &[] })
             .clients(6)
             .max_requests(300)
             .max_latency(ms(20))

@@ -20,7 +20,7 @@ const MOST_CALLS: usize = 80;
 /// How many calls may wait at one node. A node that is cut off must not use up all clients.
 const CALLS_PER_NODE: usize = 2;
 /// How often nodes may try to reach each other while all messages are stopped.
-const SILENT_ATTEMPTS: usize = 20;
+const SILENT_ATTEMPTS: usize = 14;
 /// How many reads each majority serves at the end of a run.
 const FINAL_READS: usize = 2;
 /// Enough time for a few messages from a node to itself, and for no others.
@@ -157,7 +157,7 @@ impl DenseRun<'_, '_> {
         let bridge = self.chance(self.chances.pivot_hears_all).then_some(pivot);
         self.separate(filter, bridge);
         if self.chance(self.chances.call_before_cutoff) {
-            self.call(self.active, self.chances.read);
+            self.call(self.active, self.chances.read / 3.0);
             self.nemesis.idle(MOMENT);
         }
         self.restart_some(&was_cut_off);
@@ -255,7 +255,7 @@ impl DenseRun<'_, '_> {
         let chance = if self.round.has_served {
             self.chances.replace_majority
         } else {
-            0.5
+            self.chances.replace_interrupted_majority
         };
         if self.minority.is_empty() || random.chance(self.chances.keep_majority) {
             self.majority[last]
@@ -298,6 +298,8 @@ impl DenseRun<'_, '_> {
     }
 
     fn restart_some(&mut self, was_cut_off: &[NodeId]) {
+        let restarts_all =
+            self.chance(self.chances.restart_majority) && !self.majority.contains(&self.active);
         for node in self.majority.clone() {
             let chance = if was_cut_off.contains(&node) {
                 self.chances.restart_returning
@@ -306,7 +308,7 @@ impl DenseRun<'_, '_> {
             } else {
                 self.chances.restart_pivot
             };
-            if self.chance(chance) {
+            if self.chance(chance) || restarts_all {
                 self.nemesis.restart(node);
             }
         }
@@ -330,7 +332,7 @@ impl DenseRun<'_, '_> {
         for message in self.nemesis.target.world().held_messages() {
             let is_inside =
                 self.majority.contains(&message.from) && self.majority.contains(&message.to);
-            if is_inside && self.chance(self.chances.release_held / 2.0) {
+            if is_inside && self.chance(self.chances.release_held) {
                 self.nemesis.release(message);
             }
         }
