@@ -170,13 +170,15 @@ pub(super) fn note(inquiry: &Inquiry<'_>, which: &Which, seeds: u64) -> Option<S
 fn parts(inquiry: &Inquiry<'_>, seeds: u64) -> u64 {
     let settings = inquiry.experiment.settings();
     let planned = match settings.extended_work {
-        Some(0) => return 0,
         Some(work) => work.saturating_mul(seeds) / settings.seeds.max(1),
         None => seeds.saturating_mul(WORK_PER_SEED),
     };
 
     // Otherwise, a design with more traffic would be tested in fewer runs.
-    let work = planned.max(inquiry.work.cost());
+    let work = inquiry
+        .work
+        .cost()
+        .clamp(planned, planned.saturating_mul(2));
     (work / PART_WORK).min(MOST_PARTS)
 }
 

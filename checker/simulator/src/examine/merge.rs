@@ -220,8 +220,8 @@ impl Cut {
     }
 }
 
-/// Returns `partition`, lengthened so that it may replace another fault, which it may have to
-/// overlap in time. `None` if that fault has nothing to do with its links.
+/// Returns `partition`, lengthened so that it may replace another partition, or the loss or delay
+/// of a message on its links. `None` for any other fault.
 pub(super) fn covering(partition: &Fault, other: &Fault, sent: &[Crossing]) -> Option<Fault> {
     let Fault::Partition {
         from,
@@ -238,6 +238,7 @@ pub(super) fn covering(partition: &Fault, other: &Fault, sent: &[Crossing]) -> O
     let period = match other {
         Fault::Lose { message } | Fault::Delay { message, .. } if cut.breaks(*message) => {
             let at = sent.iter().find(|crossing| crossing.key == *message)?.at;
+            // It is enough to begin when the message arrives, or to end just after it is sent.
             Time::from_micros(at + LATENCY)..Time::from_micros(at + 1)
         }
         Fault::Partition { start, end, .. } => *start..*end,

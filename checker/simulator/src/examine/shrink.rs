@@ -238,7 +238,10 @@ impl Shrinker<'_, '_> {
     /// Turns lost messages into partitions, and lengthens partitions to replace other faults.
     fn merged(&mut self, mut best: Candidate) -> Candidate {
         let declared = &self.inquiry.experiment.settings().faults;
-        if best.faults.len() <= READABLE_FAULTS || !declared.may_partition_freely(false) {
+        // The check of another scenario may rely on the declared number of partitions.
+        let may_merge =
+            self.inquiry.experiment.is_standard() && declared.may_partition_freely(false);
+        if best.faults.len() <= READABLE_FAULTS || !may_merge {
             return best;
         }
 
@@ -258,6 +261,9 @@ impl Shrinker<'_, '_> {
     fn with_a_longer_partition(&mut self, best: &Candidate) -> Option<Candidate> {
         let (sent, _) = sent_messages(self.inquiry, self.run, &best.input());
         for (kept, partition) in best.faults.iter().enumerate() {
+            if self.is_spent() {
+                break;
+            }
             for (replaced, other) in best.faults.iter().enumerate() {
                 let Some(longer) = covering(partition, other, &sent).filter(|_| kept != replaced)
                 else {

@@ -355,7 +355,7 @@ impl<N: Node> Scenario<N> {
 
     /// Sets about how many events the *extended search* of a [standard](crate::Specification::standard)
     /// scenario has. The checker runs it after a pass, and `cargo test` does not. Nodes that are
-    /// expensive in the scenario's own runs get more. With 0, there is no extended search.
+    /// expensive in the scenario's own runs get up to twice as many. With 0, there is none.
     ///
     /// Default: 4,000 for each seed.
     pub fn extended_search(mut self, events: u64) -> Self {

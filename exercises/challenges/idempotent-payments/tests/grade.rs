@@ -542,7 +542,8 @@ fn waiting_clients_are_answered_soon_after_a_bank_outage() {
 #[test]
 fn payments_happen_once_whatever_goes_wrong() {
     contract()
-        .standard().extended_search(5_000_000)
+        .standard()
+        .extended_search(5_000_000)
         .promise("whatever goes wrong, the bank charges at most once per key, and clients are told what it did")
         .operation_is_a("call")
         .client_patience(secs(5))

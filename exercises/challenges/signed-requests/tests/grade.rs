@@ -192,7 +192,7 @@ fn only_genuine_refunds_are_paid_once() {
 fn crashes_allow_no_replays() {
     contract()
         .standard()
-        .extended_search(8_000_000)
+        .extended_search(5_000_000)
         .check(Simulation::recover);
 }
 

@@ -432,6 +432,9 @@ fn leaders_of_five_nodes_fall_in_quick_succession() {
         .seeds(100)
         .detours(detours(any_command, Record::settles).runs(600))
         .check(then_settles(|record, sim, _| {
+            if sim.random().below(1_000).is_multiple_of(12) {
+                return record.restart_a_late_follower(sim);
+            }
             record.topple_leaders(sim, cluster::write);
         }));
 }

@@ -323,6 +323,9 @@ fn leaders_of_five_nodes_fall_in_quick_succession() {
         .seeds(600)
         .detours(detours(any_command, Record::settles).runs(300))
         .check(then_settles(|record, sim, _| {
+            if sim.random().below(1_000).is_multiple_of(12) {
+                return record.restart_a_late_follower(sim);
+            }
             record.topple_leaders(sim, cluster::write);
         }));
 }

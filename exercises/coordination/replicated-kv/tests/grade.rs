@@ -472,6 +472,9 @@ fn a_replaced_leader_returns_no_stale_value() {
         .promise("a leader that has been replaced does not answer a read from its own store")
         .faults(Faults::none().duplication(0.3))
         .check(then_settles(|record, sim, nodes| {
+            if sim.random().below(1_000).is_multiple_of(8) {
+                return record.restart_a_late_follower(sim);
+            }
             let (old, _) = record.ask(sim, nodes, read());
             let others = without(nodes, old);
             let (minority, majority) = ([old, others[0]], &others[1..]);

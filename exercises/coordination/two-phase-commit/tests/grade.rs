@@ -550,7 +550,8 @@ fn a_restarted_participant_remembers_its_votes() {
 
 #[test]
 fn all_nodes_agree_on_every_trip_whatever_goes_wrong() {
-    sites(contract().standard()).extended_search(18_000_000)
+    sites(contract().standard())
+        .extended_search(18_000_000)
         .promise("whatever goes wrong, all nodes report the same outcomes forever, and every trip is decided in the end")
         .workload(bookings)
         .faults(

@@ -450,7 +450,8 @@ fn every_promise_holds_whatever_goes_wrong() {
     contract()
         // This slows down every event, and the short scripts have no use for it.
         .always_with("nodes send few messages", promises::messages_stay_few)
-        .standard().extended_search(12_000_000)
+        .standard()
+        .extended_search(12_000_000)
         .promise("whatever goes wrong, nodes are trusted again in time, and a silent node is suspected in time")
         // A suspicion shows only while a client asks, so one keeps asking.
         .workload(|w| {

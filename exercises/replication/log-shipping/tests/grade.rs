@@ -602,7 +602,8 @@ fn followers_catch_up_after_a_long_partition() {
 #[test]
 fn every_promise_holds_whatever_goes_wrong() {
     contract()
-        .standard().extended_search(10_000_000)
+        .standard()
+        .extended_search(10_000_000)
         .promise("whatever goes wrong, followers never go back, the lag is never too small, and they catch up in time")
         .seeds(1_500)
         .check(Sim::recover);

@@ -79,7 +79,11 @@ impl Nemesis<'_> {
         let mut node = server.unwrap_or_else(|| *self.random.pick(nodes));
 
         while self.now() < end.min(self.horizon) {
-            if let Some(call) = self.try_call(node, wanted) {
+            // Some contracts have no reads.
+            let call = self
+                .try_call(node, wanted)
+                .or_else(|| self.try_call(node, Wanted::Any));
+            if let Some(call) = call {
                 while self.has_succeeded(call).is_none() && self.step_until(end) {}
                 if self.has_succeeded(call) == Some(true) {
                     self.server = Some(node);

@@ -492,6 +492,33 @@ impl Record {
         self.watch(sim, ms(400));
     }
 
+    /// One of five nodes follows a leader that it did not vote for, restarts, and meets the old leader.
+    pub fn restart_a_late_follower(&mut self, sim: &mut Simulation<Server>) {
+        let old = self.carry_out(sim, &sim.nodes(), put("before"));
+        self.watch(sim, ms(50));
+        let mut voters = sim.others(old);
+        let late = voters.remove(0);
+        sim.pause(old);
+        sim.crash(late);
+        divide(sim, &[&voters, &[old]]);
+        let new = self.await_leader(sim, &voters);
+
+        let [partner, other] = without(&voters, new).try_into().expect("five nodes");
+        sim.crash(other);
+        sim.restart(late);
+        self.carry_out(sim, &[new, partner, late], put("kept"));
+
+        // The old leader must not replace that command.
+        divide(sim, &[&[old, late, other], &[new, partner]]);
+        sim.crash_losing_unsynced(late);
+        sim.restart(late);
+        sim.resume(old);
+        self.cannot_carry_out(sim, old, put("outdated"));
+
+        sim.restart(other);
+        self.carry_out(sim, &[old, late, other], put("after"));
+    }
+
     /// Divides four nodes into two halves. Neither may carry out a command, or elect a leader.
     pub fn halve(&mut self, sim: &mut Simulation<Server>) {
         let nodes = sim.nodes();

@@ -111,7 +111,7 @@ impl DenseRun<'_, '_> {
         self.read_in_majority(reads);
     }
 
-    /// Reads in one majority after another, so that each node has been cut off once.
+    /// Reads in one majority after another, because an up-to-date node hides what others have lost.
     fn read_back_everywhere(&mut self) {
         let further_majorities = if self.chance(self.chances.read_everywhere) {
             2

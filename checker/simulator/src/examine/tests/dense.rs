@@ -1,9 +1,10 @@
-//! Interleaved runs, on nodes that ask a peer before each response.
+//! Dense runs, on nodes that ask a peer before each response.
 
 use std::collections::BTreeMap;
 
-use super::{broken, replay, verdict, verdict_of_seeds};
-use crate::examine::{Experiment, limit_to};
+use super::{broken, replay, verdict};
+use crate::examine::{Experiment, FaultChoice, Input, Watch, limit_to};
+use crate::faults::{DenseOutline, Pattern};
 use crate::plan::Fault;
 use crate::record::Verdict;
 use crate::{
@@ -53,8 +54,8 @@ impl Node for Echo {
     }
 }
 
-fn interleaved(mistakes_old_replies: bool, faults: Faults) -> impl Experiment {
-    limit_to(Some("interleaved".to_owned()));
+fn dense(mistakes_old_replies: bool, faults: Faults) -> impl Experiment {
+    limit_to(Some("dense".to_owned()));
     specification(move |_| Echo {
         mistakes_old_replies,
         ..Echo::default()
@@ -68,7 +69,7 @@ fn interleaved(mistakes_old_replies: bool, faults: Faults) -> impl Experiment {
     })
     .deadline(Deadline::new("calls are answered", secs(1)))
     .standard()
-    .interleaved_runs(200)
+    .seeds(40)
     .ready(Simulation::recover)
 }
 
@@ -78,14 +79,14 @@ fn bad_network() -> Faults {
 
 #[test]
 fn right_code_passes() {
-    let (verdict, effort) = verdict(&interleaved(false, bad_network()));
+    let (verdict, effort) = verdict(&dense(false, bad_network()));
     assert!(matches!(verdict, Verdict::Passed), "{verdict}");
-    assert_eq!(effort.schedules, 200);
+    assert!(effort.schedules > 20, "{effort:?}");
 }
 
 #[test]
 fn a_held_message_becomes_a_delay_in_a_plan_that_repeats_the_failure() {
-    let experiment = interleaved(true, bad_network());
+    let experiment = dense(true, bad_network());
     let plan = broken(&experiment).plan;
     assert!(
         plan.faults
@@ -94,14 +95,45 @@ fn a_held_message_becomes_a_delay_in_a_plan_that_repeats_the_failure() {
         "{plan:?}"
     );
     assert!(matches!(replay(&experiment, plan), Verdict::Broken(_)));
-
-    assert!(matches!(verdict_of_seeds(&experiment, 1), Verdict::Passed));
 }
 
 #[test]
 fn no_message_is_held_unless_long_delays_are_allowed() {
     for faults in [Faults::none().loss(0.1), bad_network().never_longer()] {
-        let (verdict, _) = verdict(&interleaved(true, faults));
+        let (verdict, _) = verdict(&dense(true, faults));
         assert!(matches!(verdict, Verdict::Passed), "{verdict}");
+    }
+}
+
+#[test]
+fn the_plan_of_a_run_repeats_it_exactly() {
+    let faults = bad_network()
+        .duplication(0.1)
+        .partitions(1)
+        .crashes(2)
+        .pauses(1);
+    // Only a failed run has a plan.
+    let experiment = specification(|_| Echo::default())
+        .requests(|g| Some(g.number() as u64))
+        .faults(faults)
+        .standard()
+        .ready(|_| panic!("every run fails"));
+
+    for seed in 0..60 {
+        let pattern = Pattern::Dense(DenseOutline::with_rounds(6));
+        let input = Input {
+            random: seed,
+            operations: Vec::new(),
+            faults: FaultChoice::Nemesis {
+                seed,
+                pattern,
+                nodes: None,
+            },
+            check_at: None,
+            detour: None,
+        };
+        let first = experiment.run(&input, Watch::default());
+        let again = experiment.run(&first.replay.unwrap(), Watch::default());
+        assert_eq!(first.fingerprint, again.fingerprint, "seed {seed}");
     }
 }
