@@ -64,8 +64,6 @@ impl Cluster {
     pub fn specification(self, faults: Faults) -> Specification<Database> {
         let basis = specification(|_| Database::default())
             .nodes(self.nodes)
-            // The largest cluster is too slow for a search of its own.
-            .other_sizes(if self.nodes == 9 { &[27] } else { &[] })
             .clients(6)
             .max_requests(300)
             .max_latency(ms(20))
@@ -94,7 +92,7 @@ impl Cluster {
     /// Searches the standard runs under these faults. `effort` is the number of seeds, and scales the other kinds of run.
     #[track_caller]
     pub fn search(self, faults: Faults, effort: u64) {
-        self.standard(faults, effort)
+        Self::standard(self.specification(faults), effort)
             // The search with all faults finds the same bugs, and more.
             .extended_search(0)
             .check(move |sim| (self.ending)(self, sim));
@@ -103,15 +101,17 @@ impl Cluster {
     /// Searches with every fault of the contract, including the long sequences of them that break a failover.
     #[track_caller]
     pub fn search_all_faults(self, effort: u64, dense_runs: u64) {
-        self.standard(all_faults(), effort)
+        // The largest cluster is too slow for a search of its own.
+        let larger: &[usize] = if self.nodes == 9 { &[27] } else { &[] };
+        Self::standard(self.specification(all_faults()).other_sizes(larger), effort)
             .interleaved_runs(dense_runs)
             .extended_search(EVENTS_PER_DENSE_RUN * dense_runs)
             .check(move |sim| (self.ending)(self, sim));
     }
 
     #[track_caller]
-    fn standard(self, faults: Faults, effort: u64) -> Scenario<Database> {
-        self.specification(faults)
+    fn standard(contract: Specification<Database>, effort: u64) -> Scenario<Database> {
+        contract
             .standard()
             .promise(ONE_STORE)
             // A design with elections is ready by then, so the faults hit its calls. Scripts start without this.
