@@ -113,7 +113,7 @@ fn three_nodes_keep_all_promises_despite_all_faults() {
 
 #[test]
 fn nine_nodes_keep_all_promises_despite_all_faults() {
-    NINE_NODES.search_all_faults(240, 300);
+    NINE_NODES.search_all_faults(240, 200);
 }
 
 fn one_at_a_time(w: &mut Workload<Request>) {

@@ -60,9 +60,13 @@ fn state_does_not_grow_while_a_node_is_down() {
 
 #[test]
 fn a_retry_is_recognized_after_many_other_calls() {
-    UPDATES
-        .random_script(16)
-        .check(|sim| scripts::retry_much_later(sim, update));
+    UPDATES.random_script(24).check(|sim| {
+        if sim.random().below(1_000).is_multiple_of(3) {
+            scripts::resume_much_later(sim);
+        } else {
+            scripts::retry_much_later(sim, update);
+        }
+    });
 }
 
 #[test]

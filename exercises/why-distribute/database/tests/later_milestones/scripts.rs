@@ -9,7 +9,7 @@ use super::executions::id_of;
 use super::staleness::TIME_TO_SETTLE;
 use crate::Database;
 use crate::api::{Request, RequestId, Response};
-use crate::specification::{DEADLINE, call, put, read_written_keys, written_keys};
+use crate::specification::{DEADLINE, call, get, put, read_written_keys, written_keys};
 
 const DESPITE_ONE_FAILURE: &str = "a write's token is served while one node is unavailable";
 
@@ -389,4 +389,30 @@ pub fn retry_much_later(sim: &mut Simulation<Database>, draw: Draw) {
         read_written_keys(sim, absent);
         sim.mend();
     }
+}
+
+/// Cuts a node off in the middle of a write, until the others have made many more and restarted.
+/// The node may then resend its write, which has no id from the client.
+pub fn resume_much_later(sim: &mut Simulation<Database>) {
+    let mut random = sim.random();
+    let key = random_key(&mut random);
+    let absent = *random.pick(&sim.nodes());
+    let others = sim.others(absent);
+    put(sim, absent, &key, "first");
+
+    sim.run_for(ms(1));
+    sim.request(absent, Request::Put(key.clone(), "once".to_owned()));
+    sim.run_for(ms(random.within(1..4)));
+    sim.isolate(absent);
+    sim.run_for(ms(10));
+    get(sim, others[0], &key);
+
+    for number in 0..*random.pick(&[140, 290]) {
+        put(sim, *random.pick(&others), &key, &number.to_string());
+    }
+    others.iter().for_each(|node| sim.reboot(*node));
+
+    sim.mend();
+    sim.await_answers();
+    get(sim, absent, &key);
 }
