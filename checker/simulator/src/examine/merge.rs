@@ -15,7 +15,7 @@ use crate::{NodeId, Time};
 
 /// Up to this many nodes, every way to split them is tried.
 const FULLY_SPLIT: usize = 7;
-/// A run with more messages than this is left as it is.
+/// A run with more messages than this before its last loss is left as it is.
 const MOST_MESSAGES: usize = 20_000;
 const MOST_PARTITIONS: usize = 60;
 
@@ -49,9 +49,7 @@ pub(super) fn sent_messages(
 /// difference, but only another run can confirm that.
 pub(super) fn merge_losses(inquiry: &mut Inquiry<'_>, run: Run, plan: &mut Input) {
     let (sent, nodes) = sent_messages(inquiry, run, plan);
-    if let FaultChoice::Given(faults) = &mut plan.faults
-        && sent.len() <= MOST_MESSAGES
-    {
+    if let FaultChoice::Given(faults) = &mut plan.faults {
         merge(
             faults,
             &sent,
@@ -61,6 +59,15 @@ pub(super) fn merge_losses(inquiry: &mut Inquiry<'_>, run: Run, plan: &mut Input
 }
 
 fn merge(faults: &mut Vec<Fault>, sent: &[Crossing], cuts: &[Cut]) {
+    // Many failing runs end in a flood of messages, long after their faults.
+    let treatments = Treatments::new(faults);
+    let last_loss = sent.iter().rfind(|message| treatments.of(message.key).lost);
+    let end = last_loss.map_or(0, |message| message.at + 2 * LATENCY);
+    let sent = &sent[..sent.partition_point(|message| message.at <= end)];
+    if sent.len() > MOST_MESSAGES {
+        return;
+    }
+
     let (mut lost, delivered) = by_fate(faults, sent);
     for _ in 0..MOST_PARTITIONS {
         // Of equally good cuts, this takes the last, which is the plainest.

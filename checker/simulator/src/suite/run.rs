@@ -33,6 +33,8 @@ const AFTERMATH: u64 = 100_000;
 const AFTERWARDS: Duration = secs(2);
 /// The time before which faults begin in a scenario without operations, in microseconds.
 const NO_WORKLOAD: u64 = 200_000;
+/// Calls that wait for this many events after the last fault may be stuck.
+const STUCK_EVENTS: u64 = 1_000;
 
 pub(super) type Draw<N> = Box<dyn Fn(&mut Workload<<N as Node>::Request>)>;
 pub(super) type Witness<N> = Box<dyn Fn(&Simulation<N>) -> bool>;
@@ -95,7 +97,21 @@ impl<N: Node> Ready<N> {
         if let Some(at) = input.check_at {
             sim.pass_until(at.as_micros());
         }
+        if self.is_standard() && (input.check_at.is_some() || sim.world.nemesis_ended.is_some()) {
+            Self::check_if_stuck(sim);
+        }
         self.finish(sim);
+    }
+
+    /// Checks the responses so far if the waiting calls take long. Nodes that have given a wrong
+    /// response often go on to exchange messages forever, which would bury it.
+    fn check_if_stuck(sim: &mut Simulation<N>) {
+        let last_event = sim.world.events + STUCK_EVENTS;
+        while sim.world.has_unfinished_calls() && sim.step(u64::MAX) {
+            if sim.world.events >= last_event {
+                return sim.check_promises();
+            }
+        }
     }
 
     fn start(&self, world: &mut World, input: &Input) {

@@ -37,6 +37,8 @@ pub(crate) enum Allowance {
     WithOutage { ordinary: u64, long: u64 },
     /// When the traffic of the idle cluster has stopped growing.
     UntilSteady,
+    /// After this many events.
+    Events(u64),
 }
 
 impl Default for Limits {

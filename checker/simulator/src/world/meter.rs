@@ -100,6 +100,7 @@ impl World {
         let work = self.data_work().max(self.events);
         match self.limits.allowance {
             Allowance::Data(most) if self.data_work() > most => stop_unjudged(),
+            Allowance::Events(most) if self.events > most => stop_unjudged(),
             Allowance::WithOutage { ordinary, long }
                 if work > long.max(self.meter.next_outage_check) =>
             {

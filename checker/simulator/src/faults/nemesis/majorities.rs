@@ -8,6 +8,8 @@ use crate::world::{LATENCY, MessageFilter};
 
 /// A larger cluster may keep each piece of data on only some of its nodes.
 const LARGEST_GROUP: usize = 7;
+/// A call that takes more messages than this, besides those for catching up, may be in a loop.
+const MESSAGES_PER_NODE: u64 = 200;
 
 impl Nemesis<'_> {
     /// Returns the nodes whose majorities matter: in a large cluster, those that a call makes write.
@@ -71,6 +73,9 @@ impl Nemesis<'_> {
     /// whether one did.
     pub(super) fn complete_call(&mut self, nodes: &[NodeId], wanted: Wanted) -> bool {
         let end = self.now() + self.failover_time();
+        let world = self.target.world();
+        let last_message = world.messages
+            + (MESSAGES_PER_NODE + world.calls().len() as u64) * self.nodes.len() as u64;
         let mut backoff = LATENCY;
         // Calls that only the leader accepts would otherwise be rejected most of the time.
         let server = self
@@ -84,7 +89,11 @@ impl Nemesis<'_> {
                 .try_call(node, wanted)
                 .or_else(|| self.try_call(node, Wanted::Any));
             if let Some(call) = call {
-                while self.has_succeeded(call).is_none() && self.step_until(end) {}
+                while self.has_succeeded(call).is_none() && self.step_until(end) {
+                    if self.target.world().messages > last_message {
+                        return false;
+                    }
+                }
                 if self.has_succeeded(call) == Some(true) {
                     self.server = Some(node);
                     return true;
