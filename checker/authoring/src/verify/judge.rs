@@ -231,9 +231,17 @@ fn solution(observed: &Observed) -> (Vec<String>, String) {
 
 /// Names the declared cluster sizes and faults that no run of a standard scenario had.
 fn unused_note(run: &ScenarioRun) -> Option<String> {
-    let unused = run.search_note()?.unused;
+    let mut unused = run.search_note()?.unused;
     if unused.is_empty() {
         return None;
+    }
+
+    // `max_nodes` can declare dozens of sizes. They come first, in ascending order.
+    let sizes = unused.partition_point(|name| name.ends_with(" nodes"));
+    if sizes > 3 {
+        let (first, last) = (&unused[0], &unused[sizes - 1]);
+        let summary = format!("any of {sizes} sizes from {first} to {last}");
+        unused.splice(..sizes, [summary]);
     }
     Some(format!(
         "no run of `{}` had {}, which it declares: raise its `seeds` or `extended_search`, or \
