@@ -205,6 +205,7 @@ impl Replica {
             let value = highest.map_or(own, |(_, value)| *value);
             let ballot = *current;
             self.phase = Phase::Accepting((ballot, value), BTreeSet::new());
+            ctx.assert_agreed("proposed", ballot, value);
             send_to_all(ctx, Message::Accept(ballot, value));
         }
         // END SOLUTION
@@ -222,6 +223,8 @@ impl Replica {
         }
         acceptors.insert(from);
         if acceptors.len() >= majority(ctx) {
+            ctx.assert_quorum("accepted", ballot, majority(ctx));
+            ctx.assert_agreed("chosen", (), value);
             self.phase = Phase::Chosen(value);
             ctx.cancel_timer(Timer::Retry);
             for (call, _) in self.waiting.drain(..) {
@@ -267,6 +270,7 @@ impl Replica {
         self.promised = Some(ballot);
         self.accepted = Some((ballot, value));
         self.save(ctx);
+        ctx.record("accepted", ballot);
         ctx.send(from, Message::Accepted(ballot));
         // END SOLUTION
     }
@@ -278,6 +282,7 @@ impl Replica {
 
     /// Must come before the reply, because the proposer relies on it even if this node crashes.
     fn save(&self, ctx: &mut Context<Self>) {
+        ctx.assert_monotonic("promised", (), self.promised);
         ctx.disk().write("promised", &self.promised);
         ctx.disk().write("accepted", &self.accepted);
         ctx.disk().sync();
@@ -294,6 +299,7 @@ impl Replica {
         self.promised = ctx.disk().read("promised").flatten();
         self.accepted = ctx.disk().read("accepted").flatten();
         self.round = ctx.disk().read("round").unwrap_or(0);
+        ctx.assert_monotonic("promised", (), self.promised);
         // END SOLUTION
     }
 }

@@ -183,6 +183,7 @@ impl Replica {
         // STUB: let _ = (ctx, self.version.value);
         self.version = ctx.disk().read("version").unwrap_or_default();
         self.started = ctx.disk().read("started").unwrap_or_default();
+        ctx.assert_monotonic("stamp", (), self.version.stamp);
         // END SOLUTION
     }
 
@@ -247,6 +248,7 @@ impl Replica {
         let version = operation.version;
         // Store it here first: if this node crashes, it must not choose the same stamp again.
         self.keep(ctx, version);
+        ctx.record("stored", (ctx.id(), number));
         self.ask(ctx, number);
         // END SOLUTION
     }
@@ -256,6 +258,7 @@ impl Replica {
         // BEGIN SOLUTION stage 1: answer with a `Stored` that is true
         // STUB: let _ = (ctx, from, number, version);
         self.keep(ctx, version);
+        ctx.record("stored", (from, number));
         // Confirm even if the version here is newer: an operation that asks this node will find that one, which is just
         // as good.
         ctx.send(from, Message::Stored { number });
@@ -274,6 +277,7 @@ impl Replica {
         if operation.heard.len() < majority {
             return;
         }
+        ctx.assert_quorum("stored", (ctx.id(), number), majority);
         let response = match operation.request {
             Request::Write(_) => Response::Written,
             Request::Read => Response::Value(operation.version.value),
@@ -315,11 +319,14 @@ impl Replica {
 
     /// Replaces this node's copy with `version` if that is newer.
     fn keep(&mut self, ctx: &mut Context<Self>, version: Version) {
+        // No two writes share a stamp.
+        ctx.assert_agreed("value", version.stamp, version.value);
         if version.stamp > self.version.stamp {
             ctx.disk().write("version", &version);
             // Sync before answering: once another node relies on this copy, a crash must not undo it.
             ctx.disk().sync();
             self.version = version;
+            ctx.assert_monotonic("stamp", (), self.version.stamp);
         }
     }
     // END SOLUTION
