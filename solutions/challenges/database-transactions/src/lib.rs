@@ -183,6 +183,9 @@ impl Node for Database {
         match message {
             Message::Prepare(key, ballot) => {
                 let reply = acceptor::prepare(ctx.disk(), key, ballot);
+                if let Message::Promise(key, ..) = &reply {
+                    ctx.assert_monotonic("promised", key, ballot);
+                }
                 ctx.send(from, reply);
             }
             Message::Promise(key, ballot, accepted) => {
@@ -190,6 +193,10 @@ impl Node for Database {
             }
             Message::Accept(key, ballot, register) => {
                 let reply = acceptor::accept(ctx.disk(), key, ballot, register);
+                if let Message::Accepted(key, _) = &reply {
+                    ctx.assert_monotonic("promised", key, ballot);
+                    ctx.record("accepted", (key, ballot));
+                }
                 ctx.send(from, reply);
             }
             Message::Accepted(key, ballot) => self.on_accepted(ctx, from, &key, ballot),
@@ -199,6 +206,7 @@ impl Node for Database {
 
             Message::Query { id, key } => {
                 let entry = copies::load(ctx.disk(), &key);
+                ctx.assert_monotonic("version", &key, entry.version);
                 ctx.send(from, Message::Found { id, entry });
             }
             Message::Found { id, entry } => self.on_found(ctx, id, entry),
@@ -225,6 +233,10 @@ impl Database {
         let Some((entry, outcomes)) = self.proposer.on_accepted(ctx, from, key, ballot) else {
             return;
         };
+
+        ctx.assert_quorum("accepted", (key, ballot), placement::majority(ctx));
+        // Rounds may propose different values for a version, but only one is chosen.
+        ctx.assert_agreed("chosen", (key, entry.version), &entry.value);
 
         // Even a `Get` leaves a hint, because the node that wrote its value may have crashed before it could.
         self.hints.add(ctx, key, entry, replicas(ctx, key));

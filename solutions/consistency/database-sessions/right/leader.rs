@@ -142,6 +142,7 @@ impl Node for Database {
         self.peers = self.placement.members(self.placement.own_group);
         self.peers.retain(|member| *member != ctx.id());
         (self.term, self.vote) = ctx.disk().read("term").unwrap_or_default();
+        ctx.assert_monotonic("term", (), self.term);
         self.log = ctx.disk().read_from("log", 0);
         elections::reset_election_timer(ctx);
 
@@ -269,6 +270,8 @@ impl Database {
 
             let command = self.log[self.committed].command.clone();
             self.committed += 1;
+            let group = self.placement.own_group;
+            ctx.assert_agreed("applied", (group, self.committed), &command);
             self.apply(ctx, command);
         }
     }
@@ -408,6 +411,8 @@ mod elections {
             let me = ctx.id();
             self.role = Role::Candidate(BTreeSet::new());
             self.save_term(ctx, self.term + 1, Some(me));
+            ctx.assert_agreed("vote", (me, self.term), me);
+            ctx.record("voted for", (me, self.term));
             reset_election_timer(ctx);
 
             for peer in &self.peers {
@@ -420,6 +425,8 @@ mod elections {
             let is_free = self.vote.is_none_or(|vote| vote == candidate);
             if is_free && end >= self.end_at(self.log.len()) {
                 self.save_term(ctx, self.term, Some(candidate));
+                ctx.assert_agreed("vote", (ctx.id(), self.term), candidate);
+                ctx.record("voted for", (candidate, self.term));
                 reset_election_timer(ctx);
                 self.send(ctx, candidate, Raft::Vote);
             }
@@ -432,6 +439,10 @@ mod elections {
 
             votes.insert(voter);
             if votes.len() >= self.majority() {
+                let group = self.placement.own_group;
+                ctx.assert_quorum("voted for", (ctx.id(), self.term), self.majority());
+                ctx.assert_agreed("leader", (group, self.term), ctx.id());
+
                 let progress = Progress {
                     sent: self.log.len(),
                     accepted: 0,
@@ -448,6 +459,7 @@ mod elections {
 
         fn save_term(&mut self, ctx: &mut Context<Self>, term: u64, vote: Option<NodeId>) {
             (self.term, self.vote) = (term, vote);
+            ctx.assert_monotonic("term", (), self.term);
             ctx.disk().write("term", &(term, vote));
             ctx.disk().sync();
         }

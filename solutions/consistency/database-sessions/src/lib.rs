@@ -133,11 +133,15 @@ impl Node for Database {
         match message {
             Message::Query { id, key } => {
                 let entry = copies::load(ctx.disk(), &key);
+                ctx.assert_monotonic("version", &key, entry.version);
                 ctx.send(from, Message::Found { id, entry });
             }
             Message::Found { id, entry } => self.on_found(ctx, from, id, entry),
             Message::Store { id, key, entry } => {
+                // No two writes to a key share a version.
+                ctx.assert_agreed("value", (&key, entry.version), &entry.value);
                 copies::save_if_newer(ctx.disk(), &key, &entry);
+                ctx.record("stored", id);
                 ctx.send(from, Message::Stored { id });
             }
             Message::Stored { id } => self.on_stored(ctx, from, id),
@@ -223,6 +227,7 @@ impl Database {
         // Even a `Get` leaves a hint, because the node that wrote its value may have crashed before it could.
         let (entry, missing) = (operation.newest.clone(), operation.missing(ctx));
         self.hints.add(ctx, &operation.key, entry, missing);
+        ctx.assert_quorum("stored", id, majority(ctx));
         self.finish(ctx, id);
     }
 

@@ -154,6 +154,7 @@ impl Node for Database {
         self.peers = self.placement.members(self.placement.own_group);
         self.peers.retain(|member| *member != ctx.id());
         (self.term, self.vote) = ctx.disk().read("term").unwrap_or_default();
+        ctx.assert_monotonic("term", (), self.term);
         self.load_snapshot_and_log(ctx);
         elections::reset_election_timer(ctx);
 
@@ -296,6 +297,8 @@ impl Database {
 
             let command = self.log.after(self.committed)[0].command.clone();
             self.committed += 1;
+            let group = self.placement.own_group;
+            ctx.assert_agreed("applied", (group, self.committed), &command);
             self.apply(ctx, command);
         }
 
@@ -559,6 +562,8 @@ mod elections {
             let me = ctx.id();
             self.role = Role::Candidate(BTreeSet::new());
             self.save_term(ctx, self.term + 1, Some(me));
+            ctx.assert_agreed("vote", (me, self.term), me);
+            ctx.record("voted for", (me, self.term));
             reset_election_timer(ctx);
 
             for peer in &self.peers {
@@ -575,6 +580,8 @@ mod elections {
             let is_free = self.vote.is_none_or(|vote| vote == candidate);
             if is_free && end >= self.log.end_at(self.log.len()) {
                 self.save_term(ctx, self.term, Some(candidate));
+                ctx.assert_agreed("vote", (ctx.id(), self.term), candidate);
+                ctx.record("voted for", (candidate, self.term));
                 reset_election_timer(ctx);
                 self.send(ctx, candidate, Raft::Vote);
             }
@@ -587,6 +594,10 @@ mod elections {
 
             votes.insert(voter);
             if votes.len() >= self.majority() {
+                let group = self.placement.own_group;
+                ctx.assert_quorum("voted for", (ctx.id(), self.term), self.majority());
+                ctx.assert_agreed("leader", (group, self.term), ctx.id());
+
                 let progress = Progress {
                     sent: self.log.len(),
                     accepted: 0,
@@ -603,6 +614,7 @@ mod elections {
 
         fn save_term(&mut self, ctx: &mut Context<Self>, term: u64, vote: Option<NodeId>) {
             (self.term, self.vote) = (term, vote);
+            ctx.assert_monotonic("term", (), self.term);
             ctx.disk().write("term", &(term, vote));
             ctx.disk().sync();
         }
@@ -794,6 +806,7 @@ mod snapshots {
             self.store = store;
             self.log = Log::load(ctx.disk(), end);
             self.committed = self.log.discarded();
+            ctx.assert_monotonic("snapshot", (), self.log.discarded());
         }
 
         pub(super) fn compact_if_due(&mut self, ctx: &mut Context<Self>) {
@@ -833,6 +846,7 @@ mod snapshots {
             // One sync covers all three writes, so a crash cannot separate the log from its snapshot.
             ctx.disk().write("snapshot", &(end, &self.store));
             self.log.discard_through(ctx.disk(), end);
+            ctx.assert_monotonic("snapshot", (), self.log.discarded());
             self.save_committed(ctx);
         }
     }

@@ -114,6 +114,7 @@ impl Node for Database {
         self.peers = group(ctx, ctx.id().index() / GROUP_SIZE);
         self.peers.retain(|member| *member != ctx.id());
         (self.term, self.vote) = ctx.disk().read("term").unwrap_or_default();
+        ctx.assert_monotonic("term", (), self.term);
         self.log = ctx.disk().read_from("log", 0);
         reset_election_timer(ctx);
     }
@@ -183,6 +184,8 @@ impl Database {
         while self.committed < length {
             let Entry { term, id, request } = self.log[self.committed].clone();
             self.committed += 1;
+            let group = ctx.id().index() / GROUP_SIZE;
+            ctx.assert_agreed("applied", (group, self.committed), (id, &request));
             let response = self.apply(id, request);
 
             let caller = NodeId::new(id.0);
@@ -247,6 +250,8 @@ impl Database {
         let me = ctx.id();
         self.role = Role::Candidate(BTreeSet::new());
         self.save_term(ctx, self.term + 1, Some(me));
+        ctx.assert_agreed("vote", (me, self.term), me);
+        ctx.record("voted for", (me, self.term));
         reset_election_timer(ctx);
 
         for peer in &self.peers {
@@ -259,6 +264,8 @@ impl Database {
         let is_free = self.vote.is_none_or(|vote| vote == candidate);
         if is_free && end >= self.end_at(self.log.len()) {
             self.save_term(ctx, self.term, Some(candidate));
+            ctx.assert_agreed("vote", (ctx.id(), self.term), candidate);
+            ctx.record("voted for", (candidate, self.term));
             reset_election_timer(ctx);
             self.send(ctx, candidate, Raft::Vote);
         }
@@ -271,6 +278,10 @@ impl Database {
 
         votes.insert(voter);
         if votes.len() >= self.majority() {
+            let group = ctx.id().index() / GROUP_SIZE;
+            ctx.assert_quorum("voted for", (ctx.id(), self.term), self.majority());
+            ctx.assert_agreed("leader", (group, self.term), ctx.id());
+
             let progress = Progress {
                 sent: self.log.len(),
                 accepted: 0,
@@ -282,6 +293,7 @@ impl Database {
 
     fn save_term(&mut self, ctx: &mut Context<Self>, term: u64, vote: Option<NodeId>) {
         (self.term, self.vote) = (term, vote);
+        ctx.assert_monotonic("term", (), self.term);
         ctx.disk().write("term", &(term, vote));
         ctx.disk().sync();
     }

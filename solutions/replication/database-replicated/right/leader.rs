@@ -112,6 +112,7 @@ impl Node for Database {
 
         self.peers = ctx.peers().to_vec();
         (self.term, self.vote) = ctx.disk().read("term").unwrap_or_default();
+        ctx.assert_monotonic("term", (), self.term);
         self.log = ctx.disk().read_from("log", 0);
         reset_election_timer(ctx);
     }
@@ -174,6 +175,7 @@ impl Database {
         while self.committed < length {
             let Entry { term, id, request } = self.log[self.committed].clone();
             self.committed += 1;
+            ctx.assert_agreed("applied", self.committed, (id, &request));
             let response = self.apply(id, request);
 
             let caller = NodeId::new(id.0);
@@ -238,6 +240,8 @@ impl Database {
         let me = ctx.id();
         self.role = Role::Candidate(BTreeSet::new());
         self.save_term(ctx, self.term + 1, Some(me));
+        ctx.assert_agreed("vote", (me, self.term), me);
+        ctx.record("voted for", (me, self.term));
         reset_election_timer(ctx);
 
         for peer in &self.peers {
@@ -250,6 +254,8 @@ impl Database {
         let is_free = self.vote.is_none_or(|vote| vote == candidate);
         if is_free && end >= self.end_at(self.log.len()) {
             self.save_term(ctx, self.term, Some(candidate));
+            ctx.assert_agreed("vote", (ctx.id(), self.term), candidate);
+            ctx.record("voted for", (candidate, self.term));
             reset_election_timer(ctx);
             self.send(ctx, candidate, Raft::Vote);
         }
@@ -262,6 +268,9 @@ impl Database {
 
         votes.insert(voter);
         if votes.len() >= self.majority() {
+            ctx.assert_quorum("voted for", (ctx.id(), self.term), self.majority());
+            ctx.assert_agreed("leader", self.term, ctx.id());
+
             let progress = Progress {
                 sent: self.log.len(),
                 accepted: 0,
@@ -273,6 +282,7 @@ impl Database {
 
     fn save_term(&mut self, ctx: &mut Context<Self>, term: u64, vote: Option<NodeId>) {
         (self.term, self.vote) = (term, vote);
+        ctx.assert_monotonic("term", (), self.term);
         ctx.disk().write("term", &(term, vote));
         ctx.disk().sync();
     }

@@ -95,13 +95,17 @@ impl Node for Database {
         match message {
             Message::Query { id, key } => {
                 let entry = load(ctx, &key);
+                ctx.assert_monotonic("version", &key, entry.version);
                 ctx.send(from, Message::Found { id, entry });
             }
             Message::Found { id, entry } => self.on_found(ctx, from, id, entry),
             Message::Store { id, key, entry } => {
+                // No two writes to a key share a version.
+                ctx.assert_agreed("value", (&key, entry.version), &entry.value);
                 if entry.version > load(ctx, &key).version {
                     save(ctx, &key, &entry);
                 }
+                ctx.record("stored", id);
                 ctx.send(from, Message::Stored { id });
             }
             Message::Stored { id } => self.on_stored(ctx, from, id),
@@ -158,6 +162,7 @@ impl Database {
 
         operation.heard.insert(from);
         if operation.heard.len() >= majority(ctx) {
+            ctx.assert_quorum("stored", id, majority(ctx));
             self.finish(ctx, id);
         }
     }

@@ -174,6 +174,9 @@ fn load(ctx: &mut Context<Database>, key: &str) -> Entry {
 }
 
 fn save(ctx: &mut Context<Database>, key: &str, entry: &Entry) {
+    ctx.assert_monotonic("version", key, entry.version);
+    // No two writes to a key share a version.
+    ctx.assert_agreed("value", (key, entry.version), &entry.value);
     ctx.disk().write(key, entry);
     ctx.disk().sync();
 }
