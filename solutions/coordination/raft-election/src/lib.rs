@@ -135,6 +135,7 @@ impl Server {
         // STUB: let _ = ctx;
         self.term = ctx.disk().read("term").unwrap_or_default();
         self.voted_for = ctx.disk().read("voted for").unwrap_or_default();
+        ctx.assert_monotonic("term", (), self.term);
         // END SOLUTION
     }
 
@@ -174,6 +175,8 @@ impl Server {
         // A vote for itself is a vote like any other: given once per term, and kept on the disk.
         self.voted_for = Some(ctx.id());
         self.save(ctx);
+        ctx.assert_agreed("vote", (ctx.id(), self.term), ctx.id());
+        ctx.record("voted for", (ctx.id(), self.term));
         // Only votes from this term count.
         self.votes = BTreeSet::from([ctx.id()]);
         self.broadcast(ctx, Content::RequestVote);
@@ -196,6 +199,8 @@ impl Server {
         self.voted_for = Some(from);
         // Sync first, then answer: otherwise a crash would give this node a second vote.
         self.save(ctx);
+        ctx.assert_agreed("vote", (ctx.id(), term), from);
+        ctx.record("voted for", (from, term));
         ctx.send(
             from,
             Message {
@@ -221,6 +226,8 @@ impl Server {
         if self.votes.len() < nodes / 2 + 1 {
             return;
         }
+        ctx.assert_quorum("voted for", (ctx.id(), self.term), nodes / 2 + 1);
+        ctx.assert_agreed("leader", self.term, ctx.id());
         self.role = Role::Leader;
         ctx.cancel_timer(Timer::Election);
         // Send a heartbeat at once: other nodes may be about to become candidates.
@@ -258,6 +265,7 @@ impl Server {
 
     /// Saves what must survive a crash because other nodes count on it.
     fn save(&self, ctx: &mut Context<Self>) {
+        ctx.assert_monotonic("term", (), self.term);
         ctx.disk().write("term", &self.term);
         ctx.disk().write("voted for", &self.voted_for);
         ctx.disk().sync();

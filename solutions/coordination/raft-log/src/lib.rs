@@ -240,6 +240,7 @@ impl Server {
             presumed: self.log.len(),
         };
         self.progress = ctx.peers().iter().map(|node| (*node, progress)).collect();
+        ctx.assert_agreed("leader", self.term, ctx.id());
         // END SOLUTION
     }
 
@@ -255,6 +256,7 @@ impl Server {
         self.add(ctx, Entry { term, command });
         // This node counts as one that has stored the entry.
         ctx.disk().sync();
+        ctx.record("stored", self.last_entry());
         self.commands.push((self.last_entry(), call));
         self.send_log(ctx);
         // END SOLUTION
@@ -329,6 +331,9 @@ impl Server {
         }
         // Sync first, then answer: the leader will count on this copy.
         ctx.disk().sync();
+        for index in previous.index + 1..=equal {
+            ctx.record("stored", self.entry(index));
+        }
         self.send(ctx, from, Content::Stored(equal));
         // What follows may come from an older leader, and is not what the leader has committed.
         self.commit(ctx, committed.min(equal));
@@ -355,6 +360,9 @@ impl Server {
         // Even if a majority has it, an entry from an older term can still be replaced (Figure 8 of the paper). It is safe once
         // an entry from this term is safe, which comes after it.
         if self.entry(index).term == self.term {
+            if index > self.committed {
+                ctx.assert_quorum("stored", self.entry(index), stored.len() / 2 + 1);
+            }
             self.commit(ctx, index);
         }
         // END SOLUTION
@@ -382,6 +390,7 @@ impl Server {
             let command = self.log[self.committed].command.clone();
             self.committed += 1;
             let here = self.entry(self.committed);
+            ctx.assert_agreed("applied", here.index, &command);
             let before = self.store.carry_out(command);
             let waits_here = |(entry, _): &mut (EntryId, Call)| entry.index == here.index;
             for (entry, call) in self.commands.extract_if(.., waits_here) {

@@ -426,6 +426,7 @@ impl Server {
         if let Some(members) = ctx.disk().read("members") {
             self.committed_members = members;
         }
+        ctx.assert_agreed("members", self.committed, &self.committed_members);
         // END SOLUTION
         self.log = ctx.disk().read("log").unwrap_or_default();
     }
@@ -490,6 +491,7 @@ impl Server {
         // BEGIN SOLUTION
         // Not the newest members: their entry may still be replaced.
         ctx.disk().write("members", &self.committed_members);
+        ctx.assert_agreed("members", self.committed, &self.committed_members);
         // END SOLUTION
         // BEGIN EARLIER
         // One sync for all: a crash leaves the old snapshot with the old log, or the new one with the new log.
@@ -579,6 +581,8 @@ impl Server {
         self.progress = ctx.peers().iter().map(|node| (*node, progress)).collect();
         // END EARLIER
         // BEGIN SOLUTION
+        // This holds even while the nodes disagree about who the members are.
+        ctx.assert_agreed("leader", self.term, ctx.id());
         let (term, action) = (self.term, Action::Nothing);
         self.add(ctx, Entry { term, action });
         ctx.disk().sync();
@@ -726,6 +730,11 @@ impl Server {
             let action = self.after(self.committed)[0].action.clone();
             self.committed += 1;
             let here = self.entry(self.committed);
+            // END EARLIER
+            // BEGIN SOLUTION
+            ctx.assert_agreed("applied", here.index, &action);
+            // END SOLUTION
+            // BEGIN EARLIER
             let answer = self.carry_out(action);
             let waits_here = |(entry, _): &mut (EntryId, Call)| entry.index == here.index;
             for (entry, call) in self.commands.extract_if(.., waits_here) {

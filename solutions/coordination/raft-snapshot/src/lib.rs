@@ -224,6 +224,9 @@ impl Server {
             // The store has these commands. Carrying them out again would be wrong, and they are gone.
             self.committed = self.snapshot.index;
         }
+        // A restart may lower the commit index, but not the index of the snapshot.
+        ctx.assert_monotonic("snapshot", (), self.snapshot.index);
+        ctx.assert_agreed("revision", self.committed, self.store.revision);
         // END SOLUTION
         self.log = ctx.disk().read("log").unwrap_or_default();
     }
@@ -282,6 +285,8 @@ impl Server {
     fn save_snapshot(&mut self, ctx: &mut Context<Self>, last: EntryId, rest: Vec<Entry>) {
         self.snapshot = last;
         self.log = rest;
+        ctx.assert_monotonic("snapshot", (), self.snapshot.index);
+        ctx.assert_agreed("revision", self.committed, self.store.revision);
         ctx.disk().write("snapshot", &(last, &self.store));
         ctx.disk().write("log", &self.log);
         // One sync for both: a crash leaves the old snapshot with the old log, or the new one with the new log.
@@ -495,6 +500,13 @@ impl Server {
             self.committed += 1;
             let here = self.entry(self.committed);
             let before = self.store.carry_out(command);
+            // END EARLIER
+            // BEGIN SOLUTION
+            // A store that came from a snapshot must match one that applied every entry.
+            ctx.assert_agreed("revision", self.committed, self.store.revision);
+            ctx.assert_agreed("response", self.committed, &before);
+            // END SOLUTION
+            // BEGIN EARLIER
             let waits_here = |(entry, _): &mut (EntryId, Call)| entry.index == here.index;
             for (entry, call) in self.commands.extract_if(.., waits_here) {
                 // If there is another leader's entry here, the client's command is gone for good.

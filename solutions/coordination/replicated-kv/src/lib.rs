@@ -349,6 +349,8 @@ impl Server {
             rounds.filter(|round| **round >= read.round).count() >= needed
         };
         for Read { call, key, .. } in self.reads.extract_if(.., is_confirmed) {
+            // A restart may lower the commit index, but no read is served until it has caught up.
+            ctx.assert_monotonic("read index", (), self.committed);
             let value = self.machine.store.values.get(&key).cloned();
             ctx.reply(call, Response::Value(value));
         }
@@ -504,6 +506,7 @@ impl Server {
         self.progress = ctx.peers().iter().map(|node| (*node, progress)).collect();
         // END EARLIER
         // BEGIN SOLUTION
+        ctx.assert_agreed("leader", self.term, ctx.id());
         // Reads wait for an entry from this term, and there may be no client that brings one.
         let (term, action) = (self.term, Action::Nothing);
         self.add(ctx, Entry { term, action });
@@ -647,6 +650,13 @@ impl Server {
             self.committed += 1;
             let here = self.entry(self.committed);
             let answer = self.carry_out(action);
+            // END EARLIER
+            // BEGIN SOLUTION
+            ctx.assert_agreed("committed term", here.index, here.term);
+            // All nodes must recognize the same retries, even after loading a snapshot.
+            ctx.assert_agreed("response", here.index, &answer);
+            // END SOLUTION
+            // BEGIN EARLIER
             let waits_here = |(entry, _): &mut (EntryId, Call)| entry.index == here.index;
             for (entry, call) in self.commands.extract_if(.., waits_here) {
                 // If there is another leader's entry here, the client's command is gone for good.
