@@ -131,7 +131,7 @@ fn unsafe_mark(trace: &Trace) -> TraceEvent {
 }
 
 /// Returns the violation that a check found. One at a node is a panic in its code.
-fn violation(trace: &Trace) -> Option<usize> {
+pub(crate) fn violation(trace: &Trace) -> Option<usize> {
     trace.events.iter().rposition(|event| {
         event.node.is_none() && matches!(event.what, TraceEventKind::Violation { .. })
     })

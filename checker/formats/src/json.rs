@@ -5,6 +5,7 @@
 use serde_json::{Result, Value};
 
 use crate::analysis::Analysis;
+use crate::assertion::{self, AssertionNote};
 use crate::cost_note::{self, CostNote};
 use crate::extended_search::{self, SearchNote};
 use crate::plan::Plan;
@@ -42,6 +43,7 @@ pub fn write_line_with_notes(
     line: &Line,
     cost: Option<&CostNote>,
     search: Option<&SearchNote>,
+    assertion: Option<&AssertionNote>,
 ) -> Result<String> {
     let mut line = write_line(line)?;
     if let Some(cost) = cost {
@@ -58,10 +60,13 @@ pub fn write_line_with_notes(
             &serde_json::to_string(search)?,
         );
     }
+    if let Some(note) = assertion {
+        add_field(&mut line, assertion::KEY, &serde_json::to_string(note)?);
+    }
     Ok(line)
 }
 
-fn add_field(object: &mut String, key: &str, value: &str) {
+pub(crate) fn add_field(object: &mut String, key: &str, value: &str) {
     object.insert_str(object.len() - 1, &format!(",\"{key}\":{value}"));
 }
 

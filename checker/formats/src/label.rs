@@ -8,7 +8,7 @@ pub const LONGEST: usize = 36;
 
 /// Returns a label for an arrow: `Replicate { key: "x", value: 2 }` becomes `Replicate key=x value=2`.
 pub fn label(debug: &str) -> String {
-    shorten(&compact(debug, ""), LONGEST)
+    shorten(&with_variants(debug, "", &|_| true), LONGEST)
 }
 
 /// Returns the name of a type without its path.
@@ -24,7 +24,37 @@ fn unqualified(name: &str) -> &str {
 /// Returns the `Debug` text of a value with less punctuation. If the value has the type `wrapper`, its name is left
 /// out: `Message { term: 2, content: Vote }` becomes `Vote term=2`.
 pub fn compact(debug: &str, wrapper: &str) -> String {
-    Value::of(debug).phrase(wrapper)
+    with_variants(debug, wrapper, &|_| false)
+}
+
+/// Like [`compact`], which drops the inner name of `Prepare(Ballot { .. })`, but keeps that of
+/// `Submit(Commit { .. })`. `Debug` does not say whether a name is that of a type or of a variant.
+pub fn with_variants(debug: &str, wrapper: &str, is_variant: IsVariant<'_>) -> String {
+    Value::of(debug).phrase(wrapper, is_variant, NestedFields::Unnamed)
+}
+
+/// Like [`with_variants`], with the names of nested fields. A row has room for them, but an arrow does not.
+pub fn detailed(debug: &str, wrapper: &str, is_variant: IsVariant<'_>) -> String {
+    Value::of(debug).phrase(wrapper, is_variant, NestedFields::Named)
+}
+
+/// Returns whether a label has kept this name of a nested variant.
+pub fn has_nested_variant(label: &str, name: &str) -> bool {
+    label
+        .split(' ')
+        .nth(1)
+        .is_some_and(|word| match word.strip_suffix('…') {
+            Some(start) => name.starts_with(start),
+            None => name == word,
+        })
+}
+
+type IsVariant<'a> = &'a dyn Fn(&str) -> bool;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum NestedFields {
+    Named,
+    Unnamed,
 }
 
 /// A parsed value.
@@ -145,26 +175,30 @@ impl<'a> Value<'a> {
     }
 
     /// Returns the whole value as words: `Replicate key=x value=2`.
-    fn phrase(mut self, wrapper: &str) -> String {
+    fn phrase(mut self, wrapper: &str, is_variant: IsVariant<'_>, nested: NestedFields) -> String {
         let is_struct = |value: &Value<'_>| value.bracket == Some('{') && !value.name.is_empty();
         if is_struct(&self) && self.name == wrapper {
             self.name = "";
             let telling = self.parts.iter().position(|(_, value)| value.is_variant());
             if let Some(telling) = telling {
                 let (_, inner) = self.parts.remove(telling);
-                let inner = inner.phrase("");
-                return format!("{inner}{}", self.fields());
+                let inner = inner.phrase("", is_variant, nested);
+                return format!("{inner}{}", self.fields(nested));
             }
-            return self.fields().trim_start().to_owned();
+            return self.fields(nested).trim_start().to_owned();
         }
         if is_struct(&self) {
-            return format!("{}{}", self.name, self.fields());
+            return format!("{}{}", self.name, self.fields(nested));
         }
         match self.parts.as_slice() {
             [(None, only)] if self.bracket == Some('(') && is_struct(only) => {
-                format!("{}{}", self.name, only.fields())
+                if only.name == self.name || !is_variant(only.name) {
+                    format!("{}{}", self.name, only.fields(nested))
+                } else {
+                    format!("{} {}{}", self.name, only.name, only.fields(nested))
+                }
             }
-            _ => self.term(""),
+            _ => self.written("", nested),
         }
     }
 
@@ -175,24 +209,38 @@ impl<'a> Value<'a> {
     }
 
     /// Returns the fields as ` key=x value=2`.
-    fn fields(&self) -> String {
+    fn fields(&self, nested: NestedFields) -> String {
         let fields = self.parts.iter().map(|(name, value)| {
             let name = name.as_ref().map_or("", |name| name.name);
-            format!(" {name}={}", value.term(name))
+            format!(" {name}={}", value.written(name, nested))
         });
         fields.collect()
     }
 
     /// Returns the text of a value inside another one, in a field of this name: `[1, 2]`, `(3, n1)`.
     pub fn term(&self, field: &str) -> String {
+        self.written(field, NestedFields::Unnamed)
+    }
+
+    /// Like [`Value::term`], with the names of fields: `Entry(term=3, command=Noop)`. An id, such as
+    /// `OpId(n1, 3)`, is only ever compared whole, and stays short.
+    pub fn detailed(&self, field: &str) -> String {
+        self.written(field, NestedFields::Named)
+    }
+
+    fn written(&self, field: &str, nested: NestedFields) -> String {
         let Some(bracket) = self.bracket else {
             return self.name.to_owned();
         };
         let is_map = self.name.is_empty() && bracket == '{';
+        let has_names = nested == NestedFields::Named && !self.name.ends_with("Id");
         let parts = self.parts.iter().map(|(name, value)| match name {
-            Some(key) if is_map => format!("{}={}", key.term(""), value.term("")),
-            Some(name) => value.term(name.name),
-            None => value.term(""),
+            Some(key) if is_map => format!("{}={}", key.term(""), value.written("", nested)),
+            Some(name) if has_names => {
+                format!("{}={}", name.name, value.written(name.name, nested))
+            }
+            Some(name) => value.written(name.name, nested),
+            None => value.written("", nested),
         });
         let parts = parts.collect::<Vec<_>>().join(", ");
         match (self.name, bracket) {
@@ -339,6 +387,20 @@ mod tests {
         assert_eq!(label("{1: Some(2)}"), "{1=Some(2)}");
         assert_eq!(label("Some(["), "Some([])");
         assert_eq!(label("1:2)"), "1:2)");
+    }
+
+    #[test]
+    fn nested_variants_and_fields_keep_their_names() {
+        assert_eq!(label("Submit(Prepare { txn: 1 })"), "Submit Prepare txn=1");
+        assert_eq!(label("Submit(Commit { txn: 1 })"), "Submit Commit txn=1");
+        assert_eq!(
+            detailed(
+                "Raft { rpc: Append { prev: 3, id: OpId { boot: 1, seq: 2 } } }",
+                "",
+                &|_| false
+            ),
+            "Raft rpc=Append(prev=3, id=OpId(1, 2))"
+        );
     }
 
     #[test]

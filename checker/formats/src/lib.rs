@@ -7,6 +7,8 @@
 #[doc(hidden)]
 pub mod analysis;
 #[doc(hidden)]
+pub mod assertion;
+#[doc(hidden)]
 pub mod breakpoint;
 pub mod callbacks;
 pub mod chart;

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use crate::assertion::BrokenAssertion;
 use crate::difference::Side;
 use crate::record::{Difference, Place, Run, Story, Verdict};
 
@@ -78,7 +79,21 @@ fn write_field(
 
 impl fmt::Display for Story {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "  Promise   {}", self.promise)?;
+        let mut label = "Promise";
+        if let Some(trace) = &self.trace
+            && let Some(assertion) = BrokenAssertion::of(trace)
+        {
+            if assertion.ends_run {
+                label = "Assertion";
+            } else {
+                writeln!(f, "  Assertion {}, but:", assertion.demand())?;
+                for line in assertion.account(&trace.nodes).lines() {
+                    writeln!(f, "            {line}")?;
+                }
+            }
+        }
+
+        writeln!(f, "  {label:10}{}", self.promise)?;
         let mut lines = self.broken.lines();
         writeln!(f, "  Broken    {}", lines.next().unwrap_or_default())?;
         for line in lines {

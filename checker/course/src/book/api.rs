@@ -64,13 +64,16 @@ fn markdown(source: &str) -> String {
     text
 }
 
-/// Whether the first line of an `impl` block names a public type of the file.
+/// Whether the first line of an `impl` block names a public type of the file, or `Context`, whose
+/// methods are in several files.
 fn is_public(source: &str, header: &str) -> bool {
     let is_gap = |letter: char| !letter.is_alphanumeric();
     let types = source
         .lines()
         .filter_map(|line| line.strip_prefix("pub struct "));
-    let mut names = types.filter_map(|rest| rest.split(is_gap).next());
+    let mut names = types
+        .filter_map(|rest| rest.split(is_gap).next())
+        .chain(["Context"]);
     names.any(|name| header.split(is_gap).any(|word| word == name))
 }
 

@@ -45,12 +45,22 @@ fn combined_record(earlier: &ScenarioRun, part: &ScenarioRun, total: Effort) -> 
         renumber_verdict(verdict, &earlier.result.effort);
     }
 
+    let assertions = earlier
+        .assertion_note()
+        .into_iter()
+        .chain(part.assertion_note());
+    let assertion = assertions.min_by_key(|note| note.events);
     let text = if part.has_passed() {
         let costs = earlier.cost_note().into_iter().chain(part.cost_note());
         let cost = costs.reduce(CostNote::merge);
-        write_line_with_notes(&line, cost.as_ref(), Some(&search_note(earlier, part)))
+        write_line_with_notes(
+            &line,
+            cost.as_ref(),
+            Some(&search_note(earlier, part)),
+            assertion.as_ref(),
+        )
     } else {
-        write_line_with_notes(&line, None, None)
+        write_line_with_notes(&line, None, None, assertion.as_ref())
     };
     Some(text.ok()?.into_bytes())
 }

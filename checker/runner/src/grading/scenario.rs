@@ -4,6 +4,7 @@ use std::io;
 use std::path::Path;
 use std::time::Duration;
 
+use formats::assertion::{self, AssertionNote};
 use formats::cost_note::{self, CostNote};
 use formats::extended_search::{self, MOST_PARTS, SearchNote};
 use formats::record::{Effort, Verdict};
@@ -40,6 +41,18 @@ impl ScenarioRun {
     #[doc(hidden)]
     pub fn search_note(&self) -> Option<SearchNote> {
         serde_json::from_str(&self.note(extended_search::RECORD_KEY)?).ok()
+    }
+
+    /// The run that broke an assertion of the nodes soonest.
+    #[doc(hidden)]
+    pub fn assertion_note(&self) -> Option<AssertionNote> {
+        // The record of a failure can have megabytes, and most programs assert nothing.
+        let record = str::from_utf8(&self.record).ok()?;
+        if !record.contains(&format!("\"{}\":", assertion::KEY)) {
+            return None;
+        }
+        let line = formats::json::read_value(record).ok()?;
+        serde_json::from_str(&line.get(assertion::KEY)?.to_string()).ok()
     }
 
     /// How many parts of its extended search this pass still lacks.

@@ -30,6 +30,23 @@ pub(crate) fn fingerprint_sent<T: Serialize>(message: &T, copies: usize) -> u64 
     }
 }
 
+/// Returns the `Debug` text of `value` with less punctuation, and with the names of its variants.
+pub(crate) fn compact<T: Serialize>(value: &T, debug: &str) -> String {
+    let variants = hashed(value).map_or([""; 3], |hasher| hasher.names);
+    with_variants(debug, formats::label::type_name::<T>(), variants)
+}
+
+fn with_variants(debug: &str, wrapper: &str, variants: [&str; 3]) -> String {
+    // `rename_all` changes the names that serde reports.
+    let variants = variants.map(|variant| variant.replace(['_', '-'], ""));
+    let is_variant = |name: &str| {
+        variants
+            .iter()
+            .any(|variant| variant.eq_ignore_ascii_case(name))
+    };
+    formats::label::with_variants(debug, wrapper, &is_variant)
+}
+
 /// Returns the bytes of the numbers, variants and strings in `value`.
 pub(crate) fn bytes_of<T: Serialize>(value: &T) -> u64 {
     hashed(value).map_or(0, |hasher| hasher.size.bytes)

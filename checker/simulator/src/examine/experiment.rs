@@ -14,6 +14,7 @@ use crate::node::storm::Storm;
 use crate::plan::{Detour, Fault, MessageKey};
 use crate::record::Place;
 use crate::trace::Trace;
+use crate::world::assertions::{AssertionFailed, Conflict};
 use crate::world::{
     Allowance, Contents, Copying, Eventful, Journal, Kinds, Limits, Overrun, Sightings, Spent,
     World,
@@ -132,6 +133,7 @@ pub(crate) struct Settings {
     pub before_sending: Option<crate::world::BeforeSending>,
     pub has_long_calls: bool,
     pub reports_simplest_failure: bool,
+    pub fails_on_assertions: bool,
     pub limits: Limits,
     /// The suite's source file. A panic there is a broken promise; a panic elsewhere is a crash.
     pub suite: String,
@@ -223,6 +225,8 @@ pub(crate) struct Watch {
     pub traced_from: Option<u64>,
     /// The only period to trace, in microseconds.
     pub traced_period: Option<(u64, u64)>,
+    /// [`Conflict::events`] of the same run.
+    pub traced_statements: Option<[u64; 2]>,
     /// The peeks to trace as calls of the check: [`Outcome::blamed_peeks`] of the same run.
     pub shown_peeks: Vec<usize>,
     /// Whether to list every fault of a message. A trace always does.
@@ -252,6 +256,8 @@ pub(crate) enum Journaling {
 #[derive(Default)]
 pub(crate) struct Outcome {
     pub failure: Option<Failure>,
+    /// The first assertion of a node that the run broke.
+    pub conflict: Option<Box<Conflict>>,
     /// The peeks that the failure is about.
     pub blamed_peeks: Vec<usize>,
     /// The plan of a failed run of the nemesis.
@@ -317,6 +323,8 @@ pub(crate) enum Cause {
     Always(usize, String),
     /// An assertion of the suite, by its file, its line, and the promise that it names.
     Assertion(Box<str>, u32, Option<&'static str>),
+    /// An assertion of a node, by its name. No graded run ends with this.
+    NodeAssertion(String),
     /// A panic in the learner's code, by its file and line.
     Panic(String, u32),
     Storm,
@@ -363,6 +371,13 @@ pub(crate) fn classify_payload(
         return Failure {
             cause,
             text: broken.text.clone(),
+            place: None,
+        };
+    }
+    if let Some(AssertionFailed { name, text }) = payload.downcast_ref() {
+        return Failure {
+            cause: Cause::NodeAssertion(name.clone()),
+            text: text.clone(),
             place: None,
         };
     }

@@ -1,5 +1,6 @@
 //! The state of an examination: it makes runs, counts them, and reports its progress.
 
+use super::assertions::BreakingRun;
 use super::budget::Costs;
 use super::experiment::{
     Cause, Experiment, Failure, FaultChoice, Input, Journaling, Outcome, Watch,
@@ -91,6 +92,7 @@ pub(crate) struct Inquiry<'a> {
     /// The cluster sizes of the runs that have passed, as bits.
     pub(super) cluster_sizes: u128,
     pub(super) costs: Costs,
+    pub(super) breaking_run: Option<BreakingRun>,
 }
 
 /// A run that failed.
@@ -155,6 +157,7 @@ impl<'a> Inquiry<'a> {
             kinds: Kinds::default(),
             cluster_sizes: 0,
             costs: Costs::default(),
+            breaking_run: None,
         }
     }
 
@@ -319,6 +322,7 @@ impl<'a> Inquiry<'a> {
         if is_journaled {
             self.journaled_events += outcome.events;
         }
+        BreakingRun::keep(&mut self.breaking_run, input, &outcome);
         self.work.add(&outcome);
         self.effort.events += outcome.events;
         self.effort.messages += outcome.messages;
@@ -477,6 +481,7 @@ pub(super) fn for_story(outcome: &Outcome) -> Watch {
     Watch {
         trace: true,
         traced_from: Some(outcome.events.saturating_sub(LAST_EVENTS)),
+        traced_statements: outcome.conflict.as_ref().map(|conflict| conflict.events),
         shown_peeks: outcome.blamed_peeks.clone(),
         ..Watch::default()
     }

@@ -3,6 +3,7 @@
 //! Nothing here depends on the types of nodes, so it is compiled once and not with every exercise.
 
 mod analysis;
+mod assertions;
 mod breakpoint;
 mod budget;
 mod charted;

@@ -54,6 +54,10 @@ pub(crate) fn tell(finding: Finding<'_>) -> Story {
     };
     let promise = match &failure.cause {
         Cause::Always(_, title) if !title.is_empty() => title.clone(),
+        Cause::NodeAssertion(name) => match &traced.conflict {
+            Some(conflict) => conflict.assertion.demand(),
+            None => name.clone(),
+        },
         Cause::Excess(promise) | Cause::Assertion(.., Some(promise)) => (*promise).to_owned(),
         _ => {
             let detours = settings.detours.as_ref().filter(|_| input.detour.is_some());
@@ -61,26 +65,7 @@ pub(crate) fn tell(finding: Finding<'_>) -> Story {
             own.unwrap_or(&settings.promise).clone()
         }
     };
-    let plan = Plan {
-        format: PLAN_FORMAT,
-        scenario: settings.scenario.clone(),
-        random: input.random,
-        operations: input
-            .operations
-            .iter()
-            .map(|operation| PlannedOperation {
-                client: operation.client,
-                node: operation.node,
-                at: operation.at,
-                request: operation.request.json(),
-            })
-            .collect(),
-        faults: planned.clone(),
-        check_at: input.check_at,
-        detour: input.detour,
-        random_text: None,
-        five_nodes: false,
-    };
+    let plan = plan_of(settings, input, planned);
     let diagram = match &trace {
         Some(trace) if !settings.names.is_empty() => draw(trace),
         _ => traced.table,
@@ -96,6 +81,29 @@ pub(crate) fn tell(finding: Finding<'_>) -> Story {
         diagram,
         plan,
         trace,
+    }
+}
+
+pub(super) fn plan_of(settings: &Settings, input: &Input, faults: &[Fault]) -> Plan {
+    Plan {
+        format: PLAN_FORMAT,
+        scenario: settings.scenario.clone(),
+        random: input.random,
+        operations: input
+            .operations
+            .iter()
+            .map(|operation| PlannedOperation {
+                client: operation.client,
+                node: operation.node,
+                at: operation.at,
+                request: operation.request.json(),
+            })
+            .collect(),
+        faults: faults.to_vec(),
+        check_at: input.check_at,
+        detour: input.detour,
+        random_text: None,
+        five_nodes: false,
     }
 }
 

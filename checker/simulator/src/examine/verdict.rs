@@ -1,5 +1,6 @@
 //! The complete examination of a scenario: search for a failure, shrink it, and tell its story.
 
+use formats::assertion::AssertionNote;
 use formats::cost_note::CostNote;
 use formats::extended_search::SearchNote;
 
@@ -25,6 +26,7 @@ pub(crate) struct Examined {
     pub effort: Effort,
     pub cost_note: Option<CostNote>,
     pub search_note: Option<SearchNote>,
+    pub assertion_note: Option<AssertionNote>,
 }
 
 impl From<(Verdict, Effort)> for Examined {
@@ -34,6 +36,7 @@ impl From<(Verdict, Effort)> for Examined {
             effort,
             cost_note: None,
             search_note: None,
+            assertion_note: None,
         }
     }
 }
@@ -49,7 +52,7 @@ pub(crate) fn examine<'a>(
     (examined.verdict, examined.effort)
 }
 
-/// Like [`examine`], with the note on an expensive pass.
+/// Like [`examine`], with the notes on the search.
 pub(crate) fn examine_with_note<'a>(
     experiment: &'a dyn Experiment,
     order: &Order,
@@ -85,10 +88,18 @@ fn examine_once<'a>(
     };
     let mut inquiry = Inquiry::new(experiment, order, seeds, progress, journal);
     let verdict = inquiry.verdict(&order.which, seeds);
+    let assertion_note = inquiry
+        .breaking_run
+        .take()
+        .and_then(|run| run.note(experiment));
     if verdict != Verdict::Passed {
-        return (verdict, inquiry.effort).into();
+        return Examined {
+            assertion_note,
+            ..(verdict, inquiry.effort).into()
+        };
     }
     Examined {
+        assertion_note,
         verdict,
         effort: inquiry.effort,
         cost_note: inquiry.work.note(experiment),
@@ -240,6 +251,7 @@ impl Inquiry<'_> {
         match cause {
             Cause::Always(..)
             | Cause::Assertion(..)
+            | Cause::NodeAssertion(_)
             | Cause::Idle
             | Cause::Plan
             | Cause::Excess(_) => Verdict::Broken(story),

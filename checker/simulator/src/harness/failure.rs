@@ -21,21 +21,27 @@ const SEARCH: [&str; 4] = [
     UNSHRUNK_VARIABLE,
 ];
 
-/// Saves what it can of a failure, and prints how to go on. `fails` tells whether a plan fails by itself.
-pub(super) fn follow_up(test: &Test, verdict: &Verdict, fails: &dyn Fn(Plan) -> bool) {
+/// Saves what it can of a failure, and returns how to go on. `fails` tells whether a plan fails by itself.
+pub(super) fn follow_up(test: &Test, verdict: &Verdict, fails: &dyn Fn(Plan) -> bool) -> String {
+    let mut lines = Vec::new();
     let build = Build::find();
     let story = story(verdict);
     // A plan that was given stays as it is: the user may have edited it.
     let mut plan = env::var_os(PLAN_VARIABLE).and_then(|path| std::path::absolute(path).ok());
     if story.is_none() {
-        println!();
+        lines.push(String::new());
     }
     if let Some(story) = story.filter(|story| story.run != Run::Answer) {
         if !matches!(story.run, Run::Example | Run::Written | Run::Plan) {
-            println!("  Found     by {}", in_words(story.run));
+            lines.push(format!("  Found     by {}", in_words(story.run)));
         }
         if plan.is_none() {
-            plan = save_plan(test.file(&build, "plan.json"), &story.plan, fails);
+            plan = save_plan(
+                test.file(&build, "plan.json"),
+                &story.plan,
+                fails,
+                &mut lines,
+            );
         }
     }
     let search = SEARCH.into_iter().filter(|_| plan.is_none());
@@ -47,35 +53,49 @@ pub(super) fn follow_up(test: &Test, verdict: &Verdict, fails: &dyn Fn(Plan) -> 
     if story.is_some_and(|story| story.trace.is_some()) {
         let file = test.file(&build, "html");
         match catch(|| picture::page(&build.package, verdict, &command)) {
-            Ok(page) => drop(save("Picture", &file, &page.unwrap_or_default())),
-            Err(caught) => println!("  Picture   cannot be drawn: {}", caught.place.text),
+            Ok(page) => drop(save(
+                "Picture",
+                &file,
+                &page.unwrap_or_default(),
+                &mut lines,
+            )),
+            Err(caught) => lines.push(format!(
+                "  Picture   cannot be drawn: {}",
+                caught.place.text
+            )),
         }
     }
-    println!("  Replay    {command}");
+    lines.push(format!("  Replay    {command}\n"));
+    lines.join("\n")
 }
 
 /// Saves a plan. Returns its file if that replays the failure. It does not if only many runs together fail, or if a
 /// request cannot be read back from JSON.
-fn save_plan(file: PathBuf, plan: &Plan, fails: &dyn Fn(Plan) -> bool) -> Option<PathBuf> {
+fn save_plan(
+    file: PathBuf,
+    plan: &Plan,
+    fails: &dyn Fn(Plan) -> bool,
+    lines: &mut Vec<String>,
+) -> Option<PathBuf> {
     let text = formats::json::write_plan(plan).ok()?;
-    save("Plan", &file, &text).ok()?;
+    save("Plan", &file, &text, lines).ok()?;
     if formats::json::read_plan(&text).is_ok_and(fails) {
         return Some(file);
     }
-    println!("            does not fail by itself, so the command repeats the search");
+    lines.push("            does not fail by itself, so the command repeats the search".to_owned());
     None
 }
 
-/// Writes a file, and prints its path or why it could not be written.
-fn save(label: &str, file: &Path, text: &str) -> io::Result<()> {
+/// Writes a file, and adds a line with its path or why it could not be written.
+fn save(label: &str, file: &Path, text: &str, lines: &mut Vec<String>) -> io::Result<()> {
     let folder = file.parent().map_or(Ok(()), fs::create_dir_all);
     let saved = folder.and_then(|()| fs::write(file, text));
-    match &saved {
-        Ok(()) => println!("  {label:<10}{}", file.display()),
-        Err(problem) => println!(
+    lines.push(match &saved {
+        Ok(()) => format!("  {label:<10}{}", file.display()),
+        Err(problem) => format!(
             "  {label:<10}not saved: {problem}\n            {}",
             file.display()
         ),
-    }
+    });
     saved
 }

@@ -1,6 +1,7 @@
 //! Runs a scenario: by itself, as a test, or for a checker that gives orders in environment variables and reads the
 //! results from a record file. No other part of the simulator touches files, arguments or environment variables.
 
+mod assertions;
 pub mod driver;
 mod failure;
 pub(crate) mod graded;
@@ -37,6 +38,7 @@ use crate::record::{
     RECORD_FORMAT, RECORD_VARIABLE, Story, TOKEN_VARIABLE, TRACE_VARIABLE, Verdict,
 };
 use crate::trace::Trace;
+use crate::world::assertions::with_mode;
 use crate::world::ignored;
 
 /// The default memory limit of a suite, in bytes.
@@ -88,12 +90,10 @@ pub(crate) fn conclude(experiment: &dyn Experiment) {
             reporter.journal(),
         )
     };
-    report_with(
-        scenario,
-        judge,
-        |order| trace(experiment, order),
-        Some(experiment),
-    );
+    let passing = |order: &Order| trace(experiment, order);
+    with_mode(assertions::mode(), || {
+        report_with(scenario, judge, passing, Some(experiment))
+    });
 }
 
 /// Hands measured costs to the checker, or prints them if there is none.
@@ -167,6 +167,7 @@ fn report_with(
         effort,
         cost_note,
         search_note,
+        assertion_note,
     } = match order(&orders) {
         Ok(order) => {
             pulse::listen(record.clone().signs_of_life());
@@ -197,6 +198,23 @@ fn report_with(
         false => verdict,
     };
     let passed = verdict == Verdict::Passed;
+    if let (Some(test), Some(experiment), Some(note)) = (&test, experiment, &assertion_note)
+        && !assertions::is_in(&verdict)
+        && let Ok(order) = order(&orders)
+        && let Some(explained) = assertions::explain(experiment, order, note)
+    {
+        if !passed {
+            println!("{explained}");
+        } else if experiment.settings().fails_on_assertions {
+            print!(
+                "{explained}\n{}",
+                failure::follow_up(test, &explained, &|_| true)
+            );
+            std::panic::resume_unwind(Box::new("an assertion was broken"));
+        } else {
+            assertions::print_after_pass(test, scenario, &explained);
+        }
+    }
     if !passed && !record.is_open() {
         println!("{verdict}");
     }
@@ -215,14 +233,19 @@ fn report_with(
             let (verdict, _) = examine(experiment, &Order { which, ..order }, &mut |_| {}, None);
             story(&verdict).is_some()
         };
-        failure::follow_up(&test, &verdict, &fails);
+        print!("{}", failure::follow_up(&test, &verdict, &fails));
     }
     let last_line = Line::Finished {
         token,
         verdict: Box::new(verdict),
         effort,
     };
-    record.finish(&last_line, cost_note.as_ref(), search_note.as_ref());
+    record.finish(
+        &last_line,
+        cost_note.as_ref(),
+        search_note.as_ref(),
+        assertion_note.as_ref(),
+    );
     if !passed {
         // Everything has been reported, so unwind without printing a panic message.
         std::panic::resume_unwind(Box::new("the promise was broken"));

@@ -15,6 +15,7 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
+use formats::assertion::Mode;
 use formats::extended_search::PART_VARIABLE;
 
 use crate::basics::salt::Salt;
@@ -161,7 +162,11 @@ pub(super) fn order(orders: &Orders) -> Result<Order, String> {
         None => USUAL_SALT,
     };
     let which = if let Some(path) = orders.path(PLAN_VARIABLE) {
-        Which::Plan(plan(&path)?)
+        if super::assertions::mode() == Mode::Shrink {
+            Which::Shrunk(plan(&path)?)
+        } else {
+            Which::Plan(plan(&path)?)
+        }
     } else if let Some(seed) = orders.number(SEED_VARIABLE) {
         Which::Seed(std::cmp::max(seed, 1))
     } else if let Some(number) = orders.number(PART_VARIABLE) {

@@ -7,7 +7,9 @@ use serde_json::{Value, json};
 
 use crate::examine::{Cause, Experiment, Failure, planned};
 use crate::plan::{PLAN_FORMAT, Plan};
+use crate::world::assertions::with_mode;
 use crate::world::snapshot;
+use formats::assertion::Mode;
 use formats::label::LONGEST;
 
 /// How many workloads show what the clients of a scenario ask, and about how many operations each has.
@@ -64,7 +66,9 @@ fn run(experiment: &dyn Experiment, question: &Value) -> Result<Value, String> {
     let input = planned(experiment, &plan.map_err(|error| error.to_string())?)?;
     let limit = |name: &str| question[name].as_u64().unwrap_or(u64::MAX);
     snapshot::order(limit("events"), limit("at"));
-    Ok(ended(experiment.run_played(&input)))
+    Ok(ended(with_mode(Mode::Check, || {
+        experiment.run_played(&input)
+    })))
 }
 
 /// The answer for a run that has ended.

@@ -6,6 +6,7 @@ use std::io::Write;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
+use formats::assertion::AssertionNote;
 use formats::cost_note::CostNote;
 use formats::extended_search::SearchNote;
 use formats::sample::SampledRun;
@@ -79,9 +80,15 @@ impl Record {
     }
 
     /// Writes the last line.
-    pub fn finish(&self, line: &Line, cost: Option<&CostNote>, search: Option<&SearchNote>) {
+    pub fn finish(
+        &self,
+        line: &Line,
+        cost: Option<&CostNote>,
+        search: Option<&SearchNote>,
+        assertion: Option<&AssertionNote>,
+    ) {
         if self.is_open() {
-            self.append(formats::json::write_line_with_notes(line, cost, search).ok());
+            self.append(formats::json::write_line_with_notes(line, cost, search, assertion).ok());
         }
     }
 

@@ -7,6 +7,7 @@ use std::time::Duration;
 use crate::basics::call_sites;
 use crate::basics::fingerprint::fingerprint_sent;
 use crate::basics::random::{Random, combine};
+use crate::node::assertions::Statements;
 use crate::node::disk::Disk;
 use crate::node::payload::Payload;
 use crate::node::store::{Handle, Store, Typed};
@@ -108,6 +109,7 @@ pub(crate) struct Own {
     pub responses: Vec<Rc<dyn Payload>>,
     /// The notes that [`Action::Note`] refers to.
     pub notes: Vec<String>,
+    pub statements: Statements,
 }
 
 /// What a node did in a callback. Responses and notes are stored separately, by index, to keep the common actions
@@ -151,6 +153,7 @@ impl Own {
             actions_left: 0,
             responses: Vec::new(),
             notes: Vec::new(),
+            statements: Statements::default(),
         }
     }
 
@@ -181,6 +184,7 @@ impl Own {
             actions_left: self.actions_left,
             responses: Vec::new(),
             notes: Vec::new(),
+            statements: Statements::default(),
         }
     }
 

@@ -184,7 +184,9 @@ impl Disk {
     }
 
     /// Removes `key`. Like a write, the removal survives a crash only after the next [`Disk::sync`].
+    #[track_caller]
     pub fn remove(&mut self, key: &str) {
+        call_sites::note("remove");
         self.write_down(|| (key.to_owned(), None));
         self.remember(key, || Change::Whole(Unsynced::Removed));
         self.cached.insert(key.to_owned(), Unsynced::Removed);
@@ -234,6 +236,7 @@ impl Disk {
         if length >= self.length(key) {
             return;
         }
+        call_sites::note("truncate");
         self.write_down(|| (format!("{key}[{length}..]"), None));
         self.change(key, length, None);
     }
@@ -454,6 +457,13 @@ impl Disk {
     /// Sets or clears the crash that happens at one of the next syncs. Returns the previous one.
     pub(crate) fn set_crash(&mut self, crash: Option<CrashAtSync>) -> Option<CrashAtSync> {
         std::mem::replace(&mut self.crash, crash)
+    }
+
+    /// Returns whether the node has crashed at an earlier sync of the running callback.
+    pub(crate) fn has_crashed(&self) -> bool {
+        self.crash
+            .as_ref()
+            .is_some_and(|crash| crash.left.is_some())
     }
 
     /// If a crash cut short the callback that has just returned, undoes everything that came after the crash.

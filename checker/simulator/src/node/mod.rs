@@ -1,6 +1,7 @@
 //! The trait that learners implement: a node, as callbacks that run to completion.
 
 pub(crate) mod any_node;
+pub(crate) mod assertions;
 pub(crate) mod call;
 pub(crate) mod context;
 mod delegate;

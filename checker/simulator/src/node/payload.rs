@@ -7,9 +7,9 @@ use std::rc::Rc;
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::basics::fingerprint::{fingerprint, shape};
+use crate::basics::fingerprint::{compact, fingerprint, shape};
 use crate::basics::json::to_json;
-use formats::label::{compact, shorten, type_name};
+use formats::label::shorten;
 
 /// A request or response that can be shown and saved.
 pub(crate) trait Payload: Any {
@@ -35,7 +35,7 @@ impl<T: Debug + Serialize + 'static> Payload for T {
     }
 
     fn label(&self, longest: usize) -> String {
-        shorten(&compact(&self.debug(), type_name::<T>()), longest)
+        shorten(&compact(self, &self.debug()), longest)
     }
 
     fn json(&self) -> Value {

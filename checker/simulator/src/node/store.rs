@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use crate::Node;
 use crate::basics::cut;
-use crate::basics::fingerprint::{bytes_of, shape};
+use crate::basics::fingerprint::{bytes_of, compact, shape};
 use crate::node::payload::wrong_type;
 use formats::label;
 
@@ -104,11 +104,8 @@ impl<N: Node> Store for Typed<N> {
     }
 
     fn label_message(&self, message: Handle) -> String {
-        let name = label::type_name::<N::Message>();
-        label::fit(
-            &label::compact(&cut::text(&self.show_message(message)), name),
-            label::LONGEST,
-        )
+        let debug = cut::text(&self.show_message(message));
+        label::fit(&compact(self.messages.get(message), &debug), label::LONGEST)
     }
 
     fn measure_messages(&self, visit: &mut dyn FnMut(u64)) {

@@ -58,6 +58,7 @@ where
             before_sending: None,
             has_long_calls: false,
             reports_simplest_failure: false,
+            fails_on_assertions: false,
             limits: Limits::default(),
             suite: tidy(Location::caller().file()),
         },

@@ -285,6 +285,10 @@ impl<N: Node> Experiment for Ready<N> {
         if let Some(since) = watch.sightings {
             sim.world.sight_from(since);
         }
+        // A statement may share memory with its node, which would change the node's measured size.
+        if !watch.state {
+            sim.world.enable_assertions();
+        }
         let mut contents = None;
         let result = catch(|| {
             if let Some((detours, detour)) = detour {
@@ -313,6 +317,13 @@ impl<N: Node> Experiment for Ready<N> {
         if let Some(contract) = &self.contract {
             ignored::learn_refusal(&|| contract.clients.first_refusal(&sim.world));
         }
+        let is_outside_contract = (result.is_err() || sim.world.conflict.is_some())
+            && self.contract.as_ref().is_some_and(|contract| {
+                !(contract.assumption)(&sim) || !contract.clients.keeps_rates(&sim.world)
+            });
+        if is_outside_contract {
+            sim.world.conflict = None;
+        }
         match result {
             Ok((witnessed, held)) => Outcome {
                 witnessed,
@@ -321,13 +332,7 @@ impl<N: Node> Experiment for Ready<N> {
                 chart: sim.chart,
                 ..finish(sim.world, None)
             },
-            Err(_)
-                if self.contract.as_ref().is_some_and(|it| {
-                    !(it.assumption)(&sim) || !it.clients.keeps_rates(&sim.world)
-                }) =>
-            {
-                finish(sim.world, None)
-            }
+            Err(_) if is_outside_contract => finish(sim.world, None),
             Err(caught) => {
                 let failure = classify(caught, sim.world.inside.is_some(), &self.settings.suite);
                 // A chart would hide the callback that panicked, or that broke an invariant.
@@ -456,6 +461,7 @@ pub(crate) fn world(
         limits: Limits {
             traced_from: watch.traced_from.unwrap_or(u64::MAX),
             traced_period: watch.traced_period,
+            traced_statements: watch.traced_statements,
             allowance: watch.allowance,
             outage: watch.outage_limit,
             ..settings.limits
@@ -510,7 +516,8 @@ pub(crate) fn finish(mut world: World, failure: Option<Failure>) -> Outcome {
     let checked = safety::take_checked();
     let text = failure.as_ref().map(|failure| failure.text.clone());
     let blame = Blame::take(text.as_deref());
-    let outcome = Outcome {
+    let mut outcome = Outcome {
+        conflict: world.conflict.take(),
         blamed_peeks: blame
             .as_ref()
             .map_or_else(Vec::new, |it| world.blamed_peeks(it)),
@@ -540,6 +547,12 @@ pub(crate) fn finish(mut world: World, failure: Option<Failure>) -> Outcome {
         trace: world.into_trace(text, blame),
         failure,
     };
+
+    if !cfg!(target_family = "wasm")
+        && let (Some(conflict), Some(trace)) = (&outcome.conflict, &mut outcome.trace)
+    {
+        conflict.assertion.store(trace);
+    }
 
     // Only a run with a trace becomes a story.
     if let (Some(failure), Some(trace)) = (&outcome.failure, &outcome.trace) {

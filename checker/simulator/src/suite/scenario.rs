@@ -69,6 +69,7 @@ fn default_settings() -> Settings {
         before_sending: None,
         has_long_calls: false,
         reports_simplest_failure: false,
+        fails_on_assertions: false,
         limits: Limits::default(),
         suite: tidy(Location::caller().file()),
     }
@@ -235,6 +236,14 @@ impl<N: Node> Scenario<N> {
     /// Use it if the check itself makes random calls and faults, because shrinking cannot remove those.
     pub fn simplest_failure(mut self) -> Self {
         self.settings.reports_simplest_failure = true;
+        self
+    }
+
+    /// Makes `cargo test` fail if a node breaks one of its own assertions, such as
+    /// [`assert_agreed`](crate::Context::assert_agreed). Default: the test prints it, and passes. A
+    /// grade never depends on this.
+    pub fn fail_on_assertions(mut self) -> Self {
+        self.settings.fails_on_assertions = true;
         self
     }
 

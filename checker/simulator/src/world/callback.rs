@@ -90,6 +90,10 @@ impl World {
                 self.act(node, action);
             }
         }
+        let has_statements = !self.slots[node.index()].own.statements.list.is_empty();
+        if !cfg!(target_family = "wasm") && (has_statements || self.assertions.is_some()) {
+            self.check_statements(node, &actions);
+        }
         let own = &mut self.slots[node.index()].own;
         own.actions = actions;
         own.actions.clear();

@@ -229,8 +229,9 @@ impl World {
         }
         if self.recorder.is_some() && is_seen {
             self.note(Some(node), TraceEventKind::Request { call: traced });
-        } else if self.recorder.is_some() {
+        } else if let Some(recorder) = &mut self.recorder {
             // The lines that answer a check's question do not belong to the callback before it.
+            recorder.callback = None;
             call_sites::enter(None);
         }
         self.imprint(5, node, index as u64);

@@ -411,6 +411,9 @@ impl World {
         let slot = &mut self.slots[node.index()];
         lost.extend(slot.own.disk.crash(losing_unsynced));
         slot.own.reseed(slot.own.next_seed());
+        if let Some(assertions) = &mut self.assertions {
+            assertions.forget_pending(node);
+        }
         self.standing.kinds.add(Kinds::CRASH);
         if losing_unsynced {
             self.standing.kinds.add(Kinds::UNSYNCED);

@@ -21,6 +21,8 @@ pub(crate) struct Limits {
     pub traced_from: u64,
     /// The only period in which callbacks are traced, in microseconds.
     pub traced_period: Option<(u64, u64)>,
+    /// The numbers of two events that a trace must have, however long the run is.
+    pub traced_statements: Option<[u64; 2]>,
     pub allowance: Allowance,
     /// How long a crash, a pause or a partition of the search may last, in microseconds.
     pub outage: Option<u64>,
@@ -51,6 +53,7 @@ impl Default for Limits {
             traced_events: 2_000,
             traced_from: u64::MAX,
             traced_period: None,
+            traced_statements: None,
             allowance: Allowance::Unlimited,
             outage: None,
         }

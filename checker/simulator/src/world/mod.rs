@@ -5,6 +5,7 @@
 //! otherwise keep the compiler from inlining it.
 
 mod actor;
+pub(crate) mod assertions;
 mod callback;
 mod calls;
 mod connections;
@@ -151,6 +152,9 @@ pub(crate) struct World {
     lateness: Option<Lateness>,
     broken_assumption: Option<Box<BrokenAssumption>>,
     standing: Standing,
+    /// What the nodes have stated, from their first statement until an assertion breaks.
+    assertions: Option<Box<assertions::Assertions>>,
+    pub conflict: Option<Box<assertions::Conflict>>,
     limits: Limits,
     meter: Meter,
     pub overrun: Option<Overrun>,
@@ -345,6 +349,8 @@ impl World {
             lateness: None,
             broken_assumption: setup.what_if.map(BrokenAssumption::new),
             standing: Standing::new(setup.list_faults),
+            assertions: None,
+            conflict: None,
             limits: setup.limits,
             meter: Meter::start(),
             overrun: None,

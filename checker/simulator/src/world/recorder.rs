@@ -17,6 +17,8 @@ const MESSAGES: usize = 10_000;
 /// After the beginning of a long run, this many events are recorded when a fault begins or ends, this many times.
 const WINDOW: usize = 250;
 const WINDOWS: usize = 12;
+/// This many events are recorded before each statement of a broken assertion.
+const LEAD: u64 = 50;
 /// The bytes of states and messages after the beginning. Both can grow for as long as a run lasts.
 const BYTES: usize = 8 << 20;
 /// Once a trace has seen this many bytes of text, it cuts long texts even in its beginning, and
@@ -24,6 +26,8 @@ const BYTES: usize = 8 << 20;
 const WHOLE_BYTES: usize = 32 << 20;
 /// With states of more bytes than this, even a short run takes seconds to record.
 const SLOW: usize = 4 << 10;
+/// Up to this many events, a recorded callback has all its writes.
+const EVENTS_WITH_WRITES: usize = 20_000;
 /// The maximum number of timers of one callback.
 const TIMERS: usize = 16;
 
@@ -43,6 +47,10 @@ pub(crate) struct Recorder {
     is_ending: bool,
     /// The event that a node is handling, if there was no room for it. It is added if it leads to an answer or a failure.
     skipped: Option<TraceEvent>,
+    /// The number of callbacks in the trace.
+    callbacks: usize,
+    /// The number of the latest callback, if it is in the trace.
+    pub callback: Option<usize>,
     /// Writes down a request or a response.
     pub words: fn(&dyn Payload) -> String,
 }
@@ -80,6 +88,8 @@ impl Recorder {
             bytes_seen: 0,
             is_ending: false,
             skipped: None,
+            callbacks: 0,
+            callback: None,
             words: |payload| payload.label(LONGEST),
         }
     }
@@ -102,6 +112,13 @@ impl Recorder {
             self.is_ending = true;
             self.events_left = self.events_left.max(limits.traced_events);
             self.bytes_left = self.bytes_left.map(|_| BYTES);
+        }
+
+        // A callback is recorded only if its message was, so this begins a little earlier.
+        let is_near = |statement: &u64| (events..events + LEAD).contains(statement);
+        if limits.traced_statements.iter().flatten().any(is_near) {
+            self.events_left = self.events_left.max(WINDOW / 2);
+            self.bytes_left = self.bytes_left.map(|left| left.max(SLOW));
         }
     }
 
@@ -182,16 +199,24 @@ impl Recorder {
                 event.gap = Some(Gap::Before { state });
             }
             self.nodes[node.index()].handled = Some(self.trace.events.len());
+            self.callback = Some(self.callbacks);
+            self.callbacks += 1;
             call_sites::enter(Some(self.trace.events.len()));
             marks::mark(&self.trace.events.len());
         } else if !is_outcome && !is_landmark {
-            let is_crowded = self.events_left == 0 && event.what != Sync;
+            // Without its last writes, a callback would seem to sync values that it has overwritten.
+            let is_needed = match event.what {
+                Write { .. } => self.trace.events.len() < EVENTS_WITH_WRITES,
+                _ => event.what == Sync,
+            };
+            let is_crowded = self.events_left == 0 && !is_needed;
             if is_crowded || node.is_some_and(|node| !self.follows(node)) {
                 return;
             }
         }
         self.events_left = self.events_left.saturating_sub(1);
         let cause = self.skipped.take().filter(|_| is_outcome);
+        self.callbacks += usize::from(cause.is_some());
         self.trace.events.extend(cause.into_iter().chain([event]));
     }
 
@@ -241,6 +266,7 @@ impl Recorder {
     /// Notes that a callback of `node` is left out.
     pub fn miss(&mut self, node: NodeId) {
         call_sites::enter(None);
+        self.callback = None;
         self.bytes_left.get_or_insert(BYTES);
         let node = &mut self.nodes[node.index()];
         (node.handled, node.is_lost) = (None, true);

@@ -88,6 +88,13 @@ impl World {
             "healed": self.standing.healed,
             "happened": self.standing.happened,
         });
+        if !cfg!(target_family = "wasm")
+            && let Some(conflict) = &self.conflict
+        {
+            let assertion = &conflict.assertion;
+            let (demand, account) = (assertion.demand(), assertion.account(&self.names));
+            snapshot["assertion"] = format!("You assert that {demand}, but:\n{account}").into();
+        }
         // Periods that have not ended yet end after the snapshot.
         let trace = recorder.finish(Time::from_micros(now + 1));
         // As text, for which the code exists already.

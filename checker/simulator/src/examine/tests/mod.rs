@@ -2,6 +2,7 @@
 
 mod analysis;
 mod any_design;
+mod assertions;
 mod budgets;
 mod charts;
 mod connections;

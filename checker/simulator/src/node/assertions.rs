@@ -1,0 +1,156 @@
+//! The methods with which a node states the invariants of its design. `world::assertions` checks them.
+
+use std::any::{Any, type_name};
+use std::fmt::Debug;
+use std::panic::Location;
+
+use formats::label::shorten;
+use serde::Serialize;
+
+use super::context::Own;
+use crate::basics::fingerprint::fingerprint;
+use crate::basics::random::combine;
+use crate::{Context, Node};
+
+/// The most characters that are kept of a key or a value.
+const LONGEST: usize = 1_000;
+
+impl<N: Node> Context<'_, N> {
+    /// Asserts that no node ever states another value for this name and key, even across crashes.
+    ///
+    /// A broken assertion is reported, but neither panics nor changes a verdict.
+    #[track_caller]
+    pub fn assert_agreed(
+        &mut self,
+        name: &'static str,
+        key: impl Serialize + Debug,
+        value: impl Serialize + Debug,
+    ) {
+        if self.own.takes_statements() {
+            let claim = Claim::Agreed(fingerprint(&value));
+            self.own.state(claim, name, fingerprint(&key), &key, &value);
+        }
+    }
+
+    /// Asserts that `value` is at least what this node has stated for this name and key, even before
+    /// a crash. Values of different types are not compared.
+    #[track_caller]
+    pub fn assert_monotonic<V: PartialOrd + Debug + 'static>(
+        &mut self,
+        name: &'static str,
+        key: impl Serialize + Debug,
+        value: V,
+    ) {
+        if self.own.takes_statements() {
+            let subject = fingerprint(&(self.id(), type_name::<V>(), &key));
+            let claim = Claim::Monotonic(Box::new(value));
+            self.own.state(claim, name, subject, &key, &());
+        }
+    }
+
+    /// Records that a fact is true at this node, for [`Context::assert_quorum`].
+    #[track_caller]
+    pub fn record(&mut self, name: &'static str, key: impl Serialize + Debug) {
+        if self.own.takes_statements() {
+            self.own
+                .state(Claim::Fact, name, fingerprint(&key), &key, &());
+        }
+    }
+
+    /// Asserts that at least `size` different nodes have called [`Context::record`] with this name
+    /// and key. This node counts only if it has recorded the fact, too.
+    #[track_caller]
+    pub fn assert_quorum(&mut self, name: &'static str, key: impl Serialize + Debug, size: usize) {
+        if self.own.takes_statements() {
+            self.own
+                .state(Claim::Quorum(size), name, fingerprint(&key), &key, &());
+        }
+    }
+}
+
+/// The statements of a node's running callback. By default, none are kept.
+#[derive(Default)]
+pub(crate) struct Statements {
+    pub are_kept: bool,
+    /// Only the run of a story pays for `Debug` texts.
+    pub have_texts: bool,
+    pub list: Vec<Statement>,
+}
+
+pub(crate) struct Statement {
+    pub claim: Claim,
+    pub name: &'static str,
+    /// A hash that is equal for the statements that must be compared.
+    pub subject: u64,
+    pub texts: Option<Box<Texts>>,
+    pub location: &'static Location<'static>,
+    /// How many actions of its callback came before it.
+    pub actions: usize,
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct Texts {
+    pub key: String,
+    pub value: String,
+}
+
+pub(crate) enum Claim {
+    /// The hash of the value.
+    Agreed(u64),
+    Monotonic(Box<dyn Ordered>),
+    Fact,
+    Quorum(usize),
+}
+
+/// `PartialOrd` without the type.
+pub(crate) trait Ordered: Any + Debug {
+    fn is_at_least(&self, other: &dyn Any) -> bool;
+}
+
+impl<V: PartialOrd + Debug + 'static> Ordered for V {
+    fn is_at_least(&self, other: &dyn Any) -> bool {
+        other.downcast_ref::<V>().is_none_or(|other| self >= other)
+    }
+}
+
+impl Own {
+    /// A callback runs on after its node has crashed at a sync, but nothing of that rest happens.
+    #[inline]
+    fn takes_statements(&self) -> bool {
+        !cfg!(target_family = "wasm") && self.statements.are_kept && !self.disk.has_crashed()
+    }
+
+    #[track_caller]
+    fn state(
+        &mut self,
+        claim: Claim,
+        name: &'static str,
+        key_hash: u64,
+        key: &dyn Debug,
+        value: &dyn Debug,
+    ) {
+        let texts = self.statements.have_texts.then(|| {
+            let value: &dyn Debug = match &claim {
+                Claim::Monotonic(value) => value,
+                _ => value,
+            };
+            let [key, value] = [key, value].map(|part| shorten(&format!("{part:?}"), LONGEST));
+            Box::new(Texts { key, value })
+        });
+
+        self.statements.list.push(Statement {
+            claim,
+            name,
+            subject: combine(fingerprint(name), key_hash),
+            texts,
+            location: Location::caller(),
+            actions: self.actions.len(),
+        });
+        // An endless loop must end in the same way as it does without statements.
+        self.statements.are_kept = self.statements.list.len() < MOST_STATEMENTS;
+    }
+}
+
+/// A run that has to keep this many statements checks no more, so that assertions cannot take a
+/// program over its memory limit.
+pub(crate) const MOST_STATEMENTS: usize = 100_000;
