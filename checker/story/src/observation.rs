@@ -1,5 +1,6 @@
 //! Splits the message of a failed check into a headline and the rest.
 
+use formats::assertion::BrokenAssertion;
 use formats::evidence::{Evidence, FailureKind};
 use formats::trace::Trace;
 
@@ -14,8 +15,32 @@ pub struct Observed {
 }
 
 impl Observed {
+    /// The assertion that a run broke. Its statements are listed only if they have no rows.
+    pub fn of_assertion(trace: &Trace) -> Option<Observed> {
+        let assertion = BrokenAssertion::of(trace)?;
+        let has_rows = assertion
+            .statements()
+            .all(|statement| statement.callback.is_some());
+        Some(Observed {
+            headline: format!("Broken assertion: {}", assertion.demand()),
+            rest: if has_rows {
+                String::new()
+            } else {
+                assertion.account(&trace.nodes)
+            },
+        })
+    }
+
     /// A check may list calls in indented lines. What precedes them is the headline.
     pub fn of(message: &str, trace: Option<&Trace>) -> Observed {
+        if trace
+            .and_then(BrokenAssertion::of)
+            .is_some_and(|broken| broken.ends_run)
+            && let Some(observed) = trace.and_then(Observed::of_assertion)
+        {
+            return observed;
+        }
+
         let lines = Vec::from_iter(message.lines());
         let is_listed = |line: &&str| line.starts_with(' ');
         let (opening, rest) = lines.split_at(

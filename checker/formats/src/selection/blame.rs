@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::cited::cited;
+use crate::assertion::BrokenAssertion;
 use crate::callbacks::Callback;
 use crate::evidence::Evidence;
 use crate::trace::{Trace, TraceEventKind};
@@ -20,6 +21,19 @@ pub struct Blame {
 impl Blame {
     /// Returns where the failure of a run points.
     pub fn of(trace: &Trace, callbacks: &[Callback<'_>]) -> Blame {
+        if let Some(assertion) = BrokenAssertion::of(trace).filter(|broken| broken.ends_run) {
+            let mut nodes = Vec::from_iter(assertion.statements().rev().map(|made| made.node));
+            nodes.dedup();
+            return Blame {
+                nodes,
+                calls: BTreeSet::new(),
+                wrong: assertion
+                    .last
+                    .callback
+                    .filter(|number| *number < callbacks.len()),
+            };
+        }
+
         let cited = cited(trace);
         let (mut nodes, mut calls) = (cited.nodes, cited.calls);
         let holding = |event: usize| {

@@ -98,13 +98,6 @@ pub fn features(trace: &Trace, callbacks: &[Callback<'_>]) -> Vec<Vec<u64>> {
     all
 }
 
-/// Returns whether the features of a callback say that its node has had the same input before.
-pub fn is_repeated_input(features: &[u64]) -> bool {
-    features
-        .get(1)
-        .is_some_and(|input| features.contains(&join(&[*input, word("again")])))
-}
-
 /// Returns the features of all callbacks of a run, in ascending order.
 pub fn features_of_run(trace: &Trace) -> Vec<u64> {
     distinct(features(trace, &callbacks(trace)).concat())

@@ -4,13 +4,11 @@
 //! evidence of the failure, the faults, and the `suspects`.
 
 mod blame;
-mod candidates;
 mod cited;
 mod features;
 mod suspects;
 
 pub use blame::Blame;
-pub use candidates::Candidate;
 pub use cited::{Cited, cited, listed_calls, singled_out};
 pub use features::features_of_run;
 
@@ -44,20 +42,11 @@ pub struct Selection<'t> {
 impl<'t> Selection<'t> {
     /// Ranks a run. With an empty analysis, it is compared only with itself.
     pub fn of(trace: &'t Trace, analysis: &Analysis) -> Selection<'t> {
-        Selection::with_candidates(trace, analysis).0
-    }
-
-    /// Like [`Selection::of`], with the callbacks that may be the mistake, from the likeliest.
-    pub fn with_candidates(
-        trace: &'t Trace,
-        analysis: &Analysis,
-    ) -> (Selection<'t>, Vec<Candidate>) {
         let callbacks = callbacks(trace);
         let blame = Blame::of(trace, &callbacks);
         let relevant = &callbacks[..blame.wrong.map_or(callbacks.len(), |wrong| wrong + 1)];
         let features = features::features(trace, relevant);
         let suspects = suspects::rank(trace, relevant, &features, &blame, analysis);
-        let candidates = candidates::rank(trace, relevant, &features, &blame, analysis);
         let mut lists = [
             evidence(trace, &callbacks, &blame, &suspects),
             faults(trace, &callbacks, &blame, &suspects),
@@ -75,12 +64,11 @@ impl<'t> Selection<'t> {
                 }
             }
         }
-        let selection = Selection {
+        Selection {
             callbacks,
             blame,
             ranked,
-        };
-        (selection, candidates)
+        }
     }
 }
 

@@ -11,7 +11,7 @@ use crate::trace::{Fate, Trace, TraceEventKind, is_check};
 /// The most points for the comparison with other runs. Each of the other signs gives up to one.
 const STATISTICS: f64 = 6.0;
 /// What is left of a callback's closeness to the failure after one more message, timer or change.
-pub const DECAY: f64 = 0.85;
+const DECAY: f64 = 0.85;
 /// What a callback loses for each earlier suspect with its kind of input, and once more if that has its shape.
 const REPETITION: f64 = 0.75;
 /// The most suspects in all, and of one shape.
@@ -122,7 +122,7 @@ pub fn is_hit(trace: &Trace, callback: &Callback<'_>) -> bool {
 
 /// The Ochiai coefficient of each feature, summed over the samples and scaled so that the highest is 1. It is high if most
 /// failing runs have the feature, and most runs with the feature fail. The run that is shown counts as one more failing run.
-pub fn ochiai(analysis: &Analysis) -> Vec<f64> {
+fn ochiai(analysis: &Analysis) -> Vec<f64> {
     let mut sums = vec![0.0; analysis.features.len()];
     for sample in &analysis.samples {
         for (sum, counts) in sums.iter_mut().zip(&sample.with_feature) {
@@ -135,7 +135,7 @@ pub fn ochiai(analysis: &Analysis) -> Vec<f64> {
 }
 
 /// How directly each callback leads to the failure, and how directly it follows from a cited call, from 0 to 1.
-pub fn closeness(trace: &Trace, callbacks: &[Callback<'_>], blame: &Blame) -> [Vec<f64>; 2] {
+fn closeness(trace: &Trace, callbacks: &[Callback<'_>], blame: &Blame) -> [Vec<f64>; 2] {
     let (mut toward, mut onward) = (vec![0.0_f64; callbacks.len()], Vec::new());
     for callback in callbacks {
         onward.push(match &trace.events[callback.event].what {

@@ -2,6 +2,7 @@
 
 use std::ops::Deref;
 
+use formats::assertion::BrokenAssertion;
 use formats::record::Story;
 
 use crate::words::lead_in;
@@ -48,7 +49,11 @@ impl About {
     pub fn story(exercise: &str, test: &str, title: &str, story: &Story, seen: &str) -> About {
         let mut told = Vec::new();
         let mut tell = |label: &str, text: &str| told.push((label.to_owned(), text.to_owned()));
-        if seen == "Broken" {
+        let assertion = story.trace.as_ref().and_then(BrokenAssertion::of);
+        if let Some(assertion) = &assertion {
+            tell("Assertion", &assertion.demand());
+        }
+        if seen == "Broken" && !assertion.is_some_and(|broken| broken.ends_run) {
             tell("Promise", &story.promise);
         }
         tell(seen, &story.broken);

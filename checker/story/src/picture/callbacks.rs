@@ -22,7 +22,7 @@ pub enum Disclosure {
     Folded,
     /// Both are shown.
     Open,
-    /// Both are shown, and the suspect is marked. No figure of the book does that, because a guess could contradict its text.
+    /// Both are shown, and a panic or a broken assertion is marked.
     Pointing,
 }
 
@@ -56,15 +56,14 @@ pub fn callbacks(text: &mut String, timeline: &Timeline<'_>, disclosure: Disclos
     faults(text, timeline);
     table(text, timeline);
 
-    if let Some(cause) = timeline
-        .cause
-        .as_ref()
+    if let Some(observation) = timeline
+        .observation()
         .filter(|_| disclosure != Disclosure::Question)
     {
         let _ = writeln!(
             text,
-            "<p><strong>Cause:</strong> {}</p>",
-            marked(&html(&one_line(&cause.words)))
+            "<p><strong>Observed:</strong> {}</p>",
+            marked(&html(&one_line(observation)))
         );
     }
     text.push_str("</details>\n");
@@ -137,7 +136,7 @@ pub fn row(timeline: &Timeline<'_>, step: usize, position: Position) -> String {
     let cells = timeline.cells(step);
     let mark = match (cells.style, position) {
         (Style::Wrong, _) => "✗ ",
-        (Style::Suspect, _) => "? ",
+        (Style::Suspect, _) => "! ",
         (_, Position::AfterGap) => "⋮ ",
         _ => "",
     };
@@ -150,7 +149,7 @@ pub fn row(timeline: &Timeline<'_>, step: usize, position: Position) -> String {
     let line = |class: &str, text: &str| format!("<div class=\"{class}\">{}</div>", escaped(text));
     let mut input = escaped(&cells.input);
     if let Some(suspect) = timeline.suspect().filter(|it| it.step == step) {
-        input += &line("fl-reason", &format!("? Suspect: {}", suspect.reason));
+        input += &line("fl-reason", &format!("! {}", suspect.reason));
     }
     let effects = String::from_iter(
         cells

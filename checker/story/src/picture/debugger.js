@@ -15,7 +15,7 @@
  * @property {[name: string, value: string, isChanged: boolean, writer: number | null][]} fields
  * @property {number | null} why The earlier step that best explains it.
  * @property {boolean} wrong Whether the promise broke here.
- * @property {boolean} suspect Whether it is the likeliest mistake.
+ * @property {boolean} suspect Whether it panics, or takes part in a broken assertion.
  *
  * @typedef {object} Place What is selected.
  * @property {number} row The row of the diagram, or -1.
@@ -104,7 +104,7 @@ document.addEventListener("DOMContentLoaded", () => {
   function show(next) {
     place = next;
     const { step } = place, hadFocus = contents.contains(document.activeElement);
-    heading.textContent = step ? [step.time, step.node, step.wrong && "✗ broken", step.suspect && "? suspect"].filter(Boolean).join(" · ") : "No details for this event";
+    heading.textContent = step ? [step.time, step.node, step.wrong && "✗ broken", step.suspect && !step.wrong && "! assertion"].filter(Boolean).join(" · ") : "No details for this event";
     remark.textContent = "";
     contents.replaceChildren(...(step ? describe(step) : []));
     whyButton.ariaDisabled = String(!step);

@@ -1,6 +1,6 @@
 //! Measures texts, and wraps or shortens them to fit.
 
-use formats::label::{LONGEST, Value, compact, condense};
+use formats::label::{LONGEST, Value, condense, has_nested_variant, with_variants};
 use formats::trace::{Trace, TraceMessage};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
@@ -89,7 +89,11 @@ pub fn message_label(message: &TraceMessage) -> String {
     // A trace does not say whether the outermost name is a variant, or a type that labels leave out.
     ["", Value::shallow(&message.contents).name]
         .into_iter()
-        .map(|wrapper| compact(&message.contents, wrapper))
+        .map(|wrapper| {
+            with_variants(&message.contents, wrapper, &|name| {
+                has_nested_variant(&message.label, name)
+            })
+        })
         .find(|full| formats::label::fit(full, LONGEST) == message.label)
         .unwrap_or_else(|| message.label.clone())
 }

@@ -1,4 +1,4 @@
-//! One sentence on the cause of a failure, for the patterns that leave little doubt.
+//! Patterns that often cause a failure. They choose its hint, so `mistakes.json` stores their names.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,9 +7,8 @@ use formats::trace::{Fate, Trace, TraceEventKind, TraceSpanKind};
 
 use super::row::keys;
 use super::steps::{Input, Step, timers, variant};
-use super::suspect::Suspect;
 
-/// The cause of a failure.
+/// A pattern in a failing run. It need not be the mistake.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cause {
     /// The name of its pattern.
@@ -18,19 +17,8 @@ pub struct Cause {
     pub words: String,
     /// The steps that show it.
     pub(super) steps: Vec<usize>,
-}
-
-impl Cause {
-    /// The step that makes the mistake. A message that is lost for good has none: any later step could have sent it again.
-    pub(super) fn suspect(&self) -> Option<Suspect> {
-        let (step, reason) = match self.pattern {
-            "unsynced" => (self.steps[0], "it responds before its write is synced"),
-            "twice" => (self.steps[1], "the same message changes the state again"),
-            "ignored" => (self.steps[0], "it ignores a message that keeps coming"),
-            _ => return None,
-        };
-        Some(Suspect { step, reason })
-    }
+    /// Whether readers get the sentence.
+    pub(super) is_shown: bool,
 }
 
 /// A message that comes this many times in vain is no accident.
@@ -67,6 +55,7 @@ fn found(pattern: &'static str, words: String, steps: &[usize]) -> Option<Cause>
         pattern,
         words,
         steps,
+        is_shown: true,
     })
 }
 
@@ -113,7 +102,12 @@ impl Run<'_> {
                 let words = format!(
                     "{node} {said} before it had synced {lost}, and the crash lost that write."
                 );
-                found("unsynced", words, &[index, crash])
+                // After a sync in between, the lost write is a later one.
+                let mut between = self.before(crash).take_while(|(other, _)| *other > index);
+                Some(Cause {
+                    is_shown: between.all(|(_, step)| step.synced.is_empty() && !step.follows_gap),
+                    ..found("unsynced", words, &[index, crash])?
+                })
             })
     }
 
@@ -204,7 +198,11 @@ impl Run<'_> {
         let (node, times) = (self.name(&self.steps[indices[0]]), indices.len());
         let words =
             format!("{node} got `{label}` {least}{times} times, and neither changed nor answered.");
-        found("ignored", words, &indices[..1])
+        // Many correct nodes do this, such as followers that get a request for the leader.
+        Some(Cause {
+            is_shown: false,
+            ..found("ignored", words, &indices[..1])?
+        })
     }
 
     fn is_near_the_end(&self, step: usize) -> bool {

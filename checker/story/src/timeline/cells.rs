@@ -5,8 +5,10 @@ use formats::order::OrderBy;
 use formats::trace::{Fate, TraceMessage, TraceSpanKind};
 
 use super::changes::{Change, LONGEST, elide, fields, unchanged_inside};
+use super::data_flow::Relevance;
 use super::row::{self, named};
 use super::steps::{Input, Step, words};
+use super::writes::Writes;
 use super::{Row, Timeline};
 
 /// What a piece of text is, for its color.
@@ -29,7 +31,7 @@ pub enum Style {
     Wrong,
     /// What the reader's code printed.
     Printed,
-    /// The suspect.
+    /// A statement of a broken assertion.
     Suspect,
 }
 
@@ -74,7 +76,7 @@ pub struct Cells {
     pub time: String,
     /// The name of the node; empty for a fault of the network.
     pub node: String,
-    /// Whether the row is the failure, the suspect, a fault, or none of these.
+    /// Whether the row is the failure, a statement of a broken assertion, a fault, or none of these.
     pub style: Style,
     /// What came in, or what the fault does.
     pub input: String,
@@ -140,7 +142,11 @@ impl Timeline<'_> {
             .printed
             .iter()
             .map(|line| Effect::new(Style::Printed, Priority::Essential, line));
+        let statements = self.statements(index).into_iter();
+        let statements =
+            statements.map(|words| Effect::new(Style::Suspect, Priority::Essential, words));
         cells.effects = [
+            Vec::from_iter(statements),
             self.changes(index),
             self.output(step, &row, Notation::Arrows),
         ]
@@ -163,9 +169,9 @@ impl Timeline<'_> {
 
         if self.is_suspect(index) {
             cells.unchanged = self.unchanged(index);
-            if !row.is_wrong {
-                cells.style = Style::Suspect;
-            }
+        }
+        if self.is_marked(index) && !row.is_wrong {
+            cells.style = Style::Suspect;
         }
         // The check may look long after the deadline that it reports.
         if index == self.recorded {
@@ -223,7 +229,8 @@ impl Timeline<'_> {
         named(trace, &text)
     }
 
-    /// What a restart reads from the disk comes first, then a value that seldom goes back, and nested fields and removals last.
+    /// The failure's key comes first, then what a restart reads from the disk, then a value that seldom
+    /// goes back, and nested fields and removals last.
     fn changes(&self, index: usize) -> Vec<Effect> {
         let step = &self.steps[index];
         let is_bookkeeping = |it: &Change| {
@@ -242,6 +249,7 @@ impl Timeline<'_> {
         changes.order_by_key(|it| {
             (
                 is_bookkeeping(it),
+                self.relevance(it) != Relevance::EntryOfKey,
                 !restored.contains(&it.field),
                 it.path.contains("]."),
                 !it.goes_back || self.change_counts[&it.field][1] > RARE,
@@ -254,6 +262,7 @@ impl Timeline<'_> {
         for it in changes.iter().take(MOST) {
             let priority = match effects.len() {
                 _ if is_bookkeeping(it) && it.has_handle() => Priority::Routine,
+                0 | 1 if self.relevance(it) == Relevance::EntryOfKey => Priority::Essential,
                 0 => Priority::Leading,
                 _ => Priority::Ordinary,
             };
@@ -304,7 +313,7 @@ impl Timeline<'_> {
             } else {
                 "before"
             };
-            let text = format!("crashes inside this callback, {when} the sync");
+            let text = format!("crashes here, {when} a sync");
             output.push(Effect::new(Style::Fault, Priority::Essential, text));
         }
         for effect in &mut output {
@@ -314,16 +323,9 @@ impl Timeline<'_> {
     }
 
     fn disk(&self, step: &Step) -> Vec<Effect> {
-        let keys = |keys: &[String]| {
+        let keys = |keys: &[String], writes: &Writes| {
             let key = |key: &String| {
-                // An entry of a list has a key like `log[3]`.
-                let written = step
-                    .written
-                    .iter()
-                    .filter(|(it, _)| it.split('[').next() == Some(key));
-                let values = Vec::from_iter(
-                    written.map(|(key, value)| format!("{key}={}", value.replace('"', ""))),
-                );
+                let values = writes.words(key);
                 if values.is_empty() {
                     key.clone()
                 } else {
@@ -347,14 +349,17 @@ impl Timeline<'_> {
             effects.push(Effect::new(
                 Style::Faint,
                 synced,
-                format!("syncs {}", keys(&step.synced)),
+                format!("syncs {}", keys(&step.synced, &step.synced_writes)),
             ));
         }
         if !step.unsynced.is_empty() {
             effects.push(Effect::new(
                 Style::Output,
                 unsynced,
-                format!("writes {} (no sync)", keys(&step.unsynced)),
+                format!(
+                    "writes {} (no sync)",
+                    keys(&step.unsynced, &step.unsynced_writes)
+                ),
             ));
         }
         effects

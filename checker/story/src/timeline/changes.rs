@@ -122,7 +122,7 @@ fn key_of(key: &Option<Value<'_>>) -> String {
 /// A value in few characters. A long one keeps its end, where logs and lists have their news.
 fn text(value: &Value<'_>, field: &str) -> String {
     let value = &Value::of(value.text);
-    let text = plain(&value.term(field));
+    let text = plain(&value.detailed(field));
     match text.len() > LONGEST {
         true => elide(&text, LONGEST) + &length(value),
         false => text,
@@ -243,7 +243,8 @@ fn compare(path: &str, before: &str, after: &str, found: &mut Vec<Change>) {
     }
     let field = path.rsplit('.').next().unwrap_or_default();
     let (old, new) = (text(before, field), text(after, field));
-    if is_collection && old.len().max(new.len()) > SHORT {
+    let is_short = |value| plain(&term(value)).len() <= SHORT;
+    if is_collection && !(is_short(before) && is_short(after)) {
         return by_element(path, before, after, found);
     }
     let goes_back = match is_collection {
@@ -362,9 +363,10 @@ fn listed(parts: &[&Part<'_>]) -> String {
         .iter()
         .enumerate()
         .filter(|(index, _)| *index.min(&(parts.len() - 1 - index)) < LONGEST / 4);
+    let detailed = |value: &Value<'_>| Value::of(value.text).detailed("");
     let words = ends.map(|(_, (key, value))| match key {
-        Some(key) => format!("{}={}", term(key), term(value)),
-        None => term(value),
+        Some(key) => format!("{}={}", term(key), detailed(value)),
+        None => detailed(value),
     });
     let all = plain(&words.collect::<Vec<_>>().join(", "));
     match parts.len() {

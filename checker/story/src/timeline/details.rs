@@ -39,7 +39,7 @@ pub struct Details {
     pub source: Option<usize>,
     /// Whether it is where the promise broke.
     pub is_wrong: bool,
-    /// Whether it is the suspect.
+    /// Whether it panics, or makes one of the conflicting statements of a broken assertion.
     pub is_suspect: bool,
     /// Whether it is a crash.
     pub is_crash: bool,
@@ -119,13 +119,17 @@ impl Timeline<'_> {
                 .iter()
                 .map(|it| named(trace, &change(it)))
                 .collect(),
-            output: output.into_iter().map(|it| it.text).collect(),
+            output: self
+                .statements(index)
+                .into_iter()
+                .chain(output.into_iter().map(|it| it.text))
+                .collect(),
             printed: row.printed,
-            call_sites: sites.cloned().collect(),
+            call_sites: self.statement_sites(index).chain(sites.cloned()).collect(),
             handler: handler.map(|(method, input)| (method, variant(input).to_owned())),
             source,
             is_wrong: row.is_wrong,
-            is_suspect: self.is_suspect(index),
+            is_suspect: self.is_marked(index),
             is_crash: matches!(step.input, Input::Crash(_)),
         }
     }
@@ -159,7 +163,7 @@ impl Timeline<'_> {
             Field {
                 is_changed: changes(step),
                 name: named(&self.trace, if name.is_empty() { "state" } else { &name }),
-                value: named(&self.trace, &plain(&Value::of(text).term(&name))),
+                value: named(&self.trace, &plain(&Value::of(text).detailed(&name))),
                 writer: last.filter(is_current),
             }
         };

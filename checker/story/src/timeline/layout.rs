@@ -316,7 +316,7 @@ fn width(line: &[(Style, String)]) -> usize {
 pub fn mark(style: Style, follows_gap: bool) -> char {
     match style {
         Style::Wrong => '✗',
-        Style::Suspect => '?',
+        Style::Suspect => '!',
         _ if follows_gap => '⋮',
         _ => ' ',
     }

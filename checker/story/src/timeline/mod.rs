@@ -1,7 +1,7 @@
 //! The timeline of a run: for each callback, what came in, which fields changed, and what went out.
 //!
 //! `steps` groups the events of a trace, with the `changes` of each callback; [`formats::selection`] ranks them, and `suspect`
-//! points at one, with the steps that are `related` to it.
+//! marks those with evidence against them. `order` puts first what the `data_flow` leads to, and the steps that are `related`.
 //!
 //! `cells` puts a step into words, `layout` sets those in lines, and `table` chooses the rows for a screen, with `loops` folded.
 //! `details` has all of one step, `why` the step that explains it, `row` its form in JSON, and `cause` looks for known patterns.
@@ -9,10 +9,12 @@
 mod cause;
 mod cells;
 mod changes;
+mod data_flow;
 mod details;
 mod faults;
 mod layout;
 mod loops;
+mod order;
 mod related;
 mod repeats;
 mod row;
@@ -26,12 +28,14 @@ mod table_tests;
 #[cfg(test)]
 mod tests;
 mod why;
+mod writes;
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
 
 use formats::analysis::{Analysis, CallSite};
+use formats::assertion::BrokenAssertion;
 use formats::selection::{Blame, Item, Selection};
 use formats::trace::{Trace, TraceSpanKind};
 
@@ -73,8 +77,10 @@ pub struct Timeline<'t> {
     /// The steps that deserve a row, from the most important.
     ranked: Vec<usize>,
     repetitions: loops::Repetitions,
-    /// The callbacks that may be the mistake, from the likeliest.
-    suspects: Vec<Suspect>,
+    assertion: Option<BrokenAssertion>,
+    suspect: Option<Suspect>,
+    /// The keys of the call that failed.
+    keys: Vec<String>,
     marks_suspect: bool,
     /// The order in which steps get a row in a table.
     shown: Vec<usize>,
@@ -83,7 +89,7 @@ pub struct Timeline<'t> {
     rows: OnceLock<Vec<Row>>,
     /// All its callbacks up to the failure, without values and without the names of fields, which every reader chooses anew.
     pub outlines: BTreeSet<String>,
-    /// The cause, if a known pattern fits.
+    /// The known pattern that fits, if any. See [`Timeline::observation`].
     pub cause: Option<Cause>,
 }
 
@@ -93,13 +99,13 @@ impl<'t> Timeline<'t> {
         Timeline::new(Cow::Borrowed(trace), &Analysis::default())
     }
 
-    /// Like [`Timeline::of`], with the suspects and the lines of code that an analysis has found.
+    /// Like [`Timeline::of`], with the rows and the lines of code that an analysis has found.
     pub fn new(trace: Cow<'t, Trace>, analysis: &Analysis) -> Option<Timeline<'t>> {
         if trace.events.is_empty() || !can_be_drawn(&trace) {
             return None;
         }
         let mut steps = steps::steps(&trace);
-        let (selection, candidates) = Selection::with_candidates(&trace, analysis);
+        let selection = Selection::of(&trace, analysis);
         let callbacks = selection
             .callbacks
             .iter()
@@ -118,6 +124,11 @@ impl<'t> Timeline<'t> {
         let mut cause = cause::cause(&trace, relevant, &blame);
         if let Some(cause) = &mut cause {
             cause.words = row::named(&trace, &cause.words);
+        }
+        for step in &mut steps {
+            // A trace credits what a check's unrecorded call sends to the callback before it.
+            step.sent
+                .retain(|message| trace.messages[*message].sent == step.at);
         }
         if let (Some(at), None) = (trace.violation, wrong) {
             let node = blame.nodes.first().copied();
@@ -150,7 +161,9 @@ impl<'t> Timeline<'t> {
         let mut timeline = Timeline {
             repetitions: loops::Repetitions::of(&trace, &steps, &shapes),
             shapes,
-            suspects: Vec::new(),
+            assertion: BrokenAssertion::of(&trace),
+            suspect: None,
+            keys: Vec::new(),
             marks_suspect: true,
             shown: Vec::new(),
             change_counts,
@@ -167,8 +180,9 @@ impl<'t> Timeline<'t> {
             outlines,
             cause,
         };
+        timeline.suspect = timeline.find_suspect();
+        timeline.keys = timeline.find_keys();
         timeline.rank(&items);
-        timeline.point(&candidates);
         Some(timeline)
     }
 
@@ -180,16 +194,15 @@ impl<'t> Timeline<'t> {
     /// Takes in an analysis that has arrived later. The steps keep their numbers.
     pub fn learn(&mut self, analysis: &Analysis) {
         self.learn_call_sites(analysis);
-        let (selection, candidates) = Selection::with_candidates(&self.trace, analysis);
-        let items = selection.ranked;
+        let items = Selection::of(&self.trace, analysis).ranked;
         self.rank(&items);
-        self.point(&candidates);
     }
 
     fn rank(&mut self, items: &[Item]) {
         let cited = self
             .cause
             .iter()
+            .filter(|cause| cause.is_shown)
             .flat_map(|cause| cause.steps.iter().copied());
         let selected = items.iter().filter_map(|item| match *item {
             Item::Callback(number) => Some(self.callbacks[number]),
@@ -207,6 +220,13 @@ impl<'t> Timeline<'t> {
             .chain(ends)
             .filter(|step| seen.insert(*step))
             .collect();
+        self.shown = self.order_of_rows();
+    }
+
+    /// A sentence on something in the run that often causes a failure.
+    pub fn observation(&self) -> Option<&str> {
+        let cause = self.cause.as_ref()?;
+        cause.is_shown.then_some(&cause.words)
     }
 
     /// The number of steps.

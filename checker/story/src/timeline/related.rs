@@ -1,22 +1,13 @@
-//! Finds the steps that a reader needs next to the suspect. If the suspect is innocent, the mistake is often one of them.
+//! Finds the steps that a reader needs next to another.
 
 use super::Timeline;
 use super::cells::fate;
 use super::changes::changes;
-use super::steps::{Input, Step, variant};
-
-/// A change that seems meant to last, and the restart that undoes it.
-#[derive(Clone, Copy)]
-pub struct Loss {
-    pub writer: usize,
-    pub restart: usize,
-    /// Whether the restart reads another value from the disk, rather than none.
-    pub is_restored: bool,
-}
+use super::steps::{Input, Step};
 
 impl Timeline<'_> {
     /// If a step is a restart, the latest change that it should probably have kept. Many fields are meant to be lost.
-    pub(super) fn loss(&self, restart: usize) -> Option<Loss> {
+    pub(super) fn lost_change(&self, restart: usize) -> Option<usize> {
         let step = &self.steps[restart];
         if step.input != Input::Restart {
             return None;
@@ -40,12 +31,7 @@ impl Timeline<'_> {
                     .any(|it| it.contains(lost) || lost.contains(it))
             });
             if !own.is_empty() {
-                let is_restored = own.iter().any(|it| restored.contains(&it.field));
-                return Some(Loss {
-                    writer,
-                    restart,
-                    is_restored,
-                });
+                return Some(writer);
             }
         }
         None
@@ -80,19 +66,6 @@ impl Timeline<'_> {
         let own = self.message(index)?;
         self.before(index)
             .find(|(other, it)| it.has_changed() && self.message(*other) == Some(own))
-            .map(|(index, _)| index)
-    }
-
-    /// The last time that a message or call of the same variant changed a step's node.
-    pub(super) fn same_variant(&self, index: usize) -> Option<usize> {
-        let kind = |step: &Step| match step.input {
-            Input::Message(it) => Some(variant(&self.trace.messages[it].label)),
-            Input::Call(it) => Some(variant(&self.trace.calls[it].request)),
-            _ => None,
-        };
-        let own = kind(&self.steps[index])?;
-        self.before(index)
-            .find(|(_, it)| it.has_changed() && kind(it) == Some(own))
             .map(|(index, _)| index)
     }
 

@@ -9,6 +9,7 @@ use serde::Serialize;
 
 use super::changes::elide;
 use super::steps::{Input, Step, words};
+use super::writes::Writes;
 use crate::escape::visible;
 
 /// A row of a timeline: a callback and what it did, or a fault.
@@ -187,8 +188,8 @@ pub(super) fn keys(keys: &[impl AsRef<str>]) -> String {
 }
 
 fn effects(trace: &Trace, step: &Step) -> Vec<String> {
-    let keys = |keys: &[String]| {
-        let value = |key: &String| match step.written.get(key) {
+    let keys = |keys: &[String], writes: &Writes| {
+        let value = |key: &String| match writes.value(key) {
             Some(value) => format!("`{key}`={}", elide(&value.replace('"', ""), WRITTEN)),
             None => format!("`{key}`"),
         };
@@ -199,10 +200,13 @@ fn effects(trace: &Trace, step: &Step) -> Vec<String> {
     };
     let mut effects = Vec::new();
     if !step.synced.is_empty() {
-        effects.push(format!("syncs {}", keys(&step.synced)));
+        effects.push(format!("syncs {}", keys(&step.synced, &step.synced_writes)));
     }
     if !step.unsynced.is_empty() {
-        effects.push(format!("writes {} (no sync)", keys(&step.unsynced)));
+        effects.push(format!(
+            "writes {} (no sync)",
+            keys(&step.unsynced, &step.unsynced_writes)
+        ));
     }
     for call in step.answered.iter().map(|call| &trace.calls[*call]) {
         let response = call.response.as_deref().unwrap_or_default();

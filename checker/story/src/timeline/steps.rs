@@ -1,11 +1,11 @@
 //! Groups the events of a trace into steps: one for each callback, crash, and beginning or end of a fault.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use formats::Time;
 use formats::debrief::{broken_assumption, fault_note};
-use formats::label::{Value, compact, label};
+use formats::label::{Value, detailed, has_nested_variant, label};
 use formats::micros::micros_in_words;
 use formats::order::OrderBy;
 use formats::trace::{
@@ -13,6 +13,7 @@ use formats::trace::{
 };
 
 use super::changes::{Change, changes, elide, length, plain};
+use super::writes::{Writes, list_of};
 
 /// What a step begins with.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,8 +50,9 @@ pub struct Step {
     pub synced: Vec<String>,
     /// The keys that it wrote and left unsynced.
     pub unsynced: Vec<String>,
-    /// The last value that it wrote under each key, as JSON, if a crash makes the disk matter.
-    pub written: BTreeMap<String, String>,
+    /// What it wrote before its last sync, and after it, if a crash makes the disk matter.
+    pub synced_writes: Writes,
+    pub unsynced_writes: Writes,
     /// Indices into the messages, without the network's duplicates.
     pub sent: Vec<usize>,
     /// Indices into the calls.
@@ -80,7 +82,8 @@ impl Step {
             changes: Vec::new(),
             synced: Vec::new(),
             unsynced: Vec::new(),
-            written: BTreeMap::new(),
+            synced_writes: Writes::default(),
+            unsynced_writes: Writes::default(),
             sent: Vec::new(),
             answered: Vec::new(),
             notes: Vec::new(),
@@ -142,6 +145,10 @@ pub fn steps(trace: &Trace) -> Vec<Step> {
             if let Some(Gap::Before { state }) = &event.gap {
                 node.text = state.as_str().into();
             }
+            if event.gap.is_some() {
+                // A callback that is left out may have synced them.
+                node.unsynced.clear();
+            }
             if let (Input::Crash(_), Some(last)) = (&input, node.step) {
                 node.unsynced.clear();
                 // A crash at a sync cuts its callback short, before the state is recorded.
@@ -173,23 +180,25 @@ pub fn steps(trace: &Trace) -> Vec<Step> {
             // These writes only restore the disk's earlier contents.
             _ if step.broken_assumption.is_some() => {}
             TraceEventKind::Reply { call } => step.answered.push(*call),
-            // What a check's unrecorded call notes belongs to no step.
+            // What a check's unrecorded call notes or writes belongs to no step.
             TraceEventKind::Note { text } if step.at == event.at => step.notes.push(text.clone()),
+            TraceEventKind::Write { key, .. } if step.at != event.at => {
+                add(&mut node.unsynced, list_of(key))
+            }
+            TraceEventKind::Sync if step.at != event.at => node.unsynced.clear(),
             TraceEventKind::Write { key, value } => {
-                step.written.extend(
-                    value
-                        .as_deref()
-                        .filter(|_| has_crash)
-                        .map(|value| (key.clone(), value.to_owned())),
-                );
+                if has_crash {
+                    step.unsynced_writes.add(key.clone(), value.clone());
+                }
                 // An entry of a list has a key like `log[3]`, but a crash loses `log`.
-                let key = key.split('[').next().unwrap_or(key);
+                let key = list_of(key);
                 add(&mut step.unsynced, key);
                 add(&mut node.unsynced, key);
             }
             TraceEventKind::Violation { .. } => step.is_whole = false,
             TraceEventKind::Sync => {
                 step.unsynced.clear();
+                step.synced_writes.append(&mut step.unsynced_writes);
                 node.unsynced
                     .drain(..)
                     .for_each(|key| add(&mut step.synced, &key));
@@ -351,7 +360,8 @@ pub fn whole_words(message: &TraceMessage) -> String {
     } else {
         name
     };
-    plain(&compact(&message.contents, wrapper))
+    let is_variant = |name: &str| has_nested_variant(&message.label, name);
+    plain(&detailed(&message.contents, wrapper, &is_variant))
 }
 
 /// The first word of a label: the variant.

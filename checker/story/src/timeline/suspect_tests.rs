@@ -1,12 +1,14 @@
 //! The suspect and the rows around it, in small runs that are written out here.
 
 use formats::Time;
+use formats::assertion::{Form, Statement};
+use formats::evidence::{Evidence, FailureKind};
 use formats::trace::{Fate, TRACE_FORMAT, TraceCall, TraceEvent, TraceEventKind, TraceMessage};
 
 use super::tests::text;
 use super::*;
 
-/// A failing run of three nodes, with one event per millisecond. Steps 0 to 2 start the nodes.
+/// A failing run of three nodes, with one step per millisecond. Steps 0 to 2 start the nodes.
 struct Run(Trace);
 
 impl Run {
@@ -30,6 +32,11 @@ impl Run {
 
     /// Without `fields`, the state stays as it is.
     fn event(&mut self, node: usize, what: TraceEventKind, fields: &str) -> &mut Run {
+        if let TraceEventKind::Write { .. } | TraceEventKind::Sync | TraceEventKind::Reply { .. } =
+            what
+        {
+            self.0.end = self.0.events.last().unwrap().at;
+        }
         self.0.events.push(TraceEvent {
             at: self.0.end,
             node: Some(node),
@@ -88,62 +95,119 @@ impl Run {
         Timeline::of(&self.0).unwrap()
     }
 
-    fn suspect(&self) -> usize {
-        self.timeline().suspect().unwrap().step
+    /// Ends the run with an assertion whose statements are in these callbacks of `n0`.
+    fn breaks(&mut self, form: Form, callbacks: [usize; 2]) -> &mut Run {
+        let [first, last] = callbacks.map(|callback| Statement {
+            node: 0,
+            at: Time::ZERO,
+            callback: Some(callback),
+            value: callback.to_string(),
+            file: "src/lib.rs".into(),
+            line: 40,
+        });
+        let assertion = BrokenAssertion {
+            form,
+            name: "vote".into(),
+            key: "()".into(),
+            earlier: vec![first],
+            last,
+            ends_run: true,
+        };
+        self.fails();
+        assertion.store(&mut self.0);
+        self
     }
 
-    /// The timeline with these suspects, if the failure names `n0`.
-    fn suspecting(&self, steps: &[usize]) -> Timeline<'_> {
-        let mut timeline = self.timeline();
-        timeline.blame.nodes = vec![0];
-        timeline.suspects = Vec::from_iter(steps.iter().map(|&step| Suspect { step, reason: "" }));
-        timeline.shown = timeline.order_of_rows(None);
-        timeline
+    fn fails(&mut self) {
+        self.event(
+            0,
+            TraceEventKind::Violation {
+                text: String::new(),
+            },
+            "",
+        );
+        self.0.events.last_mut().unwrap().node = None;
     }
 }
 
 #[test]
-fn an_unsaved_change_is_suspected_instead_of_the_restart_that_undoes_it() {
-    let mut run = Run::new("vote: 0");
-    run.receives(0, "Ask", "vote: 1").restarts("vote: 0");
-    assert_eq!(run.timeline().shown()[1..3], [3, 5]);
-    assert_eq!(run.suspect(), 3);
-}
-
-#[test]
-fn a_restart_that_reads_nothing_stays_the_suspect_and_the_saved_change_follows() {
+fn a_change_that_a_restart_undoes_is_shown_but_not_marked() {
     let mut run = Run::new("vote: 0, leader: 0");
     run.receives(0, "Ask", "vote: 1, leader: 0").syncs();
     run.receives(0, "Ping", "vote: 1, leader: 1")
         .restarts("vote: 0, leader: 0");
-    assert_eq!(run.timeline().loss(6).map(|it| it.writer), Some(3));
-    assert_eq!(run.timeline().shown()[1..3], [6, 3]);
+    assert_eq!(run.timeline().lost_change(6), Some(3));
+    assert_eq!(run.timeline().suspect(), None);
 }
 
 #[test]
-fn a_restart_that_reads_another_value_shows_it_first_and_points_at_the_writer() {
+fn a_restart_that_reads_another_value_shows_it_first() {
     let mut run = Run::new("leader: 0, log: []");
     run.receives(0, "Append", "leader: 1, log: [2]").syncs();
     run.restarts("leader: 0, log: [1, 2]");
-    assert_eq!(run.suspect(), 3);
     assert_eq!(run.timeline().cells(5).effects[0].text, "log [2] → [1, 2]");
 }
 
 #[test]
-fn a_restart_with_nothing_to_recover_is_not_the_suspect() {
-    let mut run = Run::new("boots: 1");
-    run.receives(1, "Ask", "").restarts("boots: 2");
-    assert_eq!(run.suspect(), 3);
+fn both_statements_come_first_and_then_the_restart_between_them() {
+    let mut run = Run::new("vote: 0");
+    run.receives(0, "Ask(1)", "vote: 1").restarts("vote: 0");
+    run.receives(1, "Ping", "vote: 9")
+        .receives(0, "Ask(2)", "vote: 2");
+    let timeline = run.breaks(Form::Agreed, [3, 6]).timeline();
+    assert_eq!(timeline.shown()[..3], [7, 3, 5]);
+    assert_eq!(timeline.marked(), [3, 7]);
+    assert_eq!(timeline.suggested_assertion(), None);
+
+    let table = text(timeline.within(80, 2));
+    assert!(
+        table.contains("line 40 states 3") && table.contains("line 40 states 6"),
+        "{table}"
+    );
+    assert!(!text(timeline.without_suspect().within(80, 9)).contains("states"));
 }
 
 #[test]
-fn the_same_message_precedes_the_second_suspect_and_the_same_variant_follows() {
-    let mut run = Run::new("sum: 0");
-    for (sum, message) in (1..).zip(["Add(1)", "Add(2)", "Other", "Add(1)"]) {
-        run.receives(1, message, &format!("sum: {sum}"));
-    }
-    run.receives(2, "Ping", "");
-    assert_eq!(run.suspecting(&[6, 7]).shown()[1..6], [6, 3, 7, 4, 5]);
+fn the_record_of_a_quorum_has_a_row_but_no_mark() {
+    let mut run = Run::new("votes: 0");
+    run.receives(0, "Ask", "").receives(0, "Vote", "votes: 1");
+    let timeline = run.breaks(Form::Quorum(2), [3, 4]).timeline();
+    assert_eq!(
+        (&timeline.shown()[..2], timeline.marked()),
+        (&[4, 3][..], vec![4])
+    );
+}
+
+#[test]
+fn a_wrong_response_is_followed_by_the_steps_that_change_its_key() {
+    let mut run = Run::new("data: {}");
+    run.receives(1, "Copy(k1)", "data: {k1: 1}")
+        .receives(2, "Copy(k12)", "data: {k12: 1}");
+    run.answers("Get(k1)", "").fails();
+    Evidence::new(FailureKind::WrongAnswer, vec![0], vec![0]).store(&mut run.0);
+
+    let timeline = run.timeline();
+    assert_eq!(timeline.steps_that_change_key(), [3]);
+    assert_eq!(timeline.shown()[..2], [5, 3]);
+    assert_eq!(
+        (timeline.starting_point(), timeline.marked()),
+        (Some(5), vec![])
+    );
+    assert!(timeline.suggested_assertion().is_some());
+}
+
+#[test]
+fn a_panic_is_marked() {
+    let mut run = Run::new("vote: 0");
+    run.receives(1, "Ask", "").event(
+        1,
+        TraceEventKind::Violation {
+            text: String::new(),
+        },
+        "",
+    );
+    assert_eq!(run.timeline().marked(), [3]);
+    assert_eq!(run.timeline().without_suspect().suspect(), None);
 }
 
 #[test]
@@ -152,18 +216,7 @@ fn a_second_receiver_that_responds_alike_comes_last() {
     run.receives(0, "Ping", "term: 1")
         .receives(1, "Ping", "term: 1")
         .receives(2, "Ping", "");
-    assert_eq!(run.suspecting(&[3, 4, 5]).shown()[1..], [3, 5, 4]);
-}
-
-#[test]
-fn the_loop_at_the_suspects_node_is_shown_with_the_change_before_it() {
-    let mut run = Run::new("term: 0");
-    run.receives(1, "Ask", "term: 1")
-        .receives(1, "Tell", "term: 2");
-    for _ in 0..4 {
-        run.receives(1, "Retry", "").receives(0, "Ping", "");
-    }
-    assert_eq!(run.suspecting(&[3]).shown()[1..4], [3, 4, 5]);
+    assert_eq!(run.timeline().shown()[1..], [3, 5, 4]);
 }
 
 #[test]
@@ -173,7 +226,7 @@ fn unchanged_fields_include_those_of_a_changed_struct_and_end_with_empty_ones() 
     let mut run = Run::new(&state(0));
     run.receives(0, "Ack", &state(1));
     assert_eq!(
-        run.timeline().cells(3).unchanged,
+        run.timeline().unchanged(3),
         ["ops[1].heard=2", "term=3", "queue=[]"]
     );
 }
@@ -181,17 +234,17 @@ fn unchanged_fields_include_those_of_a_changed_struct_and_end_with_empty_ones() 
 #[test]
 fn a_runner_up_that_changes_nothing_shows_its_state() {
     let mut run = Run::new("fence: 7");
-    run.receives(0, "Ask", "fence: 8").receives(1, "Save", "");
+    run.receives(1, "Save", "");
     let has_state = |timeline: Timeline<'_>| text(timeline.within(80, 9)).contains("fence=7");
-    assert!(has_state(run.suspecting(&[3, 4])));
-    assert!(!has_state(run.suspecting(&[3, 4]).without_suspect()));
+    assert!(has_state(run.timeline()));
+    assert!(!has_state(run.timeline().without_suspect()));
 }
 
 #[test]
 fn a_removal_and_a_reply_share_a_line_rather_than_hide() {
     let mut run = Run::new("items: {1: 2}");
     run.answers("Remove(1)", "items: {}");
-    let table = text(run.suspecting(&[]).within(80, 2));
+    let table = text(run.timeline().within(80, 2));
     assert!(table.contains("items −1=2; replies Done\n"), "{table}");
 }
 
@@ -202,10 +255,10 @@ fn a_tall_suspect_leaves_room_for_the_next_rows() {
         Vec::from_iter(fields).join(", ")
     };
     let mut run = Run::new(&state(0));
-    run.receives(0, "Ask", &state(1))
-        .receives(1, "Second", "")
-        .receives(2, "Third", "");
-    let table = text(run.suspecting(&[3, 4, 5]).within(80, 6));
+    run.receives(1, "Second", "")
+        .receives(2, "Third", "")
+        .receives(0, "Ask", &state(1));
+    let table = text(run.breaks(Form::Agreed, [5, 5]).timeline().within(80, 6));
     assert!(
         table.contains("Second") && table.contains("Third"),
         "{table}"

@@ -80,7 +80,9 @@ impl Table {
 
         self.grow(timeline, marked, Priority::Essential, limit);
 
-        // The suspect may be innocent, so it gets its last lines only after the rows around it have theirs.
+        self.grow(timeline, marked, Priority::Leading, limit);
+
+        // The mistake may be earlier, so the suspect gets its last lines only after the rows around it have theirs.
         let suspect = timeline.suspect().map(|it| it.step);
         self.expand(timeline, suspect, BRIEF, room * 2 / 3, limit);
         self.expand(timeline, suspect, MAIN, room / 2, limit);
@@ -115,6 +117,16 @@ impl Table {
                 limit,
             );
         }
+    }
+
+    /// The lines that the marked rows need.
+    pub fn height_of_marked(&self, timeline: &Timeline<'_>) -> usize {
+        let rows = timeline
+            .marked()
+            .into_iter()
+            .map(|step| timeline.cells(step));
+        rows.map(|row| self.columns.height(&row, Priority::Essential))
+            .sum()
     }
 
     fn cells(&self, timeline: &Timeline<'_>, step: usize) -> Cells {

@@ -60,9 +60,8 @@ fn why_skips_the_rounds_of_a_loop_and_a_table_has_one_round() {
 #[test]
 fn a_crash_at_a_sync_is_shown_inside_its_callback() {
     let mut trace = recorded("crash-and-restart");
-    let says_so = |trace: &Trace| {
-        text(Timeline::of(trace).unwrap().within(100, 70)).contains("crashes inside this callback")
-    };
+    let says_so =
+        |trace: &Trace| text(Timeline::of(trace).unwrap().within(100, 70)).contains("crashes here");
     assert!(!says_so(&trace));
 
     let crash = trace
@@ -108,26 +107,4 @@ fn a_message_that_only_one_receiver_misses_names_that_receiver() {
         output.contains(&format!("(lost for {}", trace.nodes[first.to])),
         "{output}"
     );
-}
-
-#[test]
-fn a_suspect_is_marked_only_in_a_failure_of_the_readers_own_nodes() {
-    let mut trace = recorded("leads/unheard");
-    let mut timeline = Timeline::of(&trace).unwrap();
-    let node = |timeline: &Timeline<'_>| timeline.steps[timeline.suspect().unwrap().step].node;
-    let (step, first) = (timeline.suspect().unwrap().step, node(&timeline));
-
-    let mut analysis = Analysis::default();
-    analysis.call_sites.push(CallSite {
-        callback: timeline.callbacks.binary_search(&step).unwrap(),
-        method: "send".into(),
-        file: "exercises/a/b/src/api.rs".into(),
-        line: 1,
-    });
-    timeline.learn(&analysis);
-    assert_ne!(node(&timeline), first);
-    assert_eq!(timeline.without_suspect().suspect(), None);
-
-    trace.violation = None;
-    assert_eq!(Timeline::of(&trace).unwrap().suspect(), None);
 }

@@ -83,7 +83,10 @@ fn first(trace: &Trace, most: usize) -> Vec<String> {
 fn a_screen_shows_the_step_that_explains_each_of_these_runs() {
     let missing = [
         ("takeover", "b Promise(3, 0) from w"),
-        ("tie", "n0 Have version=((1, 1), 1) from n1"),
+        (
+            "tie",
+            "n0 Have version=(stamp=(counter=1, node=1), value=1) from n1",
+        ),
         ("old-leader", "n4 timer Election"),
         ("passed-on", "server Ask number=1"),
         ("timeout", "n1 Heartbeat"),

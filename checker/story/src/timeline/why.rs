@@ -76,7 +76,7 @@ impl Timeline<'_> {
 }
 
 /// The plain values in a text, without the names of its fields and types.
-fn values(text: &str) -> BTreeSet<&str> {
+pub(super) fn values(text: &str) -> BTreeSet<&str> {
     let is_sign = |letter: char| !letter.is_alphanumeric() && letter != '_';
     let words = text
         .split_inclusive(is_sign)
