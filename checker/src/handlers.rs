@@ -161,6 +161,17 @@ impl Function {
             }
         }
 
+        // `Forward(GetStale)` does not take a forwarded `Put`.
+        let fits_whole = |(pattern, _): &(&Pattern, _)| {
+            pattern
+                .variants
+                .iter()
+                .all(|(name, _)| names.contains(&&**name))
+        };
+        if best.iter().any(fits_whole) {
+            best.retain(fits_whole);
+        }
+
         let guarded = best.iter().take_while(|(it, _)| it.has_guard).count();
         best.truncate(guarded + 1);
         best
@@ -287,6 +298,17 @@ fn tick(timer: Timer) {
             let found = Vec::from_iter(found.map(|it| format!("{}:{}", it.file, it.line)));
             assert_eq!(found.join(" "), expected, "{input}");
         }
+    }
+
+    #[test]
+    fn an_arm_for_another_nested_variant_is_skipped() {
+        let mut handlers = Handlers::default();
+        handlers.add(
+            "node",
+            "fn on_message() { match message { Forward(GetStale(key)) => a(),
+            Forward(request) => b() } }",
+        );
+        assert_eq!(handlers.find("on_message", "Forward(Put(1))")[0].line, 2);
     }
 
     #[test]

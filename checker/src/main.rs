@@ -7,7 +7,7 @@ use std::process::ExitCode;
 
 use checker::cli::{
     self, AdoptArgs, ClassCommand, Cli, Command, DiffArgs, ExperimentArgs, Format, MissedArgs,
-    Name, RepositoryArgs, RunArgs, TextArgs, added_flags,
+    Name, RepositoryArgs, RunArgs, ScenarioArgs, TextArgs, added_flags,
 };
 use checker::color::Color;
 use checker::quiz::ask::at_desk;
@@ -84,10 +84,16 @@ fn carry_out(command: Option<Command>, color: Color) -> Result<Exit> {
     match command {
         None if watch::has_terminal() => watch::watch(&course()?, color),
         None => commands::run(&course()?, &RunArgs::default(), color, &mut out()),
-        Some(Command::Run(args)) if args.format != Format::Text => {
-            commands::run(&course()?, &args, color, &mut io::stdout())
+        Some(Command::Run(args)) => {
+            let out: &mut dyn Write = match args.format {
+                Format::Text => &mut out(),
+                Format::Json | Format::Junit => &mut io::stdout(),
+            };
+            match added_flags::<ScenarioArgs>().scenario {
+                Some(name) => commands::run_scenario(&course()?, &args, &name, color, out),
+                None => commands::run(&course()?, &args, color, out),
+            }
         }
-        Some(Command::Run(args)) => commands::run(&course()?, &args, color, &mut out()),
         Some(Command::Replay(args)) => {
             commands::replay_or_debug(&course()?, &args, &added_flags(), color, &mut out())
         }

@@ -502,6 +502,8 @@ fn the_screen_follows_a_resize_and_survives_any_size() {
         terminal.press("hj lj ajwum");
     }
     terminal.resize(40, 8);
+    // Whether those keys reached the table depends on when each resize arrived.
+    terminal.press("\x1b");
     terminal.wait_for(&[
         "it is 41",
         "call Ask",

@@ -1,7 +1,7 @@
 // Puts the parts of a board together, and turns taps and keys into the steps of its game.
 (() => {
   "use strict";
-  const { Folds, Network, PACE, Playback, fill, hue, make, news, openMenu, outcomeLines, part, promiseLines } = Faultline;
+  const { Folds, Network, PACE, Playback, assertionLines, fill, hue, make, news, openMenu, outcomeLines, part, promiseLines } = Faultline;
   const { sayMessage, saySentence, time, transport, workingNetwork } = Faultline;
 
   const LONGEST_LABEL = 500; // characters; a whole log or snapshot would fill the timeline
@@ -160,7 +160,7 @@
       fill(this.news, this.before ? news(this.labeled(this.before), this.labeled(this.game.moment)) : this.opening());
       fill(this.result, alarm ? part("alarm", alarm) : note && part("note", note));
       // A demo must not spoil the puzzle, nor move the text below the board.
-      fill(this.outcome, ...(this.demo ? [] : outcomeLines(this)));
+      fill(this.outcome, ...(this.demo ? [] : [...assertionLines(this), ...outcomeLines(this)]));
       fill(this.promises, ...promiseLines(this));
     }
 

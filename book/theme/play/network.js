@@ -72,7 +72,7 @@
 
     /** The buttons stay while their contents change, so that neither a tap nor the focus is lost. @param {BoardMoment} before */
     drawNodes(before) {
-      const { game, view, keyFields } = this.board;
+      const { game, view, keyFields, isOwnCode } = this.board;
       const count = game.moment.nodes.length;
       if (this.buttons.length !== count) {
         this.buttons = ring(count).map((/** @type {BoardPoint} */ { x, y }, /** @type {number} */ node) => {
@@ -87,7 +87,7 @@
       }
 
       this.buttons.forEach((button, node) => {
-        const { parts, label } = view ? disc(game, view, node) : card(game, node, before, keyFields);
+        const { parts, label } = view ? disc(game, view, node) : card(game, node, before, keyFields, isOwnCode);
         button.className = `play-node ${view ? "play-server" : "play-card"} ${this.colorOf(node)}`;
         button.classList.toggle("play-is-down", game.moment.nodes[node].state === null);
         button.ariaLabel = label;

@@ -3,13 +3,14 @@
 (() => {
   "use strict";
   const shared = /** @type {any} */ (globalThis).Faultline;
-  const { fieldsOf, make, say, sayKey, sayLabel, sayResponse, unwrapped } = shared;
+  const { fieldsOf, make, say, sayKey, sayLabel, sayResponse, unwrapped, values } = shared;
 
   const MOST_FIELDS = 2;
   const LONGEST_FIELD = 120; // characters; more never fit
 
   /** Among fields of equal interest, the first ones are shown. @param {{ key: string, text: string }} field */
   function interest({ key, text }) {
+    if (key === "on disk") return 3;
     if (text === "none") return 0;
     return /^(role|values?|data|store)$/.test(key) ? 2 : 1;
   }
@@ -79,17 +80,31 @@
       .map((field) => ({ key: field.key ? sayKey(field.key) : "", text: say(abridged(field)).slice(0, LONGEST_FIELD) }));
   }
 
+  /** A node's disk as one more field, unless it is empty. @param {BoardMoment["nodes"][0] | undefined} node @param {string[]} names */
+  function diskField(node, names) {
+    const entries = (node?.disk ?? []).map(([key, text, isSynced]) => {
+      const [value] = values(text ?? "", names);
+      return `${key}: ${value ? say(abridged(value)) : ""}${isSynced ? "" : " (not synced)"}`;
+    });
+    return entries.length ? [{ key: "on disk", text: entries.join(", ").slice(0, LONGEST_FIELD) }] : [];
+  }
+
   /**
    * The contents of a node's button, and its description for screen readers.
    * @param {any} game
    * @param {number} node
    * @param {BoardMoment} before fields that have changed since then are marked
    * @param {string[]} [keys] the fields that the page has chosen
+   * @param {boolean} [showsDisk]
    */
-  function card(game, node, before, keys) {
+  function card(game, node, before, keys, showsDisk) {
     const { names, moment } = game;
     const all = summary(moment.nodes[node].state, names, keys).filter(({ key, text }) => !["node", "id", "me"].includes(key) || text !== names[node]);
     const old = summary(before.nodes[node]?.state, names, keys);
+    if (showsDisk) {
+      all.push(...diskField(moment.nodes[node], names));
+      old.push(...diskField(before.nodes[node], names));
+    }
     const best = [...all].sort((a, b) => interest(b) - interest(a)).slice(0, MOST_FIELDS);
     const [longest] = [...best].sort((a, b) => b.text.length - a.text.length);
     const lines = all.filter((field) => best.includes(field)).map((shown) => {

@@ -60,5 +60,10 @@
     ];
   }
 
-  Object.assign(shared, { outcomeLines, promiseLines });
+  /** The reader's assertion that the run has broken so far, if any. @param {any} board */
+  function assertionLines({ game: { moment } }) {
+    return moment.assertion ? [make("b", {}, "! An assertion is broken"), make("pre", {}, moment.assertion)] : [];
+  }
+
+  Object.assign(shared, { assertionLines, outcomeLines, promiseLines });
 })();

@@ -20,7 +20,7 @@ use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
 use course::recordings::plan;
-use runner::grading::{self, Build};
+use runner::grading::{self, Build, OwnTest};
 use runner::processes::block_on;
 use serde_json::{Value, json};
 
@@ -43,12 +43,24 @@ pub fn play(course: &Course, args: &PlayArgs, color: Color, out: &mut dyn Write)
             exercise.id
         )));
     }
+    let own_test = OwnTest::named(exercise, args.scenario.as_deref(), args.plan.as_deref())?;
+    if let Some(test) = &own_test {
+        test.import_plan(root, exercise)?;
+    }
+    let with_own_test = own_test.as_ref().map(|test| test.exercise(exercise));
+    let exercise = with_own_test.as_ref().unwrap_or(exercise);
     let start = start(root, exercise, args)?;
     // Before the build, so that you do not wait for it to learn that the port is taken.
     let chosen = args.port.map(http::listen_on).transpose()?;
     let bar = Bar::new();
     let show = |event| bar.take_in(&event);
-    let built = block_on(suite::build(root, &exercise.id, color.stdout, &show))??;
+    let built = block_on(suite::build(
+        root,
+        &exercise.id,
+        own_test.as_ref(),
+        color.stdout,
+        &show,
+    ))??;
     drop(bar);
     let suite = match built {
         Build::Ready { suite } => suite,
@@ -74,6 +86,7 @@ pub fn play(course: &Course, args: &PlayArgs, color: Color, out: &mut dyn Write)
     let site = Site {
         root,
         exercise,
+        own_test,
         suite,
         start,
     };

@@ -8,7 +8,7 @@ use course::manifest::read_milestone;
 use course::model::Exercise;
 use formats::plan::Plan;
 use formats::record::PLAN_VARIABLE;
-use runner::grading::{self, Build};
+use runner::grading::{self, Build, OwnTest};
 use serde_json::{Value, json};
 use story::picture::PLAYER_CSS;
 
@@ -49,6 +49,8 @@ const PLANS: &str = "plans";
 pub struct Site<'c> {
     pub root: &'c Path,
     pub exercise: &'c Exercise,
+    /// The reader's test that takes the place of the suite.
+    pub own_test: Option<OwnTest>,
     /// The program of the exercise's suite.
     pub suite: PathBuf,
     /// Where the page begins.
@@ -58,8 +60,9 @@ pub struct Site<'c> {
 impl Site<'_> {
     pub async fn respond(&mut self, request: &Request) -> Response {
         let (action, test) = request.path.split_once('/').unwrap_or((&request.path, ""));
-        let mut scenarios = self.exercise.scenarios.iter();
-        let is_known = scenarios.any(|scenario| scenario.test == test);
+        // A plan names a test without its modules.
+        let test = &self.exercise.current_name(test);
+        let is_known = self.exercise.scenario(test).is_some();
         let answer = match action {
             "" => return Response::ok("text/html", PAGE),
             "page.js" => return Response::ok("text/javascript", SCRIPT),
@@ -89,7 +92,7 @@ impl Site<'_> {
     /// Compiles the reader's latest code, and describes the exercise.
     async fn build(&mut self) -> io::Result<String> {
         let Exercise { id, scenarios, .. } = self.exercise;
-        match suite::build(self.root, id, false, &|_| {}).await {
+        match suite::build(self.root, id, self.own_test.as_ref(), false, &|_| {}).await {
             Ok(Build::Ready { suite }) => self.suite = suite,
             Ok(Build::DoesNotCompile { messages } | Build::Broken { messages }) => {
                 return Err(io::Error::other(
@@ -115,7 +118,13 @@ impl Site<'_> {
     /// Saves a plan, and says how to run it.
     fn keep(&self, test: &str, plan: &str) -> io::Result<String> {
         let plan: Plan = serde_json::from_str(plan)?;
-        let Exercise { id, folder, .. } = self.exercise;
+        let id = &self.exercise.id;
+        let package = self.own_test.as_ref().map_or(id.as_str(), OwnTest::package);
+        let folder = &if package == id {
+            self.exercise.folder.clone()
+        } else {
+            self.exercise.code_folder().to_owned()
+        };
         let (name, mut file) = new_plan(folder, test).map_err(|error| {
             let folder = self.exercise.relative(self.root, folder);
             io::Error::other(format!(
@@ -141,7 +150,7 @@ impl Site<'_> {
             ),
             (
                 "Run it as a test",
-                format!("{cargo_test} -p {id} -- --exact {test}"),
+                format!("{cargo_test} -p {package} -- --exact {test}"),
             ),
         ];
         Ok(json!({ "path": path, "commands": commands }).to_string())
@@ -153,7 +162,7 @@ fn new_plan(folder: &Path, test: &str) -> io::Result<(String, File)> {
     fs::create_dir_all(folder.join(PLANS))?;
     let mut number = 1;
     loop {
-        let name = format!("{PLANS}/{test}-{number}.json");
+        let name = format!("{PLANS}/{}-{number}.json", test.replace("::", "."));
         match File::create_new(folder.join(&name)) {
             Err(error) if error.kind() == ErrorKind::AlreadyExists => number += 1,
             file => return Ok((name, file?)),

@@ -7,7 +7,7 @@ use std::{fs, io};
 
 use course::error::Result;
 use formats::record::PROBE_VARIABLE;
-use runner::grading::{Build, Event, cancellable};
+use runner::grading::{Build, Event, OwnTest, cancellable};
 use runner::processes::run_to_end;
 use tempfile::NamedTempFile;
 
@@ -17,8 +17,18 @@ const PATIENCE: Duration = Duration::from_secs(10);
 const ADVICE: &str = "Run `cargo checker run` to find the callback at fault.";
 
 /// Builds a suite that answers questions. Cargo keeps it beside the one that grades, so neither replaces the other.
-pub async fn build(root: &Path, id: &str, color: bool, on_event: &dyn Fn(Event)) -> Result<Build> {
-    cancellable::build_with(root, id, &["--features", "simulator/play"], color, on_event).await
+pub async fn build(
+    root: &Path,
+    id: &str,
+    own_test: Option<&OwnTest>,
+    color: bool,
+    on_event: &dyn Fn(Event),
+) -> Result<Build> {
+    let options = ["--features", "simulator/play"];
+    match own_test {
+        Some(test) => test.build(root, &options, color, on_event).await,
+        None => cancellable::build_with(root, id, &options, color, on_event).await,
+    }
 }
 
 /// Returns the answer of the scenario `test`.
@@ -39,5 +49,12 @@ pub async fn ask(suite: &Path, test: &str, question: &str) -> io::Result<String>
             ended.stderr
         )));
     }
-    fs::read_to_string(&file)
+
+    let answer = fs::read_to_string(&file)?;
+    if answer == question {
+        return Err(io::Error::other(format!(
+            "`{test}` runs no `scenario`, so there is nothing to play."
+        )));
+    }
+    Ok(answer)
 }

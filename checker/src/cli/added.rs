@@ -13,6 +13,15 @@ pub fn flags<T: Args>() -> Vec<Arg> {
         .collect()
 }
 
+/// More flags of `run`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
+#[non_exhaustive]
+pub struct ScenarioArgs {
+    /// Run only this scenario or test of your own: its name, or any unique prefix of it; does not affect your points
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["all", "deep"])]
+    pub scenario: Option<String>,
+}
+
 /// More flags of `replay`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
 #[non_exhaustive]

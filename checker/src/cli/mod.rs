@@ -19,7 +19,7 @@ use clap_complete::Shell;
 
 pub use added::{
     AdoptArgs, AssessmentArgs, DebugArgs, DebuggerName, DiffArgs, ExperimentArgs, MissedArgs,
-    ProjectArgs, RepositoryArgs, SelectionArgs, TextArgs,
+    ProjectArgs, RepositoryArgs, ScenarioArgs, SelectionArgs, TextArgs,
 };
 pub use authoring::{
     AuthoringCommand, ExportArgs, NewArgs, NewKind, RecordArgs, RemoveArgs, RenameArgs, SchemaArgs,
@@ -76,6 +76,7 @@ pub struct Entered<C: Subcommand> {
 #[derive(Clone, Debug, PartialEq, Eq, Subcommand)]
 pub enum Command {
     /// Grade an exercise once
+    #[command(args = added::flags::<ScenarioArgs>())]
     Run(RunArgs),
     /// List the exercises with their points and your progress
     List(ListArgs),

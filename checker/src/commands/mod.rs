@@ -35,7 +35,7 @@ pub use live::{LIVE_FILE, live};
 pub use quiz::{quiz, quiz_missed};
 pub use replay::{replay, replay_or_debug};
 pub use reset::reset;
-pub use run::{remember, run};
+pub use run::{remember, run, run_scenario};
 pub use sabotage::sabotage;
 pub use solution::{solution, solution_diff};
 pub use submit::{submit, submit_repository};

@@ -17,7 +17,9 @@ use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
 use course::recordings::plan;
-use runner::grading::{self, Build, Event, Graded, Outcome, ScenarioResult, Settings, cancellable};
+use runner::grading::{
+    self, Build, Event, Graded, Outcome, OwnTest, ScenarioResult, Settings, assertions, cancellable,
+};
 use runner::interface::with_required_edits;
 use runner::processes::block_on;
 use story::picture::About;
@@ -53,54 +55,85 @@ pub fn replay_or_debug(
         name => named(course, name)?,
     };
     let ungraded = with_what_if(exercise, args);
-    if ungraded.is_some() && debugging.debug.is_some() {
+    let own_test = match ungraded {
+        Some(_) => None,
+        None => own_test(course, exercise, args)?,
+    };
+    if (ungraded.is_some() || own_test.is_some()) && debugging.debug.is_some() {
         return Err(Error::Usage(NO_DEBUGGER.to_owned()));
     }
-    let exercise = ungraded.as_ref().unwrap_or(exercise);
-    let runs = runs(course, exercise, args)?;
+    let with_own_test = own_test.as_ref().map(|test| test.exercise(exercise));
+    let exercise = ungraded
+        .as_ref()
+        .or(with_own_test.as_ref())
+        .unwrap_or(exercise);
+    let runs = match (&own_test, &args.plan) {
+        // The reader may have edited the test since its plan was saved.
+        (Some(_), None) => vec![(&exercise.scenarios[0], None)],
+        _ => runs(course, exercise, args)?,
+    };
     let wanted = Wanted::new(args.open)?;
     shared_crates::synchronize(course, exercise)?;
     let scan = warn(course, exercise);
     let bar = Bar::new();
     let show = |event| bar.take_in(&event);
-    let mut analysis = Analysis::default();
-    let build = match ungraded {
-        Some(_) => runner::debrief::build(course, exercise, None, color.stdout, &show)?,
-        None => grading::build(&course.root, &exercise.id, color.stdout, &show)?,
+    let (mut analysis, mut assertion) = (Analysis::default(), None);
+    let build = match (&ungraded, &own_test) {
+        (Some(_), _) => runner::debrief::build(course, exercise, None, color.stdout, &show)?,
+        (None, Some(test)) => block_on(test.build(&course.root, &[], color.stdout, &show))??,
+        (None, None) => grading::build(&course.root, &exercise.id, color.stdout, &show)?,
     };
     let graded = match build {
         Build::Ready { suite } => {
             show(Event::Built {
                 scenarios: runs.len(),
             });
-            let mut results = Vec::new();
+            let mut finished = Vec::new();
+            let mut settings = Settings {
+                seed: args.seed,
+                keeps_prints: scan.prints,
+                color: color.stdout,
+                ..Settings::new(&course.grading)
+            };
             for (scenario, plan) in runs.clone() {
-                let settings = Settings {
-                    seed: args.seed,
-                    plan,
-                    trace: wanted.trace(scenario),
-                    keeps_prints: scan.prints,
-                    color: color.stdout,
-                    ..Settings::new(&course.grading)
-                };
+                (settings.plan, settings.trace) = (plan, wanted.trace(scenario));
                 let scenarios = std::slice::from_ref(scenario);
-                let again =
-                    grading::run_suite(&suite, &exercise.folder, scenarios, &settings, &show)?;
-                for mut result in again {
+                let again = cancellable::run_recorded(
+                    &suite,
+                    &exercise.folder,
+                    scenarios,
+                    &settings,
+                    &show,
+                );
+                for mut run in block_on(assertions::checking(again))? {
                     if let Some(file) = args.plan.as_ref().or(settings.plan.as_ref())
-                        && let Some(problem) = blame(file, &result.outcome)
+                        && let Some(problem) = blame(file, &run.result.outcome)
                     {
                         return Err(problem.into());
                     }
-                    // Show the story even if its picture cannot be drawn.
-                    let _ = wanted.draw(course, exercise, scenario, &mut result);
-                    results.push(result);
+                    // Show the story even if its files cannot be written.
+                    if own_test.is_some() && args.plan.is_none() {
+                        let _ = grading::save(&course.root, exercise, &mut run.result);
+                    }
+                    let _ = wanted.draw(course, exercise, scenario, &mut run.result);
+                    finished.push(run);
                 }
             }
+
+            block_on(assertions::store(
+                &course.root,
+                exercise,
+                &suite,
+                &finished,
+                &settings,
+            ))?;
+            let mut results = Vec::from_iter(finished.into_iter().map(|run| run.result));
+            assertion = assertions::read(&course.root, exercise, &results);
             if ungraded.is_none() {
                 grading::give_hints(exercise, &scan, &mut results);
             }
-            if let Some(shown) = grading::primary_failure(exercise, &results) {
+            if let Some(shown) = grading::primary_failure(exercise, &results).or(assertion.as_ref())
+            {
                 bar.say("Comparing the failure with other runs".to_owned());
                 analysis = block_on(cancellable::analyze(
                     &suite,
@@ -120,8 +153,13 @@ pub fn replay_or_debug(
         }
     };
     drop(bar);
+    if let Some(test) = &own_test {
+        test.expect_verdict(&graded)?;
+    }
     let shown = match &graded {
-        Graded::Ran(results) => grading::primary_failure(exercise, results).or(results.first()),
+        Graded::Ran(results) => grading::primary_failure(exercise, results)
+            .or(assertion.as_ref())
+            .or(results.first()),
         Graded::DoesNotCompile { .. } => None,
     };
     if let Some(result) = shown.filter(|_| debugging.debug.is_some()) {
@@ -183,6 +221,18 @@ pub fn replay_or_debug(
         picture::wait_for_browser()?;
     }
     Ok(grading::exit(&graded))
+}
+
+/// The reader's test that the arguments name. If they name nothing and no scenario has failed, the
+/// test that failed last.
+fn own_test(course: &Course, exercise: &Exercise, args: &ReplayArgs) -> Result<Option<OwnTest>> {
+    let mut scenarios = exercise.scenarios.iter();
+    let has_failed = scenarios
+        .any(|scenario| grading::last_plan(&course.root, exercise, &scenario.test).exists());
+    if args.scenario.is_none() && args.plan.is_none() && !has_failed && only(exercise).is_none() {
+        return Ok(OwnTest::last_failed(&course.root, exercise));
+    }
+    OwnTest::named(exercise, args.scenario.as_deref(), args.plan.as_deref())
 }
 
 /// The exercise with a what-if as its only scenario, if the arguments name one.

@@ -79,7 +79,7 @@ impl Bar {
     }
 
     /// Prints lines that stay above the bar.
-    pub(super) fn print(&self, lines: &[String]) {
+    pub(crate) fn print(&self, lines: &[String]) {
         let mut stderr = io::stderr().lock();
         if self.is_visible() {
             let _ = execute!(stderr, MoveToColumn(0), Clear(ClearType::CurrentLine));

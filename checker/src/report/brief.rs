@@ -66,8 +66,8 @@ const TURNS: [(Part, usize); 28] = {
     use Part::*;
     [
         (Broken, 2),
-        (Rows, 2),
         (Faults, 1),
+        (Rows, 2),
         (Title, 1),
         (Place, 2),
         (Warnings, 3),

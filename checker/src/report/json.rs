@@ -1,5 +1,6 @@
 //! The report for programs.
 
+use formats::assertion::BrokenAssertion;
 use formats::cost_note::CostNote;
 use formats::evidence::Evidence;
 use formats::record::{Difference, Effort, Place, Story};
@@ -10,7 +11,7 @@ use super::story::pointing;
 use crate::origin::Origin;
 use course::exit::Exit;
 use runner::grading::outcome::{Crash, Graded, Outcome, ScenarioResult, Stuck};
-use runner::grading::{Scan, earned, exit, points, primary_failure, story};
+use runner::grading::{Scan, assertions, earned, exit, points, primary_failure, story};
 use story::timeline::{ROWS, Row, Timeline};
 use story::words::uncolored;
 
@@ -70,8 +71,31 @@ fn document<'a>(report: &Report<'a>) -> Document<'a> {
         told,
         warnings: Scan::of(report.root, report.exercise).warnings,
         started_from: report.origin(),
+        broken_assertion: broken_assertion(report),
         scenarios,
     }
+}
+
+fn broken_assertion(report: &Report<'_>) -> Option<Assertion> {
+    let Graded::Ran(results) = report.graded else {
+        return None;
+    };
+    let own_story = report.assertion_story();
+    let result = own_story
+        .as_ref()
+        .or(primary_failure(report.exercise, results))?;
+    Some(Assertion {
+        test: result.test.clone(),
+        assertion: assertions::broken_in(result)?,
+    })
+}
+
+/// The broken assertion that the text report shows.
+#[derive(Serialize)]
+struct Assertion {
+    test: String,
+    #[serde(flatten)]
+    assertion: BrokenAssertion,
 }
 
 fn pretty(document: &impl Serialize) -> String {
@@ -110,6 +134,8 @@ struct Document<'a> {
     warnings: Vec<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     started_from: Option<Origin>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    broken_assertion: Option<Assertion>,
     scenarios: Vec<Scenario<'a>>,
 }
 
@@ -141,7 +167,7 @@ struct Scenario<'a> {
     detail: Detail<'a>,
 }
 
-/// The callback that is most likely the mistake.
+/// The callback that panics, or breaks an assertion.
 #[derive(Serialize)]
 struct Suspect {
     /// The index of its first event in the story's trace.
@@ -248,7 +274,7 @@ impl<'a> Scenario<'a> {
                         reason: it.reason,
                     }),
                     rows: timeline.rows(ROWS),
-                    cause: timeline.cause.map(|cause| cause.words),
+                    cause: timeline.observation().map(str::to_owned),
                 }),
             evidence: trace.and_then(|trace| {
                 let evidence = Evidence::of(trace)?;

@@ -31,7 +31,7 @@ use std::path::Path;
 
 use crate::origin::Origin;
 use course::model::{Edition, Exercise};
-use runner::grading::{CostNotes, Graded};
+use runner::grading::{CostNotes, Graded, ScenarioResult, assertions};
 
 pub use self::story::Detail;
 pub(crate) use activities::{Activities, Activity};
@@ -54,8 +54,10 @@ pub use reading::reading;
 pub(crate) use route_lessons::RouteLessons;
 pub use sabotage::sabotage;
 pub(crate) use source::Sources;
-pub(crate) use story_parts::{paint, row_title, sentences, suspicion};
-pub(crate) use text::{analyzed_failure, analyzed_replay, cost_note, score_of, text_with_warnings};
+pub(crate) use story_parts::{paint, row_title, sentences};
+pub(crate) use text::{
+    analyzed_failure, analyzed_replay, cost_note, one_scenario, score_of, text_with_warnings,
+};
 pub use text::{failure, others, pass, replay, score, styled, text, warnings};
 pub(crate) use warnings::CompilerWarnings;
 
@@ -82,6 +84,16 @@ impl Report<'_> {
                 CostNotes::read(self.root, self.exercise, results)
             }
             _ => CostNotes::default(),
+        }
+    }
+
+    /// The story of a broken assertion, unless the failure that is told already shows one.
+    pub(crate) fn assertion_story(&self) -> Option<ScenarioResult> {
+        match self.graded {
+            Graded::Ran(results) if self.next != Next::Elsewhere => {
+                assertions::read(self.root, self.exercise, results)
+            }
+            _ => None,
         }
     }
 

@@ -10,8 +10,8 @@ use super::{Next, Report};
 use crate::handlers::Handlers;
 use course::manifest::read_patience;
 use course::model::Exercise;
-use runner::grading::ScenarioResult;
 use runner::grading::outcome::{Crash, Kind, Outcome, Stuck};
+use runner::grading::{ScenarioResult, assertions, plan_of};
 
 /// The right end of the headline: the kind of outcome, unless it is a broken promise.
 pub fn headline(outcome: &Outcome) -> String {
@@ -129,7 +129,14 @@ fn commands(report: &Report<'_>, result: &ScenarioResult) -> Vec<String> {
     if report.next == Next::Elsewhere || !has_plan(&result.outcome) {
         return Vec::new();
     }
-    let mut lines = verbatim("Replay", &replay_command(report.exercise, &result.test));
+    let Report { root, exercise, .. } = *report;
+    let command = if assertions::is_story(result) {
+        let plan = exercise.relative(root, &plan_of(root, exercise, result));
+        format!("cargo checker replay {} --plan {plan}", exercise.id)
+    } else {
+        replay_command(exercise, &result.test)
+    };
+    let mut lines = verbatim("Replay", &command);
     if let Some(picture) = &result.picture {
         lines.extend(verbatim(
             "Picture",
@@ -284,7 +291,7 @@ SIGABRT means a call to `std::process::abort` or a panic during another panic: r
 const NOT_DETERMINISTIC_ADVICE: &str = "\
 The usual causes are the iteration order of a `HashMap` or `HashSet`, a real clock (`Instant`, `SystemTime`), other \
 sources of random numbers, and `static` state. Use `BTreeMap` and `BTreeSet`, `ctx.now()`, `ctx.random()`, and fields \
-of the node.";
+of the node. For a random id, call `ctx.random().below(u64::MAX)`.";
 
 const NO_VERDICT_ADVICE: &str = "\
 This says nothing about your code, good or bad. Try again. If this persists, `cargo checker doctor` prints what a bug \

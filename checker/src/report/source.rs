@@ -6,11 +6,13 @@ use std::path::{Path, PathBuf};
 
 use course::model::Exercise;
 use formats::analysis::Analysis;
-use formats::record::Place;
+use formats::assertion::BrokenAssertion;
+use formats::record::{Place, Story};
 use story::escape::visible;
 use story::text::fit;
-use story::timeline::Details;
+use story::timeline::{Details, Timeline};
 
+use super::story::Told;
 use crate::handlers::{Handlers, SourceLine, provided_sources};
 
 /// The code of a run. It is read once, so that drawing reads no files.
@@ -30,7 +32,19 @@ pub struct Sources {
 }
 
 impl Sources {
-    pub fn read(exercise: &Exercise, panic: Option<&Place>) -> Sources {
+    pub fn of_story(exercise: &Exercise, story: &Story, told: Told) -> Sources {
+        let mut sources = Sources::read(
+            exercise,
+            story.place.as_ref().filter(|_| told == Told::Panic),
+        );
+        let assertion = story.trace.as_ref().and_then(BrokenAssertion::of);
+        for statement in assertion.iter().flat_map(BrokenAssertion::statements) {
+            sources.read_file(&statement.file);
+        }
+        sources
+    }
+
+    fn read(exercise: &Exercise, panic: Option<&Place>) -> Sources {
         // The folder is `exercises/CHAPTER/ID`.
         let root = exercise.folder.ancestors().nth(3).unwrap_or(Path::new(""));
         let mut sources = Sources {
@@ -92,7 +106,7 @@ impl Sources {
             .collect()
     }
 
-    /// The line that takes the row's input. If several kinds of nodes have one, it is the closest above a call site.
+    /// The line that probably takes the row's input. If several kinds of nodes have one, it is the closest above a call site.
     fn handler(&self, row: &Details) -> Option<SourceLine> {
         let (method, variant) = row.handler.as_ref()?;
         let (candidates, sites) = (self.handlers.find(method, variant), self.call_sites(row));
@@ -126,26 +140,35 @@ impl Sources {
         }
     }
 
-    /// The first of a row's [`lines`](Sources::lines), indented and cut to a width.
-    pub fn excerpt(&self, row: &Details, indent: usize, width: usize) -> Vec<String> {
-        const MOST: usize = 4;
-        let line = |code: &String| {
-            fit(&format!("{:indent$}{code}", ""), width)
-                .trim_end()
-                .to_owned()
-        };
-        self.lines(row).iter().take(MOST).map(line).collect()
+    /// The lines that panicked or made conflicting statements. Without any, the line at which the
+    /// timeline's starting point replied or sent.
+    pub fn excerpt(&self, timeline: &Timeline<'_>, width: usize) -> Vec<String> {
+        let mut lines = Vec::new();
+        for step in timeline.marked() {
+            let mut row = timeline.details(step);
+            row.call_sites.retain(|site| site.method == "assert");
+            lines.extend(self.lines(&row));
+        }
+        lines.dedup();
+
+        if lines.is_empty()
+            && let Some(step) = timeline.starting_point()
+        {
+            let mut row = timeline.details(step);
+            let method = if row.is_wrong { "reply" } else { "send" };
+            row.call_sites.retain(|site| site.method == method);
+            lines.extend(self.lines(&row).into_iter().take(1));
+        }
+        lines
+            .iter()
+            .map(|line| fit(line, width).trim_end().to_owned())
+            .collect()
     }
 
-    /// The line that panicked, the one that took the input, and those that had an effect. Each is `lib.rs:12` and its code.
+    /// The line that panicked, and those that had an effect. Each is `lib.rs:12` and its code.
     pub fn lines(&self, row: &Details) -> Vec<String> {
         let mut lines = Vec::new();
-        for it in self
-            .panic(row)
-            .into_iter()
-            .chain(self.handler(row))
-            .chain(self.call_sites(row))
-        {
+        for it in self.panic(row).into_iter().chain(self.call_sites(row)) {
             let name = it.file.rsplit('/').next().unwrap_or_default();
             let line = format!("{name}:{} {}", it.line, it.text);
             if !lines.contains(&line) {
@@ -159,7 +182,6 @@ impl Sources {
 #[cfg(test)]
 mod tests {
     use formats::analysis::CallSite;
-    use story::timeline::Timeline;
 
     use super::*;
     use crate::report::tests::{exercise, recorded};
@@ -196,9 +218,6 @@ mod tests {
         row.call_sites = analysis.call_sites;
         fs::remove_file(&file).unwrap();
         assert_eq!(sources.place(&row), (file, 4));
-        assert_eq!(
-            sources.lines(&row),
-            ["node.rs:3 M::Accepted(b) =>", "node.rs:4 send(),"]
-        );
+        assert_eq!(sources.lines(&row), ["node.rs:4 send(),"]);
     }
 }

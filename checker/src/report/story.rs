@@ -4,12 +4,14 @@ use std::borrow::Cow;
 use std::io::{self, IsTerminal};
 
 use formats::analysis::Analysis;
-use formats::record::{Run, Story};
+use formats::record::{READABLE_FAULTS, Run, Story};
 use formats::{chart, diagram};
 
 use super::layout::{LABELED, WIDTH, field, item, labeled, paragraph, verbatim};
 use super::source::Sources;
-use super::story_parts::{INDENT, chart_lines, fold_similar_faults, paint, sentences, suspicion};
+use super::story_parts::{
+    INDENT, chart_lines, fold_similar_calls, fold_similar_faults, paint, sentences,
+};
 use super::{Brief, Next};
 use crate::terminal::plain;
 use course::model::{Exercise, Kind};
@@ -104,7 +106,7 @@ pub(super) fn opening(story: &Story, told: Told) -> Vec<String> {
     lines
 }
 
-/// What follows the [`opening`], with the suspects of an analysis.
+/// What follows the [`opening`], with the rows and the lines of code of an analysis.
 pub(super) fn analyzed(
     exercise: &Exercise,
     story: &Story,
@@ -113,6 +115,8 @@ pub(super) fn analyzed(
     detail: Detail,
     analysis: &Analysis,
 ) -> Vec<String> {
+    // The reader of a class report cannot use `replay` for the rest.
+    let is_short = detail == Detail::Rows && next != Next::Elsewhere && story.trace.is_some();
     let mut lines = Vec::new();
     if let Some(place) = &story.place {
         let label = if told == Told::Promise {
@@ -133,10 +137,22 @@ pub(super) fn analyzed(
         Detail::All => story.faults.clone(),
         Detail::Rows | Detail::Diagram => fold_similar_faults(&story.faults),
     };
-    let count = faults.len() + story.operations.len();
+    let (operations, most) = if is_short {
+        // A list that is too long to read only needs to show its kind.
+        let is_readable = faults.len() <= READABLE_FAULTS;
+        let most = if is_readable {
+            READABLE_FAULTS
+        } else {
+            READABLE_FAULTS / 2
+        };
+        (fold_similar_calls(&story.operations), most)
+    } else {
+        (story.operations.clone(), LISTED)
+    };
+    let count = faults.len() + operations.len();
     lines.extend(paragraph(&lead_in(story, exercise.kind != Kind::Function)));
-    lines.extend(list(&faults, 1, count));
-    lines.extend(list(&story.operations, faults.len() + 1, count));
+    lines.extend(list(&faults, 1, count, most));
+    lines.extend(list(&operations, faults.len() + 1, count, most));
     let width = width(next);
     let wide = width.map_or(WIDTH, |width| width.max(WIDTH));
     if let Some((trace, chart)) = story.trace.as_ref().zip(story.chart()) {
@@ -165,34 +181,44 @@ pub(super) fn analyzed(
     }
     if let Some(timeline) = timeline {
         let timeline = pointing(exercise, timeline);
-        lines.extend(rows(
-            &timeline,
-            (told.labels(story.run).1, &story.broken),
-            wide,
-            detail,
-        ));
-        if let Some(suspect) = timeline.suspect() {
+        if is_short {
+            let mut table = Table::new(&timeline, wide);
+            table.fill(&timeline, usize::MAX, SHORT_TABLE);
             lines.push(String::new());
-            lines.extend(labeled("Suspect", &suspicion(&timeline), wide));
-            // A submission or a sabotaged copy is not the code in the exercise's folder.
-            if next != Next::Elsewhere {
-                let mut sources = Sources::read(
-                    exercise,
-                    story.place.as_ref().filter(|_| told == Told::Panic),
-                );
-                sources.learn(analysis);
-                lines.extend(sources.excerpt(&timeline.details(suspect.step), LABELED, wide));
+            lines.extend(table_lines(&timeline, &table, wide));
+        } else {
+            let broken = (told.labels(story.run).1, &*story.broken);
+            lines.extend(rows(&timeline, broken, wide, detail));
+        }
+
+        let mut below = timeline
+            .observation()
+            .map_or_else(Vec::new, |text| field("Observed", text));
+        // A submission or a sabotaged copy is not the code in the exercise's folder.
+        if next != Next::Elsewhere {
+            let mut sources = Sources::of_story(exercise, story, told);
+            sources.learn(analysis);
+            let code = sources.excerpt(&timeline, wide - LABELED);
+            let labels = ["Code"].into_iter().chain(std::iter::repeat(""));
+            below.extend(
+                labels
+                    .zip(&code)
+                    .flat_map(|(label, line)| verbatim(label, line)),
+            );
+            if let Some(invariant) = timeline.suggested_assertion() {
+                below.extend(field(
+                    "Assert",
+                    &format!("{invariant}; see {ASSERTIONS_PAGE}"),
+                ));
             }
         }
-        lines.extend(
-            timeline
-                .cause
-                .iter()
-                .flat_map(|cause| field("Cause", &cause.words)),
-        );
+        lines.extend(below.first().map(|_| String::new()));
+        lines.extend(below);
     }
     lines
 }
+
+const ASSERTIONS_PAGE: &str = "\"What a node can use\" in the book";
 
 /// A timeline has a suspect only if its nodes are the reader's work.
 pub(crate) fn pointing<'t>(exercise: &Exercise, timeline: Timeline<'t>) -> Timeline<'t> {
@@ -200,6 +226,18 @@ pub(crate) fn pointing<'t>(exercise: &Exercise, timeline: Timeline<'t>) -> Timel
         Kind::Node | Kind::Incident => timeline,
         _ => timeline.without_suspect(),
     }
+}
+
+fn table_lines(timeline: &Timeline<'_>, table: &Table, width: usize) -> Vec<String> {
+    if plain::is_on() {
+        let rows = table.rows.keys().map(|step| timeline.details(*step));
+        return rows.flat_map(|row| sentences(&row, width)).collect();
+    }
+    table
+        .lines(timeline)
+        .iter()
+        .map(|line| paint(line))
+        .collect()
 }
 
 /// The rows of a run, and what its nodes knew in the end if the rows do not show it.
@@ -214,18 +252,7 @@ fn rows(
         Detail::Rows | Detail::Diagram => timeline.shown().iter().copied().take(REPORTED).collect(),
     };
     let table = Table::whole(timeline, width, steps.into_iter());
-    let lines: Vec<String> = match plain::is_on() {
-        true => table
-            .rows
-            .keys()
-            .flat_map(|step| sentences(&timeline.details(*step), width))
-            .collect(),
-        false => table
-            .lines(timeline)
-            .iter()
-            .map(|line| paint(line))
-            .collect(),
-    };
+    let lines = table_lines(timeline, &table, width);
     let mut below = Vec::new();
     if table.has_gap(timeline) {
         let states = timeline.states().into_iter();
@@ -250,22 +277,25 @@ fn rows(
 }
 
 /// Numbers `texts` from `first` on, in a list that ends with `last`. A flood can leave thousands, which nobody reads.
-fn list(texts: &[String], first: usize, last: usize) -> Vec<String> {
-    const MOST: usize = 30;
-    let shown = texts.iter().take(MOST).zip(first..);
+fn list(texts: &[String], first: usize, last: usize, most: usize) -> Vec<String> {
+    let shown = texts.iter().take(most).zip(first..);
     let items = shown.flat_map(|(text, number)| item(number, last, text));
-    let more = (texts.len() > MOST).then(|| format!("    … and {} more", texts.len() - MOST));
+    let more = (texts.len() > most).then(|| format!("    … and {} more", texts.len() - most));
     items.chain(more).collect()
 }
 
-/// The number of rows in a report, unless it has all.
+/// The most faults, and the most calls, in a long report.
+const LISTED: usize = 30;
+/// The lines of the table in a short report.
+const SHORT_TABLE: usize = 18;
+/// The number of rows in a long report, unless it has all.
 const REPORTED: usize = 16;
 /// So many lines of rows leave the rest of a story on a small screen.
 const SCREEN: usize = 12;
 /// The maximum width of a diagram or a chart in a wide terminal, in columns.
 pub const WIDEST: usize = 120;
 
-/// The diagram as the suite drew it, or drawn again if the terminal has more room or there are suspects.
+/// The diagram as the suite drew it, or drawn again if the terminal has more room or there is an analysis.
 fn diagram(story: &Story, width: Option<usize>, analysis: &Analysis) -> Vec<String> {
     let room = width.map_or(0, |width| width.min(WIDEST) - INDENT.len());
     match &story.trace {
@@ -294,7 +324,7 @@ mod tests {
 
     #[test]
     fn a_long_list_is_cut_short() {
-        let lines = list(&vec!["a fault".to_owned(); 100], 1, 102);
+        let lines = list(&vec!["a fault".to_owned(); 100], 1, 102, LISTED);
         assert_eq!(lines[29..], ["     30. a fault", "    … and 70 more"]);
     }
 

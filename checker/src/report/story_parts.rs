@@ -6,7 +6,7 @@ use formats::record::READABLE_FAULTS;
 use formats::trace::Trace;
 
 use super::layout::labeled;
-use story::timeline::{Details, Line, Style, Timeline, Tone, hanging};
+use story::timeline::{Details, Line, Style, Tone, hanging};
 
 /// The indentation of a diagram.
 pub const INDENT: &str = "  ";
@@ -68,7 +68,7 @@ pub fn sentences(row: &Details, width: usize) -> Vec<String> {
         Details { is_wrong: true, .. } => "✗ ",
         Details {
             is_suspect: true, ..
-        } => "? ",
+        } => "! ",
         _ => "",
     };
     let mut lines = hanging(&format!("{mark}{}: {}", row_title(row), row.input), width);
@@ -86,13 +86,31 @@ pub fn sentences(row: &Details, width: usize) -> Vec<String> {
     lines
 }
 
-/// Which row is the suspect, and why; empty if there is none.
-pub fn suspicion(timeline: &Timeline<'_>) -> String {
-    let Some(suspect) = timeline.suspect() else {
-        return String::new();
-    };
-    let row = timeline.cells(suspect.step);
-    format!("{} at {} ms: {}", row.node, row.time, suspect.reason)
+/// If there are more than a few calls, each stands for the later ones of its variant.
+pub fn fold_similar_calls(calls: &[String]) -> Vec<String> {
+    const FEW: usize = 4;
+    if calls.len() <= FEW {
+        return calls.to_vec();
+    }
+
+    let mut groups: Vec<(&str, &String, usize)> = Vec::new();
+    for call in calls {
+        let request = call.split_once('`').map(|(_, request)| request);
+        let variant = request.and_then(|request| request.split(['(', ' ', '`']).next());
+        let kind = variant.unwrap_or(call);
+        match groups.iter_mut().find(|(other, ..)| *other == kind) {
+            Some((.., more)) => *more += 1,
+            None => groups.push((kind, call, 0)),
+        }
+    }
+    groups.into_iter().map(with_count).collect()
+}
+
+fn with_count<Kind>((_, first, more): (Kind, &String, usize)) -> String {
+    match more {
+        0 => first.clone(),
+        _ => format!("{first} (and {more} more like it)"),
+    }
 }
 
 /// If there are more faults than anybody reads, each stands for the later ones that differ only in their numbers.
@@ -116,9 +134,5 @@ pub fn fold_similar_faults(faults: &[String]) -> Vec<String> {
             None => groups.push((kind, fault, 0)),
         }
     }
-    let words = |(_, first, more): (_, &String, usize)| match more {
-        0 => first.clone(),
-        _ => format!("{first} (and {more} more like it)"),
-    };
-    groups.into_iter().map(words).collect()
+    groups.into_iter().map(with_count).collect()
 }

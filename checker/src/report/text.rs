@@ -13,7 +13,9 @@ use super::{Activities, CompilerWarnings, Detail, Next, Report, debrief};
 use course::book;
 use runner::grading::outcome::Kind;
 use runner::grading::outcome::{Graded, Outcome, ScenarioResult};
-use runner::grading::{Scan, Steps, by_symptom, earned, is_regression, points, primary_failure};
+use runner::grading::{
+    Scan, Steps, assertions, by_symptom, earned, is_regression, points, primary_failure,
+};
 use runner::interface::unmentioned_requests;
 use story::text::{count, wrap};
 
@@ -46,7 +48,7 @@ pub fn replay(report: &Report<'_>, detail: Detail) -> String {
     )
 }
 
-/// Like [`replay`], with the suspects of an analysis.
+/// Like [`replay`], with the rows and the lines of code of an analysis.
 pub(crate) fn analyzed_replay(
     report: &Report<'_>,
     detail: Detail,
@@ -59,7 +61,8 @@ pub(crate) fn analyzed_replay(
     };
     let id = &report.exercise.id;
     let told = primary_failure(report.exercise, results);
-    let mut lines = match told {
+    let assertion = report.assertion_story();
+    let mut lines = match told.or(assertion.as_ref()) {
         Some(told) => analyzed_failure(report, told, detail, analysis),
         None => results
             .iter()
@@ -69,6 +72,9 @@ pub(crate) fn analyzed_replay(
             })
             .collect(),
     };
+    if told.is_some() {
+        lines.splice(..0, broken_assertion(report));
+    }
     lines.push(String::new());
     let shown = told.map_or(results.as_slice(), std::slice::from_ref);
     let unmatched: u64 = shown.iter().map(|result| result.effort.unmatched).sum();
@@ -94,7 +100,9 @@ fn ran(
     compiler: &CompilerWarnings,
 ) -> Vec<String> {
     let told = primary_failure(report.exercise, results);
-    let mut lines = others(report, results, told);
+    let assertion = broken_assertion(report);
+    let has_assertion = !assertion.is_empty();
+    let mut lines = [assertion, others(report, results, told)].concat();
     if let Some(told) = told {
         if !lines.is_empty() {
             lines.push(String::new());
@@ -114,6 +122,13 @@ fn ran(
     lines.extend(step.map(|step| format!("You are on {step}.")));
     lines.push(score(report, results));
     match told {
+        // The debrief would push the assertion off the screen.
+        None if has_assertion => {
+            lines.push(
+                "Every scenario passes, but one of your assertions broke: see above.".to_owned(),
+            );
+            lines.extend(edit(report));
+        }
         None => {
             lines.push(String::new());
             lines.extend(pass(report));
@@ -125,6 +140,39 @@ fn ran(
     lines
 }
 
+/// The story of a broken assertion, followed by an empty line if there is one.
+fn broken_assertion(report: &Report<'_>) -> Vec<String> {
+    match report.assertion_story() {
+        Some(story) => [failure(report, &story, Detail::Rows), vec![String::new()]].concat(),
+        None => Vec::new(),
+    }
+}
+
+/// The result of `run --scenario`, which has no score, and unlocks nothing.
+pub(crate) fn one_scenario(report: &Report<'_>) -> String {
+    let Graded::Ran(results) = report.graded else {
+        return text(report);
+    };
+    let mut lines = broken_assertion(report);
+    for result in results {
+        lines.extend(match result.outcome {
+            Outcome::Passed => styled(row(&format!("✓ {}", result.title), "passes"), Kind::Passed),
+            _ => failure(report, result, Detail::Rows),
+        });
+    }
+
+    lines.push(String::new());
+    lines.extend(cost_note(report));
+    lines.push(format!(
+        "Run `cargo checker run {}` to check all scenarios.",
+        report.exercise.id
+    ));
+    joined(lines)
+}
+
+/// Beside a failure, `run` only counts more passes than this.
+const LISTED_PASSES: usize = 4;
+
 /// The scenarios that passed, then those that failed, except `told`. Failures with the same symptom are one entry.
 pub fn others(
     report: &Report<'_>,
@@ -134,7 +182,7 @@ pub fn others(
     let others = results
         .iter()
         .filter(|result| told.is_none_or(|told| told.test != result.test));
-    let (passed, failed): (Vec<_>, Vec<_>) =
+    let (mut passed, failed): (Vec<_>, Vec<_>) =
         others.partition(|result| result.outcome == Outcome::Passed);
     let mut entries = by_symptom(
         report.exercise,
@@ -144,6 +192,12 @@ pub fn others(
 
     let notes = report.cost_notes();
     let mut lines = Vec::new();
+    if told.is_some() && report.next == Next::Done && passed.len() > LISTED_PASSES {
+        let points: u32 = passed.iter().map(|result| earned(results, result)).sum();
+        let summary = format!("✓ {} scenarios pass", passed.len());
+        lines.extend(styled(row(&summary, &count(points, "point")), Kind::Passed));
+        passed.clear();
+    }
     for entry in passed.chunks(1).chain(entries.iter().map(Vec::as_slice)) {
         let result = entry[0];
         let kind = result.outcome.kind();
@@ -266,7 +320,7 @@ pub fn failure(report: &Report<'_>, result: &ScenarioResult, detail: Detail) -> 
     analyzed_failure(report, result, detail, &Analysis::default())
 }
 
-/// Like [`failure`], with the suspects of an analysis.
+/// Like [`failure`], with the rows and the lines of code of an analysis.
 pub fn analyzed_failure(
     report: &Report<'_>,
     result: &ScenarioResult,
@@ -282,10 +336,12 @@ pub fn analyzed_failure(
             let Observation { headline, rest } = Observation::of(story, Told::Promise);
             let mut lines = styled(row(&format!("{} {headline}", kind.mark()), ""), kind);
             lines.extend(rest.lines().flat_map(paragraph));
-            (
-                lines,
-                [field("Scenario", &title), field("Promise", &story.promise)].concat(),
-            )
+
+            let mut opening = field("Scenario", &title);
+            if story.promise != result.title && !assertions::is_story(result) {
+                opening.extend(field("Promise", &story.promise));
+            }
+            (lines, opening)
         }
         outcome => (
             styled(
@@ -295,6 +351,14 @@ pub fn analyzed_failure(
             Told::of(outcome).map_or_else(Vec::new, |(story, told)| opening(story, told)),
         ),
     };
+
+    let story = runner::grading::story(&result.outcome);
+    if let Some(Observation { headline, rest }) = story.and_then(Observation::of_earlier_assertion)
+    {
+        let headline = hanging("! ", "  ", &headline, WIDTH).into_iter();
+        let headline = headline.map(|line| line.yellow().to_string());
+        lines.splice(..0, headline.chain(rest.lines().flat_map(paragraph)));
+    }
 
     lines.push(String::new());
     lines.extend(in_detail(report, result, &opening, detail, analysis));

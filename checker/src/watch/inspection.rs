@@ -84,9 +84,8 @@ fn debugger(
     analysis: &Analysis,
 ) -> Option<Debugger> {
     let timeline = Timeline::new(Cow::Owned(trace), analysis)?;
-    let panic = Told::of(&failure.outcome).filter(|(_, told)| *told == Told::Panic);
-    let place = panic.and_then(|(story, _)| story.place.as_ref());
-    let mut sources = Sources::read(exercise, place);
+    let (story, told) = Told::of(&failure.outcome)?;
+    let mut sources = Sources::of_story(exercise, story, told);
     sources.learn(analysis);
     Debugger::new(pointing(exercise, timeline), sources)
 }

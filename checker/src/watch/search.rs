@@ -46,10 +46,13 @@ pub async fn search(
     // The most general scenarios are last, and the time may not be enough for all.
     let scenarios = Vec::from_iter(exercise.scenarios.iter().rev().cloned());
     let rounds = deep::rounds(&suite, &exercise.folder, &scenarios, &settings, &|_| {});
-    let result = timeout(limit, at_low_priority(rounds))
-        .await
-        .ok()?
-        .ok()?
-        .result;
+    let result = timeout(
+        limit,
+        at_low_priority(grading::assertions::checking(rounds)),
+    )
+    .await
+    .ok()?
+    .ok()?
+    .result;
     grading::story(&result.outcome).is_some().then_some(result)
 }

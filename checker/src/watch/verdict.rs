@@ -39,6 +39,8 @@ pub struct Verdict<'c> {
     early: Option<ScenarioResult>,
     /// Where such a run comes from.
     origin: &'static str,
+    /// The story of a broken assertion, which comes before all failures.
+    assertion: Option<ScenarioResult>,
     has_begun_extended_search: bool,
     /// Which of the failures is shown.
     shown: usize,
@@ -73,6 +75,7 @@ impl<'c> Verdict<'c> {
             graded: None,
             early: None,
             origin: ONLY_THE_PLAN,
+            assertion: None,
             has_begun_extended_search: false,
             shown: 0,
             inspection: None,
@@ -115,6 +118,7 @@ impl<'c> Verdict<'c> {
         if let Ok(graded @ Graded::Ran(_)) = &graded {
             self.stages = read_stages(self.exercise);
             self.offer = self.offer(graded);
+            self.assertion = self.report(graded).assertion_story();
             let report = self.report(graded);
             self.debrief = [report::cost_note(&report), report::pass(&report)].concat();
             self.read_warnings();
@@ -141,7 +145,7 @@ impl<'c> Verdict<'c> {
         match in_use.and_then(|it| {
             self.entries()
                 .iter()
-                .position(|entry| entry.iter().any(|failure| failure.test == it.failure.test))
+                .rposition(|entry| entry.iter().any(|failure| failure.test == it.failure.test))
         }) {
             Some(shown) => self.shown = shown,
             None => self.inspect(),
@@ -176,10 +180,14 @@ impl<'c> Verdict<'c> {
 
     /// Takes in what the search after a pass has found.
     pub fn fail_after_pass(&mut self, mut result: ScenarioResult) {
-        grading::give_hints(self.exercise, &self.scan, std::slice::from_mut(&mut result));
         // The story is valid without its files.
         let _ = grading::save(&self.course.root, self.exercise, &mut result);
-        (self.early, self.origin) = (Some(result), ONLY_THE_SEARCH);
+        if grading::assertions::is_story(&result) {
+            self.assertion = Some(result);
+        } else {
+            grading::give_hints(self.exercise, &self.scan, std::slice::from_mut(&mut result));
+            (self.early, self.origin) = (Some(result), ONLY_THE_SEARCH);
+        }
         self.inspect();
     }
 
@@ -194,7 +202,10 @@ impl<'c> Verdict<'c> {
     fn entries(&self) -> Vec<Vec<&ScenarioResult>> {
         let mut failures = grading::rank_failures(&self.stages, self.results());
         failures.extend(&self.early);
-        grading::by_symptom(self.exercise, &failures)
+        let assertion = self.assertion.iter().map(|story| vec![story]);
+        assertion
+            .chain(grading::by_symptom(self.exercise, &failures))
+            .collect()
     }
 
     /// The failure that stands for each entry.
@@ -323,6 +334,7 @@ impl<'c> Verdict<'c> {
 
     fn warnings(&self, failure: &ScenarioResult) -> Vec<String> {
         let is_old = self.has_ended()
+            && !grading::assertions::is_story(failure)
             && self
                 .early
                 .as_ref()
@@ -406,7 +418,8 @@ impl<'c> Verdict<'c> {
             lines.extend(report::others(
                 &self.report(graded),
                 self.results(),
-                self.failure(),
+                self.failure()
+                    .filter(|shown| !grading::assertions::is_story(shown)),
             ));
         }
         lines

@@ -167,7 +167,13 @@ impl<'c> Program<'c> {
     }
 
     fn wait_for(&self, runs: impl Future<Output = Vec<ScenarioRun>>) -> Result<Vec<ScenarioRun>> {
-        let mut runs = block_on(runs)?;
+        // In the recording of a planted bug, an assertion would give away the answer.
+        let mut runs = match self.variant.kind {
+            super::Kind::Solution | super::Kind::Right => {
+                block_on(runner::grading::assertions::checking(runs))?
+            }
+            _ => block_on(runs)?,
+        };
         for run in &mut runs {
             self.bring_home(&mut run.result.outcome);
         }

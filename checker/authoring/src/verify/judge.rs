@@ -255,6 +255,13 @@ fn all_pass(runs: &[ScenarioRun]) -> Vec<String> {
     let failures = runs
         .iter()
         .filter(|run| run.result.outcome != Outcome::Passed);
+    let asserting = runs
+        .iter()
+        .find(|run| run.has_passed() && run.assertion_note().is_some());
+    let assertion = asserting.map(|run| {
+        let test = &run.result.test;
+        format!("`{test}` passes, but breaks an assertion of the nodes; grade this code as the exercise to see the run")
+    });
     failures
         .map(|run| {
             format!(
@@ -263,6 +270,7 @@ fn all_pass(runs: &[ScenarioRun]) -> Vec<String> {
                 words(&run.result)
             )
         })
+        .chain(assertion)
         .collect()
 }
 

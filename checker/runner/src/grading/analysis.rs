@@ -5,6 +5,7 @@ use std::path::Path;
 
 use course::model::Exercise;
 use formats::analysis::Analysis;
+use formats::assertion;
 use formats::plan::Plan;
 use formats::selection::features_of_run;
 use story::can_be_drawn;
@@ -12,7 +13,7 @@ use story::can_be_drawn;
 use super::Settings;
 use super::attempt::{Call, Mode, attempt};
 use super::outcome::{ScenarioResult, story};
-use super::process_options::analyzing;
+use super::process_options::{analyzing, with_assertions};
 
 /// Compares a failure with other runs of its scenario, and of the exercise's last one, which is the most general.
 ///
@@ -30,7 +31,11 @@ pub async fn analyze(
     };
     let features = Vec::from_iter(features_of_run(trace).iter().map(u64::to_string)).join("\n");
     let call = Call::new(suite, &exercise.folder, &failure.test, settings);
-    let (own, general) = tokio::join!(ask(call, Some(&story.plan), &features), async {
+    let own = with_assertions(
+        assertion::Mode::to_repeat(trace),
+        ask(call, Some(&story.plan), &features),
+    );
+    let (own, general) = tokio::join!(own, async {
         let last = exercise.scenarios.last();
         let test = &last
             .filter(|it| it.test != failure.test && !features.is_empty())?

@@ -3,11 +3,13 @@
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::time::SystemTime;
 
 use formats::analysis::Analysis;
 use formats::record::Story;
 use formats::trace::Trace;
 
+use super::assertions;
 use super::outcome::{Outcome, ScenarioResult, story};
 use crate::files;
 use course::model::{Exercise, Scenario};
@@ -16,7 +18,29 @@ use story::words::lead_in;
 
 /// The prefix of the names of a scenario's files.
 pub fn slug(exercise: &str, test: &str) -> String {
-    format!("{exercise}-{test}")
+    format!("{exercise}-{}", test.replace("::", "."))
+}
+
+const ASSERTION_SUFFIX: &str = ".assertion";
+
+/// What stands for the test in the names of a result's files. The story of an assertion must not
+/// replace that of its scenario's failure.
+pub(super) fn stem(result: &ScenarioResult) -> String {
+    let suffix = if assertions::is_story(result) {
+        ASSERTION_SUFFIX
+    } else {
+        ""
+    };
+    format!("{}{suffix}", result.test)
+}
+
+/// The path at which [`save`] puts the plan of a result.
+pub fn plan_of(root: &Path, exercise: &Exercise, result: &ScenarioResult) -> PathBuf {
+    saved_plan(root, &exercise.id, &stem(result))
+}
+
+pub(super) fn modified(file: &Path) -> Option<SystemTime> {
+    file.metadata().ok()?.modified().ok()
 }
 
 /// The path of the plan of a scenario's last failure, which `replay` uses by default.
@@ -24,7 +48,8 @@ pub fn saved_plan(root: &Path, exercise: &str, test: &str) -> PathBuf {
     artifact_folder(root).join(format!("{}.plan.json", slug(exercise, test)))
 }
 
-/// Like [`saved_plan`], but also finds a plan that was saved under a former name of the scenario.
+/// Like [`saved_plan`], but also finds a plan that was saved under a former name of the scenario, or a
+/// newer one of a broken assertion.
 pub fn last_plan(root: &Path, exercise: &Exercise, test: &str) -> PathBuf {
     let path = |name| saved_plan(root, &exercise.id, name);
     let names = exercise
@@ -32,7 +57,13 @@ pub fn last_plan(root: &Path, exercise: &Exercise, test: &str) -> PathBuf {
         .into_iter()
         .flat_map(Scenario::names);
     let found = names.map(path).find(|plan| plan.exists());
-    found.unwrap_or_else(|| path(test))
+    let of_failure = found.unwrap_or_else(|| path(test));
+    let of_assertion = saved_plan(root, &exercise.id, &format!("{test}{ASSERTION_SUFFIX}"));
+    if modified(&of_assertion) > modified(&of_failure) {
+        of_assertion
+    } else {
+        of_failure
+    }
 }
 
 /// The path of the trace of a scenario's last failure.
@@ -52,7 +83,7 @@ pub fn save(root: &Path, exercise: &Exercise, result: &mut ScenarioResult) -> io
         return Ok(());
     };
     fs::create_dir_all(artifact_folder(root))?;
-    let (id, test) = (&exercise.id, &result.test);
+    let (id, test) = (&exercise.id, &stem(result));
     fs::write(
         saved_plan(root, id, test),
         formats::json::write_plan(&story.plan)?,
@@ -71,7 +102,7 @@ pub fn draw(root: &Path, exercise: &Exercise, result: &mut ScenarioResult) -> io
     let trace = story(&result.outcome).and_then(|story| story.trace.as_ref());
     match (trace, about(root, exercise, result)) {
         (Some(trace), Some(about)) => {
-            let file = draw_run(root, exercise, &result.test, trace, &about)?;
+            let file = draw_run(root, exercise, &stem(result), trace, &about)?;
             result.picture = Some(file);
             Ok(())
         }
@@ -79,7 +110,7 @@ pub fn draw(root: &Path, exercise: &Exercise, result: &mut ScenarioResult) -> io
     }
 }
 
-/// Draws a failure again, with its suspects and its lines of code. Returns the path of the picture, if it has one.
+/// Draws a failure again, with the rows of an analysis and its lines of code. Returns the path of the picture, if it has one.
 pub fn draw_analyzed(
     root: &Path,
     exercise: &Exercise,
@@ -93,7 +124,7 @@ pub fn draw_analyzed(
         &about(root, exercise, result)?,
         Some(analysis),
     );
-    let file = saved_picture(root, &exercise.id, &result.test);
+    let file = saved_picture(root, &exercise.id, &stem(result));
     files::swap(&file, &page)
         .ok()
         .map(|()| file)
@@ -112,7 +143,7 @@ pub fn about(root: &Path, exercise: &Exercise, result: &ScenarioResult) -> Optio
     about.outcome = result.outcome.kind().words().to_owned();
     if !exercise.kind.has_nodes() {
         about.enough = lead_in(story, false);
-    } else if is_saved(&saved_plan(root, &exercise.id, &result.test), story) {
+    } else if is_saved(&last_plan(root, exercise, &result.test), story) {
         // The picture's script reads this command, and keeps its time at the cursor.
         let command = format!(
             "cargo checker play {} --scenario {} --at 0",

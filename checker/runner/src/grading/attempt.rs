@@ -8,6 +8,7 @@ use std::process::ExitStatus;
 use std::time::Duration;
 
 use formats::analysis::ANALYSIS_VARIABLE;
+use formats::assertion::ASSERTIONS_VARIABLE;
 use formats::debrief::COSTS_VARIABLE;
 use formats::extended_search::PART_VARIABLE;
 use formats::record::{
@@ -178,7 +179,9 @@ pub async fn attempt(
         complained.push(bytes);
         err_prints.push(bytes);
     };
-    let mut record = Record::new(path, token, call.test.to_owned());
+    // A record names a test without its modules.
+    let function = call.test.rsplit("::").next().unwrap_or(call.test);
+    let mut record = Record::new(path, token, function.to_owned());
 
     let unshared = Usage::default();
     let usage = call.part.map_or(&unshared, |part| part.usage);
@@ -343,6 +346,10 @@ fn orders(call: Call<'_>, mode: Mode, token: &str) -> Vec<(&'static str, OsStrin
         (
             ONLY_VARIABLE,
             ProcessOptions::current().run_kind.map(OsString::from),
+        ),
+        (
+            ASSERTIONS_VARIABLE,
+            Some(ProcessOptions::current().assertions.name().into()),
         ),
         (JOURNAL_VARIABLE, number(journal)),
         (THOROUGH_VARIABLE, settings.is_thorough.then(|| "1".into())),

@@ -86,7 +86,7 @@ fn entry(root: &Path, exercise: &Exercise) -> Entry {
     Entry::new(root, &format!("{}.cost-notes", exercise.id))
 }
 
-fn key(results: &[ScenarioResult]) -> Key {
+pub(super) fn key(results: &[ScenarioResult]) -> Key {
     let mut key = Key::default();
     for result in results {
         key.text(&result.test).text(&format!("{:?}", result.effort));

@@ -8,7 +8,7 @@ use tokio::sync::mpsc::unbounded_channel;
 use tokio::time::timeout;
 
 use super::extended_search::run_all;
-use super::{Event, ScenarioResult, Settings, fresh_secret};
+use super::{Event, ScenarioResult, Settings, assertions, fresh_secret};
 use crate::processes::block_on;
 use course::error::Result;
 use course::model::Scenario;
@@ -56,7 +56,8 @@ pub fn search(
         .transpose()
 }
 
-/// Runs rounds until a scenario fails. Dropping the future ends the search.
+/// Runs rounds until a scenario fails. Dropping the future ends the search. Inside
+/// [`assertions::checking`], a broken assertion ends it, too.
 ///
 /// # Errors
 /// If the system has no random numbers.
@@ -89,6 +90,10 @@ pub async fn rounds(
             // The last scenario of a round fails in the same step in which the round ends.
             runs = run_all(suite, cwd, scenarios, &settings, &on_event) => (runs, failures.try_recv().ok()),
             failure = failures.recv() => (Vec::new(), failure),
+        };
+        let failure = match failure {
+            None => assertions::explain(suite, cwd, scenarios, &runs, &settings).await,
+            found => found,
         };
         if let Some(result) = failure {
             return Ok(DeepFailure { secret, result });

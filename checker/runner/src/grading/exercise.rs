@@ -19,7 +19,7 @@ use super::process_options::letting_others_start;
 use super::reuse::VerdictCache;
 use super::scenario::{announce, run_own};
 use super::steps::{FailureGate, Steps};
-use super::{Scan, Settings, artifact, start_order};
+use super::{Scan, Settings, artifact, assertions, start_order};
 use crate::interface::with_required_edits;
 use course::error::{Error, Result};
 use course::model::{Exercise, Scenario};
@@ -90,6 +90,39 @@ async fn build_and_run(
         }
         Build::Broken { messages } => return Err(Error::DoesNotBuild { messages }),
     };
+    Ok(run_and_save(root, exercise, &suite, scenarios, focus, settings, on_event).await)
+}
+
+/// Like [`grade_scenarios`], with a suite that is already built.
+pub async fn grade_built(
+    root: &Path,
+    exercise: &Exercise,
+    suite: &Path,
+    scenarios: &[Scenario],
+    settings: &Settings,
+    on_event: &dyn Fn(Event),
+) -> Graded {
+    run_and_save(
+        root,
+        exercise,
+        suite,
+        scenarios,
+        &Focus::default(),
+        settings,
+        on_event,
+    )
+    .await
+}
+
+async fn run_and_save(
+    root: &Path,
+    exercise: &Exercise,
+    suite: &Path,
+    scenarios: &[Scenario],
+    focus: &Focus<'_>,
+    settings: &Settings,
+    on_event: &dyn Fn(Event),
+) -> Graded {
     on_event(Event::Built {
         scenarios: scenarios.len(),
     });
@@ -98,12 +131,13 @@ async fn build_and_run(
         keeps_prints: scan.prints,
         ..settings.clone()
     };
-    let cache = VerdictCache::new(root, exercise, &suite, scenarios, settings)
-        .filter(|_| !scan.reads_clock);
+    let cache =
+        VerdictCache::new(root, exercise, suite, scenarios, settings).filter(|_| !scan.reads_clock);
     let cached = cache.as_ref().and_then(|cache| cache.read(scenarios));
     // Without its note, a pass could look more thorough than it was.
     let mut results = match cached
         .filter(|results| CostNotes::stored(root, exercise, results).is_some())
+        .filter(|results| assertions::is_stored(root, exercise, results))
     {
         Some(results) => {
             for (index, result) in results.iter().enumerate() {
@@ -112,7 +146,8 @@ async fn build_and_run(
             results
         }
         None => {
-            let results = run(root, exercise, &suite, scenarios, focus, settings, on_event).await;
+            let results = run(root, exercise, suite, scenarios, focus, settings, on_event);
+            let results = assertions::checking(results).await;
             if let Some(cache) = &cache {
                 cache.write(&results);
             }
@@ -124,7 +159,7 @@ async fn build_and_run(
         // Ignore errors: the verdict is valid without its files, and `replay` says if they are missing.
         let _ = artifact::save(root, exercise, result);
     }
-    Ok(Graded::Ran(results))
+    Graded::Ran(results)
 }
 
 /// Runs the scenarios, beginning with those in `focus`. The results are in the order of `scenarios`.
@@ -164,6 +199,7 @@ async fn run(
     );
 
     runs.order_by_key(|run| scenarios.iter().position(|it| it.test == run.result.test));
+    assertions::store(root, exercise, suite, &runs, settings).await;
     let notes = CostNotes::of_runs(&runs);
     let results: Vec<ScenarioResult> = runs.into_iter().map(|run| run.result).collect();
     if settings.plan.is_none() && settings.seed.is_none() {

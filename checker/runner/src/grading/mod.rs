@@ -6,6 +6,7 @@
 
 mod analysis;
 mod artifact;
+pub mod assertions;
 mod attempt;
 mod build;
 mod classify;
@@ -18,6 +19,7 @@ mod exercise;
 mod extended_search;
 pub mod mistakes;
 pub mod outcome;
+mod own_tests;
 mod part_results;
 mod prints;
 pub mod process_options;
@@ -46,7 +48,7 @@ use crate::processes::block_on;
 
 pub use crate::interface::CONTRACT_ADVICE;
 pub use artifact::{
-    about, artifact_folder, draw, draw_analyzed, draw_run, last_plan, save, saved_picture,
+    about, artifact_folder, draw, draw_analyzed, draw_run, last_plan, plan_of, save, saved_picture,
     saved_plan, saved_trace, slug,
 };
 pub use build::{Build, compiler_warnings};
@@ -54,6 +56,7 @@ pub use cost_notes::CostNotes;
 pub use event::{Event, Reached};
 pub use mistakes::give_hints;
 pub use outcome::{Graded, Outcome, ScenarioResult, story};
+pub use own_tests::OwnTest;
 pub use ranking::{failures, primary_failure, rank_failures, story_size};
 pub use sample::sample;
 pub use scan::Scan;
@@ -124,7 +127,7 @@ pub fn grade(
 pub mod cancellable {
     pub use super::analysis::analyze;
     pub use super::build::{build, build_with};
-    pub use super::exercise::{grade, grade_scenarios};
+    pub use super::exercise::{grade, grade_built, grade_scenarios};
     pub use super::extended_search::{run_all as run_recorded, run_extended};
     pub use super::scenario::run_own;
 }

@@ -4,6 +4,8 @@ use std::future::Future;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use formats::assertion::Mode;
+
 tokio::task_local! {
     static CURRENT: ProcessOptions;
 }
@@ -17,6 +19,7 @@ pub(super) struct ProcessOptions {
     pub analysis: Option<PathBuf>,
     pub costs: Option<PathBuf>,
     pub samples: bool,
+    pub assertions: Mode,
     pub run_kind: Option<String>,
     pub skips_extended_search: bool,
     pub extended_search_limit: Option<Duration>,
@@ -89,6 +92,16 @@ pub(crate) async fn measuring<T>(file: &Path, future: impl Future<Output = T>) -
         ..ProcessOptions::current()
     };
     CURRENT.scope(options, future).await
+}
+
+/// Runs the suites of `future` so that they treat the assertions of nodes in this way.
+pub(super) async fn with_assertions<T>(mode: Mode, future: impl Future<Output = T>) -> T {
+    let options = ProcessOptions {
+        assertions: mode,
+        ..ProcessOptions::current()
+    };
+    // Nested scopes would otherwise hold several copies of a large future on the stack.
+    CURRENT.scope(options, Box::pin(future)).await
 }
 
 /// Runs the suites of `future` so that they add the run of their seed to their record.

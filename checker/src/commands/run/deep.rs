@@ -9,8 +9,10 @@ use crate::report::{self, Bar, Detail, Report};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use runner::grading::deep::{self, DeepFailure, Depth};
-use runner::grading::{self, Build, Graded, Scan, ScenarioResult, Settings};
+use runner::grading::{self, Build, Graded, Scan, ScenarioResult, Settings, assertions};
+use runner::processes::block_on;
 use story::text::count;
+use tokio::time::timeout;
 
 /// Prints the scenarios that have `passed`, and searches until one fails, until `seconds` have passed, or until Ctrl-C.
 ///
@@ -24,6 +26,14 @@ pub fn search_on(
     out: &mut dyn Write,
 ) -> Result<Exit> {
     let Report { root, exercise, .. } = *report;
+    let known_assertion = report.assertion_story();
+    if let Some(story) = &known_assertion {
+        writeln!(
+            out,
+            "{}\n",
+            report::failure(report, story, Detail::Rows).join("\n")
+        )?;
+    }
     writeln!(out, "{}\n", report::others(report, passed, None).join("\n"))?;
     writeln!(out, "{}\n", report::score(report, passed))?;
     out.flush()?;
@@ -50,9 +60,25 @@ pub fn search_on(
     show(Depth::default());
     let limit = seconds.map_or(Duration::MAX, Duration::from_secs);
     let (folder, scenarios) = (&exercise.folder, &exercise.scenarios);
-    let found = match deep::search(&suite, folder, scenarios, &settings, limit, &show) {
+    let rounds = || deep::rounds(&suite, folder, scenarios, &settings, &show);
+    let search = async {
+        if known_assertion.is_none() {
+            let mut found = assertions::checking(rounds()).await?;
+            if !assertions::is_story(&found.result) {
+                return Ok(found);
+            }
+            let _ = grading::save(root, exercise, &mut found.result);
+            // This clears the bar's line.
+            bar.print(&[]);
+            let story = report::failure(report, &found.result, Detail::Rows);
+            writeln!(out, "{}\n", story.join("\n"))?;
+        }
+        // The search goes on after a broken assertion, which must not change the exit code.
+        rounds().await
+    };
+    let found = match block_on(async { timeout(limit, search).await }) {
         Err(Error::Interrupted) => None,
-        found => found?,
+        found => found?.ok().transpose()?,
     };
     drop(bar);
 

@@ -2,11 +2,13 @@
 
 mod all;
 mod deep;
+mod scenario;
 
 use std::io::Write;
 
 use self::all::run_all;
 use self::deep::search_on;
+pub use self::scenario::run_scenario;
 use super::{chosen, destination, offer, switch_to, warn};
 use crate::cli::{Format, RunArgs};
 use crate::color::Color;

@@ -47,10 +47,10 @@ pub struct Debugger {
 }
 
 impl Debugger {
-    /// Starts at the suspect. `None` if the timeline has no rows.
+    /// `None` if the timeline has no rows.
     pub fn new(timeline: Timeline<'static>, sources: Sources) -> Option<Debugger> {
         Some(Debugger {
-            cursor: start(&timeline)?,
+            cursor: timeline.starting_point()?,
             table: Table::default(),
             timeline,
             sources,
@@ -65,7 +65,7 @@ impl Debugger {
         })
     }
 
-    /// Takes in the analysis of its trace. The suspect and the rows change only until the table is in use.
+    /// Takes in the analysis of its trace. The rows change only until the table is in use.
     pub fn learn(&mut self, analysis: &Analysis) {
         self.sources.learn(analysis);
         if self.is_in_use || plain::is_on() {
@@ -81,7 +81,7 @@ impl Debugger {
         if let Some(analysis) = self.postponed.take() {
             self.timeline.learn(&analysis);
         }
-        self.cursor = start(&self.timeline).unwrap_or(self.cursor);
+        self.cursor = self.timeline.starting_point().unwrap_or(self.cursor);
         (self.top, self.size) = (0, (0, 0));
         (self.is_in_use, self.chosen) = (false, None);
         self.history.clear();
@@ -105,7 +105,7 @@ impl Debugger {
                 Some(place) => (self.cursor, self.field) = place,
                 None => self.remark = "There is no jump to undo.",
             },
-            KeyCode::Char('m') => self.next_suspect(),
+            KeyCode::Char('m') => self.reveal_next(),
             KeyCode::Char('a') => match self.chosen.take() {
                 Some(chosen) => self.table.rows = chosen,
                 None => {
@@ -162,7 +162,7 @@ impl Debugger {
         self.jump(target, "No recorded row led to this one.");
     }
 
-    fn next_suspect(&mut self) {
+    fn reveal_next(&mut self) {
         let rows = self.chosen.as_mut().unwrap_or(&mut self.table.rows);
         let next = self
             .timeline
@@ -220,10 +220,4 @@ impl Debugger {
             self.table.rows.entry(self.cursor).or_insert(REVEALED);
         }
     }
-}
-
-/// The suspect, or else the most important step.
-fn start(timeline: &Timeline<'_>) -> Option<usize> {
-    let suspect = timeline.suspect().map(|it| it.step);
-    suspect.or(timeline.shown().first().copied())
 }

@@ -10,13 +10,15 @@ use unicode_width::UnicodeWidthStr;
 use super::Debugger;
 use crate::report::layout::hanging;
 use crate::report::story::Told;
-use crate::report::{self, Observation, abridged, clipped, suspicion};
+use crate::report::{self, Observation, abridged, clipped};
 
 /// What the table does not know about a failure. Any part can be empty.
 #[derive(Default)]
 pub struct Summary {
     /// Lines that stand above it if there is room.
     pub header: Vec<String>,
+    /// An assertion that broke before the failure.
+    pub assertion: Option<Observation>,
     pub observation: Observation,
     pub promise: String,
     pub scenario: String,
@@ -34,8 +36,10 @@ impl Summary {
         let mut stories = alike.iter().filter_map(|it| grading::story(&it.outcome));
         let has_promise = told == Told::Promise
             && story.run != Run::Written
+            && !grading::assertions::is_story(failure)
             && stories.all(|it| it.promise == story.promise);
         Some(Summary {
+            assertion: Observation::of_earlier_assertion(story),
             observation: Observation::of(story, told),
             promise: if has_promise {
                 story.promise.clone()
@@ -79,13 +83,21 @@ impl Debugger {
     /// What was observed, and under which faults.
     pub(super) fn above(&self, summary: &Summary, width: usize, space: Space) -> Vec<String> {
         let (most, fault_lines) = match space {
-            Space::Cramped => (2, 0),
+            Space::Cramped => (2, 1),
             Space::Usual => (5, 2),
             Space::Ample => (12, 4),
         };
+        let mut lines = Vec::new();
+        if let Some(Observation { headline, rest }) = &summary.assertion {
+            let text = format!("{headline}\n{rest}");
+            let text = clipped(hanging("! ", "  ", text.trim_end(), width), width, most);
+            lines.extend(text.iter().map(|line| line.yellow().bold().to_string()));
+        }
+
         let Observation { headline, rest } = &summary.observation;
         let headline = clipped(hanging("✗ ", "  ", headline, width), width, most);
-        let mut lines = Vec::from_iter(headline.iter().map(|line| line.red().bold().to_string()));
+        lines.extend(headline.iter().map(|line| line.red().bold().to_string()));
+        let below_headline = lines.len();
         if !rest.is_empty() {
             let rest = abridged(rest, width.saturating_sub(2), most);
             lines.extend(clipped(hanging("  ", "  ", &rest, width), width, most));
@@ -98,9 +110,6 @@ impl Debugger {
             );
             lines.extend(warnings.iter().map(|line| line.yellow().to_string()));
         }
-        if space == Space::Cramped {
-            return lines;
-        }
 
         if space == Space::Ample {
             lines.push(String::new());
@@ -108,7 +117,7 @@ impl Debugger {
             lines.extend(field("Scenario", &summary.scenario, width));
         }
         let faults = [self.timeline.faults(), summary.faults.clone()].concat();
-        lines.extend(field(
+        let faults = field(
             "Faults",
             &latest(
                 &faults,
@@ -116,30 +125,31 @@ impl Debugger {
                 fault_lines,
             ),
             width,
-        ));
-        lines.push(String::new());
+        );
+        if space == Space::Cramped {
+            // A screen that is still too small loses its end.
+            lines.splice(below_headline..below_headline, faults);
+        } else {
+            lines.extend(faults);
+            lines.push(String::new());
+        }
         lines
     }
 
-    /// Why the suspect stands out, its code, and the hint, which is never cut.
+    /// The code of the marked rows or an invariant to assert, and the hint, which is never cut.
     pub(super) fn below(&self, summary: &Summary, width: usize, space: Space) -> Vec<String> {
         let hint = field("Hint", &summary.hint, width);
-        let code_lines = match space {
-            Space::Cramped => return hint,
-            Space::Usual => 1,
-            Space::Ample => usize::MAX,
-        };
+        if space == Space::Cramped {
+            return hint;
+        }
 
         let mut lines = vec![String::new()];
-        lines.extend(field("Suspect", &suspicion(&self.timeline), width));
-        if let Some(suspect) = self.timeline.suspect() {
-            let code = self
-                .sources
-                .excerpt(&self.timeline.details(suspect.step), 2, width);
-            lines.extend(code.into_iter().take(code_lines));
-        }
-        if let Some(cause) = &self.timeline.cause {
-            lines.extend(field("Cause", &cause.words, width));
+        lines.extend(self.sources.excerpt(&self.timeline, width));
+        for (label, text) in [
+            ("Observed", self.timeline.observation()),
+            ("Assert", self.timeline.suggested_assertion()),
+        ] {
+            lines.extend(field(label, text.unwrap_or_default(), width));
         }
         [lines, hint].concat()
     }

@@ -1,7 +1,7 @@
 //! The screen of a failure: the table between the words of its summary, or above the selected row once it is in use.
 
 use colored::Colorize;
-use story::timeline::StyledLine;
+use story::timeline::{StyledLine, Table};
 
 use super::Debugger;
 use super::summary::{Space, Summary};
@@ -67,6 +67,7 @@ impl Debugger {
         };
         let (above, below) = parts(Space::Ample);
         let whole_table = self.timeline.table(width, TALL_TABLE).len();
+        let marked_lines = Table::new(&self.timeline, width).height_of_marked(&self.timeline);
         let choices = [
             (
                 (
@@ -76,7 +77,7 @@ impl Debugger {
                 whole_table,
             ),
             ((above, below), whole_table),
-            (parts(Space::Usual), SHORT_TABLE),
+            (parts(Space::Usual), SHORT_TABLE.max(marked_lines)),
         ];
         let fitting = choices
             .into_iter()

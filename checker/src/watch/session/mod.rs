@@ -390,8 +390,9 @@ impl<'c> Session<'c> {
         let Some(scenario) = self.failed().filter(|_| self.verdict.has_ended()) else {
             return self.show(View::Aside(NOTHING_TO_REPLAY.to_owned()));
         };
-        let plan = grading::saved_plan(&course.root, &exercise.id, &scenario.test);
-        settings.plan = plan.exists().then_some(plan);
+        let shown = self.verdict.failure();
+        let plan = shown.map(|failure| grading::plan_of(&course.root, exercise, failure));
+        settings.plan = plan.filter(|plan| plan.exists());
         self.job = Some(Box::pin(async move {
             let bar = Bar::new();
             let on_event = |event| bar.take_in(&event);

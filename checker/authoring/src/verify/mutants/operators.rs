@@ -214,6 +214,9 @@ impl<'f> Function<'f> {
 
     /// Whether a statement sends something, or passes the context to a function that might.
     fn sends(&self, statement: &Stmt) -> bool {
+        if matches!(statement, Stmt::Expr(code, _) if is_note(code)) {
+            return false;
+        }
         let text = self.text(statement);
         let words: Vec<&str> = tokens(text).map(|token| &text[token.span]).collect();
         words.windows(2).any(|pair| match pair {

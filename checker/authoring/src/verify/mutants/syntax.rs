@@ -42,10 +42,16 @@ fn is_built(attributes: &[Attribute]) -> bool {
     !paths.any(|path| path.is_ident("cfg") || path.is_ident("test"))
 }
 
-/// Whether code does nothing but add notes to a story.
+/// Whether code does nothing but add notes to a story, or state invariants. No verdict depends on either.
 pub fn is_note(code: &Expr) -> bool {
     match code {
-        Expr::MethodCall(call) => call.method == "note",
+        Expr::MethodCall(call) => match call.method.to_string().as_str() {
+            "note" | "assert_agreed" | "assert_monotonic" | "assert_quorum" => true,
+            // Other types have a `record`, too.
+            "record" => matches!(&*call.receiver, Expr::Path(name) if name.path.is_ident("ctx")),
+            _ => false,
+        },
+        Expr::ForLoop(each) => only_notes(&each.body),
         Expr::If(it) => {
             let otherwise = it.else_branch.as_ref();
             only_notes(&it.then_branch) && otherwise.is_none_or(|(_, code)| is_note(code))
