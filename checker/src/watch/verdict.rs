@@ -85,6 +85,12 @@ impl<'c> Verdict<'c> {
 
     /// Takes in a failure while the grading goes on. Returns whether it is the first.
     pub fn fail(&mut self, mut result: ScenarioResult) -> bool {
+        if grading::assertions::is_story(&result) {
+            self.assertion = Some(result);
+            self.inspect();
+            return true;
+        }
+
         let is_first = self.early.is_none() && self.graded.is_none();
         if is_first {
             self.read_warnings();
@@ -236,7 +242,7 @@ impl<'c> Verdict<'c> {
 
     /// Whether there is nothing to show yet.
     pub fn is_blank(&self) -> bool {
-        !self.has_ended() && self.early.is_none()
+        !self.has_ended() && self.early.is_none() && self.assertion.is_none()
     }
 
     /// Whether the failure that is shown is a `todo!()`.

@@ -22,7 +22,7 @@ impl Observed {
             .statements()
             .all(|statement| statement.callback.is_some());
         Some(Observed {
-            headline: format!("Broken assertion: {}", assertion.demand()),
+            headline: format!("Your assertion that {} is broken.", assertion.demand()),
             rest: if has_rows {
                 String::new()
             } else {

@@ -17,7 +17,7 @@ use super::mistakes::give_hints;
 use super::outcome::{Graded, ScenarioResult, story};
 use super::process_options::letting_others_start;
 use super::reuse::VerdictCache;
-use super::scenario::{announce, run_own};
+use super::scenario::{ScenarioRun, announce, run_own};
 use super::steps::{FailureGate, Steps};
 use super::{Scan, Settings, artifact, assertions, start_order};
 use crate::interface::with_required_edits;
@@ -33,6 +33,8 @@ struct Focus<'s> {
     /// The scenario that failed last.
     last: Option<&'s Scenario>,
     steps: Steps,
+    /// Whether a broken assertion is announced before the extended search.
+    wants_assertion_early: bool,
 }
 
 /// Builds and runs all scenarios of an exercise. See [`super::grade`].
@@ -52,7 +54,7 @@ pub async fn grade(
 /// Like [`grade`], but only some of the scenarios.
 ///
 /// `last` is one of them that failed before. It runs first, after its saved plan. If that plan still fails, only an
-/// [`Event::Failed`] says so: the result does not depend on it.
+/// [`Event::Failed`] says so: the result does not depend on it. The same goes for the story of a broken assertion.
 ///
 /// In an exercise with [`Steps`], the step of `last` runs first. A failure of a later step waits a few seconds for the steps
 /// before it.
@@ -70,6 +72,7 @@ pub async fn grade_scenarios(
     let focus = Focus {
         last,
         steps: Steps::read(exercise),
+        wants_assertion_early: true,
     };
     build_and_run(root, exercise, scenarios, &focus, settings, on_event).await
 }
@@ -172,7 +175,7 @@ async fn run(
     settings: &Settings,
     on_event: &dyn Fn(Event),
 ) -> Vec<ScenarioResult> {
-    let Focus { last, steps } = focus;
+    let Focus { last, steps, .. } = focus;
     let current = last.and_then(|it| steps.of(&it.test));
     let mut in_order = start_order::arrange(root, exercise, scenarios, *last);
     steps.arrange(&mut in_order, current);
@@ -194,6 +197,16 @@ async fn run(
             let own = letting_others_start(own).await;
             // Parts are spread evenly anyway, so their effort must not affect the order.
             start_order::remember(root, exercise, &own);
+
+            let searches_on = own.iter().all(ScenarioRun::has_passed)
+                && own.iter().any(|run| run.parts_left() > 0);
+            if focus.wants_assertion_early
+                && searches_on
+                && let Some(story) =
+                    assertions::explain(suite, folder, scenarios, &own, settings).await
+            {
+                on_event(Event::Failed(Box::new(story)));
+            }
             run_extended(suite, folder, &in_order, own, settings, on_event).await
         }
     );

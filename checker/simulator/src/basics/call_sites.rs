@@ -1,4 +1,4 @@
-//! Records the lines of code at which nodes send, reply, sync and set timers. This is off except in one run of an analysis.
+//! Records the lines of code at which nodes send, reply, use their disks and set timers. This is off except in one run of an analysis.
 
 use std::cell::{Cell, RefCell};
 use std::panic::Location;

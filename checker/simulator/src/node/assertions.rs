@@ -15,6 +15,10 @@ use crate::{Context, Node};
 /// The most characters that are kept of a key or a value.
 const LONGEST: usize = 1_000;
 
+/// A run that has to keep this many statements checks no more, so that assertions cannot take a
+/// program over its memory limit.
+pub(crate) const MOST_STATEMENTS: usize = 100_000;
+
 impl<N: Node> Context<'_, N> {
     /// Asserts that no node ever states another value for this name and key, even across crashes.
     ///
@@ -150,7 +154,3 @@ impl Own {
         self.statements.are_kept = self.statements.list.len() < MOST_STATEMENTS;
     }
 }
-
-/// A run that has to keep this many statements checks no more, so that assertions cannot take a
-/// program over its memory limit.
-pub(crate) const MOST_STATEMENTS: usize = 100_000;

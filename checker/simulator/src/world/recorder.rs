@@ -26,8 +26,8 @@ const BYTES: usize = 8 << 20;
 const WHOLE_BYTES: usize = 32 << 20;
 /// With states of more bytes than this, even a short run takes seconds to record.
 const SLOW: usize = 4 << 10;
-/// Up to this many events, a recorded callback has all its writes.
-const EVENTS_WITH_WRITES: usize = 20_000;
+/// The bytes of writes that are recorded after their callback has used up the room for events.
+const SPARE_BYTES: usize = 2 << 20;
 /// The maximum number of timers of one callback.
 const TIMERS: usize = 16;
 
@@ -43,6 +43,7 @@ pub(crate) struct Recorder {
     /// `None` until something has been left out.
     bytes_left: Option<usize>,
     bytes_seen: usize,
+    spare_bytes: usize,
     /// Whether the end of the run is near, where every callback is recorded.
     is_ending: bool,
     /// The event that a node is handling, if there was no room for it. It is added if it leads to an answer or a failure.
@@ -86,6 +87,7 @@ impl Recorder {
             windows_left: WINDOWS,
             bytes_left: None,
             bytes_seen: 0,
+            spare_bytes: SPARE_BYTES,
             is_ending: false,
             skipped: None,
             callbacks: 0,
@@ -204,13 +206,8 @@ impl Recorder {
             call_sites::enter(Some(self.trace.events.len()));
             marks::mark(&self.trace.events.len());
         } else if !is_outcome && !is_landmark {
-            // Without its last writes, a callback would seem to sync values that it has overwritten.
-            let is_needed = match event.what {
-                Write { .. } => self.trace.events.len() < EVENTS_WITH_WRITES,
-                _ => event.what == Sync,
-            };
-            let is_crowded = self.events_left == 0 && !is_needed;
-            if is_crowded || node.is_some_and(|node| !self.follows(node)) {
+            let is_followed = node.is_none_or(|node| self.follows(node));
+            if !is_followed || self.events_left == 0 && !self.takes_without_room(&event.what) {
                 return;
             }
         }
@@ -218,6 +215,17 @@ impl Recorder {
         let cause = self.skipped.take().filter(|_| is_outcome);
         self.callbacks += usize::from(cause.is_some());
         self.trace.events.extend(cause.into_iter().chain([event]));
+    }
+
+    /// Without its last writes, a callback would seem to sync values that it has overwritten.
+    fn takes_without_room(&mut self, what: &TraceEventKind) -> bool {
+        const BYTES_PER_EVENT: usize = 200;
+        let TraceEventKind::Write { key, value } = what else {
+            return *what == TraceEventKind::Sync;
+        };
+        let bytes = BYTES_PER_EVENT + key.len() + value.as_ref().map_or(0, String::len);
+        self.spare_bytes = self.spare_bytes.saturating_sub(bytes);
+        self.spare_bytes > 0
     }
 
     /// Records an event outside a callback, however long the run is.

@@ -125,16 +125,16 @@ fn why_follows_a_field_through_all_its_changes_to_the_start() {
 
 #[test]
 #[ignore = "slow: opens a long run forty times"]
-fn the_cursor_follows_the_suspect_unless_the_table_is_in_use() {
+fn an_analysis_changes_the_rows_unless_the_table_is_in_use() {
     let mut changed = 0;
     for nth in 5..25 {
         let mut debugger = open(LONG);
-        let before = debugger.cursor;
+        let before = screen(&mut debugger, &[]);
         debugger.learn(&analysis(nth));
         let after = screen(&mut debugger, &[]);
-        assert_eq!(debugger.cursor, debugger.timeline.suspect().unwrap().step);
+        assert_eq!(debugger.cursor, debugger.timeline.ranked()[0]);
         assert!(after.last().unwrap().ends_with("Explain."), "{after:#?}");
-        changed += usize::from(debugger.cursor != before);
+        changed += usize::from(after != before);
 
         let mut debugger = open(LONG);
         let before = screen(&mut debugger, &[Up]);
@@ -143,6 +143,17 @@ fn the_cursor_follows_the_suspect_unless_the_table_is_in_use() {
         assert_eq!(screen(&mut debugger, &[Esc]), after);
     }
     assert!(changed > 0);
+}
+
+#[test]
+fn faults_are_the_last_thing_that_a_small_screen_drops() {
+    for height in 2..12 {
+        let lines = sized(&mut open("loss"), 80, height);
+        assert!(
+            lines.iter().any(|line| line.starts_with("Faults: ")),
+            "{lines:#?}"
+        );
+    }
 }
 
 #[test]

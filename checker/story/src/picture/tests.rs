@@ -823,10 +823,12 @@ fn the_table_has_the_faults_rows_and_loops_of_the_timeline() {
 
 #[test]
 fn only_a_page_about_the_readers_nodes_has_a_suspect() {
-    let (trace, _) = recording("duplicate");
+    let (mut trace, _) = recording("duplicate");
+    // A violation at a node is a panic.
+    trace.events.last_mut().unwrap().node = Some(1);
     let reason = Timeline::of(&trace).unwrap().suspect().unwrap().reason;
     let about = About::default();
-    assert!(page(&trace, &about).contains(&format!("? Suspect: {}", marked(&html(reason)))));
+    assert!(page(&trace, &about).contains(&format!("! {}", marked(&html(reason)))));
 
     let caption = Caption {
         id: "a",
@@ -837,7 +839,7 @@ fn only_a_page_about_the_readers_nodes_has_a_suspect() {
         figure(&trace, &caption),
         question(&trace, &caption),
     ] {
-        for sign in ["Suspect:", "<td>? ", "\"suspect\":true"] {
+        for sign in [reason, "\"suspect\":true"] {
             assert!(!other.contains(sign), "{sign}");
         }
     }

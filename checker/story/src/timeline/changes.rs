@@ -196,7 +196,13 @@ pub fn elide(text: &str, longest: usize) -> String {
         return text.to_owned();
     }
     let end: String = text.chars().skip(count - longest / 2).collect();
-    shorten(text, longest - longest / 2) + &end
+    let start = shorten(text, longest - longest / 2);
+
+    // In a long text, two halves of different words could pass for one.
+    match (start.rsplit_once(", "), end.split_once(", ")) {
+        (Some((start, _)), Some((_, end))) if longest >= LONGEST => format!("{start} … {end}"),
+        _ => start + &end,
+    }
 }
 
 fn push(found: &mut Vec<Change>, path: &str, values: [Option<String>; 2], goes_back: bool) {

@@ -75,6 +75,7 @@ impl Timeline<'_> {
         steps.extend((first..last).rfind(|step| self.steps[*step].input == Input::Restart));
         for step in self.marked().into_iter().rev() {
             steps.extend(self.same_message(step));
+            steps.extend(self.last_change(step).filter(|change| *change > first));
             steps.extend(self.steps[step].source);
         }
         steps

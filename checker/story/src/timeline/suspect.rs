@@ -125,13 +125,14 @@ impl Timeline<'_> {
 
         let earlier = &self.steps[..self.wrong?];
         let has_restart = earlier.iter().any(|step| step.input == Input::Restart);
+        let has_broadcast = earlier.iter().any(|step| step.sent.len() > 1);
         if self.blame.wrong.is_none() {
             let has_data = !self.steps_that_change_key().is_empty();
             has_data
                 .then_some("that no operation returns to an earlier phase (`ctx.assert_monotonic`)")
         } else if has_restart {
             Some("what a crash must not undo, such as a version (`ctx.assert_monotonic`)")
-        } else if self.trace.nodes.len() > 2 && !self.faults().is_empty() {
+        } else if has_broadcast && !self.faults().is_empty() {
             Some("how many nodes must know what you acknowledge (`ctx.assert_quorum`)")
         } else {
             Some("what must have only one value, such as a result (`ctx.assert_agreed`)")

@@ -211,13 +211,13 @@ fn only_what_differs_is_shown() {
         (
             &*log(&[1, 1]),
             &*log(&[1, 1, 2]),
-            "log gains Entry(2, Get)",
+            "log gains Entry(term=2, command=Get)",
             false,
         ),
         (
             &*log(&[1, 1, 1]),
             &*log(&[1, 2]),
-            "log[1..] [Entry(1, Get), Entry(1, Get)] → Entry(2, Get)",
+            "log[1..] [Entry(term=1, command=Get), Entry(term=1, command=Get)] → Entry(term=2, command=Get)",
             true,
         ),
         (
