@@ -33,7 +33,7 @@ fn a_row_leads_to_its_line_in_the_editor_in_both_modes() {
             &course.path(folder),
             &[&target, "VISUAL=sh ../editor", mode],
         );
-        let first = tmux.shows(&[], &["Suspect", "(lost)", "points"]);
+        let first = tmux.shows(&[], &["Observed", "(lost)", "points"]);
         assert_eq!(first.is_ascii(), is_plain, "{first}");
         let row = tmux.shows(&["k"], &[&format!("lib.rs:{line} ctx.send(")]);
         assert_eq!(

@@ -86,7 +86,7 @@ async function analyzed() {
   tmux("send-keys", "w");
   await screenWith("  Code ");
   tmux("send-keys", "Escape");
-  await screenWith("Suspect: ");
+  await screenWith("Hint: ");
 }
 
 // Compares the report on this code, up to its points.
@@ -175,7 +175,7 @@ test("the page about the grader says what it does", () => {
 test("the first exercise opens with a whole story, and the calls on its page repair it", async () => {
   const exercise = "why-distribute/ask-again";
   watch(exercise, stub(exercise));
-  assert.match(await screenWith("Cause"), /exercise 1 of[^]*→ server +Ask \(lost\)[^]*TODO 2 in the file/);
+  assert.match(await screenWith("Observed"), /exercise 1 of[^]*→ server +Ask \(lost\)[^]*TODO 2 in the file/);
 
   const [send, set, cancel] = read(`${COURSE}/book/src/${exercise}.md`).match(/ctx\.\w+\(.*\);/g);
   const repaired = stub(exercise).replace(/\/\/ TODO 1.*/, set).replace("let _ = ctx;", send + set);
@@ -203,10 +203,10 @@ const SHOWN = "why-distribute/request-reply";
 test("the README and the first page show the screen of a failure", async () => {
   watch(SHOWN, wrong(SHOWN, "carries-out-every-copy"));
   await analyzed();
-  storyIn("book/src/getting-started.md", await screenWith("Cause"));
+  storyIn("book/src/getting-started.md", await screenWith("Observed"));
 
   tmux("resize-window", "-x", "80", "-y", "20");
-  const [table] = (await screenWith("✗ stub-a", 20)).split("\n\nSuspect");
+  const [table] = (await screenWith("✗ stub-a", 20)).split("\n\nlib.rs");
   assert.ok(table.split("\n").length <= 12, table);
   storyIn("README.md", table);
 });

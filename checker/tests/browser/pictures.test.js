@@ -211,14 +211,14 @@ const clickEvent = async (page, words) => {
   await page.locator(".fl-hit").nth(sentences.findIndex((text) => text.includes(words))).dispatchEvent("click");
 };
 
-test("a page opens on the suspect, in both the diagram and the table", async () => {
+test("a page opens on the failure, in both the diagram and the table", async () => {
   for (const name of Object.keys(STORIES)) {
     const { page, close } = await opened(name, LAPTOP);
     const [stage, cursor, pane] = await Promise.all([".fl-stage", ".fl-cursor", ".fl-step"].map((part) => page.locator(part).boundingBox()));
     assert.ok(stage.y < 768 * 0.4 && pane.y < stage.y, name);
     assert.ok(cursor.y > stage.y && cursor.y < stage.y + stage.height, name);
     const hasSuspect = (await described(page)).some(({ suspect }) => suspect);
-    assert.match(await page.locator(SELECTED).innerText(), hasSuspect ? /\? Suspect: \w/ : /✗/, name);
+    assert.match(await page.locator(SELECTED).innerText(), hasSuspect ? /! \w/ : /✗/, name);
     const inView = await page.locator("tr[data-step]").evaluateAll((lines) => {
       const view = lines[0].closest(".fl-scroll").getBoundingClientRect();
       const fits = ({ top, bottom }) => top >= view.top && bottom <= Math.min(view.bottom + 1, innerHeight);

@@ -196,8 +196,8 @@ test("a planted bug is found by hand, kept and replayed; closing the page ends t
 });
 
 // A course with the milestones of the database, whose code is in a module. Their names are new, so they replace no build.
-function projectCourse() {
-  const root = join(course, "project");
+function projectCourse(name = "project") {
+  const root = join(course, name);
   for (const file of ["Cargo.toml", "Cargo.lock", ".cargo"]) cpSync(join(course, file), join(root, file), { recursive: true });
   symlinkSync(join(ROOT, "checker"), join(root, "checker"));
 
@@ -241,6 +241,24 @@ test("a milestone opens with all nine nodes in view, and a write can be read bac
     if (SCREENSHOTS) await page.screenshot({ path: `${SCREENSHOTS}/play-${size}.png` });
     assert.doesNotMatch(await board.innerText(), /\.{100}/, "large values are shortened");
   }
+  await page.close();
+  assert.deepEqual(await ended, [0, null]);
+});
+
+test("the plan of the reader's own test opens, with the disks and a broken assertion", async () => {
+  const cwd = projectCourse("own-test");
+  const first = join(cwd, "exercises/why-distribute/store");
+  edit(join(first, "tests/script.rs"), (text) => text.replaceAll("database", "store"));
+  edit(join(first, "src/node.rs"), (text) => text.replace(/ctx\.assert_quorum\(.*/, 'ctx.assert_quorum("everything", (), 3);'));
+  const { stdout } = spawnSync("cargo", ["test", "-p", "store", "--test", "script"], { ...options, cwd });
+  cpSync(stdout.match(/Plan +(.+)/)[1], join(cwd, "plan.json"));
+
+  const { url, ended } = await serve("cargo checker play store-replicated --plan plan.json --at 600000", cwd);
+  const { page, board } = await opened(url);
+  await board.getByText("An assertion is broken").waitFor();
+  if (SCREENSHOTS) await page.screenshot({ path: `${SCREENSHOTS}/play-own-test.png` });
+  assert.match(await board.innerText(), /my write survives a crash[^]*relies on 3, but 0 recorded it \(node\.rs:\d+\)/);
+  assert.match(await board.locator(".play-node").first().innerText(), /on disk/);
   await page.close();
   assert.deepEqual(await ended, [0, null]);
 });

@@ -56,8 +56,8 @@ pub fn patched(program: &Path, patch: &Path) -> String {
     changed
 }
 
-/// Grades `code` until its first failure. `patience` overrides that of the course.
-pub fn grade(exercise: &Exercise, code: &str, patience: Option<Duration>) -> Verdict {
+/// Builds the suite for `code`, and passes it to `run` with the course's settings.
+pub fn with_suite<T>(exercise: &Exercise, code: &str, run: impl FnOnce(&Path, Settings) -> T) -> T {
     let course = &*COURSE;
 
     // An exercise's programs take turns in one package, so that it builds incrementally.
@@ -77,9 +77,18 @@ pub fn grade(exercise: &Exercise, code: &str, patience: Option<Duration>) -> Ver
     let Ok(Ok(Build::Ready { suite })) = built else {
         panic!("{name} does not build: {built:?}");
     };
+    run(&suite, Settings::new(&course.grading))
+}
 
-    let mut settings = Settings::new(&course.grading);
-    settings.patience = patience.unwrap_or(settings.patience);
+/// Grades `code` until its first failure. `patience` overrides that of the course.
+pub fn grade(exercise: &Exercise, code: &str, patience: Option<Duration>) -> Verdict {
+    with_suite(exercise, code, |suite, mut settings| {
+        settings.patience = patience.unwrap_or(settings.patience);
+        first_failure(exercise, suite, &settings)
+    })
+}
+
+fn first_failure(exercise: &Exercise, suite: &Path, settings: &Settings) -> Verdict {
     let (failed, mut failures) = unbounded_channel();
     let on_event = |event| {
         if let Event::Failed(result) = event {
@@ -88,10 +97,10 @@ pub fn grade(exercise: &Exercise, code: &str, patience: Option<Duration>) -> Ver
     };
 
     let all = run_recorded(
-        &suite,
+        suite,
         &exercise.folder,
         &exercise.scenarios,
-        &settings,
+        settings,
         &on_event,
     );
     let until_failure = async {
