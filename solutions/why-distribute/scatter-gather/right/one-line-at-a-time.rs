@@ -47,6 +47,9 @@ pub enum Machine {
 #[derive(Debug, Default)]
 pub struct Coordinator {
     queue: VecDeque<Ticket>,
+    /// The worker that last stayed silent on a line. If it could get that line again whenever the
+    /// others are busy, the line might wait forever.
+    missed_by: BTreeMap<Ticket, NodeId>,
     /// The workers that have nothing to do, the one that has been idle longest first.
     idle: VecDeque<NodeId>,
     /// What the other workers are counting.
@@ -117,6 +120,7 @@ impl Node for Machine {
     fn on_timer(&mut self, ctx: &mut Context<Self>, (worker, ticket): (NodeId, Ticket)) {
         if let Machine::Coordinator(coordinator) = self {
             coordinator.queue.push_front(ticket);
+            coordinator.missed_by.insert(ticket, worker);
             coordinator.free(worker);
             coordinator.hand_out(ctx);
         }
@@ -137,6 +141,7 @@ impl Coordinator {
             self.free(*worker);
         }
         self.queue.retain(|waiting| *waiting != ticket);
+        self.missed_by.remove(&ticket);
         if !asked.is_empty() || is_waited_for {
             self.add(ctx, ticket, words);
         }
@@ -170,10 +175,14 @@ impl Coordinator {
     }
 
     fn hand_out(&mut self, ctx: &mut Context<Machine>) {
-        while !self.queue.is_empty()
-            && let Some(worker) = self.idle.pop_front()
-            && let Some(ticket) = self.queue.pop_front()
-        {
+        for worker in self.idle.clone() {
+            let may_take = |ticket| self.missed_by.get(ticket) != Some(&worker);
+            let place = self.queue.iter().position(may_take);
+            let Some(ticket) = place.and_then(|place| self.queue.remove(place)) else {
+                continue;
+            };
+
+            self.idle.retain(|idle| *idle != worker);
             self.busy.insert(worker, ticket);
             ctx.send(worker, Message::Please(ticket));
             ctx.set_timer(PATIENCE, (worker, ticket));
