@@ -196,7 +196,10 @@ impl World {
         {
             panic_any(AssertionFailed {
                 name: assertion.name.clone(),
-                text: assertion.account(&self.names),
+                text: format!(
+                    "An assertion is broken:\n{}",
+                    assertion.account(&self.names)
+                ),
             });
         }
     }

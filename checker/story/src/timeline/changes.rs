@@ -29,7 +29,7 @@ impl Change {
     /// Whether its value holds the handle of a call.
     pub fn has_handle(&self) -> bool {
         let mut values = self.before.iter().chain(&self.after);
-        values.any(|value| value.contains("Call("))
+        values.any(|value| value.contains("Call(") || value.contains("call=("))
     }
 
     /// Whether the other change is to the same value, or to a part of it.

@@ -17,7 +17,7 @@ const MOST: usize = 8;
 
 impl Timeline<'_> {
     /// The call that got a wrong response, or none in time.
-    fn failed_call(&self) -> Option<usize> {
+    pub(super) fn find_failed_call(&self) -> Option<usize> {
         if let Some(evidence) = Evidence::of(&self.trace) {
             return evidence.calls.first().copied();
         }
@@ -26,28 +26,32 @@ impl Timeline<'_> {
         cited.rfind(|call| answered.contains(call) || self.trace.calls[*call].answered.is_none())
     }
 
+    fn failed_call_in_words(&self) -> &str {
+        self.failed_call
+            .map_or("", |call| &self.trace.calls[call].request)
+    }
+
     /// The step in which that call arrives.
     pub(super) fn failed_request(&self) -> Option<usize> {
-        let input = Input::Call(self.failed_call()?);
+        let input = Input::Call(self.failed_call?);
         self.steps.iter().position(|step| step.input == input)
     }
 
     /// The arguments of that call, except numbers, variants and nodes, which occur everywhere.
     pub(super) fn find_keys(&self) -> Vec<String> {
-        let request = self
-            .failed_call()
-            .map_or("", |call| &self.trace.calls[call].request);
-        let keys = values(request).into_iter().filter(|word| {
-            word.starts_with(char::is_lowercase)
-                && !["true", "false"].contains(word)
-                && !self.trace.nodes.iter().any(|name| name == word)
-        });
+        let keys = values(self.failed_call_in_words())
+            .into_iter()
+            .filter(|word| {
+                word.starts_with(char::is_lowercase)
+                    && !["true", "false"].contains(word)
+                    && !self.trace.nodes.iter().any(|name| name == word)
+            });
         keys.map(str::to_owned).collect()
     }
 
     /// The first step on the way to the wrong response that already sends its value.
     pub(super) fn origin_of_response(&self) -> Option<usize> {
-        let call = &self.trace.calls[self.failed_call()?];
+        let call = &self.trace.calls[self.failed_call?];
         let response = values(call.response.as_deref()?);
         let request = self.failed_request()?;
 
@@ -128,7 +132,9 @@ impl Timeline<'_> {
             Relevance::Unrelated
         } else if self.mentions_key(&change.path) || texts.clone().any(is_entry) {
             Relevance::EntryOfKey
-        } else if texts.any(|text| self.mentions_key(text)) {
+        } else if texts
+            .any(|text| self.mentions_key(text) && !text.contains(self.failed_call_in_words()))
+        {
             Relevance::ContainsKey
         } else {
             Relevance::Unrelated
@@ -150,7 +156,7 @@ impl Timeline<'_> {
 pub(super) enum Relevance {
     /// As in `locks +k=3`.
     EntryOfKey,
-    /// As in `log +Put(k, 3)`.
+    /// As in `log +Put(k, 3)`, unless that is the failed call itself.
     ContainsKey,
     Unrelated,
 }

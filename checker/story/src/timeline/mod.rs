@@ -79,7 +79,8 @@ pub struct Timeline<'t> {
     repetitions: loops::Repetitions,
     assertion: Option<BrokenAssertion>,
     suspect: Option<Suspect>,
-    /// The keys of the call that failed.
+    /// The call that got a wrong response or none, and its keys.
+    failed_call: Option<usize>,
     keys: Vec<String>,
     marks_suspect: bool,
     /// The order in which steps get a row in a table.
@@ -163,6 +164,7 @@ impl<'t> Timeline<'t> {
             shapes,
             assertion: BrokenAssertion::of(&trace),
             suspect: None,
+            failed_call: None,
             keys: Vec::new(),
             marks_suspect: true,
             shown: Vec::new(),
@@ -181,6 +183,7 @@ impl<'t> Timeline<'t> {
             cause,
         };
         timeline.suspect = timeline.find_suspect();
+        timeline.failed_call = timeline.find_failed_call();
         timeline.keys = timeline.find_keys();
         timeline.rank(&items);
         Some(timeline)

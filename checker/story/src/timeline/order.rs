@@ -88,7 +88,7 @@ impl Timeline<'_> {
         steps.extend(observed.flat_map(|cause| &cause.steps));
 
         if self.blame.wrong.is_some() {
-            steps.extend(origin.or(self.wrong).and_then(|step| self.why(step)));
+            steps.extend(origin.or(self.wrong).and_then(|step| self.writer(step)));
         } else {
             steps.extend(self.failed_request());
         }

@@ -80,7 +80,9 @@ impl Table {
 
         self.grow(timeline, marked, Priority::Essential, limit);
 
-        self.grow(timeline, marked, Priority::Leading, limit);
+        if timeline.suspect().is_some() {
+            self.grow(timeline, marked, Priority::Leading, limit);
+        }
 
         // The mistake may be earlier, so the suspect gets its last lines only after the rows around it have theirs.
         let suspect = timeline.suspect().map(|it| it.step);
@@ -88,12 +90,12 @@ impl Table {
         self.expand(timeline, suspect, MAIN, room / 2, limit);
         self.grow(timeline, others(NEAREST), Priority::Essential, limit);
         self.expand(timeline, suspect, MAIN, room * 2 / 3, limit);
-        self.grow(timeline, others(NEAREST), Priority::Leading, limit);
         self.grow(timeline, others(DETAILED), Priority::Essential, limit);
+        self.grow(timeline, others(NEAREST), Priority::Leading, limit);
         self.expand(timeline, suspect, MAIN, room, limit);
+        self.grow(timeline, others(FIRST), Priority::Essential, limit);
         self.grow(timeline, others(DETAILED), Priority::Leading, limit);
         self.expand(timeline, self.runner_up, MAIN, room, limit);
-        self.grow(timeline, others(FIRST), Priority::Essential, limit);
         self.expand(timeline, suspect, FULL, room, limit);
 
         for (rows, least) in [

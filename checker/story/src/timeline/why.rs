@@ -34,7 +34,7 @@ impl Timeline<'_> {
 
     /// The last change that gave the node a value which is in the step's output, but not in its input. For a restart, the
     /// last change that it undoes.
-    fn writer(&self, index: usize) -> Option<usize> {
+    pub(super) fn writer(&self, index: usize) -> Option<usize> {
         let step = &self.steps[index];
         let input = match step.input {
             Input::Restart => {

@@ -100,6 +100,7 @@ fn account(script: Script) -> String {
             let lines = story
                 .broken
                 .lines()
+                .skip(1)
                 .map(|line| line.split_once(" (assertions.rs:").unwrap().0);
             Vec::from_iter(lines).join("; ")
         }
