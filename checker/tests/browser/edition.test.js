@@ -83,7 +83,7 @@ async function screenWith(text, rows = 24) {
 // Waits for the analysis, which brings the lines of code, and returns to the first screen.
 async function analyzed() {
   await screenWith("w why?");
-  tmux("send-keys", "w");
+  tmux("send-keys", "w", "u");
   await screenWith("  Code ");
   tmux("send-keys", "Escape");
   await screenWith("Hint: ");
