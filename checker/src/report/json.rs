@@ -167,13 +167,31 @@ struct Scenario<'a> {
     detail: Detail<'a>,
 }
 
-/// The callback that panics, or breaks an assertion.
+/// The step at which to begin reading. Scripts expect one even if no row is marked.
 #[derive(Serialize)]
 struct Suspect {
     /// The index of its first event in the story's trace.
     event: usize,
     reason: &'static str,
 }
+
+impl Suspect {
+    fn of(timeline: &Timeline<'_>) -> Option<Suspect> {
+        let mut rows = timeline
+            .starting_point()
+            .into_iter()
+            .chain(timeline.shown().iter().copied())
+            .map(|step| timeline.details(step));
+        Some(Suspect {
+            event: rows.find(|row| row.handler.is_some())?.event,
+            reason: timeline
+                .suspect()
+                .map_or(NO_EVIDENCE, |suspect| suspect.reason),
+        })
+    }
+}
+
+const NO_EVIDENCE: &str = "the story starts here; there is no evidence against any step";
 
 /// What the check knew about its failure. The numbers are indexes into the story's trace.
 #[derive(Serialize)]
@@ -269,10 +287,7 @@ impl<'a> Scenario<'a> {
                 .and_then(Timeline::of)
                 .map(|it| pointing(report.exercise, it))
                 .map(|timeline| Rows {
-                    suspect: timeline.suspect().map(|it| Suspect {
-                        event: timeline.details(it.step).event,
-                        reason: it.reason,
-                    }),
+                    suspect: Suspect::of(&timeline).filter(|_| report.exercise.kind.has_nodes()),
                     rows: timeline.rows(ROWS),
                     cause: timeline.observation().map(str::to_owned),
                 }),
