@@ -142,9 +142,10 @@ impl BrokenAssertion {
         ) else {
             return;
         };
+        let field = format!("\"{KEY}\":{json}");
         match &mut trace.events[violation].state {
-            Some(evidence) => crate::json::add_field(evidence, KEY, &json),
-            state => *state = Some(format!("{{\"{KEY}\":{json}}}")),
+            Some(evidence) => evidence.insert_str(1, &format!("{field},")),
+            state => *state = Some(format!("{{{field}}}")),
         }
     }
 

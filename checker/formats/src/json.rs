@@ -66,7 +66,7 @@ pub fn write_line_with_notes(
     Ok(line)
 }
 
-pub(crate) fn add_field(object: &mut String, key: &str, value: &str) {
+fn add_field(object: &mut String, key: &str, value: &str) {
     object.insert_str(object.len() - 1, &format!(",\"{key}\":{value}"));
 }
 

@@ -12,7 +12,6 @@ use story::escape::visible;
 use story::text::fit;
 use story::timeline::{Details, Timeline};
 
-use super::story::Told;
 use crate::handlers::{Handlers, SourceLine, provided_sources};
 
 /// The code of a run. It is read once, so that drawing reads no files.
@@ -32,11 +31,8 @@ pub struct Sources {
 }
 
 impl Sources {
-    pub fn of_story(exercise: &Exercise, story: &Story, told: Told) -> Sources {
-        let mut sources = Sources::read(
-            exercise,
-            story.place.as_ref().filter(|_| told == Told::Panic),
-        );
+    pub fn of_story(exercise: &Exercise, story: &Story, has_panicked: bool) -> Sources {
+        let mut sources = Sources::read(exercise, story.place.as_ref().filter(|_| has_panicked));
         let assertion = story.trace.as_ref().and_then(BrokenAssertion::of);
         for statement in assertion.iter().flat_map(BrokenAssertion::statements) {
             sources.read_file(&statement.file);

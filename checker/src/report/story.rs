@@ -196,7 +196,7 @@ pub(super) fn analyzed(
             .map_or_else(Vec::new, |text| field("Observed", text));
         // A submission or a sabotaged copy is not the code in the exercise's folder.
         if next != Next::Elsewhere {
-            let mut sources = Sources::of_story(exercise, story, told);
+            let mut sources = Sources::of_story(exercise, story, told == Told::Panic);
             sources.learn(analysis);
             let code = sources.excerpt(&timeline, wide - LABELED);
             let labels = ["Code"].into_iter().chain(std::iter::repeat(""));

@@ -85,7 +85,7 @@ fn debugger(
 ) -> Option<Debugger> {
     let timeline = Timeline::new(Cow::Owned(trace), analysis)?;
     let (story, told) = Told::of(&failure.outcome)?;
-    let mut sources = Sources::of_story(exercise, story, told);
+    let mut sources = Sources::of_story(exercise, story, told == Told::Panic);
     sources.learn(analysis);
     Debugger::new(pointing(exercise, timeline), sources)
 }

@@ -9,7 +9,7 @@ use formats::analysis::Analysis;
 use formats::record::Story;
 use formats::trace::Trace;
 
-use super::assertions;
+use super::broken_assertion;
 use super::outcome::{Outcome, ScenarioResult, story};
 use crate::files;
 use course::model::{Exercise, Scenario};
@@ -26,7 +26,7 @@ const ASSERTION_SUFFIX: &str = ".assertion";
 /// What stands for the test in the names of a result's files. The story of an assertion must not
 /// replace that of its scenario's failure.
 pub(super) fn stem(result: &ScenarioResult) -> String {
-    let suffix = if assertions::is_story(result) {
+    let suffix = if broken_assertion::is_story(result) {
         ASSERTION_SUFFIX
     } else {
         ""

@@ -6,11 +6,12 @@ use std::path::Path;
 use std::{fs, slice};
 
 use course::model::{Exercise, Scenario};
-use formats::assertion::{BrokenAssertion, Mode};
+use formats::assertion::Mode;
 use formats::order::OrderBy;
 use formats::plan::Plan;
 use formats::record::{Effort, Story};
 
+pub use super::broken_assertion::{broken_in, is_story};
 use super::cost_notes::key;
 use super::outcome::{Outcome, ScenarioResult, story};
 use super::process_options::with_assertions;
@@ -21,17 +22,6 @@ use crate::cache::Entry;
 /// Runs the suites of `future` so that they take note of broken assertions.
 pub async fn checking<T>(future: impl Future<Output = T>) -> T {
     with_assertions(Mode::Check, future).await
-}
-
-/// Whether this is the story of an assertion, rather than the result of a scenario.
-pub fn is_story(result: &ScenarioResult) -> bool {
-    broken_in(result).is_some_and(|assertion| assertion.ends_run)
-}
-
-/// The assertion that the run of a result broke.
-#[doc(hidden)]
-pub fn broken_in(result: &ScenarioResult) -> Option<BrokenAssertion> {
-    BrokenAssertion::of(story(&result.outcome)?.trace.as_ref()?)
 }
 
 /// Stores the story for [`read`]. There is none if the failure that the reader sees first already

@@ -8,6 +8,7 @@ mod analysis;
 mod artifact;
 pub mod assertions;
 mod attempt;
+mod broken_assertion;
 mod build;
 mod classify;
 mod cost_notes;

@@ -3,7 +3,7 @@
 use formats::assertion::{AssertionNote, Mode};
 
 use super::experiment::{Cause, Experiment, FaultChoice, Input, Outcome, Watch};
-use super::tell::plan_of;
+use super::to_plan::plan_of;
 use super::work_budget::as_made;
 use crate::world::Allowance;
 use crate::world::assertions::with_mode;

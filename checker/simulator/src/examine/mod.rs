@@ -29,6 +29,7 @@ mod summary;
 mod tell;
 #[cfg(test)]
 mod tests;
+mod to_plan;
 mod values;
 mod verdict;
 mod work_budget;

@@ -5,8 +5,9 @@ use formats::order::OrderBy;
 
 use super::charted::take_trace;
 use super::experiment::{Cause, Failure, FaultChoice, Input, Outcome, Settings};
+use super::to_plan::plan_of;
 use crate::diagram::{draw, listed_calls};
-use crate::plan::{Fault, PLAN_FORMAT, Plan, PlannedOperation};
+use crate::plan::Fault;
 use crate::record::{Run, Story};
 use crate::story::words::Names;
 use crate::trace::{SCRIPT, Trace, TraceCall};
@@ -81,29 +82,6 @@ pub(crate) fn tell(finding: Finding<'_>) -> Story {
         diagram,
         plan,
         trace,
-    }
-}
-
-pub(super) fn plan_of(settings: &Settings, input: &Input, faults: &[Fault]) -> Plan {
-    Plan {
-        format: PLAN_FORMAT,
-        scenario: settings.scenario.clone(),
-        random: input.random,
-        operations: input
-            .operations
-            .iter()
-            .map(|operation| PlannedOperation {
-                client: operation.client,
-                node: operation.node,
-                at: operation.at,
-                request: operation.request.json(),
-            })
-            .collect(),
-        faults: faults.to_vec(),
-        check_at: input.check_at,
-        detour: input.detour,
-        random_text: None,
-        five_nodes: false,
     }
 }
 

@@ -2,27 +2,13 @@
 
 use std::io::Write;
 
-use formats::assertion::{ASSERTIONS_VARIABLE, AssertionNote, BrokenAssertion, Mode};
+use formats::assertion::{AssertionNote, BrokenAssertion, Mode};
 
-use super::orders::{self, Orders};
 use super::rerun::Test;
 use super::{failure, story};
 use crate::examine::{Experiment, Order, Which, examine};
-use crate::record::{RECORD_VARIABLE, Verdict};
+use crate::record::Verdict;
 use crate::world::assertions::with_mode;
-
-/// A test checks assertions by default, a checker's suite only on request, and a submission never.
-pub(super) fn mode() -> Mode {
-    if orders::is_untrusted() {
-        return Mode::Off;
-    }
-    let requested = Orders::Environment.get(ASSERTIONS_VARIABLE);
-    match requested.and_then(|name| Mode::named(&name)) {
-        Some(mode) => mode,
-        None if Orders::Environment.path(RECORD_VARIABLE).is_some() => Mode::Off,
-        None => Mode::Check,
-    }
-}
 
 pub(super) fn is_in(verdict: &Verdict) -> bool {
     let trace = story(verdict).and_then(|story| story.trace.as_ref());

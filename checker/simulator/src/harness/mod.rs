@@ -91,7 +91,7 @@ pub(crate) fn conclude(experiment: &dyn Experiment) {
         )
     };
     let passing = |order: &Order| trace(experiment, order);
-    with_mode(assertions::mode(), || {
+    with_mode(orders::assertion_mode(), || {
         report_with(scenario, judge, passing, Some(experiment))
     });
 }

@@ -15,7 +15,7 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
-use formats::assertion::Mode;
+use formats::assertion::{ASSERTIONS_VARIABLE, Mode};
 use formats::extended_search::PART_VARIABLE;
 
 use crate::basics::salt::Salt;
@@ -155,6 +155,19 @@ impl Orders {
     }
 }
 
+/// A test checks assertions by default, a checker's suite only on request, and a submission never.
+pub(super) fn assertion_mode() -> Mode {
+    if is_untrusted() {
+        return Mode::Off;
+    }
+    let requested = Orders::Environment.get(ASSERTIONS_VARIABLE);
+    match requested.and_then(|name| Mode::named(&name)) {
+        Some(mode) => mode,
+        None if Orders::Environment.path(RECORD_VARIABLE).is_some() => Mode::Off,
+        None => Mode::Check,
+    }
+}
+
 /// Reads the orders: which runs to make.
 pub(super) fn order(orders: &Orders) -> Result<Order, String> {
     let salt = match orders.get(SECRET_VARIABLE) {
@@ -162,7 +175,7 @@ pub(super) fn order(orders: &Orders) -> Result<Order, String> {
         None => USUAL_SALT,
     };
     let which = if let Some(path) = orders.path(PLAN_VARIABLE) {
-        if super::assertions::mode() == Mode::Shrink {
+        if assertion_mode() == Mode::Shrink {
             Which::Shrunk(plan(&path)?)
         } else {
             Which::Plan(plan(&path)?)

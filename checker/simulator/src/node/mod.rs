@@ -1,12 +1,13 @@
 //! The trait that learners implement: a node, as callbacks that run to completion.
 
 pub(crate) mod any_node;
-pub(crate) mod assertions;
+mod assertions;
 pub(crate) mod call;
 pub(crate) mod context;
 mod delegate;
 pub(crate) mod disk;
 pub(crate) mod payload;
+pub(crate) mod statement;
 pub(crate) mod store;
 pub(crate) mod storm;
 

@@ -12,8 +12,8 @@ use formats::assertion::{self, BrokenAssertion, Form, Mode};
 
 use super::World;
 use crate::basics::panics::tidy;
-use crate::node::assertions::{Claim, MOST_STATEMENTS, Statement};
 use crate::node::context::Action;
+use crate::node::statement::{Claim, MOST_STATEMENTS, Statement};
 use crate::{NodeId, Time};
 
 thread_local! {

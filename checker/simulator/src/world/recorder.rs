@@ -18,7 +18,7 @@ const MESSAGES: usize = 10_000;
 const WINDOW: usize = 250;
 const WINDOWS: usize = 12;
 /// This many events are recorded before each statement of a broken assertion.
-const LEAD: u64 = 50;
+const EVENTS_BEFORE_STATEMENT: u64 = 50;
 /// The bytes of states and messages after the beginning. Both can grow for as long as a run lasts.
 const BYTES: usize = 8 << 20;
 /// Once a trace has seen this many bytes of text, it cuts long texts even in its beginning, and
@@ -117,7 +117,8 @@ impl Recorder {
         }
 
         // A callback is recorded only if its message was, so this begins a little earlier.
-        let is_near = |statement: &u64| (events..events + LEAD).contains(statement);
+        let is_near =
+            |statement: &u64| (events..events + EVENTS_BEFORE_STATEMENT).contains(statement);
         if limits.traced_statements.iter().flatten().any(is_near) {
             self.events_left = self.events_left.max(WINDOW / 2);
             self.bytes_left = self.bytes_left.map(|left| left.max(SLOW));
