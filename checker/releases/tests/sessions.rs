@@ -166,10 +166,10 @@ fn reports_keep_their_fields_and_commands_their_exit_codes() {
 }
 
 /// The fields that hold text for people, which may be reworded.
-const WORDING: [&str; 2] = [".output", "report.messages"];
+const WORDING: [&str; 3] = [".output", ".suspect.reason", "report.messages"];
 
-/// The fields that depend on which failing run the search finds.
-const SEARCH: [&str; 11] = [
+/// The fields that depend on which failing run the search finds, or on where its story starts.
+const SEARCH: [&str; 12] = [
     ".effort",
     ".hint",
     ".told",
@@ -181,6 +181,7 @@ const SEARCH: [&str; 11] = [
     ".story.plan.random",
     ".story.run",
     ".story.trace",
+    ".suspect.event",
 ];
 
 /// The places at which `now` lacks a value of `then`.
