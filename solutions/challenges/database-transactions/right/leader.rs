@@ -830,7 +830,11 @@ mod locks {
         }
 
         pub fn enqueue(&mut self, keys: Vec<String>, command: Command) {
-            self.queue.push_back((keys, command));
+            // A new leader can log a command again. A second `Lock` would wait for the first one's keys,
+            // and while it is queued, the leader ignores the retries that could repeat a lost response.
+            if !self.is_queued(&command) {
+                self.queue.push_back((keys, command));
+            }
         }
 
         /// Returns the command that was just taken to the queue, where it stays first in line for its keys.
