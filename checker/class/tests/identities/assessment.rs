@@ -111,3 +111,13 @@ fn a_sheet_asks_about_the_students_own_code_and_only_the_key_answers() {
     office.grade(&format!("{class} --interviews"), 0);
     assert_eq!([page("interviews"), page("interview-keys")], ["", ""]);
 }
+
+#[test]
+fn a_false_assertion_costs_no_points() {
+    let office = Office::new();
+    let timer = "ctx.set_timer(PATIENCE, Timer::AskAgain);";
+    let asserted = format!("ctx.assert_quorum(\"never recorded\", (), 1); {timer}");
+    office.write("1/ada/lib.rs", changed(timer, &asserted));
+    office.grade("@1/ada --exercise request-reply --out @grades", 0);
+    assert_eq!(office.grades(), ["ada,11"]);
+}
