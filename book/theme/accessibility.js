@@ -18,6 +18,16 @@
   search?.setAttribute("aria-label", "Search this book");
   search?.setAttribute("aria-describedby", "mdbook-searchresults-header");
 
+  // mdBook labels each result's excerpt. ARIA allows no label on a span, where it can hide the text.
+  const results = document.querySelector("#mdbook-searchresults");
+  if (results) {
+    const removeLabels = () => {
+      for (const excerpt of results.querySelectorAll(".teaser[aria-label]")) excerpt.removeAttribute("aria-label");
+    };
+    removeLabels();
+    new MutationObserver(removeLabels).observe(results, { childList: true });
+  }
+
   // Since mdBook 0.5.4, a picture has a checkbox that zooms it. Without `alt`, that has no name.
   for (const zoom of document.querySelectorAll("input.checkbox-img")) zoom.setAttribute("aria-label", "Enlarge the picture");
 
