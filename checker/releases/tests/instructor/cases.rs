@@ -128,6 +128,26 @@ fn every_name_that_both_have_added_stops_the_update_until_it_is_changed() {
 }
 
 #[test]
+#[ignore = "needs git and the project's history"]
+fn a_zip_from_between_two_releases_takes_a_page_that_was_retitled_since() {
+    let (_scratch, upstream, instructor) = copies(LATEST, Copy::Zip);
+    for folder in [&instructor, &upstream] {
+        add_page(folder, "cap", "history", "First.\nSecond.\nThird.");
+    }
+    let page = "book/src/cap/history.md";
+    upstream.replace(page, "# history", "# Origins");
+    upstream.replace(SUMMARY, "[history]", "[Origins]");
+    upstream.commit();
+
+    let before = instructor.read(page);
+    let (code, text) = instructor.update(&upstream, Updater::Today);
+    assert_eq!(code, 0, "{text}");
+    assert_eq!(instructor.read(page), upstream.read(page));
+    let backup = format!(".faultline/backups/update-1/{page}");
+    assert_eq!(instructor.read(&backup), before);
+}
+
+#[test]
 #[ignore = "needs git and the project's history; builds a released checker"]
 fn a_released_checker_that_replaces_an_exercise_does_not_succeed() {
     let (_scratch, upstream, instructor) = copies("b1a9991", Copy::Clone);

@@ -152,8 +152,9 @@ impl Search<'_> {
             let name = format!("book/src/{}", entry.key);
             let stamps = [self.known.own, self.known.new].map(|tree| tree.stamps.get(&name));
             let is_added = !self.known.had(&name) && shipped.iter().all(|it| it.key != entry.key);
+            let has_same_title = new.iter().any(|it| it.text == entry.text);
             let may_be_ours = self.known.is_blind()
-                && (shipped.is_empty() || new.iter().any(|it| it.text == entry.text));
+                && (shipped.is_empty() || has_same_title || self.shares_most_lines(&name));
 
             matches!(stamps, [Some(own), Some(new)] if own != new)
                 && is_added
@@ -162,6 +163,19 @@ impl Search<'_> {
         };
         let pages = listed.into_iter().filter(clashes);
         Some(pages.map(|entry| Clash::Page(entry.key)).collect())
+    }
+
+    /// Whether the new course's file has most lines of the instructor's. A copy from between two
+    /// releases has pages of ours that no outline lists, and either side may have retitled them.
+    fn shares_most_lines(&self, name: &str) -> bool {
+        let own = self.known.own.text(name).unwrap_or_default();
+        let new = self.known.new.text(name).unwrap_or_default();
+
+        let [own, new] = [&own, &new].map(|text| {
+            let lines = text.lines().map(str::trim);
+            BTreeSet::from_iter(lines.filter(|line| !line.is_empty()))
+        });
+        own.intersection(&new).count() * 2 > own.len()
     }
 
     fn routes(&self) -> Option<Vec<Clash>> {
