@@ -6,7 +6,6 @@ mod torn;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
-use std::ops::Range;
 
 use crate::basics::{call_sites, cut, work};
 use formats::label::shorten;
@@ -210,7 +209,7 @@ impl Disk {
     /// If the stored value cannot be read as a `T`.
     #[track_caller]
     pub fn read<T: DeserializeOwned>(&self, key: &str) -> Option<T> {
-        Some(decode(key, &*self.value(key)?))
+        Some(self.decode(key, &*self.value(key)?))
     }
 
     /// Adds `item` to the end of the list under `key`, which is empty at first. This takes the same time however long the
@@ -259,11 +258,9 @@ impl Disk {
     /// If what is under `key` is not a list of `T`.
     #[track_caller]
     pub fn read_from<T: DeserializeOwned>(&self, key: &str, skipped: usize) -> Vec<T> {
-        let (kept, added) = self.list(key);
-        let synced = self.synced_items(key, skipped.min(kept)..kept);
-        let added = added.iter().skip(skipped.saturating_sub(kept));
-        let items = synced.iter().chain(added);
-        items.map(|item| decode(key, item)).collect()
+        let mut items = Vec::new();
+        self.visit_items(key, skipped, &mut |item| items.push(self.decode(key, item)));
+        items
     }
 
     /// Returns all keys that have a value, in order.
@@ -355,9 +352,10 @@ impl Disk {
             },
             Some(Unsynced::Written(value)) => Some(Cow::Borrowed(value)),
             Some(Unsynced::Removed) => None,
-            Some(Unsynced::Changed { kept, added }) => {
-                let synced = self.synced_items(key, 0..*kept);
-                Some(Cow::Owned([&*synced, added].concat().into()))
+            Some(Unsynced::Changed { .. }) => {
+                let mut items = Vec::new();
+                self.visit_items(key, 0, &mut |item| items.push(item.clone()));
+                Some(Cow::Owned(Value::Array(items)))
             }
         }
     }
@@ -386,12 +384,49 @@ impl Disk {
         }
     }
 
-    fn synced_items(&self, key: &str, range: Range<usize>) -> Cow<'_, [Value]> {
+    /// Visits the items of the list under `key` after the first `skipped`. A real node's log would
+    /// take many times its size if all items were unpacked together.
+    #[track_caller]
+    fn visit_items(&self, key: &str, skipped: usize, visit: &mut dyn FnMut(&Value)) {
+        let (kept, added) = self.list(key);
         match (&self.mirror, self.safe.get(key)) {
-            (Some(mirror), _) => Cow::Owned(mirror.values.items(key, range)),
-            (None, Some(Value::Array(items))) => Cow::Borrowed(&items[range]),
-            (None, _) => Cow::Borrowed(&[]),
+            _ if kept <= skipped => {}
+            (Some(mirror), _) => {
+                let items = mirror.values.items(key, skipped);
+                items.take(kept - skipped).for_each(|item| visit(&item));
+            }
+            (None, Some(Value::Array(items))) => items[skipped..kept].iter().for_each(&mut *visit),
+            (None, _) => {}
         }
+        added
+            .iter()
+            .skip(skipped.saturating_sub(kept))
+            .for_each(visit);
+    }
+
+    #[track_caller]
+    fn decode<T: DeserializeOwned>(&self, key: &str, value: &Value) -> T {
+        work::count_read(value);
+        match from_json(value) {
+            Ok(value) => value,
+            Err(error) => self.unreadable(key, value, error),
+        }
+    }
+
+    #[cold]
+    #[track_caller]
+    fn unreadable(&self, key: &str, value: &Value, error: serde_json::Error) -> ! {
+        let value = shorten(&Readable(value).to_string(), 60);
+        // Only a real disk can have been written by other code.
+        let advice = if self.mirror.is_some() {
+            "If you have added a field, mark it with `#[serde(default)]`. Otherwise, read"
+        } else {
+            "Read"
+        };
+        panic!(
+            "`{key}` on the disk holds {value}, which cannot be read as this type: {error}. \
+             {advice} it as the type that you wrote. If you already do, {JSON_ADVICE}."
+        )
     }
 
     /// Returns the number of items of the list under `key`.
@@ -574,25 +609,6 @@ fn writable(key: &str, value: serde_json::Result<Value>) -> Value {
             "the value for `{key}` cannot be written to the disk: {error}. To fix this, {JSON_ADVICE}."
         ),
     }
-}
-
-#[track_caller]
-fn decode<T: DeserializeOwned>(key: &str, value: &Value) -> T {
-    work::count_read(value);
-    match from_json(value) {
-        Ok(value) => value,
-        Err(error) => unreadable(key, value, error),
-    }
-}
-
-#[cold]
-#[track_caller]
-fn unreadable(key: &str, value: &Value, error: serde_json::Error) -> ! {
-    let value = shorten(&Readable(value).to_string(), 60);
-    panic!(
-        "`{key}` on the disk holds {value}, which cannot be read as this type: {error}. \
-         Read it as the type that you wrote. If you already do, {JSON_ADVICE}."
-    )
 }
 
 #[track_caller]

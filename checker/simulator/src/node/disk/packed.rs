@@ -4,9 +4,10 @@
 //! in such a tree takes over 600 bytes, and a real node has many thousands of keys.
 
 use std::collections::BTreeMap;
-use std::ops::Range;
+use std::iter;
 
 use serde::Deserialize;
+use serde::de::IgnoredAny;
 use serde_json::Value;
 
 use super::Unsynced;
@@ -26,6 +27,18 @@ enum Packed {
 }
 
 impl PackedValues {
+    /// Reads what [`PackedValues::write_json`] has written as a field of the JSON object `record`.
+    pub fn from_field(record: &str, field: &str) -> Option<PackedValues> {
+        serde_json::from_str::<IgnoredAny>(record).ok()?;
+        let (_, object) = fields(record)?.find(|(name, _)| name == field)?;
+
+        let mut values = PackedValues::default();
+        for (key, text) in fields(object)? {
+            values.insert_text(&key, text.into());
+        }
+        Some(values)
+    }
+
     /// Returns the number of keys.
     pub fn key_count(&self) -> usize {
         self.entries.len()
@@ -38,7 +51,10 @@ impl PackedValues {
 
     /// Sets a key's value.
     pub fn insert(&mut self, key: &str, value: &Value) {
-        let text = pack(value);
+        self.insert_text(key, pack(value));
+    }
+
+    fn insert_text(&mut self, key: &str, text: Box<str>) {
         self.bytes += key.len() + text.len();
         if let Some(old) = self.entries.insert(key.into(), Packed::Whole(text)) {
             self.bytes -= key.len() + old.bytes();
@@ -75,7 +91,7 @@ impl PackedValues {
     pub fn get(&self, key: &str) -> Option<Value> {
         Some(match self.entries.get(key)? {
             Packed::Whole(text) => unpack(text),
-            Packed::Items(items) => Value::Array(self.items(key, 0..items.len())),
+            Packed::Items(items) => items.iter().map(|item| unpack(item)).collect(),
         })
     }
 
@@ -88,18 +104,22 @@ impl PackedValues {
         match self.entries.get(key) {
             None => Some(0),
             Some(Packed::Items(items)) => Some(items.len()),
-            Some(Packed::Whole(text)) => unpack(text).as_array().map(Vec::len),
+            Some(Packed::Whole(text)) => text.starts_with('[').then(|| parts(text).count()),
         }
     }
 
-    pub(super) fn items(&self, key: &str, range: Range<usize>) -> Vec<Value> {
+    /// Unpacks the items of a list one at a time, after the first `skipped`.
+    pub(super) fn items(&self, key: &str, skipped: usize) -> impl Iterator<Item = Value> {
+        self.item_texts(key, skipped).map(unpack)
+    }
+
+    fn item_texts(&self, key: &str, skipped: usize) -> Box<dyn Iterator<Item = &str> + '_> {
         match self.entries.get(key) {
-            Some(Packed::Items(items)) => items[range].iter().map(|item| unpack(item)).collect(),
-            Some(Packed::Whole(text)) if !range.is_empty() => match unpack(text) {
-                Value::Array(mut items) => items.drain(range).collect(),
-                _ => Vec::new(),
-            },
-            _ => Vec::new(),
+            Some(Packed::Items(items)) => Box::new(items.iter().skip(skipped).map(|item| &**item)),
+            Some(Packed::Whole(text)) if text.starts_with('[') => {
+                Box::new(parts(text).skip(skipped))
+            }
+            _ => Box::new(iter::empty()),
         }
     }
 
@@ -119,13 +139,10 @@ impl PackedValues {
             return;
         }
 
-        let old = self.get(key).unwrap_or_default();
+        let items = Vec::from_iter(self.item_texts(key, 0).map(Box::from));
         self.remove(key);
-        self.entries.insert(key.into(), Packed::Items(Vec::new()));
-        self.bytes += key.len();
-        if let Value::Array(items) = old {
-            self.change_list(key, 0, &items);
-        }
+        self.bytes += key.len() + total_length(&items);
+        self.entries.insert(key.into(), Packed::Items(items));
         self.change_list(key, kept, added);
     }
 }
@@ -141,6 +158,31 @@ impl Packed {
 
 fn total_length(items: &[Box<str>]) -> usize {
     items.iter().map(|item| item.len()).sum()
+}
+
+/// Splits valid JSON without building a tree: a list into its items, or an object into alternating
+/// names and values.
+fn parts(json: &str) -> impl Iterator<Item = &str> {
+    let mut rest = json;
+    iter::from_fn(move || {
+        let text = rest
+            .trim_start()
+            .strip_prefix(['[', '{', ',', ':'])?
+            .trim_start();
+        let mut parser = serde_json::Deserializer::from_str(text).into_iter::<IgnoredAny>();
+        parser.next()?.ok()?;
+
+        let part;
+        (part, rest) = text.split_at(parser.byte_offset());
+        Some(part)
+    })
+}
+
+/// Returns `None` if this valid JSON is not an object.
+fn fields(json: &str) -> Option<impl Iterator<Item = (String, &str)>> {
+    let mut parts = parts(json);
+    let next = move || Some((serde_json::from_str(parts.next()?).ok()?, parts.next()?));
+    json.starts_with('{').then(|| iter::from_fn(next))
 }
 
 fn pack(value: &Value) -> Box<str> {
@@ -161,6 +203,20 @@ mod tests {
 
     use super::*;
     use crate::{Disk, Random};
+
+    #[test]
+    fn a_record_is_split_only_at_its_own_punctuation() {
+        let list = json!([-1.5e30, "],\"", [], { "a": [null, true] }, 7]);
+        let record = json!({ "a": "values", "values": { "\":": list, "empty": [] }, "z": 1 });
+        for text in [format!("{record}"), format!("{record:#}")] {
+            let values = PackedValues::from_field(&text, "values").unwrap();
+            assert_eq!(Value::from_iter(values.items("\":", 0)), list);
+            assert_eq!((values.key_count(), values.length("empty")), (2, Some(0)));
+        }
+        for text in [r#"{"values":[]}"#, r#"{"values":{"a":1,}}"#, "{}"] {
+            assert_eq!(PackedValues::from_field(text, "values"), None);
+        }
+    }
 
     #[test]
     fn a_packed_disk_behaves_like_a_simulated_one() {
