@@ -176,6 +176,7 @@ impl<'a> Cluster<'a> {
             clock: data.map_or(self.clock, |data| data.clock),
             seed: self.recorded.unwrap_or_else(fresh_seed),
             is_recorded: self.recorded.is_some(),
+            shows_notes: true,
             unreachable: self.unreachable(id),
         };
         let output = File::options()

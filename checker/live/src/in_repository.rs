@@ -25,6 +25,7 @@ use crate::{Contract, console, run_if_supervised, storm};
 /// Starts a whole cluster on this machine, with a dashboard
 #[derive(Parser)]
 #[command(bin_name = "cargo run --", args_conflicts_with_subcommands = true)]
+#[command(name = "faultline", version)]
 struct Cli {
     #[command(subcommand)]
     command: Option<Command>,
@@ -82,6 +83,9 @@ struct NodeArgs {
     /// Listen on this IP address [default: that of this node's entry in the list of peers]
     #[arg(long, value_name = "IP")]
     listen: Option<IpAddr>,
+    /// Also log what the node passes to `ctx.note`
+    #[arg(long)]
+    notes: bool,
 }
 
 /// The `main` of an exported repository. `name` is the id of its milestone.
@@ -102,15 +106,17 @@ pub fn standalone<C: Contract>(name: &str) -> ExitCode {
 }
 
 fn serve<C: Contract>(name: &str, args: NodeArgs) -> Result<Exit> {
-    let result = server::serve::<C>(server::Options {
+    let mut logging = server::Logging::default();
+    logging.notes = args.notes;
+    let options = server::Options {
         program: name.to_owned(),
         id: args.id,
         peers: args.peers,
         listen: args.listen,
         data: args.data,
         secret_file: args.secret_file,
-    });
-    match result {
+    };
+    match server::serve_with::<C>(options, &logging) {
         Ok(()) => Ok(Exit::AllPassed),
         Err(server::Error::Usage(text)) => Err(Error::Usage(text)),
         Err(server::Error::Stopped(stop)) => Err(stop.into()),

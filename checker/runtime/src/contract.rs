@@ -38,6 +38,9 @@ pub trait Contract: 'static {
     const SIZES: &[usize] = &[Self::NODES];
     /// Added to every `TIMEOUT` error, to say when the contract lets a call wait. Default: nothing.
     const TIMEOUT_NOTE: Option<&str> = None;
+    /// How many nodes can be unavailable while the others still serve every command. With more,
+    /// `CLUSTER INFO` reports a failure. Default: any minority.
+    const TOLERATED_FAILURES: Option<usize> = None;
     /// Lets a storm's requests depend on earlier responses, even while a failure is shrunk. It works like
     /// [`simulator::Specification::before_sending`]. Default: requests are sent as they were drawn.
     const BEFORE_SENDING: Option<BeforeSending<Self>> = None;
@@ -77,6 +80,12 @@ pub trait Contract: 'static {
     /// can go on after a node has failed to answer. Default: there is none.
     fn once(_session: u64, _number: u64, _request: &Request<Self>) -> Option<Request<Self>> {
         None
+    }
+
+    /// Whether the request is a read that needs no majority. It then never waits behind another
+    /// client's command. Default: it is not.
+    fn is_stale_read(_request: &Request<Self>) -> bool {
+        false
     }
 
     /// If the request would add data to this node: the [size](Contract::size) from which it is refused, and a request that the
@@ -216,6 +225,14 @@ pub(crate) fn dialog_request<C: Contract>(words: &[String]) -> Option<Request<C>
         [name, json] if name == REQUEST && C::dialog().is_some() => wire::decode(json).ok(),
         _ => None,
     }
+}
+
+/// Whether a command asks for a [stale read](Contract::is_stale_read).
+pub(crate) fn is_stale_read<C: Contract>(words: &[String]) -> bool {
+    let then = dialog_request::<C>(words)
+        .map(Then::Ask)
+        .or_else(|| C::command(NodeId::new(0), &strs(words)));
+    matches!(then, Some(Then::Ask(request)) if C::is_stale_read(&request))
 }
 
 /// Whether a command can be relayed again if its answer is lost.

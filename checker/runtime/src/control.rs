@@ -28,6 +28,8 @@ pub struct Setup {
     pub clock: Clock,
     pub seed: u64,
     pub is_recorded: bool,
+    /// Whether the operator sees the learner's notes.
+    pub shows_notes: bool,
     pub unreachable: Vec<NodeId>,
 }
 
@@ -86,7 +88,7 @@ pub fn fresh_seed() -> u64 {
     RandomState::new().hash_one(())
 }
 
-/// One of a node's files: `disk`, `recording` or `output`.
+/// One of a node's files, such as `disk`, `recording` or `output`.
 pub fn file(folder: &Path, node: NodeId, kind: &str) -> PathBuf {
     folder.join(format!("{node}.{kind}"))
 }

@@ -1,5 +1,6 @@
-//! The folder in which a node keeps its data between runs: its log, and `node.json`, which says
-//! whose folder it is. A running node holds a lock on that file.
+//! The folder in which a node keeps its data between runs: its log, its [`History`], its
+//! [`Watermark`], and `node.json`, which says whose folder it is. A running node holds a lock on
+//! that file.
 
 use std::fs::{self, File, TryLockError};
 use std::io::{self, Write};
@@ -9,12 +10,14 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use serde::{Deserialize, Serialize};
 use simulator::{NodeId, Time};
 
-use crate::control::{self, Stop};
+use crate::control::Stop;
 use crate::log::{self, Log, State};
 use crate::members::Members;
+use crate::membership::{History, Watermark};
 use crate::recording::micros;
+use crate::{control, system};
 
-const OWNER_FILE: &str = "node.json";
+pub(crate) const OWNER_FILE: &str = "node.json";
 const OWNER_FORMAT: u32 = 1;
 
 const ACCESS: &str = "Check the path, your permissions, and that the disk is not full.";
@@ -22,10 +25,14 @@ const IN_USE: &str = "Nothing was changed. Stop that process, or give this node 
 const FOREIGN: &str = "\
 Nothing was changed. Give each node the folder that it had before, or an empty
 one for a new cluster. A cluster cannot change its size or its milestone.";
-pub const DAMAGED: &str = "\
-Nothing was changed. Keep this node down: with an empty or older folder, it
-would forget what it has promised, and the cluster could lose writes. If the
-other nodes still respond, copy your data from them into a new cluster.";
+const NEWER: &str = "Nothing was changed. Start the node with that release.";
+const DAMAGED: &str = "\
+Nothing was changed. If this is a copy, start the node on the original folder.
+Otherwise, keep this node down: it has forgotten what it promised. To use it
+again, restore all nodes from one backup, which loses the writes since then.";
+const NO_WATERMARK: &str = "\
+its disk ends with an incomplete record, and nothing says whether that was \
+synced; unless this node crashed, it may have lost acknowledged writes";
 
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -45,7 +52,17 @@ pub struct DataFolder {
     /// Whether the owner's file has been written.
     is_claimed: bool,
     lock: Option<File>,
-    state: State,
+    pub(crate) contents: Contents,
+}
+
+/// What a node finds when it starts.
+#[derive(Default)]
+pub struct Contents {
+    /// `None` if there is no log yet.
+    pub(crate) state: Option<State>,
+    pub(crate) history: History,
+    /// What the operator should know about the files.
+    pub(crate) warning: Option<&'static str>,
 }
 
 /// While this exists, no other process can use the folder.
@@ -70,19 +87,25 @@ impl DataFolder {
             },
             is_claimed: false,
             lock: None,
-            state: State::default(),
+            contents: Contents::default(),
         };
 
         folder.check_owner()?;
         if !folder.is_claimed {
-            let own = [
-                OWNER_FILE.to_owned(),
-                format!("{node}.disk"),
-                format!("{node}.new"),
-            ];
+            let kinds = ["disk", "new", History::EXTENSION, Watermark::EXTENSION];
+            let mut own = Vec::from(kinds.map(|kind| format!("{node}.{kind}")));
+            own.push(OWNER_FILE.to_owned());
             check_contents(path, &own)?;
         }
-        folder.read_log()?;
+
+        folder.contents = Contents::read(path, node)?;
+        if folder.is_claimed && folder.contents.state.is_none() {
+            return Err(damaged(path, &format!("{node}.disk"), "it is missing"));
+        }
+        // The log of a run without `--data` has no owner, but has reserved no time either.
+        if !folder.is_claimed && folder.contents.reserved_time() > Time::ZERO {
+            return Err(damaged(path, OWNER_FILE, "it is missing or empty"));
+        }
         Ok(folder)
     }
 
@@ -92,19 +115,22 @@ impl DataFolder {
     }
 
     pub fn has_data(&self) -> bool {
-        self.state.revision > 0
+        self.contents.revision() > 0
     }
 
-    /// Creates the folder if it is new, and returns what its log holds.
-    pub fn claim(mut self) -> Result<(Claim, State), Stop> {
+    /// Creates the folder if it is new, and returns what it holds.
+    pub fn claim(mut self) -> Result<(Claim, Contents), Stop> {
         let lock = match self.lock.take() {
             Some(lock) => lock,
             None => {
-                let file = create_durably(&self.path)
-                    .and_then(|()| File::create_new(self.path.join(OWNER_FILE)));
+                create_durably(&self.path).map_err(|error| unusable(&self.path, error, ACCESS))?;
+                let file = log::private_file()
+                    .create_new(true)
+                    .open(self.path.join(OWNER_FILE));
                 self.locked(file)?
             }
         };
+        system::make_private(&lock);
         if !self.is_claimed {
             self.initialize(&lock)
                 .map_err(|error| unusable(&self.path, error, ACCESS))?;
@@ -112,15 +138,16 @@ impl DataFolder {
 
         let claim = Claim {
             created: UNIX_EPOCH + Duration::from_micros(self.owner.created),
-            reserved: self.state.reserved.time,
+            reserved: self.contents.reserved_time(),
             _lock: lock,
         };
-        Ok((claim, self.state))
+        Ok((claim, self.contents))
     }
 
     /// The log comes first, so that an owner without a log always means damage.
-    fn initialize(&self, mut owner_file: &File) -> io::Result<()> {
-        Log::create(self.log_file(), &self.state)?;
+    fn initialize(&mut self, mut owner_file: &File) -> io::Result<()> {
+        let log_file = control::file(&self.path, NodeId::new(self.owner.node), "disk");
+        Log::create(log_file, self.contents.state.get_or_insert_default())?;
         owner_file.write_all((serde_json::to_string_pretty(&self.owner)? + "\n").as_bytes())?;
         owner_file.sync_all()
     }
@@ -131,7 +158,8 @@ impl DataFolder {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
             file => self.locked(file)?,
         };
-        let text = io::read_to_string(&file).map_err(|error| self.damaged(OWNER_FILE, error))?;
+        let text =
+            io::read_to_string(&file).map_err(|error| damaged(&self.path, OWNER_FILE, error))?;
         self.lock = Some(file);
         // The first start may have been interrupted.
         if text.is_empty() {
@@ -139,12 +167,12 @@ impl DataFolder {
         }
 
         let json: serde_json::Value = serde_json::from_str(text.trim_start_matches('\u{feff}'))
-            .map_err(|error| self.damaged(OWNER_FILE, error))?;
+            .map_err(|error| damaged(&self.path, OWNER_FILE, error))?;
         if json["format"].as_u64() > Some(OWNER_FORMAT.into()) {
-            let advice = "Nothing was changed. Start the node with that release.";
-            return Err(unusable(&self.path, "a newer release wrote it", advice));
+            return Err(unusable(&self.path, "a newer release wrote it", NEWER));
         }
-        let found = Owner::deserialize(json).map_err(|error| self.damaged(OWNER_FILE, error))?;
+        let found =
+            Owner::deserialize(json).map_err(|error| damaged(&self.path, OWNER_FILE, error))?;
 
         let (theirs, ours) = (found.describe(), self.owner.describe());
         if theirs != ours {
@@ -155,45 +183,81 @@ impl DataFolder {
         Ok(())
     }
 
-    fn read_log(&mut self) -> Result<(), Stop> {
-        let name = format!("n{}.disk", self.owner.node);
-        self.state = match log::read(&self.log_file()) {
-            Ok(None) if self.is_claimed => return Err(self.damaged(&name, "it is missing")),
-            Ok(state) => state.unwrap_or_default(),
-            Err(error) if error.kind() == io::ErrorKind::InvalidData => {
-                return Err(self.damaged(&name, error));
-            }
-            Err(error) => return Err(unusable(&self.path, error, ACCESS)),
-        };
-
-        // The log of a run without `--data` has no owner, but has reserved no time either.
-        if !self.is_claimed && self.state.reserved.time > Time::ZERO {
-            return Err(self.damaged(OWNER_FILE, "it is missing or empty"));
-        }
-        Ok(())
-    }
-
     fn locked(&self, file: io::Result<File>) -> Result<File, Stop> {
-        let file = file.map_err(|error| unusable(&self.path, error, ACCESS))?;
+        let in_use = || unusable(&self.path, "another process is using it", IN_USE);
+        let file = match file {
+            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => return Err(in_use()),
+            file => file.map_err(|error| unusable(&self.path, error, ACCESS))?,
+        };
         match file.try_lock() {
             Ok(()) => Ok(file),
-            Err(TryLockError::WouldBlock) => {
-                Err(unusable(&self.path, "another process is using it", IN_USE))
-            }
+            Err(TryLockError::WouldBlock) => Err(in_use()),
             Err(TryLockError::Error(error)) => Err(unusable(&self.path, error, ACCESS)),
         }
     }
+}
 
-    fn log_file(&self) -> PathBuf {
-        control::file(&self.path, NodeId::new(self.owner.node), "disk")
+impl Contents {
+    /// Reads a node's files, and checks that they belong together. Changes nothing.
+    pub(crate) fn read(folder: &Path, node: NodeId) -> Result<Contents, Stop> {
+        let file = |kind| control::file(folder, node, kind);
+        let damaged = |kind, problem: &str| damaged(folder, &format!("{node}.{kind}"), problem);
+        let failed = |kind, error: io::Error| match error.kind() {
+            io::ErrorKind::InvalidData => damaged(kind, &error.to_string()),
+            io::ErrorKind::Unsupported => unusable(folder, error, NEWER),
+            _ => unusable(folder, error, ACCESS),
+        };
+
+        let state = log::read(&file("disk")).map_err(|error| failed("disk", error))?;
+        let history = History::read(&file(History::EXTENSION))
+            .map_err(|error| failed(History::EXTENSION, error))?;
+        let watermark = Watermark::read(&file(Watermark::EXTENSION))
+            .map_err(|error| failed(Watermark::EXTENSION, error))?;
+
+        let Some(state) = state else {
+            return match history {
+                Some(_) => Err(damaged("disk", "it is missing")),
+                None => Ok(Contents::default()),
+            };
+        };
+        let mut history = match history {
+            None if state.folder.is_some() => {
+                return Err(damaged(History::EXTENSION, "it is missing"));
+            }
+            // Every node that has run on this folder has reserved time.
+            None if state.reserved.time > Time::ZERO => History::upgraded(),
+            history => history.unwrap_or_default(),
+        };
+        if state.folder.is_some() && state.folder != history.folder {
+            return Err(damaged("disk", "it comes from another data folder"));
+        }
+
+        match &watermark {
+            Some(watermark) if watermark.is_beyond(&state) => {
+                let problem = "it lacks data that had been synced, so it is damaged or an old copy";
+                return Err(damaged("disk", problem));
+            }
+            Some(watermark) => watermark.update(&mut history),
+            None if history.folder.is_some() => {
+                return Err(damaged(Watermark::EXTENSION, "it is missing"));
+            }
+            None => {}
+        }
+        Ok(Contents {
+            warning: (state.was_torn && watermark.is_none()).then_some(NO_WATERMARK),
+            state: Some(state),
+            history,
+        })
     }
 
-    fn damaged(&self, file: &str, problem: impl std::fmt::Display) -> Stop {
-        unusable(
-            &self.path,
-            format!("`{file}` cannot be read: {problem}"),
-            DAMAGED,
-        )
+    pub(crate) fn revision(&self) -> u64 {
+        self.state.as_ref().map_or(0, |state| state.revision)
+    }
+
+    fn reserved_time(&self) -> Time {
+        self.state
+            .as_ref()
+            .map_or(Time::ZERO, |state| state.reserved.time)
     }
 }
 
@@ -231,11 +295,19 @@ pub fn unusable(folder: &Path, problem: impl ToString, advice: &str) -> Stop {
     Stop::system(doing, problem, advice)
 }
 
+fn damaged(folder: &Path, file: &str, problem: impl std::fmt::Display) -> Stop {
+    unusable(
+        folder,
+        format!("`{file}` cannot be read: {problem}"),
+        DAMAGED,
+    )
+}
+
 /// A new folder survives a power failure only once its parent is synced.
 fn create_durably(folder: &Path) -> io::Result<()> {
     let folder = std::path::absolute(folder)?;
     let missing = folder.ancestors().take_while(|path| !path.exists()).count();
-    fs::create_dir_all(&folder)?;
+    system::create_private_folder(&folder)?;
 
     // Windows cannot sync a folder.
     if cfg!(unix) {

@@ -8,6 +8,7 @@ mod dialog;
 mod ids;
 mod log;
 mod members;
+mod membership;
 pub mod resp;
 pub mod server;
 

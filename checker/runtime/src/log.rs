@@ -5,17 +5,16 @@
 //! file's size. When they run out, the file is rewritten from the node's own copy of the values.
 //!
 //! A last line that is cut short or has a gap of zeros counts as torn, and is dropped. Any other
-//! wrong checksum, or a shortened file, counts as damage.
+//! wrong checksum, or a shortened file, counts as damage. Damage can look torn, too, so a data
+//! folder also records how much of its log has been synced.
 
 use std::collections::BTreeSet;
-use std::fmt;
 use std::fs::{self, File};
 use std::io::{self, BufRead, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
-use serde::de::{DeserializeOwned, MapAccess, Visitor};
-use serde::{Deserialize, Deserializer, Serialize};
-use serde_json::Value;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 use simulator::Time;
 use simulator::driver::{Changes, PackedValues, Unsynced};
 
@@ -32,12 +31,14 @@ pub struct State {
     pub revision: u64,
     pub values: PackedValues,
     pub reserved: Reservation,
-    /// Whether a crash had left a part of a further record.
+    /// The id of its data folder. Release 0.1.5 writes none.
+    pub folder: Option<u64>,
+    /// Whether the file ended with a part of a further record.
     pub was_torn: bool,
 }
 
 /// What a restarted node must not use again. This record is a JSON object, and a commit is a list.
-#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+#[derive(Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
 pub struct Reservation {
     /// How many calls the node may have numbered.
     #[serde(rename = "reserved_calls")]
@@ -47,6 +48,7 @@ pub struct Reservation {
     pub time: Time,
 }
 
+/// It also has the field `values`.
 #[derive(Deserialize)]
 struct FirstRecord {
     format: u32,
@@ -58,13 +60,13 @@ struct FirstRecord {
     /// How many zeros followed it. A shorter file has lost its end.
     #[serde(default)]
     room: usize,
-    #[serde(deserialize_with = "pack_each")]
-    values: PackedValues,
+    folder: Option<u64>,
 }
 
 pub struct Log {
     pub revision: u64,
     pub reserved: Reservation,
+    folder: Option<u64>,
     path: PathBuf,
     file: OpenFile,
 }
@@ -81,11 +83,18 @@ impl Log {
     /// Replaces the log with a new file, so that the rest of a torn record cannot turn up behind a
     /// shorter one.
     pub fn create(path: PathBuf, state: &State) -> io::Result<Log> {
-        let file = write_draft(&path, state.revision, state.reserved, &state.values)?;
+        let file = write_draft(
+            &path,
+            state.folder,
+            state.revision,
+            state.reserved,
+            &state.values,
+        )?;
         publish_draft(&path, &file.handle)?;
         Ok(Log {
             revision: state.revision,
             reserved: state.reserved,
+            folder: state.folder,
             path,
             file,
         })
@@ -95,13 +104,13 @@ impl Log {
     pub fn commit(&mut self, mut syncs: Vec<Changes>) -> io::Result<()> {
         self.revision += syncs.len() as u64;
         drop_overwritten(&mut syncs);
-        self.append(&serde_json::to_string(&syncs)?)
+        self.append(serde_json::to_string(&syncs)?)
     }
 
     /// Durably replaces the reservation.
     pub fn reserve(&mut self, reserved: Reservation) -> io::Result<()> {
         self.reserved = reserved;
-        self.append(&serde_json::to_string(&reserved)?)
+        self.append(serde_json::to_string(&reserved)?)
     }
 
     /// Whether it is time to call [`Log::compact`].
@@ -112,15 +121,25 @@ impl Log {
     /// Rewrites the file. `values` must be the result of exactly the commits so far.
     pub fn compact(&mut self, values: &PackedValues) -> io::Result<()> {
         // This closes the old file first, because Windows may refuse to replace an open one.
-        self.file = write_draft(&self.path, self.revision, self.reserved, values)?;
+        self.file = write_draft(
+            &self.path,
+            self.folder,
+            self.revision,
+            self.reserved,
+            values,
+        )?;
         publish_draft(&self.path, &self.file.handle)
+    }
+
+    pub fn file(&self) -> &File {
+        &self.file.handle
     }
 
     pub fn file_size(&self) -> usize {
         self.file.size.max(self.file.used)
     }
 
-    fn append(&mut self, json: &str) -> io::Result<()> {
+    fn append(&mut self, json: String) -> io::Result<()> {
         let record = encode(json);
         self.file.handle.write_all(&record)?;
         self.file.used += record.len();
@@ -143,6 +162,7 @@ fn drop_overwritten(syncs: &mut [Changes]) {
 /// Writes the whole state beside the log.
 fn write_draft(
     path: &Path,
+    folder: Option<u64>,
     revision: u64,
     reserved: Reservation,
     values: &PackedValues,
@@ -151,19 +171,57 @@ fn write_draft(
     let (calls, time) = (reserved.calls, reserved.time.as_micros());
     // The values are already text, so serde cannot write this `FirstRecord`.
     let mut json = format!(r#"{{"format":{FORMAT},"revision":{revision},"room":{room},"#);
+    if let Some(folder) = folder {
+        json += &format!(r#""folder":{folder},"#);
+    }
     json += &format!(r#""reserved_calls":{calls},"reserved_time":{time},"values":"#);
     values.write_json(&mut json);
     json.push('}');
 
     let draft = path.with_extension(DRAFT);
-    write_padded(&draft, &encode(&json), room).inspect_err(|_| {
+    write_padded(&draft, &encode(json), room).inspect_err(|_| {
         // Do not leave a full disk even fuller.
         let _ = fs::remove_file(&draft);
     })
 }
 
+/// Durably replaces another of the node's files with a single record.
+pub fn replace_file(path: &Path, record: &[u8]) -> io::Result<File> {
+    let draft = write_padded(&path.with_extension(DRAFT), record, 0)?;
+    publish_draft(path, &draft.handle)?;
+    Ok(draft.handle)
+}
+
+/// Reads the first record of such a file, if there is one. Damage is `ErrorKind::InvalidData`.
+pub fn read_record<T: DeserializeOwned>(path: &Path, format: u32) -> io::Result<Option<T>> {
+    #[derive(Deserialize)]
+    struct Versioned {
+        format: u32,
+    }
+
+    let bytes = match fs::read(path) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
+        bytes => bytes?,
+    };
+    let json = lines(&bytes)?.first().copied().and_then(checked);
+    let json = json.ok_or_else(|| invalid("it is damaged".to_owned()))?;
+    if decode::<Versioned>(json)?.format != format {
+        return Err(from_newer_release());
+    }
+    decode(json).map(Some)
+}
+
+/// The options for writing a file that, if it is new, only its owner can read.
+pub fn private_file() -> fs::OpenOptions {
+    let mut options = File::options();
+    options.write(true);
+    #[cfg(unix)]
+    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+    options
+}
+
 fn write_padded(path: &Path, record: &[u8], zeros: usize) -> io::Result<OpenFile> {
-    let mut handle = File::create(path)?;
+    let mut handle = private_file().create(true).truncate(true).open(path)?;
     handle.write_all(record)?;
     // After one large write, Linux caches the file in large pieces, which slows down each sync.
     for page in vec![0; zeros].chunks(4_096) {
@@ -203,9 +261,10 @@ fn recover(bytes: &[u8]) -> io::Result<State> {
     let damaged = |line: usize| invalid(format!("line {line} is damaged"));
     let lines = lines(bytes)?;
     let first_line = lines.first().copied().unwrap_or_default();
-    let first: FirstRecord = decode(checked(first_line).ok_or_else(|| damaged(1))?)?;
+    let first_json = checked(first_line).ok_or_else(|| damaged(1))?;
+    let first: FirstRecord = decode(first_json)?;
     if first.format != FORMAT {
-        return Err(invalid("a newer release wrote it".to_owned()));
+        return Err(from_newer_release());
     }
     if bytes.len() - first_line.len() < first.room {
         return Err(invalid("the end of the file is missing".to_owned()));
@@ -213,7 +272,8 @@ fn recover(bytes: &[u8]) -> io::Result<State> {
 
     let mut state = State {
         revision: first.revision,
-        values: first.values,
+        values: PackedValues::from_field(first_json, "values").ok_or_else(|| damaged(1))?,
+        folder: first.folder,
         reserved: Reservation {
             calls: first.reserved_calls,
             time: first.reserved_time,
@@ -260,32 +320,16 @@ fn invalid(problem: String) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, problem)
 }
 
-/// Packs one value at a time, because all of them as trees would take many times the memory.
-fn pack_each<'de, D: Deserializer<'de>>(from: D) -> Result<PackedValues, D::Error> {
-    struct Entries;
-
-    impl<'de> Visitor<'de> for Entries {
-        type Value = PackedValues;
-
-        fn expecting(&self, f: &mut fmt::Formatter) -> fmt::Result {
-            f.write_str("keys and their values")
-        }
-
-        fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<PackedValues, A::Error> {
-            let mut values = PackedValues::default();
-            while let Some((key, value)) = map.next_entry::<String, Value>()? {
-                values.insert(&key, &value);
-            }
-            Ok(values)
-        }
-    }
-
-    from.deserialize_map(Entries)
+fn from_newer_release() -> io::Error {
+    io::Error::new(io::ErrorKind::Unsupported, "a newer release wrote it")
 }
 
-fn encode(json: &str) -> Vec<u8> {
+/// Turns JSON into a record in place, because it can hold the whole state.
+pub fn encode(mut json: String) -> Vec<u8> {
     let checksum = format!("{:08x} ", crc32fast::hash(json.as_bytes()));
-    [&checksum, json, "\n"].concat().into_bytes()
+    json.insert_str(0, &checksum);
+    json.push('\n');
+    json.into_bytes()
 }
 
 /// A whole line was synced, so it must not be dropped even if it cannot be read.
@@ -307,7 +351,7 @@ fn checked(line: &[u8]) -> Option<&str> {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
+    use serde_json::{Value, json};
 
     use super::*;
 
@@ -382,7 +426,7 @@ mod tests {
     #[test]
     fn a_whole_record_that_cannot_be_read_is_not_dropped_as_torn() {
         for record in [json!([7]), json!({ "unknown": 7 })] {
-            let file = [file_after(vec![]).into_bytes(), encode(&record.to_string())].concat();
+            let file = [file_after(vec![]).into_bytes(), encode(record.to_string())].concat();
             let error = recover_padded(file).err().unwrap();
             assert_eq!(error.kind(), io::ErrorKind::InvalidData);
         }

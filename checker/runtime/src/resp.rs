@@ -114,6 +114,10 @@ impl Client {
         Ok(Client(BufReader::new(stream)))
     }
 
+    pub(crate) fn over(stream: TcpStream) -> Client {
+        Client(BufReader::new(stream))
+    }
+
     /// Connects to a node, and presents the cluster's secret.
     pub(crate) fn to_member(
         members: &Members,
@@ -121,7 +125,7 @@ impl Client {
         patience: Duration,
     ) -> io::Result<Client> {
         let stream = members.addresses[node.index()].connect(patience)?;
-        let mut client = Client(BufReader::new(stream));
+        let mut client = Client::over(stream);
         if let Some(secret) = &members.secret
             && client.exchange(&["AUTH".to_owned(), secret.clone()], patience)? != Reply::Ok
         {
@@ -152,6 +156,15 @@ impl Client {
             .and_then(|()| stream.peek(&mut [0]));
         peeked.is_err_and(|error| error.kind() == io::ErrorKind::WouldBlock)
             && stream.set_nonblocking(false).is_ok()
+    }
+
+    /// Waits this long, or until the server closes the connection.
+    pub(crate) fn wait_while_open(&self, duration: Duration) {
+        let stream = self.0.get_ref();
+        // The next exchange reports any error.
+        let _ = stream
+            .set_read_timeout(Some(duration))
+            .and_then(|()| stream.peek(&mut [0]));
     }
 
     /// Sends a command to a node, and waits this long for its answer.

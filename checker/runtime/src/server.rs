@@ -1,8 +1,8 @@
 //! One node without a supervisor, as it runs on a machine of its own. Nothing can order it to fail.
 
-use std::fs;
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
+use std::{fs, process};
 
 use simulator::NodeId;
 
@@ -10,7 +10,9 @@ use crate::clock::Clock;
 use crate::control::{Setup, Stop, fresh_seed};
 use crate::data_folder::DataFolder;
 use crate::members::{Address, Members, node_ids};
-use crate::{Contract, Kill, node};
+use crate::net::Service;
+use crate::node::{Network, print_line};
+use crate::{Contract, Kill, node, system};
 
 /// Nothing limits how often a client may guess.
 const SHORTEST_SECRET: usize = 16;
@@ -36,6 +38,14 @@ pub struct Options {
     pub secret_file: Option<PathBuf>,
 }
 
+/// What a node prints in addition to its own events.
+#[derive(Default)]
+#[non_exhaustive]
+pub struct Logging {
+    /// Whether to print what the node passes to `ctx.note`.
+    pub notes: bool,
+}
+
 /// Why a node has not started, or has stopped.
 pub enum Error {
     /// The options are wrong. The text says what to do.
@@ -49,6 +59,14 @@ pub enum Error {
 /// # Errors
 /// If it cannot start or go on.
 pub fn serve<C: Contract>(options: Options) -> Result<(), Error> {
+    serve_with::<C>(options, &Logging { notes: true })
+}
+
+/// Like [`serve`], with a choice of what to print.
+///
+/// # Errors
+/// If it cannot start or go on.
+pub fn serve_with<C: Contract>(options: Options, logging: &Logging) -> Result<(), Error> {
     check_peers(&options, C::SIZES).map_err(Error::Usage)?;
     check_restarts::<C>().map_err(Error::Usage)?;
     let secret = options.secret_file.as_deref().map(read_secret);
@@ -61,22 +79,40 @@ pub fn serve<C: Contract>(options: Options) -> Result<(), Error> {
         addresses: options.peers,
         secret,
     };
+    let mut setup = Setup {
+        id,
+        members,
+        listen,
+        folder: options.data,
+        keeps_data: true,
+        clock: Clock::start(),
+        seed: fresh_seed(),
+        is_recorded: false,
+        shows_notes: logging.notes,
+        unreachable: Vec::new(),
+    };
     node::with_large_stack(|| {
-        let (claim, state) = DataFolder::check(&options.data, id, &members)?.claim()?;
-        let setup = Setup {
-            id,
-            members,
-            listen,
-            folder: options.data,
-            keeps_data: true,
-            clock: Clock::resume(claim.created, claim.reserved),
-            seed: fresh_seed(),
-            is_recorded: false,
-            unreachable: Vec::new(),
-        };
-        node::serve::<C>(setup, Some(state), None)
+        exit_on_termination()?;
+        let folder = DataFolder::check(&setup.folder, id, &setup.members)?;
+        let service = Service::of::<C>(setup.members.clone());
+        let network = Network::join(&setup, &folder.contents, service, None)?;
+
+        let (claim, contents) = folder.claim()?;
+        setup.clock = Clock::resume(claim.created, claim.reserved);
+        node::serve::<C>(setup, contents, network)
     })
+    .inspect_err(|_| print_line(id, "stops"))
     .map_err(Error::Stopped)
+}
+
+/// Process 1, as in a container, ignores every signal for which it has no handler. There is nothing
+/// to save, because a node must survive a crash anyway.
+fn exit_on_termination() -> Result<(), Stop> {
+    if process::id() != 1 {
+        return Ok(());
+    }
+    system::on_termination(|| process::exit(0))
+        .map_err(|error| Stop::system("handle signals", error, "Allow more open files."))
 }
 
 /// Checks that the nodes can start again from their disks.

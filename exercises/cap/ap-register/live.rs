@@ -12,6 +12,7 @@ impl Contract for Live {
     type Node = Replica;
 
     const EXAMPLES: &[&str] = &["SET x 5", "GET x"];
+    const TOLERATED_FAILURES: Option<usize> = Some(Self::NODES - 1);
     const PROMISE: &str = "no node goes back, and all agree in the end";
 
     fn node(id: NodeId) -> Replica {

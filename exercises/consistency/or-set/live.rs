@@ -16,6 +16,7 @@ impl Contract for Live {
     type Node = Member;
 
     const EXAMPLES: &[&str] = &["SADD list milk", "SMEMBERS list", "SREM list milk"];
+    const TOLERATED_FAILURES: Option<usize> = Some(Self::NODES - 1);
     const PROMISE: &str = "no node loses a change that it has made, and all agree in the end";
     // Nodes send each other the whole list many times per second.
     const WARNING_SIZE: usize = 128 << 10;

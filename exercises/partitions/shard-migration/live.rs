@@ -40,6 +40,7 @@ impl Contract for Live {
     type Node = Server;
 
     const EXAMPLES: &[&str] = &["INCR a", "GET a", "MOVE a n1", "INCRBY a 5 ID 7"];
+    const TOLERATED_FAILURES: Option<usize> = Some(0);
     const PROMISE: &str = "the servers answer like one store while shards move";
 
     fn node(id: NodeId) -> Server {

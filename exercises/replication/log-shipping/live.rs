@@ -14,6 +14,7 @@ impl Contract for Live {
     type Node = Replica;
 
     const EXAMPLES: &[&str] = &["SET x 5", "GET x", "ADD x 2", "LAG n1"];
+    const TOLERATED_FAILURES: Option<usize> = Some(0);
     const PROMISE: &str = "followers show only what the leader had, never go back, and catch up";
 
     fn node(id: NodeId) -> Replica {

@@ -1,15 +1,21 @@
 //! What a server tells its clients about itself.
 
 use std::fs;
+use std::time::{Instant, UNIX_EPOCH};
 
 use simulator::NodeId;
 
+use super::health::{Health, PeerHealth};
 use super::service::Service;
-use crate::members::Address;
+use super::statistics::Statistics;
+use crate::members::{Address, node_ids};
+use crate::membership::Reach;
 
 /// Libraries choose their features by this number. It is the first Redis that knew all of their
 /// handshake.
 pub const VERSION: &str = "7.2.0";
+
+pub const LAST_SLOT: u16 = 16_383;
 
 pub struct About {
     pub service: Service,
@@ -20,6 +26,9 @@ pub struct About {
     /// Where cluster clients should go. Default: they stay here.
     pub leader: Option<NodeId>,
     pub size: Size,
+    pub health: Health,
+    pub statistics: Statistics,
+    started: Instant,
 }
 
 /// What a node has on its disk. Only its design knows how many of the clients' keys that is.
@@ -31,6 +40,20 @@ pub struct Size {
 }
 
 impl About {
+    pub fn new(service: Service, node: Option<NodeId>, own: Address) -> About {
+        let all = node_ids(service.members.addresses.len()).into_iter();
+        About {
+            health: Health::new(all.filter(|other| Some(*other) != node)),
+            service,
+            node,
+            own,
+            leader: None,
+            size: Size::default(),
+            statistics: Statistics::default(),
+            started: Instant::now(),
+        }
+    }
+
     /// Where cluster clients should go, and then where they can ask if nobody is there.
     pub fn addresses(&self) -> Vec<&Address> {
         let Some(node) = self.node else {
@@ -48,31 +71,128 @@ impl About {
         format!("{:035}{:05}", host.unwrap_or(0), address.port)
     }
 
-    /// The reply to `INFO`.
-    pub fn info(&self) -> String {
-        let mut lines = vec![
-            "# Server".to_owned(),
+    /// The peer at this address, if it is not connected.
+    pub fn missing_at(&self, address: &Address) -> Option<&PeerHealth> {
+        let mut all = self.service.members.addresses.iter();
+        let node = NodeId::new(all.position(|other| other == address)?);
+        self.health
+            .peers
+            .get(&node)
+            .filter(|peer| peer.reach != Reach::Connected)
+    }
+
+    /// The reply to `CLUSTER NODES`. One shard has all keys, and nodes talk to each other at the
+    /// port for clients.
+    pub fn cluster_nodes(&self) -> String {
+        let addresses = self.addresses();
+        let lines = addresses.iter().map(|&address| {
+            let myself = if *address == self.own { "myself," } else { "" };
+            let (role, master, slots) = match addresses[0] {
+                first if first == address => ("master", "-".to_owned(), format!(" 0-{LAST_SLOT}")),
+                first => ("slave", self.name_of(first), String::new()),
+            };
+            let (flag, since, link) = match self.missing_at(address) {
+                None => ("", UNIX_EPOCH, "connected"),
+                Some(peer) if peer.reach == Reach::Connecting => ("", peer.since, "disconnected"),
+                Some(peer) => (",fail?", peer.since, "disconnected"),
+            };
+
+            let since = since.duration_since(UNIX_EPOCH).unwrap_or_default().as_millis();
+            let (id, host, port) = (self.name_of(address), &address.host, address.port);
+            format!("{id} {host}:{port}@{port} {myself}{role}{flag} {master} {since} 0 1 {link}{slots}\n")
+        });
+        lines.collect()
+    }
+
+    /// The reply to `CLUSTER INFO`.
+    pub fn cluster_info(&self) -> String {
+        as_text(&self.cluster_fields())
+    }
+
+    /// The reply to `INFO` for these sections, or else for all.
+    pub fn info(&self, wanted: &[String]) -> String {
+        let is_named = |name: &str| wanted.iter().any(|word| word.eq_ignore_ascii_case(name));
+        let wants_all =
+            wanted.is_empty() || ["all", "default", "everything"].into_iter().any(is_named);
+
+        let memory = resident_bytes().map(|bytes| format!("used_memory_rss:{bytes}"));
+        let sections = [
+            ("Server", self.server_fields()),
+            ("Persistence", vec!["loading:0".to_owned()]),
+            ("Cluster", self.cluster_fields()),
+            ("Stats", self.statistics.totals()),
+            ("Errorstats", self.statistics.errors()),
+            ("Latencystats", self.statistics.latencies()),
+            ("Node", self.node_fields()),
+            ("Memory", Vec::from_iter(memory)),
+        ];
+        let shown = sections
+            .iter()
+            .filter(|(name, _)| wants_all || is_named(name));
+        let texts = shown.map(|(name, fields)| format!("# {name}\r\n{}", as_text(fields)));
+        Vec::from_iter(texts).join("\r\n")
+    }
+
+    fn server_fields(&self) -> Vec<String> {
+        vec![
             "server_name:faultline".to_owned(),
             format!("redis_version:{VERSION}"),
-            "loading:0".to_owned(),
+            format!("uptime_in_seconds:{}", self.started.elapsed().as_secs()),
             format!("nodes:{}", self.service.members.addresses.len()),
-            String::new(),
+        ]
+    }
+
+    fn node_fields(&self) -> Vec<String> {
+        let Some(node) = self.node else {
+            return vec!["# This is the proxy. Ask a node for its size.".to_owned()];
+        };
+        vec![
+            format!("node:{node}"),
+            format!("disk_keys:{}", self.size.keys),
+            format!("disk_bytes:{}", self.size.bytes),
+            format!("disk_file_bytes:{}", self.size.file_bytes),
+        ]
+    }
+
+    fn cluster_fields(&self) -> Vec<String> {
+        let addresses = &self.service.members.addresses;
+        let state = if self.health.is_available {
+            "ok"
+        } else {
+            "fail"
+        };
+        let mut fields = vec![
+            format!("cluster_state:{state}"),
+            format!("cluster_known_nodes:{}", addresses.len()),
+            format!(
+                "cluster_reachable_nodes:{}",
+                addresses.len() - self.health.missing()
+            ),
         ];
 
-        if let Some(node) = self.node {
-            lines.extend([
-                "# Node".to_owned(),
-                format!("node:{node}"),
-                format!("disk_keys:{}", self.size.keys),
-                format!("disk_bytes:{}", self.size.bytes),
-                format!("disk_file_bytes:{}", self.size.file_bytes),
-            ]);
-            lines.extend(resident_bytes().map(|bytes| format!("used_memory_rss:{bytes}")));
-        } else {
-            lines.push("# This is the proxy. Ask a node for its size.".to_owned());
+        for (node, peer) in &self.health.peers {
+            let (state, reason) = match &peer.reach {
+                Reach::Connecting => ("connecting", None),
+                Reach::Connected => ("connected", None),
+                Reach::Unreachable(reason) => ("unreachable", Some(reason)),
+                Reach::Refused(reason) => ("refused", Some(reason)),
+            };
+            let since = humantime::format_rfc3339_seconds(peer.since);
+            let address = &addresses[node.index()];
+            fields.push(format!(
+                "peer_{node}:address={address},state={state},since={since}"
+            ));
+            // Libraries split a value at its commas.
+            fields.extend(
+                reason.map(|reason| format!("peer_{node}_reason:{}", reason.replace(',', ""))),
+            );
         }
-        lines.join("\r\n") + "\r\n"
+        fields
     }
+}
+
+fn as_text(fields: &[String]) -> String {
+    fields.iter().flat_map(|field| [field, "\r\n"]).collect()
 }
 
 /// The memory that this process occupies. Only Linux has this file.

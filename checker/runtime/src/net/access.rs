@@ -1,12 +1,11 @@
 //! Who may use a connection: clients present the secret with `AUTH`, and peers in their greeting.
 
-use std::hint::black_box;
-
+use ctutils::CtEq;
 use simulator::NodeId;
 
 use super::{GREETING, MESSAGE};
+use crate::Reply;
 use crate::members::{Members, node_ids};
-use crate::{Reply, resp};
 
 /// Libraries recognize the first word of each.
 pub const NO_AUTH: &str = "NOAUTH send AUTH with the cluster's secret first";
@@ -23,14 +22,14 @@ pub enum Admission {
 
 pub struct Access {
     pub is_authenticated: bool,
-    /// The node that sends its messages on this connection.
+    /// The node that has opened this connection.
     pub peer: Option<NodeId>,
 }
 
 /// The first command on a link. It also reveals nodes that were given different lists of peers.
-pub fn greeting(members: &Members, from: NodeId, to: NodeId) -> Vec<u8> {
+pub fn greeting(members: &Members, from: NodeId, to: NodeId) -> [String; 4] {
     let secret = members.secret.as_deref().unwrap_or_default();
-    resp::encode(&[GREETING, secret, &from.to_string(), &describe(members, to)])
+    [GREETING, secret, &from.to_string(), &describe(members, to)].map(str::to_owned)
 }
 
 fn describe(members: &Members, node: NodeId) -> String {
@@ -140,9 +139,7 @@ fn is_at(words: &[Vec<u8>], index: usize, name: &str) -> bool {
 
 /// Does not stop at the first difference, whose position the response time would give away.
 fn is_secret(given: &[u8], secret: &str) -> bool {
-    let pairs = given.iter().zip(secret.as_bytes());
-    let difference = pairs.fold(0, |bits, (one, other)| black_box(bits | (one ^ other)));
-    difference == 0 && given.len() == secret.len()
+    given.ct_eq(secret.as_bytes()).into()
 }
 
 #[cfg(test)]

@@ -7,14 +7,15 @@ use std::time::{Duration, Instant};
 use mio::Token;
 use mio::event::Event;
 use mio::net::TcpStream;
-use simulator::secs;
+use simulator::{NodeId, secs};
 
 use super::about::About;
 use super::access::{Access, Admission, NO_AUTH};
 use super::decoder::{Decoder, Frame};
 use super::service::Service;
 use super::session::{Session, Step};
-use super::{Command, MESSAGE, is_internal, unless_blocked};
+use super::statistics::Statistics;
+use super::{Command, MESSAGE, STATUS, is_internal, release_if_idle, unless_blocked};
 use crate::Reply;
 use crate::system::SHORT_READ_DRAINS;
 
@@ -25,6 +26,8 @@ const GRACE: Duration = secs(1);
 /// How long a connection can stay open without the secret, and how many bytes it can send.
 const LOGIN_TIME: Duration = secs(60);
 const LOGIN_BYTES: u64 = 16 << 10;
+/// A probe that has been silent for this long has lost its machine, or has given up.
+const PROBE_IDLE_TIME: Duration = secs(60);
 
 /// Libraries know these words, and raise an error of their own for them.
 pub const FULL: &str = "ERR max number of clients reached";
@@ -32,8 +35,14 @@ pub const FULL: &str = "ERR max number of clients reached";
 #[derive(Clone, Copy, PartialEq)]
 pub enum Role {
     Client,
+    /// It has not presented the secret yet, so it takes no client's place.
+    Anonymous,
     /// Another process of this run.
     Peer,
+    /// A peer that has sent messages.
+    Link,
+    /// A peer that has asked for this node's status.
+    Probe,
     /// It came at this time, when there was no room for clients. Peers use the same port, and must still get in.
     Surplus(Instant),
 }
@@ -51,7 +60,7 @@ enum State {
 
 /// What a connection needs for its turn.
 pub struct Turn<'a> {
-    pub about: &'a About,
+    pub about: &'a mut About,
     pub buffer: &'a mut [u8],
     /// Whether there is memory for commands that have to wait.
     pub reads_ahead: bool,
@@ -62,7 +71,7 @@ pub struct Turn<'a> {
 
 pub struct Connection {
     pub role: Role,
-    pub access: Access,
+    access: Access,
     opened: Instant,
     /// How many bytes have arrived.
     received: u64,
@@ -119,6 +128,11 @@ impl Connection {
             self.is_readable = !self.has_ended;
         }
         self.is_ending |= event.is_read_closed();
+    }
+
+    /// The node that sends its messages on this connection.
+    pub fn sender(&self) -> Option<NodeId> {
+        self.access.peer.filter(|_| self.role == Role::Link)
     }
 
     /// The memory that its input takes.
@@ -181,24 +195,33 @@ impl Connection {
             .access
             .admit(words, &turn.about.service.members, turn.about.node);
 
-        let name = words.first().filter(|_| self.access.is_authenticated);
+        let name = words.first().map_or(&[][..], Vec::as_slice);
         match self.role {
-            _ if name.is_some_and(|name| is_internal(name)) => self.role = Role::Peer,
-            Role::Surplus(_) if turn.vacancies == 0 => return self.close(&Reply::error(FULL)),
-            Role::Surplus(_) => (self.role, turn.vacancies) = (Role::Client, turn.vacancies - 1),
-            Role::Client | Role::Peer => {}
+            _ if !self.access.is_authenticated => {}
+            _ if name == MESSAGE.as_bytes() => self.role = Role::Link,
+            _ if name == STATUS.as_bytes() => self.role = Role::Probe,
+            _ if is_internal(name) => self.role = Role::Peer,
+            Role::Anonymous | Role::Surplus(_) => {
+                if turn.vacancies == 0 {
+                    return self.close(&Reply::error(FULL));
+                }
+                (self.role, turn.vacancies) = (Role::Client, turn.vacancies - 1);
+            }
+            Role::Client | Role::Peer | Role::Link | Role::Probe => {}
         }
         match admission {
             Admission::Execute => {}
-            Admission::Reply(reply) => return self.output.append(&mut reply.encode()),
+            Admission::Reply(reply) => {
+                return self.reply(&reply.encode(), &mut turn.about.statistics);
+            }
             Admission::Reject(reply) => return self.close(&reply),
         }
 
         match self.session.take(frame, turn.about) {
-            Step::Answer(mut bytes) => self.output.append(&mut bytes),
+            Step::Answer(bytes) => self.reply(&bytes, &mut turn.about.statistics),
             Step::Quit => self.close(&Reply::Ok),
             Step::Pass(words) => {
-                if !matches!(&words[..], [name, _] if name == MESSAGE) {
+                if words[0] != MESSAGE {
                     self.state = State::Busy;
                     self.busy_since = Instant::now();
                 }
@@ -210,6 +233,7 @@ impl Connection {
     fn command(&self, words: Vec<String>, waited: Duration) -> Command {
         Command {
             client: self.token,
+            peer: self.access.peer,
             words,
             has_greeted: self.session.has_greeted,
             waited,
@@ -217,17 +241,34 @@ impl Connection {
     }
 
     /// Queues the answer to the command that waits, unless it needs another request.
-    pub fn answer(&mut self, reply: &Reply) {
+    pub fn answer(&mut self, reply: &Reply, statistics: &mut Statistics) {
         if self.state != State::Busy {
             return;
         }
 
         self.state = State::Open;
         match self.session.resume(reply) {
-            Step::Answer(mut bytes) => self.output.append(&mut bytes),
+            Step::Answer(bytes) => {
+                if self.is_for_clients() {
+                    statistics.count_request(self.busy_since.elapsed());
+                }
+                self.reply(&bytes, statistics);
+            }
             Step::Quit => self.close(&Reply::Ok),
             Step::Pass(words) => (self.state, self.follow_up) = (State::Busy, Some(words)),
         }
+    }
+
+    fn reply(&mut self, bytes: &[u8], statistics: &mut Statistics) {
+        if self.is_for_clients() {
+            statistics.count_reply(bytes);
+        }
+        self.output.extend_from_slice(bytes);
+    }
+
+    /// Whether its commands come from clients, directly or through a relay.
+    fn is_for_clients(&self) -> bool {
+        self.access.peer.is_none() && self.role != Role::Probe
     }
 
     /// Queues a last answer. No further command is carried out.
@@ -257,8 +298,11 @@ impl Connection {
                 Err(_) => return false,
             };
         }
+        release_if_idle(&mut self.output);
+
         match self.state {
-            _ if self.has_ended && self.role == Role::Peer => false,
+            _ if self.has_ended && matches!(self.role, Role::Peer | Role::Link) => false,
+            _ if self.role == Role::Probe && self.busy_since.elapsed() > PROBE_IDLE_TIME => false,
             _ if !self.output.is_empty() => true,
             State::Open => self.has_input || !self.has_ended,
             State::Busy => true,

@@ -11,13 +11,15 @@ const LARGEST_COMMAND: usize = 3 * LARGEST_WORD;
 const MOST_WORDS: usize = 1 << 10;
 /// A message can hold a node's whole state.
 pub const LARGEST_MESSAGE: usize = 64 << 20;
+/// Room for the two numbers that follow a message.
+const MESSAGE_TRAILER: usize = 40;
 /// A greater count or length is taken for garbage, and not skipped.
 const LARGEST_NUMBER: usize = 512 << 20;
 
 const TOO_LARGE: &str = "ERR the command is too large; a key or value can have at most 4 MiB";
 const TOO_MANY: &str = "ERR the command is too large; it can have at most 1024 words";
 const NOT_RESP: &str = "ERR expected an array of strings, as redis-cli sends it";
-const BAD_QUOTES: &str = "ERR in a plain line, quotes must enclose a whole word, with no backslash";
+const BAD_QUOTES: &str = "ERR in a plain line, quotes must enclose a whole word";
 
 /// The words of a command, or why it is refused.
 pub type Frame = Result<Vec<Vec<u8>>, &'static str>;
@@ -63,10 +65,7 @@ impl Decoder {
             is_refused: count > MOST_WORDS,
             ..Decoder::default()
         };
-        Ok(match count {
-            0 => Some(Ok(Vec::new())),
-            _ => self.is_refused.then_some(Err(TOO_MANY)),
-        })
+        Ok(self.is_refused.then_some(Err(TOO_MANY)))
     }
 
     fn word(&mut self, rest: &mut &[u8]) -> Result<Option<Frame>, &'static str> {
@@ -75,11 +74,14 @@ impl Decoder {
             return Ok(None);
         };
         let fits = match self.words.first() {
-            Some(name) if is_internal(name) => self.size + length <= LARGEST_MESSAGE,
+            Some(name) if is_internal(name) => {
+                self.size + length <= LARGEST_MESSAGE + MESSAGE_TRAILER
+            }
             _ => length <= LARGEST_WORD && self.size + length <= LARGEST_COMMAND,
         };
         if self.is_refused || !fits {
             (*rest, self.skip) = (after, length + 2);
+            self.words.clear();
             self.missing -= 1;
             let was_refused = std::mem::replace(&mut self.is_refused, true);
             return Ok((!was_refused).then_some(Err(TOO_LARGE)));
@@ -109,7 +111,12 @@ fn number(
         return (rest.len() < LONGEST).then_some(None).ok_or(NOT_RESP);
     };
     let digits = str::from_utf8(&rest[1..end]).map_err(|_| NOT_RESP)?;
-    let number: u128 = digits.trim_end().parse().map_err(|_| NOT_RESP)?;
+    let number = match digits.trim_end().parse::<i128>() {
+        Ok(number @ 0..) => number,
+        // Redis skips a null array, as it skips an empty one.
+        Ok(_) if mark == b'*' => 0,
+        _ => return Err(NOT_RESP),
+    };
     *rest = &rest[end + 1..];
     let number = usize::try_from(number).ok();
     let number = number.filter(|number| *number <= LARGEST_NUMBER);
@@ -148,29 +155,63 @@ fn line(rest: &mut &[u8], searched: &mut usize) -> Result<Option<Frame>, &'stati
 
 fn split(mut text: &[u8]) -> Frame {
     let mut words = Vec::new();
-    while let Some(first) = text.first() {
-        let is_quote = |byte: &u8| b"\"'".contains(byte);
-        let (word, after) = if is_quote(first) {
-            let end = text[1..].iter().position(|byte| byte == first);
-            let end = end.ok_or(BAD_QUOTES)? + 1;
-            (&text[1..end], &text[end + 1..])
-        } else {
-            let end = text.iter().position(u8::is_ascii_whitespace);
-            text.split_at(end.unwrap_or(text.len()))
-        };
-        let is_unclear = match is_quote(first) {
-            true => word.contains(&b'\\') || !after.first().is_none_or(u8::is_ascii_whitespace),
-            false => word.iter().any(is_quote),
-        };
-        match () {
-            () if is_unclear => return Err(BAD_QUOTES),
-            () if word.len() > LARGEST_WORD => return Err(TOO_LARGE),
-            () if words.len() == MOST_WORDS => return Err(TOO_MANY),
-            () => words.push(word.to_vec()),
+    while !text.is_empty() {
+        let word = take_word(&mut text).ok_or(BAD_QUOTES)?;
+        if word.len() > LARGEST_WORD {
+            return Err(TOO_LARGE);
         }
-        text = after.trim_ascii_start();
+        if words.len() == MOST_WORDS {
+            return Err(TOO_MANY);
+        }
+        words.push(word);
+        text = text.trim_ascii_start();
     }
     Ok(words)
+}
+
+/// Returns `None` if a quote is not closed, or closes before the word ends.
+fn take_word(text: &mut &[u8]) -> Option<Vec<u8>> {
+    let mut word = Vec::new();
+    let quote = loop {
+        match text.split_off_first() {
+            Some(&quote @ (b'"' | b'\'')) => break quote,
+            Some(byte) if !byte.is_ascii_whitespace() => word.push(*byte),
+            _ => return Some(word),
+        }
+    };
+
+    loop {
+        match *text.split_off_first()? {
+            b'\\' if quote == b'"' || text.first() == Some(&quote) => word.push(take_escape(text)?),
+            byte if byte != quote => word.push(byte),
+            _ => {
+                return text
+                    .first()
+                    .is_none_or(u8::is_ascii_whitespace)
+                    .then_some(word);
+            }
+        }
+    }
+}
+
+/// Takes what follows a backslash.
+fn take_escape(text: &mut &[u8]) -> Option<u8> {
+    let hex = |digit: &u8| char::from(*digit).to_digit(16);
+    if let [b'x', high, low, rest @ ..] = *text
+        && let (Some(high), Some(low)) = (hex(high), hex(low))
+    {
+        *text = rest;
+        return Some((16 * high + low) as u8);
+    }
+
+    Some(match *text.split_off_first()? {
+        b'a' => 0x07,
+        b'b' => 0x08,
+        b'n' => b'\n',
+        b'r' => b'\r',
+        b't' => b'\t',
+        other => other,
+    })
 }
 
 #[cfg(test)]
@@ -213,7 +254,7 @@ mod tests {
             TOO_LARGE,
             TOO_MANY,
             "set|x|it's 5|",
-            BAD_QUOTES,
+            "SET|x|5\n",
             BAD_QUOTES,
             "GET|x",
         ];
@@ -228,7 +269,7 @@ mod tests {
             (b"POST / HTTP/1.1\r\n\r\nSET x 5\r\n", NOT_RESP),
             (b"GET /x HTTP/1.1\r\n", NOT_RESP),
             (b"\x16\x03\x01\nSET x 5\r\n", NOT_RESP),
-            (b"*-1\r\n", NOT_RESP),
+            (b"*1\r\n$-1\r\n", NOT_RESP),
             (b"*1\r\n$1\r\nabc", NOT_RESP),
             (&[b'*'; 30], NOT_RESP),
             (b"*1099511627776\r\n", TOO_MANY),

@@ -11,7 +11,7 @@ use mio::net::TcpStream;
 use mio::{Interest, Registry, Token, Waker};
 use simulator::{Time, ms, secs};
 
-use super::unless_blocked;
+use super::{release_if_idle, unless_blocked};
 use crate::members::Address;
 use crate::resp;
 
@@ -28,12 +28,6 @@ const PING_TIMEOUT: Duration = secs(5);
 /// A peer replies only to greetings and pings.
 const LONGEST_REPLY: usize = 1 << 10;
 
-#[derive(Clone, PartialEq)]
-pub enum Status {
-    Connected,
-    Failed(String),
-}
-
 pub struct Link {
     address: Address,
     is_remote: bool,
@@ -43,8 +37,7 @@ pub struct Link {
     output: Vec<u8>,
     /// The time of the callback that sent the last queued message.
     last_sent: Option<Time>,
-    status: Option<Status>,
-    has_news: bool,
+    has_failed: bool,
 }
 
 enum State {
@@ -56,8 +49,6 @@ enum State {
 
 struct Open {
     stream: TcpStream,
-    /// The beginning of a reply.
-    input: Vec<u8>,
     last_ping: Instant,
     awaits_reply: bool,
     /// Whether the kernel's buffer was full at the last write.
@@ -74,8 +65,7 @@ impl Link {
             state: State::Closed,
             output: Vec::new(),
             last_sent: None,
-            status: None,
-            has_news: false,
+            has_failed: false,
         }
     }
 
@@ -84,8 +74,8 @@ impl Link {
     pub fn send(&mut self, bytes: &[u8], sent: Time, waker: &Arc<Waker>) {
         match &mut self.state {
             State::Closed => {
-                if let Err(error) = self.connect(Arc::clone(waker)) {
-                    return self.fail(&error);
+                if self.connect(Arc::clone(waker)).is_err() {
+                    return self.fail();
                 }
             }
             State::Open(open) if self.is_remote && open.is_ping_due() => {
@@ -103,32 +93,26 @@ impl Link {
 
     /// Reads the peer's replies.
     pub fn receive(&mut self) {
-        if let State::Open(open) = &mut self.state {
-            match open.read() {
-                Ok(true) => self.set_status(Status::Connected),
-                Ok(false) => {}
-                Err(error) => self.fail(&error),
-            }
+        if let State::Open(open) = &mut self.state
+            && open.read().is_err()
+        {
+            self.fail();
         }
     }
 
     /// Hands as much output as possible to the kernel.
     pub fn flush(&mut self, registry: &Registry) {
-        if let Err(error) = self.try_flush(registry) {
-            self.fail(&error);
+        if self.try_flush(registry).is_err() {
+            self.fail();
         }
-    }
-
-    /// Returns the status, if it has changed since the last call.
-    pub fn news(&mut self) -> Option<Status> {
-        mem::take(&mut self.has_news).then(|| self.status.clone())?
+        release_if_idle(&mut self.output);
     }
 
     fn connect(&mut self, waker: Arc<Waker>) -> io::Result<()> {
-        let pause = match self.status {
-            None => Duration::ZERO,
-            Some(_) if self.is_remote => REMOTE_RETRY,
-            Some(_) => LOCAL_RETRY,
+        let pause = if self.has_failed {
+            retry_pause(&self.address)
+        } else {
+            Duration::ZERO
         };
         let address = self.address.clone();
         let (sender, result) = channel();
@@ -156,19 +140,15 @@ impl Link {
         open.write(&mut self.output)?;
         // If this node was the slow one, the reply is waiting.
         if self.is_remote && open.is_reply_late() && !open.read()? {
-            return Err(io::Error::other("it does not respond"));
+            return Err(ErrorKind::TimedOut.into());
         }
         Ok(())
     }
 
-    fn fail(&mut self, error: &io::Error) {
+    /// The peer's probe finds and reports the reason.
+    fn fail(&mut self) {
         (self.state, self.output) = (State::Closed, Vec::new());
-        self.set_status(Status::Failed(error.to_string()));
-    }
-
-    fn set_status(&mut self, status: Status) {
-        self.has_news |= self.status.as_ref() != Some(&status);
-        self.status = Some(status);
+        self.has_failed = true;
     }
 }
 
@@ -179,7 +159,6 @@ impl Open {
         registry.register(&mut stream, token, Interest::READABLE | Interest::WRITABLE)?;
         Ok(Open {
             stream,
-            input: Vec::new(),
             // The greeting counts as the first ping.
             last_ping: Instant::now(),
             awaits_reply: true,
@@ -211,38 +190,23 @@ impl Open {
         Ok(())
     }
 
-    /// Returns whether a reply has arrived. A rejection is an error.
+    /// Returns whether a reply has arrived. A peer that rejects the greeting closes the connection.
     fn read(&mut self) -> io::Result<bool> {
         let (mut buffer, mut has_reply) = ([0; LONGEST_REPLY], false);
         while let Some(count) = unless_blocked(self.stream.read(&mut buffer))? {
             if count == 0 {
-                return Err(io::Error::new(
-                    ErrorKind::UnexpectedEof,
-                    "it closed the connection",
-                ));
+                return Err(ErrorKind::UnexpectedEof.into());
             }
-            self.input.extend(&buffer[..count]);
-            if !self.input.ends_with(b"\n") && self.input.len() < LONGEST_REPLY {
-                continue;
-            }
-
-            check_reply(&String::from_utf8_lossy(&mem::take(&mut self.input)))?;
             (self.awaits_reply, has_reply) = (false, true);
         }
         Ok(has_reply)
     }
 }
 
-fn check_reply(reply: &str) -> io::Result<()> {
-    if reply.starts_with('+') {
-        return Ok(());
+pub fn retry_pause(address: &Address) -> Duration {
+    if address.is_loopback() {
+        LOCAL_RETRY
+    } else {
+        REMOTE_RETRY
     }
-
-    // Another kind of server may quote the greeting, and with it the secret.
-    let reason = reply.strip_prefix("-REJECTED ");
-    Err(io::Error::other(
-        reason
-            .unwrap_or("the server there is not a node")
-            .trim_end(),
-    ))
 }

@@ -2,24 +2,28 @@
 
 mod about;
 mod access;
+mod command_table;
 mod connection;
 mod decoder;
+mod health;
 mod link;
+pub(crate) mod probe;
 pub mod proxy;
 mod relay;
 mod service;
 mod session;
 mod sockets;
+mod statistics;
 
 use std::io::{self, ErrorKind};
 use std::time::Duration;
 
 use mio::Token;
-use simulator::secs;
+use simulator::{NodeId, secs};
 
 pub use self::about::Size;
 pub use self::decoder::LARGEST_MESSAGE;
-pub use self::link::Status;
+pub(crate) use self::health::Health;
 pub use self::relay::{Errand, RELAY};
 pub use self::service::Service;
 pub use self::sockets::Sockets;
@@ -30,6 +34,12 @@ pub const MESSAGE: &str = "FAULTLINE.MESSAGE";
 
 /// The first word of the command with which a node introduces itself to a peer.
 const GREETING: &str = "FAULTLINE.PEER";
+
+/// The command with which a probe asks a node about its data folder.
+pub(crate) const STATUS: &str = "FAULTLINE.STATUS";
+
+/// How much memory an empty output buffer keeps, in bytes.
+const IDLE_BUFFER: usize = 16 << 10;
 
 /// How long a client library waits for an answer. After five seconds, redis-py would send its command a second time.
 pub const LIBRARY_DEADLINE: Duration = secs(4);
@@ -42,6 +52,8 @@ const NO_PASSWORD: &str = "ERR there are no passwords; connect without one";
 /// A message, or a command that is not about the connection itself.
 pub struct Command {
     pub client: Token,
+    /// The node that has sent it, if any.
+    pub peer: Option<NodeId>,
     /// There is at least one, and the first is in upper case.
     pub words: Vec<String>,
     /// Whether the client has said `HELLO`, as libraries do. Most of them cannot follow `MOVED`.
@@ -87,9 +99,16 @@ pub fn unsupported(words: &[&str], commands: &[&str], examples: &[&str]) -> Repl
 
 /// Whether a command with this name comes from this program, and not from a client.
 fn is_internal(name: &[u8]) -> bool {
-    [MESSAGE, RELAY, GREETING]
+    [MESSAGE, RELAY, GREETING, STATUS]
         .map(str::as_bytes)
         .contains(&name)
+}
+
+/// Frees a large buffer once it is empty. Shrinking it in place would fragment the heap.
+fn release_if_idle(buffer: &mut Vec<u8>) {
+    if buffer.is_empty() && buffer.capacity() > IDLE_BUFFER {
+        *buffer = Vec::new();
+    }
 }
 
 /// How many bytes were read or written, or `None` if the socket is not ready.

@@ -6,7 +6,8 @@ use std::{io, thread};
 
 use simulator::ms;
 
-use super::{Command, Errand, LIBRARY_DEADLINE, Service, Sockets};
+use super::{Command, Errand, LIBRARY_DEADLINE, Service, Sockets, probe};
+use crate::membership::Outcome;
 
 /// How far the proxy's port is from the first node's. The port after the nodes' may be meant for another run.
 const DISTANCE: u16 = 20_000;
@@ -18,8 +19,18 @@ pub fn start(service: Service, is_repeatable: fn(&[String]) -> bool) -> io::Resu
     let usual_port = first_port.checked_add(DISTANCE).unwrap_or(0);
     let mut sockets = listen(usual_port).or_else(|_| listen(0))?;
     let port = sockets.about.own.port;
+    let observations = probe::start(&service.members, None, &sockets.waker)?;
+    let mut available = vec![false; service.members.addresses.len()];
     thread::Builder::new().spawn(move || {
         loop {
+            for observation in observations.try_iter() {
+                let (node, outcome) = (observation.peer, observation.outcome);
+                available[node.index()] =
+                    matches!(&outcome, Outcome::Status(status) if status.is_available);
+                sockets.about.health.set(node, outcome.reach());
+                sockets.about.health.is_available = available.contains(&true);
+            }
+
             for Command {
                 client,
                 words,
@@ -30,6 +41,7 @@ pub fn start(service: Service, is_repeatable: fn(&[String]) -> bool) -> io::Resu
                 sockets.relay(Errand {
                     client,
                     is_repeatable: is_repeatable(&words),
+                    is_stale_read: (service.is_stale_read)(&words),
                     words,
                     node: None,
                     deadline: Instant::now() + LIBRARY_DEADLINE.saturating_sub(waited),

@@ -29,6 +29,8 @@ pub const RELAY: &str = "FAULTLINE.RELAY";
 
 /// How many commands are relayed at a time.
 const COURIERS: usize = 8;
+/// How many stale reads are relayed in addition, so that they never wait behind writes.
+const STALE_READ_COURIERS: usize = 8;
 /// How long a node has to answer a command that another node could be asked instead.
 const PATIENCE: Duration = secs(1);
 /// The pause between attempts, while the nodes elect a leader.
@@ -46,10 +48,16 @@ pub struct Errand {
     pub node: Option<NodeId>,
     /// Whether a second copy with the same session and number has no further effect.
     pub is_repeatable: bool,
+    pub is_stale_read: bool,
     pub deadline: Instant,
 }
 
 pub struct Relay {
+    stale_reads: Pool,
+    others: Pool,
+}
+
+struct Pool {
     errands: VecDeque<Errand>,
     /// The last one is used first, so that the nodes have to remember few sessions.
     idle: Vec<Courier>,
@@ -77,10 +85,34 @@ enum Attempt {
 }
 
 impl Relay {
-    pub fn new(service: Service, waker: Arc<Waker>) -> Relay {
+    pub fn new(service: &Service, waker: &Arc<Waker>) -> Relay {
         Relay {
+            stale_reads: Pool::new(STALE_READ_COURIERS, service, Arc::clone(waker)),
+            others: Pool::new(COURIERS, service, Arc::clone(waker)),
+        }
+    }
+
+    pub fn add(&mut self, errand: Errand) {
+        if errand.is_stale_read {
+            self.stale_reads.add(errand);
+        } else {
+            self.others.add(errand);
+        }
+    }
+
+    /// Starts the errands that can start, and returns the answers to those that are over.
+    pub fn advance(&mut self) -> Vec<(Token, Reply)> {
+        let mut answers = self.stale_reads.advance();
+        answers.extend(self.others.advance());
+        answers
+    }
+}
+
+impl Pool {
+    fn new(couriers: usize, service: &Service, waker: Arc<Waker>) -> Pool {
+        Pool {
             errands: VecDeque::new(),
-            idle: (0..COURIERS)
+            idle: (0..couriers)
                 .map(|_| Courier::new(service.clone()))
                 .collect(),
             back: channel(),
@@ -88,13 +120,12 @@ impl Relay {
         }
     }
 
-    pub fn add(&mut self, errand: Errand) {
+    fn add(&mut self, errand: Errand) {
         self.errands.push_back(errand);
         let _ = self.waker.wake();
     }
 
-    /// Starts the errands that can start, and returns the answers to those that are over.
-    pub fn advance(&mut self) -> Vec<(Token, Reply)> {
+    fn advance(&mut self) -> Vec<(Token, Reply)> {
         let mut answers = Vec::new();
         for (courier, client, reply) in self.back.1.try_iter() {
             self.idle.iter_mut().for_each(|it| it.node = courier.node);
@@ -259,6 +290,7 @@ mod tests {
             words: vec![name.to_owned()],
             node: None,
             is_repeatable,
+            is_stale_read: false,
             deadline: Instant::now()
                 + if script.is_empty() {
                     ms(100)

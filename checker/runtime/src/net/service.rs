@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use crate::Contract;
+use crate::contract::is_stale_read;
 use crate::dialog::{AsJson, JsonDialog};
 use crate::members::Members;
 
@@ -12,13 +13,18 @@ pub struct Service {
     /// A line for each command of the contract, which begins with its name.
     pub commands: &'static [&'static str],
     pub timeout_note: Option<&'static str>,
+    pub(crate) tolerated_failures: usize,
+    pub(crate) is_stale_read: fn(&[String]) -> bool,
     pub(crate) new_dialog: fn() -> Option<JsonDialog>,
 }
 
 impl Service {
     pub fn of<C: Contract>(members: Members) -> Service {
+        let minority = (members.addresses.len() - 1) / 2;
         Service {
             members: Arc::new(members),
+            tolerated_failures: C::TOLERATED_FAILURES.unwrap_or(minority),
+            is_stale_read: is_stale_read::<C>,
             commands: C::COMMANDS,
             timeout_note: C::TIMEOUT_NOTE,
             new_dialog: || Some(Box::new(AsJson(C::dialog()?))),
@@ -38,6 +44,8 @@ impl Service {
             }),
             commands: &[],
             timeout_note: None,
+            tolerated_failures: 0,
+            is_stale_read: |_| false,
             new_dialog: || None,
         }
     }

@@ -1,13 +1,15 @@
 //! The commands that are about a connection, and never reach the learner's node: handshakes and transactions.
 
-use super::about::{About, VERSION};
+use super::about::{About, LAST_SLOT, VERSION};
 use super::decoder::Frame;
-use super::{NO_PASSWORD, is_internal};
+use super::{NO_PASSWORD, command_table, is_internal};
 use crate::Reply;
 use crate::dialog::{JsonDialog, Next, REQUEST};
+use crate::membership::Reach;
 use crate::resp::{array, bulk};
 
-const LAST_SLOT: u16 = 16_383;
+/// The settings of Redis that have a true value here. redis-benchmark warns without the first two.
+const SETTINGS: [(&str, &str); 3] = [("save", ""), ("appendonly", "yes"), ("databases", "1")];
 
 const HELLO_USAGE: &str = "ERR use HELLO [2 | 3] [AUTH default secret] [SETNAME name]";
 const NOT_ATOMIC: &str = "ERR the nodes cannot execute several commands atomically, so none of these \
@@ -181,17 +183,16 @@ impl Session {
         let is = |word: &str, wanted: &str| word.eq_ignore_ascii_case(wanted);
         let reply = match (words[0].as_str(), &words[1..]) {
             ("HELLO", arguments) => return Some(self.hello(arguments)),
-            ("COMMAND", []) => return Some(commands(about)),
+            ("COMMAND", []) => return Some(command_table::encode(about.service.commands)),
             ("CLUSTER", [what]) if is(what, "SLOTS") => return Some(slots(about)),
             ("CLUSTER", [what]) if is(what, "SHARDS") => return Some(self.shards(about)),
-            ("CLUSTER", [what]) if is(what, "NODES") => Reply::text(nodes(about)),
+            ("CLUSTER", [what]) if is(what, "NODES") => Reply::text(about.cluster_nodes()),
             ("CLUSTER", [what]) if is(what, "MYID") => Reply::text(about.name_of(&about.own)),
-            ("CLUSTER", [what]) if is(what, "INFO") => Reply::text("cluster_state:ok\r\n"),
-            // redis-benchmark asks for two settings, and warns if it gets none.
-            ("CONFIG", [what, name]) if is(what, "GET") => {
-                return Some(self.map([(name.as_str(), bulk(""))]));
+            ("CLUSTER", [what]) if is(what, "INFO") => Reply::text(about.cluster_info()),
+            ("CONFIG", [what, patterns @ ..]) if is(what, "GET") && !patterns.is_empty() => {
+                return Some(self.settings(patterns));
             }
-            ("INFO", _) => Reply::text(about.info()),
+            ("INFO", sections) => Reply::text(about.info(sections)),
             ("PING", []) => return Some(b"+PONG\r\n".into()),
             ("CLIENT", [what, _, _]) if is(what, "SETINFO") => Reply::Ok,
             ("CLIENT", [what, name]) if is(what, "SETNAME") => {
@@ -245,6 +246,22 @@ impl Session {
         ])
     }
 
+    /// A pattern is a name, or has one `*` in it.
+    fn settings(&self, patterns: &[String]) -> Vec<u8> {
+        let matches = |name: &str, pattern: &str| match pattern.split_once('*') {
+            Some((start, end)) => name
+                .strip_prefix(start)
+                .is_some_and(|rest| rest.ends_with(end)),
+            None => name == pattern,
+        };
+        let found = SETTINGS.into_iter().filter(|(name, _)| {
+            patterns
+                .iter()
+                .any(|pattern| matches(name, &pattern.to_lowercase()))
+        });
+        self.map(found.map(|(name, value)| (name, bulk(value))))
+    }
+
     /// The same as [`slots`], in the form of Redis 7.
     fn shards(&self, about: &About) -> Vec<u8> {
         let nodes = about
@@ -252,6 +269,11 @@ impl Session {
             .into_iter()
             .enumerate()
             .map(|(index, address)| {
+                let health = match about.missing_at(address) {
+                    None => "online",
+                    Some(peer) if peer.reach == Reach::Connecting => "loading",
+                    Some(_) => "failed",
+                };
                 self.map([
                     ("id", bulk(about.name_of(address))),
                     ("port", integer(address.port)),
@@ -259,17 +281,19 @@ impl Session {
                     ("endpoint", bulk(&address.host)),
                     ("role", bulk(if index == 0 { "master" } else { "replica" })),
                     ("replication-offset", integer(0_u16)),
-                    ("health", bulk("online")),
+                    ("health", bulk(health)),
                 ])
             });
         let range = array([0, LAST_SLOT].map(integer));
         array([self.map([("slots", range), ("nodes", array(nodes))])])
     }
 
-    fn map<const N: usize>(&self, pairs: [(&str, Vec<u8>); N]) -> Vec<u8> {
-        let head = match self.speaks_resp3 {
-            true => format!("%{N}\r\n"),
-            false => format!("*{}\r\n", 2 * N),
+    fn map<'a>(&self, pairs: impl IntoIterator<Item = (&'a str, Vec<u8>)>) -> Vec<u8> {
+        let pairs = Vec::from_iter(pairs);
+        let head = if self.speaks_resp3 {
+            format!("%{}\r\n", pairs.len())
+        } else {
+            format!("*{}\r\n", 2 * pairs.len())
         };
         let items = pairs
             .into_iter()
@@ -295,55 +319,20 @@ fn slots(about: &About) -> Vec<u8> {
     array([array(range.into_iter().chain(nodes))])
 }
 
-/// The same as [`slots`], with a line for each node. Nodes talk to each other at the port for clients.
-fn nodes(about: &About) -> String {
-    let addresses = about.addresses();
-    let lines = addresses.iter().map(|&address| {
-        let myself = if *address == about.own { "myself," } else { "" };
-        let (role, master, slots) = match addresses[0] {
-            first if first == address => ("master", "-".to_owned(), format!(" 0-{LAST_SLOT}")),
-            first => ("slave", about.name_of(first), String::new()),
-        };
-        let (id, host, port) = (about.name_of(address), &address.host, address.port);
-        format!("{id} {host}:{port}@{port} {myself}{role} {master} 0 0 1 connected{slots}\n")
-    });
-    lines.collect()
-}
-
-/// Cluster clients look up where a command has its key. It is always the second word.
-fn commands(about: &About) -> Vec<u8> {
-    array(about.service.commands.iter().map(|line| {
-        let name = line.split(' ').next().unwrap_or_default().to_lowercase();
-        let (at_least_two_words, none, key) = (b":-2\r\n".into(), array([]), integer(1_u16));
-        let (first, last, step) = (key.clone(), key.clone(), key);
-        array([
-            bulk(name),
-            at_least_two_words,
-            none.clone(),
-            first,
-            last,
-            step,
-            none,
-        ])
-    }))
-}
-
 #[cfg(test)]
 mod tests {
     use simulator::NodeId;
 
     use super::*;
-    use crate::net::{Service, Size};
+    use crate::net::Service;
 
     fn follower() -> About {
         let service = Service::at(&[7, 8]);
-        About {
-            own: service.members.addresses[0].clone(),
-            service,
-            node: Some(NodeId::new(0)),
-            leader: Some(NodeId::new(1)),
-            size: Size::default(),
-        }
+        let own = service.members.addresses[0].clone();
+        let mut about = About::new(service, Some(NodeId::new(0)), own);
+        about.leader = Some(NodeId::new(1));
+        about.health.set(NodeId::new(1), Reach::Connected);
+        about
     }
 
     /// The first word of each answer, and in brackets each command that is carried out. `!` is a command that is too large.

@@ -11,14 +11,14 @@ use mio::{Events, Interest, Poll, Token, Waker};
 use simulator::{NodeId, Time};
 
 use super::Command;
-use super::about::{About, Size};
+use super::about::About;
 use super::access::greeting;
 use super::connection::{Connection, FULL, Role, Turn};
-use super::link::{Link, Status};
+use super::link::Link;
 use super::relay::{Errand, Relay};
 use super::service::Service;
 use crate::members::Members;
-use crate::{Reply, system};
+use crate::{Reply, resp, system};
 
 const LISTENER: Token = Token(0);
 const WAKER: Token = Token(1);
@@ -68,14 +68,8 @@ impl Sockets {
         };
         let links = node.map_or_else(Vec::new, |node| links(members, node));
         Ok(Sockets {
-            relay: Relay::new(service.clone(), Arc::clone(&waker)),
-            about: About {
-                service,
-                node,
-                own,
-                leader: None,
-                size: Size::default(),
-            },
+            relay: Relay::new(&service, &waker),
+            about: About::new(service, node, own),
             waker,
             poll,
             events: Events::with_capacity(256),
@@ -117,7 +111,7 @@ impl Sockets {
         }
         let mut turn = Turn {
             vacancies: self.vacancies(),
-            about: &self.about,
+            about: &mut self.about,
             buffer: &mut self.buffer,
             reads_ahead,
             commands: Vec::new(),
@@ -137,18 +131,10 @@ impl Sockets {
         self.links[to.index()].send(bytes, sent, &self.waker);
     }
 
-    /// The links whose status has changed since the last call.
-    pub fn link_news(&mut self) -> Vec<(NodeId, Status)> {
-        let links = self.links.iter_mut().enumerate();
-        links
-            .filter_map(|(index, link)| Some((NodeId::new(index), link.news()?)))
-            .collect()
-    }
-
     /// Queues the answer to a client's command.
     pub fn answer(&mut self, client: Token, reply: &Reply) {
         if let Some(connection) = self.connections.get_mut(&client) {
-            connection.answer(reply);
+            connection.answer(reply, &mut self.about.statistics);
         }
     }
 
@@ -169,11 +155,7 @@ impl Sockets {
     fn drop_replaced_links(&mut self) {
         let (mut peers, mut replaced) = (BTreeSet::new(), Vec::new());
         for (token, connection) in self.connections.iter().rev() {
-            if connection
-                .access
-                .peer
-                .is_some_and(|peer| !peers.insert(peer))
-            {
+            if connection.sender().is_some_and(|peer| !peers.insert(peer)) {
                 replaced.push(*token);
             }
         }
@@ -191,26 +173,34 @@ impl Sockets {
     fn accept(&mut self) {
         for _ in 0..MOST_SURPLUS / 2 {
             match self.listener.accept() {
-                Ok((stream, _)) if self.vacancies() > 0 => self.add(stream, Role::Client),
-                Ok((stream, _)) => self.add(stream, Role::Surplus(Instant::now())),
+                Ok((stream, _)) => self.add(stream, self.role_of_newcomer()),
                 Err(error) => {
                     self.has_visitors = error.kind() == ErrorKind::ConnectionAborted;
                     break;
                 }
             };
         }
-        let mut surplus = 0;
+
+        // Connections without a place can borrow the vacant ones, and the oldest gives way.
         let newest_first = self.connections.iter().rev();
-        let pushed_out = newest_first.filter(|(_, it)| {
-            let is_surplus = matches!(it.role, Role::Surplus(_));
-            surplus += usize::from(is_surplus);
-            is_surplus && surplus > MOST_SURPLUS
-        });
+        let pushed_out = newest_first
+            .filter(|(_, connection)| matches!(connection.role, Role::Anonymous | Role::Surplus(_)))
+            .skip(self.vacancies() + MOST_SURPLUS);
         for token in pushed_out.map(|(token, _)| *token).collect::<Vec<_>>() {
             if let Some(mut connection) = self.connections.remove(&token) {
                 connection.close(&Reply::error(FULL));
                 connection.flush();
             }
+        }
+    }
+
+    fn role_of_newcomer(&self) -> Role {
+        if self.vacancies() == 0 {
+            Role::Surplus(Instant::now())
+        } else if self.about.service.members.secret.is_some() {
+            Role::Anonymous
+        } else {
+            Role::Client
         }
     }
 
@@ -232,7 +222,7 @@ impl Sockets {
 fn links(members: &Members, from: NodeId) -> Vec<Link> {
     let addresses = members.addresses.iter().enumerate();
     let links = addresses.map(|(index, address)| {
-        let greeting = greeting(members, from, NodeId::new(index));
+        let greeting = resp::encode(&greeting(members, from, NodeId::new(index)));
         Link::new(address.clone(), greeting, Token(FIRST_LINK + index))
     });
     links.collect()

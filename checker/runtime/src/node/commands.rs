@@ -23,6 +23,10 @@ const DEADLINE: Duration = secs(5);
 /// leader sends all open commands again with each new one, and more would keep it from its heartbeats.
 const MOST_OPEN: usize = 64;
 const MOST_OPEN_BYTES: usize = 16 << 10;
+/// A design keeps retrying the calls that have timed out. Without a majority, a node takes only
+/// stale reads once it has this many such calls or bytes, so that the retries leave time for them.
+const MOST_TIMED_OUT: usize = 256;
+const MOST_TIMED_OUT_BYTES: usize = 1 << 20;
 /// A key or value with more bytes than this causes a warning.
 const LARGE_WORD: usize = 16 << 10;
 /// How long a command waits for its turn.
@@ -42,6 +46,20 @@ pub struct Waiting {
     has_begun: bool,
     /// Whether it is a dialog's request that no relay has given an id.
     needs_id: bool,
+    is_stale_read: bool,
+}
+
+/// The calls that have timed out since the node last responded to one, apart from stale reads.
+#[derive(Default)]
+pub struct Backlog {
+    calls: usize,
+    bytes: usize,
+}
+
+impl Backlog {
+    fn is_full(&self) -> bool {
+        self.calls >= MOST_TIMED_OUT || self.bytes >= MOST_TIMED_OUT_BYTES
+    }
 }
 
 impl Waiting {
@@ -72,6 +90,7 @@ impl<C: Contract> Runtime<'_, C> {
             since: Time::from_micros(since),
             has_begun: false,
             needs_id: from_dialog.is_some() && id.is_none(),
+            is_stale_read: false,
         };
 
         let node = self.host.setup.id;
@@ -109,20 +128,29 @@ impl<C: Contract> Runtime<'_, C> {
     }
 
     fn warn(&mut self, cause: &str, bytes: usize) {
-        self.host.operator.report(&Report::Warning(format!(
+        self.host.network.operator.report(&Report::Warning(format!(
             "{cause} {} KiB; large values and stores slow the nodes down, which can cause timeouts or trigger an election",
             bytes.div_ceil(1 << 10)
         )));
     }
 
+    pub(super) fn has_calls_to_make(&self) -> bool {
+        !self.stale_reads.is_empty() || self.next_turn().is_some()
+    }
+
     /// What stands in the way of the next request, or `None` if it has to wait.
-    pub(super) fn next_turn(&self) -> Option<Room> {
+    fn next_turn(&self) -> Option<Room> {
         let (waiting, request) = self.requests.front()?;
         if waiting.has_begun {
             return Some(Room::Free);
         }
-        let open: usize = self.calls.values().map(|call| call.bytes).sum();
-        let fits = self.calls.len() < MOST_OPEN && open + waiting.bytes <= MOST_OPEN_BYTES;
+        if self.backlog.is_full() && !self.host.network.reaches_majority() {
+            return None;
+        }
+
+        let open = || self.calls.values().filter(|call| !call.is_stale_read);
+        let (count, bytes) = (open().count(), open().map(|call| call.bytes).sum::<usize>());
+        let fits = count < MOST_OPEN && bytes + waiting.bytes <= MOST_OPEN_BYTES;
         let room = match C::capacity(self.driver.node(), request) {
             Some((capacity, _)) => {
                 let limit = self.gauge.next_limit(C::WARNING_SIZE, capacity);
@@ -134,7 +162,7 @@ impl<C: Contract> Runtime<'_, C> {
             }
             None => Room::Free,
         };
-        ((fits || self.calls.is_empty()) && room != Room::Later).then_some(room)
+        ((fits || count == 0) && room != Room::Later).then_some(room)
     }
 
     fn term(&self) -> Option<u64> {
@@ -142,6 +170,16 @@ impl<C: Contract> Runtime<'_, C> {
     }
 
     pub(super) fn make_calls(&mut self) -> Result<(), Stop> {
+        for _ in 0..MOST_OPEN {
+            let Some((waiting, request)) = self.stale_reads.pop_front() else {
+                break;
+            };
+            match self.host.new_call()? {
+                Some(call) => self.call(call, waiting, request)?,
+                None => self.proceed(waiting, Then::Reply(Reply::error(NO_CALLS))),
+            }
+        }
+
         for _ in 0..self.requests.len().min(MOST_OPEN) {
             let Some(room) = self.next_turn() else { break };
             let Some((waiting, request)) = self.requests.pop_front() else {
@@ -186,6 +224,9 @@ impl<C: Contract> Runtime<'_, C> {
         let Some(waiting) = self.calls.remove(&call) else {
             return Ok(());
         };
+        if !waiting.is_stale_read {
+            self.backlog = Backlog::default();
+        }
         if !is_read::<C>(&waiting.command.words) {
             self.gauge.change();
         }
@@ -204,6 +245,10 @@ impl<C: Contract> Runtime<'_, C> {
         let mut stays = |waiting: &Waiting| {
             let reply = match (waiting.has_begun, now - waiting.since) {
                 (true, age) if age > waiting.deadline() => {
+                    if !waiting.is_stale_read {
+                        self.backlog.calls += 1;
+                        self.backlog.bytes += waiting.bytes;
+                    }
                     net::timeout(waiting.deadline(), C::TIMEOUT_NOTE)
                 }
                 (false, age) if age > QUEUE_DEADLINE => Reply::error(BUSY),
@@ -236,9 +281,15 @@ impl<C: Contract> Runtime<'_, C> {
         self.handle(Cause::Call(call), Input::Request(call, request))
     }
 
-    fn proceed(&mut self, waiting: Waiting, then: Then<Request<C>>) {
+    fn proceed(&mut self, mut waiting: Waiting, then: Then<Request<C>>) {
         let client = waiting.command.client;
+        if let Then::Ask(request) = &then {
+            waiting.is_stale_read = C::is_stale_read(request);
+        }
         let reply = match then {
+            Then::Ask(request) if waiting.is_stale_read => {
+                return self.stale_reads.push_back((waiting, request));
+            }
             Then::Ask(request) if waiting.has_begun => {
                 return self.requests.push_front((waiting, request));
             }
@@ -249,6 +300,7 @@ impl<C: Contract> Runtime<'_, C> {
                 return self.host.outbox.output(Output::Relay(Errand {
                     client,
                     is_repeatable: is_repeatable::<C>(&waiting.command.words),
+                    is_stale_read: waiting.is_stale_read,
                     words: waiting.command.words,
                     node: Some(node),
                     deadline: Instant::now() + left,

@@ -1,7 +1,6 @@
 //! All of a node's process that does not depend on the learner's types, and so is compiled only once.
 
 use std::fs::File;
-use std::io;
 use std::time::Duration;
 
 use mio::Token;
@@ -9,22 +8,18 @@ use simulator::driver::{Changes, PackedValues};
 use simulator::{NodeId, Time, ms};
 
 use super::call_numbers::CallNumbers;
-use super::operator::Operator;
+use super::network::Network;
 use super::outbox::{Outbox, Step};
+use super::storage::{Storage, disk_failed};
 use crate::clock::RESERVATION;
 use crate::control::{self, Order, Report, Setup, Stop};
-use crate::data_folder::DAMAGED;
-use crate::log::{self, Log, Reservation, State};
-use crate::net::{Command, Errand, LARGEST_MESSAGE, MESSAGE, Service, Size, Sockets};
+use crate::log::{Reservation, State};
+use crate::net::{Command, Errand, LARGEST_MESSAGE, MESSAGE, Size};
 use crate::recording::{self, Callback};
-use crate::{Reply, resp, system};
+use crate::{Reply, system};
 
 /// How often a node reports to the supervisor.
 const REPORT_EVERY: Duration = ms(100);
-
-const FULL_DISK: &str = "\
-Check that the data folder is writable and has room for a second copy of its
-files. Then start the node again: it has kept all that it had synced.";
 
 pub enum Output {
     Message {
@@ -39,11 +34,10 @@ pub enum Output {
 
 pub struct Host<'a> {
     pub setup: Setup,
-    pub log: Log,
-    pub operator: Operator<'a>,
+    pub storage: Storage,
+    pub network: Network<'a>,
     pub outbox: Outbox<Changes, Output>,
     call_numbers: CallNumbers,
-    sockets: Sockets,
     recording: Option<File>,
     dies_in_sync: bool,
     has_dropped_large_message: bool,
@@ -54,30 +48,25 @@ pub struct Host<'a> {
 impl<'a> Host<'a> {
     pub fn new(
         setup: Setup,
-        state: &State,
-        supervisor: Option<&'a File>,
-        service: Service,
+        state: &mut State,
+        mut network: Network<'a>,
     ) -> Result<Host<'a>, Stop> {
         let file = |kind| control::file(&setup.folder, setup.id, kind);
-        let log = Log::create(file("disk"), state).map_err(|error| disk_failed(&setup, error))?;
+        let storage = Storage::open(&setup, state, &mut network.membership)
+            .map_err(|error| disk_failed(&setup, error))?;
         let recording = setup
             .is_recorded
             .then(|| recording::append_to(&file("recording")));
         let recording = recording
             .transpose()
             .map_err(|error| disk_failed(&setup, error))?;
-        let sockets = Sockets::listen(setup.listen, service, Some(setup.id))
-            .map_err(|error| cannot_listen(&setup, error))?;
 
-        let mut operator = Operator::new(setup.id, supervisor, sockets.waker.clone());
-        operator.on_start(&setup, state);
         Ok(Host {
-            call_numbers: CallNumbers::new(setup.id, &log),
+            call_numbers: CallNumbers::new(setup.id, &storage.log),
             setup,
-            log,
+            storage,
+            network,
             outbox: Outbox::new(),
-            sockets,
-            operator,
             recording,
             dies_in_sync: false,
             has_dropped_large_message: false,
@@ -88,14 +77,15 @@ impl<'a> Host<'a> {
 
     /// Makes sure that no later run starts the clock before this time.
     pub fn reserve_time(&mut self, now: Time) -> Result<(), Stop> {
-        if !self.setup.keeps_data || now < self.log.reserved.time {
+        if !self.setup.keeps_data || now < self.storage.log.reserved.time {
             return Ok(());
         }
         let time = now + RESERVATION;
-        self.log
+        self.storage
+            .log
             .reserve(Reservation {
                 time,
-                ..self.log.reserved
+                ..self.storage.log.reserved
             })
             .map_err(|error| disk_failed(&self.setup, error))
     }
@@ -107,38 +97,38 @@ impl<'a> Host<'a> {
     /// Returns a number that no other call of the cluster has, or `None` if none is left.
     pub fn new_call(&mut self) -> Result<Option<u32>, Stop> {
         self.call_numbers
-            .take(&mut self.log)
+            .take(&mut self.storage.log)
             .map_err(|error| disk_failed(&self.setup, error))
     }
 
-    /// Adds a message to the outbox, unless it is too large for its receiver.
-    pub fn send(&mut self, to: NodeId, json: &str, sent: Time) {
+    /// Adds a message to the outbox, unless it is too large for its receiver. It leaves once the log
+    /// is at `revision`.
+    pub fn send(&mut self, to: NodeId, json: &str, sent: Time, revision: u64) {
         if MESSAGE.len() + json.len() <= LARGEST_MESSAGE {
-            let bytes = resp::encode(&[MESSAGE, json]);
-            self.outbox.output(Output::Message { to, bytes, sent });
+            if let Some(bytes) = self.network.encode(to, json, revision) {
+                self.outbox.output(Output::Message { to, bytes, sent });
+            }
         } else if !self.has_dropped_large_message {
             self.has_dropped_large_message = true;
-            self.operator.report(&Report::Note(format!(
+            self.network.operator.announce(&format!(
                 "dropped a message of over {} MiB; send it in parts",
                 LARGEST_MESSAGE >> 20
-            )));
+            ));
         }
     }
 
     /// Waits for commands and messages, but not beyond `until`.
-    pub fn receive(&mut self, until: Time) -> Vec<Command> {
-        self.sockets.flush();
-        let commands = self
-            .sockets
-            .receive(until.min(self.next_report) - self.now());
+    pub fn receive(&mut self, until: Time) -> Result<Vec<Command>, Stop> {
+        let patience = until.min(self.next_report) - self.now();
+        let commands = self.network.receive(&self.setup, patience)?;
         self.follow_orders();
-        commands
+        Ok(commands)
     }
 
     /// Returns once no order is waiting and the node is not paused.
     fn follow_orders(&mut self) {
         let mut is_paused = false;
-        while let Some(orders) = self.operator.orders() {
+        while let Some(orders) = self.network.operator.orders() {
             let order = if is_paused {
                 orders.recv().ok()
             } else {
@@ -146,7 +136,7 @@ impl<'a> Host<'a> {
             };
             match order {
                 Some(Order::Unreachable(nodes)) => self.setup.unreachable = nodes,
-                Some(Order::Leader(leader)) => self.sockets.about.leader = leader,
+                Some(Order::Leader(leader)) => self.network.sockets.about.leader = leader,
                 Some(Order::DieInSync) => self.dies_in_sync = true,
                 Some(Order::Paused(wanted)) => is_paused = wanted,
                 None => return,
@@ -172,95 +162,62 @@ impl<'a> Host<'a> {
         self.carry_out(steps)?;
 
         // Only now does the log hold exactly what the node has synced.
-        if self.log.is_full() {
-            self.log
-                .compact(synced)
-                .map_err(|error| disk_failed(&self.setup, error))?;
+        if self.storage.log.is_full() {
+            self.storage.compact(&self.setup, synced)?;
             system::release_free_memory();
         }
-        self.sockets.about.size = Size {
+        self.network.sockets.about.size = Size {
             keys: synced.key_count(),
             bytes: synced.bytes(),
-            file_bytes: self.log.file_size(),
+            file_bytes: self.storage.log.file_size(),
         };
 
         if self.now() >= self.next_report {
             self.next_report = self.now() + REPORT_EVERY;
             let latencies = std::mem::take(&mut self.latencies);
-            self.operator.report(&Report::Status { leads, latencies });
-            for (peer, status) in self.sockets.link_news() {
-                self.operator.on_link(&self.setup, peer, &status);
-            }
+            self.network
+                .operator
+                .report(&Report::Status { leads, latencies });
+            self.network.update_health(&self.setup);
+            self.storage.check_folder()?;
         }
         Ok(())
     }
 
     fn carry_out(&mut self, steps: Vec<Step<Changes, Output>>) -> Result<(), Stop> {
+        // A commit can depend on what a peer has sent, just as an output can.
+        self.save_progress()?;
         for step in steps {
             match step {
                 Step::Commit(_) if self.dies_in_sync => system::kill_self(),
-                // After a failed sync, nobody knows what is on the disk. The node must not go on.
-                Step::Commit(syncs) => self
-                    .log
-                    .commit(syncs)
-                    .map_err(|error| disk_failed(&self.setup, error))?,
+                Step::Commit(syncs) => {
+                    self.storage.commit(&self.setup, syncs)?;
+                    self.save_progress()?;
+                }
                 Step::Release(outputs) => self.release(outputs),
             }
         }
         Ok(())
     }
 
+    fn save_progress(&mut self) -> Result<(), Stop> {
+        self.storage
+            .save_progress(&self.setup, &mut self.network.membership)
+    }
+
     fn release(&mut self, outputs: Vec<Output>) {
         let now = self.now();
         for output in outputs {
             match output {
-                Output::Message { to, bytes, sent } => self.sockets.send(to, &bytes, sent),
-                Output::Relay(errand) => self.sockets.relay(errand),
+                Output::Message { to, bytes, sent } => self.network.sockets.send(to, &bytes, sent),
+                Output::Relay(errand) => self.network.sockets.relay(errand),
                 Output::Answer(client, reply, asked) => {
-                    self.sockets.answer(client, &reply);
+                    self.network.sockets.answer(client, &reply);
                     self.latencies
                         .extend(asked.map(|asked| (now - asked).as_micros() as u64));
                 }
             }
         }
-        self.sockets.flush();
+        self.network.sockets.flush();
     }
-}
-
-pub fn read_log(setup: &Setup) -> Result<Option<State>, Stop> {
-    log::read(&control::file(&setup.folder, setup.id, "disk"))
-        .map_err(|error| disk_failed(setup, error))
-}
-
-fn cannot_listen(setup: &Setup, error: io::Error) -> Stop {
-    let advice = match error.kind() {
-        io::ErrorKind::AddrNotAvailable => {
-            "That is not this machine's address. Check `--id`, or pass one to `--listen`."
-        }
-        io::ErrorKind::PermissionDenied => "Choose another port, above 1023.",
-        _ => out_of_files(&error).unwrap_or("Stop the program that is using this port."),
-    };
-    Stop::system(format!("listen on {}", setup.listen), error, advice)
-}
-
-fn out_of_files(error: &io::Error) -> Option<&'static str> {
-    system::is_out_of_files(error)
-        .then_some("Allow more open files, as with `ulimit -n 1024`, and start a new run.")
-}
-
-fn disk_failed(setup: &Setup, error: io::Error) -> Stop {
-    let (verb, advice) = match error.kind() {
-        io::ErrorKind::InvalidData if setup.keeps_data => ("read", DAMAGED),
-        io::ErrorKind::InvalidData => (
-            "read",
-            "Synced data is lost, so the node must not rejoin. Quit, and start a new run.",
-        ),
-        _ if setup.keeps_data => ("write", out_of_files(&error).unwrap_or(FULL_DISK)),
-        _ => (
-            "write",
-            out_of_files(&error)
-                .unwrap_or("Free some space for the folder `target`, then try again."),
-        ),
-    };
-    Stop::system(format!("{verb} the disk of {}", setup.id), error, advice)
 }

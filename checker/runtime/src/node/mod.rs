@@ -4,25 +4,28 @@ mod call_numbers;
 mod commands;
 mod gauge;
 mod host;
+mod network;
 mod operator;
 mod outbox;
+mod storage;
 
 use std::collections::{BTreeMap, VecDeque};
-use std::fs::File;
 use std::process::ExitCode;
-use std::{panic, thread};
+use std::{io, panic, thread};
 
 use simulator::driver::{Driver, Effect, Input, LATENCY, LOOPBACK, PackedValues, timer_hash};
 use simulator::{Node, NodeId, Time};
 
 pub use self::commands::CALL;
-use self::commands::Waiting;
+use self::commands::{Backlog, Waiting};
 use self::gauge::Gauge;
 use self::host::Host;
+pub(crate) use self::network::Network;
+pub(crate) use self::operator::print_line;
 use crate::contract::{Request, Response};
 use crate::control::{self, Report, Setup, Stop};
+use crate::data_folder::Contents;
 use crate::ids::IdPool;
-use crate::log::State;
 use crate::net::{MESSAGE, Service};
 use crate::recording::{self, Callback, Cause, Did, Origin};
 use crate::{Contract, system, wire};
@@ -45,8 +48,10 @@ pub fn run<C: Contract>(setup: Setup) -> ExitCode {
     };
 
     let result = with_large_stack(|| {
-        let state = host::read_log(&setup)?;
-        serve::<C>(setup, state, Some(&supervisor))
+        let contents = storage::read(&setup)?;
+        let service = Service::of::<C>(setup.members.clone());
+        let network = Network::join(&setup, &contents, service, Some(&supervisor))?;
+        serve::<C>(setup, contents, network)
     });
     if let Err(stop) = result {
         let _ = control::write_line(&supervisor, &Report::Stopped(stop));
@@ -60,24 +65,27 @@ pub fn with_large_stack<T: Send>(body: impl FnOnce() -> Result<T, Stop> + Send) 
         let started = thread::Builder::new()
             .stack_size(STACK)
             .spawn_scoped(scope, body);
-        let advice = "Free some memory, then try again.";
-        let thread = started.map_err(|error| Stop::system("start a thread", error, advice))?;
+        let thread = started.map_err(cannot_start_thread)?;
         thread
             .join()
             .unwrap_or_else(|panic| panic::resume_unwind(panic))
     })
 }
 
-/// Runs a node from what its log holds. Without a supervisor, it prints its reports.
+fn cannot_start_thread(error: io::Error) -> Stop {
+    Stop::system("start a thread", error, "Free some memory, then try again.")
+}
+
+/// Runs a node that has joined its peers, from what its folder holds.
 pub(crate) fn serve<C: Contract>(
     setup: Setup,
-    state: Option<State>,
-    supervisor: Option<&File>,
+    contents: Contents,
+    mut network: Network,
 ) -> Result<(), Stop> {
-    let is_first_start = state.is_none();
-    let state = state.unwrap_or_default();
-    let service = Service::of::<C>(setup.members.clone());
-    let host = Host::new(setup, &state, supervisor, service)?;
+    let is_first_start = contents.state.is_none();
+    let mut state = contents.state.unwrap_or_default();
+    network.operator.on_start(&setup, &state, contents.warning);
+    let host = Host::new(setup, &mut state, network)?;
 
     let mut runtime = Runtime::<C>::new(host, state.values);
     runtime.start(is_first_start)?;
@@ -103,6 +111,9 @@ struct Runtime<'a, C: Contract> {
     ids: IdPool,
     /// Requests that wait for their turn.
     requests: VecDeque<(Waiting, Request<C>)>,
+    /// These never wait for another call, which may itself be waiting for a majority.
+    stale_reads: VecDeque<(Waiting, Request<C>)>,
+    backlog: Backlog,
     gauge: Gauge,
     /// The call that asks the node for its data, on behalf of the gauge.
     census: Option<u32>,
@@ -116,7 +127,7 @@ impl<'a, C: Contract> Runtime<'a, C> {
         Runtime {
             driver: Driver::with_disk(C::node(id), id, count, host.setup.seed, disk),
             now: Time::ZERO,
-            revision: host.log.revision,
+            revision: host.storage.log.revision,
             effects: 0,
             json: Vec::new(),
             timers: Vec::new(),
@@ -124,6 +135,8 @@ impl<'a, C: Contract> Runtime<'a, C> {
             calls: BTreeMap::new(),
             ids: IdPool::default(),
             requests: VecDeque::new(),
+            stale_reads: VecDeque::new(),
+            backlog: Backlog::default(),
             gauge: Gauge::new(Time::ZERO, None, 0),
             census: None,
             contents: None,
@@ -136,14 +149,14 @@ impl<'a, C: Contract> Runtime<'a, C> {
             let leads = C::leads(self.host.setup.id, self.driver.node());
             self.host.end_round(leads, self.driver.synced())?;
             let timer = self.timers.iter().map(|(due, ..)| *due).min();
-            let until = if self.next_turn().is_none() && self.to_itself.is_empty() {
+            let until = if !self.has_calls_to_make() && self.to_itself.is_empty() {
                 timer.unwrap_or(Time::MAX)
             } else {
                 Time::ZERO
             };
-            for command in self.host.receive(until) {
+            for command in self.host.receive(until)? {
                 match command.words.as_slice() {
-                    [name, json] if name == MESSAGE => self.on_message(json)?,
+                    [name, json, ..] if name == MESSAGE => self.on_message(json)?,
                     _ => self.on_command(command)?,
                 }
             }
@@ -174,9 +187,11 @@ impl<'a, C: Contract> Runtime<'a, C> {
         let (origin, message): (Origin, _) = match wire::decode_message(json) {
             Ok(decoded) => decoded,
             // Only under a supervisor do all nodes certainly run the same code.
-            Err(error) if self.host.operator.is_supervisor() => return Err(not_json(error)),
+            Err(error) if self.host.network.operator.is_supervisor() => {
+                return Err(not_json(error));
+            }
             Err(error) => {
-                self.host.operator.on_unreadable_message(&error);
+                self.host.network.operator.on_unreadable_message(&error);
                 return Ok(());
             }
         };
@@ -319,14 +334,14 @@ impl<'a, C: Contract> Runtime<'a, C> {
             }
             Effect::CancelTimer(timer) => self.timers.retain(|(.., other)| *other != timer),
             Effect::Reply(call, response) => self.on_response(call, response)?,
-            Effect::Note(text) => self.host.operator.report(&Report::Note(text)),
+            Effect::Note(text) => self.host.network.operator.on_note(&text),
         }
         Ok(None)
     }
 
     fn send(&mut self, origin: Origin, to: NodeId, message: &Message<C>) -> Result<(), Stop> {
         let json = wire::encode(&(origin, message), &mut self.json).map_err(not_json)?;
-        self.host.send(to, json, origin.at);
+        self.host.send(to, json, origin.at, self.revision);
         Ok(())
     }
 }

@@ -1,21 +1,30 @@
 //! Whom a node reports to: its supervisor, or else the person who reads its standard error.
 
+use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, Write};
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, channel};
+use std::time::{Duration, SystemTime};
 use std::{mem, process, thread};
 
 use mio::Waker;
-use simulator::NodeId;
+use simulator::{NodeId, secs};
 
 use crate::control::{self, Order, Report, Setup};
 use crate::log::State;
-use crate::net::Status;
+use crate::membership::Reach;
+use crate::net::Health;
+
+/// A peer that is starting is unreachable for a moment, which is not worth a line.
+const SETTLING_TIME: Duration = secs(1);
 
 pub struct Operator<'a> {
     node: NodeId,
     supervisor: Option<Supervisor<'a>>,
+    shows_notes: bool,
+    /// What the log last said about each peer.
+    logged: BTreeMap<NodeId, Reach>,
     has_warned: bool,
     has_seen_unreadable_message: bool,
 }
@@ -26,9 +35,11 @@ struct Supervisor<'a> {
 }
 
 impl<'a> Operator<'a> {
-    pub fn new(node: NodeId, supervisor: Option<&'a File>, waker: Arc<Waker>) -> Operator<'a> {
+    pub fn new(setup: &Setup, supervisor: Option<&'a File>, waker: Arc<Waker>) -> Operator<'a> {
         Operator {
-            node,
+            node: setup.id,
+            shows_notes: setup.shows_notes,
+            logged: BTreeMap::new(),
             supervisor: supervisor.map(|reports| Supervisor {
                 reports,
                 orders: read_orders(waker),
@@ -59,18 +70,31 @@ impl<'a> Operator<'a> {
         }
     }
 
-    pub fn on_start(&mut self, setup: &Setup, state: &State) {
+    /// Tells the operator, whether on the dashboard or in the log.
+    pub fn announce(&mut self, text: &str) {
+        self.report(&Report::Note(text.to_owned()));
+    }
+
+    pub fn on_note(&mut self, text: &str) {
+        if self.shows_notes {
+            self.announce(text);
+        }
+    }
+
+    pub fn on_start(&mut self, setup: &Setup, state: &State, warning: Option<&str>) {
         let folder = setup.folder.display();
         self.print(&match state.revision {
             0 => format!("starts without data, and keeps it in `{folder}`"),
             _ => format!("found {} bytes of data in `{folder}`", state.values.bytes()),
         });
-        if state.was_torn {
-            self.report(&Report::Note(
-                "dropped a torn record at the end of its disk".to_owned(),
-            ));
+        if let Some(warning) = warning {
+            self.announce(&format!("warning: {warning}"));
+        } else if state.was_torn {
+            self.announce("dropped a torn record at the end of its disk");
         }
+    }
 
+    pub fn on_listen(&self, setup: &Setup) {
         if !setup.listen.ip().is_loopback() {
             self.print("warning: traffic is not encrypted, not even the secret");
             self.print("warning: this is a learner's database; use it only on a trusted network");
@@ -78,12 +102,26 @@ impl<'a> Operator<'a> {
         self.print(&format!("listens on {}", setup.listen));
     }
 
-    pub fn on_link(&self, setup: &Setup, peer: NodeId, status: &Status) {
-        let address = &setup.members.addresses[peer.index()];
-        self.print(&match status {
-            Status::Connected => format!("connected to {peer} at {address}"),
-            Status::Failed(reason) => format!("cannot reach {peer} at {address}: {reason}"),
-        });
+    /// Logs the peers whose state has changed.
+    pub fn on_health(&mut self, setup: &Setup, health: &Health) {
+        for (node, peer) in &health.peers {
+            let logged = self.logged.get(node);
+            if logged == Some(&peer.reach) {
+                continue;
+            }
+
+            let address = &setup.members.addresses[node.index()];
+            let has_settled = peer.since.elapsed().is_ok_and(|age| age >= SETTLING_TIME);
+            match &peer.reach {
+                Reach::Connected => self.print(&format!("connected to {node} at {address}")),
+                Reach::Refused(reason) => self.announce(&format!("refuses {node}: {reason}")),
+                Reach::Unreachable(reason) if has_settled || logged == Some(&Reach::Connected) => {
+                    self.print(&format!("cannot reach {node} at {address}: {reason}"));
+                }
+                Reach::Unreachable(_) | Reach::Connecting => continue,
+            }
+            self.logged.insert(*node, peer.reach.clone());
+        }
     }
 
     pub fn on_unreadable_message(&mut self, error: &serde_json::Error) {
@@ -96,10 +134,16 @@ impl<'a> Operator<'a> {
     fn print(&self, text: &str) {
         // A supervisor has its dashboard.
         if !self.is_supervisor() {
-            // A closed terminal is not a reason to stop.
-            let _ = io::stderr().write_all(format!("{}: {text}\n", self.node).as_bytes());
+            print_line(self.node, text);
         }
     }
+}
+
+/// Writes a line of a node's log, with the time in UTC.
+pub fn print_line(node: NodeId, text: &str) {
+    let time = humantime::format_rfc3339_millis(SystemTime::now());
+    // A closed terminal is not a reason to stop.
+    let _ = io::stderr().write_all(format!("{time} {node}: {text}\n").as_bytes());
 }
 
 fn read_orders(waker: Arc<Waker>) -> Receiver<Order> {

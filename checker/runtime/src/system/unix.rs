@@ -2,6 +2,7 @@
 
 use std::fs::{self, File};
 use std::os::fd::{AsFd, AsRawFd};
+use std::os::unix::fs::{DirBuilderExt, MetadataExt, PermissionsExt};
 use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::path::Path;
 use std::process::{self, Child, Command, ExitStatus};
@@ -28,6 +29,24 @@ pub fn monotonic_micros() -> u64 {
 /// Gives a program a second name, which a new build does not affect.
 pub fn duplicate_program(original: &Path, duplicate: &Path) -> io::Result<()> {
     fs::hard_link(original, duplicate).or_else(|_| fs::copy(original, duplicate).map(drop))
+}
+
+/// Creates a folder and its missing parents, so that only their owner can open them.
+pub fn create_private_folder(path: &Path) -> io::Result<()> {
+    fs::DirBuilder::new()
+        .recursive(true)
+        .mode(0o700)
+        .create(path)
+}
+
+/// Lets only its owner read a file, if the file system has permissions.
+pub fn make_private(file: &File) {
+    let _ = file.set_permissions(fs::Permissions::from_mode(0o600));
+}
+
+/// Tells a file from any other that takes its place while it is open.
+pub fn file_id(metadata: &fs::Metadata) -> (u64, u64) {
+    (metadata.dev(), metadata.ino())
 }
 
 /// Keeps Ctrl-C from reaching the process, which the supervisor ends itself.

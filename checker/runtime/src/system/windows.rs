@@ -32,6 +32,18 @@ pub fn duplicate_program(original: &Path, duplicate: &Path) -> io::Result<()> {
     fs::copy(original, duplicate).map(drop)
 }
 
+/// Here, files and folders inherit the permissions of their parent.
+pub fn create_private_folder(path: &Path) -> io::Result<()> {
+    fs::create_dir_all(path)
+}
+
+pub fn make_private(_file: &File) {}
+
+/// Stable Rust has no file ids here, so a node notices only that a file is missing.
+pub fn file_id(_metadata: &fs::Metadata) -> (u64, u64) {
+    (0, 0)
+}
+
 pub fn detach_from_terminal(command: &mut Command) -> &mut Command {
     command.creation_flags(CREATE_NEW_PROCESS_GROUP)
 }

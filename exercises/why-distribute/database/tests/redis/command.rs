@@ -9,6 +9,7 @@ use crate::exercise::api::{Request, RequestId, Response, Step};
 pub const NO_ID: RequestId = (0, 0);
 
 pub const OK: Value = Value::Status("OK");
+pub const PONG: Value = Value::Status("PONG");
 pub const NOT_AN_INTEGER: &str = "ERR value is not an integer or out of range";
 const OVERFLOW: &str = "ERR increment or decrement would overflow";
 /// `Rejected` does not say which.
@@ -46,9 +47,16 @@ pub enum Format {
     CountAndDelete,
     /// The token, after the value if it reads.
     Token,
+    Pong,
 }
 
 impl Command {
+    /// A `PING` in a transaction takes no step.
+    pub const PING: Command = Command {
+        request: Request::Transaction(NO_ID, Vec::new()),
+        format: Format::Pong,
+    };
+
     /// Returns its steps, if it can be part of a transaction.
     pub fn steps(&self) -> Option<Vec<Step>> {
         Some(match self.request.clone() {
@@ -102,6 +110,7 @@ impl Format {
     pub fn show(self, values: &[Option<String>]) -> Option<Value> {
         Some(match (self, values) {
             (Format::Status, _) => OK,
+            (Format::Pong, _) => PONG,
             (Format::Text, [value]) => Value::Text(value.clone()),
             (Format::Texts, _) => {
                 Value::Array(Some(values.iter().cloned().map(Value::Text).collect()))

@@ -5,7 +5,7 @@ use std::mem;
 
 use live::{Dialog, Value};
 
-use super::command::{CANNOT_INCREMENT, Command, Format, NO_ID, OK, increment_error};
+use super::command::{CANNOT_INCREMENT, Command, Format, NO_ID, OK, PONG, increment_error};
 use super::milestone::{STALE_READS, TRANSACTIONS, require};
 use super::transaction::{CONFLICT, Transaction, aborted, check_length};
 use super::{parse, unsupported};
@@ -179,11 +179,12 @@ impl Connection {
         if !self.transaction.commands.is_empty() {
             require(TRANSACTIONS, self.milestone, SEVERAL_COMMANDS)?;
         }
-        if parse::usage(words[0]).is_none() {
-            return Err(not_in_multi(words[0]));
-        }
 
-        let command = parse::command(words, self.milestone)?;
+        let command = match *words {
+            ["PING"] => Command::PING,
+            [name, ..] if parse::usage(name).is_none() => return Err(not_in_multi(name)),
+            _ => parse::command(words, self.milestone)?,
+        };
         let steps = command.steps().ok_or_else(|| not_in_multi(words[0]))?;
         check_length(self.transaction.steps().len() + steps.len())?;
 
@@ -209,6 +210,7 @@ impl Connection {
             return self.send_steps(transaction.steps(), Pending::Exec(transaction));
         }
         match transaction.commands.pop() {
+            Some(only) if only.format == Format::Pong => Origin::Multi.reply(PONG),
             Some(only) => self.send(only, Origin::Multi),
             None => Next::Reply(Value::Array(Some(Vec::new()))),
         }
@@ -295,7 +297,7 @@ fn not_in_multi(name: &str) -> String {
     unsupported::error(name).unwrap_or_else(|| {
         format!(
             "ERR cannot queue '{name:.40}'; MULTI takes only GET, plain SET, DEL, DELETE, EXISTS, \
-             MGET, MSET and increments; for a condition, use WATCH before MULTI"
+             MGET, MSET, plain PING and increments; for a condition, use WATCH before MULTI"
         )
     })
 }

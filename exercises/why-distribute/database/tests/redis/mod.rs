@@ -46,6 +46,7 @@ impl<const MILESTONE: u8, const NODES: usize> Contract for Cluster<MILESTONE, NO
             "EXEC",
         ],
     };
+    const TOLERATED_FAILURES: Option<usize> = Some(if MILESTONE < REPLICATION { 0 } else { 1 });
     const TIMEOUT_NOTE: Option<&str> = Some(match MILESTONE {
         ..REPLICATION => {
             "in this milestone, a call may wait while any node is down, paused or cut off"
@@ -101,6 +102,10 @@ impl<const MILESTONE: u8, const NODES: usize> Contract for Cluster<MILESTONE, NO
             }
         }
         Some(request)
+    }
+
+    fn is_stale_read(request: &Request) -> bool {
+        matches!(request, Request::GetStale(_) | Request::SessionRead(..))
     }
 
     fn write_request(random: &mut Random, number: u64) -> Option<Request> {

@@ -31,7 +31,8 @@ pub fn check_length(steps: usize) -> Result<(), String> {
     }
     Err(format!(
         "ERR a transaction has at most {MAX_STEPS} steps, but this needs {steps}; use fewer keys \
-        (each key of a command or of WATCH takes one step, and each key of DEL takes two)"
+        (each key of a command or of WATCH takes one step, and each key of DEL takes two), \
+        or a pipeline without MULTI (in redis-py, transaction=False)"
     ))
 }
 

@@ -32,7 +32,11 @@ const REASONS: &[(&str, &str)] = &[
         "the nodes run no scripts; from milestone 7 on, use WATCH and MULTI",
     ),
     (
-        "SAVE BGSAVE BGREWRITEAOF WAIT WAITAOF",
+        "SAVE BGSAVE SYNC PSYNC DUMP",
+        "for a backup, stop all nodes, and copy their data folders",
+    ),
+    (
+        "BGREWRITEAOF WAIT WAITAOF",
         "the contract already requires every acknowledged write to survive crashes",
     ),
     (

@@ -1,0 +1,205 @@
+//! What a data folder remembers about its own starts, and about the folders of its peers.
+//!
+//! A count of syncs alone cannot identify a backup, because a node that runs on the backup soon
+//! reaches the same count. So each start has a random id, which an earlier copy never contains.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::io;
+use std::path::Path;
+
+use serde::{Deserialize, Serialize};
+use simulator::NodeId;
+
+use crate::log;
+use crate::members::Address;
+
+const FORMAT: u32 = 1;
+/// How many starts a folder remembers. Peers fetch them with every status.
+const MOST_STARTS: usize = 256;
+
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct History {
+    format: u32,
+    /// A random id, from the folder's first start on.
+    pub folder: Option<u64>,
+    /// Whether release 0.1.5 has used the folder. That release remembered no peers.
+    pub is_upgraded: bool,
+    /// Where the nodes were when they were last all connected, or else at the first start.
+    pub addresses: Vec<Address>,
+    starts: VecDeque<Start>,
+    /// How far each peer had come when this node last heard from it, by its index.
+    pub seen: BTreeMap<usize, Position>,
+    /// Later positions, which other peers have reported.
+    reported: BTreeMap<usize, Position>,
+}
+
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+struct Start {
+    number: u64,
+    /// A random id.
+    process: u64,
+    /// The revision that the process found in the log.
+    revision: u64,
+}
+
+/// How far a folder has come.
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub struct Position {
+    pub folder: u64,
+    start: u64,
+    pub process: u64,
+    pub revision: u64,
+}
+
+impl Default for History {
+    fn default() -> History {
+        History {
+            format: FORMAT,
+            folder: None,
+            is_upgraded: false,
+            addresses: Vec::new(),
+            starts: VecDeque::new(),
+            seen: BTreeMap::new(),
+            reported: BTreeMap::new(),
+        }
+    }
+}
+
+impl History {
+    pub const EXTENSION: &str = "history";
+
+    pub fn upgraded() -> History {
+        History {
+            is_upgraded: true,
+            ..History::default()
+        }
+    }
+
+    pub fn read(path: &Path) -> io::Result<Option<History>> {
+        log::read_record(path, FORMAT)
+    }
+
+    pub fn write(&self, path: &Path) -> io::Result<()> {
+        log::replace_file(path, &log::encode(serde_json::to_string(self)?)).map(drop)
+    }
+
+    pub fn add_start(&mut self, process: u64, revision: u64) {
+        self.folder.get_or_insert(process);
+        let number = self.starts.back().map_or(1, |last| last.number + 1);
+        self.starts.push_back(Start {
+            number,
+            process,
+            revision,
+        });
+        if self.starts.len() > MOST_STARTS {
+            self.starts.pop_front();
+        }
+    }
+
+    /// The position of this folder when its log is at `revision`.
+    pub fn position(&self, revision: u64) -> Option<Position> {
+        let start = self.starts.back()?;
+        Some(Position {
+            folder: self.folder?,
+            start: start.number,
+            process: start.process,
+            revision,
+        })
+    }
+
+    /// Whether this folder, with its log at `revision`, has all that it had at `position`.
+    pub fn includes(&self, position: Position, revision: u64) -> bool {
+        let starts = self.starts.iter();
+        let mut since = starts
+            .skip_while(|start| start.number < position.start)
+            .peekable();
+        let has_start = match since.next_if(|start| start.number == position.start) {
+            Some(start) => start.process == position.process,
+            // It is either too old to be remembered, or newer than this folder.
+            None => since.peek().is_some(),
+        };
+
+        self.folder == Some(position.folder)
+            && has_start
+            && since.all(|later| later.revision >= position.revision)
+            && revision >= position.revision
+    }
+
+    /// The positions that a peer is known to have reached, oldest first.
+    pub fn positions_of(&self, peer: NodeId) -> impl Iterator<Item = Position> {
+        let sources = [&self.seen, &self.reported].into_iter();
+        sources.filter_map(move |positions| positions.get(&peer.index()).copied())
+    }
+
+    /// Remembers the position of a peer whose folder includes all known ones. Returns whether that
+    /// is a new process.
+    pub fn see(&mut self, peer: NodeId, position: Position) -> bool {
+        self.reported.remove(&peer.index());
+        if self.advance(peer, position.process, position.revision) {
+            return false;
+        }
+        self.seen.insert(peer.index(), position);
+        true
+    }
+
+    /// Remembers a peer's revision. Returns `false` if this is not the process that was seen last.
+    pub fn advance(&mut self, peer: NodeId, process: u64, revision: u64) -> bool {
+        match self.seen.get_mut(&peer.index()) {
+            Some(seen) if seen.process == process => {
+                seen.revision = seen.revision.max(revision);
+                true
+            }
+            _ => false,
+        }
+    }
+
+    /// Remembers what a third node knows about a peer. Returns whether that is new.
+    pub fn learn(&mut self, peer: NodeId, from: &History) -> bool {
+        let Some(reported) = from.positions_of(peer).last() else {
+            return false;
+        };
+        let is_new = self.positions_of(peer).all(|known| {
+            known.folder == reported.folder
+                && (known.start, known.revision) < (reported.start, reported.revision)
+        });
+        if is_new {
+            self.reported.insert(peer.index(), reported);
+        }
+        is_new
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_copy_stays_older_however_far_it_runs_by_itself() {
+        let mut original = History::default();
+        original.add_start(1, 0);
+        let mut copy = original.clone();
+        let in_the_same_run = original.position(20).unwrap();
+        original.add_start(2, 20);
+        let after_a_restart = original.position(20).unwrap();
+
+        assert!(copy.includes(in_the_same_run, 20) && !copy.includes(in_the_same_run, 19));
+        assert!(!copy.includes(after_a_restart, 20));
+        copy.add_start(3, 19);
+        copy.add_start(4, 500);
+        for position in [in_the_same_run, after_a_restart] {
+            assert!(original.includes(position, 20) && !copy.includes(position, 1_000));
+        }
+    }
+
+    #[test]
+    fn a_peer_that_has_missed_many_starts_still_knows_the_folder() {
+        let mut history = History::default();
+        history.add_start(1, 0);
+        let position = history.position(5).unwrap();
+        for process in 2..1_000 {
+            history.add_start(process, 5);
+            assert!(history.includes(position, 5));
+        }
+        assert_eq!(history.starts.len(), MOST_STARTS);
+    }
+}

@@ -1,0 +1,276 @@
+//! Notices a node that has forgotten what it had synced, whatever its design.
+//!
+//! Every node keeps asking its peers for their [`Status`], and compares it with its own. These
+//! invariants hold for nodes that keep their data:
+//!
+//! - A node believes only the replies from the addresses in its own `--peers`, and nothing that a
+//!   process says unasked.
+//! - Messages pass only to and from a peer without a [`Conflict`], and only once the peer's start is
+//!   durable in this node's [`History`].
+//! - Each message carries its sender's revision, which is in the receiver's [`Watermark`] before
+//!   anything that depends on the message leaves.
+//! - Nothing is learned from a peer with a conflict, and nothing is written while joining.
+
+mod conflict;
+mod history;
+mod observation;
+mod status;
+mod watermark;
+
+use std::collections::BTreeMap;
+use std::mem;
+use std::time::{Duration, Instant};
+
+use simulator::{NodeId, secs};
+
+pub use self::conflict::Conflict;
+use self::conflict::{Blame, Problem};
+pub use self::history::History;
+pub use self::observation::{Observation, Outcome, Reach};
+use self::status::Contact;
+pub use self::status::{Phase, Status};
+pub use self::watermark::{Watermark, WatermarkFile};
+use crate::ids::new_session;
+use crate::members::{Address, node_ids};
+
+/// How long a node waits for peers that may be starting at the same time. A node that restarts
+/// alone must still answer a stale read within 5 seconds.
+const JOIN_TIME: Duration = secs(2);
+
+pub struct Membership {
+    pub own: Status,
+    started: Instant,
+    addresses: Vec<Address>,
+    peers: BTreeMap<NodeId, Peer>,
+    must_save: bool,
+}
+
+#[derive(Default)]
+struct Peer {
+    latest: Option<Observation>,
+    /// According to the latest observation.
+    conflict: Option<Conflict>,
+    /// This outlasts a failed probe, because a slow peer's messages are still good.
+    accepted: Option<Sender>,
+}
+
+/// The origin of a message.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Sender {
+    Process(u64),
+    /// A node of release 0.1.5, which has no id.
+    Unchecked,
+}
+
+impl Membership {
+    /// The node's folder must already be locked, if it exists.
+    pub fn new(node: NodeId, addresses: &[Address], history: History, revision: u64) -> Membership {
+        let peers = node_ids(addresses.len())
+            .into_iter()
+            .filter(|peer| *peer != node);
+        Membership {
+            own: Status {
+                node,
+                process: new_session(),
+                phase: Phase::Joining,
+                has_moved: history.folder.is_some() && history.addresses != addresses,
+                is_available: false,
+                revision,
+                history,
+                contacts: BTreeMap::new(),
+            },
+            started: Instant::now(),
+            addresses: addresses.to_vec(),
+            peers: peers.map(|peer| (peer, Peer::default())).collect(),
+            must_save: false,
+        }
+    }
+
+    /// The reply to a probe.
+    pub fn status(&mut self) -> &Status {
+        let contacts = self.peers.iter().filter_map(|(node, peer)| {
+            let process = peer.status()?.process;
+            let age = peer.latest.as_ref()?.asked.elapsed();
+            let is_accepted = peer.accepted == Some(Sender::Process(process));
+            is_accepted.then_some((node.index(), Contact { process, age }))
+        });
+        self.own.contacts = contacts.collect();
+        &self.own
+    }
+
+    /// Takes the result of a probe. Fails if this node must stop.
+    pub fn observe(&mut self, observation: Observation) -> Result<(), Conflict> {
+        let node = observation.peer;
+        let conflict = self.find_conflict(&observation);
+        let accepted = match &observation.outcome {
+            _ if conflict.is_some() || self.own.phase == Phase::Joining => None,
+            Outcome::Status(status) if status.phase == Phase::Joining => None,
+            Outcome::Status(status) => {
+                self.remember(status);
+                Some(Sender::Process(status.process))
+            }
+            Outcome::NoStatus => Some(Sender::Unchecked),
+            Outcome::Silent | Outcome::Failed(_) => self.accepted(node),
+        };
+        let latest = Some(observation);
+        self.peers.insert(
+            node,
+            Peer {
+                latest,
+                conflict,
+                accepted,
+            },
+        );
+
+        self.count_connections();
+        match conflict {
+            Some(conflict) if conflict.blame == Blame::Own => Err(conflict),
+            _ => Ok(()),
+        }
+    }
+
+    /// Says why a joining node cannot start yet.
+    pub fn obstacle(&self) -> Option<&'static str> {
+        const CHECKING: &str = "it is checking its data folder with its peers";
+        const DISPUTED: &str = "its folder does not fit a peer's; check `--data` on all nodes";
+        const NEW: &str = "its folder is empty, so it needs a majority of the nodes to start";
+
+        let peers = || self.peers.values();
+        let agreeing = || peers().filter(|peer| peer.has_replied() && peer.conflict.is_none());
+        let has_majority = self.is_majority(1 + agreeing().count());
+        for conflict in peers().filter_map(|peer| peer.conflict) {
+            match conflict.blame {
+                Blame::Peer => {}
+                Blame::Unknown if has_majority => {}
+                _ => return Some(DISPUTED),
+            }
+        }
+        if self.own.is_empty() && !has_majority {
+            return Some(NEW);
+        }
+
+        let statuses = || agreeing().filter_map(Peer::status);
+        // The next probes will show whether that process has ended, or this one is a duplicate.
+        let has_predecessor =
+            statuses().any(|status| status.contacts.contains_key(&self.own.node.index()));
+        if has_predecessor {
+            return Some(CHECKING);
+        }
+
+        let is_vouched_for = peers().all(|peer| peer.latest.is_some())
+            && statuses().any(|status| status.phase != Phase::Joining);
+        // Two empty folders must not form a cluster beside a node that is merely paused.
+        let is_in_doubt = self.own.is_empty() && peers().any(Peer::may_still_reply);
+        let has_waited = self.started.elapsed() >= JOIN_TIME && !is_in_doubt;
+        if peers().all(Peer::has_replied) || is_vouched_for || has_waited {
+            None
+        } else {
+            Some(CHECKING)
+        }
+    }
+
+    /// Ends the joining phase. The history must be saved before the next probe is answered.
+    pub fn start(&mut self) {
+        if self.own.history.folder.is_none() {
+            self.own.history.addresses.clone_from(&self.addresses);
+        }
+        self.own
+            .history
+            .add_start(self.own.process, self.own.revision);
+        self.own.phase = Phase::Running;
+    }
+
+    /// Returns the history if it has changed in a way that the watermark does not cover.
+    pub fn unsaved_history(&mut self) -> Option<&History> {
+        mem::take(&mut self.must_save).then_some(&self.own.history)
+    }
+
+    /// The process with which this node exchanges the messages for `node`, if any.
+    pub fn accepted(&self, node: NodeId) -> Option<Sender> {
+        self.peers.get(&node)?.accepted
+    }
+
+    /// Whether messages pass between this node and a peer, in both directions.
+    pub fn reach(&self, node: NodeId) -> Reach {
+        let peer = &self.peers[&node];
+        if let Some(conflict) = peer.conflict {
+            return Reach::Refused(conflict.describe(node));
+        }
+        match peer.outcome() {
+            None => Reach::Connecting,
+            Some(_) if peer.has_replied() && peer.accepted.is_none() => Reach::Connecting,
+            Some(Outcome::Status(status)) if !status.accepts(self.own.node, self.own.process) => {
+                Reach::Unreachable("it responds, but has no connection to this node".to_owned())
+            }
+            Some(outcome) => outcome.reach(),
+        }
+    }
+
+    fn find_conflict(&self, observation: &Observation) -> Option<Conflict> {
+        let (problem, blame) = match &observation.outcome {
+            Outcome::Status(status) => {
+                let uptime = observation.asked.duration_since(self.started);
+                return conflict::find(&self.own, status, uptime, self.addresses.len());
+            }
+            Outcome::NoStatus if self.own.is_empty() => (Problem::EmptyAfterUpgrade, Blame::Own),
+            Outcome::NoStatus if self.own.folder_of(observation.peer).is_some() => {
+                (Problem::Downgraded, Blame::Peer)
+            }
+            _ => return None,
+        };
+        Some(Conflict { problem, blame })
+    }
+
+    fn remember(&mut self, status: &Status) {
+        let history = &mut self.own.history;
+        if let Some(position) = status.history.position(status.revision) {
+            self.must_save |= history.see(status.node, position);
+        }
+
+        // This node may be the only one that is up when a third returns.
+        for (third, peer) in &self.peers {
+            if peer.status().is_none() || peer.accepted.is_none() {
+                self.must_save |= history.learn(*third, &status.history);
+            }
+        }
+    }
+
+    fn count_connections(&mut self) {
+        let peers = self.peers.keys();
+        let connected = peers
+            .filter(|peer| self.reach(**peer) == Reach::Connected)
+            .count();
+        if self.is_majority(1 + connected) {
+            self.own.phase = Phase::Confirmed;
+        }
+        if connected == self.peers.len() && mem::take(&mut self.own.has_moved) {
+            self.own.history.addresses.clone_from(&self.addresses);
+            self.must_save = true;
+        }
+    }
+
+    fn is_majority(&self, nodes: usize) -> bool {
+        2 * nodes > self.addresses.len()
+    }
+}
+
+impl Peer {
+    fn outcome(&self) -> Option<&Outcome> {
+        Some(&self.latest.as_ref()?.outcome)
+    }
+
+    fn status(&self) -> Option<&Status> {
+        match self.outcome()? {
+            Outcome::Status(status) => Some(status),
+            _ => None,
+        }
+    }
+
+    fn has_replied(&self) -> bool {
+        matches!(self.outcome(), Some(Outcome::Status(_) | Outcome::NoStatus))
+    }
+
+    fn may_still_reply(&self) -> bool {
+        matches!(self.outcome(), None | Some(Outcome::Silent))
+    }
+}

@@ -1,0 +1,63 @@
+//! What a node tells a probe about itself and its data folder. Nodes of different
+//! releases exchange this, so a new field needs a default.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+use simulator::NodeId;
+
+use super::History;
+
+#[derive(Clone, Serialize, Deserialize)]
+pub struct Status {
+    pub node: NodeId,
+    /// A random id.
+    pub process: u64,
+    pub phase: Phase,
+    /// Whether its `--peers` differ from the addresses in its history.
+    pub has_moved: bool,
+    /// Whether it is connected to as many nodes as its contract needs.
+    pub is_available: bool,
+    pub revision: u64,
+    pub history: History,
+    /// The peers that it reaches and has accepted, by their index.
+    pub contacts: BTreeMap<usize, Contact>,
+}
+
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub enum Phase {
+    /// It is asking its peers, and has not touched its folder.
+    Joining,
+    Running,
+    /// It has been connected to a majority at some time since it started.
+    Confirmed,
+}
+
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub struct Contact {
+    pub process: u64,
+    /// That process was still running this long ago.
+    pub age: Duration,
+}
+
+impl Status {
+    /// Whether no node has ever run on its folder.
+    pub fn is_empty(&self) -> bool {
+        self.history.folder.is_none() && !self.history.is_upgraded && self.revision == 0
+    }
+
+    /// Whether it reaches this process of a node, and takes its messages.
+    pub fn accepts(&self, node: NodeId, process: u64) -> bool {
+        let contact = self.contacts.get(&node.index());
+        contact.is_some_and(|contact| contact.process == process)
+    }
+
+    /// The id of a node's folder, as far as this node knows.
+    pub fn folder_of(&self, node: NodeId) -> Option<u64> {
+        if node == self.node {
+            return self.history.folder;
+        }
+        Some(self.history.positions_of(node).next()?.folder)
+    }
+}

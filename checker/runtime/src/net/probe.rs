@@ -1,0 +1,148 @@
+//! Keeps asking each node for its status. A probe has its own thread and connection, so it never
+//! waits behind a large message, and it also notices the failure of a peer that gets no messages.
+
+use std::io::{self, ErrorKind};
+use std::sync::Arc;
+use std::sync::mpsc::{Receiver, Sender, channel};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use mio::Waker;
+use simulator::{NodeId, ms, secs};
+
+use super::STATUS;
+use super::access::greeting;
+use super::link::retry_pause;
+use crate::Reply;
+use crate::members::{Members, node_ids};
+use crate::membership::{Observation, Outcome};
+use crate::resp::Client;
+
+const PROBE_EVERY: Duration = ms(500);
+const PROBE_TIMEOUT: Duration = secs(2);
+
+/// Another kind of server may quote the greeting, and with it the secret, so its reply is not shown.
+const NOT_A_NODE: &str = "the server there is not a node";
+
+struct Probe {
+    members: Arc<Members>,
+    /// The node that asks, and its process. `None` at the proxy.
+    own: Option<(NodeId, u64)>,
+    peer: NodeId,
+    client: Option<Client>,
+}
+
+/// Probes all nodes but `own`, until the receiver is dropped.
+pub fn start(
+    members: &Arc<Members>,
+    own: Option<(NodeId, u64)>,
+    waker: &Arc<Waker>,
+) -> io::Result<Receiver<Observation>> {
+    let (sender, observations) = channel();
+    for peer in node_ids(members.addresses.len()) {
+        if own.is_some_and(|(node, _)| node == peer) {
+            continue;
+        }
+        let probe = Probe {
+            members: Arc::clone(members),
+            own,
+            peer,
+            client: None,
+        };
+        let (sender, waker) = (sender.clone(), Arc::clone(waker));
+        thread::Builder::new().spawn(move || probe.run(&sender, &waker))?;
+    }
+    Ok(observations)
+}
+
+fn outcome_of(error: &io::Error) -> Outcome {
+    Outcome::Failed(match error.kind() {
+        ErrorKind::WouldBlock | ErrorKind::TimedOut => return Outcome::Silent,
+        ErrorKind::UnexpectedEof | ErrorKind::ConnectionReset | ErrorKind::BrokenPipe => {
+            "it closed the connection".to_owned()
+        }
+        ErrorKind::InvalidData => NOT_A_NODE.to_owned(),
+        _ => error.to_string(),
+    })
+}
+
+impl Probe {
+    fn run(mut self, observations: &Sender<Observation>, waker: &Waker) {
+        loop {
+            let (peer, asked) = (self.peer, Instant::now());
+            let outcome = self.ask().unwrap_or_else(|error| outcome_of(&error));
+            let pause = self.pause_after(&outcome);
+            if observations
+                .send(Observation {
+                    peer,
+                    asked,
+                    outcome,
+                })
+                .is_err()
+            {
+                return;
+            }
+            // If this fails, the event loop still wakes up for its next report.
+            let _ = waker.wake();
+
+            match &self.client {
+                Some(client) => client.wait_while_open(pause),
+                None => thread::sleep(pause),
+            }
+        }
+    }
+
+    /// No message passes until two nodes have accepted each other, so they ask often until then.
+    fn pause_after(&self, outcome: &Outcome) -> Duration {
+        match (outcome, self.own) {
+            (Outcome::Status(status), Some((node, process))) if status.accepts(node, process) => {
+                PROBE_EVERY
+            }
+            (Outcome::Status(status), None) if status.is_available => PROBE_EVERY,
+            _ => retry_pause(&self.members.addresses[self.peer.index()]),
+        }
+    }
+
+    fn ask(&mut self) -> io::Result<Outcome> {
+        let is_new = self.client.is_none();
+        let mut client = match self.client.take() {
+            Some(client) => client,
+            None => self.connect()?,
+        };
+
+        let outcome = match client.exchange(&[STATUS.to_owned()], PROBE_TIMEOUT)? {
+            Reply::Text(Some(json)) => Outcome::Status(serde_json::from_str(&json)?),
+            Reply::Error(_) => Outcome::NoStatus,
+            _ => return Err(ErrorKind::InvalidData.into()),
+        };
+        match &outcome {
+            // Release 0.1.5 keeps only one connection per peer, and the link needs that one.
+            Outcome::NoStatus if is_new => {
+                drop(client);
+                self.client = Client::to_member(&self.members, self.peer, PROBE_TIMEOUT).ok();
+            }
+            Outcome::Status(status) if status.node != self.peer => {
+                return Err(ErrorKind::InvalidData.into());
+            }
+            _ => self.client = Some(client),
+        }
+        Ok(outcome)
+    }
+
+    fn connect(&self) -> io::Result<Client> {
+        let Some((own, _)) = self.own else {
+            return Client::to_member(&self.members, self.peer, PROBE_TIMEOUT);
+        };
+
+        let address = &self.members.addresses[self.peer.index()];
+        // A timeout here does not show that a process is listening.
+        let mut client = Client::over(address.connect(PROBE_TIMEOUT).map_err(io::Error::other)?);
+        match client.exchange(&greeting(&self.members, own, self.peer), PROBE_TIMEOUT)? {
+            Reply::Ok => Ok(client),
+            Reply::Error(error) => Err(io::Error::other(
+                error.strip_prefix("REJECTED ").unwrap_or(NOT_A_NODE),
+            )),
+            _ => Err(ErrorKind::InvalidData.into()),
+        }
+    }
+}

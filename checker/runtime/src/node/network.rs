@@ -1,0 +1,219 @@
+//! A node's sockets and probes. No message passes here unless [`Membership`] has accepted its peer.
+
+use std::fs::File;
+use std::sync::mpsc::{Receiver, channel};
+use std::time::{Duration, Instant};
+use std::{io, mem};
+
+use simulator::{NodeId, ms, secs};
+
+use super::operator::Operator;
+use super::storage::out_of_files;
+use crate::control::{Setup, Stop};
+use crate::data_folder::{Contents, unusable};
+use crate::membership::{Conflict, Membership, Observation, Phase, Reach, Sender};
+use crate::net::{Command, LIBRARY_DEADLINE, MESSAGE, STATUS, Service, Sockets, probe};
+use crate::{Reply, node_ids, resp};
+
+/// After this long, a joining node says what it is waiting for.
+const EXPLAIN_AFTER: Duration = secs(3);
+
+const UNCHANGED: &str = "Nothing was changed.";
+const HAS_RUN: &str = "\
+This node had already started, because no peer that knew better was reachable.
+Writes since then may be lost, and reads may have been wrong.";
+
+pub struct Network<'a> {
+    pub sockets: Sockets,
+    pub operator: Operator<'a>,
+    pub membership: Membership,
+    observations: Receiver<Observation>,
+    /// Folders that last for only one run cannot be mixed up.
+    checks_peers: bool,
+    /// The commands that have arrived while the node was joining, and when.
+    held: Vec<(Instant, Command)>,
+}
+
+impl<'a> Network<'a> {
+    /// Listens, and waits until the node may start with these contents. Changes no file.
+    pub fn join(
+        setup: &Setup,
+        contents: &Contents,
+        service: Service,
+        supervisor: Option<&'a File>,
+    ) -> Result<Network<'a>, Stop> {
+        let sockets = Sockets::listen(setup.listen, service, Some(setup.id))
+            .map_err(|error| cannot_listen(setup, error))?;
+        let operator = Operator::new(setup, supervisor, sockets.waker.clone());
+        operator.on_listen(setup);
+
+        let members = &sockets.about.service.members;
+        let history = contents.history.clone();
+        let membership =
+            Membership::new(setup.id, &members.addresses, history, contents.revision());
+        let observations = if setup.is_recorded {
+            // Nobody asks about a storm's health.
+            channel().1
+        } else {
+            probe::start(
+                members,
+                Some((setup.id, membership.own.process)),
+                &sockets.waker,
+            )
+            .map_err(super::cannot_start_thread)?
+        };
+
+        let mut network = Network {
+            sockets,
+            operator,
+            membership,
+            observations,
+            checks_peers: setup.keeps_data,
+            held: Vec::new(),
+        };
+        if network.checks_peers {
+            network.wait_for_peers(setup)?;
+        } else {
+            // Without a start in its history, nobody remembers this node.
+            network.membership.own.phase = Phase::Running;
+        }
+        Ok(network)
+    }
+
+    fn wait_for_peers(&mut self, setup: &Setup) -> Result<(), Stop> {
+        let (started, mut explained) = (Instant::now(), None);
+        while let Some(obstacle) = self.membership.obstacle() {
+            if started.elapsed() > EXPLAIN_AFTER && explained.replace(obstacle) != Some(obstacle) {
+                self.operator.announce(&format!("is waiting: {obstacle}"));
+            }
+
+            let is_late = |(since, _): &mut (Instant, Command)| since.elapsed() > LIBRARY_DEADLINE;
+            for (_, command) in self.held.extract_if(.., is_late) {
+                let error = format!(
+                    "TIMEOUT this node has not started, so the command had no effect; {obstacle}"
+                );
+                self.sockets.answer(command.client, &Reply::Error(error));
+            }
+
+            let commands = self.poll(setup, ms(20))?.into_iter();
+            self.held
+                .extend(commands.map(|command| (Instant::now(), command)));
+        }
+        self.sockets.flush();
+        Ok(())
+    }
+
+    /// Waits at most this long for commands, and for the messages of accepted peers.
+    pub fn receive(&mut self, setup: &Setup, patience: Duration) -> Result<Vec<Command>, Stop> {
+        if self.held.is_empty() {
+            return self.poll(setup, patience);
+        }
+
+        let held = mem::take(&mut self.held).into_iter();
+        let commands = held.map(|(since, command)| Command {
+            waited: since.elapsed(),
+            ..command
+        });
+        Ok(commands.collect())
+    }
+
+    /// Encodes a message that leaves once the log is at `revision`, unless its peer is not accepted.
+    pub fn encode(&self, to: NodeId, json: &str, revision: u64) -> Option<Vec<u8>> {
+        if !self.checks_peers || self.membership.accepted(to)? == Sender::Unchecked {
+            return Some(resp::encode(&[MESSAGE, json]));
+        }
+        let process = self.membership.own.process.to_string();
+        Some(resp::encode(&[
+            MESSAGE,
+            json,
+            &process,
+            &revision.to_string(),
+        ]))
+    }
+
+    pub fn reaches_majority(&self) -> bool {
+        let health = &self.sockets.about.health;
+        2 * health.missing() <= health.peers.len()
+    }
+
+    /// Updates what `INFO` and the log say about the peers.
+    pub fn update_health(&mut self, setup: &Setup) {
+        let about = &mut self.sockets.about;
+        for peer in node_ids(setup.members.addresses.len()) {
+            if setup.unreachable.contains(&peer) {
+                about
+                    .health
+                    .set(peer, Reach::Unreachable("the link is cut".to_owned()));
+            } else if peer != setup.id {
+                about.health.set(peer, self.membership.reach(peer));
+            }
+        }
+
+        let own = &mut self.membership.own;
+        own.is_available = own.phase != Phase::Joining
+            && about.health.missing() <= about.service.tolerated_failures;
+        about.health.is_available = own.is_available;
+        self.operator.on_health(setup, &about.health);
+    }
+
+    fn poll(&mut self, setup: &Setup, patience: Duration) -> Result<Vec<Command>, Stop> {
+        self.sockets.flush();
+        let mut commands = self.sockets.receive(patience);
+
+        while let Ok(observation) = self.observations.try_recv() {
+            let peer = observation.peer;
+            self.membership
+                .observe(observation)
+                .map_err(|conflict| self.refused(setup, peer, conflict))?;
+            self.update_health(setup);
+        }
+
+        commands.retain(|command| match command.words[0].as_str() {
+            MESSAGE => self.admit(command),
+            STATUS => {
+                let json = serde_json::to_string(self.membership.status());
+                self.sockets.answer(command.client, &Reply::Text(json.ok()));
+                false
+            }
+            _ => true,
+        });
+        Ok(commands)
+    }
+
+    /// Returns whether a message may pass, and remembers its sender's revision.
+    fn admit(&mut self, message: &Command) -> bool {
+        let Some(peer) = message.peer else {
+            return false;
+        };
+        match (&message.words[..], self.membership.accepted(peer)) {
+            ([_, _], accepted) => !self.checks_peers || accepted == Some(Sender::Unchecked),
+            ([_, _, process, revision], Some(Sender::Process(_))) => {
+                let (Ok(process), Ok(revision)) = (process.parse(), revision.parse()) else {
+                    return false;
+                };
+                self.membership.own.history.advance(peer, process, revision)
+            }
+            _ => false,
+        }
+    }
+
+    fn refused(&self, setup: &Setup, peer: NodeId, conflict: Conflict) -> Stop {
+        let effect = match self.membership.own.phase {
+            Phase::Joining => UNCHANGED,
+            Phase::Running | Phase::Confirmed => HAS_RUN,
+        };
+        let advice = format!("{effect}\n{}", conflict.advice());
+        unusable(&setup.folder, conflict.describe(peer), &advice)
+    }
+}
+
+fn cannot_listen(setup: &Setup, error: io::Error) -> Stop {
+    let advice = match error.kind() {
+        io::ErrorKind::AddrNotAvailable => {
+            "That is not this machine's address. Check `--id`, or pass one to `--listen`."
+        }
+        io::ErrorKind::PermissionDenied => "Choose another port, above 1023.",
+        _ => out_of_files(&error).unwrap_or("Stop the program that is using this port."),
+    };
+    Stop::system(format!("listen on {}", setup.listen), error, advice)
+}
