@@ -38,6 +38,7 @@ fn a_command_of_a_later_milestone_names_it_and_has_no_effect() {
                 "FLY",
                 "-ERR unknown command 'FLY'; the nodes have no request",
             ),
+            ("MULTI, PING, EXEC", "+OK, +QUEUED, *1, +PONG"),
             ("SESSIONSET @a 1", "-ERR milestone 5"),
             ("INCR @a", "-ERR milestone 6"),
             ("SET @a 1 NX, GET @a", "-ERR milestone 6, $-1"),
@@ -188,7 +189,6 @@ fn updates_and_transactions_do_all_that_they_say_or_nothing() {
     let mut client = connect(run.proxy).unwrap();
     for mistake in [
         &["FLY"][..],
-        &[],
         &["GET"],
         &["WATCH"],
         &["TTL", "a"],

@@ -1,5 +1,6 @@
 //! The milestones of the database: designs that expose nothing, on three nodes and on nine.
 
+mod availability;
 mod commands;
 
 use std::fs;

@@ -20,7 +20,7 @@ fn connect(port: u16) -> TcpStream {
 }
 
 /// Sends all lines before it reads. Returns the answers, without the lengths of strings.
-fn talk(port: u16, lines: &str) -> Vec<String> {
+pub fn talk(port: u16, lines: &str) -> Vec<String> {
     let mut stream = connect(port);
     write!(stream, "{lines}\nQUIT\nSET after quit\n").unwrap();
     let lines = BufReader::new(stream).lines().map(Result::unwrap);

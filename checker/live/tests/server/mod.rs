@@ -1,6 +1,13 @@
 //! Nodes that keep their data: started one by one, or by `live --data`.
 
+mod cluster;
+mod folders;
+mod load;
+mod mistakes;
 mod program;
+mod reports;
+mod resources;
+mod upgrade;
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -8,48 +15,17 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::LazyLock;
 
-use live::Ports;
-
+use self::cluster::{Cluster, copy};
 use crate::protocol::settled;
-use crate::support::{Owned, Run, eventually};
-use crate::{STORE, connect, finish, solution};
+use crate::support::Run;
+use crate::{STORE, finish, solution};
 
 static PROGRAM: LazyLock<PathBuf> = LazyLock::new(|| program::build("right/leader.rs"));
 
-struct Cluster {
-    ports: Ports,
-    folder: tempfile::TempDir,
-}
-
-impl Cluster {
-    fn new() -> Cluster {
-        Cluster {
-            ports: Ports::take(None, 21_001).unwrap(),
-            folder: tempfile::tempdir().unwrap(),
-        }
-    }
-
-    fn data(&self, id: u16) -> PathBuf {
-        self.folder.path().join(format!("é data/{id}"))
-    }
-
-    fn command(&self, id: u16, data: &Path) -> Command {
-        program::node(&PROGRAM, id, self.ports.first, data)
-    }
-
-    fn start(&self, id: u16) -> Owned {
-        let mut node = Owned(self.command(id, &self.data(id)).spawn().unwrap());
-        eventually(|| {
-            assert_eq!(node.0.try_wait().unwrap(), None);
-            connect(self.ports.first + id).ok()?.ask(&["PING"]).ok()
-        });
-        node
-    }
-}
-
 fn files(folder: &Path) -> BTreeMap<PathBuf, Option<Vec<u8>>> {
     let paths = fs::read_dir(folder)
-        .unwrap()
+        .into_iter()
+        .flatten()
         .map(|entry| entry.unwrap().path());
     paths
         .map(|path| (path.clone(), fs::read(path).ok()))
@@ -68,16 +44,16 @@ fn assert_fails(command: &mut Command, expected_code: i32, words: &str) {
 
 #[test]
 fn nodes_start_in_any_order_and_keep_their_data() {
-    let cluster = Cluster::new();
-    let port = cluster.ports.first;
-    let nodes = [2, 0].map(|id| cluster.start(id));
+    let mut cluster = Cluster::new(&PROGRAM);
+    let port = cluster.port(0);
+    cluster.start(&[2, 0]);
     assert_eq!(
         settled(port, &format!("MSET x 1 y {}", "v".repeat(5_000))),
         ["+OK"]
     );
-    drop(nodes);
+    cluster.kill(&[2, 0]);
 
-    let _nodes = [1, 2].map(|id| cluster.start(id));
+    cluster.start(&[1, 2]);
     assert_eq!(settled(port + 1, "GET x"), ["1"]);
 
     let info = settled(port + 2, "INFO").join("\n");
@@ -89,15 +65,15 @@ fn nodes_start_in_any_order_and_keep_their_data() {
 
 #[test]
 fn a_folder_that_is_in_use_damaged_or_foreign_is_rejected_and_stays_untouched() {
-    let cluster = Cluster::new();
+    let mut cluster = Cluster::running(&PROGRAM);
     let data = &cluster.data(0);
-    let node = cluster.start(0);
+
     assert_fails(
         &mut cluster.command(0, data),
         5,
         "another process is using it",
     );
-    drop(node);
+    cluster.kill(&[0, 1, 2]);
 
     let rejects = |id, data: &Path, words| {
         let before = files(data);
@@ -109,6 +85,10 @@ fn a_folder_that_is_in_use_damaged_or_foreign_is_rejected_and_stays_untouched() 
 
     let [log, owner] = ["n0.disk", "node.json"].map(|name| data.join(name));
     let [log_text, owner_text] = [&log, &owner].map(|file| fs::read_to_string(file).unwrap());
+    let [history, watermark] = ["n0.history", "n0.watermark"].map(|name| data.join(name));
+    let zeroed_from = |end: usize| log_text[..end].to_owned() + &"\0".repeat(log_text.len() - end);
+    let first_line_end = log_text.find('\n').unwrap() + 1;
+    let other_log = fs::read_to_string(cluster.data(1).join("n1.disk")).unwrap();
     for (file, damaged, words) in [
         (
             &log,
@@ -119,6 +99,24 @@ fn a_folder_that_is_in_use_damaged_or_foreign_is_rejected_and_stays_untouched() 
             &log,
             Some(&log_text[..200]),
             "the end of the file is missing",
+        ),
+        (
+            &log,
+            Some(&zeroed_from(first_line_end)),
+            "lacks data that had been synced",
+        ),
+        (
+            &log,
+            Some(&zeroed_from(first_line_end + 20)),
+            "lacks data that had been synced",
+        ),
+        (&log, Some(&other_log), "comes from another data folder"),
+        (&history, None, "`n0.history` cannot be read: it is missing"),
+        (&history, Some("{}"), "it is damaged"),
+        (
+            &watermark,
+            None,
+            "`n0.watermark` cannot be read: it is missing",
         ),
         (&log, Some(""), "line 1 is damaged"),
         (&log, None, "it is missing"),
@@ -140,7 +138,8 @@ fn a_folder_that_is_in_use_damaged_or_foreign_is_rejected_and_stays_untouched() 
         rejects(0, data, words);
         fs::write(file, original).unwrap();
     }
-    cluster.start(0);
+    cluster.start(&[0, 1]);
+    cluster.ask(0, "GET x");
 }
 
 #[test]
@@ -204,4 +203,21 @@ fn live_keeps_its_data_only_in_a_folder_that_is_complete() {
     assert_fails(&mut with_data("cap/cp-register"), 2, "cannot restart");
     fs::remove_dir_all(folder.path().join("n1")).unwrap();
     assert_fails(&mut with_data(STORE), 5, "the data of n1 is missing");
+}
+
+#[test]
+fn the_dashboard_shows_that_a_node_has_an_old_folder() {
+    let folder = tempfile::tempdir().unwrap();
+    let [data, backup] = ["data", "backup"].map(|name| folder.path().join(name));
+
+    let mut run = Run::start(solution(STORE).arg("--data").arg(&data));
+    run.press("1k", "n1 was killed");
+    copy(&data.join("n1"), &backup);
+    run.press("r", "n1 is up");
+    run.press("2k", "n2 was killed");
+    assert_eq!(run.client()(&["SET", "x", "5"]), "+OK");
+
+    run.press("1k", "n1 was killed");
+    copy(&backup, &data.join("n1"));
+    run.press("r", "this node has an older folder than n0 remembers");
 }

@@ -8,22 +8,21 @@ use checker::linked::{Built, Program};
 
 use crate::support::root;
 
+const MILESTONE: &str = "database-transactions";
+
 /// Builds the last milestone with the design in this file of its solution.
 pub fn build(design: &str) -> PathBuf {
-    let course = course::read(root()).unwrap();
-    let exercise = course::select(&course, "database-transactions").unwrap();
-    let code = fs::read_to_string(exercise.solution.join(design)).unwrap();
-    let code = code.replace("../../../..", root().to_str().unwrap());
+    build_edited(design, |code| code)
+}
 
-    let contract = exercise.folder.join("live.rs");
-    let main = format!(
-        "{code}
-        use crate as exercise;
-        #[path = {contract:?}]
-        mod contract;
-        fn main() -> std::process::ExitCode {{ live::standalone::<contract::Live>({:?}) }}",
-        exercise.id
-    );
+/// The same, after an edit of the design.
+pub fn build_edited(design: &str, edit: impl FnOnce(String) -> String) -> PathBuf {
+    let course = course::read(root()).unwrap();
+    let exercise = course::select(&course, MILESTONE).unwrap();
+    let code = fs::read_to_string(exercise.solution.join(design)).unwrap();
+    let code = edit(code).replace("../../../..", root().to_str().unwrap());
+
+    let main = with_main(&code, &exercise.folder);
     let program = Program {
         package: "live",
         exercise,
@@ -33,6 +32,18 @@ pub fn build(design: &str) -> PathBuf {
         Built::Ready(file) => file,
         Built::DoesNotCompile(messages) => panic!("{messages}"),
     }
+}
+
+/// Turns a design into a program, with the contract in the folder `exercise`.
+pub fn with_main(code: &str, exercise: &Path) -> String {
+    let contract = exercise.join("live.rs");
+    format!(
+        "{code}
+        use crate as exercise;
+        #[path = {contract:?}]
+        mod contract;
+        fn main() -> std::process::ExitCode {{ live::standalone::<contract::Live>({MILESTONE:?}) }}"
+    )
 }
 
 /// The command for one of three nodes on this machine.

@@ -1,0 +1,200 @@
+//! Three `node` processes, as an operator handles them.
+
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::thread;
+
+use live::Ports;
+use rustix::process::Signal;
+
+use super::{files, program};
+use crate::protocol::settled;
+use crate::support::{Owned, eventually};
+use crate::{connect, signal};
+
+pub const ALL: &[u16] = &[0, 1, 2];
+
+pub struct Cluster {
+    /// The program of the next start.
+    pub program: PathBuf,
+    nodes: [Option<Process>; 3],
+    ports: Ports,
+    folder: tempfile::TempDir,
+}
+
+pub struct Process {
+    child: Owned,
+    log: tempfile::NamedTempFile,
+}
+
+impl Process {
+    pub fn spawn(command: &mut Command) -> Process {
+        let log = tempfile::NamedTempFile::new().unwrap();
+        let child = command.stderr(File::create(&log).unwrap()).spawn().unwrap();
+        Process {
+            child: Owned(child),
+            log,
+        }
+    }
+
+    pub fn id(&self) -> u32 {
+        self.child.0.id()
+    }
+
+    pub fn log(&self) -> String {
+        fs::read_to_string(&self.log).unwrap()
+    }
+
+    pub fn has_printed(&self, words: &str) -> bool {
+        self.log().replace('\n', " ").contains(words)
+    }
+
+    pub fn signal(&self, kind: Signal) {
+        signal(self.id() as i32, kind);
+    }
+
+    pub fn is_running(&mut self) -> bool {
+        self.child.0.try_wait().unwrap().is_none()
+    }
+
+    #[track_caller]
+    pub fn expect(&mut self, words: &str) {
+        eventually(|| (!self.is_running() || self.has_printed(words)).then_some(()));
+        assert!(self.is_running(), "it stopped");
+    }
+
+    pub fn exit_code(&mut self) -> Option<i32> {
+        eventually(|| self.child.0.try_wait().unwrap()).code()
+    }
+
+    /// Waits until it stops, which must be before it has joined any peer.
+    #[track_caller]
+    pub fn expect_refusal(&mut self, words: &str) {
+        eventually(|| (!self.is_running() || self.has_printed("connected to")).then_some(()));
+        assert!(!self.has_printed("connected to"), "a wrong node has joined");
+        self.expect_stop(words);
+    }
+
+    #[track_caller]
+    pub fn expect_stop(&mut self, words: &str) {
+        assert_eq!(self.exit_code(), Some(5));
+        assert!(self.has_printed(words), "expected `{words}`");
+    }
+}
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        if thread::panicking() {
+            println!("{}", self.log());
+        }
+    }
+}
+
+impl Cluster {
+    pub fn new(program: &Path) -> Cluster {
+        Cluster {
+            program: program.to_owned(),
+            nodes: Default::default(),
+            ports: Ports::take(None, 21_001).unwrap(),
+            folder: tempfile::tempdir().unwrap(),
+        }
+    }
+
+    pub fn running(program: &Path) -> Cluster {
+        let mut cluster = Cluster::new(program);
+        cluster.start(ALL);
+        cluster.settle();
+        cluster
+    }
+
+    pub fn port(&self, id: u16) -> u16 {
+        self.ports.first + id
+    }
+
+    pub fn path(&self, name: &str) -> PathBuf {
+        self.folder.path().join(name)
+    }
+
+    pub fn data(&self, id: u16) -> PathBuf {
+        self.path(&format!("é data/{id}"))
+    }
+
+    pub fn command(&self, id: u16, data: &Path) -> Command {
+        program::node(&self.program, id, self.ports.first, data)
+    }
+
+    /// Starts a process that is not part of this cluster's nodes.
+    pub fn spawn(&self, id: u16, data: &Path) -> Process {
+        Process::spawn(&mut self.command(id, data))
+    }
+
+    /// Starts those of these nodes that are down, on their own folders.
+    pub fn start(&mut self, ids: &[u16]) {
+        for &id in ids {
+            if self.nodes[id as usize].is_none() {
+                self.nodes[id as usize] = Some(self.spawn(id, &self.data(id)));
+            }
+        }
+        for &id in ids {
+            self.node(id).expect("listens on");
+        }
+    }
+
+    pub fn kill(&mut self, ids: &[u16]) {
+        for &id in ids {
+            if let Some(mut node) = self.nodes[id as usize].take() {
+                assert!(node.is_running(), "n{id} stopped by itself");
+            }
+        }
+    }
+
+    pub fn node(&mut self, id: u16) -> &mut Process {
+        self.nodes[id as usize].as_mut().unwrap()
+    }
+
+    pub fn take(&mut self, id: u16) -> Process {
+        self.nodes[id as usize].take().unwrap()
+    }
+
+    /// Waits until all nodes serve, and report no missing peer.
+    pub fn settle(&mut self) {
+        for &id in ALL {
+            self.ask(id, "GET x");
+            eventually(|| (!self.ask(id, "CLUSTER NODES").contains("disconnected")).then_some(()));
+        }
+    }
+
+    /// Repeats a command until it is answered.
+    pub fn ask(&self, id: u16, command: &str) -> String {
+        settled(self.port(id), command).join("\n")
+    }
+
+    pub fn ask_once(&self, id: u16, words: &[&str]) -> String {
+        connect(self.port(id)).unwrap().ask(words).unwrap()
+    }
+
+    /// Starts a node on a wrong folder, which must stay as it is.
+    #[track_caller]
+    pub fn refuses(&self, id: u16, data: &Path, words: &str) {
+        let before = (data.exists(), files(data));
+        self.spawn(id, data).expect_refusal(words);
+        assert!(
+            (data.exists(), files(data)) == before,
+            "the folder has changed"
+        );
+    }
+}
+
+/// Replaces a folder with a copy of another.
+pub fn copy(from: &Path, to: &Path) {
+    let _ = fs::remove_dir_all(to);
+    fs::create_dir_all(to).unwrap();
+    // Starting with the last name copies a running node's watermark before its log, so that the
+    // copy is whole.
+    for path in files(from).into_keys().rev() {
+        if path.extension().is_some_and(|extension| extension != "new") {
+            fs::copy(&path, to.join(path.file_name().unwrap())).unwrap();
+        }
+    }
+}

@@ -1,0 +1,135 @@
+//! A cluster gets a new program, one node at a time and under load.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use rustix::process::Signal;
+
+use super::cluster::{ALL, Cluster, copy};
+use super::load::Load;
+use super::{PROGRAM, program};
+use crate::database::{DESIGNS, TRANSACTIONS};
+use crate::finish;
+use crate::support::root;
+
+/// 0.1.5, the first release with `node`.
+const RELEASE: &str = "88bfe046";
+const MANIFEST: &str = r#"
+package = { name = "server", edition = "2024" }
+[dependencies]
+consistency.workspace = true
+live = { path = "../../../checker/live", default-features = false }
+serde.workspace = true
+simulator.workspace = true
+"#;
+
+/// Builds the last milestone entirely from the release's sources.
+fn build_released(design: &str) -> PathBuf {
+    let course = Path::new(env!("CARGO_TARGET_TMPDIR")).join(RELEASE);
+    let package = course.join("solutions/released/server");
+    let run = |command: &mut Command| {
+        let (code, text) = finish(command);
+        assert_eq!(code, 0, "{text}");
+    };
+
+    fs::create_dir_all(package.join("src")).unwrap();
+    let unpack = format!("git archive {RELEASE} | tar -x -C \"$0\"");
+    run(Command::new("sh")
+        .args(["-c", &unpack])
+        .arg(&course)
+        .current_dir(root()));
+
+    let code =
+        fs::read_to_string(course.join("solutions").join(TRANSACTIONS).join(design)).unwrap();
+    let main = program::with_main(&code, &course.join("exercises").join(TRANSACTIONS));
+    fs::write(package.join("src/main.rs"), main).unwrap();
+    fs::write(package.join("Cargo.toml"), MANIFEST).unwrap();
+    run(Command::new(env!("CARGO"))
+        .args(["build", "--package=server", "--target-dir=target"])
+        .current_dir(&course));
+
+    let built = course.join(Path::new(design).file_stem().unwrap());
+    fs::copy(course.join("target/debug/server"), &built).unwrap();
+    built
+}
+
+/// Also checks that the node works with each peer, whichever program that runs.
+fn restart(cluster: &mut Cluster, load: &Load, id: u16) {
+    cluster.kill(&[id]);
+    cluster.start(&[id]);
+    for (paused, partner) in [((id + 1) % 3, (id + 2) % 3), ((id + 2) % 3, (id + 1) % 3)] {
+        cluster.settle();
+        cluster.node(paused).signal(Signal::STOP);
+        load.expect_writes(&[id, partner]);
+        cluster.node(paused).signal(Signal::CONT);
+    }
+}
+
+#[test]
+#[ignore = "slow: builds a release; needs git"]
+fn a_cluster_of_0_1_5_is_upgraded_and_rolled_back() {
+    for design in DESIGNS {
+        let (old, new) = (build_released(design), program::build(design));
+        let mut cluster = Cluster::running(&old);
+        let load = Load::start(&cluster);
+        load.expect_writes(ALL);
+        let backup = cluster.path("backup");
+        copy(&cluster.data(2), &backup);
+
+        cluster.program = new.clone();
+        for &id in ALL {
+            cluster.kill(&[id]);
+            cluster.refuses(id, &cluster.path("typo"), "empty or missing");
+            restart(&mut cluster, &load, id);
+        }
+        cluster.kill(&[2]);
+        cluster.refuses(2, &backup, "Nothing was changed");
+
+        // The old program cannot check its folder, so the others must keep it out.
+        cluster.program = old.clone();
+        let unchecked = cluster.spawn(2, &backup);
+        cluster.node(0).expect("n2 has gone back to release 0.1.5");
+        assert_ne!(cluster.ask_once(2, &["SET", "x", "1"]), "+OK");
+        drop(unchecked);
+
+        for program in [old, new] {
+            cluster.kill(ALL);
+            cluster.program = program;
+            cluster.start(ALL);
+            load.expect_writes(ALL);
+        }
+        load.read_back(&cluster);
+    }
+}
+
+#[test]
+#[ignore = "slow: builds two programs"]
+fn a_stored_type_gets_a_field_as_the_error_advises() {
+    let [without_default, with_default] =
+        ["hits: u64", "#[serde(default)] hits: u64"].map(|field| {
+            let edit = |code: String| {
+                code.replace(
+                    "pub struct Store {",
+                    &format!("pub struct Store {{ {field},"),
+                )
+            };
+            program::build_edited("right/leader.rs", edit)
+        });
+    let mut cluster = Cluster::running(&PROGRAM);
+    // This is enough for a snapshot.
+    cluster.ask(0, &"SET x 1\n".repeat(200));
+    let load = Load::start(&cluster);
+
+    cluster.kill(&[0]);
+    cluster.program = without_default;
+    cluster
+        .spawn(0, &cluster.data(0))
+        .expect_refusal("mark it with `#[serde(default)]`");
+
+    cluster.program = with_default;
+    for &id in ALL {
+        restart(&mut cluster, &load, id);
+    }
+    load.read_back(&cluster);
+}
