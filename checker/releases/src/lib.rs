@@ -33,6 +33,9 @@ pub const GRADING_SINCE: &str = "ede3515";
 /// The first release with fixtures of its defaults, a term's gradebook, an export and an update.
 pub const ALL_FIXTURES_SINCE: &str = "b1a9991";
 
+/// The first release whose gradebooks have an `attempts.json`.
+pub const ATTEMPTS_SINCE: &str = "88bfe04";
+
 /// This release and all later ones.
 pub fn since(first: &str) -> &'static [&'static str] {
     &RELEASES[RELEASES.iter().position(|it| *it == first).unwrap()..]

@@ -8,8 +8,8 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use releases::{
-    ALL_FIXTURES_SINCE, GRADING_SINCE, RELEASES, decisions, fixture, program, root, show, since,
-    term,
+    ALL_FIXTURES_SINCE, ATTEMPTS_SINCE, GRADING_SINCE, RELEASES, decisions, fixture, program, root,
+    show, since, term,
 };
 use serde_json::Value;
 use toml_edit::{Array, DocumentMut, value};
@@ -298,6 +298,33 @@ fn the_results_of_a_term_give_the_same_reports() {
             release,
             "term/gradescope/ada.json",
         );
+    }
+}
+
+/// Merges a release's term into a copy of itself, and returns the `attempts.json` that this writes.
+fn attempts_after_merge(release: &str) -> Value {
+    let (term, folder) = (fixture(release, "term"), tempfile::tempdir().unwrap());
+    for name in ["attempts.json", "grades.jsonl", "roster.json"] {
+        fs::copy(term.join(name), folder.path().join(name)).unwrap();
+    }
+
+    let mut merge = program("class");
+    merge.args(["grade", "merge"]).arg(term);
+    merge.arg("--course-secret").arg(fixture(".", "secret"));
+    releases::run(merge.arg("--out").arg(folder.path()), 0).unwrap();
+    values(&text(folder.path().join("attempts.json"))).remove(0)
+}
+
+#[test]
+fn a_gradebook_keeps_its_attempts_whole() {
+    for release in since(ATTEMPTS_SINCE) {
+        let before = values(&stored(release, "term/attempts.json")).remove(0);
+        let after = attempts_after_merge(release);
+        assert!(after["run"].as_u64() > before["run"].as_u64());
+        assert_eq!(after["exercises"], before["exercises"]);
+
+        // A merge silently ignores a part's attempts if their seal no longer matches.
+        assert_eq!(after["seal"], before["seal"]);
     }
 }
 

@@ -7,8 +7,8 @@ use std::process::{Command, Stdio};
 
 use releases::source::library_options;
 use releases::{
-    ALL_FIXTURES_SINCE, RELEASES, commands, decisions, fixture, program_in, root, run, term,
-    values, write,
+    ALL_FIXTURES_SINCE, ATTEMPTS_SINCE, RELEASES, commands, decisions, fixture, program_in, root,
+    run, term, values, write,
 };
 use runner::cargo::tool;
 use tempfile::TempDir;
@@ -56,6 +56,10 @@ pub fn write_all(clone: &Path, commit: &str) -> Result {
         release.term()?;
         release.export()?;
         release.keep("update.json", &update::interrupted(&release.checker)?)?;
+    }
+    if is_since(ATTEMPTS_SINCE) {
+        let attempts = release.scratch.path().join("grades/attempts.json");
+        release.keep_file("term/attempts.json", &attempts)?;
     }
     Ok(())
 }
@@ -195,12 +199,14 @@ impl Release<'_> {
             live.arg("solutions/coordination/replicated-kv/src/lib.rs"),
             0,
         )?;
-        let log = fs::read_to_string(find(&self.clone.join("target/live"), "n0", ".disk")?)?
-            .replace('\0', "");
-        self.keep(
-            "node.disk",
-            &log.split_inclusive('\n').take(6).collect::<String>(),
-        )
+        let log = fs::read_to_string(find(&self.clone.join("target/live"), "n0", ".disk")?)?;
+
+        // This is the file as it was after six records. It keeps its length, because a node rejects
+        // a log that has lost the zeros at its end.
+        let records = log.trim_end_matches('\0').split_inclusive('\n');
+        let records: String = records.take(6).collect();
+        let zeros = "\0".repeat(log.len() - records.len());
+        self.keep("node.disk", &(records + &zeros))
     }
 
     fn values(&self) -> Result {
