@@ -1295,6 +1295,7 @@ mod raft {
             if votes.len() >= self.majority() {
                 ctx.assert_quorum("voted for", (ctx.id(), self.term), self.majority());
                 ctx.assert_agreed("leader", (self.group, self.term), ctx.id());
+                ctx.note(format!("elected leader for term {}", self.term));
 
                 let progress = Progress {
                     sent: self.log.len(),
