@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use course::rust_source::lexer::{Kind, Token, tokens};
+use runner::rustfmt::formatted;
 
 /// Cargo or the course gives files with these names another meaning.
 const RESERVED_NAMES: [&str; 3] = ["api", "lib", "main"];
@@ -66,7 +67,10 @@ impl InlineModule<'_> {
             .filter_map(|line| line.strip_prefix("///"));
         let documentation = String::from_iter(comments.map(|text| format!("//!{text}\n")));
         let text = format!("{documentation}\n{}", unindented(self.body).trim());
-        text.trim().to_owned() + "\n"
+        let text = text.trim().to_owned() + "\n";
+
+        // With less indentation, some expressions fit on fewer lines. Readers may not have rustfmt.
+        formatted(&text).unwrap_or(text)
     }
 }
 
