@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use course::error::{Error, Result};
+use course::manifest::debrief::Costs;
 use course::manifest::read_experiments;
 use course::model::{Course, Exercise};
 use course::rust_source::markers;
@@ -32,8 +33,14 @@ impl Design {
         files.insert(0, milestone.solution_file());
         names.insert(0, "solution".to_owned());
 
+        let costs = read_experiments(milestone).costs;
+        let advice = choices(milestone, costs.as_ref(), &names);
+        if let Some(alias) = costs.and_then(|costs| costs.solution_alias) {
+            files.push(milestone.solution_file());
+            names.push(alias);
+        }
+
         let names = Vec::from_iter(names.iter().map(String::as_str));
-        let advice = choices(milestone, &names);
         let name =
             name.ok_or_else(|| Error::Usage(format!("`--adopt` needs a design\n{advice}")))?;
         let index = course::find("design", name, &names, &advice)?;
@@ -73,16 +80,17 @@ impl Design {
     }
 }
 
-fn choices(milestone: &Exercise, names: &[&str]) -> String {
-    let costs = read_experiments(milestone).costs;
-    let descriptions = costs.map(|it| it.designs).unwrap_or_default();
+fn choices(milestone: &Exercise, costs: Option<&Costs>, names: &[String]) -> String {
+    let descriptions = costs.map(|costs| &costs.designs[..]).unwrap_or_default();
 
     let mut lines = vec![format!(
         "Run `cargo checker solution {} --adopt DESIGN` with one of:",
         milestone.id
     )];
     for name in names {
-        match descriptions.iter().find(|(known, _)| known == name) {
+        let description = descriptions.iter().find(|(known, _)| known == name);
+        let name = costs.map_or(name.as_str(), |costs| costs.display_name(name));
+        match description {
             Some((_, text)) => {
                 lines.extend(hanging("  ", "    ", &format!("{name}: {text}"), WIDTH))
             }

@@ -14,7 +14,7 @@ const COMMENT_START: &str = "// Started from the course's design `";
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Origin {
-    /// `solution`, or the name of its file in `right/`.
+    /// The name that it was adopted by: `solution` or its alias, or the name of its file in `right/`.
     pub design: String,
     /// The id of the milestone that the design solves.
     pub milestone: String,

@@ -57,7 +57,7 @@ fn every_design_is_adopted_as_files_and_passes_its_unit_tests() {
 
     let course = course::read(&root()).unwrap();
     let milestones = course.sharing_code(course::select(&course, "database").unwrap());
-    for design in ["leader", "solution"] {
+    for design in ["leader", "quorums"] {
         for (index, milestone) in milestones.iter().enumerate() {
             checker(&format!(
                 "solution {} --adopt {design} --reveal --yes",
@@ -78,6 +78,14 @@ fn every_design_is_adopted_as_files_and_passes_its_unit_tests() {
         }
     }
 
+    let adopt = |name| {
+        checker(&format!(
+            "solution database-transactions --adopt {name} --reveal --yes"
+        ))
+    };
+    assert!(adopt("q").contains("design `quorums`"));
+    assert!(adopt("s").contains("design `solution`"));
+
     let file = copy.path().join(CRATE).join("src/proposer.rs");
     fs::write(&file, fs::read_to_string(&file).unwrap() + "// Mine.\n").unwrap();
     let diff = checker("solution database-transactions --diff --reveal");
@@ -85,4 +93,5 @@ fn every_design_is_adopted_as_files_and_passes_its_unit_tests() {
         diff.contains("-// Mine.") && diff.lines().count() < 60,
         "{diff}"
     );
+    assert_eq!(diff.matches("lib.rs, mod ").count(), 1, "{diff}");
 }

@@ -14,7 +14,9 @@ const YOURS: &str = "your code";
 /// The table, what each design trades, and the target. `own` has the recorded columns, or none if it was not measured.
 pub fn costs(id: &str, costs: &Costs, recorded: &Comparison, own: &[Figure]) -> Vec<String> {
     let mut rows = Vec::from_iter((!own.is_empty()).then_some((YOURS, own)));
-    rows.extend(recorded.designs.iter().map(|it| (&*it.name, &*it.costs)));
+    for design in &recorded.designs {
+        rows.push((costs.display_name(&design.name), &design.costs));
+    }
     let names = rows.iter().map(|(name, _)| name.width()).max().unwrap_or(0);
 
     let mut lines = vec![format!("Costs · {id}").bold().to_string()];
@@ -27,6 +29,7 @@ pub fn costs(id: &str, costs: &Costs, recorded: &Comparison, own: &[Figure]) -> 
     );
     lines.push(String::new());
     for (name, trade) in &costs.designs {
+        let name = costs.display_name(name);
         lines.extend(hanging("", "  ", &format!("{name}: {trade}"), WIDTH));
     }
     lines.push(String::new());

@@ -5,7 +5,8 @@ use super::outcome::replay_command;
 use super::story::Told;
 use super::{Brief, Report, in_full, styled};
 use crate::terminal::plain;
-use course::manifest::debrief::WhatIf;
+use course::manifest::debrief::{Costs, WhatIf};
+use course::manifest::read_experiments;
 use course::recordings::debrief::Comparison;
 use runner::grading::{self, ScenarioResult};
 use story::text::count;
@@ -33,7 +34,8 @@ pub fn result(
         None => ".",
     };
     let mut lines = styled(vec![found + prediction], result.outcome.kind());
-    let designs = designs(recorded, &result.test);
+    let costs = read_experiments(report.exercise).costs;
+    let designs = designs(recorded, costs.as_ref(), &result.test);
     match failure {
         None => {}
         Some(_) if plain::is_on() => lines.extend(in_full(report, result)),
@@ -59,7 +61,7 @@ pub fn result(
     [lines, designs].concat()
 }
 
-fn designs(recorded: &Comparison, test: &str) -> Vec<String> {
+fn designs(recorded: &Comparison, costs: Option<&Costs>, test: &str) -> Vec<String> {
     let groups = [("✗ fails", true), ("✓ no failure found", false)]
         .into_iter()
         .filter_map(|(label, fails)| {
@@ -67,7 +69,10 @@ fn designs(recorded: &Comparison, test: &str) -> Vec<String> {
                 .designs
                 .iter()
                 .filter(|it| it.fails.iter().any(|it| it == test) == fails);
-            let names = Vec::from_iter(designs.map(|it| it.name.as_str()));
+            let names = Vec::from_iter(designs.map(|design| match costs {
+                Some(costs) => costs.display_name(&design.name),
+                None => &design.name,
+            }));
             (!names.is_empty()).then(|| format!("{label}: {}", names.join(", ")))
         });
     field("Designs", &Vec::from_iter(groups).join("\n"))

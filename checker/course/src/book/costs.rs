@@ -24,10 +24,10 @@ pub(super) fn figure(root: &Path, shelf: &Shelf<'_>, id: &str) -> Result<String,
     let charts = String::from_iter(
         (0..recorded.columns().len()).map(|column| chart(costs, &recorded, column)),
     );
-    let trades = costs
-        .designs
-        .iter()
-        .map(|(name, trade)| format!("<li><strong>{}:</strong> {}</li>", text(name), text(trade)));
+    let trades = costs.designs.iter().map(|(name, trade)| {
+        let name = costs.display_name(name);
+        format!("<li><strong>{}:</strong> {}</li>", text(name), text(trade))
+    });
     let what_if = match experiments.what_ifs.is_empty() {
         true => "",
         false => " To see what it relies on, use <code>--what-if</code> instead.",
@@ -47,7 +47,7 @@ fn chart(costs: &Costs, recorded: &Comparison, column: usize) -> String {
     let figures = recorded
         .designs
         .iter()
-        .map(|design| (&design.name, &design.costs[column]));
+        .map(|design| (costs.display_name(&design.name), &design.costs[column]));
     let largest = figures
         .clone()
         .map(|(_, figure)| figure.range().1)

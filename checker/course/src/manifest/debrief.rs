@@ -18,6 +18,9 @@ pub const WHAT_IF_PREFIX: &str = "what_if_";
 
 const LIMITS: RangeInclusive<u64> = 0..=1_000_000;
 
+/// The design in a solution's `src`.
+const SOLUTION: &str = "solution";
+
 pub(super) static COSTS: Form = Form {
     keys: &[
         required(
@@ -115,6 +118,18 @@ pub struct Costs {
     pub at_most: u64,
     /// The name of each design, and what it trades, in the author's order.
     pub designs: Vec<(String, String)>,
+    /// The name that readers see for the design `solution`, if the author has given it one.
+    pub solution_alias: Option<String>,
+}
+
+impl Costs {
+    /// The name that readers see for a design. Recordings and gradebooks keep the original one.
+    pub fn display_name<'a>(&'a self, design: &'a str) -> &'a str {
+        match &self.solution_alias {
+            Some(alias) if design == SOLUTION => alias,
+            _ => design,
+        }
+    }
 }
 
 /// An assumption to break.
@@ -169,14 +184,33 @@ fn costs(table: &Table) -> Option<At<Costs>> {
         });
 
     let (workload, span) = workload?;
+    let mut designs: Vec<(String, String)> = designs?;
+    let solution_alias = take_solution_alias(&mut designs);
     let costs = Costs {
         workload,
         target: target?.0,
         column: column?.0,
         at_most: at_most?.0,
-        designs: designs?,
+        designs,
+        solution_alias,
     };
     Some((costs, span))
+}
+
+/// Removes a label like `` `quorums`: `` from the start of the solution's sentence, and returns the
+/// name in it. Other designs need no label, because their files have names.
+fn take_solution_alias(designs: &mut [(String, String)]) -> Option<String> {
+    let (_, sentence) = designs.iter_mut().find(|(name, _)| name == SOLUTION)?;
+    let (alias, rest) = sentence.strip_prefix('`')?.split_once("`: ")?;
+
+    let is_allowed = |letter| matches!(letter, 'a'..='z' | '0'..='9' | '-');
+    if alias.is_empty() || !alias.chars().all(is_allowed) {
+        return None;
+    }
+
+    let alias = alias.to_owned();
+    *sentence = rest.to_owned();
+    Some(alias)
 }
 
 fn what_if(table: &Table) -> Option<At<WhatIf>> {

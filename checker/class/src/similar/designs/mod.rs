@@ -17,7 +17,7 @@ use crate::starting_point::StartingPoint;
 use crate::stored;
 use checker::origin::Origin;
 use course::error::{Error, Result};
-use course::manifest::read_milestone;
+use course::manifest::{read_experiments, read_milestone};
 use course::model::{Course, Exercise};
 use course::rust_source::lexer::{Kind, tokens};
 use runner::stub::{read, stub_of, without_api_path};
@@ -48,6 +48,8 @@ struct FormerDesign {
 /// One version of a design.
 struct Design {
     name: String,
+    /// The name that readers see. A comment can have either one.
+    display_name: String,
     milestone: String,
     /// The position of that milestone in its project.
     position: usize,
@@ -88,11 +90,16 @@ impl Designs {
                 versions.push((name, fingerprint(&code)));
             }
 
+            let costs = read_experiments(milestone).costs;
             for (name, mut whole) in versions {
                 whole.retain(|hash| given.binary_search(hash).is_err());
                 seen.extend(&whole);
                 let added = whole.iter().filter(|hash| !earlier.contains(*hash));
                 designs.all.push(Design {
+                    display_name: match &costs {
+                        Some(costs) => costs.display_name(&name).to_owned(),
+                        None => name.clone(),
+                    },
                     name,
                     milestone: milestone.id.clone(),
                     position,
@@ -119,7 +126,8 @@ impl Designs {
         let comment = Origin::parse(code);
         let is_named = |design: &&Design| {
             comment.as_ref().is_some_and(|origin| {
-                origin.design == design.name && origin.milestone == design.milestone
+                let names = [&design.name, &design.display_name];
+                names.contains(&&origin.design) && origin.milestone == design.milestone
             })
         };
         let declared = self.all.iter().filter(is_named).max_by_key(rank);

@@ -72,8 +72,11 @@ fn an_earlier_design_with_the_students_own_extension_is_not_flagged() {
         code = code.replace(old, new);
     }
 
-    for header in [String::new(), comment("database-replicated")] {
+    let declaration = comment("database-replicated");
+    let with_alias = declaration.replace("`solution`", "`quorums`");
+    for header in [String::new(), declaration, with_alias] {
         let start = DESIGNS.starting_point(&format!("{header}{code}")).unwrap();
+        assert_eq!(start.design, "solution");
         assert_eq!(start.milestone, "database-replicated");
         assert_eq!(start.declared, !header.is_empty());
         assert!(!start.solves_graded_milestone);
