@@ -244,7 +244,7 @@ fn redis(port: &str, words: &[&str]) -> String {
 fn the_database_builds_passes_and_serves_after_the_course_is_deleted() {
     let outside = tempfile::tempdir().unwrap();
     let folder = outside.path();
-    export_the_database("database-transactions", "solution", folder);
+    export_the_database("database-transactions", "quorums", folder);
     assert_has(
         &readme(folder),
         &[
@@ -254,7 +254,7 @@ fn the_database_builds_passes_and_serves_after_the_course_is_deleted() {
             "started from the course's design",
         ],
     );
-    assert!(readme(folder).lines().count() <= 80);
+    assert!(readme(folder).lines().count() <= 130);
     for file in [
         "faultline/LICENSE-MIT",
         "src/proposer.rs",

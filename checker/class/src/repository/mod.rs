@@ -12,6 +12,8 @@ mod project;
 mod readme;
 mod results;
 mod sources;
+#[cfg(test)]
+mod tests;
 mod vendored;
 
 pub use contracts::{CONTRACTS_FILE, contracts};
@@ -52,6 +54,10 @@ pub fn gather(project: &Project) -> Result<Files> {
         (
             ".github/workflows/test.yml",
             include_str!("templates/workflow.yml").to_owned(),
+        ),
+        (
+            "rustfmt.toml",
+            include_str!("templates/rustfmt.txt").to_owned(),
         ),
         (
             ".gitattributes",

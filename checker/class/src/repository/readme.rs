@@ -1,4 +1,4 @@
-//! The repository's README, which fits two screens. Each function returns paragraphs of Markdown.
+//! The repository's README. Each function returns paragraphs of Markdown.
 
 use std::fs;
 
@@ -7,6 +7,7 @@ use checker::origin::Origin;
 use checker::progress::Day;
 use checker::submission::Files;
 use course::error::Result;
+use course::model::Exercise;
 use runner::stub::{read, stubs_of};
 
 use super::contracts::CONTRACTS_FILE;
@@ -14,8 +15,10 @@ use super::markdown::{cell, document, runs, status, table, template, topic, with
 use super::project::{Project, SUPPLIED};
 use super::results::{Measurements, SuiteResult};
 
-/// How much of the reader's description the section on the design quotes.
+/// How much of the reader's description may precede the instructions. A longer one follows them.
 const DESIGN_LINES: usize = 14;
+/// The heading in a `live.rs` above the list of commands that its milestone adds.
+const NEW_COMMANDS: &str = "# New commands";
 
 /// Describes the program in these files, and its results.
 pub fn readme(
@@ -32,23 +35,42 @@ pub fn readme(
         format!("# {}", project.first.id),
         summary.to_owned(),
         verdict(suites),
-        "## Design".to_owned(),
-        beginning(details),
-        source_links(files),
-        "## Try it".to_owned(),
     ];
-    if project.runs_live() {
-        paragraphs.push(template(include_str!("templates/run.txt")));
-        paragraphs.extend(conversation(project));
-        paragraphs.push(template(include_str!("templates/machines.txt")));
+    if details.lines().count() <= DESIGN_LINES {
+        paragraphs.extend(design(project, details, files));
+        paragraphs.extend(instructions(project));
     } else {
-        paragraphs.push(template(include_str!("templates/test.txt")));
+        paragraphs.extend(instructions(project));
+        paragraphs.extend(design(project, details, files));
     }
     paragraphs.extend(results(suites, measurements)?);
     paragraphs.push(credits(project));
 
     paragraphs.retain(|paragraph| !paragraph.is_empty());
     Ok(document(&paragraphs))
+}
+
+fn instructions(project: &Project) -> Vec<String> {
+    let mut paragraphs = vec!["## Try it".to_owned()];
+    if project.runs_live() {
+        paragraphs.push(template(include_str!("templates/run.txt")));
+        paragraphs.extend(conversation(project));
+        paragraphs.extend(commands(project));
+        paragraphs.push(template(include_str!("templates/machines.txt")));
+    } else {
+        paragraphs.push(template(include_str!("templates/test.txt")));
+    }
+    paragraphs
+}
+
+fn design(project: &Project, details: &str, files: &Files) -> Vec<String> {
+    let mut paragraphs = vec!["## Design".to_owned()];
+    if project.runs_live() {
+        paragraphs.push(template(include_str!("templates/diagram.txt")));
+    }
+    paragraphs.push(with_lower_headings(details));
+    paragraphs.push(source_links(files));
+    paragraphs
 }
 
 /// The documentation at the top of `lib.rs`, without the stub's instructions.
@@ -66,20 +88,11 @@ fn description(project: &Project) -> Option<String> {
     Some(text.trim().to_owned()).filter(|it| !it.is_empty())
 }
 
-/// The paragraphs that fit, with their headings two levels lower.
-fn beginning(text: &str) -> String {
-    let mut lines: Vec<String> = Vec::new();
-    let (mut is_code, mut complete) = (false, 0);
+/// The text with its headings two levels lower.
+fn with_lower_headings(text: &str) -> String {
+    let mut lines = Vec::new();
+    let mut is_code = false;
     for line in text.lines() {
-        let announces_more = |last: &String| last.starts_with('#') || last.ends_with(':');
-        if line.is_empty() && !is_code && !lines.last().is_some_and(announces_more) {
-            complete = lines.len();
-        }
-        if lines.len() >= DESIGN_LINES && complete > 0 {
-            lines.truncate(complete);
-            break;
-        }
-
         is_code ^= line.starts_with("```");
         let levels = if line.starts_with('#') && !is_code {
             "##"
@@ -110,11 +123,27 @@ fn source_links(files: &Files) -> String {
 
 /// The `console` block in the documentation of the milestone's `live.rs`.
 fn conversation(project: &Project) -> Option<String> {
-    let code = fs::read_to_string(project.last.folder.join(LIVE_FILE)).ok()?;
-    let comments = code.lines().filter_map(|line| line.strip_prefix("//! "));
-    let text = Vec::from_iter(comments).join("\n");
+    let text = live_documentation(project.last).join("\n");
     let (_, rest) = text.split_once("```console")?;
     Some(format!("```console{}```", rest.split_once("```")?.0))
+}
+
+/// The section on commands. Each milestone's `live.rs` lists those that it adds.
+fn commands(project: &Project) -> Option<String> {
+    let mut list = Vec::new();
+    for milestone in &project.milestones {
+        let lines = live_documentation(milestone).into_iter();
+        let section = lines.skip_while(|line| line != NEW_COMMANDS).skip(1);
+        list.extend(section.take_while(|line| !line.starts_with('#')));
+    }
+    (!list.is_empty()).then(|| format!("## Commands\n\n{}", list.join("\n")))
+}
+
+/// The lines of text in the documentation of a milestone's `live.rs`, which is optional.
+fn live_documentation(milestone: &Exercise) -> Vec<String> {
+    let code = fs::read_to_string(milestone.folder.join(LIVE_FILE)).unwrap_or_default();
+    let comments = code.lines().filter_map(|line| line.strip_prefix("//! "));
+    comments.map(str::to_owned).collect()
 }
 
 fn verdict(suites: &[SuiteResult]) -> String {

@@ -68,7 +68,33 @@ pub fn own(project: &Project, supplied: &Files) -> Result<Files> {
         }
         files.extend(portable);
     }
+
+    for (name, bytes) in &mut files {
+        if name.starts_with("tests/")
+            && name.ends_with(".rs")
+            && let Ok(code) = str::from_utf8(bytes)
+        {
+            *bytes = without_course_advice(code).into_bytes();
+        }
+    }
     Ok(files)
+}
+
+/// Removes the parts of a test's opening comment that apply only in the course. Readers copy the
+/// sample test, so any of their tests can have them.
+fn without_course_advice(code: &str) -> String {
+    const COMMAND: &str = "//! $ cargo checker ";
+    const ON_GRADING: &str = " Your own tests are never graded.";
+
+    let mut lines = code.split_inclusive('\n').peekable();
+    let mut kept = String::new();
+    while let Some(line) = lines.next_if(|line| line.starts_with("//!")) {
+        if !line.starts_with(COMMAND) {
+            kept += &line.replace(ON_GRADING, "");
+        }
+    }
+    kept.extend(lines);
+    kept
 }
 
 /// The path of a module or included file that is absolute, or leaves the course. [`named`] follows neither kind.
