@@ -131,10 +131,6 @@ impl Log {
         publish_draft(&self.path, &self.file.handle)
     }
 
-    pub fn file(&self) -> &File {
-        &self.file.handle
-    }
-
     pub fn file_size(&self) -> usize {
         self.file.size.max(self.file.used)
     }

@@ -1,7 +1,7 @@
 //! The files of a running node.
 
+use std::io;
 use std::path::PathBuf;
-use std::{fs, io};
 
 use simulator::NodeId;
 use simulator::driver::{Changes, PackedValues};
@@ -21,6 +21,7 @@ this node down: it has forgotten what it promised.";
 
 pub struct Storage {
     pub log: Log,
+    log_id: (u64, u64),
     folder: PathBuf,
     node: NodeId,
     /// `None` if the folder lasts for only one run.
@@ -46,8 +47,10 @@ impl Storage {
             state.folder = membership.own.history.folder;
         }
 
+        let log = Log::create(file("disk"), state)?;
         Ok(Storage {
-            log: Log::create(file("disk"), state)?,
+            log,
+            log_id: system::file_id(&file("disk"))?,
             folder: setup.folder.clone(),
             node: setup.id,
             watermark,
@@ -64,9 +67,10 @@ impl Storage {
 
     pub fn compact(&mut self, setup: &Setup, synced: &PackedValues) -> Result<(), Stop> {
         self.check_log()?;
-        self.log
-            .compact(synced)
-            .map_err(|error| disk_failed(setup, error))
+        let failed = |error| disk_failed(setup, error);
+        self.log.compact(synced).map_err(failed)?;
+        self.log_id = system::file_id(&self.file("disk")).map_err(failed)?;
+        Ok(())
     }
 
     /// Records how far this node and its peers have come. Nothing may leave the node before that.
@@ -114,8 +118,8 @@ impl Storage {
         if self.watermark.is_none() {
             return Ok(());
         }
-        match (self.log.file().metadata(), fs::metadata(self.file("disk"))) {
-            (Ok(open), Ok(named)) if system::file_id(&open) == system::file_id(&named) => Ok(()),
+        match system::file_id(&self.file("disk")) {
+            Ok(id) if id == self.log_id => Ok(()),
             _ => Err(self.gone()),
         }
     }

@@ -45,8 +45,20 @@ pub fn make_private(file: &File) {
 }
 
 /// Tells a file from any other that takes its place while it is open.
-pub fn file_id(metadata: &fs::Metadata) -> (u64, u64) {
-    (metadata.dev(), metadata.ino())
+pub fn file_id(path: &Path) -> io::Result<(u64, u64)> {
+    // Once someone has read a file's times, Linux updates them at the next write, which slows down
+    // its sync. So this asks for the inode number alone.
+    #[cfg(target_os = "linux")]
+    {
+        use rustix::fs::{AtFlags, CWD, StatxFlags, makedev, statx};
+        if let Ok(file) = statx(CWD, path, AtFlags::empty(), StatxFlags::INO) {
+            return Ok((
+                makedev(file.stx_dev_major, file.stx_dev_minor),
+                file.stx_ino,
+            ));
+        }
+    }
+    fs::metadata(path).map(|file| (file.dev(), file.ino()))
 }
 
 /// Keeps Ctrl-C from reaching the process, which the supervisor ends itself.

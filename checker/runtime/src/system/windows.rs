@@ -40,8 +40,8 @@ pub fn create_private_folder(path: &Path) -> io::Result<()> {
 pub fn make_private(_file: &File) {}
 
 /// Stable Rust has no file ids here, so a node notices only that a file is missing.
-pub fn file_id(_metadata: &fs::Metadata) -> (u64, u64) {
-    (0, 0)
+pub fn file_id(path: &Path) -> io::Result<(u64, u64)> {
+    fs::metadata(path).map(|_| (0, 0))
 }
 
 pub fn detach_from_terminal(command: &mut Command) -> &mut Command {
