@@ -1,9 +1,9 @@
 //! How much a node and its peers have synced. Without it, a log whose end has turned into zeros
 //! would look as if that end had never been written.
 //!
-//! The file is overwritten after each sync of the log, before anything leaves the node. Syncing it
-//! as often would halve the node's speed, so after a power failure it can be a second old. It is
-//! never ahead of the log, and it fits in one sector, so it cannot be torn.
+//! The file is brought up to date before anything leaves the node. Syncing it as often would double
+//! the number of syncs, so after a power failure it can be a second old. It is never ahead of the
+//! log, and it fits in one sector, so it cannot be torn.
 
 use std::collections::BTreeMap;
 use std::fs::File;

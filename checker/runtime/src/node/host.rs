@@ -180,29 +180,30 @@ impl<'a> Host<'a> {
                 .report(&Report::Status { leads, latencies });
             self.network.update_health(&self.setup);
             self.storage.check_folder()?;
+            self.save_watermark()?;
         }
         Ok(())
     }
 
     fn carry_out(&mut self, steps: Vec<Step<Changes, Output>>) -> Result<(), Stop> {
-        // A commit can depend on what a peer has sent, just as an output can.
-        self.save_progress()?;
+        self.storage
+            .save_history(&self.setup, &mut self.network.membership)?;
         for step in steps {
             match step {
                 Step::Commit(_) if self.dies_in_sync => system::kill_self(),
-                Step::Commit(syncs) => {
-                    self.storage.commit(&self.setup, syncs)?;
-                    self.save_progress()?;
+                Step::Commit(syncs) => self.storage.commit(&self.setup, syncs)?,
+                Step::Release(outputs) => {
+                    self.save_watermark()?;
+                    self.release(outputs);
                 }
-                Step::Release(outputs) => self.release(outputs),
             }
         }
         Ok(())
     }
 
-    fn save_progress(&mut self) -> Result<(), Stop> {
+    fn save_watermark(&mut self) -> Result<(), Stop> {
         self.storage
-            .save_progress(&self.setup, &mut self.network.membership)
+            .save_watermark(&self.setup, &mut self.network.membership)
     }
 
     fn release(&mut self, outputs: Vec<Output>) {

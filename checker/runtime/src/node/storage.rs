@@ -73,12 +73,8 @@ impl Storage {
         Ok(())
     }
 
-    /// Records how far this node and its peers have come. Nothing may leave the node before that.
-    pub fn save_progress(
-        &mut self,
-        setup: &Setup,
-        membership: &mut Membership,
-    ) -> Result<(), Stop> {
+    /// Records the peers' new starts. Their messages may have no effect before that.
+    pub fn save_history(&mut self, setup: &Setup, membership: &mut Membership) -> Result<(), Stop> {
         if let Some(history) = membership.unsaved_history() {
             self.check_log()?;
             history
@@ -86,6 +82,15 @@ impl Storage {
                 .map_err(|error| disk_failed(setup, error))?;
         }
 
+        Ok(())
+    }
+
+    /// Records how far this node and its peers have come. Nothing may leave the node before that.
+    pub fn save_watermark(
+        &mut self,
+        setup: &Setup,
+        membership: &mut Membership,
+    ) -> Result<(), Stop> {
         let Some(file) = &mut self.watermark else {
             return Ok(());
         };
