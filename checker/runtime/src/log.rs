@@ -10,7 +10,7 @@
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
-use std::io::{self, BufRead, Seek, SeekFrom, Write};
+use std::io::{self, BufRead, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
 use serde::de::DeserializeOwned;
@@ -23,6 +23,9 @@ const FORMAT: u32 = 1;
 const ROOM: usize = 1 << 20;
 /// The extension of a new log, until it is complete.
 const DRAFT: &str = "new";
+
+/// The hexadecimal digits with which a record begins.
+type Checksum = [u8; 8];
 
 /// All that has been synced.
 #[derive(Default)]
@@ -72,8 +75,9 @@ pub struct Log {
 }
 
 struct OpenFile {
-    /// Its position is at `used`.
     handle: File,
+    /// The offset and the checksum of the last record.
+    last: (usize, Checksum),
     used: usize,
     /// Where the zeros end.
     size: usize,
@@ -135,9 +139,26 @@ impl Log {
         self.file.size.max(self.file.used)
     }
 
+    /// Fails with `ErrorKind::InvalidData` if another program has overwritten the file, as `cp` does.
+    pub fn check_last_record(&self) -> io::Result<()> {
+        let (mut handle, (offset, expected)) = (&self.file.handle, self.file.last);
+        let mut found = Checksum::default();
+        handle.seek(SeekFrom::Start(offset as u64))?;
+        if handle.read(&mut found)? < found.len() || found != expected {
+            return Err(invalid("another program has overwritten it".to_owned()));
+        }
+        Ok(())
+    }
+
     fn append(&mut self, json: String) -> io::Result<()> {
+        self.check_last_record()?;
+
         let record = encode(json);
+        self.file
+            .handle
+            .seek(SeekFrom::Start(self.file.used as u64))?;
         self.file.handle.write_all(&record)?;
+        self.file.last = (self.file.used, checksum_of(&record));
         self.file.used += record.len();
         self.file.handle.sync_data()
     }
@@ -210,7 +231,7 @@ pub fn read_record<T: DeserializeOwned>(path: &Path, format: u32) -> io::Result<
 /// The options for writing a file that, if it is new, only its owner can read.
 pub fn private_file() -> fs::OpenOptions {
     let mut options = File::options();
-    options.write(true);
+    options.read(true).write(true);
     #[cfg(unix)]
     std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
     options
@@ -225,9 +246,9 @@ fn write_padded(path: &Path, record: &[u8], zeros: usize) -> io::Result<OpenFile
     }
     handle.sync_all()?;
 
-    handle.seek(SeekFrom::Start(record.len() as u64))?;
     Ok(OpenFile {
         handle,
+        last: (0, checksum_of(record)),
         used: record.len(),
         size: record.len() + zeros,
     })
@@ -326,6 +347,10 @@ pub fn encode(mut json: String) -> Vec<u8> {
     json.insert_str(0, &checksum);
     json.push('\n');
     json.into_bytes()
+}
+
+fn checksum_of(record: &[u8]) -> Checksum {
+    record.first_chunk().copied().unwrap_or_default()
 }
 
 /// A whole line was synced, so it must not be dropped even if it cannot be read.

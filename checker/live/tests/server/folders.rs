@@ -111,3 +111,16 @@ fn a_node_acknowledges_nothing_once_its_folder_is_gone() {
     assert_ne!(cluster.ask_once(0, &["SET", "x", "new"]), "+OK");
     cluster.take(1).expect_stop("deleted, moved or replaced");
 }
+
+#[test]
+fn a_node_stops_if_a_backup_is_copied_over_its_log() {
+    let mut cluster = with_data();
+    let log = cluster.data(1).join("n1.disk");
+    let backup = fs::read(&log).unwrap();
+    cluster.kill(&[2]);
+    assert_eq!(cluster.ask(0, "SET x newer"), "+OK");
+
+    fs::write(&log, backup).unwrap();
+    assert_ne!(cluster.ask_once(0, &["SET", "x", "newest"]), "+OK");
+    cluster.take(1).expect_stop("deleted, moved or replaced");
+}

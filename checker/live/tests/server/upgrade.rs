@@ -87,18 +87,31 @@ fn a_cluster_of_0_1_5_is_upgraded_and_rolled_back() {
         cluster.refuses(2, &backup, "Nothing was changed");
 
         // The old program cannot check its folder, so the others must keep it out.
-        cluster.program = old.clone();
+        cluster.program = old;
         let unchecked = cluster.spawn(2, &backup);
-        cluster.node(0).expect("n2 has gone back to release 0.1.5");
+        cluster.node(0).expect("n2 runs release 0.1.5");
         assert_ne!(cluster.ask_once(2, &["SET", "x", "1"]), "+OK");
         drop(unchecked);
 
-        for program in [old, new] {
-            cluster.kill(ALL);
-            cluster.program = program;
-            cluster.start(ALL);
-            load.expect_writes(ALL);
+        // The changelog describes this way back.
+        cluster.kill(ALL);
+        copy(&cluster.data(2), &backup);
+        for &id in ALL {
+            for kind in ["history", "watermark"] {
+                fs::remove_file(cluster.data(id).join(format!("n{id}.{kind}"))).unwrap();
+            }
         }
+        cluster.start(ALL);
+        load.expect_writes(ALL);
+
+        cluster.program = new;
+        restart(&mut cluster, &load, 0);
+        restart(&mut cluster, &load, 1);
+        cluster.kill(&[2]);
+        let mut outdated = cluster.spawn(2, &backup);
+        outdated.expect("refuses n0");
+        drop(outdated);
+        restart(&mut cluster, &load, 2);
         load.read_back(&cluster);
     }
 }
@@ -125,7 +138,7 @@ fn a_stored_type_gets_a_field_as_the_error_advises() {
     cluster.program = without_default;
     cluster
         .spawn(0, &cluster.data(0))
-        .expect_refusal("mark it with `#[serde(default)]`");
+        .expect_stop("mark it with `#[serde(default)]`");
 
     cluster.program = with_default;
     for &id in ALL {

@@ -141,7 +141,7 @@ impl Conflict {
                 format!("{peer} reaches another process that is already running as this node")
             }
             Problem::Downgraded => {
-                format!("{peer} has gone back to release 0.1.5, so its folder cannot be checked")
+                format!("{peer} runs release 0.1.5, but this folder remembers a later one")
             }
             Problem::OtherCluster => format!(
                 "the folders of this node and {peer} share no history, as if from different clusters"
@@ -165,7 +165,7 @@ impl Conflict {
             }
             Problem::OtherCluster | Problem::Diverged => {
                 "Check `--data`, and start this node on the folder that it last used. If this\n\
-                 is that folder, a majority is running on wrong ones: stop those nodes."
+                 is that folder, check which folders the other nodes have been started on."
             }
             _ => {
                 "Check `--data`, and start this node on the folder that it last used. If that\n\

@@ -133,6 +133,7 @@ impl Membership {
     pub fn obstacle(&self) -> Option<&'static str> {
         const CHECKING: &str = "it is checking its data folder with its peers";
         const DISPUTED: &str = "its folder does not fit a peer's; check `--data` on all nodes";
+        const SILENT: &str = "its folder is empty, and a peer listens but does not respond; resume or stop that peer";
         const NEW: &str = "its folder is empty, so it needs a majority of the nodes to start";
 
         let peers = || self.peers.values();
@@ -164,6 +165,8 @@ impl Membership {
         let has_waited = self.started.elapsed() >= JOIN_TIME && !is_in_doubt;
         if peers().all(Peer::has_replied) || is_vouched_for || has_waited {
             None
+        } else if is_in_doubt {
+            Some(SILENT)
         } else {
             Some(CHECKING)
         }

@@ -179,7 +179,7 @@ impl<'a> Host<'a> {
                 .operator
                 .report(&Report::Status { leads, latencies });
             self.network.update_health(&self.setup);
-            self.storage.check_folder()?;
+            self.storage.check_folder(&self.setup)?;
             self.save_watermark()?;
         }
         Ok(())

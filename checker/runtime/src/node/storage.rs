@@ -1,7 +1,7 @@
 //! The files of a running node.
 
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use simulator::NodeId;
 use simulator::driver::{Changes, PackedValues};
@@ -106,15 +106,18 @@ impl Storage {
     }
 
     /// Checks that a restart would find all files.
-    pub fn check_folder(&self) -> Result<(), Stop> {
+    pub fn check_folder(&self, setup: &Setup) -> Result<(), Stop> {
         let others = [
             self.folder.join(OWNER_FILE),
             self.file(History::EXTENSION),
             self.file(Watermark::EXTENSION),
         ];
         if self.watermark.is_some() && !others.iter().all(|file| file.exists()) {
-            return Err(self.gone());
+            return Err(gone(&self.folder));
         }
+        self.log
+            .check_last_record()
+            .map_err(|error| disk_failed(setup, error))?;
         self.check_log()
     }
 
@@ -125,13 +128,8 @@ impl Storage {
         }
         match system::file_id(&self.file("disk")) {
             Ok(id) if id == self.log_id => Ok(()),
-            _ => Err(self.gone()),
+            _ => Err(gone(&self.folder)),
         }
-    }
-
-    fn gone(&self) -> Stop {
-        let problem = "its files were deleted, moved or replaced while the node was running";
-        unusable(&self.folder, problem, GONE)
     }
 
     fn file(&self, kind: &str) -> PathBuf {
@@ -152,6 +150,11 @@ pub fn read(setup: &Setup) -> Result<Contents, Stop> {
     })
 }
 
+fn gone(folder: &Path) -> Stop {
+    let problem = "its files were deleted, moved or replaced while the node was running";
+    unusable(folder, problem, GONE)
+}
+
 pub fn out_of_files(error: &io::Error) -> Option<&'static str> {
     system::is_out_of_files(error)
         .then_some("Allow more open files, as with `ulimit -n 1024`, and start a new run.")
@@ -159,6 +162,7 @@ pub fn out_of_files(error: &io::Error) -> Option<&'static str> {
 
 pub fn disk_failed(setup: &Setup, error: io::Error) -> Stop {
     let (verb, advice) = match error.kind() {
+        io::ErrorKind::InvalidData if setup.keeps_data => return gone(&setup.folder),
         io::ErrorKind::InvalidData => (
             "read",
             "Synced data is lost, so the node must not rejoin. Quit, and start a new run.",
