@@ -1,5 +1,5 @@
-//! The folder in which a node keeps its data between runs: its log, its [`History`], its
-//! [`Watermark`], and `node.json`, which says whose folder it is. A running node holds a lock on
+//! The folder in which a node keeps its data between runs: its log, its history, its
+//! watermark, and `node.json`, which says whose folder it is. A running node holds a lock on
 //! that file.
 
 use std::fs::{self, File, TryLockError};
