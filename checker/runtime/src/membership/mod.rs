@@ -122,7 +122,7 @@ impl Membership {
             },
         );
 
-        self.count_connections();
+        self.confirm_folder_and_addresses();
         match conflict {
             Some(conflict) if conflict.blame == Blame::Own => Err(conflict),
             _ => Ok(()),
@@ -133,7 +133,8 @@ impl Membership {
     pub fn obstacle(&self) -> Option<&'static str> {
         const CHECKING: &str = "it is checking its data folder with its peers";
         const DISPUTED: &str = "its folder does not fit a peer's; check `--data` on all nodes";
-        const SILENT: &str = "its folder is empty, and a peer listens but does not respond; resume or stop that peer";
+        const SILENT: &str =
+            "its folder is empty, and a peer has not responded; if it is paused, resume or stop it";
         const NEW: &str = "its folder is empty, so it needs a majority of the nodes to start";
 
         let peers = || self.peers.values();
@@ -238,7 +239,7 @@ impl Membership {
         }
     }
 
-    fn count_connections(&mut self) {
+    fn confirm_folder_and_addresses(&mut self) {
         let peers = self.peers.keys();
         let connected = peers
             .filter(|peer| self.reach(**peer) == Reach::Connected)
