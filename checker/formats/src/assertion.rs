@@ -118,37 +118,7 @@ pub struct BrokenAssertion {
     pub ends_run: bool,
 }
 
-#[derive(Deserialize)]
-struct Stored {
-    assertion: BrokenAssertion,
-}
-
 impl BrokenAssertion {
-    /// Returns the one in a trace, unless its data is damaged.
-    pub fn of(trace: &Trace) -> Option<BrokenAssertion> {
-        let violation = &trace.events[crate::evidence::violation(trace)?];
-        let Stored { assertion } = serde_json::from_str(violation.state.as_deref()?).ok()?;
-        let fits = assertion
-            .statements()
-            .all(|statement| statement.node < trace.nodes.len());
-        fits.then_some(assertion)
-    }
-
-    /// Adds it to the evidence of a trace. A trace without a violation has no place for it.
-    pub fn store(&self, trace: &mut Trace) {
-        let (Some(violation), Ok(json)) = (
-            crate::evidence::violation(trace),
-            serde_json::to_string(self),
-        ) else {
-            return;
-        };
-        let field = format!("\"{KEY}\":{json}");
-        match &mut trace.events[violation].state {
-            Some(evidence) => evidence.insert_str(1, &format!("{field},")),
-            state => *state = Some(format!("{{{field}}}")),
-        }
-    }
-
     /// Returns its statements in time order.
     pub fn statements(&self) -> impl DoubleEndedIterator<Item = &Statement> {
         self.earlier.iter().chain([&self.last])

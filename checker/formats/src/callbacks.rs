@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::trace::{Gap, Trace, TraceEventKind};
+use crate::event::EventKind;
+use crate::trace::{Gap, Trace};
 
 /// A callback in a trace. Callbacks are numbered in order. Unlike the index of an event, that number does not change when
 /// the checker adds what a run printed.
@@ -32,25 +33,25 @@ pub struct Callback<'t> {
 
 /// Returns the callbacks of a trace, in order.
 pub fn callbacks(trace: &Trace) -> Vec<Callback<'_>> {
-    use TraceEventKind::*;
+    use EventKind::*;
     let mut all: Vec<Callback<'_>> = Vec::new();
     let mut latest: Vec<Option<usize>> = vec![None; trace.nodes.len()];
     let mut timers = BTreeMap::new();
     for (index, event) in trace.events.iter().enumerate() {
         let Some(node) = event.node else { continue };
-        if let Start | Restart | Request { .. } | Deliver { .. } | Timer { .. } = event.what {
+        if event.kind().begins_callback() {
             if event.gap.is_some() {
                 timers.retain(|(owner, _), _| *owner != node);
             }
-            let source = match &event.what {
-                Deliver { message } => trace.messages[*message]
+            let source = match event.kind() {
+                Deliver { message } => trace.messages[message]
                     .cause
                     .and_then(|it| beginning_at(&all, it)),
                 Timer { timer } => timers.remove(&(node, timer)),
                 _ => None,
             };
             for set in &event.timers {
-                timers.insert((node, &set.timer), all.len());
+                timers.insert((node, set.timer.as_str()), all.len());
             }
             let before = match &event.gap {
                 Some(Gap::Before { state }) => state,
@@ -70,12 +71,12 @@ pub fn callbacks(trace: &Trace) -> Vec<Callback<'_>> {
             continue;
         };
         callback.after = event.state.as_deref().unwrap_or(callback.after);
-        match event.what {
+        match event.kind() {
             Reply { call } => callback.answered.push(call),
             Write { .. } => callback.is_synced = Some(false),
             Sync => callback.is_synced = Some(true),
-            Note { ref text } => callback.has_note |= crate::debrief::fault_note(text).is_none(),
-            Crash { ref lost } if !lost.is_empty() => {
+            Note(note) => callback.has_note |= note.on_fault().is_none(),
+            Crash { lost } if !lost.is_empty() => {
                 if let Some(writer) = all
                     .iter_mut()
                     .rfind(|it| it.node == node && it.is_synced.is_some())

@@ -2,7 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::trace::{Gap, Trace, TraceEvent, TraceEventKind};
+use crate::event::EventKind;
+use crate::trace::Trace;
 
 /// The calls and nodes that a failure is about. Stories choose their rows by it.
 ///
@@ -66,73 +67,20 @@ impl Evidence {
         }
     }
 
-    /// Returns the evidence in a trace. There is none if the check gave only a text, or if the data is damaged.
-    pub fn of(trace: &Trace) -> Option<Evidence> {
-        let text = trace.events[violation(trace)?].state.as_deref()?;
-        let evidence: Evidence = serde_json::from_str(text).ok()?;
-        let fits = evidence.calls.iter().all(|call| *call < trace.calls.len())
-            && evidence.nodes.iter().all(|node| *node < trace.nodes.len());
-        fits.then_some(evidence)
-    }
-
-    #[doc(hidden)]
-    pub fn store(&self, trace: &mut Trace) {
-        if let Some(event) = violation(trace) {
-            trace.events[event].state = serde_json::to_string(self).ok();
-        }
-    }
-
     /// Returns the event that broke the promise, as an index into [`Trace::events`]. There is none if time ran out.
     pub fn event(&self, trace: &Trace) -> Option<usize> {
         trace
             .events
             .iter()
-            .rposition(|event| match (self.kind, &event.what) {
+            .rposition(|event| match (self.kind, event.kind()) {
                 (
                     FailureKind::WrongAnswer | FailureKind::MissedDeadline,
-                    TraceEventKind::Reply { call },
-                ) => self.calls.first() == Some(call),
+                    EventKind::Reply { call },
+                ) => self.calls.first() == Some(&call),
                 (FailureKind::WrongStep, _) => {
                     event.node.is_some() && Some(event.at) == trace.violation
                 }
                 _ => false,
             })
     }
-}
-
-/// Says that the failure breaks a safety promise, with an extra last event. This is only for the story of a submission:
-/// neither [`Trace`] nor [`Story`](crate::record::Story) can get another field.
-#[doc(hidden)]
-pub fn mark_as_unsafe(trace: &mut Trace) {
-    trace.events.push(unsafe_mark(trace));
-}
-
-/// Removes that mark, and returns whether the trace had it.
-#[doc(hidden)]
-pub fn take_unsafe_mark(trace: &mut Trace) -> bool {
-    let mark = unsafe_mark(trace);
-    trace.events.pop_if(|last| *last == mark).is_some()
-}
-
-fn unsafe_mark(trace: &Trace) -> TraceEvent {
-    TraceEvent {
-        at: trace.end,
-        node: None,
-        what: TraceEventKind::Violation {
-            text: "safety".to_owned(),
-        },
-        state: None,
-        timers: Vec::new(),
-        // No real violation has this gap, so a check that fails with the same text is not mistaken for the mark.
-        gap: Some(Gap::Before {
-            state: String::new(),
-        }),
-    }
-}
-
-/// Returns the violation that a check found. One at a node is a panic in its code.
-pub(crate) fn violation(trace: &Trace) -> Option<usize> {
-    trace.events.iter().rposition(|event| {
-        event.node.is_none() && matches!(event.what, TraceEventKind::Violation { .. })
-    })
 }

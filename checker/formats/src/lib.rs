@@ -13,20 +13,16 @@ pub mod breakpoint;
 pub mod callbacks;
 pub mod chart;
 #[doc(hidden)]
-pub mod connection;
-#[doc(hidden)]
 pub mod cost_note;
 #[doc(hidden)]
 pub mod debrief;
 pub mod diagram;
 #[doc(hidden)]
-pub mod difference;
+pub mod event;
 pub mod evidence;
 #[doc(hidden)]
 pub mod extended_search;
 mod fault;
-#[doc(hidden)]
-pub mod fault_summary;
 #[doc(hidden)]
 pub mod hash;
 #[doc(hidden)]
@@ -38,11 +34,11 @@ pub mod micros;
 mod node_id;
 #[doc(hidden)]
 pub mod order;
-#[doc(hidden)]
-pub mod other_calls;
 mod plain;
 pub mod plan;
 pub mod record;
+#[doc(hidden)]
+pub mod released;
 #[doc(hidden)]
 pub mod run_kinds;
 #[doc(hidden)]

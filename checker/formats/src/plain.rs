@@ -3,8 +3,8 @@
 use std::fmt;
 
 use crate::assertion::BrokenAssertion;
-use crate::difference::Side;
 use crate::record::{Difference, Place, Run, Story, Verdict};
+use crate::released::Side;
 
 const NOT_DETERMINISTIC_ADVICE: &str = "  \
   The usual causes are acting in the order of a `HashMap` or `HashSet`, a real

@@ -18,6 +18,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::event::ClientKind;
 pub use crate::span::TraceSpanKind;
 use crate::{Chart, Time};
 
@@ -32,15 +33,15 @@ pub const DETOUR: usize = 1_000_000_000;
 
 /// Returns whether this client is the scenario's check. Stories show fewer of its calls than of the others.
 pub fn is_check(client: usize) -> bool {
-    (SCRIPT..DETOUR).contains(&client)
+    ClientKind::of(client) == ClientKind::Check
 }
 
 /// Names a client in a sentence.
 pub fn caller(client: usize) -> String {
-    match client {
-        ..SCRIPT => format!("client {client}"),
-        SCRIPT..DETOUR => "the check".to_owned(),
-        DETOUR.. => "a client".to_owned(),
+    match ClientKind::of(client) {
+        ClientKind::Planned => format!("client {client}"),
+        ClientKind::Check => "the check".to_owned(),
+        ClientKind::Detour => "a client".to_owned(),
     }
 }
 

@@ -1,7 +1,7 @@
 //! A failure in as many lines as a screen has.
 
 use colored::Colorize;
-use formats::other_calls;
+use formats::released::other_calls;
 use formats::trace::Trace;
 
 use super::layout::{LABELED, labeled};

@@ -1,8 +1,8 @@
 //! Every outcome in words: its headline and its details.
 
 use formats::analysis::Analysis;
-use formats::difference::Side;
 use formats::record::Difference;
+use formats::released::Side;
 
 use super::layout::{field, paragraph, verbatim};
 use super::story::{Detail, Told, analyzed, opening};

@@ -1,6 +1,7 @@
 //! Checks whether a trace can be drawn. A suite wrote it, and suites cannot always be trusted.
 
-use formats::trace::{TRACE_FORMAT, Trace, TraceEventKind};
+use formats::event::EventKind;
+use formats::trace::{TRACE_FORMAT, Trace};
 
 /// Why a trace cannot be drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,18 +39,18 @@ pub fn flaw(trace: &Trace) -> Option<Flaw> {
     let node = |node: usize| node < trace.nodes.len();
     let call = |call: usize| call < trace.calls.len();
     let events = trace.events.iter().all(|event| {
-        let what = match event.what {
-            TraceEventKind::Request { call: index } | TraceEventKind::Reply { call: index } => {
+        let what = match event.kind() {
+            EventKind::Request { call: index } | EventKind::Reply { call: index } => {
                 call(index) && event.node.is_some()
             }
-            TraceEventKind::Deliver { message } => {
+            EventKind::Deliver { message } => {
                 event.node.is_some()
                     && trace
                         .messages
                         .get(message)
                         .is_some_and(|message| Some(message.to) == event.node)
             }
-            TraceEventKind::Heal | TraceEventKind::Violation { .. } => true,
+            EventKind::Heal | EventKind::Violation { .. } => true,
             _ => event.node.is_some(),
         };
         what && event.node.is_none_or(node)

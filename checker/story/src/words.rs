@@ -1,7 +1,7 @@
 //! Phrases with numbers and nouns.
 
-use formats::fault_summary::FaultSummary;
 use formats::record::{Run, Story};
+use formats::released::FaultSummary;
 
 const NUMBERS: [&str; 11] = [
     "no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten",

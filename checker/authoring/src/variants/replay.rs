@@ -2,9 +2,10 @@
 
 use std::{fs, io};
 
+use formats::event::EventKind;
 use simulator::plan::Plan;
 use simulator::record::Story;
-use simulator::trace::{Fate, Trace, TraceEventKind, TraceMessage};
+use simulator::trace::{Fate, Trace, TraceMessage};
 
 use super::program::Program;
 use course::error::{Error, Result};
@@ -50,7 +51,7 @@ fn hits(trace: &Trace) -> [usize; 4] {
         messages(|message| message.copy_of.is_some()),
         messages(|message| message.delayed.is_some()),
         events
-            .filter(|event| matches!(event.what, TraceEventKind::Crash { .. }))
+            .filter(|event| matches!(event.kind(), EventKind::Crash { .. }))
             .count(),
     ]
 }

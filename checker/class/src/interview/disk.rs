@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use formats::event::{DiskKey, EventKind};
 use formats::label::Value;
-use formats::trace::TraceEventKind;
 
 /// The contents of a disk, as JSON by key.
 #[derive(Clone, Default)]
@@ -30,20 +30,21 @@ pub enum Write<'t> {
 }
 
 impl<'t> Write<'t> {
-    /// A trace writes an append as `log[3]`, and a truncation as `log[3..]`. An ordinary key can
-    /// look the same, so this also needs the `methods` that the callback called.
+    /// An ordinary key can look like a part of a list, so this also needs the `methods` that the
+    /// callback called.
     pub fn of(key: &'t str, value: Option<&'t str>, methods: &[&str]) -> Write<'t> {
-        let position = |method: &str, ending: &str| {
-            let (list, number) = key.strip_suffix(ending)?.rsplit_once('[')?;
-            methods
-                .contains(&method)
-                .then_some((list, number.parse::<usize>().ok()?))
-        };
-        match (value, position("append", "]"), position("truncate", "..]")) {
-            (Some(item), Some((key, _)), _) => Write::Append { key, item },
-            (Some(value), None, _) => Write::Set { key, value },
-            (None, _, Some((key, length))) => Write::Truncate { key, length },
-            (None, _, None) => Write::Remove { key },
+        match (DiskKey::decode(key), value) {
+            (DiskKey::Entry { list, .. }, Some(item)) if methods.contains(&"append") => {
+                Write::Append { key: list, item }
+            }
+            (DiskKey::Tail { list, from }, None) if methods.contains(&"truncate") => {
+                Write::Truncate {
+                    key: list,
+                    length: from,
+                }
+            }
+            (_, Some(value)) => Write::Set { key, value },
+            (_, None) => Write::Remove { key },
         }
     }
 }
@@ -66,13 +67,13 @@ impl Disk {
     }
 
     /// Applies an event of the disk's node. `methods` are those that its callback called.
-    pub fn apply(&mut self, event: &TraceEventKind, methods: &[&str]) {
+    pub fn apply(&mut self, event: EventKind<'_>, methods: &[&str]) {
         match event {
-            TraceEventKind::Write { key, value } => {
-                self.write(Write::of(key, value.as_deref(), methods));
+            EventKind::Write { key, value } => {
+                self.write(Write::of(key, value, methods));
             }
-            TraceEventKind::Sync => self.synced.clone_from(&self.current),
-            TraceEventKind::Crash { lost } => {
+            EventKind::Sync => self.synced.clone_from(&self.current),
+            EventKind::Crash { lost } => {
                 for key in lost {
                     match self.synced.get(key) {
                         Some(value) => self.current.insert(key.clone(), value.clone()),
@@ -111,8 +112,7 @@ mod tests {
     use super::*;
 
     fn write(disk: &mut Disk, method: &str, key: &str, value: Option<&str>) {
-        let (key, value) = (key.to_owned(), value.map(str::to_owned));
-        disk.apply(&TraceEventKind::Write { key, value }, &[method]);
+        disk.apply(EventKind::Write { key, value }, &[method]);
     }
 
     fn entries(disk: &Disk) -> Vec<(&str, &str, bool)> {
@@ -148,13 +148,13 @@ mod tests {
     fn a_crash_undoes_only_the_writes_that_it_loses() {
         let mut disk = Disk::default();
         write(&mut disk, "write", "a", Some("1"));
-        disk.apply(&TraceEventKind::Sync, &[]);
+        disk.apply(EventKind::Sync, &[]);
         write(&mut disk, "remove", "a", None);
         write(&mut disk, "write", "b", Some("2"));
         write(&mut disk, "write", "c", Some("3"));
 
         let lost = vec!["a".to_owned(), "b".to_owned()];
-        disk.apply(&TraceEventKind::Crash { lost }, &[]);
+        disk.apply(EventKind::Crash { lost: &lost }, &[]);
         assert_eq!(entries(&disk), [("a", "1", true), ("c", "3", true)]);
     }
 }

@@ -4,8 +4,8 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use formats::analysis::Analysis;
+use formats::event::EventKind;
 use formats::hash::fnv;
-use formats::trace::TraceEventKind;
 use story::timeline::{Details, Timeline};
 
 use super::question::{self, Question, State, fields};
@@ -194,8 +194,8 @@ fn with_details<'a, 'r>(run: &'a Run<'r>, timeline: &Timeline<'_>) -> Vec<(&'a S
 /// Whether the trace has a step's whole input, and exactly what it did.
 fn is_fully_recorded(run: &Run<'_>, step: &Step<'_>) -> bool {
     let calls = &run.trace.calls;
-    let request = match step.input.what {
-        TraceEventKind::Request { call } => Some(&calls[call].request),
+    let request = match step.input.kind() {
+        EventKind::Request { call } => Some(&calls[call].request),
         _ => None,
     };
     let responses = step

@@ -1,10 +1,10 @@
 //! A question and its answer. Values are never shortened, because any part may matter.
 
 use formats::Time;
-use formats::connection::is_disconnect;
+use formats::event::EventKind;
 use formats::label::Value;
 use formats::micros::micros_in_words;
-use formats::trace::{Trace, TraceEventKind};
+use formats::trace::Trace;
 
 use super::disk::{Disk, Write};
 use super::source::Excerpt;
@@ -75,15 +75,16 @@ pub fn fields(state: &str) -> Vec<(String, String)> {
 
 /// What a step handles, as the rest of a sentence that begins with its node.
 pub fn input(trace: &Trace, step: &Step<'_>) -> Option<Phrase> {
-    Some(match &step.input.what {
-        TraceEventKind::Request { call } => phrase(
+    Some(match step.input.kind() {
+        EventKind::Request { call } => phrase(
             "receives this request from a client",
-            &trace.calls[*call].request,
+            &trace.calls[call].request,
         ),
-        TraceEventKind::Timer { timer } if is_disconnect(timer) => {
-            phrase("learns of a broken connection", timer)
-        }
-        TraceEventKind::Timer { timer } => phrase("handles this timer", timer),
+        EventKind::Disconnect { peer } => phrase(
+            "learns of a broken connection",
+            &format!("disconnected from {peer}"),
+        ),
+        EventKind::Timer { timer } => phrase("handles this timer", timer),
         _ => {
             let message = step.received?;
             let sender = &trace.nodes[message.from];
@@ -100,7 +101,7 @@ pub fn actions(trace: &Trace, step: &Step<'_>) -> Vec<Phrase> {
     let on_disk = step
         .disk_events
         .iter()
-        .map(|event| disk_action(event, &step.methods));
+        .map(|event| disk_action(*event, &step.methods));
     let mut actions = Vec::from_iter(on_disk);
 
     for call in step
@@ -134,7 +135,7 @@ pub fn actions(trace: &Trace, step: &Step<'_>) -> Vec<Phrase> {
 
 /// What a step does not do. Both the trace and the recorded calls must lack the action.
 pub fn non_actions(step: &Step<'_>) -> Vec<&'static str> {
-    let syncs = step.disk_events.contains(&&TraceEventKind::Sync);
+    let syncs = step.disk_events.contains(&EventKind::Sync);
     let kinds = [
         (step.writes(), "write", "Writes nothing to its disk"),
         (syncs, "sync", "Does not sync its disk"),
@@ -149,11 +150,11 @@ pub fn non_actions(step: &Step<'_>) -> Vec<&'static str> {
         .collect()
 }
 
-fn disk_action(event: &TraceEventKind, methods: &[&str]) -> Phrase {
-    let TraceEventKind::Write { key, value } = event else {
+fn disk_action(event: EventKind<'_>, methods: &[&str]) -> Phrase {
+    let EventKind::Write { key, value } = event else {
         return phrase("Syncs its disk", "");
     };
-    match Write::of(key, value.as_deref(), methods) {
+    match Write::of(key, value, methods) {
         Write::Set { key, value } => phrase(format!("Writes {key:?} to its disk:"), value),
         Write::Remove { key } => phrase(format!("Removes {key:?} from its disk"), ""),
         Write::Append { key, item } => phrase(format!("Appends to {key:?} on its disk:"), item),

@@ -2,8 +2,9 @@
 
 use formats::Time;
 use formats::callbacks::{Callback, callbacks};
+use formats::event::EventKind;
 use formats::sample::SampledRun;
-use formats::trace::{Trace, TraceEvent, TraceEventKind, TraceMessage, TraceSpanKind};
+use formats::trace::{Trace, TraceEvent, TraceMessage, TraceSpanKind};
 
 use super::disk::Disk;
 
@@ -23,7 +24,7 @@ pub struct Step<'r> {
     /// The methods of the context that it called, such as `send`.
     pub methods: Vec<&'r str>,
     /// Its writes and syncs, in order.
-    pub disk_events: Vec<&'r TraceEventKind>,
+    pub disk_events: Vec<EventKind<'r>>,
     pub disk_before: Disk,
     /// Whether a crash or a panic may have ended it early.
     pub is_cut_short: bool,
@@ -33,7 +34,7 @@ impl Step<'_> {
     pub fn writes(&self) -> bool {
         self.disk_events
             .iter()
-            .any(|event| **event != TraceEventKind::Sync)
+            .any(|event| *event != EventKind::Sync)
     }
 
     pub fn changes_memory(&self) -> bool {
@@ -57,16 +58,13 @@ impl Step<'_> {
     }
 
     pub fn is_start(&self) -> bool {
-        matches!(
-            self.input.what,
-            TraceEventKind::Start | TraceEventKind::Restart
-        )
+        matches!(self.input.kind(), EventKind::Start | EventKind::Restart)
     }
 
     pub fn disk_after(&self) -> Disk {
         let mut disk = self.disk_before.clone();
         for event in &self.disk_events {
-            disk.apply(event, &self.methods);
+            disk.apply(*event, &self.methods);
         }
         disk
     }
@@ -101,8 +99,8 @@ impl<'r> Run<'r> {
                     .filter(|site| site.callback == steps.len());
                 steps.push(Step {
                     input: event,
-                    received: match event.what {
-                        TraceEventKind::Deliver { message } => trace.messages.get(message),
+                    received: match event.kind() {
+                        EventKind::Deliver { message } => trace.messages.get(message),
                         _ => None,
                     },
                     sent: callback
@@ -117,13 +115,13 @@ impl<'r> Run<'r> {
                     callback,
                 });
             } else if let Some(step) = steps.iter_mut().rfind(|step| step.callback.node == node) {
-                disks[node].apply(&event.what, &step.methods);
-                match event.what {
+                disks[node].apply(event.kind(), &step.methods);
+                match event.kind() {
                     _ if event.at != step.input.at => {}
-                    TraceEventKind::Write { .. } | TraceEventKind::Sync => {
-                        step.disk_events.push(&event.what);
+                    EventKind::Write { .. } | EventKind::Sync => {
+                        step.disk_events.push(event.kind());
                     }
-                    TraceEventKind::Crash { .. } | TraceEventKind::Violation { .. } => {
+                    EventKind::Crash { .. } | EventKind::Violation { .. } => {
                         step.is_cut_short = true;
                     }
                     _ => {}

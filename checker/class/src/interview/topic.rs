@@ -4,7 +4,8 @@
 
 use std::collections::BTreeSet;
 
-use formats::trace::{Fate, TraceEventKind, TraceMessage};
+use formats::event::EventKind;
+use formats::trace::{Fate, TraceMessage};
 
 use super::steps::{Run, Step};
 
@@ -44,10 +45,10 @@ pub struct Topics<'a, 'r> {
 impl Topics<'_, '_> {
     /// The topic of a step, and sentences about what led up to it. `None` if nothing happens.
     pub fn of(&self, step: &Step<'_>) -> Option<(Topic, String)> {
-        let after_fault = match &step.input.what {
-            TraceEventKind::Start => return None,
-            TraceEventKind::Restart => return self.restart(step),
-            TraceEventKind::Timer { .. } => self.retry(step),
+        let after_fault = match step.input.kind() {
+            EventKind::Start => return None,
+            EventKind::Restart => return self.restart(step),
+            EventKind::Timer { .. } | EventKind::Disconnect { .. } => self.retry(step),
             _ => self.repeated_write(step).or_else(|| self.late_write(step)),
         };
         if after_fault.is_some() {

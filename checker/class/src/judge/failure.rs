@@ -96,8 +96,8 @@ fn is_causal(trace: &Trace) -> bool {
 mod tests {
     use std::sync::LazyLock;
 
-    use formats::evidence::{mark_as_unsafe, take_unsafe_mark};
     use formats::record::{Effort, Story};
+    use formats::released::{mark_as_unsafe, take_unsafe_mark};
     use serde_json::Value;
 
     use super::*;

@@ -1,9 +1,9 @@
 //! Turns the results of a submission's scenarios into a finding.
 
 use formats::cost_note::CostNote;
-use formats::evidence::take_unsafe_mark;
 use formats::plan::Fault;
 use formats::record::Story;
+use formats::released::take_unsafe_mark;
 use formats::trace::TraceSpanKind;
 
 use super::failure::{describe, trace_mut};

@@ -24,13 +24,13 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use crate::analysis::Analysis;
-use crate::connection::is_disconnect;
+use crate::event::EventKind;
 pub use crate::label::condense;
 use crate::label::{fit, shorten};
 use crate::order::OrderBy;
 #[doc(hidden)]
 pub use crate::selection::{Cited, cited, listed_calls, singled_out};
-use crate::trace::{Fate, Trace, TraceEventKind, TraceMessage, TraceSpan, TraceSpanKind};
+use crate::trace::{Fate, Trace, TraceMessage, TraceSpan, TraceSpanKind};
 use crate::{Time, chart};
 use moments::{Moment, What, choose, has_ended, moments};
 
@@ -125,7 +125,7 @@ pub fn drawn(trace: &Trace) -> (BTreeSet<usize>, BTreeSet<usize>) {
         if let What::Event(..) | What::Disk { .. } = what {
             events.insert(*event);
         }
-        if let What::Event(TraceEventKind::Deliver { message }, _) | What::Lost(message) = what {
+        if let What::Event(EventKind::Deliver { message }, _) | What::Lost(message) = what {
             messages.insert(*message);
         }
     }
@@ -144,8 +144,8 @@ fn usual<'t>(
     let mut count = 0;
     for index in left_out {
         count += 1;
-        if let What::Event(TraceEventKind::Deliver { message }, _) = moments[index].what {
-            messages.push(&trace.messages[*message]);
+        if let What::Event(EventKind::Deliver { message }, _) = moments[index].what {
+            messages.push(&trace.messages[message]);
         }
     }
 
@@ -317,7 +317,7 @@ fn row(trace: &Trace, layout: &Layout, moment: &Moment<'_>) -> Row {
         What::Event(what, at_node) => {
             let column = at_node.map_or(TIME + 1, node);
             match what {
-                TraceEventKind::Request { call } => {
+                EventKind::Request { call } => {
                     let call = &trace.calls[*call];
                     arrow(
                         &mut row,
@@ -327,7 +327,7 @@ fn row(trace: &Trace, layout: &Layout, moment: &Moment<'_>) -> Row {
                         Tip::Arrives,
                     );
                 }
-                TraceEventKind::Reply { call } => {
+                EventKind::Reply { call } => {
                     let response = trace.calls[*call].response.as_deref().unwrap_or_default();
                     arrow(
                         &mut row,
@@ -337,7 +337,7 @@ fn row(trace: &Trace, layout: &Layout, moment: &Moment<'_>) -> Row {
                         Tip::Arrives,
                     );
                 }
-                TraceEventKind::Deliver { message } => {
+                EventKind::Deliver { message } => {
                     let message = &trace.messages[*message];
                     let (from, to) = (node(message.from), node(message.to));
                     let label = match message.copy_of {
@@ -357,26 +357,22 @@ fn row(trace: &Trace, layout: &Layout, moment: &Moment<'_>) -> Row {
                         aside(&mut row, from.max(to), &format!("{start} {}", message.sent));
                     }
                 }
-                TraceEventKind::Timer { timer } if is_disconnect(timer) => {
-                    row.put_within(column, &format!("╳ {timer}"))
+                EventKind::Disconnect { peer } => {
+                    row.put_within(column, &format!("╳ disconnected from {peer}"))
                 }
-                TraceEventKind::Timer { timer } => {
+                EventKind::Timer { timer } => {
                     row.put_within(column, &format!("◷ {}", crate::label::label(timer)))
                 }
                 // These appear in the rows of the disk.
-                TraceEventKind::Write { .. } | TraceEventKind::Sync => {}
-                TraceEventKind::Note { text } => row.put_within(column, &format!("● {text}")),
-                TraceEventKind::Crash { lost } if lost.is_empty() => {
-                    row.put_within(column, "✖ crash")
-                }
-                TraceEventKind::Crash { lost } => {
+                EventKind::Write { .. } | EventKind::Sync => {}
+                EventKind::Note(note) => row.put_within(column, &format!("● {note}")),
+                EventKind::Crash { lost } if lost.is_empty() => row.put_within(column, "✖ crash"),
+                EventKind::Crash { lost } => {
                     row.put_within(column, &format!("✖ crash, losing {}", lost.join(", ")));
                 }
-                TraceEventKind::Start | TraceEventKind::Restart => {
-                    row.put_within(column, "● restart")
-                }
-                TraceEventKind::Heal => row.put_within(column, "── all faults end ──"),
-                TraceEventKind::Violation { text } => {
+                EventKind::Start | EventKind::Restart => row.put_within(column, "● restart"),
+                EventKind::Heal => row.put_within(column, "── all faults end ──"),
+                EventKind::Violation { text } => {
                     // The text after a colon is not shown here, so remove the colon.
                     let text = text.lines().next().unwrap_or_default();
                     let text = text.trim_end_matches(':');

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use crate::Time;
 use crate::analysis::Analysis;
-use crate::connection::is_disconnect;
+use crate::event::EventKind;
 use crate::order::OrderBy;
 use crate::selection::{Item, Selection, cited, listed_calls};
-use crate::trace::{Fate, Trace, TraceEventKind, TraceSpan, TraceSpanKind, is_check};
+use crate::trace::{Fate, Trace, TraceSpan, TraceSpanKind, is_check};
 
 /// The usual number of rows. A diagram has more only if the story needs them.
 const ENOUGH: usize = 10;
@@ -33,7 +33,7 @@ pub(super) struct Moment<'a> {
 }
 
 pub(super) enum What<'a> {
-    Event(&'a TraceEventKind, Option<usize>),
+    Event(EventKind<'a>, Option<usize>),
     /// What a node wrote to its disk at one time, and whether it synced the writes.
     Disk {
         node: usize,
@@ -52,7 +52,7 @@ impl Moment<'_> {
     /// Returns the nodes involved.
     pub fn nodes(&self, trace: &Trace) -> Vec<usize> {
         match &self.what {
-            What::Event(TraceEventKind::Deliver { message }, _) | What::Lost(message) => {
+            What::Event(EventKind::Deliver { message }, _) | What::Lost(message) => {
                 let message = &trace.messages[*message];
                 vec![message.from, message.to]
             }
@@ -76,18 +76,18 @@ pub(super) fn moments(trace: &Trace) -> Vec<Moment<'_>> {
     let has_crash = trace
         .events
         .iter()
-        .any(|event| matches!(event.what, TraceEventKind::Crash { .. }));
+        .any(|event| matches!(event.kind(), EventKind::Crash { .. }));
     let mut moments: Vec<Moment<'_>> = Vec::new();
     for (index, event) in trace.events.iter().enumerate() {
-        let what = match (&event.what, event.node) {
-            (TraceEventKind::Start, _) => continue,
+        let what = match (event.kind(), event.node) {
+            (EventKind::Start, _) => continue,
             // The end of all faults is worth showing only if there was one.
-            (TraceEventKind::Heal, _) if trace.spans.iter().all(|span| span.until != event.at) => {
+            (EventKind::Heal, _) if trace.spans.iter().all(|span| span.until != event.at) => {
                 continue;
             }
-            (TraceEventKind::Write { .. } | TraceEventKind::Sync, _) if !has_crash => continue,
-            (TraceEventKind::Write { key, value }, Some(node)) => {
-                let value = value.as_deref().unwrap_or("removed");
+            (EventKind::Write { .. } | EventKind::Sync, _) if !has_crash => continue,
+            (EventKind::Write { key, value }, Some(node)) => {
+                let value = value.unwrap_or("removed");
                 let new = format!("{key}={value}");
                 if let Some(Moment {
                     at,
@@ -110,7 +110,7 @@ pub(super) fn moments(trace: &Trace) -> Vec<Moment<'_>> {
                     synced: false,
                 }
             }
-            (TraceEventKind::Sync, Some(node)) => {
+            (EventKind::Sync, Some(node)) => {
                 if let Some(Moment {
                     at,
                     what:
@@ -168,10 +168,7 @@ pub(super) fn moments(trace: &Trace) -> Vec<Moment<'_>> {
     }
     moments.order_by_key(|moment| {
         // The broken promise ends the run, whatever else happens at the same time.
-        let ends = matches!(
-            moment.what,
-            What::Event(TraceEventKind::Violation { .. }, _)
-        );
+        let ends = matches!(moment.what, What::Event(EventKind::Violation { .. }, _));
         // A fault begins or ends before the event with its number.
         let is_event = !matches!(moment.what, What::Begins(..) | What::Ends(..));
         (moment.at, ends, moment.event, is_event)
@@ -210,15 +207,14 @@ fn most_telling(trace: &Trace, moments: &[Moment<'_>], analysis: &Analysis) -> B
     let on_disk = last_on_disk(moments);
 
     let is_listed = |calls: &BTreeSet<usize>, index: &usize| match &moments[*index].what {
-        What::Event(TraceEventKind::Request { call } | TraceEventKind::Reply { call }, _) => {
+        What::Event(EventKind::Request { call } | EventKind::Reply { call }, _) => {
             calls.contains(call)
         }
-        What::Event(TraceEventKind::Deliver { message }, _) | What::Lost(message) => {
+        What::Event(EventKind::Deliver { message }, _) | What::Lost(message) => {
             let message = &trace.messages[*message];
             message.fate == Fate::Lost || message.delayed.is_some()
         }
-        What::Event(TraceEventKind::Timer { timer }, _) => is_disconnect(timer),
-        What::Event(TraceEventKind::Note { .. }, _) => false,
+        What::Event(EventKind::Timer { .. } | EventKind::Note(_), _) => false,
         What::Disk { .. } => on_disk.contains(index),
         What::Event(..) | What::Begins(..) | What::Ends(..) => true,
     };
@@ -243,8 +239,8 @@ fn most_telling(trace: &Trace, moments: &[Moment<'_>], analysis: &Analysis) -> B
     let mut chosen = BTreeSet::from_iter(ends.copied());
     let mut notes = Vec::new();
     let is_new_note = |index: &usize| match moments[*index].what {
-        What::Event(TraceEventKind::Note { text }, node) if !notes.contains(&(text, node)) => {
-            notes.push((text, node));
+        What::Event(EventKind::Note(note), node) if !notes.contains(&(note, node)) => {
+            notes.push((note, node));
             true
         }
         _ => false,
@@ -283,7 +279,7 @@ fn most_telling(trace: &Trace, moments: &[Moment<'_>], analysis: &Analysis) -> B
 fn last_on_disk(moments: &[Moment<'_>]) -> BTreeSet<usize> {
     let crashes = moments.iter().enumerate();
     let crashes = crashes.filter_map(|(index, moment)| match moment.what {
-        What::Event(TraceEventKind::Crash { .. }, Some(node)) => Some((index, node)),
+        What::Event(EventKind::Crash { .. }, Some(node)) => Some((index, node)),
         _ => None,
     });
     let last = |(index, crashed): (usize, usize)| {

@@ -5,8 +5,10 @@ use std::collections::BTreeSet;
 use super::cited::cited;
 use crate::assertion::BrokenAssertion;
 use crate::callbacks::Callback;
+use crate::event::EventKind;
 use crate::evidence::Evidence;
-use crate::trace::{Trace, TraceEventKind};
+use crate::released::CheckMessage;
+use crate::trace::Trace;
 
 /// Where a failure points.
 pub struct Blame {
@@ -42,24 +44,15 @@ impl Blame {
                 .rposition(|it| it.event <= event && Some(it.node) == trace.events[event].node)
         };
         let answering = |call| callbacks.iter().position(|it| it.answered.contains(&call));
-        let violation =
-            trace
-                .events
-                .iter()
-                .enumerate()
-                .rev()
-                .find_map(|(index, event)| match &event.what {
-                    // Labels have no quotation marks.
-                    TraceEventKind::Violation { text } => Some((index, text.replace('"', ""))),
-                    _ => None,
-                });
+        let violation = trace
+            .events
+            .iter()
+            .rposition(|event| matches!(event.kind(), EventKind::Violation { .. }));
         let wrong = match (Evidence::of(trace), violation) {
             (Some(evidence), _) => evidence.event(trace).and_then(holding),
             (None, None) => None,
-            (None, Some((event, text))) => {
-                let prose =
-                    Vec::from_iter(text.lines().filter(|line| !line.contains(" → "))).join("\n");
-                calls.extend(quoted_calls(trace, &prose, &nodes, cited.wrong.is_none()));
+            (None, Some(event)) => {
+                calls.extend(quoted_calls(trace, &nodes, cited.wrong.is_none()));
                 let is_now = |number: &usize| {
                     Some(trace.events[callbacks[*number].event].at) == trace.violation
                 };
@@ -76,7 +69,7 @@ impl Blame {
                     .filter(|last| {
                         let last = &callbacks[*last];
                         // A periodic timer can fire at the very moment at which time runs out.
-                        let what = |it: &Callback<'_>| &trace.events[it.event].what;
+                        let what = |it: &Callback<'_>| trace.events[it.event].kind();
                         let is_periodic = last
                             .source
                             .is_some_and(|it| what(&callbacks[it]) == what(last));
@@ -106,15 +99,14 @@ impl Blame {
 
 /// The calls that a text describes in prose: the last of each that it quotes, and, unless it marks a call as wrong, the
 /// open or final call to each node that it names.
-fn quoted_calls(trace: &Trace, text: &str, nodes: &[usize], is_open: bool) -> BTreeSet<usize> {
+fn quoted_calls(trace: &Trace, nodes: &[usize], is_open: bool) -> BTreeSet<usize> {
+    let is_quoted = CheckMessage::of(trace).quotations();
     let most = if nodes.is_empty() { 2 } else { 4 };
     let mut found = BTreeSet::new();
     let mut kinds = Vec::new();
     for (index, call) in trace.calls.iter().enumerate().rev() {
         let is_named = is_open && (nodes.is_empty() || nodes.contains(&call.node));
-        let is_quoted =
-            |words: &str| words.contains(['(', ' ']) && text.contains(words.trim_end_matches('…'));
-        let has_quoted_response = is_named && call.response.as_deref().is_some_and(is_quoted);
+        let has_quoted_response = is_named && call.response.as_deref().is_some_and(&is_quoted);
         let kind = if is_quoted(&call.request) || has_quoted_response {
             (call.node, Some((&call.request, call.answered.is_some())))
         } else if is_named && (call.answered.is_none() || call.answered == trace.violation) {

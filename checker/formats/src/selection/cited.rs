@@ -4,8 +4,10 @@
 
 use std::collections::BTreeSet;
 
+use crate::event::EventKind;
 use crate::evidence::Evidence;
-use crate::trace::{Trace, TraceCall, TraceEventKind};
+use crate::released::CheckMessage;
+use crate::trace::{Trace, TraceCall};
 
 /// If only the check makes calls, a story lists this many of them.
 const LISTED_CALLS: usize = 4;
@@ -43,12 +45,10 @@ pub fn listed_calls(trace: &Trace) -> BTreeSet<usize> {
 
 /// Returns the one call that the broken promise quotes, if it is part of a crowd.
 pub fn singled_out(trace: &Trace) -> Option<usize> {
-    let text = seen(trace).join(" ");
     let calls = &trace.calls;
-    let mut quoted = (0..calls.len()).filter(|call| text.contains(&calls[*call].request));
     let call = match Evidence::of(trace) {
         Some(evidence) => *evidence.calls.first()?,
-        None => quoted.next().filter(|_| quoted.next().is_none())?,
+        None => CheckMessage::of(trace).only_quoted_call()?,
     };
     let at = calls[call].called;
     let waits =
@@ -101,21 +101,16 @@ impl Wrong {
 fn wrong_answer(trace: &Trace) -> Wrong {
     let replies = || {
         let events = trace.events.iter().enumerate().rev();
-        events.filter_map(|(index, event)| match event.what {
-            TraceEventKind::Reply { call } => Some((index, &trace.calls[call])),
+        events.filter_map(|(index, event)| match event.kind() {
+            EventKind::Reply { call } => Some((index, &trace.calls[call])),
             _ => None,
         })
     };
     if let Some(event) = Evidence::of(trace).and_then(|it| it.event(trace)) {
         return Wrong::Marked(event);
     }
-    let marked = seen(trace).into_iter().find(|line| line.starts_with('✗'));
-    if let Some(line) = marked {
-        // Several calls to a node can have the same times.
-        let named = replies().filter(|(_, call)| is_named(trace, call, &line));
-        if let Some((event, _)) = named.min_by_key(|(_, call)| !line.contains(&call.request)) {
-            return Wrong::Marked(event);
-        }
+    if let Some(event) = CheckMessage::of(trace).marked_answer() {
+        return Wrong::Marked(event);
     }
     let accused = named_nodes(trace).first().copied();
     let of_accused = replies().find(|(_, call)| Some(call.node) == accused);
@@ -125,42 +120,12 @@ fn wrong_answer(trace: &Trace) -> Wrong {
     }
 }
 
-/// Returns the nodes that the text of the broken promise names. It says what was expected, then a semicolon, then
-/// what happened; the nodes of that part come first.
+/// Returns the nodes that the text of the broken promise names.
 fn named_nodes(trace: &Trace) -> Vec<usize> {
     if let Some(evidence) = Evidence::of(trace).filter(|it| !it.nodes.is_empty()) {
         return evidence.nodes;
     }
-    let text = seen(trace).join(" ");
-    let (expected, actual) = text.split_once("; ").unwrap_or((&text, ""));
-    format!("{actual} {expected}")
-        .split(|letter: char| !letter.is_alphanumeric() && letter != '-')
-        .filter_map(|name| trace.nodes.iter().position(|node| node == name))
-        .collect()
-}
-
-/// Returns the text of the broken promise, line by line, with single spaces.
-fn seen(trace: &Trace) -> Vec<String> {
-    let text = trace
-        .events
-        .iter()
-        .rev()
-        .find_map(|event| match &event.what {
-            TraceEventKind::Violation { text } => Some(text.as_str()),
-            _ => None,
-        });
-    let lines = text.unwrap_or_default().lines();
-    lines
-        .map(|line| line.split_whitespace().collect::<Vec<_>>().join(" "))
-        .collect()
-}
-
-/// Returns whether a line of a history is about this call: `4 ms – 8 ms client 1 → n3 …`.
-fn is_named(trace: &Trace, call: &TraceCall, line: &str) -> bool {
-    let answered = call.answered.map_or("?".to_owned(), |at| at.to_string());
-    let node = &trace.nodes[call.node];
-    let times = format!("{} – {answered} ", call.called);
-    line.trim_start_matches(['✗', ' ']).starts_with(&times) && line.contains(&format!("→ {node} "))
+    CheckMessage::of(trace).nodes()
 }
 
 /// Returns the calls that the text of the broken promise lists, and the call that got the wrong answer.
@@ -168,19 +133,18 @@ fn named_calls(trace: &Trace, wrong: Option<usize>) -> BTreeSet<usize> {
     if let Some(evidence) = Evidence::of(trace) {
         return evidence.calls.into_iter().collect();
     }
-    let lines = seen(trace);
-    let is_listed = |call: &TraceCall| lines.iter().any(|line| is_named(trace, call, line));
+    let message = CheckMessage::of(trace);
     let calls = trace.calls.iter().enumerate();
     let listed = calls
-        .filter(|(_, call)| is_listed(call))
+        .filter(|(_, call)| message.lists(call))
         .map(|(index, _)| index);
     let answered = wrong.and_then(|wrong| answered_call(trace, wrong));
     listed.chain(answered).collect()
 }
 
 fn answered_call(trace: &Trace, event: usize) -> Option<usize> {
-    match trace.events[event].what {
-        TraceEventKind::Reply { call } => Some(call),
+    match trace.events[event].kind() {
+        EventKind::Reply { call } => Some(call),
         _ => None,
     }
 }

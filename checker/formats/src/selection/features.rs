@@ -6,9 +6,10 @@ use std::collections::BTreeMap;
 use std::hash::Hasher;
 
 use crate::callbacks::{Callback, callbacks};
+use crate::event::EventKind;
 use crate::hash::Fnv;
 use crate::label::Value;
-use crate::trace::{Gap, Trace, TraceEventKind};
+use crate::trace::{Gap, Trace};
 
 /// The feature of a callback that makes a number smaller. Most numbers in a protocol should only grow.
 pub const GOES_DOWN: u64 = 0;
@@ -28,9 +29,9 @@ pub fn features(trace: &Trace, callbacks: &[Callback<'_>]) -> Vec<Vec<u64>> {
         let mut circumstances = Vec::new();
         let mut note = |is: bool, words| circumstances.extend(is.then(|| word(words)));
         note(restarts[node] > 0, "after a restart");
-        let (verb, input) = match &event.what {
-            TraceEventKind::Deliver { message } => {
-                let message = &trace.messages[*message];
+        let (verb, input) = match event.kind() {
+            EventKind::Deliver { message } => {
+                let message = &trace.messages[message];
                 let link = join(&[message.from as u64, node as u64]);
                 note(message.delayed.is_some(), "late");
                 note(
@@ -57,13 +58,14 @@ pub fn features(trace: &Trace, callbacks: &[Callback<'_>]) -> Vec<Vec<u64>> {
                 }
                 ("message", &*message.contents)
             }
-            TraceEventKind::Request { call } => {
-                let request = &*trace.calls[*call].request;
+            EventKind::Request { call } => {
+                let request = &*trace.calls[call].request;
                 note(known.insert(word(request), number).is_some(), "again");
                 ("call", request)
             }
-            TraceEventKind::Timer { timer } => ("timer", &**timer),
-            TraceEventKind::Restart => {
+            EventKind::Timer { timer } => ("timer", timer),
+            EventKind::Disconnect { .. } => ("disconnect", ""),
+            EventKind::Restart => {
                 restarts[node] = number;
                 ("restart", "")
             }

@@ -14,8 +14,8 @@ pub use features::features_of_run;
 
 use crate::analysis::Analysis;
 use crate::callbacks::{Callback, callbacks};
-use crate::debrief::broken_assumption;
-use crate::trace::{Trace, TraceEventKind, TraceSpanKind};
+use crate::event::EventKind;
+use crate::trace::{Trace, TraceSpanKind};
 
 /// How many items the evidence, the faults and the suspects add in each turn.
 const TURN: [usize; 3] = [1, 1, 3];
@@ -55,7 +55,7 @@ impl<'t> Selection<'t> {
         .map(Vec::into_iter);
         let mut ranked = Vec::from_iter(blame.wrong.map(Item::Callback));
         // The story of a broken assumption makes no sense without that fault.
-        let is_broken = |span: &usize| broken_assumption(trace, &trace.spans[*span]).is_some();
+        let is_broken = |span: &usize| trace.note_on(&trace.spans[*span]).is_some();
         ranked.extend((0..trace.spans.len()).filter(is_broken).map(Item::Span));
         while lists.iter().any(|list| list.len() > 0) {
             for (list, count) in lists.iter_mut().zip(TURN) {
@@ -93,7 +93,7 @@ fn evidence(
             .iter()
             .any(|call| blame.calls.contains(call))
     });
-    let requests = all().filter(|it| matches!(&trace.events[callbacks[*it].event].what, TraceEventKind::Request { call } if blame.calls.contains(call) && trace.calls[*call].answered.is_none()));
+    let requests = all().filter(|it| matches!(trace.events[callbacks[*it].event].kind(), EventKind::Request { call } if blame.calls.contains(&call) && trace.calls[call].answered.is_none()));
     let requests = Vec::from_iter(requests);
     let arrivals = requests.iter().filter_map(|request| {
         callbacks
@@ -150,7 +150,7 @@ fn faults(
         let restart = callbacks.iter().position(|it| {
             let event = &trace.events[it.event];
             event.at == span.until
-                && event.what == TraceEventKind::Restart
+                && event.kind() == EventKind::Restart
                 && span.what == TraceSpanKind::Down { node: it.node }
                 && it.event <= end
         });

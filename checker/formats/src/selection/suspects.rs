@@ -6,7 +6,8 @@ use super::blame::Blame;
 use super::features::GOES_DOWN;
 use crate::analysis::Analysis;
 use crate::callbacks::Callback;
-use crate::trace::{Fate, Trace, TraceEventKind, is_check};
+use crate::event::EventKind;
+use crate::trace::{Fate, Trace, is_check};
 
 /// The most points for the comparison with other runs. Each of the other signs gives up to one.
 const STATISTICS: f64 = 6.0;
@@ -68,15 +69,15 @@ pub fn rank(
             callback.is_write_lost,
             callback.has_note,
         ];
-        let score = match trace.events[callback.event].what {
+        let score = match trace.events[callback.event].kind() {
             // Under load, the rows follow one call.
             _ if analysis.failed_call.is_some() && onward[number] == 0.0 => continue,
-            TraceEventKind::Start if is_quiet && trace.events[callback.event].timers.is_empty() => {
+            EventKind::Start if is_quiet && trace.events[callback.event].timers.is_empty() => {
                 continue;
             }
-            TraceEventKind::Start => f64::MIN,
+            EventKind::Start => f64::MIN,
             // The check only looks at the node.
-            TraceEventKind::Request { call }
+            EventKind::Request { call }
                 if is_quiet
                     && is_check(trace.calls[call].client)
                     && !callback.answered.is_empty() =>
@@ -112,7 +113,7 @@ pub fn rank(
 
 /// Whether a fault hit the callback's input, a message that it sent, or what it wrote.
 pub fn is_hit(trace: &Trace, callback: &Callback<'_>) -> bool {
-    matches!(trace.events[callback.event].what, TraceEventKind::Deliver { message } if trace.messages[message].delayed.is_some())
+    matches!(trace.events[callback.event].kind(), EventKind::Deliver { message } if trace.messages[message].delayed.is_some())
         || callback
             .sent
             .iter()
@@ -138,8 +139,8 @@ fn ochiai(analysis: &Analysis) -> Vec<f64> {
 fn closeness(trace: &Trace, callbacks: &[Callback<'_>], blame: &Blame) -> [Vec<f64>; 2] {
     let (mut toward, mut onward) = (vec![0.0_f64; callbacks.len()], Vec::new());
     for callback in callbacks {
-        onward.push(match &trace.events[callback.event].what {
-            TraceEventKind::Request { call } if blame.calls.contains(call) => 1.0,
+        onward.push(match trace.events[callback.event].kind() {
+            EventKind::Request { call } if blame.calls.contains(&call) => 1.0,
             _ => callback.source.map_or(0.0, |source| onward[source] * DECAY),
         });
     }

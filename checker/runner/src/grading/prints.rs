@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use formats::event::{EventKind, Note};
 use formats::record::{MARK, Story, signature};
-use formats::trace::{Trace, TraceEvent, TraceEventKind};
+use formats::trace::{Trace, TraceEvent};
 
 use story::escape::visible;
-use story::timeline::PRINTED;
 
 /// How many bytes are kept of one callback's output, and of one run's.
 const CALLBACK: usize = 2 * 1024;
@@ -117,11 +117,9 @@ pub fn add(story: &mut Story, outputs: &[Prints]) {
         None => {
             let lines = lines.remove(&None).unwrap_or_default();
             let last = &lines[lines.len().saturating_sub(LINES)..];
-            story.diagram.extend(
-                last.iter().map(|line| {
-                    formats::label::shorten(&format!("● {PRINTED}{}", visible(line)), 78)
-                }),
-            );
+            story.diagram.extend(last.iter().map(|line| {
+                formats::label::shorten(&format!("● {}", Note::Printed(&visible(line))), 78)
+            }));
         }
     }
 }
@@ -171,16 +169,7 @@ fn insert(trace: &mut Trace, lines: &BTreeMap<Option<usize>, Vec<String>>) {
                 .get(&Some(index))
                 .into_iter()
                 .flatten()
-                .map(|text| TraceEvent {
-                    at,
-                    node,
-                    what: TraceEventKind::Note {
-                        text: format!("{PRINTED}{text}"),
-                    },
-                    state: None,
-                    timers: Vec::new(),
-                    gap: None,
-                }),
+                .map(|text| TraceEvent::new(at, node, EventKind::Note(Note::Printed(text)))),
         );
     }
     let causes = trace

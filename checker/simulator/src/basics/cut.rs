@@ -1,6 +1,6 @@
 //! Cuts texts that the code under test can make as long as it likes.
 
-use formats::evidence::mark_as_unsafe;
+use formats::released::mark_as_unsafe;
 use formats::trace_limits;
 
 use super::safety;

@@ -4,12 +4,13 @@ use super::experiment::{Input, Outcome, Watch};
 use super::inquiry::{Inquiry, in_words};
 use crate::record::{Difference, Run, Verdict};
 use crate::story::events::{Line, lines};
-use crate::trace::{Trace, TraceEventKind};
+use crate::trace::Trace;
 use crate::world::Callback;
-use formats::difference::Side;
+use formats::event::EventKind;
 use formats::label::next_delimiter;
 use formats::label::shorten;
 use formats::order::OrderBy;
+use formats::released::Side;
 
 /// How many pairs of runs to try until a recorded pair differs.
 const ATTEMPTS: usize = 50;
@@ -81,16 +82,14 @@ fn callback_at(trace: &Trace, event: usize) -> Option<(Callback, String)> {
     let node = trace.events[event].node;
     let earlier = trace.events[..=event].iter().rev();
     earlier.take_while(|it| it.node == node).find_map(|event| {
-        let (callback, input) = match &event.what {
-            TraceEventKind::Start | TraceEventKind::Restart => (Callback::Start, ""),
-            TraceEventKind::Request { call } => (Callback::Request, &*trace.calls[*call].request),
-            TraceEventKind::Deliver { message } => {
-                (Callback::Message, &*trace.messages[*message].contents)
+        let (callback, input) = match event.kind() {
+            EventKind::Start | EventKind::Restart => (Callback::Start, ""),
+            EventKind::Request { call } => (Callback::Request, &*trace.calls[call].request),
+            EventKind::Deliver { message } => {
+                (Callback::Message, &*trace.messages[message].contents)
             }
-            TraceEventKind::Timer { timer } if formats::connection::is_disconnect(timer) => {
-                (Callback::Disconnect, "")
-            }
-            TraceEventKind::Timer { timer } => (Callback::Timer, &**timer),
+            EventKind::Disconnect { .. } => (Callback::Disconnect, ""),
+            EventKind::Timer { timer } => (Callback::Timer, timer),
             _ => return None,
         };
         Some((callback, shorten(input, ROOM)))

@@ -1,7 +1,7 @@
 //! Turns a failed run into a story that people can read.
 
-use formats::fault_summary::FaultSummary;
 use formats::order::OrderBy;
+use formats::released::FaultSummary;
 
 use super::charted::take_trace;
 use super::experiment::{Cause, Failure, FaultChoice, Input, Outcome, Settings};

@@ -188,7 +188,7 @@ fn remarks(facts: &Evidence, history: &DebugHistory) -> Vec<String> {
     let mut lines = Vec::new();
     let others = facts.calls - facts.enough.len();
     if others > 0 && facts.enough.len() > 1 {
-        lines.push(formats::other_calls::remark(others));
+        lines.push(formats::released::other_calls::remark(others));
     }
     if let Some(refused) = facts.happened_after_all {
         let call = history.call(refused);

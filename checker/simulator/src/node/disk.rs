@@ -8,6 +8,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use crate::basics::{call_sites, cut, work};
+use formats::event::DiskKey;
 use formats::label::shorten;
 use formats::order::OrderBy;
 use serde::de::DeserializeOwned;
@@ -230,7 +231,11 @@ impl Disk {
         let length = self.length(key);
         self.write_down(|| {
             (
-                format!("{key}[{length}]"),
+                DiskKey::Entry {
+                    list: key,
+                    index: length,
+                }
+                .encode(),
                 Some(cut::text(&Readable(&item).to_string())),
             )
         });
@@ -248,7 +253,16 @@ impl Disk {
             return;
         }
         call_sites::note("truncate");
-        self.write_down(|| (format!("{key}[{length}..]"), None));
+        self.write_down(|| {
+            (
+                DiskKey::Tail {
+                    list: key,
+                    from: length,
+                }
+                .encode(),
+                None,
+            )
+        });
         self.change(key, length, None);
     }
 

@@ -1,10 +1,10 @@
 //! A run as text, with one line per event.
 
-use formats::connection::is_disconnect;
 use formats::order::OrderBy;
 
 use crate::Time;
-use crate::trace::{Trace, TraceEventKind};
+use crate::trace::Trace;
+use formats::event::EventKind;
 
 /// One event in words.
 pub(crate) struct Line<'a> {
@@ -45,46 +45,49 @@ pub(crate) fn lines(trace: &Trace) -> Vec<Line<'_>> {
 
 fn line(trace: &Trace, index: usize) -> Line<'_> {
     let event = &trace.events[index];
-    let who = match (event.node, &event.what) {
+    let who = match (event.node, event.kind()) {
         (Some(node), _) => trace.nodes[node].as_str(),
-        (None, TraceEventKind::Violation { .. }) => "the run",
+        (None, EventKind::Violation { .. }) => "the run",
         (None, _) => "the network",
     };
     let wrote;
-    let (what, value): (&str, &str) = match &event.what {
-        TraceEventKind::Start => ("started", ""),
-        TraceEventKind::Request { call } => ("received the request ", &trace.calls[*call].request),
-        TraceEventKind::Reply { call } => {
-            let response = trace.calls[*call].response.as_deref();
+    let (what, value): (&str, &str) = match event.kind() {
+        EventKind::Start => ("started", ""),
+        EventKind::Request { call } => ("received the request ", &trace.calls[call].request),
+        EventKind::Reply { call } => {
+            let response = trace.calls[call].response.as_deref();
             ("answered ", response.unwrap_or("nothing"))
         }
-        TraceEventKind::Deliver { message } => ("received ", &trace.messages[*message].contents),
-        TraceEventKind::Timer { timer } if is_disconnect(timer) => ("was ", timer),
-        TraceEventKind::Timer { timer } => ("handled timer ", timer),
-        TraceEventKind::Write { key, value } => {
+        EventKind::Deliver { message } => ("received ", &trace.messages[message].contents),
+        EventKind::Disconnect { peer } => ("was disconnected from ", peer),
+        EventKind::Timer { timer } => ("handled timer ", timer),
+        EventKind::Write { key, value } => {
             wrote = format!("wrote {key} = ");
-            (&wrote, value.as_deref().unwrap_or("nothing"))
+            (&wrote, value.unwrap_or("nothing"))
         }
-        TraceEventKind::Sync => ("synced its disk", ""),
-        TraceEventKind::Note { text } => ("noted ", text),
-        TraceEventKind::Crash { .. } => ("crashed", ""),
-        TraceEventKind::Restart => ("restarted", ""),
-        TraceEventKind::Heal => ("healed", ""),
-        TraceEventKind::Violation { text } => ("broke the promise: ", text),
+        EventKind::Sync => ("synced its disk", ""),
+        EventKind::Note(note) => {
+            wrote = format!("noted {}", note.caption());
+            (&wrote, note.text())
+        }
+        EventKind::Crash { .. } => ("crashed", ""),
+        EventKind::Restart => ("restarted", ""),
+        EventKind::Heal => ("healed", ""),
+        EventKind::Violation { text } => ("broke the promise: ", text),
     };
     Line {
         at: event.at,
         event: Some(index),
         is_effect: matches!(
-            event.what,
-            TraceEventKind::Reply { .. }
-                | TraceEventKind::Write { .. }
-                | TraceEventKind::Sync
-                | TraceEventKind::Note { .. }
+            event.kind(),
+            EventKind::Reply { .. }
+                | EventKind::Write { .. }
+                | EventKind::Sync
+                | EventKind::Note(_)
         ),
         head: format!("at {} {who} {what}", event.at),
         value,
-        is_stored: matches!(event.what, TraceEventKind::Write { .. }),
-        state: event.node.and(event.state.as_deref()),
+        is_stored: matches!(event.kind(), EventKind::Write { .. }),
+        state: event.node_state(),
     }
 }

@@ -4,10 +4,10 @@ use std::collections::HashMap;
 
 use crate::basics::fingerprint::{fingerprint, rounded};
 use crate::plan::{Fault, MessageKey, TimerKey};
-use crate::trace::{Fate, Trace, TraceEventKind, TraceMessage, TraceSpan, TraceSpanKind};
+use crate::trace::{Fate, Trace, TraceMessage, TraceSpan, TraceSpanKind};
 use crate::world::{LATENCY, is_every_message};
 use crate::{NodeId, Time};
-use formats::debrief::TORN;
+use formats::event::{EventKind, Note};
 use formats::label::label;
 use formats::micros::micros_in_words;
 
@@ -38,8 +38,8 @@ impl Names<'_> {
     /// Returns when a timer with this key first fired, and its label.
     fn timer(&self, key: TimerKey) -> Option<(Time, String)> {
         let events = &self.trace?.events;
-        events.iter().find_map(|event| match &event.what {
-            TraceEventKind::Timer { timer }
+        events.iter().find_map(|event| match event.kind() {
+            EventKind::Timer { timer }
                 if event.node == Some(key.node.index())
                     && rounded(fingerprint(timer)) == rounded(key.timer) =>
             {
@@ -65,13 +65,13 @@ impl Names<'_> {
 
     /// Describes the fault in a sentence without its period.
     pub fn fault(&self, fault: &Fault) -> String {
-        match self.broken_assumption(fault) {
+        match self.broken_assumption(fault).and_then(Note::on_fault) {
             Some(words) => format!("{} ({words})", self.ordinary_fault(fault)),
             None => self.ordinary_fault(fault),
         }
     }
 
-    fn broken_assumption(&self, fault: &Fault) -> Option<&str> {
+    fn broken_assumption(&self, fault: &Fault) -> Option<Note<'_>> {
         let (what, begins) = match *fault {
             Fault::Crash { node, at, .. } => (TraceSpanKind::Down { node: node.index() }, at),
             Fault::Pause { node, start, .. } => {
@@ -96,7 +96,7 @@ impl Names<'_> {
             .spans
             .iter()
             .filter(|span| span.what == what && span.from >= begins);
-        formats::debrief::broken_assumption(self.trace?, spans.min_by_key(|span| span.from)?)
+        self.trace?.note_on(spans.min_by_key(|span| span.from)?)
     }
 
     fn ordinary_fault(&self, fault: &Fault) -> String {
@@ -321,16 +321,11 @@ impl Names<'_> {
             down: None,
             sync: None,
         };
-        if self
-            .broken_assumption(&crash)
-            .is_some_and(|words| words.starts_with(TORN))
-        {
+        if let Some(Note::TornWrite(_)) = self.broken_assumption(&crash) {
             return false;
         }
-        let crashes = trace.events.iter().find_map(|event| match &event.what {
-            TraceEventKind::Crash { lost }
-                if event.node == Some(node.index()) && event.at >= *at =>
-            {
+        let crashes = trace.events.iter().find_map(|event| match event.kind() {
+            EventKind::Crash { lost } if event.node == Some(node.index()) && event.at >= *at => {
                 Some(lost)
             }
             _ => None,
@@ -356,12 +351,9 @@ impl Names<'_> {
         // The node may have restarted at the very end of the run.
         let last = self.trace?.events.iter().rev().find(|event| {
             event.node == Some(node.index())
-                && matches!(
-                    event.what,
-                    TraceEventKind::Restart | TraceEventKind::Crash { .. }
-                )
+                && matches!(event.kind(), EventKind::Restart | EventKind::Crash { .. })
         });
-        let back = last.filter(|event| event.what == TraceEventKind::Restart);
+        let back = last.filter(|event| event.kind() == EventKind::Restart);
         Some((from, until.or(back.map(|event| event.at))))
     }
 

@@ -11,8 +11,8 @@ use crate::node::context::{Action, Own};
 use crate::node::disk::{DiskAction, DiskEvent, Left};
 use crate::node::store::{Handle, Store};
 use crate::plan::Fault;
-use crate::trace::TraceEventKind;
 use crate::world::Actor;
+use formats::event::{EventKind, Note};
 
 const REPLACED: &str =
     "`ctx.random()` was replaced; keep a generator of your own in a field of the node";
@@ -112,9 +112,12 @@ impl World {
         for done in 0..=actions.len() {
             while let Some(DiskEvent { what, .. }) = journal.next_if(|event| event.actions <= done)
             {
-                let what = match what {
-                    DiskAction::Write { key, value } => TraceEventKind::Write { key, value },
-                    DiskAction::Sync => TraceEventKind::Sync,
+                let what = match &what {
+                    DiskAction::Write { key, value } => EventKind::Write {
+                        key,
+                        value: value.as_deref(),
+                    },
+                    DiskAction::Sync => EventKind::Sync,
                 };
                 self.note(Some(node), what);
             }
@@ -257,7 +260,7 @@ impl World {
             }
             Action::Note(note) => {
                 let text = cut::text(&self.slots[node.index()].own.notes[note]);
-                self.note(Some(node), TraceEventKind::Note { text });
+                self.note(Some(node), EventKind::Note(Note::Noted(&text)));
             }
         }
     }

@@ -9,8 +9,9 @@ use super::queue::Event;
 use super::{Announcement, Callback, World, ignored};
 use crate::basics::call_sites;
 use crate::node::payload::Payload;
-use crate::trace::{DETOUR, SCRIPT, TraceEventKind};
+use crate::trace::{DETOUR, SCRIPT};
 use crate::{Call, NodeId, Time, in_words};
+use formats::event::{EventKind, Note};
 
 /// Gets a planned request and the calls that were made before it. Returns the request to send instead, if any.
 pub(crate) type BeforeSending = Rc<dyn Fn(&dyn Payload, &[&CallState]) -> Option<Rc<dyn Payload>>>;
@@ -228,7 +229,7 @@ impl World {
             );
         }
         if self.recorder.is_some() && is_seen {
-            self.note(Some(node), TraceEventKind::Request { call: traced });
+            self.note(Some(node), EventKind::Request { call: traced });
         } else if let Some(recorder) = &mut self.recorder {
             // The lines that answer a check's question do not belong to the callback before it.
             recorder.callback = None;
@@ -286,7 +287,7 @@ impl World {
             recorder.answer(traced, now, &*response);
         }
         if self.recorder.is_some() && is_seen {
-            self.note(Some(node), TraceEventKind::Reply { call: traced });
+            self.note(Some(node), EventKind::Reply { call: traced });
         }
         self.finish(call.index(), Status::Answered { response, at: now });
     }
@@ -321,7 +322,7 @@ impl World {
             in_words(given_up.since(called))
         );
         let node = call.node;
-        self.note(Some(node), TraceEventKind::Note { text });
+        self.note(Some(node), EventKind::Note(Note::Noted(&text)));
     }
 
     pub(super) fn give_up(&mut self, call: usize) {

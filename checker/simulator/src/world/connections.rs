@@ -5,15 +5,14 @@
 
 use std::collections::VecDeque;
 
-use formats::connection::disconnect;
-
 use super::network::Treatment;
 use super::queue::{Delivery, Event, UNTRACED};
 use super::{Callback, Kinds, LATENCY, World};
 use crate::basics::random::combine;
 use crate::node::store::Handle;
-use crate::trace::{Fate, TraceEventKind};
+use crate::trace::Fate;
 use crate::{NodeId, Random, Time};
+use formats::event::EventKind;
 
 /// The connections of a run.
 #[derive(Default)]
@@ -224,8 +223,8 @@ impl World {
         }
 
         if self.recorder.is_some() {
-            let timer = disconnect(self.name(peer));
-            self.note(Some(node), TraceEventKind::Timer { timer });
+            let peer = &self.name(peer).to_owned();
+            self.note(Some(node), EventKind::Disconnect { peer });
         }
         self.imprint(9, node, peer.index() as u64);
         self.announce(node, Callback::Disconnect, self.name(peer));

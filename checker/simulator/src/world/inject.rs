@@ -9,8 +9,9 @@ use super::queue::Event;
 use super::{Clock, Doomed, Slot, Treatment, Weather, World};
 use crate::node::disk::{CrashAtSync, Left};
 use crate::plan::{Fault, MessageKey};
-use crate::trace::{TraceEventKind, TraceSpanKind};
+use crate::trace::TraceSpanKind;
 use crate::{NodeId, Time};
+use formats::event::EventKind;
 
 /// A run does not end before a fault of at least this length does, in microseconds: what nodes do during a long silence
 /// is part of the run. Shorter faults may outlast a run.
@@ -419,7 +420,7 @@ impl World {
             self.standing.kinds.add(Kinds::UNSYNCED);
         }
         self.imprint(7, node, 0);
-        self.note(Some(node), TraceEventKind::Crash { lost });
+        self.note(Some(node), EventKind::Crash { lost: &lost });
         let now = Time::from_micros(self.now);
         if let Some(recorder) = &mut self.recorder {
             recorder.close(now, |what| matches!(what, TraceSpanKind::Paused { node: paused } if *paused == node.index()));
@@ -445,7 +446,7 @@ impl World {
                 |what| matches!(what, TraceSpanKind::Down { node: down } if *down == node.index()),
             );
         }
-        self.boot(node, TraceEventKind::Restart);
+        self.boot(node, EventKind::Restart);
         self.log_fault_state();
     }
 
@@ -501,7 +502,7 @@ impl World {
             self.standing.healed = true;
             self.network.weather = Weather::Calm;
             self.slow_links.clear();
-            self.note(None, TraceEventKind::Heal);
+            self.note(None, EventKind::Heal);
         }
         self.mend();
         for index in 0..self.slots.len() {

@@ -18,8 +18,9 @@ use crate::node::context::Own;
 use crate::node::payload::Payload;
 use crate::node::store::Handle;
 use crate::plan::Fault;
-use crate::trace::{TraceEventKind, TraceSpanKind};
+use crate::trace::TraceSpanKind;
 use crate::{NodeId, Time};
+use formats::event::EventKind;
 
 /// Turns a request to a liar into the request that its second copy gets, if any.
 pub(crate) type Lies = Rc<dyn Fn(&dyn Payload) -> Option<Rc<dyn Payload>>>;
@@ -85,7 +86,7 @@ impl World {
             self.record_listeners(id, twin, second);
         }
         if let Some(twin) = new {
-            self.boot(twin, TraceEventKind::Start);
+            self.boot(twin, EventKind::Start);
             // A copy that starts late contradicts what the first one has already said.
             for index in 0..self.calls().len() {
                 let call = &self.calls()[index];

@@ -77,8 +77,9 @@ use self::what_if::BrokenAssumption;
 use crate::node::context::Own;
 use crate::node::store::{Handle, Store};
 use crate::plan::{Fault, MessageKey};
-use crate::trace::{Fate, Trace, TraceEventKind};
+use crate::trace::{Fate, Trace};
 use crate::{NodeId, Time};
+use formats::event::EventKind;
 
 /// How long a message takes without faults, in microseconds.
 pub(crate) const LATENCY: u64 = 1_000;
@@ -396,7 +397,7 @@ impl World {
             }
         }
         for index in 0..self.cluster {
-            self.boot(NodeId::new(index), TraceEventKind::Start);
+            self.boot(NodeId::new(index), EventKind::Start);
         }
     }
 
@@ -496,7 +497,7 @@ impl World {
         if traced != UNTRACED {
             self.note(
                 Some(to),
-                TraceEventKind::Deliver {
+                EventKind::Deliver {
                     message: traced as usize,
                 },
             );
@@ -528,8 +529,8 @@ impl World {
         };
         let timer = timers.swap_remove(index).timer;
         if self.recorder.is_some() {
-            let timer = self.store.show_timer(timer);
-            self.note(Some(node), TraceEventKind::Timer { timer });
+            let timer = &self.store.show_timer(timer);
+            self.note(Some(node), EventKind::Timer { timer });
         }
         self.imprint(2, node, 0);
         if self.journal.is_some() {
@@ -704,7 +705,7 @@ impl World {
         }
     }
 
-    fn boot(&mut self, node: NodeId, what: TraceEventKind) {
+    fn boot(&mut self, node: NodeId, what: EventKind<'_>) {
         self.note(Some(node), what);
         let actor = (self.make)(self.slots[node.index()].own.id);
         self.slots[node.index()].actor = Some(actor);
@@ -715,7 +716,7 @@ impl World {
         });
     }
 
-    fn note(&mut self, node: Option<NodeId>, what: TraceEventKind) {
+    fn note(&mut self, node: Option<NodeId>, what: EventKind<'_>) {
         let at = Time::from_micros(self.now);
         let Some(recorder) = &mut self.recorder else {
             return;
@@ -813,8 +814,8 @@ impl World {
         let at = Time::from_micros(self.now);
         let node = self.inside.map(|(node, _)| node);
         let broken = violation.is_some();
-        if let Some(text) = violation {
-            self.note(node, TraceEventKind::Violation { text });
+        if let Some(text) = &violation {
+            self.note(node, EventKind::Violation { text });
         }
         let mut trace = self.recorder.take()?.finish(at);
         trace.violation = broken.then_some(at);

@@ -10,10 +10,11 @@ use super::Limits;
 use crate::basics::{call_sites, cut, marks, pulse};
 use crate::node::payload::Payload;
 use crate::trace::{
-    Fate, Gap, TRACE_FORMAT, Trace, TraceCall, TraceEvent, TraceEventKind, TraceMessage, TraceSpan,
-    TraceSpanKind, TraceTimer,
+    Fate, Gap, TRACE_FORMAT, Trace, TraceCall, TraceEvent, TraceMessage, TraceSpan, TraceSpanKind,
+    TraceTimer,
 };
 use crate::{NodeId, Time};
+use formats::event::EventKind;
 use formats::label::LONGEST;
 use formats::order::OrderBy;
 
@@ -169,10 +170,10 @@ impl Recorder {
         &mut self,
         at: Time,
         node: Option<NodeId>,
-        what: TraceEventKind,
+        what: EventKind<'_>,
         state: impl FnOnce() -> String,
     ) {
-        use TraceEventKind::*;
+        use EventKind::*;
         let is_late =
             matches!(what, Deliver { message } if self.trace.messages[message].delayed.is_some());
         if is_late || matches!(what, Heal) {
@@ -181,19 +182,8 @@ impl Recorder {
         // Events that stories mention are always recorded, however long the run was.
         let is_outcome = matches!(what, Reply { .. } | Violation { .. });
         let is_landmark = is_late || matches!(what, Crash { .. } | Restart | Request { .. } | Heal);
-        let handles = matches!(
-            what,
-            Start | Restart | Request { .. } | Deliver { .. } | Timer { .. }
-        );
-        let mut event = TraceEvent {
-            at,
-            node: node.map(NodeId::index),
-            what,
-            state: None,
-            timers: Vec::new(),
-            gap: None,
-        };
-        if let Some(node) = node.filter(|_| handles) {
+        let mut event = TraceEvent::new(at, node.map(NodeId::index), what);
+        if let Some(node) = node.filter(|_| what.begins_callback()) {
             if !self.has_room() {
                 self.miss(node);
                 event.gap = Some(Gap::Around);
@@ -214,7 +204,7 @@ impl Recorder {
             marks::mark(&self.trace.events.len());
         } else if !is_outcome && !is_landmark {
             let is_followed = node.is_none_or(|node| self.follows(node));
-            if !is_followed || self.events_left == 0 && !self.takes_without_room(&event.what) {
+            if !is_followed || self.events_left == 0 && !self.takes_without_room(what) {
                 return;
             }
         }
@@ -225,26 +215,20 @@ impl Recorder {
     }
 
     /// Without its last writes, a callback would seem to sync values that it has overwritten.
-    fn takes_without_room(&mut self, what: &TraceEventKind) -> bool {
+    fn takes_without_room(&mut self, what: EventKind<'_>) -> bool {
         const BYTES_PER_EVENT: usize = 200;
-        let TraceEventKind::Write { key, value } = what else {
-            return *what == TraceEventKind::Sync;
+        let EventKind::Write { key, value } = what else {
+            return what == EventKind::Sync;
         };
-        let bytes = BYTES_PER_EVENT + key.len() + value.as_ref().map_or(0, String::len);
+        let bytes = BYTES_PER_EVENT + key.len() + value.map_or(0, str::len);
         self.spare_bytes = self.spare_bytes.saturating_sub(bytes);
         self.spare_bytes > 0
     }
 
     /// Records an event outside a callback, however long the run is.
-    pub fn force(&mut self, at: Time, node: NodeId, what: TraceEventKind) {
-        self.trace.events.push(TraceEvent {
-            at,
-            node: Some(node.index()),
-            what,
-            state: None,
-            timers: Vec::new(),
-            gap: None,
-        });
+    pub fn force(&mut self, at: Time, node: NodeId, what: EventKind) {
+        let event = TraceEvent::new(at, Some(node.index()), what);
+        self.trace.events.push(event);
     }
 
     /// Records that a disk has lost its writes from this time on, as writes of the earlier values. Pictures derive the
@@ -255,8 +239,8 @@ impl Recorder {
             .events
             .iter()
             .filter(|it| it.node == Some(node.index()));
-        let writes = own.filter_map(|event| match &event.what {
-            TraceEventKind::Write { key, value } => Some((event.at, key, value)),
+        let writes = own.filter_map(|event| match event.kind() {
+            EventKind::Write { key, value } => Some((event.at, key, value)),
             _ => None,
         });
         let mut undone = Vec::new();
@@ -264,18 +248,14 @@ impl Recorder {
             let earlier = writes
                 .clone()
                 .rfind(|(at, other, _)| *at < from && *other == key);
-            let write = TraceEventKind::Write {
-                key: key.clone(),
-                value: earlier.and_then(|(.., value)| value.clone()),
-            };
+            let value = earlier.and_then(|(.., value)| value);
+            let write = TraceEvent::new(now, Some(node.index()), EventKind::Write { key, value });
             if !undone.contains(&write) {
                 undone.push(write);
             }
         }
-        undone.push(TraceEventKind::Sync);
-        for what in undone {
-            self.force(now, node, what);
-        }
+        self.trace.events.append(&mut undone);
+        self.force(now, node, EventKind::Sync);
     }
 
     /// Notes that a callback of `node` is left out.

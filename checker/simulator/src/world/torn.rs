@@ -1,12 +1,10 @@
 //! Lets the disks of a run tear their writes, and records what a crash did to them.
 
-use formats::debrief::TORN;
-
 use super::World;
 use crate::basics::random::combine;
 use crate::node::disk::{Damage, TornKey};
-use crate::trace::TraceEventKind;
 use crate::{NodeId, Time};
+use formats::event::{EventKind, Note};
 
 /// How many keys a story names for each kind of damage.
 const KEYS_IN_A_STORY: usize = 3;
@@ -31,12 +29,13 @@ impl World {
         }
 
         let now = Time::from_micros(self.now);
-        let text = format!("{TORN}{}", in_words(&keys));
-        recorder.force(now, node, TraceEventKind::Note { text });
-        for TornKey { key, damage, value } in keys {
+        let text = in_words(&keys);
+        recorder.force(now, node, EventKind::Note(Note::TornWrite(&text)));
+        for TornKey { key, damage, value } in &keys {
             if matches!(damage, Damage::Garbled | Damage::PartlyLost) {
-                recorder.force(now, node, TraceEventKind::Write { key, value });
-                recorder.force(now, node, TraceEventKind::Sync);
+                let value = value.as_deref();
+                recorder.force(now, node, EventKind::Write { key, value });
+                recorder.force(now, node, EventKind::Sync);
             }
         }
     }

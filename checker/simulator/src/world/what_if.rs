@@ -7,14 +7,13 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use formats::debrief::WHAT_IF;
 use formats::micros::{micros, micros_in_words};
 use serde_json::Value;
 
 use super::World;
 use super::queue::Event;
-use crate::trace::TraceEventKind;
 use crate::{NodeId, Time};
+use formats::event::{EventKind, Note};
 
 /// An assumption that [`Scenario::what_if`](crate::Scenario::what_if) breaks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -151,11 +150,10 @@ impl World {
     /// Adds words to the fault whose span has just begun.
     fn name_assumption(&mut self, node: NodeId, words: &str) {
         if let Some(recorder) = &mut self.recorder {
-            let text = format!("{WHAT_IF}{words}");
             recorder.force(
                 Time::from_micros(self.now),
                 node,
-                TraceEventKind::Note { text },
+                EventKind::Note(Note::BrokenAssumption(words)),
             );
         }
     }

@@ -1,7 +1,8 @@
 //! The dependency cycle of an isolation anomaly, which the check of transactions stores in the evidence.
 
 use formats::evidence::Evidence;
-use formats::trace::{Trace, TraceEventKind};
+use formats::released::CheckMessage;
+use formats::trace::Trace;
 
 use crate::escape::html;
 
@@ -21,9 +22,9 @@ struct Dependency {
 impl Cycle {
     /// The cycle that the violation of a run reports, if any.
     pub fn of(trace: &Trace) -> Option<Cycle> {
-        let cycle = Evidence::of(trace).map_or_else(Vec::new, |it| it.cycle);
+        let mut cycle = Evidence::of(trace).map_or_else(Vec::new, |it| it.cycle);
         if cycle.is_empty() {
-            return Cycle::of_released(trace);
+            cycle = CheckMessage::of(trace).cycle()?;
         }
 
         let pairs = cycle.iter().zip(cycle.iter().cycle().skip(1));
@@ -35,22 +36,6 @@ impl Cycle {
             reason: one.reason.clone(),
         });
         Some(Cycle(all.collect()))
-    }
-
-    /// Traces up to version 0.1.3 have the cycle only in their text. This reads the wording of those releases, and need not
-    /// follow the check's.
-    fn of_released(trace: &Trace) -> Option<Cycle> {
-        let report = trace.events.iter().find_map(|event| match &event.what {
-            TraceEventKind::Violation { text } => Some(text),
-            _ => None,
-        })?;
-        let all = Vec::from_iter(
-            report
-                .lines()
-                .filter_map(|line| dependency(trace, report, line)),
-        );
-        let mut pairs = all.iter().zip(all.iter().cycle().skip(1));
-        (all.len() > 1 && pairs.all(|(one, other)| one.next == other.name)).then_some(Cycle(all))
     }
 
     /// A sentence for each transaction.
@@ -76,37 +61,4 @@ impl Cycle {
         }));
         format!("<div class=\"fl-cycle\"><b>The dependency cycle</b>\n<ol>\n{items}</ol></div>")
     }
-}
-
-/// Reads a line such as `T1 is before T2: …`, and the line of the report that introduces `T1`.
-fn dependency(trace: &Trace, report: &str, line: &str) -> Option<Dependency> {
-    let (name, rest) = line.split_once(" is before ")?;
-    let (next, reason) = rest.split_once(": ")?;
-    let introduction = format!("  {name}: ");
-    let (call, operations) = report
-        .lines()
-        .find_map(|line| line.split_once(&introduction))?;
-    Some(Dependency {
-        name: name.to_owned(),
-        operations: completed(trace, operations)
-            .unwrap_or(operations)
-            .to_owned(),
-        call: call
-            .trim_start_matches([' ', '✗'])
-            .replace("–  ", "– ")
-            .replace("s  ", "s, "),
-        next: next.to_owned(),
-        reason: reason.to_owned(),
-    })
-}
-
-/// The only request that begins with operations that the report has cut off.
-fn completed<'t>(trace: &'t Trace, operations: &str) -> Option<&'t str> {
-    let start = operations.strip_suffix('…')?;
-    let requests = trace
-        .calls
-        .iter()
-        .map(|call| call.request.trim_matches(['[', ']']));
-    let mut matching = requests.filter(|request| request.starts_with(start));
-    matching.next().filter(|_| matching.next().is_none())
 }

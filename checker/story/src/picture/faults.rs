@@ -1,7 +1,8 @@
 //! How a picture shows each kind of fault that lasts for a while.
 
 use formats::Time;
-use formats::trace::{Trace, TraceEventKind, TraceSpan, TraceSpanKind};
+use formats::event::EventKind;
+use formats::trace::{Trace, TraceSpan, TraceSpanKind};
 
 use super::label::node_name;
 use super::style::{LabelStyle, Sign, Status};
@@ -28,7 +29,7 @@ pub enum FaultPlacement {
     /// Only its beginning has a row, because it ends when the next of its kind begins.
     InOneRow,
     /// In the rows of its node's events that pass these two tests.
-    AsEvents([fn(&TraceEventKind) -> bool; 2]),
+    AsEvents([fn(EventKind<'_>) -> bool; 2]),
     /// Below the name of its node, because it is there from the start.
     InHeading,
 }
@@ -75,8 +76,8 @@ pub fn fault_style(trace: &Trace, span: &TraceSpan) -> FaultStyle {
     match &span.what {
         TraceSpanKind::Down { .. } => FaultStyle {
             shown: FaultPlacement::AsEvents([
-                |event| matches!(event, TraceEventKind::Crash { .. }),
-                |event| matches!(event, TraceEventKind::Restart),
+                |event| matches!(event, EventKind::Crash { .. }),
+                |event| matches!(event, EventKind::Restart),
             ]),
             mark: Some(Mark::Band("down")),
             status: None,

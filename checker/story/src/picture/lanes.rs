@@ -1,9 +1,8 @@
 //! Arranges clients side by side in lanes, each with its calls from top to bottom.
 
-use formats::trace::{DETOUR, Trace, TraceCall, caller};
+use formats::event::ClientKind;
+use formats::trace::{Trace, TraceCall, caller};
 
-/// Clients with this number or a higher one are the check itself, which sends requests after the planned operations.
-pub const CHECK: usize = 1_000;
 /// The maximum number of lanes for clients. If there are more clients, they share lanes.
 const MOST: usize = 8;
 
@@ -25,7 +24,7 @@ pub fn lanes(trace: &Trace, is_shown: &dyn Fn(usize) -> bool) -> Lanes {
         .enumerate()
         .filter(|(index, _)| is_shown(*index))
         .map(|(_, call)| call.client)
-        .filter(|client| *client < CHECK)
+        .filter(|client| ClientKind::of(*client) == ClientKind::Planned)
         .collect();
     clients.sort_unstable();
     clients.dedup();
@@ -65,7 +64,10 @@ pub fn lanes(trace: &Trace, is_shown: &dyn Fn(usize) -> bool) -> Lanes {
             own + lane
         })
         .collect();
-    let has_detour = trace.calls.iter().any(|call| call.client >= DETOUR);
+    let has_detour = trace
+        .calls
+        .iter()
+        .any(|call| ClientKind::of(call.client) == ClientKind::Detour);
     let name = if shared || has_detour { "" } else { "check" };
     names.resize(own + last.len(), name.to_owned());
     Lanes { of_call, names }

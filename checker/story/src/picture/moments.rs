@@ -1,8 +1,9 @@
 //! Orders the events of a run into rows: one for everything that the cursor can point to.
 
 use formats::Time;
+use formats::event::EventKind;
 use formats::order::OrderBy;
-use formats::trace::{Fate, Trace, TraceEventKind, TraceMessage, TraceSpanKind};
+use formats::trace::{Fate, Trace, TraceMessage, TraceSpanKind};
 
 use super::faults::{Edge, FaultPlacement, fault_style};
 
@@ -32,8 +33,8 @@ impl MomentKind {
     /// The message that it shows.
     pub fn message(self, trace: &Trace) -> Option<usize> {
         match self {
-            MomentKind::Event(event) => match trace.events[event].what {
-                TraceEventKind::Deliver { message } => Some(message),
+            MomentKind::Event(event) => match trace.events[event].kind() {
+                EventKind::Deliver { message } => Some(message),
                 _ => None,
             },
             MomentKind::Undelivered(message) => Some(message),
@@ -44,8 +45,8 @@ impl MomentKind {
     /// The call whose request or response it shows.
     pub fn call(self, trace: &Trace) -> Option<usize> {
         match self {
-            MomentKind::Event(event) => match trace.events[event].what {
-                TraceEventKind::Request { call } | TraceEventKind::Reply { call } => Some(call),
+            MomentKind::Event(event) => match trace.events[event].kind() {
+                EventKind::Request { call } | EventKind::Reply { call } => Some(call),
                 _ => None,
             },
             MomentKind::Unreached(call) => Some(call),
@@ -206,7 +207,7 @@ fn window(trace: &Trace, all: &[Moment]) -> (usize, usize) {
 
 /// Whether this row shows the violation of the promise.
 pub fn is_violation(trace: &Trace, moment: &Moment) -> bool {
-    matches!(moment.what, MomentKind::Event(event) if matches!(trace.events[event].what, TraceEventKind::Violation { .. }))
+    matches!(moment.what, MomentKind::Event(event) if matches!(trace.events[event].kind(), EventKind::Violation { .. }))
 }
 
 /// All rows in order. At the same time, rows are in the order of the events; a row without an event comes right after its
@@ -217,9 +218,9 @@ pub fn ordered(trace: &Trace) -> Vec<Moment> {
     let mut index = 0;
     while index < trace.events.len() {
         let event = &trace.events[index];
-        match event.what {
-            TraceEventKind::Start => {}
-            TraceEventKind::Write { .. } | TraceEventKind::Sync => {
+        match event.kind() {
+            EventKind::Start => {}
+            EventKind::Write { .. } | EventKind::Sync => {
                 let last = last_of_callback(trace, index);
                 add(event.at, index, 1, MomentKind::Disk(index, last));
                 index = last;
@@ -246,7 +247,7 @@ pub fn ordered(trace: &Trace) -> Vec<Moment> {
         let reached = trace
             .events
             .iter()
-            .any(|event| matches!(event.what, TraceEventKind::Request { call } if call == index));
+            .any(|event| matches!(event.kind(), EventKind::Request { call } if call == index));
         if !reached {
             add(call.called, usize::MAX, index, MomentKind::Unreached(index));
         }
@@ -269,10 +270,8 @@ fn last_of_callback(trace: &Trace, first: usize) -> usize {
     let begin = &trace.events[first];
     let same = |index: &usize| {
         let event = &trace.events[*index];
-        matches!(
-            event.what,
-            TraceEventKind::Write { .. } | TraceEventKind::Sync
-        ) && event.node == begin.node
+        matches!(event.kind(), EventKind::Write { .. } | EventKind::Sync)
+            && event.node == begin.node
             && event.at == begin.at
     };
     (first..trace.events.len())
@@ -290,11 +289,11 @@ pub fn callback_end(trace: &Trace, cause: usize) -> usize {
             || event.node == begin.node
                 && event.at == begin.at
                 && matches!(
-                    event.what,
-                    TraceEventKind::Write { .. }
-                        | TraceEventKind::Sync
-                        | TraceEventKind::Reply { .. }
-                        | TraceEventKind::Note { .. }
+                    event.kind(),
+                    EventKind::Write { .. }
+                        | EventKind::Sync
+                        | EventKind::Reply { .. }
+                        | EventKind::Note(_)
                 )
     };
     (cause..trace.events.len())

@@ -1,6 +1,7 @@
 //! The data that `player.js` needs to step through a diagram.
 
-use formats::trace::{Trace, TraceEventKind};
+use formats::event::EventKind;
+use formats::trace::Trace;
 use serde::Serialize;
 
 use super::label::one_line;
@@ -111,11 +112,11 @@ fn call_rows(trace: &Trace, moments: &Moments) -> Vec<(i64, Option<i64>)> {
             Place::Above(row) => *row as i64 - 1,
             Place::After => continue,
         };
-        match event.what {
-            TraceEventKind::Request { call } if trace.calls[call].called == event.at => {
+        match event.kind() {
+            EventKind::Request { call } if trace.calls[call].called == event.at => {
                 rows[call].0 = row
             }
-            TraceEventKind::Reply { call } => rows[call].1 = Some(row),
+            EventKind::Reply { call } => rows[call].1 = Some(row),
             _ => {}
         }
     }

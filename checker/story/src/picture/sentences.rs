@@ -1,8 +1,8 @@
 //! What a row shows, as a sentence: for the list of events, for screen readers, and where the pointer rests.
 
 use formats::Time;
-use formats::connection::is_disconnect;
-use formats::trace::{Fate, Trace, TraceEventKind};
+use formats::event::EventKind;
+use formats::trace::{Fate, Trace};
 
 use super::label::{cut, message_label, node_name, one_line};
 use super::lanes;
@@ -19,6 +19,32 @@ pub fn timed_sentence(trace: &Trace, moment: &Moment) -> String {
 
 /// The sentence for a row, without its time.
 pub fn sentence(trace: &Trace, moment: &Moment) -> String {
+    let clause = main_clause(trace, moment);
+    match (moment.what, moment.what.message(trace)) {
+        (MomentKind::Event(_), Some(message)) => {
+            format!("{clause} sent at {}", trace.messages[message].sent)
+        }
+        _ => clause,
+    }
+}
+
+/// The message, request, response or timer that the sentence for a row quotes.
+pub fn quotation(trace: &Trace, what: MomentKind) -> Option<String> {
+    if let MomentKind::Event(event) = what {
+        match trace.events[event].kind() {
+            EventKind::Timer { timer } => return Some(quoted(timer)),
+            EventKind::Reply { call } => return trace.calls[call].response.as_deref().map(quoted),
+            _ => {}
+        }
+    }
+    match what.message(trace) {
+        Some(message) => Some(quoted(&message_label(&trace.messages[message]))),
+        None => Some(quoted(&trace.calls[what.call(trace)?].request)),
+    }
+}
+
+/// The sentence for a row, up to the time at which its message was sent.
+pub fn main_clause(trace: &Trace, moment: &Moment) -> String {
     match moment.what {
         MomentKind::Event(index) => event(trace, index),
         MomentKind::Disk(first, last) => {
@@ -53,57 +79,48 @@ pub fn sentence(trace: &Trace, moment: &Moment) -> String {
 fn event(trace: &Trace, index: usize) -> String {
     let event = &trace.events[index];
     let node = node(trace, event.node);
-    match &event.what {
-        TraceEventKind::Start => format!("{node} starts"),
-        TraceEventKind::Request { call } => {
-            let call = &trace.calls[*call];
+    match event.kind() {
+        EventKind::Start => format!("{node} starts"),
+        EventKind::Request { call } => {
+            let call = &trace.calls[call];
             format!(
                 "{} sends {} to {node}",
                 lanes::name(call.client),
                 quoted(&call.request)
             )
         }
-        TraceEventKind::Reply { call } => {
-            let call = &trace.calls[*call];
+        EventKind::Reply { call } => {
+            let call = &trace.calls[call];
             let response = quoted(call.response.as_deref().unwrap_or_default());
             format!("{node} answers {}: {response}", lanes::name(call.client))
         }
-        TraceEventKind::Deliver { message } => {
-            let message = &trace.messages[*message];
+        EventKind::Deliver { message } => {
+            let message = &trace.messages[message];
             let from = node_name(trace, message.from);
             let said = quoted(&message_label(message));
             match (message.copy_of, message.delayed) {
-                (Some(_), _) => format!(
-                    "{node} receives {said} from {from} again, sent at {}",
-                    message.sent
-                ),
+                (Some(_), _) => format!("{node} receives {said} from {from} again,"),
                 (None, Some(late)) => {
                     let late = Time::from_micros(late);
-                    format!(
-                        "{node} receives {said} from {from}, {late} late: sent at {}",
-                        message.sent
-                    )
+                    format!("{node} receives {said} from {from}, {late} late:")
                 }
-                (None, None) => format!(
-                    "{node} receives {said} from {from}, sent at {}",
-                    message.sent
-                ),
+                (None, None) => format!("{node} receives {said} from {from},"),
             }
         }
-        TraceEventKind::Timer { timer } if is_disconnect(timer) => format!("{node} is {timer}"),
-        TraceEventKind::Timer { timer } => format!("{node}: timer {}", quoted(timer)),
-        TraceEventKind::Write { .. } | TraceEventKind::Sync => format!("{node}: disk"),
-        TraceEventKind::Note { text } => format!("{node}: {}", cut(&one_line(text), QUOTED)),
-        TraceEventKind::Crash { lost } if lost.is_empty() => {
+        EventKind::Disconnect { peer } => format!("{node} is disconnected from {peer}"),
+        EventKind::Timer { timer } => format!("{node}: timer {}", quoted(timer)),
+        EventKind::Write { .. } | EventKind::Sync => format!("{node}: disk"),
+        EventKind::Note(note) => format!("{node}: {}", cut(&one_line(&note.to_string()), QUOTED)),
+        EventKind::Crash { lost } if lost.is_empty() => {
             format!("{node} crashes and loses its memory")
         }
-        TraceEventKind::Crash { lost } => {
+        EventKind::Crash { lost } => {
             let lost = cut(&one_line(&lost.join(", ")), QUOTED);
             format!("{node} crashes and loses its memory and its unsynced writes: {lost}")
         }
-        TraceEventKind::Restart => format!("{node} restarts from its disk"),
-        TraceEventKind::Heal => "all faults end".to_owned(),
-        TraceEventKind::Violation { text } => {
+        EventKind::Restart => format!("{node} restarts from its disk"),
+        EventKind::Heal => "all faults end".to_owned(),
+        EventKind::Violation { text } => {
             format!(
                 "the promise is broken: {}",
                 cut(&one_line(text), 2 * QUOTED)

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use formats::trace::{Trace, TraceEventKind};
+use formats::event::EventKind;
+use formats::trace::Trace;
 use serde::Serialize;
 
 use super::faults::fault_style;
@@ -187,13 +188,7 @@ fn step(row: i64, (status, state): (Status, Option<usize>), disk: &Disk) -> Step
 /// The state after the callback that begins with this event, if it is recorded at the disk events that follow.
 fn settled_in(trace: &Trace, event: usize) -> Option<&str> {
     let begin = &trace.events[event];
-    let begins = matches!(
-        begin.what,
-        TraceEventKind::Request { .. }
-            | TraceEventKind::Deliver { .. }
-            | TraceEventKind::Timer { .. }
-            | TraceEventKind::Restart
-    );
+    let begins = begin.kind().begins_callback() && begin.kind() != EventKind::Start;
     if !begins {
         return None;
     }
@@ -202,10 +197,7 @@ fn settled_in(trace: &Trace, event: usize) -> Option<&str> {
         .take_while(|next| {
             next.node == begin.node
                 && next.at == begin.at
-                && matches!(
-                    next.what,
-                    TraceEventKind::Write { .. } | TraceEventKind::Sync
-                )
+                && matches!(next.kind(), EventKind::Write { .. } | EventKind::Sync)
         })
         .find_map(|next| next.node.and(next.state.as_deref()))
 }
@@ -231,14 +223,16 @@ impl StateTracker {
             let Some(node) = event.node.filter(|node| *node < disks.len()) else {
                 continue;
             };
-            match &event.what {
+            match event.kind() {
                 // If the state is not recorded, the last recorded one still applies, even from before a crash.
-                TraceEventKind::Start | TraceEventKind::Restart => current[node].0 = Status::Up,
-                TraceEventKind::Write { key, value } => {
-                    disks[node].cached.insert(key.clone(), value.clone());
+                EventKind::Start | EventKind::Restart => current[node].0 = Status::Up,
+                EventKind::Write { key, value } => {
+                    disks[node]
+                        .cached
+                        .insert(key.to_owned(), value.map(str::to_owned));
                 }
-                TraceEventKind::Sync => disks[node].settle(),
-                TraceEventKind::Crash { lost } => {
+                EventKind::Sync => disks[node].settle(),
+                EventKind::Crash { lost } => {
                     disks[node].cached.retain(|key, _| !lost.contains(key));
                     disks[node].settle();
                     current[node].0 = Status::Down;

@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use formats::event::EventKind;
 use formats::selection::Blame;
-use formats::trace::{Fate, Trace, TraceEventKind, TraceSpanKind};
+use formats::trace::{Fate, Trace, TraceSpanKind};
 
 use super::row::keys;
 use super::steps::{Input, Step, timers, variant};
@@ -167,8 +168,11 @@ impl Run<'_> {
             if let Input::Message(message) = step.input {
                 let message = &self.trace.messages[message];
                 // What answers a message needs no answer itself.
-                let cause = message.cause.map(|cause| &self.trace.events[cause].what);
-                let is_retry = matches!(cause, None | Some(TraceEventKind::Timer { .. }));
+                let cause = message.cause.map(|cause| self.trace.events[cause].kind());
+                let is_retry = matches!(
+                    cause,
+                    None | Some(EventKind::Timer { .. } | EventKind::Disconnect { .. })
+                );
                 let key = (message.to, &message.label);
                 answered.extend(step.has_spoken().then_some(variant(&message.label)));
                 match step.has_changed()

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use formats::Time;
 use formats::analysis::CallSite;
-use formats::connection::is_disconnect;
 use formats::label::Value;
 
 use super::Timeline;
@@ -94,9 +93,7 @@ impl Timeline<'_> {
                 );
                 (Some(("on_message", &*message.label)), step.source)
             }
-            Input::Timer(timer) if is_disconnect(timer) => {
-                (Some(("on_disconnect", "")), last_change())
-            }
+            Input::Disconnect(_) => (Some(("on_disconnect", "")), last_change()),
             Input::Timer(timer) => (Some(("on_timer", &**timer)), step.source),
             Input::Call(call) => (
                 Some(("on_request", &*trace.calls[*call].request)),

@@ -77,7 +77,7 @@ fn repeatable_input<'a>(trace: &'a Trace, step: &'a Step) -> Option<(Option<usiz
             let message = &trace.messages[*index];
             (Some(message.from), &message.contents)
         }
-        Input::Timer(timer) => (None, timer),
+        Input::Timer(text) | Input::Disconnect(text) => (None, text),
         _ => return None,
     };
     // Heartbeats often carry a counter that their receiver ignores.

@@ -148,7 +148,7 @@ impl Timeline<'_> {
             .steps
             .iter()
             .position(|it| matches!(it.input, Input::Call(_)));
-        matches!(tick.input, Input::Timer(_))
+        matches!(tick.input, Input::Timer(_) | Input::Disconnect(_))
             && is_idle
             && first_call.is_some_and(|call| first < call)
     }

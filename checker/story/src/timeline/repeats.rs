@@ -23,6 +23,7 @@ pub fn outline(trace: &Trace, step: &Step) -> Option<String> {
             (variant(&message.label), message.delayed.is_some())
         }
         Input::Timer(timer) => (variant(timer), false),
+        Input::Disconnect(_) => ("disconnected", false),
         Input::Start => ("start", false),
         Input::Restart => ("restart", false),
         Input::Crash(_) | Input::Fault(_) => return None,

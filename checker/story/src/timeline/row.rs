@@ -1,10 +1,10 @@
 //! A step in words, as reports in JSON have it.
 
 use formats::Time;
-use formats::connection::is_disconnect;
+use formats::event::EventKind;
 use formats::label::{label, shorten};
 use formats::micros::micros_in_words;
-use formats::trace::{Fate, Trace, TraceEventKind, TraceMessage};
+use formats::trace::{Fate, Trace, TraceMessage};
 use serde::Serialize;
 
 use super::changes::elide;
@@ -147,7 +147,7 @@ pub(super) fn input(trace: &Trace, step: &Step) -> String {
         Input::Restart if step.changes.is_empty() => "restarts as it was".to_owned(),
         Input::Restart => "restarts".to_owned(),
         Input::Call(call) => format!("call {}", trace.calls[*call].request),
-        Input::Timer(timer) if is_disconnect(timer) => timer.clone(),
+        Input::Disconnect(peer) => format!("disconnected from {peer}"),
         Input::Timer(timer) => format!("timer {timer}"),
         Input::Crash(lost) if lost.is_empty() => "crashes".to_owned(),
         Input::Crash(lost) => format!("crashes, and loses its unsynced {}", keys(lost)),
@@ -177,7 +177,7 @@ fn has_crashed_since(trace: &Trace, message: &TraceMessage, step: &Step) -> bool
         .cause
         .and_then(|cause| trace.events.get(cause..step.event));
     between.unwrap_or_default().iter().any(|event| {
-        event.node == Some(message.from) && matches!(event.what, TraceEventKind::Crash { .. })
+        event.node == Some(message.from) && matches!(event.kind(), EventKind::Crash { .. })
     })
 }
 

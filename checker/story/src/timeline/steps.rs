@@ -4,13 +4,11 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use formats::Time;
-use formats::debrief::{broken_assumption, fault_note};
+use formats::event::{EventKind, Note};
 use formats::label::{Value, detailed, has_nested_variant, label};
 use formats::micros::micros_in_words;
 use formats::order::OrderBy;
-use formats::trace::{
-    Gap, Trace, TraceEventKind, TraceMessage, TraceSpan, TraceSpanKind, TraceTimer,
-};
+use formats::trace::{Gap, Trace, TraceMessage, TraceSpan, TraceSpanKind, TraceTimer};
 
 use super::changes::{Change, changes, elide, length, plain};
 use super::writes::{Writes, list_of};
@@ -25,6 +23,8 @@ pub enum Input {
     /// An index into the messages.
     Message(usize),
     Timer(String),
+    /// The connection to the peer with this name is broken.
+    Disconnect(String),
     /// A crash, with the keys whose writes it lost.
     Crash(Vec<String>),
     /// Another fault begins or ends, in these words.
@@ -135,13 +135,13 @@ pub fn steps(trace: &Trace) -> Vec<Step> {
     let has_crash = trace
         .events
         .iter()
-        .any(|event| matches!(event.what, TraceEventKind::Crash { .. }));
+        .any(|event| matches!(event.kind(), EventKind::Crash { .. }));
     let mut nodes = vec![Node::default(); trace.nodes.len()];
     for (index, event) in trace.events.iter().enumerate() {
         let Some(node) = event.node.map(|node| &mut nodes[node]) else {
             continue;
         };
-        if let Some(input) = input(&event.what) {
+        if let Some(input) = input(event.kind()) {
             if let Some(Gap::Before { state }) = &event.gap {
                 node.text = state.as_str().into();
             }
@@ -171,32 +171,33 @@ pub fn steps(trace: &Trace) -> Vec<Step> {
         let Some(step) = node.step.map(|step| &mut steps[step]) else {
             continue;
         };
-        match &event.what {
-            TraceEventKind::Note { text } if fault_note(text).is_some() => {
+        match event.kind() {
+            EventKind::Note(note) if note.on_fault().is_some() => {
                 if let Input::Crash(_) = step.input {
-                    step.broken_assumption = fault_note(text).map(str::to_owned);
+                    step.broken_assumption = note.on_fault();
                 }
             }
             // These writes only restore the disk's earlier contents.
             _ if step.broken_assumption.is_some() => {}
-            TraceEventKind::Reply { call } => step.answered.push(*call),
+            EventKind::Reply { call } => step.answered.push(call),
             // What a check's unrecorded call notes or writes belongs to no step.
-            TraceEventKind::Note { text } if step.at == event.at => step.notes.push(text.clone()),
-            TraceEventKind::Write { key, .. } if step.at != event.at => {
+            EventKind::Note(note) if step.at == event.at => step.notes.push(note.to_string()),
+            EventKind::Write { key, .. } if step.at != event.at => {
                 add(&mut node.unsynced, list_of(key))
             }
-            TraceEventKind::Sync if step.at != event.at => node.unsynced.clear(),
-            TraceEventKind::Write { key, value } => {
+            EventKind::Sync if step.at != event.at => node.unsynced.clear(),
+            EventKind::Write { key, value } => {
                 if has_crash {
-                    step.unsynced_writes.add(key.clone(), value.clone());
+                    step.unsynced_writes
+                        .add(key.to_owned(), value.map(str::to_owned));
                 }
                 // An entry of a list has a key like `log[3]`, but a crash loses `log`.
                 let key = list_of(key);
                 add(&mut step.unsynced, key);
                 add(&mut node.unsynced, key);
             }
-            TraceEventKind::Violation { .. } => step.is_whole = false,
-            TraceEventKind::Sync => {
+            EventKind::Violation { .. } => step.is_whole = false,
+            EventKind::Sync => {
                 step.unsynced.clear();
                 step.synced_writes.append(&mut step.unsynced_writes);
                 node.unsynced
@@ -258,14 +259,15 @@ fn add(keys: &mut Vec<String>, key: &str) {
     }
 }
 
-fn input(what: &TraceEventKind) -> Option<Input> {
+fn input(what: EventKind<'_>) -> Option<Input> {
     Some(match what {
-        TraceEventKind::Start => Input::Start,
-        TraceEventKind::Restart => Input::Restart,
-        TraceEventKind::Request { call } => Input::Call(*call),
-        TraceEventKind::Deliver { message } => Input::Message(*message),
-        TraceEventKind::Timer { timer } => Input::Timer(label(timer)),
-        TraceEventKind::Crash { lost } => Input::Crash(lost.clone()),
+        EventKind::Start => Input::Start,
+        EventKind::Restart => Input::Restart,
+        EventKind::Request { call } => Input::Call(call),
+        EventKind::Deliver { message } => Input::Message(message),
+        EventKind::Timer { timer } => Input::Timer(label(timer)),
+        EventKind::Disconnect { peer } => Input::Disconnect(peer.to_owned()),
+        EventKind::Crash { lost } => Input::Crash(lost.to_vec()),
         _ => return None,
     })
 }
@@ -309,7 +311,7 @@ fn faults(trace: &Trace) -> Vec<Step> {
                 _ => (format!("speaks only to {}", names(heard_by)), None),
             },
         };
-        let begins = match broken_assumption(trace, span) {
+        let begins = match trace.note_on(span).and_then(Note::on_fault) {
             Some(words) => format!("{begins} ({words})"),
             None => begins,
         };

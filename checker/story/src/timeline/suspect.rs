@@ -4,7 +4,7 @@
 
 use formats::analysis::CallSite;
 use formats::assertion::{BrokenAssertion, Form, Statement};
-use formats::trace::TraceEventKind;
+use formats::event::EventKind;
 
 use super::Timeline;
 use super::changes::plain;
@@ -45,7 +45,7 @@ impl Timeline<'_> {
         let step = self.wrong?;
         let mut later = self.trace.events.iter().skip(self.steps[step].event);
         let ends_inside = later.any(|event| {
-            event.node.is_some() && matches!(event.what, TraceEventKind::Violation { .. })
+            event.node.is_some() && matches!(event.kind(), EventKind::Violation { .. })
         });
         ends_inside.then_some(Suspect {
             step,

@@ -23,7 +23,10 @@ impl Timeline<'_> {
     fn previous_round(&self, step: usize) -> Option<usize> {
         // Rounds that change a node in response to another are progress, not repetition.
         let is_routine = |it: &usize| {
-            matches!(self.steps[*it].input, Input::Timer(_)) || !self.steps[*it].has_changed()
+            matches!(
+                self.steps[*it].input,
+                Input::Timer(_) | Input::Disconnect(_)
+            ) || !self.steps[*it].has_changed()
         };
         let chain = successors(Some(step), |it| self.steps[*it].source).take_while(is_routine);
         chain

@@ -1,7 +1,8 @@
 //! What a series of writes leaves on a disk.
 
-/// The writes that no later one has replaced, in order. An entry of a list has a key like `log[3]`,
-/// and its truncation one like `log[3..]`. A removal has no value.
+use formats::event::DiskKey;
+
+/// The writes that no later one has replaced, in order. A removal has no value.
 #[derive(Clone, Debug, Default)]
 pub struct Writes(Vec<(String, Option<String>)>);
 
@@ -40,20 +41,20 @@ impl Writes {
 
 /// The list that a key is an entry of, or else the key.
 pub fn list_of(key: &str) -> &str {
-    key.split('[').next().unwrap_or(key)
+    DiskKey::decode(key).name()
 }
 
 fn replaces(key: &str, earlier: &str) -> bool {
-    if list_of(key) != list_of(earlier) {
+    let (key, earlier) = (DiskKey::decode(key), DiskKey::decode(earlier));
+    if key.name() != earlier.name() {
         return false;
     }
-    if key.ends_with("..]") {
-        return index(earlier) >= index(key);
+    match (key, earlier) {
+        (DiskKey::Whole(_), _) => true,
+        (
+            DiskKey::Tail { from, .. },
+            DiskKey::Entry { index, .. } | DiskKey::Tail { from: index, .. },
+        ) => index >= from,
+        _ => key == earlier,
     }
-    key == earlier || key == list_of(earlier)
-}
-
-fn index(key: &str) -> Option<usize> {
-    let (_, rest) = key.split_once('[')?;
-    rest.trim_end_matches(['.', ']']).parse().ok()
 }

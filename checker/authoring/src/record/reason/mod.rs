@@ -165,12 +165,8 @@ fn in_checks(broken: &str) -> String {
         .next()
         .unwrap_or_default()
         .trim_end_matches(['.', ':']);
-    let found = match line
-        .strip_prefix("Expected ")
-        .and_then(|rest| rest.split_once("; "))
-    {
+    let found = match formats::released::expected_and_actual(line) {
         Some((expected, actual)) => {
-            let expected = expected.split(", because ").next().unwrap_or(expected);
             let but = if actual.contains(" but ") {
                 ";"
             } else {

@@ -6,8 +6,9 @@ use std::collections::BTreeMap;
 use formats::Time;
 use formats::callbacks::callbacks;
 use formats::diagram::drawn;
+use formats::event::EventKind;
 use formats::label::{compact, label};
-use formats::trace::{Gap, Trace, TraceEventKind as Event, TraceMessage};
+use formats::trace::{Gap, Trace, TraceMessage};
 use story::timeline::elide;
 
 /// The maximum length of a value in a sentence.
@@ -76,16 +77,16 @@ pub fn steps(trace: &Trace) -> Vec<Step> {
             continue;
         }
         let mut timer = None;
-        let (kind, input) = match &event.what {
-            Event::Request { call } => {
-                let request = &trace.calls[*call].request;
+        let (kind, input) = match event.kind() {
+            EventKind::Request { call } => {
+                let request = &trace.calls[call].request;
                 (
                     request.clone(),
                     format!("{node} receives the call {}", code(request)),
                 )
             }
-            Event::Deliver { message } => {
-                let message = &trace.messages[*message];
+            EventKind::Deliver { message } => {
+                let message = &trace.messages[message];
                 let (text, from) = (words(message), &trace.nodes[message.from]);
                 let copy = message.copy_of.map_or("", |_| "a duplicate of ");
                 let from = if from == node { "itself" } else { from };
@@ -94,14 +95,18 @@ pub fn steps(trace: &Trace) -> Vec<Step> {
                     format!("{node} receives {copy}{} from {from}", code(&text)),
                 )
             }
-            Event::Timer { timer: text } => {
+            EventKind::Timer { timer: text } => {
                 let text = timer.insert(label(text));
                 (
                     format!("timer {text}"),
                     format!("{node} handles the timer {}", code(text)),
                 )
             }
-            Event::Restart => (String::new(), format!("{node} restarts")),
+            EventKind::Disconnect { peer } => (
+                format!("disconnect {peer}"),
+                format!("{node} is disconnected from {peer}"),
+            ),
+            EventKind::Restart => (String::new(), format!("{node} restarts")),
             _ => (String::new(), format!("{node} starts")),
         };
         let sent = callback.sent.iter().map(|index| Output {
@@ -115,7 +120,7 @@ pub fn steps(trace: &Trace) -> Vec<Step> {
             (other.at, other.node) == (event.at, event.node)
         });
         let others =
-            own.filter_map(|index| output(trace, &event.what, index, events.contains(&index)));
+            own.filter_map(|index| output(trace, event.kind(), index, events.contains(&index)));
         let count = counts.entry((event.at, node, kind.clone())).or_insert(0);
         steps.push(Step {
             key: Key {
@@ -134,15 +139,15 @@ pub fn steps(trace: &Trace) -> Vec<Step> {
     steps
 }
 
-fn output(trace: &Trace, input: &Event, event: usize, is_drawn: bool) -> Option<Output> {
-    let (kind, text, target) = match &trace.events[event].what {
-        Event::Reply { call } => {
-            let is_input = *input == Event::Request { call: *call };
-            let call = &trace.calls[*call];
+fn output(trace: &Trace, input: EventKind<'_>, event: usize, is_drawn: bool) -> Option<Output> {
+    let (kind, text, target) = match trace.events[event].kind() {
+        EventKind::Reply { call } => {
+            let is_input = input == EventKind::Request { call };
+            let call = &trace.calls[call];
             let request = if is_input { "" } else { &call.request };
             (Kind::Answer, call.response.clone()?, request.to_owned())
         }
-        Event::Note { text } => (Kind::Note, text.clone(), String::new()),
+        EventKind::Note(note) => (Kind::Note, note.to_string(), String::new()),
         _ => return None,
     };
     Some(Output {

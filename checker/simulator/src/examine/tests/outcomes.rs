@@ -162,7 +162,7 @@ fn hash_order_is_not_deterministic() {
     match verdict(&everywhere(Bug::HashOrder)).0 {
         Verdict::NotDeterministic(difference) => {
             let [first, second] = [&difference.first, &difference.second]
-                .map(|it| formats::difference::Side::decode(it));
+                .map(|it| formats::released::Side::decode(it));
             assert_ne!(first.event, second.event);
 
             // A retry sends in the same way as the first attempt.

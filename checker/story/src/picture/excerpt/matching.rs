@@ -1,11 +1,12 @@
 //! Finds the rows that an author names: by lane, by kind, or by time and words.
 
+use formats::event::EventKind;
 use formats::order::OrderBy;
-use formats::trace::{Trace, TraceEventKind, TraceSpanKind};
+use formats::trace::{Trace, TraceSpanKind};
 
 use super::super::faults::fault_style;
 use super::super::moments::{Moment, MomentKind};
-use super::super::sentences::{sentence, timed_sentence};
+use super::super::sentences::{main_clause, quotation, sentence, timed_sentence};
 use super::fields::name;
 use super::syntax::{Mistake, Step};
 
@@ -40,10 +41,10 @@ pub fn kinds(trace: &Trace, what: MomentKind) -> Vec<&str> {
             TraceSpanKind::Cut { .. } if what == MomentKind::Ends(span) => vec!["reconnections"],
             _ => Vec::new(),
         },
-        MomentKind::Event(event) => match trace.events[event].what {
-            TraceEventKind::Timer { .. } => vec!["timers"],
-            TraceEventKind::Note { .. } => vec!["notes"],
-            TraceEventKind::Violation { .. } => vec!["verdict"],
+        MomentKind::Event(event) => match trace.events[event].kind() {
+            EventKind::Timer { .. } | EventKind::Disconnect { .. } => vec!["timers"],
+            EventKind::Note(_) => vec!["notes"],
+            EventKind::Violation { .. } => vec!["verdict"],
             _ => Vec::new(),
         },
         _ => Vec::new(),
@@ -61,12 +62,13 @@ pub fn find<'t>(trace: &Trace, all: &[Moment], step: &Step<'t>) -> Result<usize,
     let on_time = Vec::from_iter((0..all.len()).filter(|row| step.time.contains(all[*row].at)));
     let mut found = Vec::new();
     for &row in &on_time {
-        let sentence = sentence(trace, &all[row]);
         // A number among the words must not match the time of sending by accident.
-        let said = sentence
-            .rsplit_once(" sent at ")
-            .filter(|_| !wanted.contains(&"sent"));
-        let mut rest = words(said.map_or(&sentence, |(said, _)| said)).into_iter();
+        let said = if wanted.contains(&"sent") {
+            sentence(trace, &all[row])
+        } else {
+            main_clause(trace, &all[row])
+        };
+        let mut rest = words(&said).into_iter();
         if !wanted.is_empty() && wanted.iter().all(|word| rest.any(|other| other == *word)) {
             found.push(row);
         }
@@ -79,7 +81,7 @@ pub fn find<'t>(trace: &Trace, all: &[Moment], step: &Step<'t>) -> Result<usize,
     let time = step.time.written;
     let (message, help, rows) = match found[..] {
         // Otherwise, another message at the same time could inherit the narration.
-        [row] => match subject(&sentence(trace, &all[row])).filter(|name| !wanted.contains(name)) {
+        [row] => match subject(trace, all[row].what).filter(|name| !wanted.contains(&&**name)) {
             None => return Ok(row),
             Some(name) => (
                 format!("these words must include `{name}`"),
@@ -120,8 +122,10 @@ pub fn find<'t>(trace: &Trace, all: &[Moment], step: &Step<'t>) -> Result<usize,
 }
 
 /// The name of the message, request, response or timer that a sentence quotes.
-fn subject(sentence: &str) -> Option<&str> {
-    words(sentence.split_once('“')?.1).first().copied()
+fn subject(trace: &Trace, what: MomentKind) -> Option<String> {
+    words(&quotation(trace, what)?)
+        .first()
+        .map(ToString::to_string)
 }
 
 fn words(text: &str) -> Vec<&str> {

@@ -1,6 +1,7 @@
 //! Arrows for messages, requests and responses from one column to another.
 
-use formats::trace::{Fate, TraceEventKind, TraceMessage};
+use formats::event::EventKind;
+use formats::trace::{Fate, TraceMessage};
 
 use super::super::moments::{Moment, MomentKind};
 use super::places::Places;
@@ -94,8 +95,8 @@ fn arrow(places: &Places<'_>, walls: &[Wall], moment: &Moment, y: f64) -> Option
     let client = |call| (places.client(call), y);
     let asked = |call: usize| (columns.node(trace.calls[call].node), y);
     let arrow = match moment.what {
-        MomentKind::Event(event) => match trace.events[event].what {
-            TraceEventKind::Deliver { message } => {
+        MomentKind::Event(event) => match trace.events[event].kind() {
+            EventKind::Deliver { message } => {
                 let message = &trace.messages[message];
                 if message.from == message.to {
                     return None;
@@ -108,7 +109,7 @@ fn arrow(places: &Places<'_>, walls: &[Wall], moment: &Moment, y: f64) -> Option
                 let to = (columns.node(message.to), y);
                 Arrow::straight(places.sent(message), to, Tip::Arrives, kind)
             }
-            TraceEventKind::Request { call } => {
+            EventKind::Request { call } => {
                 let called = trace.calls[call].called;
                 let from = if called == moment.at {
                     y
@@ -118,7 +119,7 @@ fn arrow(places: &Places<'_>, walls: &[Wall], moment: &Moment, y: f64) -> Option
                 let from = (places.client(call), from);
                 Arrow::straight(from, asked(call), Tip::Arrives, Kind::Call)
             }
-            TraceEventKind::Reply { call } => {
+            EventKind::Reply { call } => {
                 Arrow::straight(asked(call), client(call), Tip::Arrives, Kind::Call)
             }
             _ => return None,

@@ -1,6 +1,7 @@
 //! The columns for clients and nodes, and the names above them.
 
-use formats::trace::{Trace, TraceEventKind};
+use formats::event::EventKind;
+use formats::trace::Trace;
 
 use super::super::faults::{FaultPlacement, fault_style};
 use super::super::label::{self, cut, one_line, width};
@@ -135,7 +136,7 @@ impl Columns {
 pub fn active(trace: &Trace) -> Vec<bool> {
     let mut active = vec![false; trace.nodes.len()];
     for event in &trace.events {
-        if let (Some(node), false) = (event.node, event.what == TraceEventKind::Start) {
+        if let (Some(node), false) = (event.node, event.kind() == EventKind::Start) {
             active[node] = true;
         }
     }
@@ -158,11 +159,11 @@ pub fn active(trace: &Trace) -> Vec<bool> {
 /// The node to the left of a label. Returns `None` for labels of arrows, which are between two columns.
 fn beside(trace: &Trace, what: MomentKind) -> Option<usize> {
     let has_arrow = match what {
-        MomentKind::Event(event) => match trace.events[event].what {
-            TraceEventKind::Deliver { message } => {
+        MomentKind::Event(event) => match trace.events[event].kind() {
+            EventKind::Deliver { message } => {
                 trace.messages[message].from != trace.messages[message].to
             }
-            TraceEventKind::Request { .. } | TraceEventKind::Reply { .. } => true,
+            EventKind::Request { .. } | EventKind::Reply { .. } => true,
             _ => false,
         },
         // Without a sign, the label is in the middle of its row.

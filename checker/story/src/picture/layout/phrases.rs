@@ -1,7 +1,7 @@
 //! What the label of a row says, in few words.
 
-use formats::connection::is_disconnect;
-use formats::trace::{Fate, Trace, TraceEventKind};
+use formats::event::EventKind;
+use formats::trace::{Fate, Trace};
 
 use super::super::label::message_label;
 use super::super::moments::{MomentKind, edge};
@@ -24,14 +24,14 @@ pub fn phrase(trace: &Trace, what: MomentKind) -> Phrase {
     };
     let said = |text: &str, style| ended(text, "", style);
     match what {
-        MomentKind::Event(index) => match &trace.events[index].what {
-            TraceEventKind::Request { call } => said(&trace.calls[*call].request, LabelStyle::Call),
-            TraceEventKind::Reply { call } => {
-                let response = trace.calls[*call].response.as_deref();
+        MomentKind::Event(index) => match trace.events[index].kind() {
+            EventKind::Request { call } => said(&trace.calls[call].request, LabelStyle::Call),
+            EventKind::Reply { call } => {
+                let response = trace.calls[call].response.as_deref();
                 said(response.unwrap_or_default(), LabelStyle::Call)
             }
-            TraceEventKind::Deliver { message } => {
-                let message = &trace.messages[*message];
+            EventKind::Deliver { message } => {
+                let message = &trace.messages[message];
                 match (message.copy_of, message.delayed) {
                     (Some(_), _) => ended(&message_label(message), " · again", LabelStyle::Fault),
                     (None, Some(late)) => {
@@ -41,23 +41,23 @@ pub fn phrase(trace: &Trace, what: MomentKind) -> Phrase {
                     (None, None) => said(&message_label(message), LabelStyle::Message),
                 }
             }
-            TraceEventKind::Timer { timer } if is_disconnect(timer) => {
-                said(timer, LabelStyle::Fault)
+            EventKind::Disconnect { peer } => {
+                said(&format!("disconnected from {peer}"), LabelStyle::Fault)
             }
-            TraceEventKind::Timer { timer } => said(&compact(timer), LabelStyle::Timer),
-            TraceEventKind::Note { text } => said(text, LabelStyle::Note),
-            TraceEventKind::Crash { lost } if lost.is_empty() => said("crash", LabelStyle::Fault),
-            TraceEventKind::Crash { lost } => said(
+            EventKind::Timer { timer } => said(&compact(timer), LabelStyle::Timer),
+            EventKind::Note(note) => said(&note.to_string(), LabelStyle::Note),
+            EventKind::Crash { lost } if lost.is_empty() => said("crash", LabelStyle::Fault),
+            EventKind::Crash { lost } => said(
                 &format!("crash, loses {}", lost.join(", ")),
                 LabelStyle::Fault,
             ),
-            TraceEventKind::Restart => said("restart", LabelStyle::Note),
-            TraceEventKind::Heal => said("all faults end", LabelStyle::Divider),
-            TraceEventKind::Violation { text } => {
+            EventKind::Restart => said("restart", LabelStyle::Note),
+            EventKind::Heal => said("all faults end", LabelStyle::Divider),
+            EventKind::Violation { text } => {
                 said(&headline(text).replace('`', ""), LabelStyle::Violation)
             }
             // These have no row of their own.
-            TraceEventKind::Start | TraceEventKind::Write { .. } | TraceEventKind::Sync => {
+            EventKind::Start | EventKind::Write { .. } | EventKind::Sync => {
                 said("", LabelStyle::Note)
             }
         },
@@ -87,16 +87,16 @@ pub fn phrase(trace: &Trace, what: MomentKind) -> Phrase {
 pub fn disk_words(trace: &Trace, first: usize, last: usize) -> String {
     let mut text = String::new();
     for event in &trace.events[first..=last] {
-        match &event.what {
-            TraceEventKind::Write { key, value } => {
+        match event.kind() {
+            EventKind::Write { key, value } => {
                 text.push_str(if text.is_empty() { "write " } else { ", " });
                 match value {
                     Some(value) => text.push_str(&format!("{key}={}", value.replace('"', ""))),
                     None => text.push_str(&format!("no {key}")),
                 }
             }
-            TraceEventKind::Sync if text.is_empty() => text.push_str("sync"),
-            TraceEventKind::Sync => text.push_str("; sync"),
+            EventKind::Sync if text.is_empty() => text.push_str("sync"),
+            EventKind::Sync => text.push_str("; sync"),
             _ => {}
         }
     }

@@ -1,7 +1,7 @@
 //! The rows, one per moment, each with its arrow or sign and its label.
 
-use formats::connection::is_disconnect;
-use formats::trace::{Trace, TraceEventKind};
+use formats::event::EventKind;
+use formats::trace::Trace;
 
 use super::super::moments::{MomentKind, edge};
 use super::super::style::Sign;
@@ -60,23 +60,22 @@ pub(super) fn rows(places: &Places<'_>, arrows: &[Option<Arrow>], phrases: &[Phr
 
 fn sign(trace: &Trace, what: MomentKind) -> Option<Sign> {
     match what {
-        MomentKind::Event(event) => match trace.events[event].what {
-            TraceEventKind::Deliver { message } => {
+        MomentKind::Event(event) => match trace.events[event].kind() {
+            EventKind::Deliver { message } => {
                 let message = &trace.messages[message];
                 let is_to_itself = message.from == message.to;
                 Some(if is_to_itself { Sign::Loop } else { Sign::Dot })
             }
-            TraceEventKind::Request { .. } => Some(Sign::Dot),
-            TraceEventKind::Timer { ref timer } if is_disconnect(timer) => Some(Sign::Dot),
-            TraceEventKind::Timer { .. } => Some(Sign::Clock),
-            TraceEventKind::Note { .. } => Some(Sign::Note),
-            TraceEventKind::Crash { .. } => Some(Sign::Crash),
-            TraceEventKind::Restart => Some(Sign::Restart),
-            TraceEventKind::Violation { .. } => Some(Sign::Violation),
+            EventKind::Request { .. } | EventKind::Disconnect { .. } => Some(Sign::Dot),
+            EventKind::Timer { .. } => Some(Sign::Clock),
+            EventKind::Note(_) => Some(Sign::Note),
+            EventKind::Crash { .. } => Some(Sign::Crash),
+            EventKind::Restart => Some(Sign::Restart),
+            EventKind::Violation { .. } => Some(Sign::Violation),
             _ => None,
         },
-        MomentKind::Disk(_, last) => match trace.events[last].what {
-            TraceEventKind::Sync => Some(Sign::Synced),
+        MomentKind::Disk(_, last) => match trace.events[last].kind() {
+            EventKind::Sync => Some(Sign::Synced),
             _ => Some(Sign::Unsynced),
         },
         MomentKind::Begins(span) | MomentKind::Ends(span) => edge(trace, span, what).sign,
