@@ -105,6 +105,11 @@ impl Program<'_> {
             diagnostics.any(|it| it.severity == Severity::Error && it.is_about("lib"))
         });
         let built = output.packages.get(&name).filter(|_| output.succeeded);
+        let mut diagnostics = output
+            .packages
+            .values()
+            .flat_map(|built| &built.diagnostics);
+        let is_outdated = diagnostics.any(|diagnostic| diagnostic.is_outdated());
         let messages = output.complaints();
         match built.and_then(|built| built.program("bin", &name)) {
             Some(program) => Ok(Built::Ready(program)),
@@ -112,9 +117,7 @@ impl Program<'_> {
                 Ok(Built::DoesNotCompile(messages))
             }
             // An outdated adapter is not the learner's fault.
-            None if has_errors(&name) && messages.contains(runner::outdated::HEADING) => {
-                Ok(Built::DoesNotCompile(messages))
-            }
+            None if has_errors(&name) && is_outdated => Ok(Built::DoesNotCompile(messages)),
             None if has_errors(&name) => Ok(Built::DoesNotCompile(messages + CONTRACT_ADVICE)),
             None => Err(Error::DoesNotBuild { messages }),
         }

@@ -285,6 +285,16 @@ fn the_checker_replaces_only_the_usual_preprocessor() {
     let question = format!("{} supports html", command.trim());
     let answer = Command::new("sh").args(["-c", &question]).status().unwrap();
     assert!(answer.success(), "{command}");
+
+    let main = "book/preprocessor/src/main.rs";
+    course.write(
+        main,
+        course
+            .read(main)
+            .replace("ExitCode {", "ExitCode { draw_figures();"),
+    );
+    drop(Server::of(&course));
+    assert_eq!(course.read("preprocessor-command"), "from book.toml\n");
 }
 
 #[test]

@@ -2,6 +2,8 @@
 
 #![cfg(unix)]
 
+mod first_course;
+
 use std::fs::{self, File};
 use std::process::{Command, Stdio};
 use std::thread;
@@ -209,4 +211,49 @@ fn a_module_can_be_sabotaged() {
             .unwrap()
             .contains("42")
     );
+}
+
+#[test]
+#[ignore = "slow: builds a course"]
+fn play_is_offered_only_where_a_board_works() {
+    let (course, exercise) = first_course::copy("boards");
+    course.write("book/src/why-distribute/ask-again.md", "# Ask again\n");
+    let target = std::path::Path::new(env!("CARGO_TARGET_TMPDIR"))
+        .parent()
+        .unwrap();
+    let checker = |command: &str| {
+        let output = Command::new(env!("CARGO_BIN_EXE_checker"))
+            .arg(command)
+            .current_dir(course.path(""))
+            .env("CARGO_TARGET_DIR", target)
+            .output()
+            .unwrap();
+        assert!(output.status.success(), "{output:?}");
+        String::from_utf8(output.stdout).unwrap()
+    };
+
+    // A search for the method's call would get both wrong.
+    for (cluster, is_offered) in [
+        ("Scenario::connections(servers(), ms(50))", false),
+        ("servers() /* .connections(ms(50)) */", true),
+    ] {
+        let mut suite = "use {ask_again::Peer, simulator::*};
+            fn servers() -> Scenario<Peer> { scenario(|_| Peer::server(5)) }"
+            .to_owned();
+        for scenario in &exercise.scenarios {
+            suite += &format!(
+                "#[test] fn {}() {{ {cluster}.check(|_| {{}}); }}",
+                scenario.test
+            );
+        }
+        course.write("exercises/boards/ask-again/tests/grade.rs", suite);
+
+        checker("run");
+        let debrief = checker("debrief");
+        assert_eq!(
+            debrief.contains("cargo checker play"),
+            is_offered,
+            "{debrief}"
+        );
+    }
 }

@@ -364,3 +364,49 @@ fn an_inherited_part_does_not_replace_the_own_runs() {
     let output = run.env("FAULTLINE_PART", "1").output().unwrap();
     assert_eq!(output.status.code(), Some(BROKEN));
 }
+
+#[test]
+#[ignore = "slow: builds a course"]
+fn a_search_that_was_cut_short_is_reported_with_or_without_a_cache() {
+    let course = Observed::new();
+    course.answer("1004");
+    let (_, _, first) = course.run(&[], &[]);
+    assert!(first.contains("cut short"), "{first}");
+    assert_eq!(course.run(&[], &[]), (PASSED, String::new(), first));
+
+    let cache = "target/faultline/cache";
+    fs::remove_dir_all(course.0.root().join(cache)).unwrap();
+    course.0.write(cache, "not a folder");
+    for (arguments, expected) in [
+        (&["run", "answer"][..], "cut short"),
+        (&["run", "answer", "--scenario=it_stays_right"], "cut short"),
+        (&["run", "--all"], "cut short"),
+        (&["run", "answer", "--format=json"], "cost-note"),
+        (&["run", "answer", "--format=junit"], "cost-note"),
+    ] {
+        let output = course.0.checker(arguments).output().unwrap();
+        let report = String::from_utf8(output.stdout).unwrap();
+        assert!(report.contains(expected), "{arguments:?}: {report}");
+    }
+}
+
+#[test]
+#[ignore = "slow: builds a course"]
+fn a_released_report_has_the_notes_of_a_released_grading() {
+    use checker::report::{self, Next, Report};
+    use runner::grading::{self, Settings};
+
+    let scratch = Scratch::new(60);
+    scratch.answer("answer", "1004");
+    let course = course::read(scratch.root()).unwrap();
+    let exercise = course::select(&course, "answer").unwrap();
+    let settings = Settings::new(&course.grading);
+    let text = report::text(&Report {
+        root: &course.root,
+        exercise,
+        graded: &grading::grade(&course.root, exercise, &settings, &|_| {}).unwrap(),
+        edition: course.edition,
+        next: Next::Done,
+    });
+    assert!(text.contains("cut short"), "{text}");
+}

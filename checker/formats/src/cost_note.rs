@@ -4,9 +4,6 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-/// The key of the note in the last line of a record. Older readers ignore it.
-pub const RECORD_KEY: &str = "cost-note";
-
 /// What made a scenario expensive, and what its search left out for that reason.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, rename_all = "kebab-case")]

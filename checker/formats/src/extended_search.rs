@@ -9,9 +9,6 @@ use serde::{Deserialize, Serialize};
 /// If set to a number from 1 on, a scenario makes only the runs of that part.
 pub const PART_VARIABLE: &str = "FAULTLINE_PART";
 
-/// The key of the [`SearchNote`] in the last line of a record. Older readers ignore it.
-pub const RECORD_KEY: &str = "search";
-
 /// No extended search has more parts than this.
 pub const MOST_PARTS: u64 = 200;
 

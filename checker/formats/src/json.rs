@@ -5,9 +5,6 @@
 use serde_json::{Result, Value};
 
 use crate::analysis::Analysis;
-use crate::assertion::{self, AssertionNote};
-use crate::cost_note::{self, CostNote};
-use crate::extended_search::{self, SearchNote};
 use crate::plan::Plan;
 use crate::record::Line;
 use crate::sample::SampledRun;
@@ -35,39 +32,6 @@ pub fn write_plan(plan: &Plan) -> Result<String> {
 #[inline(never)]
 pub fn write_line(line: &Line) -> Result<String> {
     serde_json::to_string(line)
-}
-
-/// The last line of a record, with a note. The released [`Line`] cannot get another field.
-#[inline(never)]
-pub fn write_line_with_notes(
-    line: &Line,
-    cost: Option<&CostNote>,
-    search: Option<&SearchNote>,
-    assertion: Option<&AssertionNote>,
-) -> Result<String> {
-    let mut line = write_line(line)?;
-    if let Some(cost) = cost {
-        add_field(
-            &mut line,
-            cost_note::RECORD_KEY,
-            &serde_json::to_string(cost)?,
-        );
-    }
-    if let Some(search) = search {
-        add_field(
-            &mut line,
-            extended_search::RECORD_KEY,
-            &serde_json::to_string(search)?,
-        );
-    }
-    if let Some(note) = assertion {
-        add_field(&mut line, assertion::KEY, &serde_json::to_string(note)?);
-    }
-    Ok(line)
-}
-
-fn add_field(object: &mut String, key: &str, value: &str) {
-    object.insert_str(object.len() - 1, &format!(",\"{key}\":{value}"));
 }
 
 /// The text of a trace's file.

@@ -33,6 +33,8 @@ pub mod label;
 pub mod micros;
 mod node_id;
 #[doc(hidden)]
+pub mod notes;
+#[doc(hidden)]
 pub mod order;
 mod plain;
 pub mod plan;

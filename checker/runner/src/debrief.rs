@@ -10,9 +10,9 @@ use course::manifest::debrief::{COSTS_TEST, SUITE, WhatIf};
 use course::model::{Course, Exercise, Scenario};
 use course::recordings::debrief::Figure;
 
-use crate::grading::cancellable::{build_with, run_own};
-use crate::grading::process_options::measuring;
-use crate::grading::{self, Build, Event, Outcome, ScenarioResult, Settings};
+use crate::grading::cancellable::build_with;
+use crate::grading::grader::run_own;
+use crate::grading::{self, Build, Event, Options, Outcome, ScenarioResult, Settings};
 use crate::processes::block_on;
 use crate::scratch::{Package, Workspace};
 
@@ -105,10 +105,8 @@ impl<'e> Suite<'e> {
             Error::system("create a temporary folder", error, "Free some space there.")
         })?;
         let file = folder.path().join(COSTS_TEST);
-        let mut result = block_on(measuring(
-            &file,
-            self.run(ungraded(COSTS_TEST, "the workload finishes")),
-        ))?;
+        let workload = ungraded(COSTS_TEST, "the workload finishes");
+        let mut result = block_on(self.run(workload, Some(file.clone())))?;
         if result.outcome == Outcome::Passed {
             if let Some(figures) = Figure::summarize(&fs::read_to_string(&file).unwrap_or_default())
             {
@@ -127,17 +125,19 @@ impl<'e> Suite<'e> {
     /// # Errors
     /// If the reader interrupts it.
     pub fn what_if(&self, what_if: &WhatIf) -> Result<ScenarioResult> {
-        block_on(self.run(scenario(what_if)))
+        block_on(self.run(scenario(what_if), None))
     }
 
-    async fn run(&self, scenario: Scenario) -> ScenarioResult {
+    async fn run(&self, scenario: Scenario, costs: Option<PathBuf>) -> ScenarioResult {
+        let mut options = Options::new(self.settings.clone());
+        options.costs = costs;
         let scenarios = slice::from_ref(&scenario);
         // No pass depends on these scenarios, so they are not worth an extended search.
         let mut runs = run_own(
             &self.program,
             &self.exercise.folder,
             scenarios,
-            &self.settings,
+            &options,
             &|_| {},
         )
         .await;

@@ -16,6 +16,7 @@ pub mod interface;
 pub mod outdated;
 pub mod pool;
 pub mod processes;
+mod released;
 pub mod rustc;
 pub mod rustfmt;
 pub mod scratch;

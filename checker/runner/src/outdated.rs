@@ -5,6 +5,8 @@
 use story::words::uncolored;
 
 use crate::conflict_markers;
+#[doc(hidden)]
+pub use crate::released::compile_errors::outdated_file as file;
 
 /// A change that no deprecated item can hide.
 struct Change {
@@ -138,14 +140,6 @@ pub fn with_advice(mut messages: String) -> String {
         }
     }
     conflict_markers::with_advice(messages)
-}
-
-/// The file of the first error that has advice. It may be a suite or a contract, which the reader did not write.
-pub fn file(messages: &str) -> Option<String> {
-    let plain = uncolored(messages);
-    let error = plain.split_once(HEADING)?.0.rsplit("error[").next()?;
-    let place = error.split_once("--> ")?.1.lines().next()?;
-    place.rsplitn(3, ':').nth(2).map(str::to_owned)
 }
 
 fn replacement(old: &str, new: &str) -> String {

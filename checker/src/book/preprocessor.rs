@@ -8,10 +8,16 @@ use std::process::ExitCode;
 use std::sync::OnceLock;
 use std::{env, fs};
 
+use runner::stub::bare;
 use tokio::process::Command;
+use toml_edit::DocumentMut;
 
 /// Tells the checker that mdBook has started it.
 const ARGUMENT: &str = "--internal-preprocessor";
+
+/// How `book.toml` starts the preprocessor that this program can stand in for, and all of its code.
+const USUAL_COMMAND: &str = "cargo run --manifest-path preprocessor/Cargo.toml ";
+const USUAL_CODE: &str = "fn main() -> std::process::ExitCode { course::book::run_preprocessor() }";
 
 /// This program, if it understands [`ARGUMENT`]. Other programs link this library, too.
 static PROGRAM: OnceLock<PathBuf> = OnceLock::new();
@@ -41,11 +47,14 @@ pub fn substitute(mdbook: &mut Command, root: &Path) {
 }
 
 fn has_usual_preprocessor(root: &Path) -> bool {
-    let contains = |file: &str, text: &str| {
-        fs::read_to_string(root.join(file)).is_ok_and(|contents| contents.contains(text))
-    };
-    contains(
-        "book/book.toml",
-        "\"cargo run --manifest-path preprocessor/Cargo.toml ",
-    ) && contains("book/preprocessor/src/main.rs", "run_preprocessor()")
+    let code = fs::read_to_string(root.join("book/preprocessor/src/main.rs")).unwrap_or_default();
+    bare(&code) == bare(USUAL_CODE)
+        && configured_command(root).is_some_and(|command| command.starts_with(USUAL_COMMAND))
+}
+
+fn configured_command(root: &Path) -> Option<String> {
+    let text = fs::read_to_string(root.join("book/book.toml")).ok()?;
+    let book: DocumentMut = text.parse().ok()?;
+    let command = book.get("preprocessor")?.get("faultline")?.get("command")?;
+    command.as_str().map(str::to_owned)
 }

@@ -17,6 +17,8 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
 
+#[doc(hidden)]
+pub use crate::released::flags::added_flags;
 pub use added::{
     AdoptArgs, AssessmentArgs, DataArgs, DebugArgs, DebuggerName, DiffArgs, ExperimentArgs,
     MissedArgs, ProjectArgs, RepositoryArgs, ScenarioArgs, SelectionArgs, TextArgs,
@@ -32,7 +34,7 @@ pub use class::{
     SubmitArgs,
 };
 pub use level::Level;
-pub use name::{Name, added_flags, parse};
+pub use name::{Name, parse};
 pub use play::{PlayArgs, PlayCommand};
 pub use quiz::QuizArgs;
 pub use roster::RosterArgs;

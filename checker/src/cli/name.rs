@@ -4,7 +4,7 @@ use std::env;
 use std::ffi::OsString;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
-use clap::{CommandFactory, FromArgMatches, Parser};
+use clap::{CommandFactory, Parser};
 
 use super::Cli;
 use super::help::with_help;
@@ -73,15 +73,6 @@ pub fn parse() -> (Cli, Option<Name>) {
             clap::Error::raw(ErrorKind::InvalidSubcommand, text).exit()
         }
     }
-}
-
-/// The flags that the command has in addition to its released arguments. Call it after [`parse`].
-pub fn added_flags<T: FromArgMatches + Default>() -> T {
-    let matches = Cli::command().get_matches();
-    matches
-        .subcommand()
-        .and_then(|(_, flags)| T::from_arg_matches(flags).ok())
-        .unwrap_or_default()
 }
 
 const COMMAND_FIRST: &str = "\

@@ -75,8 +75,7 @@ pub fn experiment(
         Build::Broken { messages } => return Err(Error::DoesNotBuild { messages }),
         Build::DoesNotCompile { messages } => {
             let messages = with_required_edits(&course.root, exercise, messages);
-            let graded = &Graded::DoesNotCompile { messages };
-            write!(desk.out, "{}", report::text(&Report { graded, ..report }))?;
+            write!(desk.out, "{}", report::does_not_compile(&report, &messages))?;
             return Ok(Exit::DoesNotCompile);
         }
     };

@@ -10,7 +10,7 @@ use crate::{progress, report};
 use course::error::Result;
 use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
-use runner::grading::ScenarioResult;
+use runner::grading::{HintTopics, ScenarioResult};
 use story::text::reflow;
 
 const WIDTH: usize = 76;
@@ -41,8 +41,8 @@ pub fn hint(course: &Course, args: &HintArgs, out: &mut dyn Write) -> Result<Exi
 /// If progress cannot be read or written.
 pub fn open_hint(course: &Course, exercise: &Exercise, next: &str) -> Result<String> {
     let before = progress::read(&course.root)?.record(&exercise.id).hints as usize;
-    let (_, open) = progress::update_with_extras(&course.root, |progress, extras| {
-        let step = extras.exercises.get(&exercise.id).and_then(|it| it.step);
+    let (_, open) = progress::update_full(&course.root, |progress| {
+        let step = progress.milestones.get(&exercise.id).and_then(|it| it.step);
         if let Some(earlier) = step.and_then(|step| hints_before(exercise, step)) {
             let record = progress.exercises.entry(exercise.id.clone()).or_default();
             record.hints = record.hints.max(earlier as u64);
@@ -69,13 +69,9 @@ pub fn open_hint(course: &Course, exercise: &Exercise, next: &str) -> Result<Str
     Ok(text)
 }
 
-/// How many hints precede the first one with a line that begins like `Step 3:` or `Steps 2 and 3:`.
+/// How many hints precede the first one about this step.
 fn hints_before(exercise: &Exercise, step: u64) -> Option<usize> {
-    let names_step = |line: &str| {
-        let label = line.strip_prefix("Step").and_then(|it| it.split_once(':'));
-        label.is_some_and(|(numbers, _)| numbers.split([' ', ',']).any(|it| it.parse() == Ok(step)))
-    };
-    let is_about_step = |hint: &String| hint.lines().any(names_step);
+    let is_about_step = |hint: &String| HintTopics::of(hint).steps.contains(&step);
 
     // Hints before that of the first step are general ones.
     exercise

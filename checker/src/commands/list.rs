@@ -30,10 +30,11 @@ pub fn list(course: &Course, args: &ListArgs, out: &mut dyn Write) -> Result<Exi
     let progress = match &args.route {
         Some(name) => {
             let route = route_named(course, name)?;
-            progress::update_with_extras(&course.root, |progress, extras| {
-                progress.change_route(course, route, extras)
+            progress::update_full(&course.root, |progress| {
+                progress.change_route(course, route)
             })?
             .0
+            .basic
         }
         None => progress::read(&course.root)?,
     };
@@ -112,7 +113,7 @@ pub fn list(course: &Course, args: &ListArgs, out: &mut dyn Write) -> Result<Exi
 
 /// Says which programs and which passes build on one of the course's designs.
 fn origin_notes(course: &Course) -> Result<Vec<String>> {
-    let extras = progress::read_extras(&course.root)?;
+    let progress = progress::read_full(&course.root)?;
     let (mut notes, mut passes) = (Vec::new(), Vec::new());
     for exercise in course.exercises() {
         let id = exercise.id.as_str();
@@ -121,8 +122,8 @@ fn origin_notes(course: &Course) -> Result<Vec<String>> {
         {
             notes.push(format!("Your program `{id}` started from {origin}."));
         }
-        let origin = extras
-            .exercises
+        let origin = progress
+            .milestones
             .get(id)
             .and_then(|it| it.passed_from.as_deref());
         passes.extend(origin.map(|origin| (id, origin)));

@@ -189,8 +189,8 @@ fn sit(
     let again = &command(quizzes.first().copied().filter(|_| is_one_chapter), args);
     let mut questions = select(&quizzes, &progress, wanted, today);
     if only_missed {
-        let extras = progress::read_extras(&course.root)?;
-        questions.retain(|it| results::was_right(it.question, &progress, &extras) == Some(false));
+        let progress = progress::read_full(&course.root)?;
+        questions.retain(|it| results::was_right(it.question, &progress) == Some(false));
         if questions.is_empty() {
             say(
                 &format!("You have no missed questions to repeat. For others, run `{again}`."),
@@ -311,12 +311,12 @@ impl Sitting<'_> {
             width,
         };
         let mut save = |question: &Question, verdict| {
-            progress::update_with_extras(&course.root, |progress, extras| {
+            progress::update_full(&course.root, |progress| {
                 let card = progress.quiz.entry(question.id.clone()).or_default();
                 schedule::answered(question, card, verdict, today);
                 match verdict == Verdict::Right && card.leitner_box == 1 {
-                    true => extras.corrected.insert(question.id.clone()),
-                    false => extras.corrected.remove(&question.id),
+                    true => progress.corrected.insert(question.id.clone()),
+                    false => progress.corrected.remove(&question.id),
                 }
             })?;
             Ok(())

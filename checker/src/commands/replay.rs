@@ -10,7 +10,7 @@ use tempfile::TempDir;
 use super::{chosen, named, warn};
 use crate::cli::{DebugArgs, ReplayArgs};
 use crate::color::Color;
-use crate::report::{self, Bar, CompilerWarnings, Detail, Next, Report};
+use crate::report::{self, Bar, CompilerWarnings, Detail, FullReport, Next, Report};
 use crate::{debug, picture, progress, shared_crates};
 use course::diagnostics::problem::Problem;
 use course::error::{Error, Result};
@@ -18,7 +18,8 @@ use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
 use course::recordings::plan;
 use runner::grading::{
-    self, Build, Event, Graded, Outcome, OwnTest, ScenarioResult, Settings, assertions, cancellable,
+    self, Build, Event, ExerciseResult, Graded, Options, Outcome, OwnTest, ScenarioResult,
+    Settings, assertions, grader,
 };
 use runner::interface::with_required_edits;
 use runner::processes::block_on;
@@ -89,24 +90,20 @@ pub fn replay_or_debug(
                 scenarios: runs.len(),
             });
             let mut finished = Vec::new();
-            let mut settings = Settings {
+            let settings = Settings {
                 seed: args.seed,
                 keeps_prints: scan.prints,
                 color: color.stdout,
                 ..Settings::new(&course.grading)
             };
+            let mut options = Options::new(settings).checking_assertions();
             for (scenario, plan) in runs.clone() {
-                (settings.plan, settings.trace) = (plan, wanted.trace(scenario));
+                options.settings.plan = plan;
+                options.settings.trace = wanted.trace(scenario);
                 let scenarios = std::slice::from_ref(scenario);
-                let again = cancellable::run_recorded(
-                    &suite,
-                    &exercise.folder,
-                    scenarios,
-                    &settings,
-                    &show,
-                );
-                for mut run in block_on(assertions::checking(again))? {
-                    if let Some(file) = args.plan.as_ref().or(settings.plan.as_ref())
+                let again = grader::run_all(&suite, &exercise.folder, scenarios, &options, &show);
+                for mut run in block_on(again)? {
+                    if let Some(file) = args.plan.as_ref().or(options.settings.plan.as_ref())
                         && let Some(problem) = blame(file, &run.result.outcome)
                     {
                         return Err(problem.into());
@@ -120,26 +117,24 @@ pub fn replay_or_debug(
                 }
             }
 
-            block_on(assertions::store(
-                &course.root,
-                exercise,
-                &suite,
-                &finished,
-                &settings,
+            assertion = block_on(assertions::story_beside(
+                exercise, &suite, &finished, &options,
             ))?;
+            if let Some(story) = &mut assertion {
+                let _ = grading::save(&course.root, exercise, story);
+            }
             let mut results = Vec::from_iter(finished.into_iter().map(|run| run.result));
-            assertion = assertions::read(&course.root, exercise, &results);
             if ungraded.is_none() {
                 grading::give_hints(exercise, &scan, &mut results);
             }
             if let Some(shown) = grading::primary_failure(exercise, &results).or(assertion.as_ref())
             {
                 bar.say("Comparing the failure with other runs".to_owned());
-                analysis = block_on(cancellable::analyze(
+                analysis = block_on(grader::analyze(
                     &suite,
                     exercise,
                     shown,
-                    &Settings::new(&course.grading),
+                    &Options::new(Settings::new(&course.grading)),
                 ))?;
                 grading::draw_analyzed(&course.root, exercise, shown, &analysis);
             }
@@ -156,9 +151,11 @@ pub fn replay_or_debug(
     if let Some(test) = &own_test {
         test.expect_verdict(&graded)?;
     }
-    let shown = match &graded {
+    let mut result = ExerciseResult::from(graded);
+    result.assertion = assertion;
+    let shown = match &result.graded {
         Graded::Ran(results) => grading::primary_failure(exercise, results)
-            .or(assertion.as_ref())
+            .or(result.assertion.as_ref())
             .or(results.first()),
         Graded::DoesNotCompile { .. } => None,
     };
@@ -177,13 +174,7 @@ pub fn replay_or_debug(
         };
         return debug::start(&replay, debugging, out);
     }
-    let report = Report {
-        root: &course.root,
-        exercise,
-        graded: &graded,
-        edition: course.edition,
-        next: Next::Done,
-    };
+    let report = FullReport::new(course, exercise, &result, Next::Done);
     let detail = if args.all {
         Detail::All
     } else {
@@ -196,7 +187,7 @@ pub fn replay_or_debug(
             report::analyzed_failure(
                 &Report {
                     next: Next::Elsewhere,
-                    ..report
+                    ..*report
                 },
                 shown,
                 detail,
@@ -209,7 +200,9 @@ pub fn replay_or_debug(
     };
     out.write_all(text.as_bytes())?;
     let is_doubtful = |file: &PathBuf| plan::read(file, "").is_ok_and(|it| plan::is_doubtful(&it));
-    if grading::exit(&graded) == Exit::AllPassed && args.plan.as_ref().is_some_and(is_doubtful) {
+    if grading::exit(&result.graded) == Exit::AllPassed
+        && args.plan.as_ref().is_some_and(is_doubtful)
+    {
         writeln!(out, "\n{PERHAPS_ROUNDED}")?;
     }
     if let Some(shown) = shown.filter(|_| args.open) {
@@ -220,7 +213,7 @@ pub fn replay_or_debug(
         writeln!(out, "\n{told}")?;
         picture::wait_for_browser()?;
     }
-    Ok(grading::exit(&graded))
+    Ok(grading::exit(&result.graded))
 }
 
 /// The reader's test that the arguments name. If they name nothing and no scenario has failed, the

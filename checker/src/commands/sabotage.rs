@@ -12,7 +12,7 @@ use crate::sabotage::{Editor, Prediction, Victim};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
-use runner::grading::{self, Graded, Settings};
+use runner::grading::{self, Graded, Options, Settings};
 use story::text::count;
 
 /// Plays rounds until the reader quits.
@@ -55,11 +55,12 @@ pub fn sabotage(
 /// Without this check, a bug that came after the pass would look like the result of the sabotage.
 fn still_passes(course: &Course, exercise: &Exercise, settings: &Settings) -> Result<()> {
     let bar = Bar::new();
-    let graded = grading::grade(&course.root, exercise, settings, &|event| {
+    let options = Options::new(settings.clone());
+    let result = grading::grade_exercise(&course.root, exercise, &options, &|event| {
         bar.take_in(&event)
     })?;
     let id = &exercise.id;
-    match grading::exit(&graded) {
+    match grading::exit(&result.graded) {
         Exit::AllPassed => Ok(()),
         _ => Err(Error::Usage(format!(
             "your code for `{id}` does not pass right now\nRun `cargo checker run {id}` to see why."

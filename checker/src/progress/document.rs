@@ -3,7 +3,7 @@
 use toml_edit::{Array, Datetime, DocumentMut, Item, Table, TableLike, TomlError, value};
 
 use super::date::Day;
-use super::model::{Card, Progress, Record};
+use super::model::{Card, FullProgress, Progress, Record};
 use super::parse::PROGRESS_FORMAT;
 
 /// Writes `progress` into `text`, which is a progress file or empty, and returns the result. Everything else in `text` is
@@ -12,6 +12,47 @@ use super::parse::PROGRESS_FORMAT;
 /// # Errors
 /// If `text` is not TOML, which [`parse`](super::parse()) has already reported.
 pub fn edit(text: &str, progress: &Progress) -> Result<String, TomlError> {
+    Ok(edited(text, progress)?.to_string())
+}
+
+/// Like [`edit`], for a `text` that holds the progress `before`.
+pub(super) fn edit_full(
+    text: &str,
+    before: &FullProgress,
+    progress: &FullProgress,
+) -> Result<String, TomlError> {
+    let mut document = edited(text, progress)?;
+    let top = document.as_table_mut();
+    if progress.before_route != before.before_route {
+        set_or_remove(top, "before-route", progress.before_route.as_deref());
+    }
+    if progress.corrected != before.corrected {
+        if progress.corrected.is_empty() {
+            top.remove("corrected");
+        } else {
+            set(
+                top,
+                "corrected",
+                value(Array::from_iter(&progress.corrected)),
+            );
+        }
+    }
+
+    let exercises = table_in(top, "exercise", Implicit::Yes);
+    for (id, record) in &progress.milestones {
+        if before.milestones.get(id) != Some(record) {
+            let table = table_in(exercises, id, Implicit::No);
+            set_or_remove(table, "passed-from", record.passed_from.as_deref());
+            match record.step {
+                Some(step) => set(table, "step", value(step as i64)),
+                None => drop(table.remove("step")),
+            }
+        }
+    }
+    Ok(document.to_string())
+}
+
+fn edited(text: &str, progress: &Progress) -> Result<DocumentMut, TomlError> {
     let mut document: DocumentMut = if text.is_empty() { HEADER } else { text }.parse()?;
     let top: &mut dyn TableLike = document.as_table_mut();
     set(top, "format", value(PROGRESS_FORMAT as i64));
@@ -28,7 +69,7 @@ pub fn edit(text: &str, progress: &Progress) -> Result<String, TomlError> {
         let questions = table_in(top, "quiz", Implicit::Yes);
         write_card(table_in(questions, id, Implicit::No), card);
     }
-    Ok(document.to_string())
+    Ok(document)
 }
 
 const HEADER: &str = "\
@@ -71,7 +112,7 @@ fn write_card(table: &mut dyn TableLike, card: &Card) {
     }
 }
 
-pub(super) fn set_or_remove(table: &mut dyn TableLike, key: &str, text: Option<&str>) {
+fn set_or_remove(table: &mut dyn TableLike, key: &str, text: Option<&str>) {
     match text {
         Some(text) => set(table, key, value(text)),
         None => drop(table.remove(key)),
@@ -79,7 +120,7 @@ pub(super) fn set_or_remove(table: &mut dyn TableLike, key: &str, text: Option<&
 }
 
 /// Sets a value. If it has not changed, leaves it and its comment alone.
-pub(super) fn set(table: &mut dyn TableLike, key: &str, item: Item) {
+fn set(table: &mut dyn TableLike, key: &str, item: Item) {
     let same = table
         .get(key)
         .is_some_and(|old| old.to_string().trim() == item.to_string().trim());

@@ -6,7 +6,6 @@
 
 pub(crate) mod date;
 mod document;
-mod extras;
 mod lock;
 mod milestones;
 mod model;
@@ -17,10 +16,10 @@ mod store;
 
 pub use date::{Day, TODAY};
 pub use document::edit;
-pub(crate) use extras::{Extras, RecordExtras};
 pub use lock::lock;
+pub(crate) use model::FullProgress;
 pub use model::{Card, Progress, Record};
 pub use parse::{PROGRESS_FORMAT, parse};
 pub use standing::{Standing, is_untouched, stamp};
 pub use store::{folder, read, update};
-pub(crate) use store::{read_extras, update_with_extras};
+pub(crate) use store::{read_full, update_full};

@@ -1,11 +1,48 @@
 //! Progress, as the rest of the program uses it.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::{Deref, DerefMut};
 
 use course::model::{Exercise, Scenario};
 use course::quiz::hunt::Case;
 
 use super::date::{self, Day};
+
+/// All that the progress file holds. A new key belongs here, because [`Progress`] cannot grow.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct FullProgress {
+    pub basic: Progress,
+    /// The exercise that was current until a route led away from it.
+    pub before_route: Option<String>,
+    /// The questions that were missed, and then answered right before they were due. They stay in
+    /// the first box.
+    pub corrected: BTreeSet<String>,
+    /// By the id of the exercise.
+    pub milestones: BTreeMap<String, MilestoneRecord>,
+}
+
+/// What is recorded only for milestones.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct MilestoneRecord {
+    /// The design that the code started from, in words, unless the reader's own has passed, too.
+    pub passed_from: Option<String>,
+    /// The earliest step that failed when it was last graded.
+    pub step: Option<u64>,
+}
+
+impl Deref for FullProgress {
+    type Target = Progress;
+
+    fn deref(&self) -> &Progress {
+        &self.basic
+    }
+}
+
+impl DerefMut for FullProgress {
+    fn deref_mut(&mut self) -> &mut Progress {
+        &mut self.basic
+    }
+}
 
 /// A reader's progress.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

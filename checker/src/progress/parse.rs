@@ -1,11 +1,11 @@
 //! Reads the progress file.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use toml_edit::{DocumentMut, TomlError};
 
 use super::date::Day;
-use super::model::{Card, Progress, Record};
+use super::model::{Card, FullProgress, MilestoneRecord, Progress, Record};
 use course::diagnostics::problem::{Code, Problem};
 use course::diagnostics::source::Source;
 use course::manifest::check_format;
@@ -50,6 +50,27 @@ pub fn parse(source: &Source) -> Result<Progress, Vec<Problem>> {
             .into_iter()
             .map(|problem| problem.help(START_OVER))
             .collect()
+    })
+}
+
+/// Like [`parse`], with every key that this version knows.
+pub(super) fn parse_full(source: &Source) -> Result<FullProgress, Vec<Problem>> {
+    let basic = parse(source)?;
+    Reader::parse(source, Keys::Any, |top| {
+        let mut milestones = BTreeMap::new();
+        top.table("exercise", "[exercise]", Keys::Any, |exercises| {
+            exercises.each_table("[exercise.<id>]", Keys::Any, |id, table| {
+                milestones.insert(id.to_owned(), milestone(table));
+            });
+            Some(())
+        });
+
+        Some(FullProgress {
+            basic,
+            before_route: top.optional_text("before-route").map(|(id, _)| id),
+            corrected: names(top, "corrected"),
+            milestones,
+        })
     })
 }
 
@@ -100,7 +121,7 @@ fn number(table: &Table, key: &str, most: u64) -> u64 {
         .map_or(0, |(number, _)| number)
 }
 
-pub(super) fn names(table: &Table, key: &str) -> BTreeSet<String> {
+fn names(table: &Table, key: &str) -> BTreeSet<String> {
     let names = table.optional_texts(key);
     names.into_iter().map(|(name, _)| name).collect()
 }
@@ -115,5 +136,14 @@ fn record(table: &Table) -> Record {
         hints: number(table, "hints", 1_000),
         hunted: names(table, "hunted"),
         sabotaged: names(table, "sabotaged"),
+    }
+}
+
+fn milestone(table: &Table) -> MilestoneRecord {
+    MilestoneRecord {
+        passed_from: table.optional_text("passed-from").map(|(text, _)| text),
+        step: table
+            .optional_number("step", 1..=1_000)
+            .map(|(step, _)| step),
     }
 }

@@ -1,9 +1,25 @@
 //! The reader's way through the course: the current exercise, and the next.
 
-use super::extras::Extras;
-use super::model::Progress;
+use super::model::{FullProgress, Progress};
 use super::standing::Standing;
 use course::model::{Chapter, Course, Exercise, Route};
+
+impl FullProgress {
+    /// Like [`Progress::follow`], but first returns to the exercise that the last route led away from.
+    pub(crate) fn change_route(&mut self, course: &Course, route: Option<&Route>) {
+        let is_on_it = |id: &mut String| route.is_none_or(|it| it.exercises.contains(id));
+        let earlier = self
+            .before_route
+            .take_if(is_on_it)
+            .filter(|id| course.exercises().any(|it| it.id == *id));
+        let start = earlier.or(self.current.take());
+        self.current.clone_from(&start);
+        self.follow(course, route);
+        if self.current != start {
+            self.before_route = self.before_route.take().or(start);
+        }
+    }
+}
 
 impl Progress {
     /// The route that the reader follows, if the course still has it.
@@ -38,26 +54,6 @@ impl Progress {
         if self.current.is_some() && !path.iter().any(|it| self.is_chosen(it)) {
             let next = self.first_open(&path).or(path.last().copied());
             self.current = next.map(|it| it.id.clone());
-        }
-    }
-
-    /// Like [`Progress::follow`], but first returns to the exercise that the last route led away from.
-    pub(crate) fn change_route(
-        &mut self,
-        course: &Course,
-        route: Option<&Route>,
-        extras: &mut Extras,
-    ) {
-        let is_on_it = |id: &mut String| route.is_none_or(|it| it.exercises.contains(id));
-        let earlier = extras
-            .before_route
-            .take_if(is_on_it)
-            .filter(|id| course.exercises().any(|it| it.id == *id));
-        let start = earlier.or(self.current.take());
-        self.current.clone_from(&start);
-        self.follow(course, route);
-        if self.current != start {
-            extras.before_route = extras.before_route.take().or(start);
         }
     }
 

@@ -6,15 +6,15 @@ use course::model::Course;
 use course::quiz::{Question, load, model::file};
 use runner::cache::{Entry, Key};
 
-use crate::progress::{self, Extras, Progress};
+use crate::progress::{self, FullProgress, Progress};
 
 /// Whether the last answer to a question was right. `None` if this version of it has no answer.
-pub fn was_right(question: &Question, progress: &Progress, extras: &Extras) -> Option<bool> {
+pub fn was_right(question: &Question, progress: &FullProgress) -> Option<bool> {
     let card = progress
         .quiz
         .get(&question.id)
         .filter(|card| question.accepts(&card.question))?;
-    Some(card.leitner_box > 1 || extras.corrected.contains(&question.id))
+    Some(card.leitner_box > 1 || progress.corrected.contains(&question.id))
 }
 
 /// For each chapter with an answer, a text such as `5 of 15 right, 2 missed`. It is cached, because quizzes are slow to read.
@@ -22,11 +22,12 @@ pub fn by_chapter(course: &Course, progress: &Progress) -> BTreeMap<String, Stri
     if progress.quiz.is_empty() {
         return BTreeMap::new();
     }
-    let (extras, mut key) = (
-        progress::read_extras(&course.root).unwrap_or_default(),
-        Key::default(),
-    );
-    key.text(&format!("{:?} {:?}", progress.quiz, extras.corrected));
+    let progress = FullProgress {
+        basic: progress.clone(),
+        ..progress::read_full(&course.root).unwrap_or_default()
+    };
+    let mut key = Key::default();
+    key.text(&format!("{:?} {:?}", progress.quiz, progress.corrected));
     for chapter in &course.chapters {
         key.file(&course.root.join(file(&chapter.id)));
     }
@@ -36,7 +37,7 @@ pub fn by_chapter(course: &Course, progress: &Progress) -> BTreeMap<String, Stri
             let count = |wanted| {
                 quiz.questions
                     .iter()
-                    .filter(|it| was_right(it, progress, &extras) == Some(wanted))
+                    .filter(|it| was_right(it, &progress) == Some(wanted))
                     .count()
             };
             let (chapter, all) = (&quiz.chapter, quiz.questions.len());

@@ -3,13 +3,13 @@
 //! The suggestion is `live`, if the exercise has it. Otherwise, it is the cost target or the first
 //! what-if, whichever comes first in `exercise.toml`, or else the next exercise.
 
-use std::fs;
 use std::path::Path;
 
 use course::manifest::debrief::Experiments;
 use course::manifest::{read_experiments, read_milestone};
 use course::model::{Edition, Exercise};
 use course::quiz;
+use runner::grading::uses_connections;
 use story::text::wrap;
 
 use super::layout::{WIDTH, field, verbatim};
@@ -134,7 +134,7 @@ impl Activities {
                 .then_some(Activity::Hunt),
             Some(Activity::Sabotage),
             runs_live.then_some(Activity::Live),
-            fits_a_board(exercise).then_some(Activity::Play),
+            fits_a_board(root, exercise).then_some(Activity::Play),
             has_quiz.then_some(Activity::Quiz),
             (edition == Edition::Authors).then_some(Activity::Compare),
         ];
@@ -160,6 +160,13 @@ impl Activities {
             *quiz = Activity::RouteQuiz;
         }
         activities
+    }
+
+    /// Stops offering `play` if a grading has shown that a board does not work.
+    pub fn withdraw_unplayable(&mut self, root: &Path, exercise: &Exercise) {
+        if !fits_a_board(root, exercise) {
+            self.offered.retain(|activity| *activity != Activity::Play);
+        }
     }
 
     /// Whether the pass itself names the quiz. A milestone's page has no questions of its own.
@@ -226,25 +233,14 @@ fn first_experiment(experiments: &Experiments) -> Option<Suggestion> {
     }
 }
 
-/// A board cannot show connections. Asking the suite itself would take another build.
-fn fits_a_board(exercise: &Exercise) -> bool {
-    let suite = fs::read_to_string(exercise.folder.join("tests/grade.rs")).unwrap_or_default();
-    exercise.kind.has_nodes() && !suite.contains(".connections(")
+/// A board cannot show connections. Until the suite has reported them, `play` itself says so.
+fn fits_a_board(root: &Path, exercise: &Exercise) -> bool {
+    exercise.kind.has_nodes() && !uses_connections(root, exercise)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn play_is_offered_only_where_a_board_works() {
-        let course = course::read(&testkit::root()).unwrap();
-        for (id, is_offered) in [("fenced-lock", true), ("leader-latch", false)] {
-            let exercise = course::select(&course, id).unwrap();
-            let activities = Activities::read(&course.root, course.edition, exercise);
-            assert_eq!(activities.offered.contains(&Activity::Play), is_offered);
-        }
-    }
 
     #[test]
     fn a_pass_ends_with_the_one_action_that_fits_the_exercise() {

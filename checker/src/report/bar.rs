@@ -46,6 +46,7 @@ pub struct Bar {
 struct Progress {
     /// What cargo is doing: `Compiling serde v1.0.229`.
     building: String,
+    is_building_simulator: bool,
     /// One entry per scenario, once they run.
     runs: Vec<Runs>,
     /// The parts of each scenario's extended search, once those have begun.
@@ -163,10 +164,16 @@ impl Progress {
             self.parts.clear();
         }
         match event {
-            _ if event.waits_for_another_build() => ANOTHER_BUILD.clone_into(&mut self.building),
-            _ if event.starts_the_simulator_build() => SIMULATOR.clone_into(&mut self.building),
+            _ if event.waits_for_another_build() => {
+                self.is_building_simulator = false;
+                ANOTHER_BUILD.clone_into(&mut self.building);
+            }
+            _ if event.starts_the_simulator_build() => {
+                self.is_building_simulator = true;
+                SIMULATOR.clone_into(&mut self.building);
+            }
             // Cargo names the exercise long before it has finished the simulator.
-            Event::Cargo(_) if self.building == SIMULATOR => {}
+            Event::Cargo(_) if self.is_building_simulator => {}
             Event::Cargo(doing) => doing.clone_into(&mut self.building),
             Event::Built { scenarios } => {
                 *self = Progress {

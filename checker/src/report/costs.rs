@@ -23,7 +23,7 @@ pub fn costs(id: &str, costs: &Costs, recorded: &Comparison, own: &[Figure]) -> 
     lines.extend(wrap(&format!("{} {LEGEND}", costs.workload), WIDTH));
     lines.push(String::new());
     lines.extend(
-        table(&rows, names, &recorded.columns())
+        table(&rows, names, &recorded.columns(), !own.is_empty())
             .filter(|_| !plain::is_on())
             .unwrap_or_else(|| list(&rows)),
     );
@@ -53,9 +53,15 @@ pub fn costs(id: &str, costs: &Costs, recorded: &Comparison, own: &[Figure]) -> 
     lines
 }
 
-/// `None` if it is too wide.
-fn table(rows: &[(&str, &[Figure])], names: usize, columns: &[&str]) -> Option<Vec<String>> {
-    let labels = ["", ""]
+/// `None` if it is too wide. With `has_own`, the first row is the reader's.
+fn table(
+    rows: &[(&str, &[Figure])],
+    names: usize,
+    columns: &[&str],
+    has_own: bool,
+) -> Option<Vec<String>> {
+    const HEADER_LINES: usize = 2;
+    let labels = [""; HEADER_LINES]
         .into_iter()
         .chain(rows.iter().map(|(name, _)| *name));
     let mut lines = Vec::from_iter(labels.map(|name| format!("{name:names$}")));
@@ -68,11 +74,13 @@ fn table(rows: &[(&str, &[Figure])], names: usize, columns: &[&str]) -> Option<V
         }
     }
     let fits = lines.iter().all(|line| line.width() <= WIDTH);
-    let styled = |line: &String| match line.starts_with(YOURS) {
-        true => line.bold().to_string(),
-        false => line.trim_end().to_owned(),
-    };
-    fits.then(|| lines.iter().map(styled).collect())
+    for line in &mut lines {
+        line.truncate(line.trim_end().len());
+    }
+    if has_own {
+        lines[HEADER_LINES] = lines[HEADER_LINES].bold().to_string();
+    }
+    fits.then_some(lines)
 }
 
 /// Breaks a title where that makes it narrowest.

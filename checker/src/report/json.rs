@@ -6,7 +6,7 @@ use formats::evidence::Evidence;
 use formats::record::{Difference, Effort, Place, Story};
 use serde::Serialize;
 
-use super::Report;
+use super::FullReport;
 use super::story::pointing;
 use crate::origin::Origin;
 use course::exit::Exit;
@@ -15,17 +15,17 @@ use runner::grading::{Scan, assertions, earned, exit, points, primary_failure, s
 use story::timeline::{ROWS, Row, Timeline};
 use story::words::uncolored;
 
-/// The format of [`json`]. It increases when a field is renamed, removed or given another meaning, but not when one is
+/// The format of JSON reports. It increases when a field is renamed, removed or given another meaning, but not when one is
 /// added.
 pub const FORMAT: u32 = 1;
 
 /// The whole result of an exercise as one JSON value.
-pub fn json(report: &Report<'_>) -> String {
+pub(crate) fn as_json(report: &FullReport<'_>) -> String {
     pretty(&document(report))
 }
 
 /// The results of several exercises as one JSON value.
-pub fn json_of_all(reports: &[Report<'_>], exit: Exit) -> String {
+pub(crate) fn all_as_json(reports: &[FullReport<'_>], exit: Exit) -> String {
     pretty(&All {
         format: FORMAT,
         exit_code: exit.code(),
@@ -33,7 +33,7 @@ pub fn json_of_all(reports: &[Report<'_>], exit: Exit) -> String {
     })
 }
 
-fn document<'a>(report: &Report<'a>) -> Document<'a> {
+fn document<'a>(report: &FullReport<'a>) -> Document<'a> {
     let (scenarios, (earned, possible), messages) = match report.graded {
         Graded::DoesNotCompile { messages } => (
             Vec::new(),
@@ -76,11 +76,11 @@ fn document<'a>(report: &Report<'a>) -> Document<'a> {
     }
 }
 
-fn broken_assertion(report: &Report<'_>) -> Option<Assertion> {
+fn broken_assertion(report: &FullReport<'_>) -> Option<Assertion> {
     let Graded::Ran(results) = report.graded else {
         return None;
     };
-    let own_story = report.assertion_story();
+    let own_story = &report.result.assertion;
     let result = own_story
         .as_ref()
         .or(primary_failure(report.exercise, results))?;
@@ -266,7 +266,7 @@ impl<'a> From<&'a Stuck> for Callback<'a> {
 }
 
 impl<'a> Scenario<'a> {
-    fn new(report: &Report<'a>, result: &'a ScenarioResult, earned: u32) -> Scenario<'a> {
+    fn new(report: &FullReport<'a>, result: &'a ScenarioResult, earned: u32) -> Scenario<'a> {
         let trace = story(&result.outcome).and_then(|story| story.trace.as_ref());
         Scenario {
             test: &result.test,
@@ -278,7 +278,7 @@ impl<'a> Scenario<'a> {
             },
             hint: &result.hint,
             effort: result.effort,
-            cost_note: report.cost_notes().of(&result.test).cloned(),
+            cost_note: report.result.cost_notes.of(&result.test).cloned(),
             picture: result
                 .picture
                 .as_ref()

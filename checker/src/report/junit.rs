@@ -4,31 +4,29 @@
 
 use std::fmt::Write;
 
-use super::Report;
+use super::FullReport;
 use super::outcome::{headline, in_full};
 use runner::grading::outcome::Kind;
 use runner::grading::outcome::{Graded, ScenarioResult};
 use runner::grading::{self, points};
 use story::words::uncolored;
 
-/// The whole result of an exercise as a JUnit document.
-pub fn junit(report: &Report<'_>) -> String {
-    junit_of_all(&[*report])
-}
+#[doc(hidden)]
+pub use crate::released::reports::{junit, junit_of_all};
 
 /// The results of several exercises, with one suite for each.
-pub fn junit_of_all(reports: &[Report<'_>]) -> String {
+pub(crate) fn as_junit(reports: &[FullReport<'_>]) -> String {
     document("faultline", &Vec::from_iter(reports.iter().map(suite)))
 }
 
-fn suite(report: &Report<'_>) -> Suite {
+fn suite(report: &FullReport<'_>) -> Suite {
     let exercise = report.exercise;
     let mut suite;
     match report.graded {
         Graded::Ran(results) => {
             let (earned, possible) = points(results);
             suite = Suite::new(exercise.id.clone(), earned, possible);
-            if let Some(note) = report.cost_notes().merged() {
+            if let Some(note) = report.result.cost_notes.merged() {
                 suite.property("cost-note", &note.to_string());
             }
             for result in results {
@@ -56,7 +54,7 @@ fn suite(report: &Report<'_>) -> Suite {
 }
 
 /// Wrong behavior is a failure; a scenario without a verdict is an error.
-fn mark(report: &Report<'_>, result: &ScenarioResult) -> Option<Mark> {
+fn mark(report: &FullReport<'_>, result: &ScenarioResult) -> Option<Mark> {
     let kind = result.outcome.kind();
     let element = match kind {
         Kind::Passed => return None,

@@ -27,13 +27,16 @@ mod text;
 mod warnings;
 pub(crate) mod what_if;
 
+use std::ops::Deref;
 use std::path::Path;
 
 use crate::origin::Origin;
-use course::model::{Edition, Exercise};
-use runner::grading::{CostNotes, Graded, ScenarioResult, assertions};
+use course::model::{Course, Edition, Exercise};
+use runner::grading::{ExerciseResult, Graded};
 
 pub use self::story::Detail;
+#[doc(hidden)]
+pub use crate::released::reports::{json, json_of_all, junit, junit_of_all, others, replay, text};
 pub(crate) use activities::{Activities, Activity};
 pub use bar::Bar;
 pub use brief::Brief;
@@ -44,8 +47,9 @@ pub use finish::{closing_page, finish};
 pub use hours::hours;
 pub use hunt::hunted;
 pub(crate) use interim::Interim;
-pub use json::{FORMAT, json, json_of_all};
-pub use junit::{junit, junit_of_all};
+pub use json::FORMAT;
+pub(crate) use json::{all_as_json, as_json};
+pub(crate) use junit::as_junit;
 pub use listing::Listing;
 pub(crate) use observation::Observation;
 pub use outcome::{headline, hint, in_full};
@@ -55,9 +59,10 @@ pub use sabotage::sabotage;
 pub(crate) use source::Sources;
 pub(crate) use story_parts::{paint, row_title, sentences};
 pub(crate) use text::{
-    analyzed_failure, analyzed_replay, cost_note, one_scenario, score_of, text_with_warnings,
+    analyzed_failure, analyzed_replay, cost_note, does_not_compile, one_scenario, other_scenarios,
+    score_of, text_with_warnings,
 };
-pub use text::{failure, others, pass, replay, score, styled, text, warnings};
+pub use text::{failure, pass, score, styled, warnings};
 pub(crate) use warnings::CompilerWarnings;
 
 /// The contents of a report.
@@ -76,30 +81,43 @@ pub struct Report<'a> {
 }
 
 impl Report<'_> {
-    /// The notes on passes that were expensive or cut short.
-    fn cost_notes(&self) -> CostNotes {
-        match self.graded {
-            Graded::Ran(results) if self.next != Next::Elsewhere => {
-                CostNotes::read(self.root, self.exercise, results)
-            }
-            _ => CostNotes::default(),
-        }
-    }
-
-    /// The story of a broken assertion, unless the failure that is told already shows one.
-    pub(crate) fn assertion_story(&self) -> Option<ScenarioResult> {
-        match self.graded {
-            Graded::Ran(results) if self.next != Next::Elsewhere => {
-                assertions::read(self.root, self.exercise, results)
-            }
-            _ => None,
-        }
-    }
-
     /// The design that the graded code started from.
     fn origin(&self) -> Option<Origin> {
         // A submission or a sabotaged copy is not the code in the exercise's folder.
         Origin::of(self.exercise).filter(|_| self.next != Next::Elsewhere)
+    }
+}
+
+/// A report on the whole result of an exercise, including its notes.
+#[derive(Clone, Copy)]
+pub(crate) struct FullReport<'a> {
+    pub report: Report<'a>,
+    pub result: &'a ExerciseResult,
+}
+
+impl<'a> FullReport<'a> {
+    pub fn new(
+        course: &'a Course,
+        exercise: &'a Exercise,
+        result: &'a ExerciseResult,
+        next: Next,
+    ) -> FullReport<'a> {
+        let report = Report {
+            root: &course.root,
+            exercise,
+            graded: &result.graded,
+            edition: course.edition,
+            next,
+        };
+        FullReport { report, result }
+    }
+}
+
+impl<'a> Deref for FullReport<'a> {
+    type Target = Report<'a>;
+
+    fn deref(&self) -> &Report<'a> {
+        &self.report
     }
 }
 

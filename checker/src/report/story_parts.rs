@@ -3,6 +3,7 @@
 use colored::Colorize;
 use formats::chart;
 use formats::record::READABLE_FAULTS;
+use formats::released::record_text::{kind_of_call, kind_of_fault};
 use formats::trace::Trace;
 
 use super::layout::labeled;
@@ -92,15 +93,19 @@ pub fn fold_similar_calls(calls: &[String]) -> Vec<String> {
     if calls.len() <= FEW {
         return calls.to_vec();
     }
+    fold_by_kind(calls, kind_of_call)
+}
 
-    let mut groups: Vec<(&str, &String, usize)> = Vec::new();
-    for call in calls {
-        let request = call.split_once('`').map(|(_, request)| request);
-        let variant = request.and_then(|request| request.split(['(', ' ', '`']).next());
-        let kind = variant.unwrap_or(call);
+fn fold_by_kind<'t, Kind: PartialEq>(
+    texts: &'t [String],
+    kind_of: fn(&'t str) -> Kind,
+) -> Vec<String> {
+    let mut groups: Vec<(Kind, &String, usize)> = Vec::new();
+    for text in texts {
+        let kind = kind_of(text);
         match groups.iter_mut().find(|(other, ..)| *other == kind) {
             Some((.., more)) => *more += 1,
-            None => groups.push((kind, call, 0)),
+            None => groups.push((kind, text, 0)),
         }
     }
     groups.into_iter().map(with_count).collect()
@@ -118,21 +123,5 @@ pub fn fold_similar_faults(faults: &[String]) -> Vec<String> {
     if faults.len() <= READABLE_FAULTS {
         return faults.to_vec();
     }
-    let mut groups: Vec<(Vec<&str>, &String, usize)> = Vec::new();
-    for fault in faults {
-        let (start, _) = fault.split_once(", the ").unwrap_or((fault, ""));
-        // Outside a message, a name such as `n1` tells faults apart.
-        let words = start.split('`').enumerate().flat_map(|(index, part)| {
-            let words = part
-                .split([' ', '('])
-                .filter(|word| word.starts_with(char::is_alphabetic));
-            words.take(if index % 2 == 1 { 1 } else { usize::MAX })
-        });
-        let kind: Vec<&str> = words.filter(|word| !["ms", "s"].contains(word)).collect();
-        match groups.iter_mut().find(|(other, ..)| *other == kind) {
-            Some((.., more)) => *more += 1,
-            None => groups.push((kind, fault, 0)),
-        }
-    }
-    groups.into_iter().map(with_count).collect()
+    fold_by_kind(faults, kind_of_fault)
 }

@@ -9,7 +9,7 @@ use super::layout::{WIDTH, field, hanging, paragraph, row};
 use super::observation::Observation;
 use super::outcome::{has_plan, headline, in_detail, replay_command};
 use super::story::{Told, opening};
-use super::{Activities, CompilerWarnings, Detail, Next, Report, debrief};
+use super::{Activities, CompilerWarnings, Detail, FullReport, Next, Report, debrief};
 use course::book;
 use runner::grading::outcome::Kind;
 use runner::grading::outcome::{Graded, Outcome, ScenarioResult};
@@ -21,17 +21,11 @@ use story::text::{count, wrap};
 
 /// The whole result of an exercise: one line per passed scenario, one line per other failure, one failure in full, the
 /// score, and finally what to do next. At most 80 columns wide, except for commands and compiler messages.
-pub fn text(report: &Report<'_>) -> String {
-    text_with_warnings(report, &CompilerWarnings::default())
-}
-
-/// Like [`text`], with the compiler's warnings above the score.
-pub(crate) fn text_with_warnings(report: &Report<'_>, compiler: &CompilerWarnings) -> String {
-    let lines = match report.graded {
+pub(crate) fn text_with_warnings(report: &FullReport<'_>, compiler: &CompilerWarnings) -> String {
+    match report.graded {
         Graded::DoesNotCompile { messages } => does_not_compile(report, messages),
-        Graded::Ran(results) => ran(report, results, compiler),
-    };
-    joined(lines)
+        Graded::Ran(results) => joined(ran(report, results, compiler)),
+    }
 }
 
 const UNMATCHED: &str = "\
@@ -39,29 +33,19 @@ A plan identifies messages and timers by their contents. If your code or the
 plan has changed, this is a different run, and the original bug may remain.";
 
 /// The result of `replay`: the story of one run that still fails, or a note that all runs pass.
-pub fn replay(report: &Report<'_>, detail: Detail) -> String {
-    analyzed_replay(
-        report,
-        detail,
-        &Analysis::default(),
-        &CompilerWarnings::default(),
-    )
-}
-
-/// Like [`replay`], with the rows and the lines of code of an analysis.
 pub(crate) fn analyzed_replay(
-    report: &Report<'_>,
+    report: &FullReport<'_>,
     detail: Detail,
     analysis: &Analysis,
     compiler: &CompilerWarnings,
 ) -> String {
     let results = match report.graded {
-        Graded::DoesNotCompile { .. } => return text(report),
+        Graded::DoesNotCompile { messages } => return does_not_compile(report, messages),
         Graded::Ran(results) => results,
     };
     let id = &report.exercise.id;
     let told = primary_failure(report.exercise, results);
-    let assertion = report.assertion_story();
+    let assertion = &report.result.assertion;
     let mut lines = match told.or(assertion.as_ref()) {
         Some(told) => analyzed_failure(report, told, detail, analysis),
         None => results
@@ -95,14 +79,14 @@ pub(crate) fn analyzed_replay(
 }
 
 fn ran(
-    report: &Report<'_>,
+    report: &FullReport<'_>,
     results: &[ScenarioResult],
     compiler: &CompilerWarnings,
 ) -> Vec<String> {
     let told = primary_failure(report.exercise, results);
     let assertion = broken_assertion(report);
     let has_assertion = !assertion.is_empty();
-    let mut lines = [assertion, others(report, results, told)].concat();
+    let mut lines = [assertion, other_scenarios(report, results, told)].concat();
     if let Some(told) = told {
         if !lines.is_empty() {
             lines.push(String::new());
@@ -141,17 +125,18 @@ fn ran(
 }
 
 /// The story of a broken assertion, followed by an empty line if there is one.
-fn broken_assertion(report: &Report<'_>) -> Vec<String> {
-    match report.assertion_story() {
-        Some(story) => [failure(report, &story, Detail::Rows), vec![String::new()]].concat(),
+fn broken_assertion(report: &FullReport<'_>) -> Vec<String> {
+    match &report.result.assertion {
+        Some(story) => [failure(report, story, Detail::Rows), vec![String::new()]].concat(),
         None => Vec::new(),
     }
 }
 
 /// The result of `run --scenario`, which has no score, and unlocks nothing.
-pub(crate) fn one_scenario(report: &Report<'_>) -> String {
-    let Graded::Ran(results) = report.graded else {
-        return text(report);
+pub(crate) fn one_scenario(report: &FullReport<'_>) -> String {
+    let results = match report.graded {
+        Graded::DoesNotCompile { messages } => return does_not_compile(report, messages),
+        Graded::Ran(results) => results,
     };
     let mut lines = broken_assertion(report);
     for result in results {
@@ -174,8 +159,8 @@ pub(crate) fn one_scenario(report: &Report<'_>) -> String {
 const LISTED_PASSES: usize = 4;
 
 /// The scenarios that passed, then those that failed, except `told`. Failures with the same symptom are one entry.
-pub fn others(
-    report: &Report<'_>,
+pub(crate) fn other_scenarios(
+    report: &FullReport<'_>,
     results: &[ScenarioResult],
     told: Option<&ScenarioResult>,
 ) -> Vec<String> {
@@ -190,7 +175,7 @@ pub fn others(
     );
     let like_told = told.map_or_else(Vec::new, |_| entries.remove(0).split_off(1));
 
-    let notes = report.cost_notes();
+    let notes = &report.result.cost_notes;
     let mut lines = Vec::new();
     if told.is_some() && report.next == Next::Done && passed.len() > LISTED_PASSES {
         let points: u32 = passed.iter().map(|result| earned(results, result)).sum();
@@ -279,8 +264,8 @@ pub fn warnings(scan: &Scan) -> Vec<String> {
 }
 
 /// The note on expensive passes, followed by an empty line if there is one.
-pub(crate) fn cost_note(report: &Report<'_>) -> Vec<String> {
-    let Some(note) = report.cost_notes().merged() else {
+pub(crate) fn cost_note(report: &FullReport<'_>) -> Vec<String> {
+    let Some(note) = report.result.cost_notes.merged() else {
         return Vec::new();
     };
 
@@ -394,7 +379,8 @@ fn effort_and_points(result: &ScenarioResult, earned: u32) -> String {
     }
 }
 
-fn does_not_compile(report: &Report<'_>, messages: &str) -> Vec<String> {
+/// The compiler's messages, and what to do next.
+pub(crate) fn does_not_compile(report: &Report<'_>, messages: &str) -> String {
     let mut lines: Vec<String> = messages.trim_end().lines().map(str::to_owned).collect();
     lines.push(String::new());
     lines.extend(styled(
@@ -405,7 +391,7 @@ fn does_not_compile(report: &Report<'_>, messages: &str) -> Vec<String> {
         Some(file) => edit_file(report, &file),
         None => edit(report),
     });
-    lines
+    joined(lines)
 }
 
 fn edit_or_not(report: &Report<'_>, told: &ScenarioResult) -> Vec<String> {

@@ -11,6 +11,7 @@ use course::model::{Course, Exercise};
 use runner::files;
 use runner::grading::cancellable::build_with;
 use runner::grading::{self, Build, Event, Graded, ScenarioResult, Settings};
+use runner::interface::{Advice, CompileErrors};
 use runner::processes::block_on;
 use runner::scratch::{Package, Workspace, write_if_changed};
 use runner::stub::{read_if_exists, without_api_path};
@@ -127,7 +128,11 @@ impl<'c> Victim<'c> {
             Build::Ready { suite } => suite,
             Build::DoesNotCompile { messages } => {
                 // `reset` would replace the reader's solution, not the copy.
-                let messages = messages.replace(grading::CONTRACT_ADVICE, CONTRACT_ADVICE);
+                let found = CompileErrors::of_build(&messages);
+                let messages = match found.advice {
+                    Some(Advice::RestoreContract) => found.errors + CONTRACT_ADVICE,
+                    _ => messages,
+                };
                 return Ok(Graded::DoesNotCompile { messages });
             }
             Build::Broken { messages } => return Err(Error::DoesNotBuild { messages }),

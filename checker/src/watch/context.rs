@@ -49,5 +49,6 @@ impl Context {
     pub fn after_grading(&mut self, course: &Course, exercise: &Exercise, progress: Progress) {
         self.is_last = progress.after(course, exercise).is_none();
         self.progress = progress;
+        self.activities.withdraw_unplayable(&course.root, exercise);
     }
 }

@@ -11,8 +11,7 @@ use super::debugger::Debugger;
 use crate::report::Sources;
 use crate::report::story::{Told, pointing};
 use course::model::{Course, Exercise};
-use runner::grading::process_options::at_low_priority;
-use runner::grading::{self, Build, ScenarioResult, Settings, cancellable};
+use runner::grading::{self, Build, Options, ScenarioResult, cancellable, grader};
 
 /// A failure with a story. It is a copy, so that the end of the grading cannot replace it under the cursor.
 pub struct Inspection {
@@ -95,12 +94,11 @@ pub async fn analyze(
     course: &Course,
     exercise: &Exercise,
     failure: ScenarioResult,
-    settings: Settings,
+    mut options: Options,
 ) -> Analysis {
-    match cancellable::build(&course.root, &exercise.id, settings.color, &|_| {}).await {
-        Ok(Build::Ready { suite }) => {
-            at_low_priority(cancellable::analyze(&suite, exercise, &failure, &settings)).await
-        }
+    options.has_low_priority = true;
+    match cancellable::build(&course.root, &exercise.id, options.settings.color, &|_| {}).await {
+        Ok(Build::Ready { suite }) => grader::analyze(&suite, exercise, &failure, &options).await,
         _ => Analysis::default(),
     }
 }

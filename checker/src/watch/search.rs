@@ -7,8 +7,7 @@ use tokio::time::timeout;
 
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
-use runner::grading::process_options::at_low_priority;
-use runner::grading::{self, Build, Scan, ScenarioResult, Settings, cancellable, deep};
+use runner::grading::{self, Build, Options, Scan, ScenarioResult, Settings, cancellable, deep};
 
 const VARIABLE: &str = "FAULTLINE_SEARCH_SECONDS";
 
@@ -43,16 +42,12 @@ pub async fn search(
         keeps_prints,
         ..Settings::new(&course.grading)
     };
+    let mut options = Options::new(settings).checking_assertions();
+    options.has_low_priority = true;
+
     // The most general scenarios are last, and the time may not be enough for all.
     let scenarios = Vec::from_iter(exercise.scenarios.iter().rev().cloned());
-    let rounds = deep::rounds(&suite, &exercise.folder, &scenarios, &settings, &|_| {});
-    let result = timeout(
-        limit,
-        at_low_priority(grading::assertions::checking(rounds)),
-    )
-    .await
-    .ok()?
-    .ok()?
-    .result;
+    let rounds = deep::until_failure(&suite, &exercise.folder, &scenarios, &options, &|_| {});
+    let result = timeout(limit, rounds).await.ok()?.ok()?.result;
     grading::story(&result.outcome).is_some().then_some(result)
 }

@@ -12,12 +12,12 @@ use super::inspection::Inspection;
 use super::page::{Frame, Page, fold};
 use crate::commands;
 use crate::report::story::{Told, WIDEST};
-use crate::report::{self, Brief, CompilerWarnings, Detail, Next, Report};
+use crate::report::{self, Brief, CompilerWarnings, Detail, FullReport, Next};
 use crate::terminal::plain;
 use course::manifest::{Stages, read_stages};
 use course::model::{Course, Exercise};
 use runner::grading::outcome::Kind;
-use runner::grading::{self, Graded, Outcome, Scan, ScenarioResult};
+use runner::grading::{self, ExerciseResult, Graded, Outcome, Scan, ScenarioResult};
 use runner::interface::{unmentioned_requests, with_advice_first};
 use story::text::{count, fit};
 use story::words::uncolored;
@@ -34,7 +34,7 @@ pub struct Verdict<'c> {
     /// Known once the code has been built.
     pub compiler_warnings: Option<CompilerWarnings>,
     /// The result of the grading, or why there is none.
-    graded: Option<Result<Graded, String>>,
+    graded: Option<Result<ExerciseResult, String>>,
     /// The first failure that was found. Once the grading has ended: a run that fails although its scenario passes.
     early: Option<ScenarioResult>,
     /// Where such a run comes from.
@@ -120,12 +120,14 @@ impl<'c> Verdict<'c> {
     }
 
     /// Takes in the result of the grading.
-    pub fn end(&mut self, graded: Result<Graded, String>) {
-        if let Ok(graded @ Graded::Ran(_)) = &graded {
+    pub fn end(&mut self, graded: Result<ExerciseResult, String>) {
+        if let Ok(result) = &graded
+            && matches!(result.graded, Graded::Ran(_))
+        {
             self.stages = read_stages(self.exercise);
-            self.offer = self.offer(graded);
-            self.assertion = self.report(graded).assertion_story();
-            let report = self.report(graded);
+            self.offer = self.offer(&result.graded);
+            self.assertion.clone_from(&result.assertion);
+            let report = self.report(result);
             self.debrief = [report::cost_note(&report), report::pass(&report)].concat();
             self.read_warnings();
         }
@@ -199,7 +201,10 @@ impl<'c> Verdict<'c> {
 
     fn results(&self) -> &[ScenarioResult] {
         match &self.graded {
-            Some(Ok(Graded::Ran(results))) => results,
+            Some(Ok(ExerciseResult {
+                graded: Graded::Ran(results),
+                ..
+            })) => results,
             _ => &[],
         }
     }
@@ -251,20 +256,14 @@ impl<'c> Verdict<'c> {
             .is_some_and(|failure| failure.outcome.kind() == Kind::NotImplemented)
     }
 
-    /// A report on `graded`.
-    pub fn report<'r>(&'r self, graded: &'r Graded) -> Report<'r> {
-        Report {
-            root: &self.course.root,
-            exercise: self.exercise,
-            graded,
-            edition: self.course.edition,
-            next: Next::Watching,
-        }
+    /// A report on `result`.
+    pub fn report<'r>(&'r self, result: &'r ExerciseResult) -> FullReport<'r> {
+        FullReport::new(self.course, self.exercise, result, Next::Watching)
     }
 
     /// The failure that is shown, in this detail.
     pub fn in_full(&self, detail: Detail) -> Option<Vec<String>> {
-        let graded = Graded::Ran(Vec::new());
+        let graded = Graded::Ran(Vec::new()).into();
         Some(report::analyzed_failure(
             &self.report(&graded),
             self.failure()?,
@@ -374,7 +373,10 @@ impl<'c> Verdict<'c> {
         let above = [header, &[String::new()], &report::warnings(&self.scan)].concat();
         let skipped = Page::new(&above, width).lines.len();
         let (text, first) = match &self.graded {
-            Some(Ok(Graded::DoesNotCompile { messages })) => {
+            Some(Ok(ExerciseResult {
+                graded: Graded::DoesNotCompile { messages },
+                ..
+            })) => {
                 let messages = with_advice_first(messages);
                 let messages = messages.trim_end();
                 let mut lines = messages.lines().skip(1);
@@ -384,8 +386,8 @@ impl<'c> Verdict<'c> {
                 (Vec::from_iter(messages.lines().map(str::to_owned)), first)
             }
             Some(Err(error)) => (vec![error.clone()], 1),
-            Some(Ok(graded)) if self.failure().is_none() => {
-                (self.pass(graded, height.saturating_sub(skipped)), 0)
+            Some(Ok(result)) if self.failure().is_none() => {
+                (self.pass(result, height.saturating_sub(skipped)), 0)
             }
             _ if self.failure().is_some() => (self.text(), height / 2),
             _ => (introduction.to_vec(), 0),
@@ -418,11 +420,11 @@ impl<'c> Verdict<'c> {
     /// The failure in full, and one line for each other scenario.
     pub fn whole(&self) -> Vec<String> {
         let mut lines = self.in_full(Detail::Diagram).unwrap_or_default();
-        if let Some(Ok(graded)) = &self.graded {
+        if let Some(Ok(result)) = &self.graded {
             lines.extend_from_slice(&self.offer);
             lines.push(String::new());
-            lines.extend(report::others(
-                &self.report(graded),
+            lines.extend(report::other_scenarios(
+                &self.report(result),
                 self.results(),
                 self.failure()
                     .filter(|shown| !grading::assertions::is_story(shown)),
@@ -436,10 +438,10 @@ impl<'c> Verdict<'c> {
         offer.lines().map(str::to_owned).collect()
     }
 
-    fn pass(&self, graded: &Graded, height: usize) -> Vec<String> {
-        let (report, offer) = (self.report(graded), self.offer.clone());
+    fn pass(&self, result: &ExerciseResult, height: usize) -> Vec<String> {
+        let (report, offer) = (self.report(result), self.offer.clone());
         let (ticks, debrief) = (
-            report::others(&report, self.results(), None),
+            report::other_scenarios(&report, self.results(), None),
             self.debrief.clone(),
         );
         let gap = vec![String::new()];
@@ -506,7 +508,10 @@ impl<'c> Verdict<'c> {
         let mut parts = match &self.graded {
             None => return vec![format!("Checking {subject}…")],
             Some(Err(_)) => Vec::new(),
-            Some(Ok(Graded::DoesNotCompile { messages })) => {
+            Some(Ok(ExerciseResult {
+                graded: Graded::DoesNotCompile { messages },
+                ..
+            })) => {
                 let errors = uncolored(messages)
                     .lines()
                     .filter(|line| line.starts_with("error"))

@@ -15,8 +15,7 @@ use course::error::Result;
 use course::model::{Course, Exercise, Scenario};
 use runner::grading::deep::{self, DeepFailure, Depth};
 use runner::grading::outcome::Crash;
-use runner::grading::process_options::{ignoring_request, with_only, without_extended_search};
-use runner::grading::{Outcome, ScenarioResult, ScenarioRun, Settings, cancellable};
+use runner::grading::{Options, Outcome, ScenarioResult, ScenarioRun, Settings, grader};
 use runner::processes::block_on;
 
 /// How many times longer a suite can be silent here than when a learner waits for it. A proof must not depend on how
@@ -130,9 +129,8 @@ impl<'c> Program<'c> {
         scenarios: &[Scenario],
         change: impl FnOnce(&mut Settings),
     ) -> Result<Vec<ScenarioRun>> {
-        let (folder, settings) = (&self.variant.exercise.folder, self.changed_settings(change));
-        let runs =
-            cancellable::run_recorded(&self.executable, folder, scenarios, &settings, &|_| {});
+        let (folder, options) = (&self.variant.exercise.folder, self.changed_options(change));
+        let runs = grader::run_all(&self.executable, folder, scenarios, &options, &|_| {});
         self.wait_for(runs)
     }
 
@@ -142,8 +140,8 @@ impl<'c> Program<'c> {
         scenarios: &[Scenario],
         change: impl FnOnce(&mut Settings),
     ) -> Result<Vec<ScenarioRun>> {
-        let (folder, settings) = (&self.variant.exercise.folder, self.changed_settings(change));
-        let runs = cancellable::run_own(&self.executable, folder, scenarios, &settings, &|_| {});
+        let (folder, options) = (&self.variant.exercise.folder, self.changed_options(change));
+        let runs = grader::run_own(&self.executable, folder, scenarios, &options, &|_| {});
         self.wait_for(runs)
     }
 
@@ -154,26 +152,25 @@ impl<'c> Program<'c> {
         own: Vec<ScenarioRun>,
         change: impl FnOnce(&mut Settings),
     ) -> Result<Vec<ScenarioRun>> {
-        let (folder, settings) = (&self.variant.exercise.folder, self.changed_settings(change));
+        let (folder, options) = (&self.variant.exercise.folder, self.changed_options(change));
         let runs =
-            cancellable::run_extended(&self.executable, folder, scenarios, own, &settings, &|_| {});
+            grader::run_extended(&self.executable, folder, scenarios, own, &options, &|_| {});
         self.wait_for(runs)
     }
 
-    fn changed_settings(&self, change: impl FnOnce(&mut Settings)) -> Settings {
+    fn changed_options(&self, change: impl FnOnce(&mut Settings)) -> Options {
         let mut settings = self.settings.clone();
         change(&mut settings);
-        settings
+        let options = Options::new(settings);
+        // In the recording of a planted bug, an assertion would give away the answer.
+        match self.variant.kind {
+            super::Kind::Solution | super::Kind::Right => options.checking_assertions(),
+            _ => options,
+        }
     }
 
     fn wait_for(&self, runs: impl Future<Output = Vec<ScenarioRun>>) -> Result<Vec<ScenarioRun>> {
-        // In the recording of a planted bug, an assertion would give away the answer.
-        let mut runs = match self.variant.kind {
-            super::Kind::Solution | super::Kind::Right => {
-                block_on(runner::grading::assertions::checking(runs))?
-            }
-            _ => block_on(runs)?,
-        };
+        let mut runs = block_on(runs)?;
         for run in &mut runs {
             self.bring_home(&mut run.result.outcome);
         }
@@ -185,11 +182,11 @@ impl<'c> Program<'c> {
     /// # Errors
     /// If the reader interrupts it.
     pub fn analyze(&self, failure: &ScenarioResult) -> Result<Analysis> {
-        block_on(cancellable::analyze(
+        block_on(grader::analyze(
             &self.executable,
             self.variant.exercise,
             failure,
-            &self.settings,
+            &Options::new(self.settings.clone()),
         ))
     }
 
@@ -235,7 +232,8 @@ impl<'c> Program<'c> {
             ..self.settings.clone()
         };
         let (folder, scenarios) = (&self.variant.exercise.folder, slice::from_ref(scenario));
-        let run = cancellable::run_own(&self.executable, folder, scenarios, &settings, &|_| {});
+        let options = Options::new(settings);
+        let run = grader::run_own(&self.executable, folder, scenarios, &options, &|_| {});
         let runs = block_on(async { timeout(limit, run).await })?.ok();
         Ok(runs.map(|mut runs| runs.remove(0)))
     }
@@ -245,11 +243,11 @@ impl<'c> Program<'c> {
     /// # Errors
     /// If the reader interrupts it.
     pub fn passes_ignoring(&self, scenario: &Scenario, variant: &str) -> Result<bool> {
-        let run = without_extended_search(self.run_unshrunk(scenario));
-        let outcome = block_on(ignoring_request(variant, run))?
-            .remove(0)
-            .result
-            .outcome;
+        let ignore = |options: &mut Options| {
+            options.skips_extended_search = true;
+            options.ignored_request = Some(variant.to_owned());
+        };
+        let outcome = self.run_unshrunk(scenario, ignore)?.outcome;
         // One useless message would get a node past this complaint.
         let only_lacks_messages = matches!(&outcome, Outcome::Broken(story) if story.broken.starts_with("the nodes sent no messages"));
         Ok(outcome == Outcome::Passed || only_lacks_messages)
@@ -261,18 +259,23 @@ impl<'c> Program<'c> {
     /// If the reader interrupts it.
     #[doc(hidden)]
     pub fn run_only(&self, scenario: &Scenario, run_kind: &str) -> Result<ScenarioResult> {
-        let run = self.run_unshrunk(scenario);
-        Ok(block_on(with_only(run_kind, run))?.remove(0).result)
+        self.run_unshrunk(scenario, |options| {
+            options.run_kind = Some(run_kind.to_owned());
+        })
     }
 
     /// Runs a scenario only to learn whether it fails.
-    async fn run_unshrunk(&self, scenario: &Scenario) -> Vec<ScenarioRun> {
-        let settings = Settings {
-            shrinks: false,
-            ..self.settings.clone()
-        };
+    fn run_unshrunk(
+        &self,
+        scenario: &Scenario,
+        change: impl FnOnce(&mut Options),
+    ) -> Result<ScenarioResult> {
+        let mut options = Options::new(self.settings.clone());
+        options.settings.shrinks = false;
+        change(&mut options);
         let (folder, scenarios) = (&self.variant.exercise.folder, slice::from_ref(scenario));
-        cancellable::run_recorded(&self.executable, folder, scenarios, &settings, &|_| {}).await
+        let runs = grader::run_all(&self.executable, folder, scenarios, &options, &|_| {});
+        Ok(block_on(runs)?.remove(0).result)
     }
 
     /// Searches on one processor for a failure that the usual seeds miss, for up to `limit`.
@@ -284,14 +287,10 @@ impl<'c> Program<'c> {
             folder, scenarios, ..
         } = self.variant.exercise;
         // The author repeats what this finds with `cargo test`, which has no extended search.
-        let rounds = deep::rounds(
-            &self.executable,
-            folder,
-            scenarios,
-            &self.settings,
-            on_depth,
-        );
-        let found = block_on(async { timeout(limit, without_extended_search(rounds)).await })?;
+        let mut options = Options::new(self.settings.clone());
+        options.skips_extended_search = true;
+        let rounds = deep::until_failure(&self.executable, folder, scenarios, &options, on_depth);
+        let found = block_on(async { timeout(limit, rounds).await })?;
         found.ok().transpose()
     }
 

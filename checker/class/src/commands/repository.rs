@@ -11,7 +11,7 @@ use course::error::{Error, Result};
 use course::exit::Exit;
 use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
-use runner::grading::{CostNotes, Graded};
+use runner::grading::Graded;
 use story::text::wrap;
 
 use crate::repository::{self, Destination, Measurements, Project, SuiteResult};
@@ -34,10 +34,11 @@ pub fn repository(
     let mut suites = Vec::new();
     for &milestone in &project.milestones {
         out.flush()?;
-        let suite = match repository::grade(course, milestone)? {
+        let result = repository::grade(course, milestone)?;
+        let suite = match result.graded {
             Graded::Ran(scenarios) => SuiteResult {
                 milestone,
-                is_cut_short: CostNotes::read(&course.root, milestone, &scenarios).is_cut_short(),
+                is_cut_short: result.cost_notes.is_cut_short(),
                 scenarios,
             },
             Graded::DoesNotCompile { messages } => {

@@ -34,10 +34,9 @@ use crate::confine::{Confinement, Level, Limits, Purpose, runtime, starters};
 use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
 use course::model::{self, Course, Exercise};
-use runner::grading::cancellable::{run_extended, run_own};
+use runner::grading::grader::{run_extended, run_own};
 use runner::grading::outcome::{Kind, Outcome};
-use runner::grading::process_options::limiting_extended_search;
-use runner::grading::{Launch, ScenarioRun, Settings};
+use runner::grading::{Launch, Options, ScenarioRun, Settings};
 use runner::processes::block_on;
 use runner::stub::{stub_of, without_api_path};
 
@@ -423,7 +422,8 @@ impl<'c> Grader<'c> {
             ..self.settings(&program.suite, seconds)
         };
         let (Program { suite, folder }, scenarios) = (program, slice::from_ref(scenario));
-        Ok(block_on(run_own(suite, folder, scenarios, &settings, &|_| {}))?.remove(0))
+        let options = Options::new(settings);
+        Ok(block_on(run_own(suite, folder, scenarios, &options, &|_| {}))?.remove(0))
     }
 
     /// Adds the extended search to a scenario's `own` runs with the usual seeds.
@@ -435,12 +435,13 @@ impl<'c> Grader<'c> {
         own: ScenarioRun,
     ) -> Result<ScenarioRun> {
         let (Program { suite, folder }, scenarios) = (program, slice::from_ref(scenario));
-        let settings = self.settings(suite, seconds);
-        let search = run_extended(suite, folder, scenarios, vec![own], &settings, &|_| {});
-
+        let mut options = Options::new(self.settings(suite, seconds));
         // The system limits only single processes.
         let limit = Duration::from_secs(PROCESSOR.min(EXTENDED_SEARCH_FACTOR * seconds));
-        Ok(block_on(limiting_extended_search(limit, search))?.remove(0))
+        options.extended_search_limit = Some(limit);
+
+        let search = run_extended(suite, folder, scenarios, vec![own], &options, &|_| {});
+        Ok(block_on(search)?.remove(0))
     }
 
     /// `seconds` is the limit on processor time.

@@ -7,9 +7,9 @@ use course::manifest::read_experiments;
 use course::model::{Course, Exercise};
 use course::recordings::debrief::Figure;
 use runner::debrief::{self, Suite};
-use runner::grading::process_options::without_extended_search;
-use runner::grading::{Build, Graded, Outcome, ScenarioResult, Settings, cancellable};
-use runner::processes::block_on;
+use runner::grading::{
+    Build, ExerciseResult, Options, Outcome, ScenarioResult, Settings, grade_exercise,
+};
 
 /// The results of one milestone's suite.
 pub struct SuiteResult<'c> {
@@ -47,15 +47,17 @@ impl SuiteResult<'_> {
 }
 
 /// Makes the same runs as `cargo test`, which does not know the course's number of seeds.
-pub fn grade(course: &Course, milestone: &Exercise) -> Result<Graded> {
+pub fn grade(course: &Course, milestone: &Exercise) -> Result<ExerciseResult> {
     let settings = Settings {
         seeds: None,
         ..Settings::new(&course.grading)
     };
+    let mut options = Options::new(settings);
+    options.skips_extended_search = true;
+
     let bar = Bar::new();
     let on_event = |event| bar.take_in(&event);
-    let graded = cancellable::grade(&course.root, milestone, &settings, &on_event);
-    block_on(without_extended_search(graded))?
+    grade_exercise(&course.root, milestone, &options, &on_event)
 }
 
 /// The ungraded results. Default: none.

@@ -10,6 +10,8 @@ mod events;
 mod failure;
 mod fault_summary;
 pub mod other_calls;
+pub mod record_notes;
+pub mod record_text;
 
 pub use check_message::{CheckMessage, expected_and_actual};
 pub use difference::Side;

@@ -9,7 +9,7 @@ use tokio::io::AsyncRead;
 use tokio::process::Command;
 
 use super::manifest_errors;
-use super::messages::{Output, Warning};
+use super::messages::{FullOutput, Output};
 use crate::processes::{Group, drain, failed};
 use course::error::Result;
 
@@ -45,15 +45,14 @@ impl<'a> Call<'a> {
 /// # Errors
 /// If cargo cannot be started. A failed build is not an error.
 pub async fn call(call: Call<'_>, on_progress: &dyn Fn(String)) -> Result<Output> {
-    call_with_warnings(call, on_progress, &mut Vec::new()).await
+    Ok(call_in_full(call, on_progress).await?.output)
 }
 
-/// Like [`call`], and collects the warnings with their places.
-pub(crate) async fn call_with_warnings(
+/// Like [`call`], with all that cargo has reported.
+pub(crate) async fn call_in_full(
     call: Call<'_>,
     on_progress: &dyn Fn(String),
-    warnings: &mut Vec<Warning>,
-) -> Result<Output> {
+) -> Result<FullOutput> {
     let mut command = Command::new(tool("cargo"));
     let format = if call.color {
         "json-diagnostic-rendered-ansi"
@@ -73,13 +72,10 @@ pub(crate) async fn call_with_warnings(
     let cannot_start = |error| failed("start cargo", error);
     let mut group = Group::spawn(command, None).await.map_err(cannot_start)?;
     let (stdout, stderr) = group.outputs();
-    let mut output = Output::default();
+    let mut full = FullOutput::default();
     let mut said = String::new();
     let (_, _, status) = tokio::join!(
-        each_line(stdout, |line| {
-            output.take_in(line);
-            warnings.extend(Warning::parse(line));
-        }),
+        each_line(stdout, |line| full.take_in(line)),
         each_line(stderr, |line| {
             if let Some(doing) = progress(line) {
                 on_progress(doing);
@@ -89,12 +85,14 @@ pub(crate) async fn call_with_warnings(
         }),
         group.wait_for_build(),
     );
+
+    let output = &mut full.output;
     output.succeeded = status.map_err(cannot_start)?.success();
     if !output.succeeded && output.packages.is_empty() {
         said = manifest_errors::with_advice(call.root, said);
     }
     output.said = said;
-    Ok(output)
+    Ok(full)
 }
 
 /// The program `cargo`, `rustc` or `rustfmt`. When cargo runs this program, it sets variables with their paths, which avoids

@@ -1,6 +1,6 @@
 //! Cargo's messages with `--message-format=json`, grouped by package.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
@@ -19,6 +19,29 @@ pub struct Output {
     pub said: String,
     /// Whether cargo succeeded.
     pub succeeded: bool,
+}
+
+/// All that cargo has reported in a call.
+#[derive(Default)]
+pub(crate) struct FullOutput {
+    pub output: Output,
+    /// The warnings, with their places.
+    pub warnings: Vec<Warning>,
+    /// The packages with an artifact that was not up to date.
+    pub compiled: BTreeSet<String>,
+}
+
+impl FullOutput {
+    /// Like [`Output::take_in`].
+    pub fn take_in(&mut self, text: &str) {
+        self.warnings.extend(Warning::parse(text));
+        if let Ok(line) = serde_json::from_str::<Line>(text) {
+            if line.fresh == Some(false) {
+                self.compiled.insert(name(&line.package_id).to_owned());
+            }
+            self.output.add(line);
+        }
+    }
 }
 
 /// The result for a package.
@@ -136,16 +159,20 @@ impl Output {
     /// Adds a line of cargo's standard output. Ignores other lines, because procedural macros and build scripts print there
     /// too.
     pub fn take_in(&mut self, line: &str) {
-        let Ok(Line {
+        if let Ok(line) = serde_json::from_str(line) {
+            self.add(line);
+        }
+    }
+
+    fn add(&mut self, line: Line) {
+        let Line {
             package_id,
             target,
             message,
             filenames,
             executable,
-        }) = serde_json::from_str(line)
-        else {
-            return;
-        };
+            ..
+        } = line;
         let package = self
             .packages
             .entry(name(&package_id).to_owned())
@@ -221,6 +248,7 @@ struct Line {
     #[serde(default)]
     filenames: Vec<PathBuf>,
     executable: Option<PathBuf>,
+    fresh: Option<bool>,
 }
 
 #[derive(Default, Deserialize)]

@@ -7,10 +7,10 @@ mod messages;
 mod paths;
 mod resolve;
 
-pub(crate) use call::call_with_warnings;
+pub(crate) use call::call_in_full;
 pub use call::{Call, call, tool};
 pub use folders::Folders;
-pub(crate) use messages::compiler_errors;
 pub use messages::{Artifact, Diagnostic, Output, Package, Severity, Warning};
+pub(crate) use messages::{FullOutput, compiler_errors};
 #[doc(hidden)]
 pub use resolve::resolve;

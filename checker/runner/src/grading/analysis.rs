@@ -10,10 +10,9 @@ use formats::plan::Plan;
 use formats::selection::features_of_run;
 use story::can_be_drawn;
 
-use super::Settings;
 use super::attempt::{Call, Mode, attempt};
+use super::options::Options;
 use super::outcome::{ScenarioResult, story};
-use super::process_options::{analyzing, with_assertions};
 
 /// Compares a failure with other runs of its scenario, and of the exercise's last one, which is the most general.
 ///
@@ -22,7 +21,7 @@ pub async fn analyze(
     suite: &Path,
     exercise: &Exercise,
     failure: &ScenarioResult,
-    settings: &Settings,
+    options: &Options,
 ) -> Analysis {
     let story = story(&failure.outcome).filter(|_| exercise.kind.has_nodes());
     let trace = story.and_then(|story| story.trace.as_ref());
@@ -30,11 +29,14 @@ pub async fn analyze(
         return Analysis::default();
     };
     let features = Vec::from_iter(features_of_run(trace).iter().map(u64::to_string)).join("\n");
-    let call = Call::new(suite, &exercise.folder, &failure.test, settings);
-    let own = with_assertions(
-        assertion::Mode::to_repeat(trace),
-        ask(call, Some(&story.plan), &features),
-    );
+    let call = Call::new(suite, &exercise.folder, &failure.test, options);
+    let mut repeating = options.clone();
+    repeating.assertions = assertion::Mode::to_repeat(trace);
+    let repeat = Call {
+        options: &repeating,
+        ..call
+    };
+    let own = ask(repeat, Some(&story.plan), &features);
     let (own, general) = tokio::join!(own, async {
         let last = exercise.scenarios.last();
         let test = &last
@@ -54,13 +56,14 @@ async fn ask(call: Call<'_>, plan: Option<&Plan>, features: &str) -> Option<Anal
     if let Some(plan) = plan {
         fs::write(&plan_file, formats::json::write_plan(plan).ok()?).ok()?;
     }
-    let settings = &Settings {
-        plan: plan.map(|_| plan_file),
-        ..call.settings.clone()
+
+    let mut options = call.options.clone();
+    options.settings.plan = plan.map(|_| plan_file);
+    options.analysis = Some(file.clone());
+    let call = Call {
+        options: &options,
+        ..call
     };
-    let call = Call { settings, ..call };
-    analyzing(&file, attempt(call, Mode::Plain, &mut None, &|_| {}))
-        .await
-        .ok()?;
+    attempt(call, Mode::Plain, &mut None, &|_| {}).await.ok()?;
     serde_json::from_str(&fs::read_to_string(file).ok()?).ok()
 }

@@ -25,7 +25,7 @@ const ASSERTION_SUFFIX: &str = ".assertion";
 
 /// What stands for the test in the names of a result's files. The story of an assertion must not
 /// replace that of its scenario's failure.
-pub(super) fn stem(result: &ScenarioResult) -> String {
+fn stem(result: &ScenarioResult) -> String {
     let suffix = if broken_assertion::is_story(result) {
         ASSERTION_SUFFIX
     } else {

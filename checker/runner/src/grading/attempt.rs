@@ -33,12 +33,12 @@ use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
 
 use super::cpu_time;
 use super::event::Reached;
+use super::options::Options;
 use super::prints::Prints;
-use super::process_options::ProcessOptions;
 use super::secret::token;
 use super::sleep::Sleep;
 use super::usage::{Share, Usage};
-use super::{Launch, SWITCH_VARIABLE, Settings};
+use super::{Launch, SWITCH_VARIABLE};
 use crate::processes::{Capture, Group, PIECE, drain, read_some};
 use course::recordings::record::{Flaw, Record};
 
@@ -83,20 +83,20 @@ pub struct Call<'a> {
     pub cwd: &'a Path,
     /// The test function.
     pub test: &'a str,
-    /// Limits and seeds.
-    pub settings: &'a Settings,
+    /// How to run it.
+    pub options: &'a Options,
     /// The part of the extended search to run, instead of the test's own runs.
     pub part: Option<Part<'a>>,
 }
 
 impl<'a> Call<'a> {
     /// A call for the test's own runs.
-    pub fn new(suite: &'a Path, cwd: &'a Path, test: &'a str, settings: &'a Settings) -> Call<'a> {
+    pub fn new(suite: &'a Path, cwd: &'a Path, test: &'a str, options: &'a Options) -> Call<'a> {
         Call {
             suite,
             cwd,
             test,
-            settings,
+            options,
             part: None,
         }
     }
@@ -166,12 +166,13 @@ pub async fn attempt(
     permit: &mut JobPermit<'_>,
     on_reached: &dyn Fn(Reached),
 ) -> io::Result<Attempt> {
+    let (options, settings) = (call.options, &call.options.settings);
     let folder = tempfile::tempdir()?;
     let path = folder.path().join("record");
     let token = token()?;
     let mut group = start(call, mode, &path, &token).await?;
-    limit_memory(&group, call.settings.memory);
-    if ProcessOptions::current().has_low_priority {
+    limit_memory(&group, settings.memory);
+    if options.has_low_priority {
         lower_priority(&group);
     }
     let (mut stdout, mut stderr) = group.outputs();
@@ -192,18 +193,16 @@ pub async fn attempt(
     let unshared = Usage::default();
     let usage = call.part.map_or(&unshared, |part| part.usage);
     let (mut slept, mut computed) = (Share::of(&usage.sleep), Share::of(&usage.processor));
-    let processor_limit = call
-        .part
-        .and(ProcessOptions::current().extended_search_limit);
+    let processor_limit = call.part.and(options.extended_search_limit);
 
     let begun = Instant::now();
     let mut last_progress = begun;
     let mut used = cpu_time::used(group.id());
-    let mut is_starting = matches!(call.settings.launch, Launch::Test);
+    let mut is_starting = matches!(settings.launch, Launch::Test);
     let mut sleep = Sleep::start();
     let (mut reported, mut reported_at) = (Reached::default(), begun);
-    let lets_others_start = ProcessOptions::current().lets_others_start;
-    let mut ticks = interval(match call.settings.launch {
+    let lets_others_start = options.lets_others_start;
+    let mut ticks = interval(match settings.launch {
         Launch::Test => TICK,
         Launch::Confined(_) => UNWATCHED_TICK,
     });
@@ -238,20 +237,20 @@ pub async fn attempt(
                     break End::InvalidRecord;
                 }
                 let silence = last_progress.elapsed();
-                if silence >= call.settings.patience && (!is_starting || silence >= START_TIMEOUT) {
+                if silence >= settings.patience && (!is_starting || silence >= START_TIMEOUT) {
                     let now = cpu_time::used(group.id());
                     let meanwhile = now.zip(used).map(|(now, used)| now.saturating_sub(used));
-                    let mut patience = call.settings.patience;
+                    let mut patience = settings.patience;
                     if mode != Mode::Plain && record.entering().is_none() {
                         patience *= PATIENCE_OUTSIDE_CALLBACKS;
                     }
-                    let asleep_for = call.settings.patience * call.settings.idle;
+                    let asleep_for = settings.patience * settings.idle;
                     let is_asleep = silence >= asleep_for && !cpu_time::is_waiting_for_the_machine(group.id());
                     if is_asleep || cpu_time::is_timed_out(silence, meanwhile, patience) {
                         break End::Silent;
                     }
                 }
-                if let Some(limit) = call.settings.sleep && slept.update(sleep.total(group.id())) > limit {
+                if let Some(limit) = settings.sleep && slept.update(sleep.total(group.id())) > limit {
                     break End::Overslept(limit);
                 }
                 if let Some(limit) = processor_limit
@@ -286,7 +285,7 @@ pub(super) async fn start(
     token: &str,
 ) -> io::Result<Group> {
     let orders = orders(call, mode, token);
-    match &call.settings.launch {
+    match &call.options.settings.launch {
         Launch::Test => Group::spawn(test(call, &orders, record), None).await,
         Launch::Confined(confine) => {
             File::create_new(record)?;
@@ -306,7 +305,7 @@ pub(super) async fn start(
 
 /// The orders for the suite, under the names that [`formats::record`] defines.
 fn orders(call: Call<'_>, mode: Mode, token: &str) -> Vec<(&'static str, OsString)> {
-    let settings = call.settings;
+    let (options, settings) = (call.options, &call.options.settings);
     let plan = settings.plan.as_deref().map(|plan| {
         // The suite runs in another folder, so the path must be absolute.
         std::path::absolute(plan)
@@ -333,30 +332,16 @@ fn orders(call: Call<'_>, mode: Mode, token: &str) -> Vec<(&'static str, OsStrin
         ),
         (
             IGNORE_VARIABLE,
-            ProcessOptions::current()
-                .ignored_request
-                .map(OsString::from),
+            options.ignored_request.as_ref().map(OsString::from),
         ),
         (
             ANALYSIS_VARIABLE,
-            ProcessOptions::current().analysis.map(OsString::from),
+            options.analysis.as_ref().map(OsString::from),
         ),
-        (
-            COSTS_VARIABLE,
-            ProcessOptions::current().costs.map(OsString::from),
-        ),
-        (
-            SAMPLE_VARIABLE,
-            ProcessOptions::current().samples.then(|| "1".into()),
-        ),
-        (
-            ONLY_VARIABLE,
-            ProcessOptions::current().run_kind.map(OsString::from),
-        ),
-        (
-            ASSERTIONS_VARIABLE,
-            Some(ProcessOptions::current().assertions.name().into()),
-        ),
+        (COSTS_VARIABLE, options.costs.as_ref().map(OsString::from)),
+        (SAMPLE_VARIABLE, options.samples.then(|| "1".into())),
+        (ONLY_VARIABLE, options.run_kind.as_ref().map(OsString::from)),
+        (ASSERTIONS_VARIABLE, Some(options.assertions.name().into())),
         (JOURNAL_VARIABLE, number(journal)),
         (THOROUGH_VARIABLE, settings.is_thorough.then(|| "1".into())),
         (UNSHRUNK_VARIABLE, (!settings.shrinks).then(|| "1".into())),

@@ -8,10 +8,13 @@ use tokio::sync::mpsc::unbounded_channel;
 use tokio::time::timeout;
 
 use super::extended_search::run_all;
-use super::{Event, ScenarioResult, Settings, assertions, fresh_secret};
+use super::{Event, Options, ScenarioResult, Settings, assertions, fresh_secret};
 use crate::processes::block_on;
 use course::error::Result;
 use course::model::Scenario;
+
+#[doc(hidden)]
+pub use crate::released::grading::rounds;
 
 /// How far a search has come.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -51,27 +54,29 @@ pub fn search(
     limit: Duration,
     on_depth: &dyn Fn(Depth),
 ) -> Result<Option<DeepFailure>> {
-    block_on(async { timeout(limit, rounds(suite, cwd, scenarios, settings, on_depth)).await })?
+    let options = Options::new(settings.clone());
+    let rounds = until_failure(suite, cwd, scenarios, &options, on_depth);
+    block_on(async { timeout(limit, rounds).await })?
         .ok()
         .transpose()
 }
 
-/// Runs rounds until a scenario fails. Dropping the future ends the search. Inside
-/// [`assertions::checking`], a broken assertion ends it, too.
+/// Runs rounds until a scenario fails. Dropping the future ends the search. With
+/// [`Options::checking_assertions`], a broken assertion ends it, too.
 ///
 /// # Errors
 /// If the system has no random numbers.
-pub async fn rounds(
+pub async fn until_failure(
     suite: &Path,
     cwd: &Path,
     scenarios: &[Scenario],
-    settings: &Settings,
+    options: &Options,
     on_depth: &dyn Fn(Depth),
 ) -> Result<DeepFailure> {
-    let (mut settings, mut depth) = (settings.clone(), Depth::default());
+    let (mut options, mut depth) = (options.clone(), Depth::default());
     loop {
         let secret = fresh_secret()?;
-        round(&mut settings, &secret);
+        round(&mut options.settings, &secret);
         let (failed, mut failures) = unbounded_channel();
         let done = RefCell::new(vec![0; scenarios.len()]);
         let unfinished = Cell::new(scenarios.len());
@@ -88,11 +93,11 @@ pub async fn rounds(
         };
         let (runs, failure) = tokio::select! {
             // The last scenario of a round fails in the same step in which the round ends.
-            runs = run_all(suite, cwd, scenarios, &settings, &on_event) => (runs, failures.try_recv().ok()),
+            runs = run_all(suite, cwd, scenarios, &options, &on_event) => (runs, failures.try_recv().ok()),
             failure = failures.recv() => (Vec::new(), failure),
         };
         let failure = match failure {
-            None => assertions::explain(suite, cwd, scenarios, &runs, &settings).await,
+            None => assertions::explain(suite, cwd, scenarios, &runs, &options).await,
             found => found,
         };
         if let Some(result) = failure {

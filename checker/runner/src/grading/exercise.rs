@@ -10,16 +10,15 @@ use tokio::sync::Notify;
 use tokio::time::timeout;
 
 use super::build::{Build, FirstBuild, build, first_build};
-use super::cost_notes::CostNotes;
 use super::event::Event;
+use super::exercise_result::{CostNotes, ExerciseResult};
 use super::extended_search::run_extended;
 use super::mistakes::give_hints;
 use super::outcome::{Graded, Outcome, ScenarioResult, story};
-use super::process_options::letting_others_start;
-use super::reuse::VerdictCache;
+use super::reuse::{VerdictCache, Verdicts};
 use super::scenario::{ScenarioRun, announce, run_own};
 use super::steps::{FailureGate, Steps};
-use super::{Scan, Settings, artifact, assertions, start_order};
+use super::{Options, Scan, artifact, assertions, connections, start_order};
 use crate::interface::with_required_edits;
 use course::error::{Error, Result};
 use course::model::{Exercise, Scenario};
@@ -40,18 +39,19 @@ struct Focus<'s> {
     wants_assertion_early: bool,
 }
 
-/// Builds and runs all scenarios of an exercise. See [`super::grade`].
+/// Builds and runs all scenarios of an exercise. Saves the plan, the trace and the picture of each
+/// failure in `target/faultline`.
 ///
 /// # Errors
 /// If cargo cannot be started, or if the course does not build.
 pub async fn grade(
     root: &Path,
     exercise: &Exercise,
-    settings: &Settings,
+    options: &Options,
     on_event: &dyn Fn(Event),
-) -> Result<Graded> {
+) -> Result<ExerciseResult> {
     let (all, focus) = (&exercise.scenarios, Focus::default());
-    build_and_run(root, exercise, all, &focus, settings, on_event).await
+    build_and_run(root, exercise, all, &focus, options, on_event).await
 }
 
 /// Like [`grade`], but only some of the scenarios.
@@ -69,15 +69,15 @@ pub async fn grade_scenarios(
     exercise: &Exercise,
     scenarios: &[Scenario],
     last: Option<&Scenario>,
-    settings: &Settings,
+    options: &Options,
     on_event: &dyn Fn(Event),
-) -> Result<Graded> {
+) -> Result<ExerciseResult> {
     let focus = Focus {
         last,
         steps: Steps::read(exercise),
         wants_assertion_early: true,
     };
-    build_and_run(root, exercise, scenarios, &focus, settings, on_event).await
+    build_and_run(root, exercise, scenarios, &focus, options, on_event).await
 }
 
 async fn build_and_run(
@@ -85,10 +85,10 @@ async fn build_and_run(
     exercise: &Exercise,
     scenarios: &[Scenario],
     focus: &Focus<'_>,
-    settings: &Settings,
+    options: &Options,
     on_event: &dyn Fn(Event),
-) -> Result<Graded> {
-    let built = match first_build(root, &exercise.id, settings.color, on_event).await? {
+) -> Result<ExerciseResult> {
+    let built = match first_build(root, &exercise.id, options.settings.color, on_event).await? {
         FirstBuild::Quick(Build::Ready { suite }) => {
             let if_certain = |event| match &event {
                 Event::Failed(result) if depends_on_build(result) => {}
@@ -100,15 +100,16 @@ async fn build_and_run(
                 &suite,
                 scenarios,
                 focus,
-                settings,
+                options,
                 &if_certain,
             );
-            if let Ok(Graded::Ran(results)) = timeout(QUICK_GRADING_LIMIT, Box::pin(grading)).await
+            if let Ok(result) = timeout(QUICK_GRADING_LIMIT, Box::pin(grading)).await
+                && let Graded::Ran(results) = &result.graded
                 && !results.iter().any(depends_on_build)
             {
-                return Ok(Graded::Ran(results));
+                return Ok(result);
             }
-            build(root, &exercise.id, settings.color, on_event).await?
+            build(root, &exercise.id, options.settings.color, on_event).await?
         }
         FirstBuild::Quick(built) | FirstBuild::Optimized(built) => built,
     };
@@ -117,11 +118,11 @@ async fn build_and_run(
         Build::Ready { suite } => suite,
         Build::DoesNotCompile { messages } => {
             let messages = with_required_edits(root, exercise, messages);
-            return Ok(Graded::DoesNotCompile { messages });
+            return Ok(Graded::DoesNotCompile { messages }.into());
         }
         Build::Broken { messages } => return Err(Error::DoesNotBuild { messages }),
     };
-    Ok(run_and_save(root, exercise, &suite, scenarios, focus, settings, on_event).await)
+    Ok(run_and_save(root, exercise, &suite, scenarios, focus, options, on_event).await)
 }
 
 /// Whether the optimized build might give another result, because it needs less time, stack and memory.
@@ -138,16 +139,16 @@ pub async fn grade_built(
     exercise: &Exercise,
     suite: &Path,
     scenarios: &[Scenario],
-    settings: &Settings,
+    options: &Options,
     on_event: &dyn Fn(Event),
-) -> Graded {
+) -> ExerciseResult {
     run_and_save(
         root,
         exercise,
         suite,
         scenarios,
         &Focus::default(),
-        settings,
+        options,
         on_event,
     )
     .await
@@ -159,46 +160,50 @@ async fn run_and_save(
     suite: &Path,
     scenarios: &[Scenario],
     focus: &Focus<'_>,
-    settings: &Settings,
+    options: &Options,
     on_event: &dyn Fn(Event),
-) -> Graded {
+) -> ExerciseResult {
     on_event(Event::Built {
         scenarios: scenarios.len(),
     });
     let scan = Scan::of(root, exercise);
-    let settings = &Settings {
-        keeps_prints: scan.prints,
-        ..settings.clone()
-    };
+    let mut options = options.clone().checking_assertions();
+    options.settings.keeps_prints = scan.prints;
+
     let cache =
-        VerdictCache::new(root, exercise, suite, scenarios, settings).filter(|_| !scan.reads_clock);
-    let cached = cache.as_ref().and_then(|cache| cache.read(scenarios));
-    // Without its note, a pass could look more thorough than it was.
-    let mut results = match cached
-        .filter(|results| CostNotes::stored(root, exercise, results).is_some())
-        .filter(|results| assertions::is_stored(root, exercise, results))
-    {
-        Some(results) => {
-            for (index, result) in results.iter().enumerate() {
-                announce(result, index, on_event);
+        VerdictCache::new(root, exercise, suite, scenarios, &options).filter(|_| !scan.reads_clock);
+    let verdicts = match cache.as_ref().and_then(|cache| cache.read(scenarios)) {
+        Some(verdicts) => {
+            for (index, run) in verdicts.runs.iter().enumerate() {
+                announce(&run.result, index, on_event);
             }
-            results
+            verdicts
         }
         None => {
-            let results = run(root, exercise, suite, scenarios, focus, settings, on_event);
-            let results = assertions::checking(results).await;
+            let running = run(root, exercise, suite, scenarios, focus, &options, on_event);
+            // Each caller would otherwise hold a copy of this large future on the stack.
+            let verdicts = Box::pin(running).await;
             if let Some(cache) = &cache {
-                cache.write(&results);
+                cache.write(&verdicts);
             }
-            results
+            verdicts
         }
     };
+    connections::remember(root, exercise, &verdicts.runs);
+
+    let cost_notes = CostNotes::of_runs(&verdicts.runs);
+    let mut assertion = verdicts.assertion;
+    let mut results = Vec::from_iter(verdicts.runs.into_iter().map(|run| run.result));
     give_hints(exercise, &scan, &mut results);
-    for result in &mut results {
+    for result in assertion.iter_mut().chain(&mut results) {
         // Ignore errors: the verdict is valid without its files, and `replay` says if they are missing.
         let _ = artifact::save(root, exercise, result);
     }
-    Graded::Ran(results)
+    ExerciseResult {
+        graded: Graded::Ran(results),
+        cost_notes,
+        assertion,
+    }
 }
 
 /// Runs the scenarios, beginning with those in `focus`. The results are in the order of `scenarios`.
@@ -208,9 +213,9 @@ async fn run(
     suite: &Path,
     scenarios: &[Scenario],
     focus: &Focus<'_>,
-    settings: &Settings,
+    options: &Options,
     on_event: &dyn Fn(Event),
-) -> Vec<ScenarioResult> {
+) -> Verdicts {
     let Focus { last, steps, .. } = focus;
     let current = last.and_then(|it| steps.of(&it.test));
     let mut in_order = start_order::arrange(root, exercise, scenarios, *last);
@@ -222,15 +227,16 @@ async fn run(
     let ((), mut runs) = tokio::join!(
         async {
             if let Some(last) = last {
-                replay(root, exercise, suite, last, settings, on_event).await;
+                replay(root, exercise, suite, last, options, on_event).await;
             }
             replayed.notify_one();
         },
         async {
             let _ = timeout(HEAD_START, replayed.notified()).await;
             let folder = &exercise.folder;
-            let own = run_own(suite, folder, &in_order, settings, &through_gate);
-            let own = letting_others_start(own).await;
+            let mut own_options = options.clone();
+            own_options.lets_others_start = true;
+            let own = run_own(suite, folder, &in_order, &own_options, &through_gate).await;
             // Parts are spread evenly anyway, so their effort must not affect the order.
             start_order::remember(root, exercise, &own);
 
@@ -239,22 +245,17 @@ async fn run(
             if focus.wants_assertion_early
                 && searches_on
                 && let Some(story) =
-                    assertions::explain(suite, folder, scenarios, &own, settings).await
+                    assertions::explain(suite, folder, scenarios, &own, options).await
             {
                 on_event(Event::Failed(Box::new(story)));
             }
-            run_extended(suite, folder, &in_order, own, settings, on_event).await
+            run_extended(suite, folder, &in_order, own, options, on_event).await
         }
     );
 
     runs.order_by_key(|run| scenarios.iter().position(|it| it.test == run.result.test));
-    assertions::store(root, exercise, suite, &runs, settings).await;
-    let notes = CostNotes::of_runs(&runs);
-    let results: Vec<ScenarioResult> = runs.into_iter().map(|run| run.result).collect();
-    if settings.plan.is_none() && settings.seed.is_none() {
-        notes.store(root, exercise, &results);
-    }
-    results
+    let assertion = assertions::story_beside(exercise, suite, &runs, options).await;
+    Verdicts { runs, assertion }
 }
 
 /// Runs the saved plan of a scenario, and reports it if it still has a story.
@@ -263,17 +264,15 @@ async fn replay(
     exercise: &Exercise,
     suite: &Path,
     scenario: &Scenario,
-    settings: &Settings,
+    options: &Options,
     on_event: &dyn Fn(Event),
 ) {
     let plan = artifact::saved_plan(root, &exercise.id, &scenario.test);
     if !plan.exists() || !exercise.kind.is_replayed() {
         return;
     }
-    let settings = Settings {
-        plan: Some(plan),
-        ..settings.clone()
-    };
+    let mut options = options.clone();
+    options.settings.plan = Some(plan);
     let on_event = |event| {
         if matches!(&event, Event::Failed(result) if story(&result.outcome).is_some()) {
             on_event(event);
@@ -283,7 +282,7 @@ async fn replay(
         suite,
         &exercise.folder,
         slice::from_ref(scenario),
-        &settings,
+        &options,
         &on_event,
     )
     .await;

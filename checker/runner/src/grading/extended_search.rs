@@ -10,13 +10,13 @@ use course::model::Scenario;
 use formats::extended_search::MOST_PARTS;
 use tokio::sync::{Semaphore, watch};
 
+use super::Launch;
 use super::attempt::{Call, Part};
 use super::event::{Event, Reached};
+use super::options::Options;
 use super::part_results::add_part;
-use super::process_options::ProcessOptions;
 use super::scenario::{self, ScenarioRun, run_own};
 use super::usage::Usage;
-use super::{Launch, Settings};
 use crate::processes::join_all;
 
 /// Runs all `scenarios` of a suite, several at the same time: first their own runs, and then their
@@ -25,11 +25,11 @@ pub async fn run_all(
     suite: &Path,
     cwd: &Path,
     scenarios: &[Scenario],
-    settings: &Settings,
+    options: &Options,
     on_event: &dyn Fn(Event),
 ) -> Vec<ScenarioRun> {
-    let own = run_own(suite, cwd, scenarios, settings, on_event).await;
-    run_extended(suite, cwd, scenarios, own, settings, on_event).await
+    let own = run_own(suite, cwd, scenarios, options, on_event).await;
+    run_extended(suite, cwd, scenarios, own, options, on_event).await
 }
 
 /// Adds their extended searches to the results of the `own` runs of `scenarios`.
@@ -40,18 +40,18 @@ pub async fn run_extended(
     cwd: &Path,
     scenarios: &[Scenario],
     own: Vec<ScenarioRun>,
-    settings: &Settings,
+    options: &Options,
     on_event: &dyn Fn(Event),
 ) -> Vec<ScenarioRun> {
     assert_eq!(scenarios.len(), own.len());
-    if !is_wanted(&own, settings) {
+    if !is_wanted(&own, options) {
         return own;
     }
 
     let mut searches = Vec::new();
     for (index, (scenario, own)) in scenarios.iter().zip(own).enumerate() {
         searches.push(Search {
-            call: Call::new(suite, cwd, &scenario.test, settings),
+            call: Call::new(suite, cwd, &scenario.test, options),
             scenario,
             index,
             parts: own.parts_left(),
@@ -66,7 +66,7 @@ pub async fn run_extended(
     }
 
     // The semaphore is fair, so the parts start in this order.
-    let permits = Semaphore::new(settings.jobs.max(1));
+    let permits = Semaphore::new(options.settings.jobs.max(1));
     let mut parts = Vec::new();
     for number in 1..=MOST_PARTS {
         for search in searches.iter().filter(|search| number <= search.parts) {
@@ -79,11 +79,11 @@ pub async fn run_extended(
     totals.collect()
 }
 
-fn is_wanted(own: &[ScenarioRun], settings: &Settings) -> bool {
-    if ProcessOptions::current().skips_extended_search {
+fn is_wanted(own: &[ScenarioRun], options: &Options) -> bool {
+    if options.skips_extended_search {
         return false;
     }
-    match settings.launch {
+    match options.settings.launch {
         // The reader already has something to fix, and should not wait for more.
         Launch::Test => own.iter().all(ScenarioRun::has_passed),
         // Otherwise, a shallow bug would hide a deep one, and so earn points.
@@ -130,7 +130,7 @@ impl Search<'_> {
         let is_next = |standing: &Standing| standing.passed + 1 == number;
 
         // Shrinking can take far longer than a part, and is wasted if a lower part fails, too.
-        let shrinks = self.call.settings.shrinks && is_next(&self.standing.borrow());
+        let shrinks = self.call.options.settings.shrinks && is_next(&self.standing.borrow());
         let mut run = self.run_part(number, shrinks).await;
         if run.has_passed() {
             drop(permit);
@@ -148,7 +148,7 @@ impl Search<'_> {
         self.wait_until(&is_next).await;
 
         // A hang or a crash leaves no record, and nothing to shrink.
-        if self.call.settings.shrinks && !shrinks && !run.record.is_empty() {
+        if self.call.options.settings.shrinks && !shrinks && !run.record.is_empty() {
             let shrunk = self.run_part(number, true).await;
             // Code that is not deterministic gets no second chance.
             if !shrunk.has_passed() {
@@ -162,12 +162,10 @@ impl Search<'_> {
     }
 
     async fn run_part(&self, number: u64, shrinks: bool) -> ScenarioRun {
-        let settings = Settings {
-            shrinks,
-            ..self.call.settings.clone()
-        };
+        let mut options = self.call.options.clone();
+        options.settings.shrinks = shrinks;
         let call = Call {
-            settings: &settings,
+            options: &options,
             part: Some(Part {
                 number,
                 usage: &self.usage,

@@ -13,8 +13,8 @@ use formats::record::Story;
 use formats::{Chart, Family, Time};
 use serde::{Deserialize, Serialize};
 
-use super::Scan;
 use super::outcome::{Outcome, ScenarioResult, story};
+use super::{HintTopics, Scan};
 use course::manifest::read_failure_hints;
 use course::model::{Exercise, Kind};
 use story::timeline::Timeline;
@@ -90,30 +90,6 @@ pub struct FailureSignature {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     complete: bool,
 }
-
-/// The words of hints that only make sense if one of these faults is in the story.
-const MEANT: [(&[Family], &[&str]); 6] = [
-    (
-        &[Family::Clock],
-        &["clocks can differ", "clocks differ", "skew"],
-    ),
-    (&[Family::Crash], &["crash", "restart"]),
-    (&[Family::Partition], &["cut off", "partition"]),
-    (&[Family::Pause], &["pause"]),
-    // With its space, so that "familiar" does not count.
-    (&[Family::Lie], &[" liar"]),
-    (
-        &[Family::Loss, Family::Partition, Family::Crash],
-        &[
-            "is lost",
-            "was lost",
-            "be lost",
-            "got lost",
-            "get lost",
-            "lost message",
-        ],
-    ),
-];
 
 impl FailureSignature {
     /// What this outcome looks like; `None` if nothing failed.
@@ -197,7 +173,7 @@ impl FailureSignature {
             !exercise.kind.has_nodes()
                 || exercise
                     .hint(name)
-                    .is_some_and(|hint| fits(hint, &self.faults))
+                    .is_some_and(|hint| HintTopics::of(hint).fit(&self.faults))
         };
         let specific = self.hint_by_likeness(known, test);
         let general = Some(test).filter(|_| !self.belongs_elsewhere(known, test));
@@ -376,15 +352,6 @@ pub(super) fn faults(story: &Story) -> BTreeSet<Family> {
     let spans = story.trace.iter().flat_map(|trace| &trace.spans);
     let seen = spans.map(|span| span.what.family());
     planned.chain(seen).collect()
-}
-
-/// Whether a hint speaks only of faults that are in the story.
-fn fits(hint: &str, seen: &BTreeSet<Family>) -> bool {
-    let hint = hint.to_lowercase();
-    MEANT.iter().all(|(faults, words)| {
-        words.iter().all(|word| !hint.contains(word))
-            || faults.iter().any(|fault| seen.contains(fault))
-    })
 }
 
 /// Each word once, in alphabetical order.

@@ -1,8 +1,8 @@
 //! Builds an exercise's suite and runs it, with one supervised process per scenario, and one per
 //! part of an extended search.
 //!
-//! The functions here block. Ctrl-C interrupts them and kills every child process. Watch mode uses their `async` versions in
-//! [`cancellable`]: dropping the future kills the child processes immediately.
+//! The functions here block. Ctrl-C interrupts them and kills every child process. Those in
+//! [`cancellable`] and [`grader`] are `async`: dropping the future kills the child processes.
 
 mod analysis;
 mod artifact;
@@ -11,19 +11,21 @@ mod attempt;
 mod broken_assertion;
 mod build;
 mod classify;
-mod cost_notes;
+mod connections;
 mod cpu_time;
 pub mod deep;
 mod enclosing_function;
 mod event;
 mod exercise;
+mod exercise_result;
 mod extended_search;
+mod hint_topics;
 pub mod mistakes;
+mod options;
 pub mod outcome;
 mod own_test;
 mod part_results;
 mod prints;
-pub mod process_options;
 mod ranking;
 mod reuse;
 mod sample;
@@ -47,7 +49,10 @@ use course::model::{Exercise, Scenario};
 
 use crate::processes::block_on;
 
+#[doc(hidden)]
 pub use crate::interface::CONTRACT_ADVICE;
+#[doc(hidden)]
+pub use crate::released::{grading::grade_blocking as grade, process_options};
 pub use artifact::{
     about, artifact_folder, draw, draw_analyzed, draw_run, last_plan, plan_of, save, saved_picture,
     saved_plan, saved_trace, slug,
@@ -55,9 +60,13 @@ pub use artifact::{
 #[doc(hidden)]
 pub use build::UNOPTIMIZED_SIMULATOR;
 pub use build::{Build, compiler_warnings};
-pub use cost_notes::CostNotes;
+#[doc(hidden)]
+pub use connections::uses_connections;
 pub use event::{Event, Reached};
+pub use exercise_result::{CostNotes, ExerciseResult};
+pub use hint_topics::HintTopics;
 pub use mistakes::give_hints;
+pub use options::Options;
 pub use outcome::{Graded, Outcome, ScenarioResult, story};
 pub use own_test::OwnTest;
 pub use ranking::{failures, primary_failure, rank_failures, story_size};
@@ -105,32 +114,40 @@ pub fn run_recorded(
     settings: &Settings,
     on_event: &dyn Fn(Event),
 ) -> Result<Vec<ScenarioRun>> {
-    block_on(cancellable::run_recorded(
-        suite, cwd, scenarios, settings, on_event,
-    ))
+    let options = Options::new(settings.clone());
+    block_on(grader::run_all(suite, cwd, scenarios, &options, on_event))
 }
 
-/// Builds and runs all scenarios of an exercise. Saves the plan, the trace and the picture of each failure in
-/// `target/faultline`.
+/// Builds and runs all scenarios of an exercise. See [`grader::grade`].
 ///
 /// # Errors
 /// If cargo cannot be started, the course does not build, or the reader interrupts it.
-pub fn grade(
+pub fn grade_exercise(
     root: &Path,
     exercise: &Exercise,
-    settings: &Settings,
+    options: &Options,
     on_event: &dyn Fn(Event),
-) -> Result<Graded> {
-    block_on(cancellable::grade(root, exercise, settings, on_event))?
+) -> Result<ExerciseResult> {
+    block_on(grader::grade(root, exercise, options, on_event))?
 }
 
-/// The same functions as futures, for callers that do other things at the same time.
+/// Grades exercises, and runs the scenarios of built suites.
+///
+/// Dropping one of these futures kills every process it started, with all descendants.
+pub mod grader {
+    pub use super::analysis::analyze;
+    pub use super::exercise::{grade, grade_built, grade_scenarios};
+    pub use super::extended_search::{run_all, run_extended};
+    pub use super::scenario::run_own;
+}
+
+/// Builds as futures, for callers that do other things at the same time.
 ///
 /// Dropping one of these futures kills every process it started, with all descendants.
 pub mod cancellable {
-    pub use super::analysis::analyze;
     pub use super::build::{build, build_with};
-    pub use super::exercise::{grade, grade_built, grade_scenarios};
-    pub use super::extended_search::{run_all as run_recorded, run_extended};
-    pub use super::scenario::run_own;
+    #[doc(hidden)]
+    pub use crate::released::grading::{
+        analyze, grade, grade_built, grade_scenarios, run_extended, run_own, run_recorded,
+    };
 }

@@ -11,7 +11,7 @@ use walkdir::WalkDir;
 
 use super::artifact::{artifact_folder, modified, saved_plan};
 use super::{Build, Event, Graded, Outcome};
-use crate::cargo::{Call, Severity, call_with_warnings};
+use crate::cargo::{self, Call, Severity};
 
 /// A `#[test]` in the reader's `src`, or in another file of `tests` than the suite.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -194,12 +194,7 @@ impl OwnTest {
             color,
             ..Call::new(root, &arguments)
         };
-        let output = call_with_warnings(
-            call,
-            &|doing| on_event(Event::Cargo(doing)),
-            &mut Vec::new(),
-        )
-        .await?;
+        let output = cargo::call(call, &|doing| on_event(Event::Cargo(doing))).await?;
 
         let built = output
             .packages

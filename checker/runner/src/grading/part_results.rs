@@ -2,8 +2,9 @@
 
 use formats::cost_note::CostNote;
 use formats::extended_search::SearchNote;
-use formats::json::write_line_with_notes;
-use formats::record::{Effort, Line, Run, Verdict};
+use formats::notes::Notes;
+use formats::record::{Effort, Run};
+use formats::released::record_text::renumber_run;
 
 use super::outcome::{Crash, Outcome};
 use super::scenario::ScenarioRun;
@@ -12,12 +13,12 @@ use super::scenario::ScenarioRun;
 pub fn add_part(total: &mut ScenarioRun, part: ScenarioRun) {
     assert!(total.has_passed());
     let earlier = total.result.effort;
-    let effort = sum(&earlier, &part.result.effort);
+    let notes = combined_notes(total, &part);
 
-    total.record = combined_record(total, &part, effort).unwrap_or_default();
-    total.result.effort = effort;
-    total.result.outcome = part.result.outcome;
+    *total = part;
+    total.result.effort = sum(&earlier, &total.result.effort);
     renumber_outcome(&mut total.result.outcome, &earlier);
+    total.rewrite_record(&notes);
 }
 
 /// The sums saturate, because a submission's record is not trusted.
@@ -34,35 +35,17 @@ fn sum(earlier: &Effort, part: &Effort) -> Effort {
     }
 }
 
-/// `None` if the part has recorded no verdict.
-fn combined_record(earlier: &ScenarioRun, part: &ScenarioRun, total: Effort) -> Option<Vec<u8>> {
-    let mut line: Line = serde_json::from_str(str::from_utf8(&part.record).ok()?).ok()?;
-    if let Line::Finished {
-        verdict, effort, ..
-    } = &mut line
-    {
-        *effort = total;
-        renumber_verdict(verdict, &earlier.result.effort);
-    }
+fn combined_notes(earlier: &ScenarioRun, part: &ScenarioRun) -> Notes {
+    let (before, mut notes) = (earlier.notes(), part.notes());
+    let assertions = before.assertion.into_iter().chain(notes.assertion);
+    notes.assertion = assertions.min_by_key(|note| note.events);
 
-    let assertions = earlier
-        .assertion_note()
-        .into_iter()
-        .chain(part.assertion_note());
-    let assertion = assertions.min_by_key(|note| note.events);
-    let text = if part.has_passed() {
-        let costs = earlier.cost_note().into_iter().chain(part.cost_note());
-        let cost = costs.reduce(CostNote::merge);
-        write_line_with_notes(
-            &line,
-            cost.as_ref(),
-            Some(&search_note(earlier, part)),
-            assertion.as_ref(),
-        )
-    } else {
-        write_line_with_notes(&line, None, None, assertion.as_ref())
-    };
-    Some(text.ok()?.into_bytes())
+    if part.has_passed() {
+        let costs = before.cost.into_iter().chain(notes.cost);
+        notes.cost = costs.reduce(CostNote::merge);
+        notes.search = Some(search_note(earlier, part));
+    }
+    notes
 }
 
 fn search_note(earlier: &ScenarioRun, part: &ScenarioRun) -> SearchNote {
@@ -74,22 +57,12 @@ fn search_note(earlier: &ScenarioRun, part: &ScenarioRun) -> SearchNote {
     note
 }
 
-fn renumber_verdict(verdict: &mut Verdict, earlier: &Effort) {
-    match verdict {
-        Verdict::Broken(story) | Verdict::Crashed(story) | Verdict::Storm(story) => {
-            renumber(&mut story.run, earlier);
-        }
-        Verdict::NotDeterministic(difference) => renumber_words(&mut difference.run, earlier),
-        Verdict::Passed | Verdict::NotImplemented(_) | Verdict::SuiteFault(_) => {}
-    }
-}
-
 fn renumber_outcome(outcome: &mut Outcome, earlier: &Effort) {
     match outcome {
         Outcome::Broken(story)
         | Outcome::Storm(story)
         | Outcome::Crashed(Crash::Panicked(story)) => renumber(&mut story.run, earlier),
-        Outcome::NotDeterministic(difference) => renumber_words(&mut difference.run, earlier),
+        Outcome::NotDeterministic(difference) => renumber_run(&mut difference.run, earlier),
         Outcome::NeverReturns(stuck)
         | Outcome::Crashed(
             Crash::StackOverflow(Some(stuck))
@@ -102,7 +75,7 @@ fn renumber_outcome(outcome: &mut Outcome, earlier: &Effort) {
             | Crash::Killed {
                 at: Some(stuck), ..
             },
-        ) => renumber_words(&mut stuck.run, earlier),
+        ) => renumber_run(&mut stuck.run, earlier),
         _ => {}
     }
 }
@@ -113,17 +86,5 @@ fn renumber(run: &mut Run, earlier: &Effort) {
         Run::Schedule { schedule } => *schedule = schedule.saturating_add(earlier.schedules),
         Run::Detour { detour } => *detour = detour.saturating_add(earlier.detours),
         _ => {}
-    }
-}
-
-/// The same for a run in words, such as `schedule 4`.
-fn renumber_words(run: &mut String, earlier: &Effort) {
-    for (prefix, offset) in [
-        ("schedule ", earlier.schedules),
-        ("detour ", earlier.detours),
-    ] {
-        if let Some(Ok(number)) = run.strip_prefix(prefix).map(str::parse::<u64>) {
-            *run = format!("{prefix}{}", number.saturating_add(offset));
-        }
     }
 }

@@ -5,6 +5,7 @@ use course::model::Exercise;
 use formats::Family;
 use formats::order::OrderBy;
 use formats::record::{Run, Story};
+use formats::released::record_text::diagram_rows;
 
 use super::mistakes::faults;
 use super::outcome::{Kind, Outcome, ScenarioResult, story};
@@ -87,8 +88,10 @@ fn rank(outcome: &Outcome) -> (u8, [usize; 4]) {
 /// The numbers of faults, operations and rows in a story. The header of its diagram and the remarks and prints below are not rows,
 /// and neither are the lines of a chart.
 pub fn story_size(story: &Story) -> [usize; 3] {
-    let is_row = |line: &&String| !line.trim_start_matches(['⋮', ' ']).starts_with(['(', '●']);
-    let rows = story.diagram.iter().skip(1).filter(is_row).count();
-    let rows = if story.chart().is_some() { 0 } else { rows };
+    let rows = if story.chart().is_some() {
+        0
+    } else {
+        diagram_rows(story)
+    };
     [story.faults.len(), story.operations.len(), rows]
 }

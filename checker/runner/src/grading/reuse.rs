@@ -7,12 +7,21 @@
 use std::path::Path;
 
 use course::model::{Exercise, Scenario};
-use formats::record::{Line, Verdict};
+use formats::record::{Line, Story, Verdict};
 
-use super::outcome::{Crash, Outcome, ScenarioResult};
-use super::process_options::ProcessOptions;
-use super::settings::{Launch, Settings};
+use super::assertions;
+use super::options::Options;
+use super::outcome::{Crash, Outcome, ScenarioResult, story};
+use super::scenario::ScenarioRun;
+use super::settings::Launch;
 use crate::cache::{Entry, Key};
+
+/// What a suite has reported. It is stored in one piece, so that no pass is reused without its notes.
+pub struct Verdicts {
+    pub runs: Vec<ScenarioRun>,
+    /// The story of a broken assertion.
+    pub assertion: Option<ScenarioResult>,
+}
 
 /// The last verdicts on an exercise. Titles, points and hints are not stored: they always come from the manifest.
 pub struct VerdictCache {
@@ -27,8 +36,9 @@ impl VerdictCache {
         exercise: &Exercise,
         suite: &Path,
         scenarios: &[Scenario],
-        settings: &Settings,
+        options: &Options,
     ) -> Option<VerdictCache> {
+        let settings = &options.settings;
         if settings.plan.is_some()
             || settings.trace.is_some()
             || !matches!(settings.launch, Launch::Test)
@@ -36,7 +46,7 @@ impl VerdictCache {
             return None;
         }
         let mut key = Key::default();
-        key.file(suite).text(&format!("{settings:?}")).environment();
+        key.file(suite).text(&format!("{options:?}")).environment();
         // The suite runs in this folder, and may read data from it.
         key.folder(&exercise.folder, usize::MAX);
 
@@ -44,22 +54,18 @@ impl VerdictCache {
         for scenario in scenarios {
             key.text(&scenario.test);
         }
-        if ProcessOptions::current().skips_extended_search {
-            key.text("without extended search");
-        }
 
         let entry = Entry::new(root, &format!("{}.verdicts", exercise.id));
         Some(VerdictCache { entry, key })
     }
 
     /// The results of these scenarios, if all are known.
-    pub fn read(&self, scenarios: &[Scenario]) -> Option<Vec<ScenarioResult>> {
+    pub fn read(&self, scenarios: &[Scenario]) -> Option<Verdicts> {
         let text = self.entry.read(&self.key)?;
-        let mut results = Vec::new();
+        let mut lines = text.lines();
+        let mut runs = Vec::new();
         for scenario in scenarios {
-            let line = text
-                .lines()
-                .find_map(|line| line.strip_prefix(&scenario.test)?.strip_prefix(' '))?;
+            let line = lines.next()?;
             let Ok(Line::Finished {
                 verdict, effort, ..
             }) = serde_json::from_str(line)
@@ -73,32 +79,44 @@ impl VerdictCache {
                 Verdict::Crashed(story) => Outcome::Crashed(Crash::Panicked(Box::new(story))),
                 _ => return None,
             };
-            results.push(ScenarioResult::new(scenario, outcome, effort));
+            runs.push(ScenarioRun {
+                result: ScenarioResult::new(scenario, outcome, effort),
+                record: line.into(),
+            });
         }
-        Some(results)
+
+        let mut assertion = None;
+        if let Some(line) = lines.next() {
+            let (test, story) = line.split_once(' ')?;
+            let story: Story = serde_json::from_str(story).ok()?;
+            let scenario = scenarios.iter().find(|scenario| scenario.test == test)?;
+            assertion = Some(assertions::as_result(scenario, story));
+        }
+        Some(Verdicts { runs, assertion })
     }
 
     /// Stores the results if each is a pass or has a story. Most other outcomes depend on the machine, or on chance.
-    pub fn write(&self, results: &[ScenarioResult]) {
-        let mut text = String::new();
-        for result in results {
-            let verdict = Box::new(match result.outcome.clone() {
-                Outcome::Passed => Verdict::Passed,
-                Outcome::Broken(story) => Verdict::Broken(*story),
-                Outcome::Storm(story) => Verdict::Storm(*story),
-                Outcome::Crashed(Crash::Panicked(story)) => Verdict::Crashed(*story),
-                _ => return,
-            });
-            let line = Line::Finished {
-                token: String::new(),
-                verdict,
-                effort: result.effort,
-            };
-            let Ok(line) = formats::json::write_line(&line) else {
-                return;
-            };
-            text += &format!("{} {line}\n", result.test);
+    pub fn write(&self, verdicts: &Verdicts) {
+        if let Some(text) = text_of(verdicts) {
+            self.entry.write(&self.key, &text);
         }
-        self.entry.write(&self.key, &text);
     }
+}
+
+/// One line per run, and then one for the assertion.
+fn text_of(verdicts: &Verdicts) -> Option<String> {
+    let mut lines = Vec::new();
+    for run in &verdicts.runs {
+        if !run.has_passed() && story(&run.result.outcome).is_none() {
+            return None;
+        }
+        // The suite's own line lacks what the run printed.
+        lines.push(run.last_line(&run.notes())?);
+    }
+
+    if let Some(assertion) = &verdicts.assertion {
+        let story = serde_json::to_string(story(&assertion.outcome)?).ok()?;
+        lines.push(format!("{} {story}", assertion.test));
+    }
+    Some(lines.join("\n"))
 }

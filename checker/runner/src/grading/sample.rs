@@ -11,7 +11,7 @@ use tokio::time::timeout;
 
 use super::Settings;
 use super::attempt::{Call, Mode, start};
-use super::process_options::sampling;
+use super::options::Options;
 use crate::processes::{block_on, drain, failed};
 
 /// One run takes milliseconds, and shrinking it takes a few seconds at most.
@@ -29,8 +29,10 @@ pub fn sample(
     test: &str,
     settings: &Settings,
 ) -> Result<Option<SampledRun>> {
-    let call = Call::new(suite, cwd, test, settings);
-    let record = block_on(sampling(record_of(call)))?;
+    let mut options = Options::new(settings.clone());
+    options.samples = true;
+    let call = Call::new(suite, cwd, test, &options);
+    let record = block_on(record_of(call))?;
     let record = record.map_err(|error| failed("start the suite", error))?;
     let mut runs = record
         .lines()

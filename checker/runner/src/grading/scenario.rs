@@ -4,17 +4,17 @@ use std::io;
 use std::path::Path;
 use std::time::Duration;
 
-use formats::assertion::{self, AssertionNote};
-use formats::cost_note::{self, CostNote};
-use formats::extended_search::{self, MOST_PARTS, SearchNote};
+use formats::assertion::AssertionNote;
+use formats::cost_note::CostNote;
+use formats::extended_search::{MOST_PARTS, SearchNote};
 use formats::record::{Effort, Verdict};
 use tokio::sync::Semaphore;
 
-use super::Settings;
 use super::attempt::{Attempt, Call, End, JobPermit, Mode, attempt};
 use super::classify::{Cause, Ending, classify, out_of_time, output_tail};
 use super::enclosing_function;
 use super::event::{Event, Reached};
+use super::options::Options;
 use super::outcome::{Crash, Outcome, ScenarioResult};
 use super::prints::{self, Prints};
 use crate::processes::join_all;
@@ -34,25 +34,19 @@ pub struct ScenarioRun {
 impl ScenarioRun {
     /// The note on a pass that was expensive or cut short.
     pub fn cost_note(&self) -> Option<CostNote> {
-        serde_json::from_str(&self.note(cost_note::RECORD_KEY)?).ok()
+        self.notes().cost
     }
 
     /// The note on what the pass of a standard scenario has not tried.
     #[doc(hidden)]
     pub fn search_note(&self) -> Option<SearchNote> {
-        serde_json::from_str(&self.note(extended_search::RECORD_KEY)?).ok()
+        self.notes().search
     }
 
     /// The run that broke an assertion of the nodes soonest.
     #[doc(hidden)]
     pub fn assertion_note(&self) -> Option<AssertionNote> {
-        // The record of a failure can have megabytes, and most programs assert nothing.
-        let record = str::from_utf8(&self.record).ok()?;
-        if !record.contains(&format!("\"{}\":", assertion::KEY)) {
-            return None;
-        }
-        let line = formats::json::read_value(record).ok()?;
-        serde_json::from_str(&line.get(assertion::KEY)?.to_string()).ok()
+        self.notes().assertion
     }
 
     /// How many parts of its extended search this pass still lacks.
@@ -65,15 +59,6 @@ impl ScenarioRun {
     pub fn has_passed(&self) -> bool {
         self.result.outcome == Outcome::Passed
     }
-
-    /// The JSON under this key in the record of a pass.
-    fn note(&self, key: &str) -> Option<String> {
-        if !self.has_passed() {
-            return None;
-        }
-        let line = formats::json::read_value(str::from_utf8(&self.record).ok()?).ok()?;
-        Some(line.get(key)?.to_string())
-    }
 }
 
 /// Makes the own runs of all `scenarios`, as `cargo test` does, without their extended searches.
@@ -82,14 +67,14 @@ pub async fn run_own(
     suite: &Path,
     cwd: &Path,
     scenarios: &[Scenario],
-    settings: &Settings,
+    options: &Options,
     on_event: &dyn Fn(Event),
 ) -> Vec<ScenarioRun> {
-    let permits = Semaphore::new(settings.jobs.max(1));
+    let permits = Semaphore::new(options.settings.jobs.max(1));
     let runs = scenarios.iter().enumerate().map(async |(index, scenario)| {
         // The semaphore is never closed, so this always succeeds.
         let mut permit = permits.acquire().await.ok();
-        let call = Call::new(suite, cwd, &scenario.test, settings);
+        let call = Call::new(suite, cwd, &scenario.test, options);
         let run = run(call, scenario, index, &mut permit, on_event).await;
         announce(&run.result, index, on_event);
         run
@@ -192,7 +177,7 @@ fn recorded_verdict(call: Call<'_>, attempt: &Attempt) -> Option<Conclusion> {
 
 fn outcome(call: Call<'_>, finished: &Finished, prints: &[Prints]) -> Outcome {
     let with_prints = |mut story| {
-        if call.settings.keeps_prints {
+        if call.options.settings.keeps_prints {
             prints::add(&mut story, prints);
         }
         Box::new(story)
@@ -280,7 +265,7 @@ fn killed_from_outside(by: &str) -> String {
 }
 
 fn crash_at(call: Call<'_>, cause: Cause, at: Option<super::outcome::Stuck>) -> Conclusion {
-    Conclusion::outcome(Outcome::Crashed(cause.at(at, call.settings.memory)))
+    Conclusion::outcome(Outcome::Crashed(cause.at(at, call.options.settings.memory)))
 }
 
 /// The first run fell silent; `second` is the same run with a journal.
@@ -288,7 +273,7 @@ fn silent(call: Call<'_>, second: &Attempt) -> Conclusion {
     if let Some(conclusion) = recorded_verdict(call, second) {
         return conclusion;
     }
-    let seconds = call.settings.patience.as_secs_f64();
+    let seconds = call.options.settings.patience.as_secs_f64();
     match (second.end, second.record.entering()) {
         (End::Silent, Some(stuck)) => Conclusion::outcome(Outcome::NeverReturns(stuck)),
         (End::Silent, None) => Conclusion::no_verdict(format!(

@@ -11,7 +11,6 @@ use std::path::Path;
 use course::manifest::read_milestone;
 use course::model::Exercise;
 use course::rust_source::functions::without_tests;
-use story::text::wrap;
 use story::words::uncolored;
 use walkdir::WalkDir;
 
@@ -20,50 +19,43 @@ use crate::syntax::file::File;
 use crate::syntax::outline::Outline;
 use declarations::Comparison;
 
-/// What follows the compiler's messages if only the suite does not compile.
-pub const CONTRACT_ADVICE: &str = "\
-Your code compiles, but the suite does not compile against it.
-Restore the original public names, types and signatures. `cargo checker reset`
-brings back the original file and backs up yours.
-";
+#[doc(hidden)]
+pub use crate::released::compile_errors::{CONTRACT_ADVICE, with_advice_first};
 
-const SUITE_HEADING: &str = "Your code compiles, but the suite does not compile against it.\n";
-const API_HEADING: &str = "Your crate does not include the file `api.rs`.\n";
+/// Why the reader's code does not compile.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct CompileErrors {
+    /// The compiler's messages.
+    pub errors: String,
+    /// What the reader should do about them, if we know more than the compiler.
+    pub advice: Option<Advice>,
+}
 
-/// The width of an edit's text, after its bullet.
-const WIDTH: usize = 76;
+/// How to make the code fit its suite.
+#[derive(Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Advice {
+    /// Only the suite does not compile, so a public item has changed.
+    RestoreContract,
+    /// These edits restore the contract.
+    Edit(Vec<String>),
+    /// The crate lacks the module `api`.
+    IncludeApi,
+}
 
 /// The compiler's messages, followed by the edits that the suite needs, if any are found.
 pub fn with_required_edits(root: &Path, exercise: &Exercise, messages: String) -> String {
-    let (errors, heading, edits) = match messages.strip_suffix(CONTRACT_ADVICE) {
-        Some(errors) => {
-            let edits = edits_for_suite(root, exercise, errors).unwrap_or_default();
-            (errors, SUITE_HEADING, edits)
+    let CompileErrors { errors, mut advice } = CompileErrors::of_build(&messages);
+    if advice == Some(Advice::RestoreContract) {
+        let edits = edits_for_suite(root, exercise, &errors).unwrap_or_default();
+        if !edits.is_empty() {
+            advice = Some(Advice::Edit(edits));
         }
-        None if lacks_api(exercise, &messages) => {
-            let edit = "Add `pub mod api;` to lib.rs.".to_owned();
-            (&*messages, API_HEADING, vec![edit])
-        }
-        None => return messages,
-    };
-    if edits.is_empty() {
-        return messages;
+    } else if lacks_api(exercise, &errors) {
+        advice = Some(Advice::IncludeApi);
     }
-
-    let mut text = format!("{errors}{heading}");
-    for edit in edits {
-        text += &format!("  - {}\n", wrap(&edit, WIDTH).join("\n    "));
-    }
-    text
-}
-
-/// Moves that advice before the compiler's messages, for a screen that shows only their beginning.
-pub fn with_advice_first(messages: &str) -> String {
-    let start = messages.rfind(SUITE_HEADING);
-    match start.or_else(|| messages.rfind(API_HEADING)) {
-        Some(start) => format!("{}\n{}", &messages[start..], &messages[..start]),
-        None => messages.to_owned(),
-    }
+    CompileErrors { errors, advice }.into_messages()
 }
 
 /// A warning for each request that is new in this milestone, and that the reader's code never mentions.

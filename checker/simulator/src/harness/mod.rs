@@ -21,6 +21,7 @@ use std::path::Path;
 
 use formats::analysis::ANALYSIS_VARIABLE;
 use formats::breakpoint::BREAKPOINT_VARIABLE;
+use formats::notes::Notes;
 use formats::run_kinds::ONLY_VARIABLE;
 use formats::sample::SAMPLE_VARIABLE;
 
@@ -240,12 +241,13 @@ fn report_with(
         verdict: Box::new(verdict),
         effort,
     };
-    record.finish(
-        &last_line,
-        cost_note.as_ref(),
-        search_note.as_ref(),
-        assertion_note.as_ref(),
-    );
+    let mut notes = Notes::default();
+    notes.cost = cost_note;
+    notes.search = search_note;
+    notes.assertion = assertion_note;
+    notes.uses_connections = passed
+        && experiment.is_some_and(|experiment| experiment.settings().connection_notice.is_some());
+    record.finish(&last_line, &notes);
     if !passed {
         // Everything has been reported, so unwind without printing a panic message.
         std::panic::resume_unwind(Box::new("the promise was broken"));

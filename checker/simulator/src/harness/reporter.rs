@@ -6,9 +6,8 @@ use std::io::Write;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
-use formats::assertion::AssertionNote;
-use formats::cost_note::CostNote;
-use formats::extended_search::SearchNote;
+use formats::notes::Notes;
+use formats::released::record_notes;
 use formats::sample::SampledRun;
 
 use crate::examine::MakeJournal;
@@ -80,15 +79,9 @@ impl Record {
     }
 
     /// Writes the last line.
-    pub fn finish(
-        &self,
-        line: &Line,
-        cost: Option<&CostNote>,
-        search: Option<&SearchNote>,
-        assertion: Option<&AssertionNote>,
-    ) {
+    pub fn finish(&self, line: &Line, notes: &Notes) {
         if self.is_open() {
-            self.append(formats::json::write_line_with_notes(line, cost, search, assertion).ok());
+            self.append(record_notes::write(line, notes).ok());
         }
     }
 

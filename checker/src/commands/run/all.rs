@@ -2,18 +2,18 @@
 
 use std::io::Write;
 
-use super::{remember, settings};
+use super::{options, remember};
 use crate::cli::{Format, RunArgs};
 use crate::color::Color;
 use crate::progress::{self, Standing};
 use crate::report::layout::{WIDTH, row};
-use crate::report::{self, Bar, Next, Report};
+use crate::report::{self, Bar, FullReport, Next};
 use crate::shared_crates;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
 use runner::grading::outcome::Kind;
-use runner::grading::{self, Graded};
+use runner::grading::{self, ExerciseResult, Graded};
 use story::text::{count, wrap};
 
 /// Grades every exercise that has progress or whose code is not the stub, and saves the results. The current exercise stays.
@@ -22,7 +22,7 @@ use story::text::{count, wrap};
 /// If progress cannot be read or written. If an exercise's suite does not build, after the others have been graded.
 pub fn run_all(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Write) -> Result<Exit> {
     let before = progress::read(&course.root)?;
-    let settings = settings(course, args, color)?;
+    let options = options(course, args, color)?;
     let is_new = |exercise: &Exercise| {
         Standing::of(course, exercise, &before.record(&exercise.id)) == Standing::New
     };
@@ -36,27 +36,24 @@ pub fn run_all(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Writ
     for exercise in course.exercises().filter(is_begun) {
         shared_crates::synchronize(course, exercise)?;
         let (stamp, bar) = (progress::stamp(course, exercise), Bar::new());
-        let graded = grading::grade(&course.root, exercise, &settings, &|event| {
+        let graded = grading::grade_exercise(&course.root, exercise, &options, &|event| {
             bar.take_in(&event)
         });
         drop(bar);
 
         // Where progress was lost, only a pass shows that the reader had reached a later milestone.
         let needs_pass = is_new(exercise) && exercise.is_later_milestone();
-        let (kind, result) = match graded {
-            Ok(graded) if needs_pass && grading::exit(&graded) != Exit::AllPassed => continue,
-            Ok(graded) => {
+        let (kind, words) = match graded {
+            Ok(result) if needs_pass && grading::exit(&result.graded) != Exit::AllPassed => {
+                continue;
+            }
+            Ok(result) => {
                 if args.seeds.is_none() {
-                    remember(course, exercise, &graded, stamp)?;
+                    remember(course, exercise, &result.graded, stamp)?;
                 }
-                let result = result(
-                    course,
-                    exercise,
-                    &graded,
-                    before.record(&exercise.id).passed(),
-                );
-                all.push((exercise, graded));
-                result
+                let status = status(exercise, &result, before.record(&exercise.id).passed());
+                all.push((exercise, result));
+                status
             }
             Err(error @ Error::DoesNotBuild { .. }) => {
                 broken.get_or_insert(error);
@@ -65,29 +62,25 @@ pub fn run_all(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Writ
             Err(error) => return Err(error),
         };
         if args.format == Format::Text {
-            let line = row(&format!("{} {}", kind.mark(), exercise.id), &result);
+            let line = row(&format!("{} {}", kind.mark(), exercise.id), &words);
             writeln!(out, "{}", report::styled(line, kind).join("\n"))?;
         }
     }
     if let Some(error) = broken {
         return Err(error);
     }
-    let reports = all.iter().map(|(exercise, graded)| Report {
-        root: &course.root,
-        exercise,
-        graded,
-        edition: course.edition,
-        next: Next::Done,
-    });
-    let reports: Vec<Report> = reports.collect();
+    let reports = all
+        .iter()
+        .map(|(exercise, result)| FullReport::new(course, exercise, result, Next::Done));
+    let reports: Vec<FullReport> = reports.collect();
     // As within one exercise, a failure that the reader can fix comes before a missing verdict.
-    let exits = all.iter().map(|(_, graded)| grading::exit(graded));
+    let exits = all.iter().map(|(_, result)| grading::exit(&result.graded));
     let exit = exits.max_by_key(|exit| (is_failure(*exit) || *exit == Exit::CourseBroken, *exit));
     let exit = exit.unwrap_or(Exit::AllPassed);
     let text = match args.format {
         Format::Text => summary(&reports, |id| before.record(id).passed()),
-        Format::Json => report::json_of_all(&reports, exit),
-        Format::Junit => report::junit_of_all(&reports),
+        Format::Json => report::all_as_json(&reports, exit),
+        Format::Junit => report::as_junit(&reports),
     };
     out.write_all(text.as_bytes())?;
     Ok(exit)
@@ -98,18 +91,13 @@ fn is_failure(exit: Exit) -> bool {
 }
 
 /// The mark and the words in an exercise's line.
-fn result(
-    course: &Course,
-    exercise: &Exercise,
-    graded: &Graded,
-    has_passed: bool,
-) -> (Kind, String) {
+fn status(exercise: &Exercise, result: &ExerciseResult, has_passed: bool) -> (Kind, String) {
+    let (graded, notes) = (&result.graded, &result.cost_notes);
     let (kind, words) = match graded {
         Graded::DoesNotCompile { .. } => (Kind::Broken, "does not compile".to_owned()),
         Graded::Ran(results) => {
             let (earned, possible) = grading::points(results);
             let points = format!("{earned}/{}", count(possible, "point"));
-            let notes = grading::CostNotes::read(&course.root, exercise, results);
             match grading::primary_failure(exercise, results).map(|told| told.outcome.kind()) {
                 None if notes.is_cut_short() => (Kind::Passed, format!("cut short · {points}")),
                 None => (Kind::Passed, points),
@@ -123,7 +111,7 @@ fn result(
     }
 }
 
-fn summary(reports: &[Report], has_passed: impl Fn(&str) -> bool) -> String {
+fn summary(reports: &[FullReport], has_passed: impl Fn(&str) -> bool) -> String {
     if reports.is_empty() {
         return "You have not started any exercise yet. Start with `cargo checker`.\n".to_owned();
     }

@@ -5,11 +5,11 @@ use std::io::Write;
 use std::slice;
 use std::time::Duration;
 
-use crate::report::{self, Bar, Detail, Report};
+use crate::report::{self, Bar, Detail, FullReport};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use runner::grading::deep::{self, DeepFailure, Depth};
-use runner::grading::{self, Build, Graded, Scan, ScenarioResult, Settings, assertions};
+use runner::grading::{self, Build, Graded, Options, Scan, ScenarioResult, assertions};
 use runner::processes::block_on;
 use story::text::count;
 use tokio::time::timeout;
@@ -19,35 +19,38 @@ use tokio::time::timeout;
 /// # Errors
 /// If the suite no longer builds, or if the output cannot be written.
 pub fn search_on(
-    report: &Report<'_>,
+    report: &FullReport<'_>,
     passed: &[ScenarioResult],
-    mut settings: Settings,
+    mut options: Options,
     seconds: Option<u64>,
     out: &mut dyn Write,
 ) -> Result<Exit> {
-    let Report { root, exercise, .. } = *report;
-    let known_assertion = report.assertion_story();
-    if let Some(story) = &known_assertion {
+    let (root, exercise) = (report.root, report.exercise);
+    let known_assertion = &report.result.assertion;
+    if let Some(story) = known_assertion {
         writeln!(
             out,
             "{}\n",
             report::failure(report, story, Detail::Rows).join("\n")
         )?;
     }
-    writeln!(out, "{}\n", report::others(report, passed, None).join("\n"))?;
+    writeln!(
+        out,
+        "{}\n",
+        report::other_scenarios(report, passed, None).join("\n")
+    )?;
     writeln!(out, "{}\n", report::score(report, passed))?;
     out.flush()?;
-    let suite = match grading::build(root, &exercise.id, settings.color, &|_| {})? {
+    let suite = match grading::build(root, &exercise.id, options.settings.color, &|_| {})? {
         Build::Ready { suite } => suite,
         Build::DoesNotCompile { messages } => {
-            let graded = &Graded::DoesNotCompile { messages };
-            write!(out, "{}", report::text(&Report { graded, ..*report }))?;
+            write!(out, "{}", report::does_not_compile(report, &messages))?;
             return Ok(Exit::DoesNotCompile);
         }
         Build::Broken { messages } => return Err(Error::DoesNotBuild { messages }),
     };
     let scan = Scan::of(root, exercise);
-    settings.keeps_prints = scan.prints;
+    options.settings.keeps_prints = scan.prints;
 
     let (bar, reached) = (Bar::new(), Cell::default());
     let show = |depth: Depth| {
@@ -60,10 +63,11 @@ pub fn search_on(
     show(Depth::default());
     let limit = seconds.map_or(Duration::MAX, Duration::from_secs);
     let (folder, scenarios) = (&exercise.folder, &exercise.scenarios);
-    let rounds = || deep::rounds(&suite, folder, scenarios, &settings, &show);
+    let checking = options.clone().checking_assertions();
+    let rounds = |options| deep::until_failure(&suite, folder, scenarios, options, &show);
     let search = async {
         if known_assertion.is_none() {
-            let mut found = assertions::checking(rounds()).await?;
+            let mut found = rounds(&checking).await?;
             if !assertions::is_story(&found.result) {
                 return Ok(found);
             }
@@ -74,7 +78,7 @@ pub fn search_on(
             writeln!(out, "{}\n", story.join("\n"))?;
         }
         // The search goes on after a broken assertion, which must not change the exit code.
-        rounds().await
+        rounds(&options).await
     };
     let found = match block_on(async { timeout(limit, search).await }) {
         Err(Error::Interrupted) => None,

@@ -13,16 +13,16 @@ use super::{chosen, destination, offer, switch_to, warn};
 use crate::cli::{Format, RunArgs};
 use crate::color::Color;
 use crate::origin::Origin;
-use crate::progress::{self, Progress, RecordExtras};
+use crate::progress::{self, FullProgress, Progress};
 use crate::report::layout::{WIDTH, field, verbatim};
-use crate::report::{self, CompilerWarnings, Interim, Next, Report};
+use crate::report::{self, CompilerWarnings, FullReport, Interim, Next, Report};
 use crate::shared_crates;
 use course::error::Result;
 use course::exit::Exit;
 use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
 use runner::grading::outcome::Kind;
-use runner::grading::{self, Graded, ScenarioResult, Settings, Steps};
+use runner::grading::{self, Graded, Options, ScenarioResult, Settings, Steps};
 use story::text::wrap;
 
 /// Grades an exercise and prints the result in the chosen format.
@@ -39,39 +39,33 @@ pub fn run(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Write) -
         Some(name) => destination(course, name)?,
         None => chosen(course, None, &before)?,
     };
-    let settings = settings(course, args, color)?;
+    let options = options(course, args, color)?;
     shared_crates::synchronize(course, exercise)?;
     warn(course, exercise);
     let stamp = progress::stamp(course, exercise);
     let interim = Interim::new(args.format == Format::Text);
-    let graded = grading::grade(&course.root, exercise, &settings, &|event| {
+    let result = grading::grade_exercise(&course.root, exercise, &options, &|event| {
         interim.take_in(event)
     })?;
     drop(interim);
     // Runs with `--seeds` or `--deep` prove less or more than the course asks for.
     if args.seeds.is_none() && args.deep.is_none() {
-        remember(course, exercise, &graded, stamp)?;
+        remember(course, exercise, &result.graded, stamp)?;
         switch_to(course, &exercise.id)?;
     }
-    let report = Report {
-        root: &course.root,
-        exercise,
-        graded: &graded,
-        edition: course.edition,
-        next: Next::Done,
-    };
-    if let (Some(seconds), Graded::Ran(results)) = (args.deep, &graded)
-        && grading::exit(&graded) == Exit::AllPassed
+    let report = FullReport::new(course, exercise, &result, Next::Done);
+    if let (Some(seconds), Graded::Ran(results)) = (args.deep, &result.graded)
+        && grading::exit(&result.graded) == Exit::AllPassed
     {
-        return search_on(&report, results, settings, seconds, out);
+        return search_on(&report, results, options, seconds, out);
     }
     let text = match args.format {
         Format::Text => {
             report::text_with_warnings(&report, &CompilerWarnings::of(course, exercise))
                 + &bearings(course, &report, &before)?
         }
-        Format::Json => report::json(&report),
-        Format::Junit => report::junit(&report),
+        Format::Json => report::as_json(&report),
+        Format::Junit => report::as_junit(&[report]),
     };
     out.write_all(text.as_bytes())?;
     let here = std::env::current_dir().unwrap_or_default();
@@ -85,7 +79,7 @@ pub fn run(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Write) -
             "\nThat was your current exercise. For this folder's, run `cargo checker run .`"
         )?;
     }
-    Ok(grading::exit(&graded))
+    Ok(grading::exit(&result.graded))
 }
 
 /// What follows the report: what to read for a stub, whether the current exercise has changed, and the last screen.
@@ -125,13 +119,13 @@ fn bearings(course: &Course, report: &Report<'_>, before: &Progress) -> Result<S
     Ok(offer(course, exercise, report.graded) + &String::from_iter(parts))
 }
 
-fn settings(course: &Course, args: &RunArgs, color: Color) -> Result<Settings> {
-    Ok(Settings {
+fn options(course: &Course, args: &RunArgs, color: Color) -> Result<Options> {
+    Ok(Options::new(Settings {
         seeds: args.seeds.or(course.grading.seeds),
         secret: args.fresh.then(grading::fresh_secret).transpose()?,
         color: color.stdout && args.format == Format::Text,
         ..Settings::new(&course.grading)
-    })
+    }))
 }
 
 /// Saves a result. Take the [`progress::stamp`] before grading, so that an edit in the meantime does not count as graded.
@@ -144,12 +138,11 @@ pub fn remember(
     graded: &Graded,
     stamp: String,
 ) -> Result<()> {
-    progress::update_with_extras(&course.root, |progress, extras| {
+    progress::update_full(&course.root, |progress| {
         // Code that does not compile is not an attempt.
         if let Graded::Ran(results) = graded {
             if read_milestone(exercise).is_some() {
-                let record = extras.exercises.entry(exercise.id.clone()).or_default();
-                remember_milestone(exercise, results, progress, record);
+                remember_milestone(exercise, results, progress);
             }
             progress.attempted(exercise, grading::points(results).0);
         }
@@ -169,15 +162,17 @@ pub fn remember(
 fn remember_milestone(
     exercise: &Exercise,
     results: &[ScenarioResult],
-    before: &Progress,
-    record: &mut RecordExtras,
+    progress: &mut FullProgress,
 ) {
+    let has_passed = progress.record(&exercise.id).passed();
+    let record = progress.milestones.entry(exercise.id.clone()).or_default();
+
     let steps = Steps::read(exercise);
     let failure = steps.earliest_failure(results);
     record.step = failure.and_then(|it| Some(steps.of(&it.test)?.number() as u64));
 
     // Trying one of the course's designs does not take away a pass with the reader's own.
-    let has_own_pass = before.record(&exercise.id).passed() && record.passed_from.is_none();
+    let has_own_pass = has_passed && record.passed_from.is_none();
     if failure.is_none() && !has_own_pass {
         record.passed_from = Origin::of(exercise).map(|it| it.to_string());
     }

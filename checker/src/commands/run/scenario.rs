@@ -3,16 +3,16 @@
 use std::io::Write;
 use std::slice;
 
-use super::settings;
+use super::options;
 use crate::cli::{Format, RunArgs};
 use crate::color::Color;
 use crate::commands::{chosen, destination, warn};
-use crate::report::{self, Bar, Next, Report};
+use crate::report::{self, Bar, FullReport, Next};
 use crate::{progress, shared_crates};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::Course;
-use runner::grading::{self, Build, Graded, OwnTest, cancellable};
+use runner::grading::{self, Build, Graded, OwnTest, grader};
 use runner::interface::with_required_edits;
 use runner::processes::block_on;
 
@@ -39,44 +39,39 @@ pub fn run_scenario(
         None => (exercise, course::select_scenario(exercise, name)?),
     };
 
-    let settings = settings(course, args, color)?;
+    let options = options(course, args, color)?;
     shared_crates::synchronize(course, exercise)?;
     warn(course, exercise);
     let bar = Bar::new();
     let show = |event| bar.take_in(&event);
     let build = match &own_test {
-        Some(test) => block_on(test.build(root, &[], settings.color, &show))??,
-        None => grading::build(root, &exercise.id, settings.color, &show)?,
+        Some(test) => block_on(test.build(root, &[], options.settings.color, &show))??,
+        None => grading::build(root, &exercise.id, options.settings.color, &show)?,
     };
-    let graded = match build {
+    let result = match build {
         Build::Ready { suite } => {
             let scenarios = slice::from_ref(scenario);
-            block_on(cancellable::grade_built(
-                root, exercise, &suite, scenarios, &settings, &show,
+            block_on(grader::grade_built(
+                root, exercise, &suite, scenarios, &options, &show,
             ))?
         }
         Build::DoesNotCompile { messages } => Graded::DoesNotCompile {
             messages: with_required_edits(root, exercise, messages),
-        },
+        }
+        .into(),
         Build::Broken { messages } => return Err(Error::DoesNotBuild { messages }),
     };
     drop(bar);
     if let Some(test) = &own_test {
-        test.expect_verdict(&graded)?;
+        test.expect_verdict(&result.graded)?;
     }
 
-    let report = Report {
-        root,
-        exercise,
-        graded: &graded,
-        edition: course.edition,
-        next: Next::Done,
-    };
+    let report = FullReport::new(course, exercise, &result, Next::Done);
     let text = match args.format {
         Format::Text => report::one_scenario(&report),
-        Format::Json => report::json(&report),
-        Format::Junit => report::junit(&report),
+        Format::Json => report::as_json(&report),
+        Format::Junit => report::as_junit(&[report]),
     };
     out.write_all(text.as_bytes())?;
-    Ok(grading::exit(&graded))
+    Ok(grading::exit(&result.graded))
 }

@@ -27,12 +27,14 @@ use crate::color::Color;
 use crate::commands;
 use crate::picture;
 use crate::progress;
-use crate::report::{self, Bar, Detail};
+use crate::report::{self, Bar, CompilerWarnings, Detail};
 use crate::shared_crates;
 use crate::terminal::{Editor, plain, size};
 use course::error::{Error, Result};
 use course::model::{Course, Exercise, Scenario};
-use runner::grading::{self, Event, Graded, ScenarioResult, Settings, cancellable};
+use runner::grading::{
+    self, Event, ExerciseResult, Graded, Options, ScenarioResult, Settings, grader,
+};
 use runner::processes::Interruption;
 
 /// Watches until the reader quits, or asks for a pause with the exercise. Begins by showing `message`.
@@ -130,9 +132,9 @@ type Job<'c, T = Done> = Pin<Box<dyn Future<Output = T> + 'c>>;
 /// The result of a job.
 enum Done {
     /// The files with this stamp were graded.
-    Graded(Result<Graded>, String),
+    Graded(Result<ExerciseResult>, String),
     /// One scenario was run again.
-    Replayed(Result<Graded>),
+    Replayed(Result<ExerciseResult>),
 }
 
 struct Session<'c> {
@@ -205,7 +207,7 @@ impl<'c> Session<'c> {
 
     /// Cancels the current job and grades the current contents.
     fn check(&mut self) -> Result<Step> {
-        let (course, exercise, settings) = (self.course, self.exercise, self.settings());
+        let (course, exercise, options) = (self.course, self.exercise, self.options());
         self.choose_first_scenario();
         self.context.before_grading(course, exercise);
         self.verdict = Verdict::new(course, exercise);
@@ -245,7 +247,7 @@ impl<'c> Session<'c> {
                 return Done::Graded(Err(error), stamp);
             }
             Done::Graded(
-                cancellable::grade_scenarios(root, exercise, all, last, &settings, &on_event).await,
+                grader::grade_scenarios(root, exercise, all, last, &options, &on_event).await,
                 stamp,
             )
         }));
@@ -305,13 +307,14 @@ impl<'c> Session<'c> {
         }
         match done {
             Done::Graded(result, stamp) => {
-                if let Ok(graded) = &result {
+                let graded = result.as_ref().map(|result| &result.graded);
+                if let Ok(graded) = graded {
                     commands::remember(self.course, self.exercise, graded, stamp)?;
                     let progress = commands::switch_to(self.course, &self.exercise.id)?;
                     self.context
                         .after_grading(self.course, self.exercise, progress);
                 }
-                if let Ok(Graded::Ran(results)) = &result {
+                if let Ok(Graded::Ran(results)) = graded {
                     let earliest = self.context.steps.earliest_failure(results);
                     self.earliest = earliest.and_then(|it| self.exercise.scenario(&it.test));
                 }
@@ -332,7 +335,12 @@ impl<'c> Session<'c> {
                 }
             }
             Done::Replayed(result) => self.show(View::Aside(match &result {
-                Ok(graded) => report::replay(&self.verdict.report(graded), Detail::Diagram),
+                Ok(result) => report::analyzed_replay(
+                    &self.verdict.report(result),
+                    Detail::Diagram,
+                    &Analysis::default(),
+                    &CompilerWarnings::default(),
+                ),
                 Err(error) => error.to_string(),
             })),
         }
@@ -363,7 +371,7 @@ impl<'c> Session<'c> {
                 self.course,
                 self.exercise,
                 it.failure.clone(),
-                self.settings(),
+                self.options(),
             )) as Job<'c, Analysis>
         });
     }
@@ -386,23 +394,23 @@ impl<'c> Session<'c> {
 
     /// Replays the failure that is shown, with its shrunk plan.
     fn replay(&mut self) -> Result<Step> {
-        let (course, exercise, mut settings) = (self.course, self.exercise, self.settings());
+        let (course, exercise, mut options) = (self.course, self.exercise, self.options());
         let Some(scenario) = self.failed().filter(|_| self.verdict.has_ended()) else {
             return self.show(View::Aside(NOTHING_TO_REPLAY.to_owned()));
         };
         let shown = self.verdict.failure();
         let plan = shown.map(|failure| grading::plan_of(&course.root, exercise, failure));
-        settings.plan = plan.filter(|plan| plan.exists());
+        options.settings.plan = plan.filter(|plan| plan.exists());
         self.job = Some(Box::pin(async move {
             let bar = Bar::new();
             let on_event = |event| bar.take_in(&event);
             let scenarios = std::slice::from_ref(scenario);
-            let graded = cancellable::grade_scenarios(
+            let graded = grader::grade_scenarios(
                 &course.root,
                 exercise,
                 scenarios,
                 None,
-                &settings,
+                &options,
                 &on_event,
             );
             Done::Replayed(graded.await)
@@ -493,11 +501,11 @@ impl<'c> Session<'c> {
             .passed())
     }
 
-    fn settings(&self) -> Settings {
-        Settings {
+    fn options(&self) -> Options {
+        Options::new(Settings {
             color: self.color.stdout,
             ..Settings::new(&self.course.grading)
-        }
+        })
     }
 
     fn screen(&self) -> Screen<'_> {

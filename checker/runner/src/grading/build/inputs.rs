@@ -4,6 +4,8 @@ use std::env::consts::EXE_SUFFIX;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
+use toml_edit::DocumentMut;
+
 use crate::cargo::{Artifact, tool};
 
 /// What the compiler read for one crate, according to its dep-info file.
@@ -79,11 +81,26 @@ pub fn configuration(root: &Path) -> Option<Vec<PathBuf>> {
     }
     for folder in cargo_folders {
         for file in ["config", "config.toml"].map(|name| folder.join(name)) {
-            if fs::read_to_string(&file).is_ok_and(|text| text.contains("include")) {
+            if fs::read_to_string(&file).is_ok_and(|text| may_include_files(&text)) {
                 return None;
             }
             files.push(file);
         }
     }
     Some(files)
+}
+
+fn may_include_files(configuration: &str) -> bool {
+    let document = configuration.parse::<DocumentMut>().ok();
+    document.is_none_or(|document| document.contains_key("include"))
+}
+
+#[test]
+fn only_the_key_includes_files() {
+    assert!(may_include_files("include = ['more.toml']"));
+    assert!(may_include_files("[[include]]\npath = 'more.toml'"));
+    assert!(may_include_files("[unreadable"));
+    assert!(!may_include_files(
+        "# include\n[env]\nCPATH = '/usr/include'"
+    ));
 }

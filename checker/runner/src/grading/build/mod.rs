@@ -14,9 +14,8 @@ use std::path::{Path, PathBuf};
 
 use self::last_build::LastBuild;
 use super::event::Event;
-use crate::cargo::{Call, Output, Severity, call_with_warnings};
-use crate::interface::CONTRACT_ADVICE;
-use crate::outdated;
+use crate::cargo::{Call, FullOutput, Output, Severity, call_in_full};
+use crate::interface::{Advice, CompileErrors};
 use course::error::Result;
 
 /// The result of a build.
@@ -55,7 +54,7 @@ pub async fn build(
     if let Some(build) = last.update(color, on_event).await {
         return Ok(build);
     }
-    let output = cargo(root, package, &["--verbose"], color, on_event).await?;
+    let FullOutput { output, .. } = cargo(root, package, &["--verbose"], color, on_event).await?;
     let build = result(&output, package);
     if let Build::Ready { suite } = &build {
         last.record(&output, suite);
@@ -74,7 +73,7 @@ pub async fn build_with(
     color: bool,
     on_event: &dyn Fn(Event),
 ) -> Result<Build> {
-    let output = cargo(root, package, options, color, on_event).await?;
+    let FullOutput { output, .. } = cargo(root, package, options, color, on_event).await?;
     Ok(result(&output, package))
 }
 
@@ -84,13 +83,13 @@ async fn cargo(
     options: &[&str],
     color: bool,
     on_event: &dyn Fn(Event),
-) -> Result<Output> {
-    let output = cargo_once(root, package, options, color, on_event).await?;
-    match output.packages.get(package) {
+) -> Result<FullOutput> {
+    let first = cargo_once(root, package, options, color, on_event).await?;
+    match first.output.packages.get(package) {
         Some(built) if copied::discard(root, built) => {
             cargo_once(root, package, options, color, on_event).await
         }
-        _ => Ok(output),
+        _ => Ok(first),
     }
 }
 
@@ -100,7 +99,7 @@ async fn cargo_once(
     options: &[&str],
     color: bool,
     on_event: &dyn Fn(Event),
-) -> Result<Output> {
+) -> Result<FullOutput> {
     let arguments = [
         &["test", "--no-run", "-p", package, "--test", "grade"],
         options,
@@ -110,11 +109,9 @@ async fn cargo_once(
         color,
         ..Call::new(root, &arguments)
     };
-    let mut found = Vec::new();
-    let output =
-        call_with_warnings(wanted, &|doing| on_event(Event::Cargo(doing)), &mut found).await?;
-    warnings::store(root, package, &found);
-    Ok(output)
+    let full = call_in_full(wanted, &|doing| on_event(Event::Cargo(doing))).await?;
+    warnings::store(root, package, &full.warnings);
+    Ok(full)
 }
 
 fn result(output: &Output, package: &str) -> Build {
@@ -137,12 +134,15 @@ fn result(output: &Output, package: &str) -> Build {
             messages: texts(&own),
         }
     } else if !suites.is_empty() {
-        let mut messages = texts(&suites);
         // An outdated suite is not the learner's fault.
-        if !messages.contains(outdated::HEADING) {
-            messages += CONTRACT_ADVICE;
+        let is_outdated = suites.iter().any(|error| error.is_outdated());
+        let errors = CompileErrors {
+            errors: texts(&suites),
+            advice: (!is_outdated).then_some(Advice::RestoreContract),
+        };
+        Build::DoesNotCompile {
+            messages: errors.into_messages(),
         }
-        Build::DoesNotCompile { messages }
     } else {
         Build::Broken {
             messages: output.complaints(),

@@ -102,14 +102,14 @@ async fn build_once(
         return Ok(None);
     };
     let options = [&["--verbose"], &UNOPTIMIZED_SIMULATOR[..]].concat();
-    let output = cargo(root, package, &options, color, on_event).await?;
-    let built = result(&output, package);
-    if !output.said.contains(" Compiling simulator ") || matches!(built, Build::Broken { .. }) {
+    let full = cargo(root, package, &options, color, on_event).await?;
+    let built = result(&full.output, package);
+    if !full.compiled.contains("simulator") || matches!(built, Build::Broken { .. }) {
         return Ok(None);
     }
 
     if let Build::Ready { suite } = &built {
-        last.record(&output, suite);
+        last.record(&full.output, suite);
     }
     // A script may delete the course or archive its target folder as soon as the checker exits.
     if io::stderr().is_terminal() {

@@ -1,4 +1,9 @@
-//! The paths under which earlier releases offered items that are now elsewhere.
+//! Converts between our own types and those of earlier releases, which cannot grow. Also keeps the
+//! paths under which those releases offered their items.
+
+pub mod flags;
+mod origin_comment;
+pub mod reports;
 
 pub use course::recordings::plan;
 pub use runner::{files, outdated, scratch};

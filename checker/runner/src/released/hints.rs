@@ -1,0 +1,50 @@
+//! In a manifest, a hint is only a text, so its words must tell what it is about.
+
+use formats::Family;
+
+use crate::grading::HintTopics;
+
+/// The words of hints that only make sense if one of these faults is in the story.
+const MEANT: [(&[Family], &[&str]); 6] = [
+    (
+        &[Family::Clock],
+        &["clocks can differ", "clocks differ", "skew"],
+    ),
+    (&[Family::Crash], &["crash", "restart"]),
+    (&[Family::Partition], &["cut off", "partition"]),
+    (&[Family::Pause], &["pause"]),
+    // With its space, so that "familiar" does not count.
+    (&[Family::Lie], &[" liar"]),
+    (
+        &[Family::Loss, Family::Partition, Family::Crash],
+        &[
+            "is lost",
+            "was lost",
+            "be lost",
+            "got lost",
+            "get lost",
+            "lost message",
+        ],
+    ),
+];
+
+impl HintTopics {
+    /// The topics of a hint in a manifest.
+    pub fn of(hint: &str) -> HintTopics {
+        let lowercase = hint.to_lowercase();
+        let mentioned = MEANT
+            .iter()
+            .filter(|(_, words)| words.iter().any(|word| lowercase.contains(word)));
+
+        // A line begins like `Step 3:` or `Steps 2 and 3:`.
+        let labels = hint
+            .lines()
+            .filter_map(|line| line.strip_prefix("Step")?.split_once(':'));
+        let words = labels.flat_map(|(label, _)| label.split([' ', ',']));
+
+        HintTopics {
+            steps: words.filter_map(|word| word.parse().ok()).collect(),
+            faults: mentioned.map(|(families, _)| *families).collect(),
+        }
+    }
+}
