@@ -13,10 +13,6 @@ use crate::trace::Trace;
 /// Selects a [`Mode`] by its name.
 pub const ASSERTIONS_VARIABLE: &str = "FAULTLINE_ASSERTIONS";
 
-/// The key of an [`AssertionNote`] in the last line of a record, and of a [`BrokenAssertion`] in
-/// the evidence of a trace. Older readers ignore both.
-pub const KEY: &str = "assertion";
-
 /// The most characters of a key or a value in a sentence.
 const LONGEST: usize = 96;
 

@@ -1,7 +1,7 @@
 //! A failure in as many lines as a screen has.
 
 use colored::Colorize;
-use formats::released::other_calls;
+use formats::released::{is_listed_call, is_marked_call, other_calls};
 use formats::trace::Trace;
 
 use super::layout::{LABELED, labeled};
@@ -221,7 +221,7 @@ fn list(label: &str, items: &[String], width: usize, room: usize) -> Vec<String>
 /// calls that are not listed is only for a full report.
 pub fn abridged(text: &str, width: usize, room: usize) -> String {
     let mut lines = Vec::from_iter(text.lines().filter(|line| !other_calls::is_remark(line)));
-    let is_other_call = |line: &&str| line.starts_with(' ') && !line.trim_start().starts_with('✗');
+    let is_other_call = |line: &&str| is_listed_call(line) && !is_marked_call(line);
     while lines.len() > room || wrap(&lines.join("\n"), width).len() > room {
         let Some(call) = lines.iter().position(is_other_call) else {
             break;

@@ -3,6 +3,7 @@
 use super::Brief;
 use course::model::Kind;
 use course::quiz::hunt::{Case, Picture};
+use formats::released::record_text::is_call;
 use story::timeline::Timeline;
 
 /// The story in at most `height` lines. It names no cause or suspect, because that is the question.
@@ -13,11 +14,6 @@ pub fn hunted(kind: Kind, case: &Case, width: usize, height: usize) -> Vec<Strin
     };
     let timeline = trace.and_then(Timeline::of).map(Timeline::without_suspect);
     // The rows show the calls.
-    let is_call = |step: &&String| {
-        ["a client ", "client ", "and "]
-            .iter()
-            .any(|start| step.starts_with(start))
-    };
     let faults: Vec<String> = case
         .steps
         .iter()

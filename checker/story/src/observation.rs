@@ -2,6 +2,7 @@
 
 use formats::assertion::BrokenAssertion;
 use formats::evidence::{Evidence, FailureKind};
+use formats::released::is_listed_call;
 use formats::trace::Trace;
 
 /// What a check saw.
@@ -42,7 +43,7 @@ impl Observed {
         }
 
         let lines = Vec::from_iter(message.lines());
-        let is_listed = |line: &&str| line.starts_with(' ');
+        let is_listed = |line: &&str| is_listed_call(line);
         let (opening, rest) = lines.split_at(
             lines
                 .iter()

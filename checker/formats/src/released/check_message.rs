@@ -71,7 +71,7 @@ impl<'t> CheckMessage<'t> {
 
     /// Returns the event with the answer that its list of calls marks as wrong.
     pub fn marked_answer(&self) -> Option<usize> {
-        let line = self.lines.iter().find(|line| line.starts_with(WRONG))?;
+        let line = self.lines.iter().find(|line| is_marked_call(line))?;
         let events = self.trace.events.iter().enumerate().rev();
         let replies = events.filter_map(|(index, event)| match event.kind() {
             EventKind::Reply { call } => Some((index, &self.trace.calls[call])),
@@ -135,4 +135,14 @@ impl<'t> CheckMessage<'t> {
 pub fn expected_and_actual(line: &str) -> Option<(&str, &str)> {
     let (expected, actual) = line.strip_prefix("Expected ")?.split_once("; ")?;
     Some((expected.split(", because ").next()?, actual))
+}
+
+/// Returns whether a line of a message belongs to its list of calls.
+pub fn is_listed_call(line: &str) -> bool {
+    line.starts_with(' ')
+}
+
+/// Returns whether it is the wrong call of that list.
+pub fn is_marked_call(line: &str) -> bool {
+    line.trim_start().starts_with(WRONG)
 }

@@ -3,7 +3,7 @@
 
 use serde::Deserialize;
 
-use crate::assertion::{BrokenAssertion, KEY};
+use crate::assertion::BrokenAssertion;
 use crate::evidence::Evidence;
 use crate::trace::{Gap, Trace, TraceEvent, TraceEventKind};
 
@@ -46,7 +46,7 @@ impl BrokenAssertion {
         let (Some(violation), Ok(json)) = (violation(trace), serde_json::to_string(self)) else {
             return;
         };
-        let field = format!("\"{KEY}\":{json}");
+        let field = format!("\"assertion\":{json}");
         match &mut trace.events[violation].state {
             Some(evidence) => evidence.insert_str(1, &format!("{field},")),
             state => *state = Some(format!("{{{field}}}")),

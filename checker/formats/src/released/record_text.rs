@@ -17,6 +17,14 @@ pub fn renumber_run(run: &mut String, earlier: &Effort) {
     }
 }
 
+/// Whether a step of a hunt is about calls. A hunt has one list for these and for faults.
+#[inline]
+pub fn is_call(step: &str) -> bool {
+    ["a client ", "client ", "and "]
+        .iter()
+        .any(|start| step.starts_with(start))
+}
+
 /// What one of a story's operations shares with all others of its variant.
 #[inline]
 pub fn kind_of_call(call: &str) -> &str {
