@@ -1,4 +1,7 @@
 //! Faults, and all that differs by their kind outside a run: names, nodes, times and milder forms.
+//!
+//! The simulator works with this [`Fault`], which can gain variants. Plans and suites have the
+//! released one, and [`released::faults`](crate::released::faults) converts between the two.
 
 use std::fmt;
 
@@ -6,113 +9,76 @@ use serde::{Deserialize, Serialize};
 
 use crate::{NodeId, Time};
 
-/// One fault.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[serde(
-    deny_unknown_fields,
-    tag = "fault",
-    rename_all = "kebab-case",
-    rename_all_fields = "kebab-case"
-)]
+/// One fault. Variants without a comment mean the same as in [`plan::Fault`](crate::plan::Fault).
+/// Lengths are in microseconds.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+#[allow(missing_docs)]
 pub enum Fault {
-    /// The message never arrives.
     Lose {
-        /// The message.
         message: MessageKey,
     },
-    /// The message arrives a second time, `extra` microseconds after the first.
     Duplicate {
-        /// The message.
         message: MessageKey,
-        /// The delay of the duplicate, in microseconds.
         extra: u64,
     },
-    /// The message arrives `extra` microseconds late.
     Delay {
-        /// The message.
         message: MessageKey,
-        /// The delay, in microseconds.
         extra: u64,
     },
-    /// The timer fires `extra` microseconds late. Timers never fire early, but a busy machine can delay them.
+    /// Every message on the link arrives `extra` late, from the start of the run until it is healed.
+    SlowLink {
+        from: NodeId,
+        to: NodeId,
+        extra: u64,
+    },
     Late {
-        /// The timer.
         timer: TimerKey,
-        /// The delay, in microseconds.
         extra: u64,
     },
-    /// Messages between two groups of nodes are lost for a while.
     Partition {
-        /// One group.
         from: Vec<NodeId>,
-        /// The other group.
         to: Vec<NodeId>,
-        /// Whether only messages from `from` to `to` are lost.
         one_way: bool,
-        /// When the partition begins.
         start: Time,
-        /// When the partition heals.
         end: Time,
     },
-    /// The node loses its memory. It restarts from its disk `down` microseconds later.
     Crash {
-        /// The node.
         node: NodeId,
-        /// The time of the crash.
         at: Time,
-        /// How long the node stays down, in microseconds. `None` if it never restarts.
         down: Option<u64>,
-        /// If set, the node crashes in the middle of a callback, at one of its syncs: number `sync` from `at` on, if it
-        /// gets that far within `down`. Everything that the callback did before the crash has happened, and nothing
-        /// after it.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         sync: Option<u32>,
     },
-    /// The crash at this time loses all unsynced writes.
     LoseUnsynced {
-        /// The node.
         node: NodeId,
-        /// The time of the crash.
         at: Time,
     },
-    /// The node is paused: whatever should reach it during the pause reaches it at the end.
     Pause {
-        /// The node.
         node: NodeId,
-        /// When the pause begins.
         start: Time,
-        /// When the pause ends.
         end: Time,
-        /// Whether the node handles its timers and client requests first when it resumes, before the messages that
-        /// arrived during the pause. Otherwise it handles everything in the original order.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         messages_last: bool,
     },
-    /// The node's clock is wrong for the whole run.
     Skew {
-        /// The node.
         node: NodeId,
-        /// How far the clock is ahead, in microseconds; negative if it is behind.
         offset: i64,
-        /// How much too fast the clock runs, in parts per million; negative if it is too slow.
         drift: i32,
     },
-    /// The node lies for the rest of the run: two copies of it run under its id, and get different requests. Both hear
-    /// what is sent to the node. A later `Lie` of the same node changes who hears them.
     Lie {
-        /// The node.
         node: NodeId,
-        /// When the lie begins.
         at: Time,
-        /// The nodes that hear the first copy.
         first: Vec<NodeId>,
-        /// The nodes that hear the second copy. To a node in neither list, the liar is silent.
         second: Vec<NodeId>,
+    },
+    /// The cluster has the nodes up to `last`, whose clock starts out correct. This is a fault so
+    /// that shrinking can remove it. Rules and reports count it among the faults of clocks.
+    ClusterSize {
+        last: NodeId,
     },
 }
 
 impl Fault {
-    /// Returns the kind of the fault, or `None` if it concerns a single message, a timer or a disk.
+    /// Returns the kind of the fault, or `None` if it concerns messages, a timer or a disk.
     #[inline]
     pub fn kind(&self) -> Option<FaultKind> {
         match self {
@@ -120,24 +86,23 @@ impl Fault {
             Fault::Partition { one_way: true, .. } => Some(FaultKind::OneWayPartition),
             Fault::Crash { .. } => Some(FaultKind::Crash),
             Fault::Pause { .. } => Some(FaultKind::Pause),
-            Fault::Skew { .. } => Some(FaultKind::Skew),
+            Fault::Skew { .. } | Fault::ClusterSize { .. } => Some(FaultKind::Skew),
             Fault::Lie { .. } => Some(FaultKind::Lie),
             Fault::Lose { .. }
             | Fault::Duplicate { .. }
             | Fault::Delay { .. }
+            | Fault::SlowLink { .. }
             | Fault::Late { .. }
             | Fault::LoseUnsynced { .. } => None,
         }
     }
 
     /// Names the fault without its nodes, times and numbers: `a lost message`.
-    #[doc(hidden)]
     pub fn noun(&self) -> &'static str {
         self.names().0
     }
 
     /// Returns the family of the fault.
-    #[doc(hidden)]
     pub fn family(&self) -> Family {
         self.names().1
     }
@@ -146,19 +111,18 @@ impl Fault {
         match self {
             Fault::Lose { .. } => ("a lost message", Family::Loss),
             Fault::Duplicate { .. } => ("a duplicated message", Family::Duplicate),
-            Fault::Delay { .. } => ("a late message", Family::Delay),
+            Fault::Delay { .. } | Fault::SlowLink { .. } => ("a late message", Family::Delay),
             Fault::Late { .. } => ("a late timer", Family::Delay),
             Fault::Partition { .. } => ("a partition", Family::Partition),
             Fault::Crash { .. } => ("a crash", Family::Crash),
             Fault::LoseUnsynced { .. } => ("an unsynced write that is lost", Family::Crash),
             Fault::Pause { .. } => ("a pause", Family::Pause),
-            Fault::Skew { .. } => ("a skewed clock", Family::Clock),
+            Fault::Skew { .. } | Fault::ClusterSize { .. } => ("a skewed clock", Family::Clock),
             Fault::Lie { .. } => ("a liar", Family::Lie),
         }
     }
 
     /// Returns why the fault cannot happen in any run, if it cannot.
-    #[doc(hidden)]
     pub fn flaw(&self) -> Option<String> {
         match (self, self.kind()?) {
             (Fault::Partition { from, to, .. }, _) if from.is_empty() || to.is_empty() => {
@@ -197,7 +161,6 @@ impl Fault {
     }
 
     /// Returns why the fault cannot happen among this many nodes, if it cannot.
-    #[doc(hidden)]
     pub fn flaw_among(&self, nodes: usize) -> Option<String> {
         let Some(stranger) = self.nodes().into_iter().find(|node| node.index() >= nodes) else {
             return self.flaw();
@@ -216,10 +179,11 @@ impl Fault {
             Fault::Crash { at, .. } | Fault::LoseUnsynced { at, .. } | Fault::Lie { at, .. } => {
                 Some(*at)
             }
-            Fault::Skew { .. } => Some(Time::ZERO),
+            Fault::Skew { .. } | Fault::ClusterSize { .. } => Some(Time::ZERO),
             Fault::Lose { .. }
             | Fault::Duplicate { .. }
             | Fault::Delay { .. }
+            | Fault::SlowLink { .. }
             | Fault::Late { .. } => None,
         }
     }
@@ -230,6 +194,8 @@ impl Fault {
             Fault::Lose { message }
             | Fault::Duplicate { message, .. }
             | Fault::Delay { message, .. } => vec![message.from, message.to],
+            Fault::SlowLink { from, to, .. } => vec![*from, *to],
+            Fault::ClusterSize { last } => vec![*last],
             Fault::Late { timer, .. } => vec![timer.node],
             Fault::Partition { from, to, .. } => [from.as_slice(), to].concat(),
             Fault::Lie {
@@ -252,6 +218,7 @@ impl Fault {
         match self {
             Fault::Duplicate { extra, .. }
             | Fault::Delay { extra, .. }
+            | Fault::SlowLink { extra, .. }
             | Fault::Late { extra, .. } => Some(*extra),
             Fault::Crash { down, .. } => *down,
             Fault::Partition { start, end, .. } | Fault::Pause { start, end, .. } => {
@@ -260,12 +227,12 @@ impl Fault {
             Fault::Lose { .. }
             | Fault::LoseUnsynced { .. }
             | Fault::Skew { .. }
+            | Fault::ClusterSize { .. }
             | Fault::Lie { .. } => None,
         }
     }
 
     /// Returns the same fault at another time, or unchanged if it has no time.
-    #[doc(hidden)]
     pub fn beginning(&self, at: Time) -> Fault {
         let mut fault = self.clone();
         let length = self.length().unwrap_or(0);
@@ -280,19 +247,21 @@ impl Fault {
             Fault::Lose { .. }
             | Fault::Duplicate { .. }
             | Fault::Delay { .. }
+            | Fault::SlowLink { .. }
             | Fault::Late { .. }
-            | Fault::Skew { .. } => {}
+            | Fault::Skew { .. }
+            | Fault::ClusterSize { .. } => {}
         }
         fault
     }
 
     /// Returns the same fault with another [`length`](Fault::length).
-    #[doc(hidden)]
     pub fn of_length(&self, length: u64) -> Fault {
         let mut fault = self.clone();
         match &mut fault {
             Fault::Duplicate { extra, .. }
             | Fault::Delay { extra, .. }
+            | Fault::SlowLink { extra, .. }
             | Fault::Late { extra, .. } => *extra = length,
             Fault::Crash { down, .. } => *down = Some(length),
             Fault::Partition { start, end, .. } | Fault::Pause { start, end, .. } => {
@@ -301,13 +270,13 @@ impl Fault {
             Fault::Lose { .. }
             | Fault::LoseUnsynced { .. }
             | Fault::Skew { .. }
+            | Fault::ClusterSize { .. }
             | Fault::Lie { .. } => {}
         }
         fault
     }
 
     /// Returns milder forms of the fault, with the mildest first.
-    #[doc(hidden)]
     pub fn milder(&self) -> Vec<Fault> {
         let mut milder = Vec::new();
         let mut round = 5_000;
@@ -317,10 +286,14 @@ impl Fault {
                 offset,
                 drift,
             } => {
-                let clock = |offset, drift| Fault::Skew {
-                    node,
-                    offset,
-                    drift,
+                let clock = |offset, drift| match (offset, drift) {
+                    // The failure may need the node, but not the error of its clock.
+                    (0, 0) => Fault::ClusterSize { last: node },
+                    _ => Fault::Skew {
+                        node,
+                        offset,
+                        drift,
+                    },
                 };
                 milder.extend((drift != 0).then(|| clock(offset, 0)));
                 milder.extend((offset != 0).then(|| clock(0, drift)));
@@ -417,17 +390,17 @@ fn round_values(value: u64, round: u64) -> impl Iterator<Item = u64> {
 /// The kinds of faults that a plan can have: those that begin and end at a time of their own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FaultKind {
-    /// A [`Fault::Partition`] in both directions.
+    /// A [`Fault::Partition`](crate::plan::Fault::Partition) in both directions.
     Partition,
-    /// A [`Fault::Partition`] in one direction.
+    /// A [`Fault::Partition`](crate::plan::Fault::Partition) in one direction.
     OneWayPartition,
-    /// [`Fault::Crash`].
+    /// [`Fault::Crash`](crate::plan::Fault::Crash).
     Crash,
-    /// [`Fault::Pause`].
+    /// [`Fault::Pause`](crate::plan::Fault::Pause).
     Pause,
-    /// [`Fault::Skew`].
+    /// [`Fault::Skew`](crate::plan::Fault::Skew).
     Skew,
-    /// [`Fault::Lie`].
+    /// [`Fault::Lie`](crate::plan::Fault::Lie).
     Lie,
 }
 

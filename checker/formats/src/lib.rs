@@ -22,7 +22,8 @@ pub mod event;
 pub mod evidence;
 #[doc(hidden)]
 pub mod extended_search;
-mod fault;
+#[doc(hidden)]
+pub mod fault;
 #[doc(hidden)]
 pub mod hash;
 #[doc(hidden)]
@@ -56,6 +57,7 @@ pub mod trace_limits;
 pub use chart::Chart;
 #[doc(hidden)]
 pub use fault::Family;
+#[doc(inline)]
 pub use fault::FaultKind;
 pub use node_id::NodeId;
 pub use time::{Time, in_words, ms, secs};

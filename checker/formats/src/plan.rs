@@ -20,7 +20,8 @@
 
 use serde::{Deserialize, Serialize};
 
-pub use crate::fault::{Fault, MessageKey, TimerKey};
+#[doc(inline)]
+pub use crate::fault::{MessageKey, TimerKey};
 use crate::{NodeId, Time};
 
 /// The [`Plan`] format that this version reads and writes.
@@ -89,6 +90,111 @@ impl Plan {
             .filter(|exact| *exact as f64 == self.random as f64)
             .unwrap_or(self.random)
     }
+}
+
+/// One fault.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(
+    deny_unknown_fields,
+    tag = "fault",
+    rename_all = "kebab-case",
+    rename_all_fields = "kebab-case"
+)]
+pub enum Fault {
+    /// The message never arrives.
+    Lose {
+        /// The message.
+        message: MessageKey,
+    },
+    /// The message arrives a second time, `extra` microseconds after the first.
+    Duplicate {
+        /// The message.
+        message: MessageKey,
+        /// The delay of the duplicate, in microseconds.
+        extra: u64,
+    },
+    /// The message arrives `extra` microseconds late.
+    Delay {
+        /// The message.
+        message: MessageKey,
+        /// The delay, in microseconds.
+        extra: u64,
+    },
+    /// The timer fires `extra` microseconds late. Timers never fire early, but a busy machine can delay them.
+    Late {
+        /// The timer.
+        timer: TimerKey,
+        /// The delay, in microseconds.
+        extra: u64,
+    },
+    /// Messages between two groups of nodes are lost for a while.
+    Partition {
+        /// One group.
+        from: Vec<NodeId>,
+        /// The other group.
+        to: Vec<NodeId>,
+        /// Whether only messages from `from` to `to` are lost.
+        one_way: bool,
+        /// When the partition begins.
+        start: Time,
+        /// When the partition heals.
+        end: Time,
+    },
+    /// The node loses its memory. It restarts from its disk `down` microseconds later.
+    Crash {
+        /// The node.
+        node: NodeId,
+        /// The time of the crash.
+        at: Time,
+        /// How long the node stays down, in microseconds. `None` if it never restarts.
+        down: Option<u64>,
+        /// If set, the node crashes in the middle of a callback, at one of its syncs: number `sync` from `at` on, if it
+        /// gets that far within `down`. Everything that the callback did before the crash has happened, and nothing
+        /// after it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        sync: Option<u32>,
+    },
+    /// The crash at this time loses all unsynced writes.
+    LoseUnsynced {
+        /// The node.
+        node: NodeId,
+        /// The time of the crash.
+        at: Time,
+    },
+    /// The node is paused: whatever should reach it during the pause reaches it at the end.
+    Pause {
+        /// The node.
+        node: NodeId,
+        /// When the pause begins.
+        start: Time,
+        /// When the pause ends.
+        end: Time,
+        /// Whether the node handles its timers and client requests first when it resumes, before the messages that
+        /// arrived during the pause. Otherwise it handles everything in the original order.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        messages_last: bool,
+    },
+    /// The node's clock is wrong for the whole run.
+    Skew {
+        /// The node.
+        node: NodeId,
+        /// How far the clock is ahead, in microseconds; negative if it is behind.
+        offset: i64,
+        /// How much too fast the clock runs, in parts per million; negative if it is too slow.
+        drift: i32,
+    },
+    /// The node lies for the rest of the run: two copies of it run under its id, and get different requests. Both hear
+    /// what is sent to the node. A later `Lie` of the same node changes who hears them.
+    Lie {
+        /// The node.
+        node: NodeId,
+        /// When the lie begins.
+        at: Time,
+        /// The nodes that hear the first copy.
+        first: Vec<NodeId>,
+        /// The nodes that hear the second copy. To a node in neither list, the liar is silent.
+        second: Vec<NodeId>,
+    },
 }
 
 /// The part of a run that is not its scenario's. The plan's faults take effect only here. So do its operations with the

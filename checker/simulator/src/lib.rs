@@ -110,6 +110,8 @@ mod story;
 mod suite;
 mod world;
 
+use formats::fault;
+
 pub use basics::blame::Blame;
 pub use basics::panics::suite_is_at_fault;
 #[doc(hidden)]

@@ -9,6 +9,7 @@ mod difference;
 mod events;
 mod failure;
 mod fault_summary;
+pub mod faults;
 pub mod other_calls;
 pub mod record_notes;
 pub mod record_text;

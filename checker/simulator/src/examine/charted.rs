@@ -6,7 +6,7 @@ use formats::order::OrderBy;
 
 use super::experiment::{FaultChoice, Input, Outcome, Watch};
 use super::inquiry::{Found, Inquiry};
-use crate::plan::Fault;
+use crate::fault::Fault;
 use crate::trace::{Trace, TraceSpanKind};
 
 /// Returns the run without its random faults if it fails for the same cause then, and otherwise as it is.
@@ -78,7 +78,11 @@ fn scattered(faults: &[Fault]) -> Option<String> {
             "message",
             "duplicated",
         ),
-        count(|it| matches!(it, Fault::Delay { .. }), "message", "late"),
+        count(
+            |it| matches!(it, Fault::Delay { .. } | Fault::SlowLink { .. }),
+            "message",
+            "late",
+        ),
         count(|it| matches!(it, Fault::Late { .. }), "timer", "late"),
     ];
     let counts: Vec<String> = counts.into_iter().flatten().collect();

@@ -4,9 +4,9 @@ use super::experiment::{FaultChoice, Input, Outcome, Watch};
 use super::inquiry::{Ending, Found, Inquiry, Stop, without_story};
 use super::merge::merge_losses;
 use crate::Random;
+use crate::fault::Fault;
 use crate::faults::{DenseOutline, Pattern};
 use crate::history::with_cheap_explanations;
-use crate::plan::Fault;
 use crate::record::Run;
 use crate::world::Allowance;
 

@@ -7,7 +7,7 @@ use super::experiment::{Cause, Failure, FaultChoice, Input, Operation, Outcome, 
 use super::growing_part;
 use super::inquiry::{Inquiry, Stop};
 use crate::basics::memory;
-use crate::plan::Fault;
+use crate::fault::Fault;
 use crate::record::{Run, Verdict};
 use crate::world::LATENCY;
 use crate::world::{Contents, Kinds, free_spare};

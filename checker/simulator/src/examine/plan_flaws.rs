@@ -6,9 +6,12 @@
 //! A replay that goes wrong can be blamed on a nonexistent node, a client number above 999, a time
 //! beyond 12.7 days, a fault that ends before it begins, or a plan with 10,000 or more entries.
 
+use formats::released::faults::decode;
+
 use super::experiment::{Cause, Experiment, Outcome};
 use crate::basics::panics::tidy;
-use crate::plan::{Fault, MANY_ENTRIES, Plan};
+use crate::fault::Fault;
+use crate::plan::{MANY_ENTRIES, Plan};
 use crate::trace::SCRIPT;
 use crate::world::{LATEST, MOST_EVENTS};
 
@@ -57,8 +60,9 @@ pub(super) fn unknown_id(experiment: &dyn Experiment, plan: &Plan) -> Option<Str
     // Faults of messages and timers may name the second copy of a liar.
     let is_unknown =
         |it: &Fault| it.kind().is_some() && it.nodes().iter().any(|node| node.index() >= nodes);
-    let index = plan.faults.iter().position(is_unknown)?;
-    let flaw = plan.faults[index].flaw_among(nodes)?;
+    let faults = decode(&plan.faults);
+    let index = faults.iter().position(is_unknown)?;
+    let flaw = faults[index].flaw_among(nodes)?;
     Some(format!("in `faults[{index}]`, {flaw}"))
 }
 
@@ -85,7 +89,7 @@ fn endless_wait(plan: &Plan) -> Option<String> {
     {
         return too_late("detour");
     }
-    plan.faults
+    decode(&plan.faults)
         .iter()
         .enumerate()
         .find_map(|(index, fault)| match fault.length()? {

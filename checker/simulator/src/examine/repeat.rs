@@ -2,14 +2,17 @@
 
 use std::collections::HashMap;
 
+use formats::released::faults::decode;
+
 use super::charted::take_trace;
 use super::experiment::{Experiment, FaultChoice, Input, Operation, Settings, Watch};
 use super::inquiry::{Order, Which, seeded};
 use crate::basics::fingerprint::rounded;
 use crate::basics::json::JSON_ADVICE;
 use crate::basics::salt::Salt;
+use crate::fault::Fault;
 use crate::node::payload::UNSAVED;
-use crate::plan::{Fault, Plan, UNFIT};
+use crate::plan::{Plan, UNFIT};
 use crate::trace::Trace;
 
 /// Returns the trace of the run that was requested: the run of the plan or seed in the order, or otherwise the first
@@ -48,7 +51,8 @@ pub(crate) fn planned(experiment: &dyn Experiment, plan: &Plan) -> Result<Input,
             "{UNFIT}the plan takes a detour, but this scenario has none"
         ));
     }
-    if let Some(flaw) = flaw_with_liars(experiment.settings(), plan) {
+    let faults = decode(&plan.faults);
+    if let Some(flaw) = flaw_with_liars(experiment.settings(), plan, &faults) {
         return Err(format!("{UNFIT}{flaw}"));
     }
     let mut operations = Vec::new();
@@ -74,7 +78,7 @@ pub(crate) fn planned(experiment: &dyn Experiment, plan: &Plan) -> Result<Input,
     Ok(Input {
         random: plan.seed(),
         operations,
-        faults: FaultChoice::Given(plan.faults.clone()),
+        faults: FaultChoice::Given(faults),
         check_at: plan.check_at,
         detour: plan.detour,
     })
@@ -82,10 +86,8 @@ pub(crate) fn planned(experiment: &dyn Experiment, plan: &Plan) -> Result<Input,
 
 /// Returns why a plan with liars does not fit the scenario, if it does not. A second copy has no id of its own, so only faults
 /// of messages and timers can name it.
-fn flaw_with_liars(settings: &Settings, plan: &Plan) -> Option<String> {
-    plan.faults
-        .iter()
-        .find(|it| matches!(it, Fault::Lie { .. }))?;
+fn flaw_with_liars(settings: &Settings, plan: &Plan, faults: &[Fault]) -> Option<String> {
+    faults.iter().find(|it| matches!(it, Fault::Lie { .. }))?;
     let nodes = settings.names.len();
     let mut asked = plan.operations.iter().map(|it| it.node);
     if let Some(node) = asked.find(|node| node.index() >= nodes) {
@@ -93,10 +95,10 @@ fn flaw_with_liars(settings: &Settings, plan: &Plan) -> Option<String> {
             "a request goes to {node}, but there are only {nodes} nodes, counted from n0"
         ));
     }
-    let mut timed = plan.faults.iter().filter(|it| it.kind().is_some());
+    let mut timed = faults.iter().filter(|it| it.kind().is_some());
     let flaw = timed.find_map(|fault| fault.flaw_among(nodes));
     // A plan that a reader writes as code has rules of its own.
-    let excess = settings.faults.too_many_liars(&plan.faults);
+    let excess = settings.faults.too_many_liars(faults);
     flaw.or(excess.filter(|_| !settings.is_written))
 }
 

@@ -11,8 +11,8 @@ use formats::order::OrderBy;
 use super::experiment::{FaultChoice, Input, Settings};
 use super::inquiry::{Ending, Inquiry};
 use crate::basics::random::Random;
+use crate::fault::Fault;
 use crate::faults::Faults;
-use crate::plan::Fault;
 use crate::record::Run;
 use crate::world::Eventful;
 

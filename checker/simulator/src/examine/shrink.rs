@@ -10,11 +10,12 @@ use super::inquiry::Inquiry;
 use super::merge::{covering, merge_losses, sent_messages};
 use super::values;
 use crate::Time;
+use crate::fault::Fault;
 use crate::history::with_cheap_explanations;
-use crate::plan::{Detour, Fault, MessageKey};
+use crate::plan::{Detour, MessageKey};
 use crate::record::{READABLE_FAULTS, Run};
 use crate::trace::Fate;
-use crate::world::{Allowance, Kinds, is_every_message};
+use crate::world::{Allowance, Kinds};
 
 /// The maximum number of runs for shrinking.
 const BUDGET: u64 = 4_000;
@@ -168,7 +169,7 @@ struct Shrinker<'a, 'b> {
     last_event: u64,
     data_limit: u64,
     allowance: Allowance,
-    /// The size of the cluster so far. It would grow if a plan lost the fault that marks its size.
+    /// The size of the cluster so far. It would grow if a plan lost its `Fault::ClusterSize`.
     nodes: usize,
     inquiry: &'a mut Inquiry<'b>,
 }
@@ -425,7 +426,6 @@ impl Shrinker<'_, '_> {
         for index in 0..best.faults.len() {
             let mut candidate = best.clone();
             match &mut candidate.faults[index] {
-                Fault::Delay { message, .. } if is_every_message(*message) => continue,
                 Fault::Delay { extra, .. } | Fault::Late { extra, .. } if *extra < MUCH_LATER => {
                     *extra = MUCH_LATER;
                 }

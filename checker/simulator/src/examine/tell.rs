@@ -7,7 +7,7 @@ use super::charted::take_trace;
 use super::experiment::{Cause, Failure, FaultChoice, Input, Outcome, Settings};
 use super::to_plan::plan_of;
 use crate::diagram::{draw, listed_calls};
-use crate::plan::Fault;
+use crate::fault::Fault;
 use crate::record::{Run, Story};
 use crate::story::words::Names;
 use crate::trace::{SCRIPT, Trace, TraceCall};

@@ -7,7 +7,8 @@ use super::experiment::{FaultChoice, Input};
 use super::inquiry::Inquiry;
 use super::merge::{Crossing, sent_messages};
 use crate::basics::generated_numbers::is_unusual;
-use crate::plan::{Fault, MessageKey};
+use crate::fault::Fault;
+use crate::plan::MessageKey;
 use crate::record::Run;
 
 /// Returns the numbers in the requests of a run, including those in texts, without repetitions.
@@ -66,7 +67,11 @@ fn follow_messages(
     mut changed: Input,
 ) -> Option<Input> {
     let keys = Vec::from_iter(faulty_messages(&mut changed).into_iter().map(|key| *key));
-    if keys.is_empty() {
+    let is_slow_link = |fault: &Fault| matches!(fault, Fault::SlowLink { .. });
+    let has_slow_link =
+        matches!(&changed.faults, FaultChoice::Given(faults) if faults.iter().any(is_slow_link));
+    // A slow link has no key to follow, but the run below counts toward the limits of shrinking.
+    if keys.is_empty() && !has_slow_link {
         return Some(changed);
     }
 

@@ -3,6 +3,7 @@
 use formats::assertion::AssertionNote;
 use formats::cost_note::CostNote;
 use formats::extended_search::SearchNote;
+use formats::released::faults::decode;
 
 use super::experiment::{Cause, Experiment, FaultChoice, Watch};
 use super::inquiry::{Ending, Found, Inquiry, MakeJournal, Order, Stop, Which, without_story};
@@ -285,7 +286,7 @@ impl Inquiry<'_> {
             return unfit(&flaw);
         }
         if !self.experiment.settings().is_written {
-            let matched = matched(&plan.faults, &outcome.happened);
+            let matched = matched(&decode(&plan.faults), &outcome.happened);
             self.effort.unmatched = (plan.faults.len() - matched.len()) as u64;
             input.faults = FaultChoice::Given(matched);
         }

@@ -5,8 +5,8 @@ use formats::order::OrderBy;
 use super::Faults;
 use super::placed::are_apart;
 use crate::basics::random::{Random, combine, threshold};
-use crate::plan::Fault;
-use crate::world::{LATENCY, Odds, slow_link};
+use crate::fault::Fault;
+use crate::world::{LATENCY, Odds};
 use crate::{NodeId, Time};
 
 /// A fault longer than any constant that a learner would choose, in microseconds: ten minutes.
@@ -143,7 +143,8 @@ impl Faults {
         let mut links = Vec::new();
         for (from, to) in (0..nodes).flat_map(|from| (0..nodes).map(move |to| (from, to))) {
             if from != to && slow_node.is_none_or(|slow| slow == from || slow == to) {
-                links.push(slow_link(NodeId::new(from), NodeId::new(to), extra));
+                let (from, to) = (NodeId::new(from), NodeId::new(to));
+                links.push(Fault::SlowLink { from, to, extra });
             }
         }
         links

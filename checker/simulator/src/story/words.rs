@@ -3,10 +3,11 @@
 use std::collections::HashMap;
 
 use crate::basics::fingerprint::{fingerprint, rounded};
-use crate::plan::{Fault, MessageKey, TimerKey};
+use crate::fault::Fault;
+use crate::plan::{MessageKey, TimerKey};
 use crate::trace::{Fate, Trace, TraceMessage, TraceSpan, TraceSpanKind};
-use crate::world::{LATENCY, is_every_message};
-use crate::{NodeId, Time};
+use crate::world::LATENCY;
+use crate::{FaultKind, NodeId, Time};
 use formats::event::{EventKind, Note};
 use formats::label::label;
 use formats::micros::micros_in_words;
@@ -52,7 +53,7 @@ impl Names<'_> {
     /// Returns when the fault begins, so that faults can be listed in time order.
     pub fn begins(&self, fault: &Fault) -> Time {
         match fault {
-            Fault::Delay { message, .. } if is_every_message(*message) => Time::ZERO,
+            Fault::SlowLink { .. } => Time::ZERO,
             Fault::Lose { message }
             | Fault::Duplicate { message, .. }
             | Fault::Delay { message, .. } => self
@@ -99,6 +100,10 @@ impl Names<'_> {
         self.trace?.note_on(spans.min_by_key(|span| span.from)?)
     }
 
+    #[deny(
+        clippy::wildcard_enum_match_arm,
+        reason = "a new fault needs its own arm"
+    )]
     fn ordinary_fault(&self, fault: &Fault) -> String {
         match fault {
             Fault::Lose { message } => {
@@ -111,10 +116,10 @@ impl Names<'_> {
                 micros_in_words(*extra),
                 which(*message)
             ),
-            Fault::Delay { message, extra } if is_every_message(*message) => format!(
+            Fault::SlowLink { from, to, extra } => format!(
                 "{} → {}: every message takes {}",
-                self.node(message.from),
-                self.node(message.to),
+                self.node(*from),
+                self.node(*to),
                 micros_in_words(extra.saturating_add(LATENCY))
             ),
             Fault::Delay { message, extra } => {
@@ -264,6 +269,8 @@ impl Names<'_> {
                     ),
                 }
             }
+            Fault::ClusterSize { last } => format!("the cluster has {} nodes", last.index() + 1),
+            _ => unreachable!("every fault has an arm"),
         }
     }
 
@@ -273,7 +280,7 @@ impl Names<'_> {
         let is_changed = |id: &NodeId| {
             let is_skewed = |span: &TraceSpan| matches!(span.what, TraceSpanKind::Skewed { node, .. } if node == id.index());
             let is_planned =
-                |fault: &Fault| matches!(fault, Fault::Skew { node, .. } if node == id);
+                |fault: &Fault| fault.kind() == Some(FaultKind::Skew) && fault.nodes() == [*id];
             spans.iter().any(is_skewed) && !planned.iter().any(is_planned)
         };
         let changed: Vec<NodeId> = (0..self.nodes.len())
@@ -306,11 +313,12 @@ impl Names<'_> {
         let Fault::LoseUnsynced { node, at } = fault else {
             return !matches!(
                 fault,
-                Fault::Skew {
-                    offset: 0,
-                    drift: 0,
-                    ..
-                }
+                Fault::ClusterSize { .. }
+                    | Fault::Skew {
+                        offset: 0,
+                        drift: 0,
+                        ..
+                    }
             );
         };
         let Some(trace) = self.trace else { return true };

@@ -14,16 +14,17 @@ use crate::basics::panics::{catch, tidy};
 use crate::examine::{
     Cause, Experiment, Failure, FaultChoice, Input, Operation, Outcome, Settings, Watch, classify,
 };
+use crate::fault::Fault;
 use crate::faults::Faults;
 use crate::history::History;
 use crate::node::payload::Payload;
 use crate::node::store::Typed;
-use crate::plan::Fault;
 use crate::suite::run::{finish, world};
 use crate::suite::scenario::default_names;
 use crate::world::{Actor, Limits, Make, Shell, World};
-use crate::{Node, NodeId, Simulation, Time, harness, secs};
+use crate::{Node, NodeId, Simulation, Time, harness, plan, secs};
 use formats::micros::{micros, micros_in_words};
+use formats::released::faults::decode;
 
 /// Creates a scenario that judges a plan of faults instead of a node. Under the plan, the nodes that `wrong` makes must
 /// break their promise. The nodes that `right` makes must keep it and keep working.
@@ -176,7 +177,7 @@ struct Ask<Q> {
 
 type Holds<Q, A> = Box<dyn Fn(&History<Q, A>) -> Result<String, String>>;
 type Lives<Q, A> = Box<dyn Fn(&History<Q, A>) -> Result<(), String>>;
-type Plan = Box<dyn Fn() -> Vec<Fault>>;
+type Plan = Box<dyn Fn() -> Vec<plan::Fault>>;
 
 impl<W, R> BreakIt<W, R>
 where
@@ -251,11 +252,11 @@ where
     ///
     /// # Panics
     /// If the plan does not do what it should, which fails the test.
-    pub fn check(self, plan: impl Fn() -> Vec<Fault> + 'static) {
+    pub fn check(self, plan: impl Fn() -> Vec<plan::Fault> + 'static) {
         harness::conclude(&self.ready(plan));
     }
 
-    pub(crate) fn ready(self, plan: impl Fn() -> Vec<Fault> + 'static) -> Ready<W, R> {
+    pub(crate) fn ready(self, plan: impl Fn() -> Vec<plan::Fault> + 'static) -> Ready<W, R> {
         Ready {
             described: self,
             plan: Box::new(plan),
@@ -287,7 +288,7 @@ where
     fn written(&self) -> &Result<Vec<Fault>, Failure> {
         self.written.get_or_init(|| {
             let suite = &self.described.settings.suite;
-            catch(|| (self.plan)()).map_err(|caught| classify(caught, false, suite))
+            catch(|| decode(&(self.plan)())).map_err(|caught| classify(caught, false, suite))
         })
     }
 
@@ -350,7 +351,8 @@ where
                 }
                 None => {
                     return Some(format!(
-                        "{fault:?} concerns a single message or a disk, and cannot be planned"
+                        "{:?} concerns a single message or a disk, and cannot be planned",
+                        plan::Fault::from(fault)
                     ));
                 }
             }
@@ -370,7 +372,8 @@ where
         let (count, lasting) = (described.settings.names.len(), micros(described.lasting));
         if fault.nodes().iter().any(|node| node.index() >= count) {
             return Some(format!(
-                "a fault names a node that does not exist: {fault:?}"
+                "a fault names a node that does not exist: {:?}",
+                plan::Fault::from(fault)
             ));
         }
         if let Some(flaw) = fault.flaw() {

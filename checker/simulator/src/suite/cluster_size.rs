@@ -1,14 +1,14 @@
 //! Lets the runs of one scenario have different numbers of nodes.
 //!
-//! A plan has no field for that number, so a run of an unusual size gives its last node a clock
-//! without any error. Shrinking can remove this *marker* like any fault, if that makes the cluster
-//! smaller. A cluster always includes every node that its plan names.
+//! The plan of a run of an unusual size has a [`Fault::ClusterSize`]. Shrinking can remove it like
+//! any fault, if that makes the cluster smaller. A cluster always includes every node that its plan
+//! names.
 
 use std::borrow::Cow;
 
 use crate::basics::random::combine;
 use crate::examine::{FaultChoice, Input, Settings};
-use crate::plan::Fault;
+use crate::fault::Fault;
 use crate::{NodeId, Random};
 
 /// The numbers of nodes that a scenario allows.
@@ -35,12 +35,12 @@ impl ClusterSizes<'_> {
             FaultChoice::Nemesis { seed, nodes, .. } => nodes.unwrap_or_else(|| self.draw(*seed)),
             FaultChoice::Given(faults) => {
                 let mut others = self.others.iter().copied();
-                let marked = others.find(|size| faults.contains(&marker(*size)));
+                let stated = others.find(|size| faults.contains(&size_fault(*size)));
                 let called = input.operations.iter().map(|operation| operation.node);
                 let named = faults.iter().flat_map(Fault::nodes).chain(called);
                 let needed = named
                     .map(|node| node.index() + 1)
-                    .fold(marked.unwrap_or(self.usual), usize::max);
+                    .fold(stated.unwrap_or(self.usual), usize::max);
                 self.all()
                     .into_iter()
                     .find(|size| *size >= needed)
@@ -85,13 +85,11 @@ pub(super) fn resized<'s>(
     settings.limits.rate *= count.div_ceil(sizes.most) as u64;
 
     let is_drawn = matches!(input.faults, FaultChoice::Nemesis { .. });
-    (Cow::Owned(settings), is_drawn.then(|| marker(count)))
+    (Cow::Owned(settings), is_drawn.then(|| size_fault(count)))
 }
 
-fn marker(size: usize) -> Fault {
-    Fault::Skew {
-        node: NodeId::new(size - 1),
-        offset: 0,
-        drift: 0,
+fn size_fault(size: usize) -> Fault {
+    Fault::ClusterSize {
+        last: NodeId::new(size - 1),
     }
 }

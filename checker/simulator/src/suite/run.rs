@@ -16,10 +16,10 @@ use crate::examine::{
     Cause, Experiment, Explorable, Failure, FaultChoice, Input, Journaling, Operation, Outcome,
     Settings, Watch, classify,
 };
+use crate::fault::Fault;
 use crate::faults::{LoadLimits, Nemesis, Pattern};
 use crate::node::payload::Payload;
 use crate::node::store::{Store, Typed};
-use crate::plan::Fault;
 use crate::trace::SCRIPT;
 use crate::world::{
     Copying, Eventful, Lies, Limits, Make, Setup, Treatments, Weather, World, ignored,
@@ -258,7 +258,7 @@ impl<N: Node> Experiment for Ready<N> {
         for begin in of_contract.chain(detour.iter().flat_map(|it| &it.0.always)) {
             always = always.iter().cloned().chain([begin()]).collect();
         }
-        let (settings, size_marker) = resized(&self.settings, self.sizes(), input);
+        let (settings, size_fault) = resized(&self.settings, self.sizes(), input);
         let mut sim = Simulation::new(
             world(
                 &settings,
@@ -338,7 +338,7 @@ impl<N: Node> Experiment for Ready<N> {
                 // A chart would hide the callback that panicked, or that broke an invariant.
                 let is_asserted = matches!(failure.cause, Cause::Assertion(..));
                 Outcome {
-                    replay: nemesis_plan(&mut sim.world, input, size_marker),
+                    replay: nemesis_plan(&mut sim.world, input, size_fault),
                     chart: sim.chart.filter(|_| is_asserted),
                     ..finish(sim.world, Some(failure))
                 }
@@ -486,11 +486,7 @@ pub(crate) fn world(
 }
 
 /// Returns the input that repeats what the nemesis did, if the run had one.
-fn nemesis_plan(
-    world: &mut World,
-    input: &Input,
-    size_marker: Option<Fault>,
-) -> Option<Box<Input>> {
+fn nemesis_plan(world: &mut World, input: &Input, size_fault: Option<Fault>) -> Option<Box<Input>> {
     let FaultChoice::Nemesis { .. } = input.faults else {
         return None;
     };
@@ -505,7 +501,7 @@ fn nemesis_plan(
     Some(Box::new(Input {
         random: input.random,
         operations: operations.collect(),
-        faults: FaultChoice::Given([size_marker.as_slice(), &world.standing().happened].concat()),
+        faults: FaultChoice::Given([size_fault.as_slice(), &world.standing().happened].concat()),
         check_at: Some(Time::from_micros(world.nemesis_ended.unwrap_or(world.now))),
         detour: None,
     }))

@@ -7,10 +7,10 @@ use super::queue::{Event, Line, Running};
 use super::{Announcement, World};
 use crate::NodeId;
 use crate::basics::{cut, marks};
+use crate::fault::Fault;
 use crate::node::context::{Action, Own};
 use crate::node::disk::{DiskAction, DiskEvent, Left};
 use crate::node::store::{Handle, Store};
-use crate::plan::Fault;
 use crate::world::Actor;
 use formats::event::{EventKind, Note};
 

@@ -4,7 +4,7 @@ use std::panic::resume_unwind;
 
 use super::network::SCRIPTED;
 use super::{LATENCY, Slot, Treatment, Weather, World};
-use crate::plan::Fault;
+use crate::fault::Fault;
 use crate::{NodeId, Time};
 
 /// Unwinds the check of a scenario when the run leaves it.

@@ -7,8 +7,9 @@ use super::lateness::Lateness;
 use super::network::{SCRIPTED, bits};
 use super::queue::Event;
 use super::{Clock, Doomed, Slot, Treatment, Weather, World};
+use crate::fault::Fault;
 use crate::node::disk::{CrashAtSync, Left};
-use crate::plan::{Fault, MessageKey};
+use crate::plan::MessageKey;
 use crate::trace::TraceSpanKind;
 use crate::{NodeId, Time};
 use formats::event::EventKind;
@@ -122,6 +123,10 @@ impl Slot {
 }
 
 impl World {
+    #[deny(
+        clippy::wildcard_enum_match_arm,
+        reason = "a new fault needs its own arm"
+    )]
     pub(super) fn schedule_faults(&mut self, timed: Vec<Fault>) {
         for (index, fault) in timed.iter().enumerate() {
             match *fault {
@@ -143,10 +148,14 @@ impl World {
                     offset,
                     drift,
                 } => self.skew(node, offset, drift),
-                Fault::Delay { message, extra } if super::is_every_message(message) => {
-                    self.slow_links.add(message, extra);
+                Fault::ClusterSize { last } => {
+                    self.set_clock(last, Clock::default());
+                    self.standing.happened.push(fault.clone());
+                }
+                Fault::SlowLink { from, to, extra } => {
+                    self.slow_links.add(from, to, extra);
                     self.standing.kinds.add(Kinds::DELAY);
-                    self.standing.happened.push(Fault::Delay { message, extra });
+                    self.standing.happened.push(fault.clone());
                 }
                 Fault::Lie { at, .. } if at > Time::ZERO => {
                     self.queue
@@ -158,12 +167,17 @@ impl World {
                 | Fault::Duplicate { .. }
                 | Fault::Delay { .. }
                 | Fault::Late { .. } => {}
+                _ => unreachable!("every fault has an arm"),
             }
         }
         self.lateness = Lateness::of(&timed);
         self.timed = timed;
     }
 
+    #[deny(
+        clippy::wildcard_enum_match_arm,
+        reason = "a new fault needs its own arm"
+    )]
     pub(super) fn begin(&mut self, index: usize) {
         if self.standing.healed {
             return;
@@ -226,7 +240,10 @@ impl World {
             | Fault::Delay { .. }
             | Fault::Late { .. }
             | Fault::LoseUnsynced { .. }
+            | Fault::SlowLink { .. }
+            | Fault::ClusterSize { .. }
             | Fault::Skew { .. } => {}
+            _ => unreachable!("every fault has an arm"),
         }
     }
 
@@ -289,12 +306,14 @@ impl World {
         }
     }
 
+    fn set_clock(&mut self, node: NodeId, clock: Clock) {
+        self.slots[node.index()].clock = clock;
+        self.standing.kinds.add(Kinds::SKEW);
+    }
+
     /// Sets a node's clock wrong.
     pub fn skew(&mut self, node: NodeId, offset: i64, drift: i32) {
-        let slot = &mut self.slots[node.index()];
-        slot.clock.offset = offset;
-        slot.clock.drift = drift;
-        self.standing.kinds.add(Kinds::SKEW);
+        self.set_clock(node, Clock { offset, drift });
         self.standing.happened.push(Fault::Skew {
             node,
             offset,

@@ -4,7 +4,8 @@ use std::collections::HashMap;
 
 use crate::NodeId;
 use crate::basics::fingerprint::{fingerprint, rounded};
-use crate::plan::{Fault, TimerKey};
+use crate::fault::Fault;
+use crate::plan::TimerKey;
 
 /// The timers that fire late. A run creates this only if it plans such timers, or if a plan will be made from it:
 /// looking at a timer costs as much as formatting it.

@@ -14,10 +14,10 @@ use std::rc::Rc;
 
 use super::network::{bit, bits};
 use super::{Caller, Route, Slot, UNSEEN, World};
+use crate::fault::Fault;
 use crate::node::context::Own;
 use crate::node::payload::Payload;
 use crate::node::store::Handle;
-use crate::plan::Fault;
 use crate::trace::TraceSpanKind;
 use crate::{NodeId, Time};
 use formats::event::EventKind;

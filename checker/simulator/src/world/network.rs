@@ -6,7 +6,8 @@ use super::copies::Copies;
 use crate::NodeId;
 use crate::basics::fingerprint::rounded;
 use crate::basics::random::{combine, mix};
-use crate::plan::{Fault, MessageKey};
+use crate::fault::Fault;
+use crate::plan::MessageKey;
 
 /// The source of message faults.
 pub(crate) enum Weather {

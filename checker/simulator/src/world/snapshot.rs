@@ -86,7 +86,7 @@ impl World {
             "events": EVENTS.get(),
             "checking": self.is_checking,
             "healed": self.standing.healed,
-            "happened": self.standing.happened,
+            "happened": formats::released::faults::encode(&self.standing.happened),
         });
         if !cfg!(target_family = "wasm")
             && let Some(conflict) = &self.conflict

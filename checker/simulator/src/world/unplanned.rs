@@ -2,7 +2,7 @@
 
 use super::{Weather, World};
 use crate::Time;
-use crate::plan::Fault;
+use crate::fault::Fault;
 
 impl World {
     /// Returns whether an event is due by this time.

@@ -11,8 +11,8 @@ use super::{SALT, broken, verdict};
 use crate::examine::{
     Experiment, FaultChoice, Input, Order, Watch, Which, examine, examine_with_note,
 };
+use crate::fault::Fault;
 use crate::harness::driver::{self, Driver};
-use crate::plan::Fault;
 use crate::record::Verdict;
 use crate::world::assertions::with_mode;
 use crate::{Call, Context, Faults, Node, NodeId, Simulation, Time, ms, scenario, secs};

@@ -7,7 +7,8 @@ use super::seeded;
 use crate::basics::salt::Salt;
 use crate::examine::experiment::{Experiment, FaultChoice, Input, Watch};
 use crate::examine::{Order, Which, trace};
-use crate::plan::{Fault, MessageKey};
+use crate::fault::Fault;
+use crate::plan::MessageKey;
 use crate::suite::run::Ready;
 use crate::{Faults, NodeId, Simulation, ms, scenario};
 

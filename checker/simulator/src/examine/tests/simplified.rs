@@ -6,7 +6,7 @@ use super::SALT;
 use crate::examine::inquiry::Inquiry;
 use crate::examine::shrink::{Goal, shrink};
 use crate::examine::{Experiment, FaultChoice, Input, Operation, Order, Watch, Which};
-use crate::plan::Fault;
+use crate::fault::Fault;
 use crate::record::Run;
 use crate::{Call, Context, Faults, Node, NodeId, Time, ms, specification};
 
