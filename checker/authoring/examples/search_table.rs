@@ -20,9 +20,9 @@ use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
 use formats::hash::fnv;
-use formats::run_kinds::RUN_KINDS;
 use runner::grading::Outcome;
 use runner::pool;
+use simulator::run_kinds;
 
 const USAGE: &str = "give `tuning` or `judging`, then exercises";
 
@@ -38,7 +38,7 @@ struct Row {
 
 #[derive(Default)]
 struct Table {
-    rows: [Row; RUN_KINDS.len()],
+    rows: Vec<Row>,
     bugs: usize,
     missed: usize,
 }
@@ -52,6 +52,7 @@ fn main() -> ExitCode {
         };
         let course = course::read(&course::find_root()?)?;
         let mut table = Table::default();
+        table.rows.resize_with(run_kinds().len(), Row::default);
         for id in env::args().skip(2) {
             table.measure(&course, course::select(&course, &id)?, half)?;
         }
@@ -70,7 +71,7 @@ impl Table {
         let solution = bugs.remove(0);
         bugs.retain(|bug| (fnv(bug.variant.slug.as_bytes()) >> 32) % 2 == half);
 
-        let costs = pool::map(&RUN_KINDS, |kind| events(&solution, &scenarios, kind))?;
+        let costs = pool::map(&run_kinds(), |kind| events(&solution, &scenarios, kind))?;
         for (row, events) in self.rows.iter_mut().zip(costs) {
             row.events += events;
         }
@@ -92,7 +93,7 @@ impl Table {
 
     fn print(&self) {
         println!("kind                million events  caught  per million  only this kind");
-        for (kind, row) in RUN_KINDS.iter().zip(&self.rows) {
+        for (kind, row) in run_kinds().iter().zip(&self.rows) {
             let millions = row.events as f64 / 1e6;
             let rate = row.caught as f64 / millions.max(1e-6);
             let (caught, alone) = (row.caught, row.alone.len());
@@ -102,7 +103,7 @@ impl Table {
             "\nNo standard run catches {} of {} bugs.\n",
             self.missed, self.bugs
         );
-        for (kind, row) in RUN_KINDS.iter().zip(&self.rows) {
+        for (kind, row) in run_kinds().iter().zip(&self.rows) {
             for bug in &row.alone {
                 println!("only {kind}: {bug}");
             }
@@ -118,7 +119,7 @@ fn events(solution: &Program, scenarios: &[Scenario], kind: &str) -> Result<u64>
 /// The indexes of the kinds of runs that catch a bug.
 fn catching_kinds(bug: &Program, scenarios: &[Scenario]) -> Result<Vec<usize>> {
     let mut kinds = Vec::new();
-    for (index, kind) in RUN_KINDS.iter().enumerate() {
+    for (index, kind) in run_kinds().iter().enumerate() {
         // The last scenario usually has the most faults.
         for scenario in scenarios.iter().rev() {
             if bug.run_only(scenario, kind)?.outcome != Outcome::Passed {

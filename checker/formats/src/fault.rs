@@ -26,7 +26,7 @@ pub enum Fault {
         message: MessageKey,
         extra: u64,
     },
-    /// Every message on the link arrives `extra` late, from the start of the run until it is healed.
+    /// Every message on the link arrives `extra` late, until the run is healed.
     SlowLink {
         from: NodeId,
         to: NodeId,

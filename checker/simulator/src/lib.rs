@@ -148,6 +148,8 @@ pub use world::{FaultState, WhatIf};
 
 // For the checker, `grade`, `play` and `live`.
 #[doc(hidden)]
+pub use examine::run_kinds;
+#[doc(hidden)]
 pub use formats::{diagram, record};
 #[doc(hidden)]
 pub use harness::graded::graded;

@@ -14,6 +14,9 @@ pub(crate) enum Salt {
 }
 
 impl Salt {
+    /// The seed streams that [`Salt::derived`] uses.
+    pub const DERIVING_STREAMS: [u64; 2] = [40, 41];
+
     /// Derives the salt from a secret word.
     pub fn secret(word: &str) -> Salt {
         Salt::Secret([0, 1].map(|half| sip_hash([half, 0], word.as_bytes())))
@@ -21,7 +24,7 @@ impl Salt {
 
     /// Returns a salt with other seeds, which are as secret as these.
     pub fn derived(self, number: u64) -> Salt {
-        let key = [40, 41].map(|half| self.part(number, half));
+        let key = Salt::DERIVING_STREAMS.map(|half| self.part(number, half));
         match self {
             Salt::Open(_) => Salt::Open(key[0]),
             Salt::Secret(_) => Salt::Secret(key),

@@ -9,7 +9,8 @@ use formats::sample::SampledRun;
 use formats::selection::features_of_run;
 
 use super::experiment::{Cause, Experiment, Outcome, Watch};
-use super::inquiry::{LAST_EVENTS, Order, Which, for_story, seeded};
+use super::inquiry::{LAST_EVENTS, Order, Which, for_story};
+use super::kinds::seeds::seeded;
 use super::repeat::{planned, trace};
 use crate::basics::panics::tidy;
 use crate::basics::{call_sites, pulse};

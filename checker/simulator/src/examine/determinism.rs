@@ -2,7 +2,8 @@
 
 use super::experiment::{Input, Outcome, Watch};
 use super::inquiry::{Inquiry, in_words};
-use crate::record::{Difference, Run, Verdict};
+use super::run::Run;
+use crate::record::{Difference, Verdict};
 use crate::story::events::{Line, lines};
 use crate::trace::Trace;
 use crate::world::Callback;

@@ -5,13 +5,13 @@ use super::budget::Costs;
 use super::experiment::{
     Cause, Experiment, Failure, FaultChoice, Input, Journaling, Outcome, Watch,
 };
+use super::run::Run;
 use super::work_budget::{WorkBudget, as_made};
 use crate::Time;
 use crate::basics::salt::Salt;
 use crate::basics::{marks, work};
-use crate::faults::Pattern;
 use crate::plan::Plan;
-use crate::record::{Effort, Explored, Extent, Line, Place, Run, Verdict, signature};
+use crate::record::{self, Effort, Explored, Extent, Line, Place, Verdict, signature};
 use crate::world::{Allowance, Eventful, Journal, Kinds, Overrun};
 
 /// The request of whoever runs the suite.
@@ -42,17 +42,15 @@ pub(crate) enum Which {
     Shrunk(Plan),
 }
 
-/// How many of the first runs are repeated, to check that they are deterministic.
-const REPEATED: u64 = 8;
+/// The seed streams of [`Inquiry::smallest`]: for the nodes' random numbers, and for the workload.
+pub(super) const NODE_STREAM: u64 = 10;
+pub(super) const WORKLOAD_STREAM: u64 = 13;
 
 /// At least half this many runs must have been impossible to judge before the suite counts as faulty.
 const PATIENCE: usize = 16;
 
 /// The story of a long run keeps this many events of its end.
 pub(super) const LAST_EVENTS: u64 = 1_000;
-
-/// A standard scenario has one generated run for this many seeds.
-pub(super) const SEEDS_PER_GENERATED_RUN: u64 = 4;
 
 /// An outage that was too expensive is divided by this.
 const SHORTENING: u64 = 4;
@@ -117,22 +115,15 @@ pub(crate) enum Stop {
 pub(crate) type MakeJournal<'a> = Box<dyn Fn(&str) -> Journal + 'a>;
 
 impl<'a> Inquiry<'a> {
+    /// Begins an examination that is expected to make this many runs.
     pub fn new(
         experiment: &'a dyn Experiment,
         order: &Order,
-        seeds: u64,
+        expected: u64,
         progress: &'a mut dyn FnMut(Line),
         journal: Option<(u64, &'a MakeJournal<'a>)>,
     ) -> Inquiry<'a> {
         let settings = experiment.settings();
-        let mut expected = if settings.is_script() {
-            1
-        } else {
-            settings.schedules + seeds
-        } + settings.detours.as_ref().map_or(0, |detours| detours.runs);
-        if experiment.is_standard() {
-            expected += seeds / SEEDS_PER_GENERATED_RUN + settings.interleaved_runs_for(seeds);
-        }
         let is_thorough = matches!(order.which, Which::Thorough);
         Inquiry {
             experiment,
@@ -161,49 +152,11 @@ impl<'a> Inquiry<'a> {
         }
     }
 
-    /// Tries the random run with this seed.
-    pub fn try_seed(&mut self, seed: u64, of: u64) -> Ending {
-        let input = self.seeded(seed);
-        self.effort.seeds += 1;
-        let run = Run::Seed { seed, of };
-        if seed <= REPEATED {
-            self.try_twice(run, input)
-        } else {
-            self.try_once(run, input)
-        }
-    }
-
-    pub fn seeded(&self, seed: u64) -> Input {
-        seeded(self.experiment, self.salt, seed)
-    }
-
-    /// Returns the input of a run of the nemesis. `stream` and the next number select its seeds.
-    pub fn nemesis_input(
-        &self,
-        number: u64,
-        stream: u64,
-        pattern: Pattern,
-        nodes: Option<usize>,
-    ) -> Input {
-        Input {
-            random: self.salt.part(number, stream),
-            operations: Vec::new(),
-            faults: FaultChoice::Nemesis {
-                seed: self.salt.part(number, stream + 1),
-                pattern,
-                nodes,
-            },
-            check_at: None,
-            detour: None,
-        }
-    }
-
-    /// Counts a run that a record has no word for. Like a schedule, it is repeated by its plan, and
-    /// not by a seed.
-    pub fn next_schedule(&mut self) -> Run {
+    /// Counts a [`Run::Trial`].
+    pub fn next_trial(&mut self) -> Run {
         self.effort.schedules += 1;
-        Run::Schedule {
-            schedule: self.effort.schedules,
+        Run::Trial {
+            number: self.effort.schedules,
         }
     }
 
@@ -414,7 +367,7 @@ impl<'a> Inquiry<'a> {
             return;
         }
         self.costs.add(settings, run, input, outcome);
-        if settings.seeds > 0 && matches!(run, Run::Schedule { .. }) && settings.has_workload {
+        if settings.seeds > 0 && matches!(run, Run::Systematic { .. }) && settings.has_workload {
             // Hundreds of these runs share a workload, so a witness that is missing from one of them means little.
             return;
         }
@@ -461,8 +414,10 @@ impl<'a> Inquiry<'a> {
     pub fn smallest(&self, seed: u64) -> Input {
         let size = self.experiment.settings().sizes.0;
         Input {
-            random: self.salt.part(seed, 10),
-            operations: self.experiment.draw(size, self.salt.part(seed, 13)),
+            random: self.salt.part(seed, NODE_STREAM),
+            operations: self
+                .experiment
+                .draw(size, self.salt.part(seed, WORKLOAD_STREAM)),
             faults: FaultChoice::Given(Vec::new()),
             check_at: None,
             detour: None,
@@ -519,8 +474,10 @@ pub(crate) fn without_story(failure: &Failure) -> Option<Verdict> {
 }
 
 /// Describes a run in words.
-pub(crate) fn in_words(run: Run) -> String {
-    match run {
+pub(crate) fn in_words(run: impl Into<record::Run>) -> String {
+    use record::Run;
+
+    match run.into() {
         Run::Seed { seed, of } => format!("seed {seed} of {of}"),
         Run::Schedule { schedule } => format!("schedule {schedule}"),
         Run::Explored { state: 0 } => "the exploration".to_owned(),
@@ -531,37 +488,5 @@ pub(crate) fn in_words(run: Run) -> String {
         Run::Example => "an example".to_owned(),
         Run::Answer => "the answer".to_owned(),
         Run::Written => "the plan".to_owned(),
-    }
-}
-
-/// Returns the input of the run with this seed.
-pub(super) fn seeded(experiment: &dyn Experiment, salt: Salt, seed: u64) -> Input {
-    if let Some(limits) = experiment.load_limits()
-        && seed.is_multiple_of(2)
-    {
-        return Input {
-            random: salt.part(seed, 30),
-            operations: Vec::new(),
-            faults: FaultChoice::Nemesis {
-                seed: salt.part(seed, 31),
-                pattern: Pattern::of(seed / 2, limits),
-                nodes: None,
-            },
-            check_at: None,
-            detour: None,
-        };
-    }
-    let seed = if experiment.is_standard() {
-        seed.div_ceil(2)
-    } else {
-        seed
-    };
-    let size = experiment.settings().size(seed);
-    Input {
-        random: salt.part(seed, 10),
-        operations: experiment.draw(size, salt.part(seed, 11)),
-        faults: FaultChoice::Seeded(salt.part(seed, 12)),
-        check_at: None,
-        detour: None,
     }
 }

@@ -6,7 +6,8 @@ use formats::released::faults::decode;
 
 use super::charted::take_trace;
 use super::experiment::{Experiment, FaultChoice, Input, Operation, Settings, Watch};
-use super::inquiry::{Order, Which, seeded};
+use super::inquiry::{Order, Which};
+use super::kinds::seeds::seeded;
 use crate::basics::fingerprint::rounded;
 use crate::basics::json::JSON_ADVICE;
 use crate::basics::salt::Salt;

@@ -8,12 +8,13 @@ use super::budget::Budget;
 use super::experiment::{Cause, FaultChoice, Input, Operation, Outcome, Watch};
 use super::inquiry::Inquiry;
 use super::merge::{covering, merge_losses, sent_messages};
+use super::run::Run;
 use super::values;
 use crate::Time;
 use crate::fault::Fault;
 use crate::history::with_cheap_explanations;
 use crate::plan::{Detour, MessageKey};
-use crate::record::{READABLE_FAULTS, Run};
+use crate::record::READABLE_FAULTS;
 use crate::trace::Fate;
 use crate::world::{Allowance, Kinds};
 

@@ -4,10 +4,11 @@ use super::budget::Excess;
 use super::determinism;
 use super::experiment::{Cause, Failure};
 use super::inquiry::Inquiry;
+use super::run::Run;
 use super::shrink::{Goal, shrink};
 use super::tell::{Finding, tell};
 use crate::basics::salt::Salt;
-use crate::record::{Run, Verdict};
+use crate::record::Verdict;
 use crate::world::Kinds;
 
 impl Inquiry<'_> {

@@ -5,10 +5,11 @@ use formats::released::FaultSummary;
 
 use super::charted::take_trace;
 use super::experiment::{Cause, Failure, FaultChoice, Input, Outcome, Settings};
+use super::run::Run;
 use super::to_plan::plan_of;
 use crate::diagram::{draw, listed_calls};
 use crate::fault::Fault;
-use crate::record::{Run, Story};
+use crate::record::Story;
 use crate::story::words::Names;
 use crate::trace::{SCRIPT, Trace, TraceCall};
 
@@ -75,7 +76,7 @@ pub(crate) fn tell(finding: Finding<'_>) -> Story {
         promise,
         broken: failure.text,
         place: failure.place,
-        run: found,
+        run: found.into(),
         faults,
         operations,
         operation_noun: settings.noun.clone(),

@@ -6,10 +6,10 @@ use serde_json::Value;
 use super::experiment::{FaultChoice, Input};
 use super::inquiry::Inquiry;
 use super::merge::{Crossing, sent_messages};
+use super::run::Run;
 use crate::basics::generated_numbers::is_unusual;
 use crate::fault::Fault;
 use crate::plan::MessageKey;
-use crate::record::Run;
 
 /// Returns the numbers in the requests of a run, including those in texts, without repetitions.
 fn numbers(input: &Input) -> Vec<u64> {

@@ -7,15 +7,17 @@ use formats::released::faults::decode;
 
 use super::experiment::{Cause, Experiment, FaultChoice, Watch};
 use super::inquiry::{Ending, Found, Inquiry, MakeJournal, Order, Stop, Which, without_story};
+use super::kinds::schedule;
+use super::kinds::seeds::{seeded, try_seed};
 use super::repeat::{matched, planned, scripted};
-use super::search::search;
+use super::run::Run;
 use super::shrink::{Goal, shrink};
 use super::tell::{Finding, tell};
-use super::{charted, dense, determinism, detours, extended, generated, one_kind, plan_flaws};
+use super::{charted, determinism, extended, plan_flaws};
 use crate::basics::map_order;
 use crate::basics::panics::catch;
 use crate::plan::{Plan, UNFIT};
-use crate::record::{Effort, Line, READABLE_FAULTS, Run, Verdict};
+use crate::record::{Effort, Line, READABLE_FAULTS, Verdict};
 
 /// The search for a story with fewer faults ends after this many other failing runs, or this many events.
 const OTHER_FAILURES: usize = 3;
@@ -87,7 +89,8 @@ fn examine_once<'a>(
         Which::UntilFound | Which::Thorough | Which::Part { .. } => settings.seeds,
         Which::Seed(_) | Which::Plan(_) | Which::Shrunk(_) => 1,
     };
-    let mut inquiry = Inquiry::new(experiment, order, seeds, progress, journal);
+    let expected = schedule::expected_runs(experiment, seeds);
+    let mut inquiry = Inquiry::new(experiment, order, expected, progress, journal);
     let verdict = inquiry.verdict(&order.which, seeds);
     let assertion_note = inquiry
         .breaking_run
@@ -105,7 +108,7 @@ fn examine_once<'a>(
         effort: inquiry.effort,
         cost_note: inquiry.work.note(experiment),
         search_note: extended::note(&inquiry, &order.which, seeds)
-            .filter(|_| one_kind::chosen().is_none()),
+            .filter(|_| !schedule::is_limited()),
     }
 }
 
@@ -116,7 +119,7 @@ fn unfit(flaw: &str) -> Verdict {
 impl Inquiry<'_> {
     fn verdict(&mut self, which: &Which, seeds: u64) -> Verdict {
         if matches!(which, Which::All { .. } | Which::UntilFound)
-            && let Some(ending) = one_kind::search(self, seeds)
+            && let Some(ending) = schedule::one_kind(self, seeds)
         {
             return self.conclude(ending);
         }
@@ -125,11 +128,13 @@ impl Inquiry<'_> {
             Which::Shrunk(plan) => return self.replay(plan, true),
             Which::Seed(seed) => self.one_seed(*seed),
             Which::Part { number, .. } => {
-                let ending = extended::search(self, *number);
+                let ending = schedule::part(self, *number);
                 return self.conclude(ending);
             }
             _ if self.experiment.settings().is_script() => self.script(),
-            Which::All { .. } | Which::UntilFound | Which::Thorough => search(self, seeds),
+            Which::All { .. } | Which::UntilFound | Which::Thorough => {
+                schedule::first_runs(self, seeds)
+            }
         };
         match ending {
             Err(Stop::Failed(found)) if matches!(which, Which::Seed(_)) => self.judge(*found),
@@ -138,10 +143,7 @@ impl Inquiry<'_> {
             Ok(()) if matches!(which, Which::Seed(_)) => self.one_passed(),
             Ok(()) => match self.sum_up() {
                 Verdict::Passed => {
-                    // These come last: they have the longest stories, and must not delay any other failure.
-                    let ending = detours::search(self)
-                        .and_then(|()| generated::search(self, seeds))
-                        .and_then(|()| dense::search(self, seeds));
+                    let ending = schedule::last_runs(self, seeds);
                     self.conclude(ending)
                 }
                 failed => failed,
@@ -167,7 +169,7 @@ impl Inquiry<'_> {
     }
 
     fn one_seed(&mut self, seed: u64) -> Ending {
-        let input = self.seeded(seed);
+        let input = seeded(self.experiment, self.salt, seed);
         self.effort.seeds += 1;
         self.try_twice(
             Run::Seed {
@@ -220,7 +222,7 @@ impl Inquiry<'_> {
             {
                 break;
             }
-            if let Err(Stop::Failed(other)) = self.try_seed(seed, seeds)
+            if let Err(Stop::Failed(other)) = try_seed(self, seed, seeds)
                 && other.failure.cause == cause
             {
                 left -= 1;

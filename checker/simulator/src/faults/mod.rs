@@ -1,23 +1,7 @@
 //! The faults that may occur in a scenario, and how often. `drawn` chooses those of a random run, `placed` those of
 //! the systematic runs, `episode` those of a detour, and `nemesis` those of a standard run. `lies` chooses liars.
 //!
-//! `Fault` is released and exhaustive, so a new kind of fault has to change the effect of an
-//! existing one. Besides this folder, check these files in `checker/`:
-//!
-//! | file | what it decides about a fault |
-//! |---|---|
-//! | `formats/src/fault.rs` | its milder forms |
-//! | `simulator/src/world/inject.rs` | its effect |
-//! | `simulator/src/story/words.rs` | its description |
-//! | `formats/src/span.rs`, `story/src/picture/` | its duration and appearance |
-//! | `story/src/timeline/steps.rs` | its timeline row |
-//! | `simulator/src/examine/charted.rs` | its chart band |
-//! | `runner/src/grading/ranking.rs` | its rank in `PLAINEST_FIRST` |
-//! | `runner/src/grading/mistakes.rs` | the words that hints use for it, in `MEANT` |
-//! | `live/src/storm/replay/sketch.rs` | its role in storms |
-//!
-//! A new mark in a picture needs a style in `player.css`, and a new band needs a pattern in
-//! `svg.rs`. For boards, also edit `book/theme/play/`.
+//! `docs/simulator.md` says how to add a kind of fault.
 
 mod drawn;
 mod episode;

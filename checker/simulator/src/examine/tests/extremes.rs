@@ -1,7 +1,7 @@
 //! Bugs that show only after many calls, after a long time, or with unusual text.
 
 use super::verdict;
-use crate::examine::inquiry::seeded;
+use crate::examine::kinds::seeds::seeded;
 use crate::examine::{Experiment, Watch};
 use crate::record::Verdict;
 use crate::{

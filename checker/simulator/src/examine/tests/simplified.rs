@@ -4,10 +4,10 @@ use std::rc::Rc;
 
 use super::SALT;
 use crate::examine::inquiry::Inquiry;
+use crate::examine::run::Run;
 use crate::examine::shrink::{Goal, shrink};
 use crate::examine::{Experiment, FaultChoice, Input, Operation, Order, Watch, Which};
 use crate::fault::Fault;
-use crate::record::Run;
 use crate::{Call, Context, Faults, Node, NodeId, Time, ms, specification};
 
 /// Sends a number until it comes back, and responds with how many attempts that took.

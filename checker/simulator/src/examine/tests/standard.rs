@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{SALT, replay, verdict};
-use crate::examine::inquiry::seeded;
+use crate::examine::kinds::seeds::seeded;
 use crate::examine::{Experiment, Order, Watch, Which, examine};
 use crate::record::Verdict;
 use crate::{

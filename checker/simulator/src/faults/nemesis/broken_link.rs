@@ -8,7 +8,7 @@ use super::clients::Wanted;
 use crate::world::LATENCY;
 
 impl Nemesis<'_> {
-    pub(super) fn broken_link(&mut self) {
+    pub fn broken_link(&mut self) {
         let mut nodes = self.find_replicas();
         for _ in 0..self.random.within(1..3) {
             self.complete_call(&nodes, Wanted::Any);

@@ -5,7 +5,7 @@ use crate::world::LATENCY;
 
 impl Nemesis<'_> {
     /// A fault interrupts some work, and outlasts the limits that nodes may have on retries and backoff.
-    pub(super) fn long_outage(&mut self) {
+    pub fn long_outage(&mut self) {
         self.begin();
         let node = self.await_rare_callback();
         let node = self.mostly(node);
@@ -30,7 +30,7 @@ impl Nemesis<'_> {
     }
 
     /// As many calls as the contract allows arrive together, often while a fault makes them wait.
-    pub(super) fn burst(&mut self) {
+    pub fn burst(&mut self) {
         self.begin();
         let clients = self.limits.clients.unwrap_or(self.nodes.len());
         self.size = self.limits.requests.min(clients);
@@ -47,7 +47,7 @@ impl Nemesis<'_> {
     }
 
     /// The most requests that the contract allows, with a node that misses many of them, and restarts near the end.
-    pub(super) fn large_run(&mut self) {
+    pub fn large_run(&mut self) {
         self.size = self.limits.requests;
         let length = self.size as u64 * 2 * MS;
         self.start_streams(length);
@@ -67,7 +67,7 @@ impl Nemesis<'_> {
     }
 
     /// A node is cut off in the middle of a call, for minutes even if it keeps retrying. This is too costly to do often.
-    pub(super) fn longest_outage(&mut self) {
+    pub fn longest_outage(&mut self) {
         let node = self.call_any();
         self.wait(3 * LATENCY / 2);
         if !self.cut(vec![node], self.others(node), false) {
@@ -87,7 +87,7 @@ impl Nemesis<'_> {
     }
 
     /// The messages of a node's first calls arrive during later calls, whose numbers look the same or older in one byte.
-    pub(super) fn old_messages_after_wraparound(&mut self, distance: u64) {
+    pub fn old_messages_after_wraparound(&mut self, distance: u64) {
         const PERIOD: u64 = 8 * LATENCY;
         const HELD: u64 = 4;
         let node = self.call_any();

@@ -2,6 +2,10 @@
 //!
 //! No number here comes from a known bug. Each count, pace and duration is drawn across all the scales that the contract
 //! allows, because a design can have its timeouts and the sizes of its tables anywhere among them.
+//!
+//! These are the nemesis's only runs with simultaneous calls or slow links. Up to 64 calls, every
+//! scale is equally likely, and each doubling beyond that is half as likely as the one before. With
+//! `max_rate`, about one in eight keeps up the highest rate.
 
 use super::trains::Train;
 use super::{MS, Nemesis};

@@ -1,7 +1,7 @@
 //! Chooses the calls and faults of a run while it is in progress, so that they follow the timing of the code under test.
 //!
-//! `pattern` lists the kinds of runs, which are in this file, `rounds`, `extremes`, `generated`, `dense`, `broken_link` and
-//! `rare_work`. `clients`, `trains` and `majorities` make calls and let time pass, and `outages` begins and ends faults.
+//! `examine::kinds` lists the kinds of runs, and names the method here that makes each. `clients`,
+//! `trains` and `majorities` make calls and let time pass, and `outages` begins and ends faults.
 //! Each action gets a microsecond without any other event, so an ordinary plan repeats the run.
 //! All times are in microseconds.
 //!
@@ -127,18 +127,9 @@ impl<'a> Nemesis<'a> {
     /// Makes a run of this kind, and ends its faults.
     pub fn run(mut self, pattern: Pattern) {
         match pattern {
-            Pattern::FaultsAtRareCallbacks => self.faults_at_rare_callbacks(),
-            Pattern::InterruptedRounds => self.interrupted_rounds(),
-            Pattern::CrashAndStartOver => self.crash_and_start_over(),
-            Pattern::OldMessagesAfterWraparound(calls) => self.old_messages_after_wraparound(calls),
-            Pattern::SustainedLoad => self.sustained_load(),
-            Pattern::Burst => self.burst(),
-            Pattern::LargeRun => self.large_run(),
-            Pattern::LongOutage => self.long_outage(),
-            Pattern::LongestOutage => self.longest_outage(),
+            Pattern::Script(script) => script(&mut self),
             Pattern::Generated => self.generated(),
             Pattern::Dense(outline) => self.dense(outline),
-            Pattern::BrokenLink => self.broken_link(),
             Pattern::Survey => self.survey(),
             Pattern::InterruptedSurvey(interruption) => self.interrupted_survey(interruption),
         }
@@ -149,7 +140,7 @@ impl<'a> Nemesis<'a> {
         world.lose_held();
         match &mut world.sightings {
             // The search chooses its interruptions among these.
-            Some(sightings) if pattern == Pattern::Survey => sightings.is_over = true,
+            Some(sightings) if matches!(pattern, Pattern::Survey) => sightings.is_over = true,
             sightings => *sightings = None,
         }
     }
@@ -168,7 +159,7 @@ impl<'a> Nemesis<'a> {
     }
 
     /// Each fault hits the node that has just done something rare, often in response to the fault before.
-    fn faults_at_rare_callbacks(&mut self) {
+    pub fn faults_at_rare_callbacks(&mut self) {
         self.begin();
         let probes = *self.random.pick(&[0, 2, 6]);
         for _ in 0..self.random.within(1..6) {
@@ -232,7 +223,7 @@ impl<'a> Nemesis<'a> {
     }
 
     /// Clients compete for longer than every deadline: without a fault, after one, or during one.
-    fn sustained_load(&mut self) {
+    pub fn sustained_load(&mut self) {
         let length = self.limits.longest_deadline * 5 / 4;
         self.size = self
             .limits

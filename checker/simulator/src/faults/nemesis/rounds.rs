@@ -6,7 +6,7 @@ use crate::world::LATENCY;
 
 impl Nemesis<'_> {
     /// Each round gives some nodes work, and ends a few steps later. Then other nodes, or a restarted one, take over.
-    pub(super) fn interrupted_rounds(&mut self) {
+    pub fn interrupted_rounds(&mut self) {
         let now = self.now();
         self.target.world().sight_from(now);
         // A run keeps its habits: a bug often needs the same kind of fault several times.
@@ -113,7 +113,7 @@ impl Nemesis<'_> {
     }
 
     /// A node crashes in the middle of its work. It is back in time for the replies, and gets new work.
-    pub(super) fn crash_and_start_over(&mut self) {
+    pub fn crash_and_start_over(&mut self) {
         self.begin();
         for _ in 0..self.random.within(1..4) {
             let node = self.any_node();

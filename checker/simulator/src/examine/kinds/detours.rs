@@ -10,15 +10,16 @@
 use std::collections::HashMap;
 use std::rc::Rc;
 
-use super::experiment::{Cause, FaultChoice, Input, Operation, Watch};
-use super::inquiry::{Ending, Found, Inquiry, Stop};
-use super::work_budget::as_made;
+use super::kind::{Kind as RunKind, Trial};
 use crate::Time;
 use crate::basics::random::{Random, combine};
+use crate::examine::experiment::{Cause, Experiment, FaultChoice, Input, Operation, Watch};
+use crate::examine::inquiry::{Ending, Found, Inquiry, Stop};
+use crate::examine::run::Run;
+use crate::examine::work_budget::as_made;
 use crate::faults::{Episode, Faults, Turn};
 use crate::history::FixedState;
 use crate::plan::Detour;
-use crate::record::Run;
 use crate::trace::SCRIPT;
 use crate::world::{Sent, Sighting, Sightings};
 
@@ -67,8 +68,14 @@ struct Seen {
     pairs: Kinds,
 }
 
+/// Returns how many detours the scenario asks for.
+pub(super) fn count(experiment: &dyn Experiment) -> u64 {
+    let detours = experiment.settings().detours.as_ref();
+    detours.map_or(0, |detours| detours.runs)
+}
+
 /// Takes the scenario's detours, if it has any.
-pub(super) fn search(inquiry: &mut Inquiry<'_>) -> Ending {
+pub(super) fn search(inquiry: &mut Inquiry<'_>, run_kind: &'static RunKind) -> Ending {
     let settings = inquiry.experiment.settings();
     let Some(detouring) = &settings.detours else {
         return Ok(());
@@ -82,7 +89,9 @@ pub(super) fn search(inquiry: &mut Inquiry<'_>) -> Ending {
         if inquiry.work.skips_run() {
             continue;
         }
-        let random = &mut Random::from_seed(inquiry.salt.part(number, 20));
+        let trial = run_kind.trial(number);
+        let [choices] = trial.seeds(inquiry.salt);
+        let random = &mut Random::from_seed(choices);
         let is_fresh =
             number <= FIRST || number.is_multiple_of(FRESH) || seen.singles.all.is_empty();
         let kinds = match random.chance(0.5) {
@@ -92,10 +101,10 @@ pub(super) fn search(inquiry: &mut Inquiry<'_>) -> Ending {
         let next = if is_fresh {
             let (fewest, most) = settings.sizes;
             let size = random.within(fewest as u64..most as u64 + 1);
-            fresh(inquiry, number, size as usize)
+            fresh(inquiry, trial, size as usize)
         } else {
             let kind = kinds.rare(0, random);
-            turn(inquiry, &detouring.faults, kind, number, random)
+            turn(inquiry, &detouring.faults, kind, trial, random)
         };
         seen.take(inquiry, next, number, random)?;
     }
@@ -105,12 +114,14 @@ pub(super) fn search(inquiry: &mut Inquiry<'_>) -> Ending {
     // Only what a long run alone shows gets detours there, such as a checkpoint. Most designs have nothing of the kind.
     let (known, first) = (seen.singles.all.len(), inquiry.effort.detours + 1);
     for number in first..=first + runs / 8 {
-        let random = &mut Random::from_seed(inquiry.salt.part(number, 20));
+        let trial = run_kind.trial(number);
+        let [choices] = trial.seeds(inquiry.salt);
+        let random = &mut Random::from_seed(choices);
         let next = if number == first {
-            fresh(inquiry, number, size)
+            fresh(inquiry, trial, size)
         } else if number - first <= TRIES * (seen.singles.all.len() - known) as u64 {
             let kind = seen.singles.rare(known, random);
-            turn(inquiry, &detouring.faults, kind, number, random)
+            turn(inquiry, &detouring.faults, kind, trial, random)
         } else {
             break;
         };
@@ -170,11 +181,12 @@ impl Seen {
 }
 
 /// Returns a run of the scenario without faults, and the time from which its callbacks count.
-fn fresh(inquiry: &Inquiry<'_>, number: u64, size: usize) -> (Trail, u64) {
+fn fresh(inquiry: &Inquiry<'_>, trial: Trial, size: usize) -> (Trail, u64) {
+    let [_, random, workload] = trial.seeds(inquiry.salt);
     let settings = inquiry.experiment.settings();
     let input = Input {
-        random: inquiry.salt.part(number, 21),
-        operations: inquiry.experiment.draw(size, inquiry.salt.part(number, 22)),
+        random,
+        operations: inquiry.experiment.draw(size, workload),
         faults: FaultChoice::Given(Vec::new()),
         check_at: None,
         detour: None,
@@ -193,7 +205,7 @@ fn turn(
     inquiry: &Inquiry<'_>,
     faults: &Faults,
     kind: &Kind,
-    number: u64,
+    trial: Trial,
     random: &mut Random,
 ) -> (Trail, u64) {
     let (
@@ -226,6 +238,7 @@ fn turn(
     let left = Time::from_micros(sighting.at - u64::from(is_hit));
     // Without its later operations, the workload would end sooner, and the check would begin.
     let held_back = (!sighting.is_checking).then(|| Time::from_micros(sighting.at + 1));
+    let [_, _, _, last_check] = trial.seeds(inquiry.salt);
     let input = Input {
         random: trail.input.random,
         operations,
@@ -235,7 +248,7 @@ fn turn(
             at: earlier.map_or(left, |earlier| earlier.at.min(left)),
             mended: Time::from_micros(episode.mended),
             until: Time::from_micros(episode.until),
-            random: inquiry.salt.part(number, 23) as u32,
+            random: last_check as u32,
         }),
     };
     let trail = Trail {

@@ -8,13 +8,16 @@ use std::mem::discriminant;
 
 use formats::order::OrderBy;
 
-use super::experiment::{FaultChoice, Input, Settings};
-use super::inquiry::{Ending, Inquiry};
 use crate::basics::random::Random;
+use crate::examine::experiment::{FaultChoice, Input, Settings, Watch};
+use crate::examine::inquiry::{Ending, Inquiry, Stop};
+use crate::examine::run::Run;
 use crate::fault::Fault;
 use crate::faults::Faults;
-use crate::record::Run;
 use crate::world::Eventful;
+
+/// The number of workloads on which faults are placed.
+const WORKLOADS: u64 = 8;
 
 /// The maximum number of very long faults to try.
 const SILENCES: usize = 40;
@@ -49,6 +52,43 @@ impl Ground {
             ..self.input.clone()
         }
     }
+}
+
+/// Tries the smallest workloads without faults, and returns where faults can hit them.
+pub(super) fn grounds(inquiry: &mut Inquiry<'_>) -> Result<Vec<Ground>, Stop> {
+    let mut grounds = Vec::new();
+    for (input, number) in workloads(inquiry).into_iter().zip(1..) {
+        inquiry.effort.schedules += 1;
+        let run = Run::Systematic { number };
+        inquiry.try_twice(run, input.clone())?;
+        let watch = Watch {
+            eventful: true,
+            ..Watch::default()
+        };
+        let calm = inquiry.run(&input, run, watch).eventful.unwrap_or_default();
+        grounds.push(Ground::new(input, calm, inquiry.experiment.settings()));
+    }
+    Ok(grounds)
+}
+
+fn workloads(inquiry: &Inquiry<'_>) -> Vec<Input> {
+    if inquiry.experiment.settings().schedules == 0 {
+        return Vec::new();
+    }
+    if !inquiry.experiment.settings().has_workload {
+        return vec![inquiry.smallest(1)];
+    }
+    let (fewest, most) = inquiry.experiment.settings().sizes;
+    (1..=WORKLOADS)
+        .map(|number| {
+            let mut input = inquiry.smallest(number);
+            let size = (fewest + number as usize / 2).min(most);
+            input.operations = inquiry
+                .experiment
+                .draw(size, inquiry.salt.seed(100 + number));
+            input
+        })
+        .collect()
 }
 
 /// A first fault: the index of its ground, and its index there.
@@ -168,9 +208,7 @@ impl<'a> Schedules<'a> {
     fn count(&mut self, inquiry: &mut Inquiry<'_>) -> Run {
         inquiry.effort.schedules += 1;
         self.tried += 1;
-        Run::Schedule {
-            schedule: self.tried,
-        }
+        Run::Systematic { number: self.tried }
     }
 }
 

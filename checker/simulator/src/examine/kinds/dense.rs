@@ -1,13 +1,14 @@
 //! Makes dense runs, and looks for a readable one among those that fail.
 
-use super::experiment::{FaultChoice, Input, Outcome, Watch};
-use super::inquiry::{Ending, Found, Inquiry, Stop, without_story};
-use super::merge::merge_losses;
+use super::kind::Trial;
 use crate::Random;
+use crate::examine::experiment::{FaultChoice, Input, Outcome, Watch};
+use crate::examine::inquiry::{Ending, Found, Inquiry, Stop, without_story};
+use crate::examine::merge::merge_losses;
+use crate::examine::run::Run;
 use crate::fault::Fault;
 use crate::faults::{DenseOutline, Pattern};
 use crate::history::with_cheap_explanations;
-use crate::record::Run;
 use crate::world::Allowance;
 
 /// The number of rounds in the first run, and in the longest ones.
@@ -24,19 +25,6 @@ const SIMPLER_WORK: u64 = 1_500_000;
 /// That search ends sooner after this many attempts without progress, or with this few faults.
 const ATTEMPTS: u32 = 600;
 const FEW_FAULTS: usize = 5;
-
-/// Makes the dense runs among the own runs of a standard scenario with this many seeds.
-pub(super) fn search(inquiry: &mut Inquiry<'_>, seeds: u64) -> Ending {
-    if !inquiry.experiment.is_standard() {
-        return Ok(());
-    }
-    for number in 1..=inquiry.experiment.settings().interleaved_runs_for(seeds) {
-        if !inquiry.work.skips_run() {
-            try_run(inquiry, number)?;
-        }
-    }
-    Ok(())
-}
 
 /// A dense run that has failed.
 struct FailedRun {
@@ -59,10 +47,10 @@ impl FailedRun {
     }
 }
 
-/// Tries the dense run with this number.
-pub(super) fn try_run(inquiry: &mut Inquiry<'_>, number: u64) -> Ending {
-    let input = input_of(inquiry, number);
-    let run = inquiry.next_schedule();
+/// Tries a dense run, which chooses the size of its cluster itself.
+pub(super) fn try_run(inquiry: &mut Inquiry<'_>, trial: Trial) -> Ending {
+    let input = input_of(inquiry, trial);
+    let run = inquiry.next_trial();
     let outcome = inquiry.run_within_allowance(&input, run, Watch::default());
     let events = outcome.events;
 
@@ -70,9 +58,11 @@ pub(super) fn try_run(inquiry: &mut Inquiry<'_>, number: u64) -> Ending {
         Err(Stop::Failed(found))
             if inquiry.shrinks && !found.is_charted && without_story(&found.failure).is_none() =>
         {
-            let random = &mut Random::from_seed(inquiry.salt.part(number, 37));
+            let [_, _, _, simplifying] = trial.seeds(inquiry.salt);
+            let random = &mut Random::from_seed(simplifying);
             let short = shorter(
                 inquiry,
+                trial,
                 FailedRun {
                     input,
                     events,
@@ -86,15 +76,17 @@ pub(super) fn try_run(inquiry: &mut Inquiry<'_>, number: u64) -> Ending {
     }
 }
 
-fn input_of(inquiry: &Inquiry<'_>, number: u64) -> Input {
-    let random = &mut Random::from_seed(inquiry.salt.part(number, 36));
+fn input_of(inquiry: &Inquiry<'_>, mut trial: Trial) -> Input {
+    let [_, _, shape] = trial.seeds(inquiry.salt);
+    let random = &mut Random::from_seed(shape);
     // Three nodes need the fewest steps, but some bugs need more nodes to count.
     let nodes = inquiry
         .experiment
         .nearest_size(*random.pick(&[3, 3, 3, 3, 3, 3, 4, 5, 5, 5]));
-    let longest = MOST_ROUNDS.min(FEWEST_ROUNDS + number / RUNS_PER_LENGTH);
+    let longest = MOST_ROUNDS.min(FEWEST_ROUNDS + trial.number / RUNS_PER_LENGTH);
     let outline = DenseOutline::with_rounds(random.within(longest / 2..longest + 1));
-    inquiry.nemesis_input(number, 34, Pattern::Dense(outline), Some(nodes))
+    trial.nodes = Some(nodes);
+    trial.nemesis_input(inquiry.salt, Pattern::Dense(outline))
 }
 
 fn ending(inquiry: &mut Inquiry<'_>, run: Run, input: &Input, mut outcome: Outcome) -> Ending {
@@ -137,13 +129,18 @@ fn failure_within(
 ///
 /// Nodes whose states have diverged often end in a loop of messages. That is slow to shrink, and
 /// says less than a wrong response.
-fn shorter(inquiry: &mut Inquiry<'_>, long: FailedRun, random: &mut Random) -> FailedRun {
+fn shorter(
+    inquiry: &mut Inquiry<'_>,
+    trial: Trial,
+    long: FailedRun,
+    random: &mut Random,
+) -> FailedRun {
     let limit = inquiry.work.cost() + SIMPLER_WORK;
     while long.events > SHORT_RUN && inquiry.work.cost() < limit {
         let input = if random.chance(0.5) {
             simplified(long.input.clone(), random)
         } else {
-            input_of(inquiry, random.below(u64::MAX))
+            input_of(inquiry, trial.kind.trial(random.below(u64::MAX)))
         };
         if let Some(short) = failure_within(inquiry, long.found.run, input, SHORT_RUN) {
             return short;
