@@ -46,6 +46,7 @@ macro_rules! convert {
     };
 }
 
+#[doc(hidden)]
 impl From<&plan::Fault> for Fault {
     fn from(entry: &plan::Fault) -> Fault {
         use plan::Fault as Entry;
@@ -59,6 +60,7 @@ impl From<&plan::Fault> for Fault {
     }
 }
 
+#[doc(hidden)]
 impl From<&Fault> for plan::Fault {
     fn from(fault: &Fault) -> plan::Fault {
         convert!(fault.clone(), Fault, {
