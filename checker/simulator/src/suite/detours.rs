@@ -7,9 +7,9 @@ use super::simulation::{Check, Remembering, remembering};
 use crate::basics::random::combine;
 use crate::examine::{DetourSettings, Operation};
 use crate::plan::Detour;
-use crate::trace::SCRIPT;
 use crate::world::{Caller, Leaving};
 use crate::{Faults, Node, NodeId, Random, Simulation};
+use formats::event::ClientKind;
 
 /// Runs that leave a scenario where the nodes do something rare. Pass them to
 /// [`Scenario::detours`](crate::Scenario::detours).
@@ -145,7 +145,9 @@ impl<N: Node> Detours<N> {
         }
         sim.world.begin_detour();
         let mut mended = Some(detour.mended);
-        let calls = operations.iter().filter(|it| it.client == SCRIPT);
+        let calls = operations
+            .iter()
+            .filter(|it| ClientKind::of(it.client) != ClientKind::Planned);
         for call in calls.map(Some).chain([None]) {
             let at = call.map_or(detour.until, |call| call.at);
             if let Some(mended) = mended.take_if(|mended| *mended <= at) {

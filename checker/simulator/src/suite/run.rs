@@ -20,12 +20,12 @@ use crate::fault::Fault;
 use crate::faults::{LoadLimits, Nemesis, Pattern};
 use crate::node::payload::Payload;
 use crate::node::store::{Store, Typed};
-use crate::trace::SCRIPT;
 use crate::world::{
     Copying, Eventful, Lies, Limits, Make, Setup, Treatments, Weather, World, ignored,
     shorten_outages,
 };
 use crate::{Blame, Detours, Node, NodeId, Random, Scope, Simulation, Time, Workload, secs};
+use formats::event::ClientKind;
 
 /// How long after the last operation a fault can still begin, in microseconds.
 const AFTERMATH: u64 = 100_000;
@@ -116,7 +116,9 @@ impl<N: Node> Ready<N> {
 
     fn start(&self, world: &mut World, input: &Input) {
         world.start();
-        let is_planned = |it: &&Operation| input.detour.is_none() || it.client != SCRIPT;
+        let is_planned = |it: &&Operation| {
+            input.detour.is_none() || ClientKind::of(it.client) == ClientKind::Planned
+        };
         for operation in input.operations.iter().filter(is_planned) {
             let request = Rc::clone(&operation.request);
             let at = operation.at.as_micros();
@@ -491,7 +493,10 @@ fn nemesis_plan(world: &mut World, input: &Input, size_fault: Option<Fault>) -> 
         return None;
     };
     world.close_unplanned();
-    let calls = world.calls().iter().filter(|call| call.client < SCRIPT);
+    let calls = world
+        .calls()
+        .iter()
+        .filter(|call| ClientKind::of(call.client) == ClientKind::Planned);
     let operations = calls.map(|call| Operation {
         client: call.client,
         node: call.node,

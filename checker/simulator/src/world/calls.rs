@@ -9,9 +9,9 @@ use super::queue::Event;
 use super::{Announcement, Callback, World, ignored};
 use crate::basics::call_sites;
 use crate::node::payload::Payload;
-use crate::trace::{DETOUR, SCRIPT};
+use crate::trace::SCRIPT;
 use crate::{Call, NodeId, Time, in_words};
-use formats::event::{EventKind, Note};
+use formats::event::{ClientKind, EventKind, Note};
 
 /// Gets a planned request and the calls that were made before it. Returns the request to send instead, if any.
 pub(crate) type BeforeSending = Rc<dyn Fn(&dyn Payload, &[&CallState]) -> Option<Rc<dyn Payload>>>;
@@ -105,7 +105,7 @@ impl World {
         request: Rc<dyn Payload>,
     ) {
         assert!(
-            client < SCRIPT,
+            ClientKind::of(client) == ClientKind::Planned,
             "clients are numbered from 0 to {}, not {client}",
             SCRIPT - 1
         );
@@ -125,10 +125,10 @@ impl World {
     /// does anything else, or from a separate client.
     pub fn call_now(&mut self, node: NodeId, request: Rc<dyn Payload>, caller: Caller) -> usize {
         let client = match caller {
-            Caller::Script => SCRIPT,
-            Caller::Own => SCRIPT + 1 + self.clients.calls.len(),
+            Caller::Script => ClientKind::Check.number(0),
+            Caller::Own => ClientKind::Check.number(1 + self.clients.calls.len()),
             Caller::Unseen => UNSEEN,
-            Caller::Detour => DETOUR + self.clients.calls.len(),
+            Caller::Detour => ClientKind::Detour.number(self.clients.calls.len()),
         };
         let call = self.add_call(client, node, self.now, u64::MAX, request);
         self.queue.push(self.now, Event::Ask { call });
@@ -137,7 +137,7 @@ impl World {
 
     /// Plans a script's call as the first event at the time `at`. It has a client of its own.
     pub fn call_first(&mut self, at: u64, node: NodeId, request: Rc<dyn Payload>) -> usize {
-        let client = SCRIPT + 1 + self.clients.calls.len();
+        let client = ClientKind::Check.number(1 + self.clients.calls.len());
         let call = self.add_call(client, node, at, u64::MAX, request);
         self.queue.push_first(at, Event::Ask { call });
         call
@@ -209,7 +209,7 @@ impl World {
         let is_seen = call.client != UNSEEN || self.shown_peeks.contains(&index);
         if let Some(recorder) = self.recorder.as_mut().filter(|_| is_seen) {
             let client = if call.client == UNSEEN {
-                SCRIPT
+                ClientKind::Check.number(0)
             } else {
                 call.client
             };
@@ -252,7 +252,8 @@ impl World {
             return self.reply(node, Call::new(index), refusal);
         }
         // A check that calls a node knows whether it is up, and relies on an answer that needs nothing else.
-        let is_check = self.clients.calls[index].client >= SCRIPT && !self.is_on_detour();
+        let is_check = ClientKind::of(self.clients.calls[index].client) != ClientKind::Planned
+            && !self.is_on_detour();
         let disk = &mut self.slots[node.index()].own.disk;
         let crash = if is_check { disk.set_crash(None) } else { None };
         self.enter(node, Callback::Request, |actor, own, store| {
@@ -360,7 +361,7 @@ impl World {
         let call = &mut self.clients.calls[index];
         call.status = status;
         let client = call.client;
-        if client >= SCRIPT {
+        if ClientKind::of(client) != ClientKind::Planned {
             return;
         }
         self.clients.unfinished -= 1;

@@ -20,8 +20,8 @@ use crate::examine::work_budget::as_made;
 use crate::faults::{Episode, Faults, Turn};
 use crate::history::FixedState;
 use crate::plan::Detour;
-use crate::trace::SCRIPT;
 use crate::world::{Sent, Sighting, Sightings};
+use formats::event::ClientKind;
 
 /// One in this many runs is a new run of the scenario itself, and so are the first ones.
 const FRESH: u64 = 10;
@@ -227,7 +227,7 @@ fn turn(
     for (at, node) in calls {
         if let Some(request) = experiment.request(random, node, &operations) {
             operations.push(Operation {
-                client: SCRIPT,
+                client: ClientKind::Check.number(0),
                 node,
                 at: Time::from_micros(at),
                 request,

@@ -15,9 +15,9 @@ use crate::basics::safety::{Property, checking};
 use crate::examine::{Operation, Settings};
 use crate::faults::LoadLimits;
 use crate::node::payload::Payload;
-use crate::trace::SCRIPT;
 use crate::world::{Status, World};
 use crate::{NodeId, Random, Time};
+use formats::event::ClientKind;
 
 type IsSuccess = Box<dyn Fn(&dyn Payload) -> bool>;
 
@@ -206,11 +206,14 @@ impl ClientRules {
 
     /// Returns whether a call of the workload has succeeded. The check's own calls count only in a run without a workload.
     pub(super) fn has_success(&self, world: &World) -> bool {
-        let has_workload = world.calls().iter().any(|call| call.client < SCRIPT);
+        let has_workload = world
+            .calls()
+            .iter()
+            .any(|call| ClientKind::of(call.client) == ClientKind::Planned);
         let mut calls = world
             .calls()
             .iter()
-            .filter(|call| call.client < SCRIPT || !has_workload);
+            .filter(|call| ClientKind::of(call.client) == ClientKind::Planned || !has_workload);
         calls.any(|call| matches!(&call.status, Status::Answered { response, .. } if (self.is_success)(&**response)))
     }
 }
