@@ -5,6 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use course::error::{Error, Result};
+use course::rust_source::declarations::{Place, declarations};
 use course::rust_source::modules;
 use runner::files::TEMPORARY_PREFIX;
 use serde_json::{Value, json};
@@ -119,21 +120,17 @@ fn has_temporary_file(folder: &Path) -> bool {
 }
 
 fn has_all_modules(folder: &Path, given: &[String]) -> bool {
-    let is_available = |file: String| folder.join(&file).is_file() || given.contains(&file);
+    let is_available =
+        |place: &Place| folder.join(&place.path).is_file() || given.contains(&place.path);
 
     let mut files = modules::below(folder, MAIN);
     files.push(MAIN.to_owned());
     files.iter().all(|file| {
-        // An indented declaration is in an inline module, whose files are in another folder.
         let text = fs::read_to_string(folder.join(file)).unwrap_or_default();
-        let top_level = Vec::from_iter(text.lines().filter(|line| !line.starts_with([' ', '\t'])));
-
-        modules::declared(&top_level.join("\n"))
-            .iter()
-            .all(|module| {
-                // A place outside the crate is never backed up.
-                let mut places = modules::candidates(file, module).into_iter();
-                places.any(|place| place.is_none_or(is_available))
-            })
+        declarations(&Place::by_name(file), &text)
+            .into_iter()
+            // A place outside the crate is never backed up.
+            .filter(|module| module.is_top_level && !module.places.is_empty())
+            .all(|module| module.places.iter().any(is_available))
     })
 }

@@ -5,6 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use course::rust_source::declarations::{Place, declarations};
 use runner::cargo::{Output, tool};
 
 /// What exercises can use.
@@ -56,30 +57,28 @@ pub fn with_contracts(root: &Path, source: &str) -> String {
 /// The text of a file with its modules written out, so that it can be a module of any crate. The module `api` is left to
 /// the enclosing module: many programs share it.
 pub fn inlined(file: &Path) -> String {
+    inlined_at(&Place::root(file.to_string_lossy().replace('\\', "/")))
+}
+
+fn inlined_at(file: &Place) -> String {
+    // The finder takes the root of the file system for the course's folder.
+    let on_disk = |place: &Place| Path::new("/").join(&place.path);
     let source =
-        fs::read_to_string(file).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
-    let (mut text, mut path) = (String::new(), None);
-    for line in source.lines() {
-        let declared = line.trim_start_matches("pub ").strip_prefix("mod ");
-        if let Some(attribute) = line.strip_prefix("#[path = ") {
-            path = attribute.split('"').nth(1).map(str::to_owned);
-        } else if let Some(name) = declared.and_then(|rest| rest.strip_suffix(';')) {
-            let places = [format!("{name}.rs"), format!("{name}/mod.rs")];
-            let mut places = path
-                .take()
-                .into_iter()
-                .chain(places)
-                .map(|place| file.with_file_name(place));
-            text += &match name {
-                "api" => "pub use super::api;\n".to_owned(),
-                _ => module(
-                    name,
-                    &inlined(&places.find(|place| place.exists()).unwrap()),
-                ),
-            };
-        } else {
-            text = text + line + "\n";
-        }
+        fs::read_to_string(on_disk(file)).unwrap_or_else(|error| panic!("{}: {error}", file.path));
+
+    let mut text = source.clone();
+    for declaration in declarations(file, &source).into_iter().rev() {
+        let replacement = match declaration.module {
+            None => continue,
+            Some("api") => "pub use super::api;".to_owned(),
+            Some(name) => {
+                let mut places = declaration.places.iter();
+                let place = places.find(|place| on_disk(place).exists());
+                module(name, &inlined_at(place.unwrap()))
+            }
+        };
+        text.replace_range(declaration.span, &replacement);
+        text.replace_range(declaration.path_span.unwrap_or_default(), "");
     }
     text
 }

@@ -6,6 +6,7 @@
 use std::fs;
 use std::path::Path;
 
+use course::rust_source::unit_tests::without_test_module;
 use releases::{ALL_FIXTURES_SINCE, assert_accepted, root, since, unpack};
 use walkdir::WalkDir;
 
@@ -103,11 +104,8 @@ fn numbers(project: &Path) -> Vec<Number> {
             ".rs"
         };
         if file.ends_with(ending) {
-            let text = fs::read_to_string(path).unwrap();
-            let lines = text
-                .lines()
-                .map(str::trim)
-                .take_while(|it| !it.ends_with("mod tests {"));
+            let text = without_test_module(&fs::read_to_string(path).unwrap());
+            let lines = text.lines().map(str::trim);
             numbers.extend(lines.filter_map(definition).map(|(name, value)| Number {
                 file: file.clone(),
                 name: name.to_owned(),

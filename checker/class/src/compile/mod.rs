@@ -23,6 +23,7 @@ use crate::toolchain::{Material, Toolchain};
 use checker::submission::code_path;
 use course::error::Error;
 use course::model::Exercise;
+use course::rust_source::lexer::without_preamble;
 use course::rust_source::modules::joined;
 
 /// Why there is no program.
@@ -170,7 +171,7 @@ impl<'a> Build<'a> {
     /// If there is no program.
     pub fn submission(mut self, contract: &Contract, work: &Work) -> Result<Program, Stop> {
         let mut work = work.clone();
-        work.root = rules::without_preamble(&work.root).to_owned();
+        work.root = without_preamble(&work.root).to_owned();
         self.own = work
             .others
             .keys()

@@ -7,6 +7,7 @@ use std::path::Path;
 use checker::commands::LIVE_FILE;
 use checker::submission::Files;
 use course::error::{Error, Result};
+use course::rust_source::declarations::{Place, declarations};
 use course::rust_source::modules::{joined, named};
 use walkdir::{DirEntry, WalkDir};
 
@@ -99,20 +100,10 @@ fn without_course_advice(code: &str) -> String {
 
 /// The path of a module or included file that is absolute, or leaves the course. [`named`] follows neither kind.
 fn outside_path<'t>(project: &Project, file: &str, code: &'t str) -> Option<&'t str> {
-    const BEFORE_A_PATH: [&str; 4] = [
-        "#[path = \"",
-        "include!(\"",
-        "include_str!(\"",
-        "include_bytes!(\"",
-    ];
-
     let (folder, _) = file.rsplit_once('/')?;
-    let lines = code
-        .lines()
-        .filter(|line| !line.trim_start().starts_with("//"));
-    let rests = lines.flat_map(|line| BEFORE_A_PATH.iter().flat_map(|it| line.split(it).skip(1)));
-    rests
-        .filter_map(|rest| rest.split('"').next())
+    declarations(&Place::by_name(file), code)
+        .into_iter()
+        .filter_map(|declaration| declaration.path)
         .find(|path| {
             let is_outside = Path::new(path).has_root() || joined(folder, path).is_none();
             is_outside && project.course.root.join(folder).join(path).exists()

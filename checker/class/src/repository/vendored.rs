@@ -4,6 +4,7 @@ use std::path::Path;
 
 use checker::submission::Files;
 use course::error::Result;
+use course::rust_source::unit_tests::without_test_module;
 use toml_edit::{Array, DocumentMut, Item, table, value};
 
 use super::sources;
@@ -59,15 +60,4 @@ pub fn files(folder: &Path) -> Result<Files> {
         *bytes = without_test_module(&String::from_utf8_lossy(bytes)).into_bytes();
     }
     Ok(files)
-}
-
-/// Clippy makes sure that an inline test module is the last item of its file.
-fn without_test_module(code: &str) -> String {
-    let code = code
-        .replace("\r\n", "\n")
-        .replace("\n#[cfg(test)]\nmod tests;", "");
-    let end = code
-        .find("\n\n#[cfg(test)]\nmod tests {\n")
-        .unwrap_or(code.len());
-    code[..end].trim_end().to_owned() + "\n"
 }

@@ -40,17 +40,6 @@ const TABLES: usize = 16;
 const OWN_CONTRACT: &str = "it replaces or changes the contract: keep `pub mod api;` as in the original file, and define \
     macros only after it";
 
-/// Removes a byte order mark and a shebang, on whose end two readers could disagree. Lines keep their numbers.
-pub fn without_preamble(source: &str) -> &str {
-    let source = source.trim_start_matches('\u{feff}');
-    match source.strip_prefix("#!") {
-        Some(rest) if !rest.trim_ascii_start().starts_with('[') => {
-            &rest[rest.find('\n').unwrap_or(rest.len())..]
-        }
-        _ => source,
-    }
-}
-
 /// Splits an expanded crate into the contents of its module `api`, and the rest.
 pub fn split(mut code: Code) -> Ruling<(Code, Code)> {
     let head = ["pub", "mod", "api", "{"].map(str::to_owned);
@@ -170,9 +159,6 @@ mod tests {
     #[test]
     fn what_cannot_be_read_is_refused() {
         assert!(Code::read("fn f( {").is_err());
-        assert_eq!(without_preamble("\u{feff}#!/* \"\ncode"), "\ncode");
-        assert_eq!(without_preamble("#![allow(unused)]"), "#![allow(unused)]");
-        assert_eq!(without_preamble("#!\n[no_std]"), "#!\n[no_std]");
     }
 
     #[test]

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use super::clues::is_backup;
-use super::declarations::tokens;
 use crate::file_names::{join, last, stem, uncopied};
+use course::rust_source::lexer;
 
 /// Cargo's folders for code that is not part of the library.
 const OTHER_TARGETS: [&str; 4] = ["benches", "bin", "examples", "tests"];
@@ -95,4 +95,9 @@ fn defined_names(text: &str) -> BTreeSet<&str> {
     let tokens = tokens(text);
     let definitions = tokens.windows(2).filter(|pair| keywords.contains(&pair[0]));
     definitions.map(|pair| pair[1]).collect()
+}
+
+fn tokens(text: &str) -> Vec<&str> {
+    let text = lexer::without_preamble(text);
+    Vec::from_iter(lexer::tokens(text).map(|token| token.spelling(text)))
 }

@@ -14,7 +14,6 @@ mod claims;
 mod clues;
 mod collect;
 mod copies;
-mod declarations;
 mod discover;
 mod file_kind;
 mod find;

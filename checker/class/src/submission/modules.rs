@@ -11,11 +11,11 @@
 use std::collections::{BTreeSet, VecDeque};
 
 use super::copies::{File, folder, is_same_code};
-use super::declarations::{Declaration, Place, declarations};
 use super::take_option::take_option;
 use super::unpack::{Contents, Entry};
 use super::work::{FILES, SOURCE, is_allowed, look_up};
 use super::{Found, Taken, Work};
+use course::rust_source::declarations::{Declaration, Place, declarations};
 use course::rust_source::modules::{joined, relative};
 
 /// The words by which a doubt about a module is told from other doubts.
@@ -91,10 +91,7 @@ impl<'a> ModuleCheck<'a> {
         let Some(Entry::Text(text)) = self.contents.entries.get(self.main) else {
             return modules;
         };
-        let root = Place {
-            path: format!("{SOURCE}/lib.rs"),
-            owns_folder: true,
-        };
+        let root = Place::root(format!("{SOURCE}/lib.rs"));
         let mut seen = BTreeSet::from([root.path.clone()]);
         let mut waiting = VecDeque::from([(
             root,
@@ -110,7 +107,7 @@ impl<'a> ModuleCheck<'a> {
                 if modules.problems.len() == 3 || seen.len() > FILES {
                     return modules;
                 }
-                if !self.is_students(&declaration, parent) {
+                if !declaration.is_required || !self.is_students(&declaration, parent) {
                     continue;
                 }
 
@@ -143,9 +140,8 @@ impl<'a> ModuleCheck<'a> {
     /// Whether the student has to hand in this file, and is allowed to.
     fn is_students(&self, declaration: &Declaration, parent: File) -> bool {
         // A `#[path]` that redirects the contract is for the rules to judge.
-        let has_path = declaration.places.len() == 1;
-        let is_contract =
-            has_path && parent.path == self.main && declaration.module.as_deref() == Some("api");
+        let has_path = declaration.path.is_some();
+        let is_contract = has_path && parent.path == self.main && declaration.module == Some("api");
         let is_free = |place: &Place| {
             let inside = relative(SOURCE, &place.path);
             is_allowed(&place.path) && inside != "lib.rs" && !self.given.contains(&inside)

@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 use super::copies::is_same_code;
 use super::unpack::{Contents, Entry};
 use crate::file_names::{last, uncopied};
-use crate::rules::without_preamble;
 use crate::seal::digest;
 use course::rust_source::modules::{joined, named, relative};
 
@@ -70,7 +69,7 @@ impl Work {
         let (mut work, mut paths) = (Work::from(root.clone()), vec![path.to_owned()]);
         let mut waiting = vec![(format!("{SOURCE}/lib.rs"), root, true)];
         while let Some((file, text, is_top)) = waiting.pop() {
-            for (wanted, is_top) in named(&file, without_preamble(text), is_top) {
+            for (wanted, is_top) in named(&file, text, is_top) {
                 let inside = relative(SOURCE, &wanted);
                 let is_ours = inside == "lib.rs" || given.contains(&inside);
                 let is_new = !work.others.contains_key(&inside) && work.others.len() < FILES;

@@ -3,6 +3,7 @@
 use std::ops::RangeInclusive;
 
 use super::lexer::{Kind, tokens};
+pub use super::unit_tests::without_tests;
 
 /// A function with a body.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -58,48 +59,8 @@ pub fn functions(source: &str) -> Vec<Function> {
     found
 }
 
-/// The source without its unit tests and test modules. All other lines keep their numbers.
-pub fn without_tests(source: &str) -> String {
-    let (mut kept, mut end) = (String::new(), 0);
-    let mut tokens = tokens(if source.contains("#[") && source.contains("test") {
-        source
-    } else {
-        ""
-    });
-    let is_test = |start: usize| {
-        ["#[cfg(test)]", "#[test]"]
-            .iter()
-            .any(|it| source[start..].starts_with(it))
-    };
-    while let Some(start) = tokens
-        .by_ref()
-        .map(|it| it.span.start)
-        .find(|start| is_test(*start))
-    {
-        let mut depth = 0;
-        let last = tokens.find(|it| {
-            let word = &source[it.span.clone()];
-            depth += i32::from(matches!(word, "{" | "(" | "["))
-                - i32::from(matches!(word, "}" | ")" | "]"));
-            depth < 0 || depth == 0 && matches!(word, "}" | ";" | ",")
-        });
-        if let Some(last) = last.filter(|_| depth == 0) {
-            kept += &source[end..start];
-            end = last.span.end;
-            kept.extend(source[start..end].matches('\n'));
-        }
-    }
-    kept + &source[end..]
-}
-
 #[cfg(test)]
 mod tests {
-    #[test]
-    fn tests_are_removed_and_lines_stay() {
-        let source = "a\n#[cfg(test)]\nmod t { fn b() {} }c#[cfg(test)] mod d;#[test] fn e() {}\n// #[test]\nf";
-        assert_eq!(super::without_tests(source), "a\n\nc\n// #[test]\nf");
-    }
-
     #[test]
     fn only_functions_with_a_body_are_found() {
         let source = "trait T { fn a(); }\nfn b(f: fn(u8)) -> [u8; 1] {\n// todo!() }\n[1] }\nfn c(S { s }: S) {\n{ unimplemented!() }\n}";

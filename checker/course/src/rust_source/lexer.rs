@@ -36,6 +36,38 @@ pub fn tokens(source: &str) -> impl Iterator<Item = Token> {
     Lexer::new(source)
 }
 
+/// Removes a byte order mark and a shebang, on whose end two readers could disagree. Lines keep
+/// their numbers.
+pub fn without_preamble(source: &str) -> &str {
+    let source = source.trim_start_matches('\u{feff}');
+    match source.strip_prefix("#!") {
+        Some(rest) if !rest.trim_ascii_start().starts_with('[') => {
+            &rest[rest.find('\n').unwrap_or(rest.len())..]
+        }
+        _ => source,
+    }
+}
+
+impl Token {
+    /// Its text. `r#name` is `name`, except that `r#mod` must not look like a declaration.
+    pub fn spelling<'s>(&self, source: &'s str) -> &'s str {
+        let text = &source[self.span.clone()];
+        match (self.kind, text.as_bytes()) {
+            (Kind::Word, [b'r', b'#', ..]) if text != "r#mod" => &text[2..],
+            _ => text,
+        }
+    }
+}
+
+/// By how much the token with this text changes the number of open brackets.
+pub(super) fn nesting(token: &str) -> i32 {
+    match token.as_bytes() {
+        [b'(' | b'[' | b'{'] => 1,
+        [b')' | b']' | b'}'] => -1,
+        _ => 0,
+    }
+}
+
 impl Iterator for Lexer<'_> {
     type Item = Token;
 
@@ -268,6 +300,13 @@ mod tests {
                 "{source}"
             );
         }
+    }
+
+    #[test]
+    fn an_inner_attribute_is_not_a_shebang() {
+        assert_eq!(without_preamble("\u{feff}#!/* \"\ncode"), "\ncode");
+        assert_eq!(without_preamble("#![allow(unused)]"), "#![allow(unused)]");
+        assert_eq!(without_preamble("#!\n[no_std]"), "#!\n[no_std]");
     }
 
     #[track_caller]

@@ -1,7 +1,11 @@
 //! Reads Rust files without compiling them.
 
+mod attributes;
+pub mod declarations;
 pub mod functions;
 pub mod lexer;
 pub mod markers;
 pub mod modules;
+mod paths;
 pub mod suite;
+pub mod unit_tests;

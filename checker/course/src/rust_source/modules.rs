@@ -3,7 +3,8 @@
 use std::fs;
 use std::path::Path;
 
-use super::lexer::{self, Kind};
+use super::declarations::{Place, declarations};
+pub use super::paths::{joined, relative};
 
 /// A module with its own file.
 #[derive(Debug, PartialEq, Eq)]
@@ -14,47 +15,26 @@ pub struct Module {
     pub path: Option<String>,
 }
 
-/// The modules that a file declares, written as rustfmt does: one per line, with `#[path = "…"]` on a line above.
+/// The modules that a file declares.
 pub fn declared(text: &str) -> Vec<Module> {
-    let mut modules = Vec::new();
-    let mut path = None;
-    for line in text.lines().map(str::trim) {
-        if let Some(named) = line.strip_prefix("#[path = \"") {
-            path = named.split('"').next().map(str::to_owned);
-            continue;
-        }
-        let name = line
-            .strip_suffix(';')
-            .and_then(|line| line.rsplit_once("mod "))
-            .filter(|(before, _)| before.is_empty() || before.starts_with("pub"))
-            .map(|(_, name)| name.trim_start_matches("r#"));
-        if let Some(name) = name {
-            modules.push(Module {
-                name: name.to_owned(),
-                path: path.take(),
-            });
-        } else if !line.starts_with("#[") && !line.starts_with("//") {
-            path = None;
-        }
-    }
-    modules
+    let all = declarations(&Place::root(""), text).into_iter();
+    let modules = all.filter_map(|declaration| {
+        Some(Module {
+            name: declaration.module?.to_owned(),
+            path: declaration.path.map(str::to_owned),
+        })
+    });
+    modules.collect()
 }
 
 /// Where the file of a module declared in `file` can be; `None` for a place above the course.
 pub fn candidates(file: &str, module: &Module) -> Vec<Option<String>> {
-    let (folder, name) = file.rsplit_once('/').unwrap_or(("", file));
+    let file = Place::by_name(file);
     if let Some(path) = &module.path {
-        return vec![joined(folder, path)];
+        return vec![joined(file.folder(), path)];
     }
-    let below = match name {
-        "lib.rs" | "grade.rs" | "mod.rs" => folder.to_owned(),
-        name => format!("{folder}/{}", name.trim_end_matches(".rs")),
-    };
-    let name = &module.name;
-    vec![
-        Some(format!("{below}/{name}.rs")),
-        Some(format!("{below}/{name}/mod.rs")),
-    ]
+    let places = Place::defaults(file.module_folder(), &module.name);
+    places.map(|place| Some(place.path)).into()
 }
 
 /// The other file that could hold the same module: `a/mod.rs` for `a.rs`, and the reverse.
@@ -65,100 +45,38 @@ pub fn other_place(file: &str) -> Option<String> {
     }
 }
 
-/// The path of `path`, which is written relative to `folder`; `None` for a place above the course.
-pub fn joined(folder: &str, path: &str) -> Option<String> {
-    let mut parts: Vec<&str> = folder.split('/').filter(|part| !part.is_empty()).collect();
-    for part in path.split(['/', '\\']) {
-        match part {
-            "" | "." => {}
-            ".." => {
-                parts.pop()?;
-            }
-            part => parts.push(part),
-        }
-    }
-    Some(parts.join("/"))
-}
-
-/// The shortest path from a folder to a file or folder.
-pub fn relative(folder: &str, to: &str) -> String {
-    let from: Vec<&str> = folder.split('/').filter(|part| !part.is_empty()).collect();
-    let to: Vec<&str> = to.split('/').collect();
-    let same = from.iter().zip(&to).take_while(|(from, to)| from == to);
-    let same = same.count().min(to.len() - 1);
-    let up = std::iter::repeat_n("..", from.len() - same);
-    up.chain(to[same..].iter().copied())
-        .collect::<Vec<_>>()
-        .join("/")
-}
-
 /// The modules that `file` declares, directly or not: paths in the course, like `file` itself.
 pub fn below(root: &Path, file: &str) -> Vec<String> {
     let mut found = Vec::new();
-    let mut waiting = vec![file.to_owned()];
+    let mut waiting = vec![Place::by_name(file)];
     while let Some(file) = waiting.pop() {
-        let text = fs::read_to_string(root.join(&file)).unwrap_or_default();
-        for module in declared(&text) {
-            let mut candidates = candidates(&file, &module).into_iter().flatten();
-            let there = candidates.find(|name| root.join(name).is_file());
-            if let Some(name) = there.filter(|name| !found.contains(name)) {
-                found.push(name.clone());
-                waiting.push(name);
+        let text = fs::read_to_string(root.join(&file.path)).unwrap_or_default();
+        for declaration in declarations(&file, &text) {
+            let mut places = declaration.places.into_iter();
+            if declaration.module.is_some()
+                && let Some(place) = places.find(|place| root.join(&place.path).is_file())
+                && !found.contains(&place.path)
+            {
+                found.push(place.path.clone());
+                waiting.push(place);
             }
         }
     }
     found
 }
 
-/// The paths at which a file may have modules and included files, each with whether its own modules lie beside it. `is_top`
-/// says that about this file. Unlike [`declared`], this reads any layout, so it suits a learner's code.
+/// The paths at which a file may have modules and included files, each with whether its own
+/// modules lie beside it. `is_top` says that about this file.
 pub fn named(file: &str, text: &str, is_top: bool) -> Vec<(String, bool)> {
-    let text = text.trim_start_matches('\u{feff}');
-    let tokens = lexer::tokens(text).map(|token| match token.kind {
-        Kind::Word => text[token.span].trim_start_matches("r#"),
-        _ => &text[token.span],
-    });
-    let tokens: Vec<&str> = tokens.collect();
-    let beside = file.rsplit_once('/').unwrap_or_default().0;
-    let below = if is_top {
-        beside
-    } else {
-        file.trim_end_matches(".rs")
+    let file = Place {
+        path: file.to_owned(),
+        owns_folder: is_top,
     };
-    let unquoted = |text: &'_ str| text.split('"').nth(1).unwrap_or_default().to_owned();
-    // The folder of modules, inside each open brace.
-    let mut folders = vec![below.to_owned()];
-    // With `cfg_attr`, a module can have several.
-    let (mut found, mut paths) = (Vec::new(), Vec::new());
-    for at in 0..tokens.len() {
-        let folder = folders.last().map_or(below, String::as_str);
-        match tokens[at.saturating_sub(2)..=at] {
-            ["path", "=", text] => paths.push(unquoted(text)),
-            ["mod", name, ";"] => {
-                let from = if folders.len() == 1 { beside } else { folder };
-                let paths = paths.drain(..).filter_map(|path| joined(from, &path));
-                found.extend(paths.map(|path| (path, true)));
-                found.push((format!("{folder}/{name}.rs"), false));
-                found.push((format!("{folder}/{name}/mod.rs"), true));
-            }
-            ["mod", name, "{"] => {
-                let inner = joined(folder, paths.pop().as_deref().unwrap_or(name));
-                folders.push(inner.unwrap_or_default());
-            }
-            [.., "{"] => folders.push(folder.to_owned()),
-            [.., "}"] => drop(folders.pop()),
-            ["!", "(", text] if tokens[at.saturating_sub(3)].starts_with("include") => {
-                found.extend(joined(beside, &unquoted(text)).map(|path| (path, true)));
-            }
-            [.., ";"] => paths.clear(),
-            _ => {}
-        }
-        // No honest file comes near this, and each level costs a copy of its path.
-        if folders.len() > 200 || found.len() > 256 {
-            break;
-        }
-    }
-    found
+    declarations(&file, text)
+        .into_iter()
+        .flat_map(|declaration| declaration.possible_places)
+        .map(|place| (place.path, place.owns_folder))
+        .collect()
 }
 
 #[cfg(test)]
@@ -210,9 +128,9 @@ mod tests {
             "#[path = \"../../a/tests/c.rs\"]\nmod c;\nmod gone;\n",
         );
         write("e/a/tests/c.rs", "mod d;\n");
-        write("e/a/tests/c/d.rs", "#[path = \"../c.rs\"]\nmod c;\n");
+        write("e/a/tests/d.rs", "#[path = \"c.rs\"]\nmod c;\n");
         let found = below(root.path(), "e/b/tests/grade.rs");
-        assert_eq!(found, ["e/a/tests/c.rs", "e/a/tests/c/d.rs"]);
+        assert_eq!(found, ["e/a/tests/c.rs", "e/a/tests/d.rs"]);
         assert_eq!(relative("e/b", &found[0]), "../a/tests/c.rs");
     }
 }

@@ -19,7 +19,7 @@ use checker::origin::Origin;
 use course::error::{Error, Result};
 use course::manifest::{read_experiments, read_milestone};
 use course::model::{Course, Exercise};
-use course::rust_source::lexer::{Kind, tokens};
+use course::rust_source::unit_tests::without_tests;
 use runner::stub::{read, stub_of, without_api_path};
 
 /// The percentage of a design that a program must contain. Independent ones have up to a third.
@@ -204,25 +204,5 @@ fn former_versions(milestone: &Exercise) -> Result<Vec<(String, Vec<u32>)>> {
 
 /// A design without its unit tests, which a student can delete without losing points.
 fn essential(design: &str) -> String {
-    let design = without_api_path(design);
-    let (mut kept, mut rest) = (String::new(), design.as_str());
-    while let Some((before, item)) = rest.split_once("#[cfg(test)]\n") {
-        kept += before;
-        rest = &item[end_of_item(item)..];
-    }
-    kept + rest
-}
-
-fn end_of_item(code: &str) -> usize {
-    let mut depth = 0;
-    for token in tokens(code) {
-        match token.kind {
-            Kind::Sign('{') => depth += 1,
-            Kind::Sign('}') if depth > 1 => depth -= 1,
-            Kind::Sign('}') => return token.span.end,
-            Kind::Sign(';') if depth == 0 => return token.span.end,
-            _ => {}
-        }
-    }
-    code.len()
+    without_tests(&without_api_path(design))
 }

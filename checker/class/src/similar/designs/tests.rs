@@ -3,6 +3,7 @@ use std::process::Command;
 use std::sync::LazyLock;
 
 use super::*;
+use course::rust_source::lexer::tokens;
 
 const GRADED: &str = "database-sharded";
 
@@ -24,7 +25,7 @@ fn comment(milestone: &str) -> String {
 
 /// The code on one line, with other names, and without its comments and tests.
 fn disguised(code: &str) -> String {
-    let code = code.split("\n#[cfg(test)]\nmod tests").next().unwrap();
+    let code = &without_tests(code);
     let words = Vec::from_iter(tokens(code).map(|token| &code[token.span]));
     words
         .join(" ")
