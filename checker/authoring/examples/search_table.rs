@@ -63,12 +63,12 @@ fn main() -> ExitCode {
 
 impl Table {
     fn measure(&mut self, course: &Course, exercise: &Exercise, half: u64) -> Result<()> {
-        let scenarios = standard_scenarios(exercise)?;
         // All bugs are built, because `verify` shares that batch.
         let mut all = vec![Variant::solution(course, exercise)?];
         all.extend(Variant::all_wrong(course, exercise)?);
         let mut bugs = variants::programs(course, all)?;
         let solution = bugs.remove(0);
+        let scenarios = standard_scenarios(&solution)?;
         bugs.retain(|bug| (fnv(bug.variant.slug.as_bytes()) >> 32) % 2 == half);
 
         let costs = pool::map(&run_kinds(), |kind| events(&solution, &scenarios, kind))?;

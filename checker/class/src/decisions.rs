@@ -118,9 +118,9 @@ impl Deadline {
 impl Decision {
     fn read(row: Cells<'_>, course: &Course) -> Result<Decision> {
         let exercise = row.get("exercise").map(|id| course::select(course, id));
-        let exercise = exercise.transpose().map_err(|error| {
-            row.error(error.render(false).trim_start_matches("error: ").trim_end())
-        })?;
+        let exercise = exercise
+            .transpose()
+            .map_err(|error| row.error(error.into_reason().trim_end()))?;
         let possible = exercise.map_or(0, |exercise| exercise.points());
         let [student, group, reason] = ["student", "group", "reason"].map(|name| row.get(name));
         let points = row.get("points").map(|text| match Points::read(text) {

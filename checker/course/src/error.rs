@@ -5,6 +5,9 @@ use std::io;
 
 use crate::diagnostics::problem::Problem;
 use crate::exit::Exit;
+#[doc(hidden)]
+pub use crate::released::MANIFEST_HEADING;
+use crate::released::has_manifest_advice;
 
 /// A result whose error stops a command.
 pub type Result<T, E = Error> = std::result::Result<T, E>;
@@ -60,6 +63,15 @@ impl Error {
         matches!(self, Error::Output(error) if error.kind() == io::ErrorKind::BrokenPipe)
     }
 
+    /// The text to quote in another message. A usage error does not begin with `error:` here.
+    #[doc(hidden)]
+    pub fn into_reason(self) -> String {
+        match self {
+            Error::Usage(text) => text,
+            other => other.to_string(),
+        }
+    }
+
     /// The error as the reader sees it, without a trailing line break.
     pub fn render(&self, color: bool) -> String {
         match self {
@@ -72,7 +84,7 @@ impl Error {
             } => {
                 format!("error: could not {doing}: {source}\n{advice}")
             }
-            Error::DoesNotBuild { messages } if messages.contains(MANIFEST_HEADING) => {
+            Error::DoesNotBuild { messages } if has_manifest_advice(messages) => {
                 messages.trim_end().to_owned()
             }
             Error::DoesNotBuild { messages } => {
@@ -150,10 +162,6 @@ impl From<io::Error> for Error {
         Error::Output(error)
     }
 }
-
-/// Begins the advice about an exercise's manifest, which replaces the advice about the course.
-#[doc(hidden)]
-pub const MANIFEST_HEADING: &str = "Cargo cannot load the crates that are listed in";
 
 const DOES_NOT_BUILD: &str = "\
 This is not your code's fault: the course or one of its dependencies does not

@@ -14,6 +14,7 @@ pub mod model;
 pub mod project;
 pub mod quiz;
 pub mod recordings;
+mod released;
 pub mod rust_source;
 mod select;
 

@@ -5,6 +5,7 @@ use super::template::{self, File, Kind};
 use course::error::{Error, Result};
 use course::manifest::read_milestone;
 use course::model::{CONTRACT_FILE, Course, Exercise};
+use course::rust_source::suite;
 
 /// The milestone that the new one continues; `None` if it starts the project.
 ///
@@ -124,10 +125,11 @@ fn split_suite(suite: &str, library: &str) -> (String, String) {
     let (comment, code) = suite
         .split_once("\n\n")
         .expect("the template begins with a comment");
-    let first_test = code
-        .find("/// Without faults")
-        .expect("the template has this test");
-    let (shared, tests) = code.split_at(first_test);
+    let (_, first_test) = suite::tests(code).remove(0);
+    let empty_line = code[..first_test.start]
+        .rfind("\n\n")
+        .expect("the specification comes before the tests");
+    let (shared, tests) = code.split_at(empty_line + 2);
 
     let shared = shared
         .replace(&format!("use {library}::"), "use crate::")

@@ -8,6 +8,7 @@ use super::check::{Line, failed, line};
 use super::lint::is_deprecation;
 use super::runs::{Fresh, Observed};
 use super::stories;
+use crate::released::{Unused, has_upgrade_advice};
 use crate::variants::{Built, Kind, Rejected, Variant, variant_of};
 use runner::grading::outcome::{Crash, Outcome};
 use runner::grading::{ScenarioResult, ScenarioRun, earned};
@@ -136,7 +137,7 @@ pub fn does_not_compile(Rejected { variant, messages }: &Rejected) -> Line {
 fn shortened(messages: &str) -> String {
     let lines: Vec<&str> = messages.lines().collect();
     // The edit for outdated code comes after the error.
-    if lines.len() <= MESSAGE_LINES || messages.contains(runner::outdated::HEADING) {
+    if lines.len() <= MESSAGE_LINES || has_upgrade_advice(messages) {
         return messages.to_owned();
     }
     format!(
@@ -231,18 +232,22 @@ fn solution(observed: &Observed) -> (Vec<String>, String) {
 
 /// Names the declared cluster sizes and faults that no run of a standard scenario had.
 fn unused_note(run: &ScenarioRun) -> Option<String> {
-    let mut unused = run.search_note()?.unused;
+    let Unused { sizes, faults } = run.search_note()?.into();
+    let mut unused = match sizes[..] {
+        // `max_nodes` can declare dozens of sizes.
+        [first, .., last] if sizes.len() > 3 => {
+            let number = sizes.len();
+            vec![format!(
+                "any of {number} sizes from {first} nodes to {last} nodes"
+            )]
+        }
+        _ => sizes.iter().map(|size| format!("{size} nodes")).collect(),
+    };
+    unused.extend(faults);
     if unused.is_empty() {
         return None;
     }
 
-    // `max_nodes` can declare dozens of sizes. They come first, in ascending order.
-    let sizes = unused.partition_point(|name| name.ends_with(" nodes"));
-    if sizes > 3 {
-        let (first, last) = (&unused[0], &unused[sizes - 1]);
-        let summary = format!("any of {sizes} sizes from {first} to {last}");
-        unused.splice(..sizes, [summary]);
-    }
     Some(format!(
         "no run of `{}` had {}, which it declares: raise its `seeds` or `extended_search`, or \
          declare only what can occur",

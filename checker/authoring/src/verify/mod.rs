@@ -29,6 +29,7 @@ mod stories;
 
 use std::collections::BTreeMap;
 use std::io::Write;
+use std::path::Path;
 
 pub use self::check::print_line;
 pub use self::options::Options;
@@ -43,7 +44,8 @@ use crate::variants::{self, Built, Kind, Program, Variant};
 use checker::cli::VerifyPart;
 use checker::program::meanwhile;
 use course::book::uses::design_uses;
-use course::error::Result;
+use course::diagnostics::problem::Problem;
+use course::error::{Error, Result};
 use course::exit::Exit;
 use course::leftovers::leftovers;
 use course::model::{Course, Exercise};
@@ -208,11 +210,21 @@ fn check_programs(
 
 /// Why the students' edition cannot be written, except for what other lines already say.
 fn not_exported(edition: &Result<Files>, checks: &[Checks], left: &[Line]) -> Option<Line> {
-    let mut reasons = check::reasons(edition.as_ref().err()?);
+    let is_left = |problem: &Problem| {
+        let file = problem.key().0;
+        left.iter()
+            .any(|left| Path::new(&*file).starts_with(&left.name))
+    };
+    let mut reasons = match edition.as_ref().err()? {
+        Error::Problems(problems) => {
+            let others = problems.iter().filter(|problem| !is_left(problem));
+            others.map(Problem::to_string).collect()
+        }
+        error => check::reasons(error),
+    };
     let lines = checks.iter().flat_map(|found| &found.lines);
     let known: Vec<&String> = lines.flat_map(Line::reasons).collect();
-    let is_left = |reason: &String| left.iter().any(|left| reason.contains(&left.name));
-    reasons.retain(|reason| !known.contains(&reason) && !is_left(reason));
+    reasons.retain(|reason| !known.contains(&reason));
     (!reasons.is_empty()).then(|| check::line("files", reasons, ""))
 }
 

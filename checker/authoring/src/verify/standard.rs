@@ -4,72 +4,33 @@ use std::io::Write;
 use std::slice;
 
 use super::judge::{Caught, caught, words};
-use super::sources::suite_modules;
-use crate::variants::{self, Kind, Program};
+use crate::variants::{self, Kind, Program, Variant};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
-use course::rust_source::lexer::tokens;
-use course::rust_source::suite;
+use runner::grading::outcome::Outcome;
 use runner::grading::{ScenarioResult, ScenarioRun, Settings};
 use runner::pool;
 
-/// The tests of a suite that call `.standard()`, directly or through functions of the suite and its modules. Functions are
-/// recognized by their names alone.
-fn standard_tests(source: &str, modules: &str) -> Vec<String> {
-    let all = format!("{source}\n{modules}");
-    let words = Vec::from_iter(tokens(&all).map(|token| &all[token.span]));
-    let starts = (1..words.len()).filter(|at| words[at - 1] == "fn" && words[*at] != "(");
-    let mut functions = Vec::from_iter(starts.map(|at| (words[at], body(&words[at..]))));
-
-    let mut standard = Vec::new();
-    loop {
-        let is_call =
-            |it: &[&str]| it == [".", "standard", "("] || it[2] == "(" && standard.contains(&it[1]);
-        let Some(caller) = functions
-            .iter()
-            .position(|(_, body)| body.windows(3).any(is_call))
-        else {
-            break;
-        };
-        standard.push(functions.swap_remove(caller).0);
-    }
-
-    let tests = suite::tests(source).into_iter().map(|(test, _)| test);
-    tests
-        .filter(|test| standard.contains(&test.as_str()))
-        .collect()
-}
-
-/// The words from a function's name to its closing brace.
-fn body<'w>(words: &'w [&'w str]) -> &'w [&'w str] {
-    let mut depth = 0;
-    let end = words.iter().position(|&word| {
-        depth += i32::from(word == "{") - i32::from(word == "}");
-        word == "}" && depth <= 0
-    });
-    &words[..end.unwrap_or(words.len())]
-}
-
-/// The scenarios of an exercise that have the standard runs.
+/// The scenarios that have the standard runs. Only those report on their extended search.
 ///
 /// # Errors
-/// If the suite cannot be read.
+/// If the reader interrupts it.
 #[doc(hidden)]
-pub fn standard_scenarios(exercise: &Exercise) -> Result<Vec<Scenario>> {
-    let source =
-        std::fs::read_to_string(exercise.folder.join("tests/grade.rs")).map_err(|error| {
-            Error::system(
-                "read the suite",
-                error,
-                "Run `cargo checker verify` to see why.",
-            )
-        })?;
-    Ok(standard_tests(&source, &suite_modules(exercise))
+pub fn standard_scenarios(solution: &Program) -> Result<Vec<Scenario>> {
+    let scenarios = &solution.variant.exercise.scenarios;
+    let runs = solution.run_own(scenarios, |settings| settings.shrinks = false)?;
+
+    // A scenario that ends without a report may be standard, so its failure must not be hidden.
+    let may_be_standard = |run: &ScenarioRun| {
+        run.search_note().is_some()
+            || !matches!(run.result.outcome, Outcome::Passed | Outcome::Broken(_))
+    };
+    let standard = scenarios
         .iter()
-        .filter_map(|test| exercise.scenario(test))
-        .cloned()
-        .collect())
+        .zip(&runs)
+        .filter(|(_, run)| may_be_standard(run));
+    Ok(standard.map(|(scenario, _)| scenario.clone()).collect())
 }
 
 /// Describes the first wrong verdict on a program, with the usual seeds or one of this many secrets.
@@ -156,7 +117,8 @@ pub fn run(
     let (mut rows, mut all_caught, mut all_bugs, mut exit) = (Vec::new(), 0, 0, Exit::AllPassed);
     let mut without = Vec::new();
     for exercise in exercises {
-        let scenarios = standard_scenarios(exercise)?;
+        let solution = variants::programs(course, vec![Variant::solution(course, exercise)?])?;
+        let scenarios = standard_scenarios(&solution[0])?;
         if scenarios.is_empty() {
             without.push(exercise.id.as_str());
             continue;
@@ -207,22 +169,4 @@ pub fn run(
         )?;
     }
     Ok(exit)
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn only_calls_that_a_test_reaches_count() {
-        let source = "#[test] fn script() { /* .standard() */ }
-            fn helper() { contract().standard() }
-            #[test] fn derived() { if true {} contract()\n.standard() }";
-        assert_eq!(super::standard_tests(source, ""), ["derived"]);
-
-        let source =
-            "#[test] fn script() { THREE.script() } #[test] fn shared() { THREE.search(9) }";
-        let module =
-            "impl Cluster { fn search(self, n: u8) { runs(n) } fn script(self) { self.script() } }
-            fn runs(_: u8) { contract().standard() }";
-        assert_eq!(super::standard_tests(source, module), ["shared"]);
-    }
 }

@@ -8,7 +8,6 @@ use crate::program::{Answer, Profile};
 use crate::table::{Section, ahead_of_us, thousands};
 use crate::tool::Tool;
 
-const NOT_FOUND: &str = "not in";
 const ROUNDS: usize = 3;
 /// The names that the programs know, and what is wrong.
 const BUGS: [(&str, &str); 5] = [
@@ -19,12 +18,21 @@ const BUGS: [(&str, &str); 5] = [
     ("stale-overwrite", "old copy overwrites newer value"),
 ];
 
+/// How one tool did on one bug.
+#[derive(Default)]
+struct Search {
+    /// The seconds of each round.
+    times: Vec<f64>,
+    has_found_bug: bool,
+    told: String,
+}
+
 /// Measures it.
 ///
 /// # Errors
 /// If a program fails.
 pub fn measure(programs: &Programs) -> Result<Section> {
-    let mut found: BTreeMap<(usize, Tool), (Vec<f64>, String)> = BTreeMap::new();
+    let mut found: BTreeMap<(usize, Tool), Search> = BTreeMap::new();
     for round in 1..=ROUNDS {
         eprintln!("looking for bugs, {round} of {ROUNDS}");
         for (index, (bug, _)) in BUGS.iter().enumerate() {
@@ -34,16 +42,16 @@ pub fn measure(programs: &Programs) -> Result<Section> {
                     _ => Profile::Release,
                 };
                 let answer = programs[&(tool, profile)].ask(&["bug", bug], &[])?;
-                let told = tell(tool, &answer);
-                let (times, last) = found.entry((index, tool)).or_default();
-                times.push(answer.took.as_secs_f64());
-                *last = told;
+                let search = found.entry((index, tool)).or_default();
+                search.times.push(answer.took.as_secs_f64());
+                search.has_found_bug = answer.number("found") != 0.0;
+                search.told = tell(tool, &answer);
             }
         }
     }
     let rows = BUGS.iter().enumerate().map(|(index, (_, what))| {
         let cells = Tool::ALL.map(|tool| {
-            let (times, told) = &found[&(index, tool)];
+            let Search { times, told, .. } = &found[&(index, tool)];
             let took = median(times.clone()).unwrap_or(0.0) * 1e3;
             format!("{took:.0} ms: {told}")
         });
@@ -54,17 +62,14 @@ pub fn measure(programs: &Programs) -> Result<Section> {
         title: "Planted bugs: time to a failing run, and its size".to_owned(),
         head: std::iter::once(String::new()).chain(head).collect(),
         rows: rows.collect(),
-        notes: vec![
-            NOTES.to_owned(),
-            ahead(&found, |told| !told.starts_with(NOT_FOUND)),
-        ],
+        notes: vec![NOTES.to_owned(), ahead(&found)],
     })
 }
 
 fn tell(tool: Tool, answer: &Answer) -> String {
     let number = |name| answer.number(name);
     if number("found") == 0.0 {
-        return format!("{NOT_FOUND} {} seeds", thousands(number("seeds")));
+        return format!("not in {} seeds", thousands(number("seeds")));
     }
     if tool == Tool::Faultline {
         let runs = number("schedules") + number("seeds") + number("shrinks");
@@ -83,17 +88,14 @@ fn tell(tool: Tool, answer: &Answer) -> String {
 }
 
 /// Which of the others found which bug in less time.
-fn ahead(
-    found: &BTreeMap<(usize, Tool), (Vec<f64>, String)>,
-    detected: impl Fn(&str) -> bool,
-) -> String {
-    let middle = |index, tool| median(found[&(index, tool)].0.clone()).unwrap_or(0.0);
+fn ahead(found: &BTreeMap<(usize, Tool), Search>) -> String {
+    let middle = |index, tool| median(found[&(index, tool)].times.clone()).unwrap_or(0.0);
     let mut leads = Vec::new();
     for (index, (_, what)) in BUGS.iter().enumerate() {
         let ours = middle(index, Tool::Faultline);
         let faster = Tool::ALL
             .into_iter()
-            .filter(|tool| detected(&found[&(index, *tool)].1) && middle(index, *tool) < ours);
+            .filter(|tool| found[&(index, *tool)].has_found_bug && middle(index, *tool) < ours);
         let faster: Vec<&str> = faster.map(Tool::name).collect();
         if !faster.is_empty() {
             leads.push(format!("{} at \"{what}\"", faster.join(", ")));

@@ -12,6 +12,7 @@ use course::rust_source::modules::{joined, named};
 use walkdir::{DirEntry, WalkDir};
 
 use super::project::{Project, crate_name, supplied_path};
+use crate::released::without_course_advice;
 
 /// The suites, the adapter for `live`, and the course's licenses, by their paths in the repository.
 pub fn supplied(project: &Project) -> Result<Files> {
@@ -79,23 +80,6 @@ pub fn own(project: &Project, supplied: &Files) -> Result<Files> {
         }
     }
     Ok(files)
-}
-
-/// Removes the parts of a test's opening comment that apply only in the course. Readers copy the
-/// sample test, so any of their tests can have them.
-fn without_course_advice(code: &str) -> String {
-    const COMMAND: &str = "//! $ cargo checker ";
-    const ON_GRADING: &str = " Your own tests are never graded.";
-
-    let mut lines = code.split_inclusive('\n').peekable();
-    let mut kept = String::new();
-    while let Some(line) = lines.next_if(|line| line.starts_with("//!")) {
-        if !line.starts_with(COMMAND) {
-            kept += &line.replace(ON_GRADING, "");
-        }
-    }
-    kept.extend(lines);
-    kept
 }
 
 /// The path of a module or included file that is absolute, or leaves the course. [`named`] follows neither kind.

@@ -82,10 +82,7 @@ pub fn choose(
 
 fn exercise(id: &str, ids: &[&str]) -> Result<usize, String> {
     let advice = "Before `=`, `--column` takes one of the exercises that are being graded.";
-    course::find("exercise", id, ids, advice).map_err(|error| {
-        let text = error.render(false);
-        text.trim_start_matches("error: ").to_owned()
-    })
+    course::find("exercise", id, ids, advice).map_err(course::error::Error::into_reason)
 }
 
 /// The column with this header, title or id.

@@ -97,7 +97,8 @@ fn defined_names(text: &str) -> BTreeSet<&str> {
     definitions.map(|pair| pair[1]).collect()
 }
 
-fn tokens(text: &str) -> Vec<&str> {
+/// The tokens of a file, without comments.
+pub fn tokens(text: &str) -> Vec<&str> {
     let text = lexer::without_preamble(text);
     Vec::from_iter(lexer::tokens(text).map(|token| token.spelling(text)))
 }

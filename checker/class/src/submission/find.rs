@@ -386,7 +386,7 @@ impl<'c> Finder<'c> {
             let copy = root.path.strip_suffix("src/lib.rs");
             let copy = copy.and_then(|folder| contents.entries.get(&format!("{folder}stub.rs")));
             let is_copy = matches!(copy, Some(Entry::Text(copy)) if bare(copy) == bare(root.text));
-            let is_unfinished = work.text().contains("todo!(");
+            let is_unfinished = work.is_unfinished();
             let rank = (
                 is_backup(root.path),
                 is_unfinished,

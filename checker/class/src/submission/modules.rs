@@ -15,11 +15,9 @@ use super::take_option::take_option;
 use super::unpack::{Contents, Entry};
 use super::work::{FILES, SOURCE, is_allowed, look_up};
 use super::{Found, Taken, Work};
+use crate::released;
 use course::rust_source::declarations::{Declaration, Place, declarations};
 use course::rust_source::modules::{joined, relative};
-
-/// The words by which a doubt about a module is told from other doubts.
-const OTHER_VERSION: &str = "may be meant to replace the module";
 
 /// A program in a submission.
 pub struct ModuleCheck<'a> {
@@ -47,8 +45,8 @@ impl Found {
     /// Whether the submission has another version of one of the work's modules.
     pub(crate) fn has_doubled_module(&self) -> bool {
         self.doubt
-            .as_ref()
-            .is_some_and(|doubt| doubt.contains(OTHER_VERSION))
+            .as_deref()
+            .is_some_and(released::is_doubled_module)
     }
 }
 
@@ -198,12 +196,8 @@ impl<'a> ModuleCheck<'a> {
             {
                 return None;
             }
-            Some(format!(
-                "`{}` {OTHER_VERSION} `{}`. {}",
-                file.path,
-                replaced.first()?.path,
-                self.advice()
-            ))
+            let module = replaced.first()?.path;
+            Some(released::doubled_module(file.path, module, &self.advice()))
         })
     }
 }

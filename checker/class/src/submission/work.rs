@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::copies::is_same_code;
+use super::copies::{is_same_code, tokens};
 use super::unpack::{Contents, Entry};
 use crate::file_names::{last, uncopied};
 use crate::seal::digest;
@@ -46,6 +46,16 @@ impl Work {
     pub fn text(&self) -> String {
         let texts = [&self.root].into_iter().chain(self.others.values());
         texts.map(String::as_str).collect::<Vec<_>>().join("\n")
+    }
+
+    /// Whether it has a `todo!` outside its comments and strings.
+    pub(super) fn is_unfinished(&self) -> bool {
+        let mut texts = [&self.root].into_iter().chain(self.others.values());
+        texts.any(|text| {
+            tokens(text)
+                .windows(3)
+                .any(|words| words == ["todo", "!", "("])
+        })
     }
 
     /// Whether another work has the same code in each of this one's files.

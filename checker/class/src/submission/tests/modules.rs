@@ -182,3 +182,12 @@ fn a_suggested_option_is_one_word_for_a_shell() {
     let option = take_option::take_option("Di O'Neil", "$HOME (1).rs");
     assert_eq!(option, r"--take 'Di O'\''Neil=$HOME (1).rs'");
 }
+
+#[test]
+fn a_comment_does_not_make_a_program_unfinished() {
+    let found = found(&files![
+        "lib.rs" => "pub mod api; fn rest() { todo!() }",
+        "mine/lib.rs" => "pub mod api; fn rest() {} // was todo!()"
+    ]);
+    assert_eq!(found.path.as_deref(), Some("mine/lib.rs"));
+}
