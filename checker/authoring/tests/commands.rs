@@ -468,7 +468,7 @@ fn a_save_is_verified_again() {
     };
     assert_eq!(
         until_it_waits().as_deref(),
-        Some("20 checks of 1 exercise: all passed.")
+        Some("19 checks of 1 exercise: all passed.")
     );
     course.replace(
         "exercises/basics/doubling/exercise.toml",
@@ -487,7 +487,7 @@ fn a_save_is_verified_again() {
     );
     assert_eq!(
         until_it_waits().as_deref(),
-        Some("20 checks of 1 exercise: all passed.")
+        Some("19 checks of 1 exercise: all passed.")
     );
     course.replace(
         "solutions/basics/doubling/wrong/adds.patch",
@@ -496,7 +496,7 @@ fn a_save_is_verified_again() {
     );
     assert_eq!(
         until_it_waits().as_deref(),
-        Some("20 checks of 1 exercise: all passed.")
+        Some("19 checks of 1 exercise: all passed.")
     );
     running.kill().unwrap();
     running.wait().unwrap();

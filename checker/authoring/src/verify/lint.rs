@@ -1,4 +1,4 @@
-//! Checks the style of an exercise's code, because readers learn style from it too: it must be clean for clippy and rustfmt.
+//! Checks an exercise's code with clippy and rustfmt, because readers learn style from it, too.
 
 use std::collections::BTreeMap;
 use std::path::Path;

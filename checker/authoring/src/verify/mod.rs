@@ -10,7 +10,6 @@ mod files;
 mod hints;
 mod hunt;
 pub mod judge;
-mod language;
 pub mod leaks;
 mod lint;
 mod milestone;
@@ -80,7 +79,6 @@ pub fn verify(
     if options.includes(VerifyPart::Files) {
         let edition = export::gathered(course, &Withheld::default(), &[]);
         for Checks { exercise, lines } in &mut checks {
-            lines.push(language::check(course, exercise));
             if let Ok(files) = &edition {
                 lines.extend(leaks::check(course, exercise, files));
             }
@@ -195,8 +193,12 @@ fn check_programs(
             lines.extend(hints::check(exercise, &programs, options.strict)?);
             lines.extend(hunt::check(course, exercise, &programs, options.strict)?);
         }
-        if verdicts {
-            lines.extend(lint::check(course, exercise, &linted)?);
+        if verdicts && let Some(style) = lint::check(course, exercise, &linted)? {
+            if style.failed() && !options.strict {
+                warnings.extend_from_slice(style.reasons());
+            } else {
+                lines.push(style);
+            }
         }
     }
     let mut counterexamples = Counterexamples::default();

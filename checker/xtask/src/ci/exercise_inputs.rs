@@ -61,7 +61,6 @@ const IN_BOTH_JOBS: &[Harmless] = &[
         used: &[
             "authoring/src/export/",
             "authoring/src/scaffold/placeholders.rs",
-            "authoring/src/verify/language.rs",
             "authoring/src/verify/leaks.rs",
             "authoring/src/verify/quizzes.rs",
             "course/src/leftovers.rs",
