@@ -97,6 +97,9 @@ const WITH_TYPES: &[&str] = &[
 const SHADOWS: &str = "it gives a type of the contract a method with the name of a trait's method, such as `clone`, which the \
      suite would call by mistake; give it another name";
 
+const NO_MESSAGE_TYPES: &str = "the compiler's output does not show the types of the nodes' \
+    messages, so they cannot be checked; use another version of Rust, or update the course";
+
 /// One build for an exercise.
 pub struct Build<'a> {
     rustc: Rustc<'a>,
@@ -189,7 +192,16 @@ impl<'a> Build<'a> {
         };
         let written = Code::read(&work.root).map_err(Stop::Refused)?;
         let others: Vec<&str> = work.others.values().map(String::as_str).collect();
-        self.suite(rules::may_send_pointers(&own, &written, &others))
+        let checks_messages = rules::may_send_pointers(&own, &written, &others);
+        let program = self.suite(checks_messages)?;
+        if checks_messages {
+            // An instructor's exercise can be of the kind `node` without implementing `Node`.
+            let has_messages = |code: &Code| code.has(&["type", "Message", "="]);
+            let has_nodes = self.exercise.kind.has_nodes()
+                && (has_messages(&own) || has_messages(&contract.code));
+            check_messages(&self.rustc.read("llvm", LLVM)?, has_nodes)?;
+        }
+        Ok(program)
     }
 
     /// Where a student's file goes, unless the exercise needs that place. `file` is relative to `src`.
@@ -334,7 +346,7 @@ impl<'a> Build<'a> {
     }
 
     /// Writes and compiles the suite. The student's crate is finished by now, so it cannot have read it.
-    fn suite(self, checks_messages: bool) -> Result<Program, Stop> {
+    fn suite(&self, checks_messages: bool) -> Result<Program, Stop> {
         for (file, text) in &self.material.modules {
             self.rustc.write(file, text)?;
         }
@@ -346,9 +358,6 @@ impl<'a> Build<'a> {
         let types = if checks_messages { WITH_TYPES } else { &[] };
         self.rustc
             .run(&root, "suite", &[&options, types].concat())?;
-        if checks_messages {
-            rules::messages(&self.rustc.read("llvm", LLVM)?).map_err(Stop::Refused)?;
-        }
         let tree = self.rustc.tree;
         Ok(Program {
             suite: tree.join("suite"),
@@ -390,5 +399,35 @@ impl<'a> Build<'a> {
             "exercises/{}/{}/{file}",
             self.exercise.chapter, self.exercise.id
         )
+    }
+}
+
+/// If nodes seem to have no messages, the rule has failed, which is not the student's fault.
+fn check_messages(llvm: &str, has_nodes: bool) -> Result<(), Stop> {
+    match rules::messages(llvm) {
+        Some(ruling) => ruling.map_err(Stop::Refused),
+        None if has_nodes => Err(Stop::Unknown(NO_MESSAGE_TYPES.to_owned())),
+        None => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn nodes_whose_messages_cannot_be_found_get_no_verdict() {
+        let llvm = r#"
+!1 = !DINamespace(name: "simulator::node::store", scope: null)
+!2 = !DICompositeType(name: "Typed<Replica>", scope: !1)
+!3 = !DIDerivedType(name: "messages", scope: !2)"#;
+        assert!(check_messages(llvm, true).is_ok());
+
+        let renamed = llvm.replace("Typed", "Renamed");
+        assert!(matches!(
+            check_messages(&renamed, true),
+            Err(Stop::Unknown(_))
+        ));
+        assert!(check_messages(&renamed, false).is_ok());
     }
 }

@@ -34,6 +34,9 @@ const FORBIDDEN: [(&[&str], &[&str], &str); 6] = [
 const SHARED: &str = "which reaches state outside the node: nodes must share nothing but messages";
 const AS_THE_SUITE: &str = "with which it could pass itself off as the suite: remove it";
 
+const SHARED_MESSAGE: &str = "a message can contain an `Rc`, an `Arc`, a cell, a lock or a `dyn`, \
+    so nodes could share memory: send plain data";
+
 /// The maximum number of statics that are filled on first use. Each can pass one value from node to node, once.
 const TABLES: usize = 16;
 
@@ -94,15 +97,17 @@ pub fn may_send_pointers(own: &Code, written: &Code, others: &[&str]) -> bool {
         || signs.iter().any(|sign| own.has(sign))
 }
 
-/// No message can carry memory that its sender and its receiver share. `llvm` is the code of the suite.
-pub fn messages(llvm: &str) -> Ruling {
+/// No message can carry memory that its sender and its receiver share. `llvm` is the code of the
+/// suite. `None` if it shows no type of messages.
+pub fn messages(llvm: &str) -> Option<Ruling> {
     let types = Types::read(llvm);
-    match types.can_change(&types.members("simulator::node::store::Typed<", "messages")) {
-        false => Ok(()),
-        true => Err(
-            "a message can contain an `Rc`, an `Arc`, a cell, a lock or a `dyn`, so nodes could share memory: send plain data"
-                .to_owned(),
-        ),
+    let messages = types.members("simulator::node::store::Typed<", "messages");
+    if messages.is_empty() {
+        None
+    } else if types.can_change(&messages) {
+        Some(Err(SHARED_MESSAGE.to_owned()))
+    } else {
+        Some(Ok(()))
     }
 }
 
