@@ -20,19 +20,30 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        shard: [1, 2, 3, 4, 5, 6]
+        shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
     runs-on: ubuntu-latest
-    timeout-minutes: 60
-    env:
-      # The runner has it; Ubuntu's own package of Chromium is a snap.
-      CHROMIUM: google-chrome
+    timeout-minutes: 90
+    # The jobs install Debian's packages, and some need root or namespaces. A skipped job fails the run.
+    container:
+      image: rust:1.95-bookworm
+      options: --privileged --init
     steps:
       - uses: actions/checkout@v7
         with:
           # The tests of releases read their files from the history.
           fetch-depth: 0
+      # Git distrusts another user's checkout, and root in a user namespace cannot write to it.
+      - run: chown -R root:root "$GITHUB_WORKSPACE" "$HOME"
+      - name: Allow user namespaces, which Ubuntu's kernel restricts
+        run: |
+          setting=/proc/sys/kernel/apparmor_restrict_unprivileged_userns
+          if [ -e "$setting" ]; then echo 0 >"$setting"; fi
+      # Debian's is too old for Playwright.
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update --component clippy,rustfmt
-      # Without it, the job `wine` is skipped, and mdBook is compiled from source.
+      # Without it, the job `wine` cannot run, and mdBook is compiled from source.
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none

@@ -116,6 +116,19 @@ pub fn run(shell: &Shell, options: &Options) -> Result<()> {
     println!("{}", report::summary(&outcomes));
     let has_failed = outcomes.iter().any(|it| matches!(it.1, Outcome::Failed(_)));
     ensure!(!has_failed, "not all jobs passed");
+
+    // Nobody reads the log of a workflow that has passed.
+    let must_run_all = options.all
+        && shell
+            .var("GITHUB_ACTIONS")
+            .is_ok_and(|value| value == "true");
+    let has_skipped = outcomes
+        .iter()
+        .any(|(_, outcome)| matches!(outcome, Outcome::Skipped(_)));
+    ensure!(
+        !(must_run_all && has_skipped),
+        "not all jobs ran; give the runner what they need"
+    );
     Ok(())
 }
 

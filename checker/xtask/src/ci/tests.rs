@@ -32,15 +32,60 @@ fn budgeted(changes: &[Files], commit: usize) -> Plan<'static> {
     plan::within_budget(&PROJECT.jobs, &PROJECT.budget, changes, commit, |_| false)
 }
 
+fn minutes_on_the_xeon(seconds: u64) -> u64 {
+    (seconds * 185).div_ceil(100 * 60)
+}
+
 #[test]
-fn the_budget_keeps_a_slow_machine_within_18_and_40_minutes() {
-    let on_the_xeon = |seconds: u64| seconds * 185 / 100;
-    let budget = &PROJECT.budget;
-    assert!(on_the_xeon(budget.core) <= 18 * 60);
-    assert!(on_the_xeon(budget.core + budget.recent + budget.rotation) <= 40 * 60);
-    assert!(budget.deadline < 40 * 60);
-    assert!(plan::ends_in_time(100, 500, 500, 600));
-    assert!(!plan::ends_in_time(100, 250, 500, 600));
+fn only_the_core_runs_after_the_deadline() {
+    assert_eq!(Sample::new().ci("").len(), "0ab".len());
+
+    let sample = Sample::new();
+    sample.after("perl -pi -e 's/deadline = 9999/deadline = 0/' .ci/jobs.toml");
+    assert_eq!(sample.ci(""), "0");
+    assert_eq!(sample.ci("--all"), "0ab");
+}
+
+#[test]
+fn a_slow_machine_raises_the_estimate_but_a_fast_one_does_not_lower_it() {
+    let (cost, elapsed) = (100, 500);
+    for (done, end) in [(500, 600), (250, 700), (1_000, 600)] {
+        assert!(plan::ends_in_time(cost, done, elapsed, end));
+        assert!(!plan::ends_in_time(cost, done, elapsed, end - 1));
+    }
+}
+
+#[test]
+fn every_shard_fits_the_timeout_on_github() {
+    let workflow = root().read_file(".github/workflows/ci.yml").unwrap();
+    let first_value = |key| {
+        workflow
+            .lines()
+            .find_map(|line| line.trim().strip_prefix(key))
+    };
+    let count = first_value("shard: ").unwrap().split(',').count();
+    let timeout: u64 = first_value("timeout-minutes: ").unwrap().parse().unwrap();
+
+    let all = Vec::from_iter(PROJECT.jobs.iter().map(|job| (job, Reason::Requested)));
+    for number in 1..=count {
+        // Costs leave out what the core has built, but each shard has to build that, too.
+        let seconds = PROJECT.budget.core + cost(&plan::shard(all.clone(), number, count));
+        assert!(minutes_on_the_xeon(seconds) < timeout, "add a shard");
+    }
+}
+
+#[test]
+fn a_skipped_job_fails_the_full_run_only_on_github() {
+    let sample = Sample::new();
+    sample.shell.set_var("GITHUB_ACTIONS", "");
+    assert_eq!(sample.after("touch target/no-key").ci("--all"), "0a");
+
+    sample.shell.set_var("GITHUB_ACTIONS", "true");
+    assert_eq!(
+        sample.ci("--all"),
+        "0; not all jobs ran; give the runner what they need"
+    );
+    assert_eq!(sample.after("rm target/no-key").ci("--all"), "0b");
 }
 
 #[test]
@@ -51,6 +96,8 @@ fn every_run_fits_the_budget_and_the_rotation_reaches_every_job() {
     for commit in 0..PROJECT.jobs.len() - core {
         let plan = budgeted(&[just("checker/class/src/lib.rs")], commit);
         assert!(cost(&plan) <= budget.core + budget.recent + budget.rotation);
+        assert!(minutes_on_the_xeon(cost(&plan)) <= 40);
+        assert!(minutes_on_the_xeon(cost(&plan[..core].to_vec())) <= 18);
         assert!(plan[..core].iter().all(|(job, _)| job.core));
         reached.extend(names(&plan));
     }

@@ -106,5 +106,6 @@ fn add(source: &str, version: Option<&str>) -> Result {
         releases::write(&root.join(name), &text)?;
     }
     println!("Pinned {commit}. Run `cargo test -p releases`, then commit the changes.");
+    println!("To publish it, push a tag: see \"Adding a release\" in docs/compatibility.md.");
     Ok(())
 }
