@@ -16,12 +16,28 @@ pub fn has(shard: Shard, student: &str) -> bool {
 mod tests {
     use super::*;
 
+    fn part_of(student: &str) -> u64 {
+        let parts = (1..=5).filter(|&number| has(Shard { number, of: 5 }, student));
+        let [part] = Vec::from_iter(parts).try_into().expect("exactly one part");
+        assert!(has(Shard::WHOLE, student));
+        part
+    }
+
     #[test]
-    fn everybody_is_in_exactly_one_part() {
-        for student in ["alice", "bob", "Zoë", ""] {
-            let parts = (1..=5).map(|number| Shard { number, of: 5 });
-            assert_eq!(parts.filter(|part| has(*part, student)).count(), 1);
-            assert!(has(Shard::WHOLE, student));
+    fn parts_are_about_equally_large() {
+        let mut sizes = [0; 5];
+        for number in 0..1_000 {
+            sizes[part_of(&format!("student-{number}")) as usize - 1] += 1;
         }
+        assert!(
+            sizes.iter().all(|size| (160..240).contains(size)),
+            "{sizes:?}"
+        );
+    }
+
+    #[test]
+    fn every_machine_and_release_chooses_the_same_part() {
+        let students = ["alice", "bob", "carol", "dave", "Zoë", ""];
+        assert_eq!(students.map(part_of), [3, 1, 4, 4, 4, 4]);
     }
 }

@@ -211,6 +211,33 @@ fn assert_values(now: &str, release: &str, name: &str) {
     let unpinned: Vec<&str> = WORDING.iter().chain(search).copied().collect();
     let changed = differences(&now[0], &then[0], "report", &unpinned);
     assert!(changed.is_empty(), "{name} of {release}: {changed:#?}");
+
+    let scenarios = then[0]["scenarios"].as_array().into_iter().flatten();
+    for (index, scenario) in scenarios.enumerate() {
+        if !scenario["timeline"]["suspect"].is_null() {
+            assert_suspect(&now[0]["scenarios"][index]);
+        }
+    }
+}
+
+/// `suspect` is the callback to read first. The releases' submission neither panics nor breaks an
+/// assertion, so that is the one with the wrong response.
+fn assert_suspect(scenario: &Value) {
+    let timeline = &scenario["timeline"];
+    assert_ne!(timeline["suspect"]["reason"].as_str().unwrap(), "");
+
+    let trace = &scenario["detail"]["story"]["trace"];
+    let event = &trace["events"][timeline["suspect"]["event"].as_u64().unwrap() as usize];
+    let kind = event["what"]["kind"].as_str().unwrap();
+    assert!(
+        ["start", "request", "message", "timer"].contains(&kind),
+        "{event} is not a callback"
+    );
+
+    let mut rows = timeline["rows"].as_array().unwrap().iter();
+    let wrong = rows.find(|row| row["is-wrong"] == true).unwrap();
+    let node = &trace["nodes"][event["node"].as_u64().unwrap() as usize];
+    assert_eq!((&event["at"], node), (&wrong["at"], &wrong["node"]));
 }
 
 #[test]
