@@ -206,6 +206,8 @@ fn daemon(folder: &Path, line: &str) -> Owned {
     let mut command = Command::new(words.next().unwrap());
     command
         .args(words)
+        // Our cargo settings set it for rustc, but Redis uses jemalloc, too.
+        .env_remove("MALLOC_CONF")
         .current_dir(folder)
         .stdout(Stdio::null())
         .stderr(Stdio::null());
