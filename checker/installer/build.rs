@@ -58,7 +58,7 @@ fn write_pack() -> Result<()> {
 #[cfg(feature = "compressed")]
 fn decompress(compressed: &[u8]) -> Result<Vec<u8>> {
     compression::decompress(compressed).map_err(|error| {
-        let advice = "Download the package again, or use `cargo install --git URL`.";
+        let advice = "Download the package again, or use `cargo install --locked --git URL`.";
         format!("cannot unpack the course: {error}\n{advice}").into()
     })
 }
@@ -171,7 +171,9 @@ fn git(root: &Path, arguments: &[&str], input: &str) -> Result<Vec<u8>> {
     git.current_dir(root).arg("--no-optional-locks");
     git.args(arguments).stdin(Stdio::piped());
     let mut git = git.stdout(Stdio::piped()).spawn().map_err(|error| {
-        format!("git does not start: {error}\nInstall git, or use `cargo install --git URL`.")
+        format!(
+            "git does not start: {error}\nInstall git, or use `cargo install --locked --git URL`."
+        )
     })?;
     let stdin = git.stdin.take();
     let output = thread::scope(|scope| {

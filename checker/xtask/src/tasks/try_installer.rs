@@ -47,7 +47,7 @@ impl Reader {
     }
 
     fn install(&self, shell: &Shell, source: &[&str]) -> Result<()> {
-        let install = self.runs(cmd!(shell, "cargo install --quiet {source...}"));
+        let install = self.runs(cmd!(shell, "cargo install --locked --quiet {source...}"));
         // With a home of its own, cargo keeps nothing of this.
         let home = self.home.join("cargo");
         copy_cargo_settings(shell, &home)?;
