@@ -274,7 +274,7 @@ fn style_fails_only_a_strict_check_and_wording_fails_none() {
     };
     subject.exercise("exercise.toml", "What is one", "Whoever\u{20}is one");
     subject.exercise(SUITE, "= judge(scenario, ", "= judge( &scenario, ");
-    course.append("solutions/basics/doubling/zero/nothing.rs", "\n\n");
+    subject.solution("zero/nothing.rs", "pub fn ", "pub  fn ");
 
     let usual = course.run(&["verify", "doubling"]);
     assert!(usual.starts_with("exit code 0\n"), "{usual}");

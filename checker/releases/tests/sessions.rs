@@ -230,7 +230,7 @@ fn assert_suspect(scenario: &Value) {
     let event = &trace["events"][timeline["suspect"]["event"].as_u64().unwrap() as usize];
     let kind = event["what"]["kind"].as_str().unwrap();
     assert!(
-        ["start", "request", "message", "timer"].contains(&kind),
+        ["start", "request", "deliver", "timer"].contains(&kind),
         "{event} is not a callback"
     );
 

@@ -8,7 +8,6 @@ use crate::variants::{self, Kind, Program, Variant};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
-use runner::grading::outcome::Outcome;
 use runner::grading::{ScenarioResult, ScenarioRun, Settings};
 use runner::pool;
 
@@ -21,11 +20,8 @@ pub fn standard_scenarios(solution: &Program) -> Result<Vec<Scenario>> {
     let scenarios = &solution.variant.exercise.scenarios;
     let runs = solution.run_own(scenarios, |settings| settings.shrinks = false)?;
 
-    // A scenario that ends without a report may be standard, so its failure must not be hidden.
-    let may_be_standard = |run: &ScenarioRun| {
-        run.search_note().is_some()
-            || !matches!(run.result.outcome, Outcome::Passed | Outcome::Broken(_))
-    };
+    // A failure has no such report, and must not be hidden.
+    let may_be_standard = |run: &ScenarioRun| run.search_note().is_some() || !run.has_passed();
     let standard = scenarios
         .iter()
         .zip(&runs)
