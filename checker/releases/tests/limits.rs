@@ -6,7 +6,7 @@
 use std::fs;
 use std::path::Path;
 
-use course::rust_source::unit_tests::without_test_module;
+use course::rust_source::test_code::without_test_module;
 use releases::{ALL_FIXTURES_SINCE, assert_accepted, root, since, unpack};
 use walkdir::WalkDir;
 

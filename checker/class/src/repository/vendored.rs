@@ -4,7 +4,7 @@ use std::path::Path;
 
 use checker::submission::Files;
 use course::error::Result;
-use course::rust_source::unit_tests::without_test_module;
+use course::rust_source::test_code::without_test_module;
 use toml_edit::{Array, DocumentMut, Item, table, value};
 
 use super::sources;

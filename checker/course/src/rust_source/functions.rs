@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use super::lexer::{Kind, tokens};
-pub use super::unit_tests::without_tests;
+pub use super::test_code::without_tests;
 
 /// A function with a body.
 #[derive(Clone, Debug, PartialEq, Eq)]

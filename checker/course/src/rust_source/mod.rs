@@ -8,4 +8,4 @@ pub mod markers;
 pub mod modules;
 mod paths;
 pub mod suite;
-pub mod unit_tests;
+pub mod test_code;

@@ -19,7 +19,7 @@ use checker::origin::Origin;
 use course::error::{Error, Result};
 use course::manifest::{read_experiments, read_milestone};
 use course::model::{Course, Exercise};
-use course::rust_source::unit_tests::without_tests;
+use course::rust_source::test_code::without_tests;
 use runner::stub::{read, stub_of, without_api_path};
 
 /// The percentage of a design that a program must contain. Independent ones have up to a third.
