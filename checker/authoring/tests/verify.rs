@@ -187,16 +187,16 @@ const FALSIFIED: &[(&str, Falsify)] = &[
     ("the markers do not fit together", |it| {
         it.solution(LIB, "/// `number`", "// END SOLUTION\n\n/// `number`")
     }),
-    ("the stub compiles with a warning", |it| {
-        it.solution(LIB, "    // STUB: let _ = number;\n", "");
-        it.patches("     // STUB: let _ = number;\n", "");
-        it.patches("-18,5 +18,5", "-18,4 +18,4");
-        it.stub();
-    }),
     ("the stub is implemented", |it| {
         let right = "// STUB: return number.wrapping_mul(2);";
         it.solution(LIB, "// STUB: let _ = number;", right);
         it.patches("// STUB: let _ = number;", right);
+        it.stub();
+    }),
+    ("the stub compiles with a warning", |it| {
+        it.solution(LIB, "    // STUB: let _ = number;\n", "");
+        it.patches("     // STUB: let _ = number;\n", "");
+        it.patches("-18,5 +18,5", "-18,4 +18,4");
         it.stub();
     }),
     ("the solution fails", |it| {
