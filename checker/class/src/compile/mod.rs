@@ -86,6 +86,8 @@ const PROBE: &str = "src/with-methods.rs";
 /// The maximum size of a file with its macros expanded, and of its LLVM code, in bytes.
 const EXPANDED: u64 = 8 << 20;
 const LLVM: u64 = 64 << 20;
+/// The same for a suite with its nodes. Our own designs of the database reach 70 MiB.
+const SUITE_LLVM: u64 = 192 << 20;
 
 /// The options that write the file `llvm`, with every type that the crate uses.
 const WITH_TYPES: &[&str] = &[
@@ -199,7 +201,7 @@ impl<'a> Build<'a> {
             let has_messages = |code: &Code| code.has(&["type", "Message", "="]);
             let has_nodes = self.exercise.kind.has_nodes()
                 && (has_messages(&own) || has_messages(&contract.code));
-            check_messages(&self.rustc.read("llvm", LLVM)?, has_nodes)?;
+            check_messages(&self.rustc.read("llvm", SUITE_LLVM)?, has_nodes)?;
         }
         Ok(program)
     }
