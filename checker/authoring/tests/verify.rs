@@ -28,8 +28,8 @@ fn failures(told: &str) -> String {
     failures
 }
 
-/// After these words the compiler speaks.
-const COMPILER: [&str; 2] = ["with a warning:", "does not compile:"];
+/// After these words the compiler or clippy speaks.
+const COMPILER: [&str; 3] = ["with a warning:", "does not compile:", "clippy complains:"];
 
 fn without_secret(line: &str) -> String {
     match line.split_once("fresh seeds (") {
@@ -187,16 +187,19 @@ const FALSIFIED: &[(&str, Falsify)] = &[
     ("the markers do not fit together", |it| {
         it.solution(LIB, "/// `number`", "// END SOLUTION\n\n/// `number`")
     }),
-    ("the stub is implemented", |it| {
-        let right = "// STUB: return number.wrapping_mul(2);";
-        it.solution(LIB, "// STUB: let _ = number;", right);
-        it.patches("// STUB: let _ = number;", right);
-        it.stub();
+    ("rustfmt would change the solution", |it| {
+        it.solution(LIB, "FACTOR: Number", "FACTOR:Number")
     }),
     ("the stub compiles with a warning", |it| {
         it.solution(LIB, "    // STUB: let _ = number;\n", "");
         it.patches("     // STUB: let _ = number;\n", "");
         it.patches("-18,5 +18,5", "-18,4 +18,4");
+        it.stub();
+    }),
+    ("the stub is implemented", |it| {
+        let right = "// STUB: return number.wrapping_mul(2);";
+        it.solution(LIB, "// STUB: let _ = number;", right);
+        it.patches("// STUB: let _ = number;", right);
         it.stub();
     }),
     ("the solution fails", |it| {
@@ -210,6 +213,12 @@ const FALSIFIED: &[(&str, Falsify)] = &[
     }),
     ("the same run twice leaves different bytes", |it| {
         it.exercise(SUITE, "        EFFORT * 3", "        std::process::id()")
+    }),
+    ("clippy complains", |it| {
+        it.exercise(SUITE, "= judge(scenario, ", "= judge(&scenario, ")
+    }),
+    ("rustfmt would change the suite", |it| {
+        it.exercise(SUITE, "= judge(scenario, ", "= judge( scenario, ")
     }),
     ("the suite does not compile", |it| {
         it.exercise(SUITE, "= judge(scenario, ", "= judgement(scenario, ")
@@ -266,27 +275,17 @@ fn code_from_the_exercise_before_must_compile() {
 }
 
 #[test]
-fn style_fails_only_a_strict_check_and_wording_fails_none() {
+fn our_house_style_fails_no_check() {
     let course = Course::new();
     let subject = Subject {
         course: &course,
         name: EXERCISES[0],
     };
     subject.exercise("exercise.toml", "What is one", "Whoever\u{20}is one");
-    subject.exercise(SUITE, "= judge(scenario, ", "= judge( &scenario, ");
-    subject.solution("zero/nothing.rs", "pub fn ", "pub  fn ");
 
-    let usual = course.run(&["verify", "doubling"]);
-    assert!(usual.starts_with("exit code 0\n"), "{usual}");
-    let strict = course.run(&["verify", "doubling", "--strict"]);
-    assert!(strict.starts_with("exit code 4\n"), "{strict}");
-    assert!(strict.contains("✗ style: failed"), "{strict}");
-    for report in [usual, strict] {
-        assert!(report.contains("grade.rs` is not formatted"), "{report}");
-        assert!(report.contains("nothing.rs` is not formatted"), "{report}");
-        assert!(report.contains("clippy complains:\n"), "{report}");
-        assert!(!report.contains("whoever"), "{report}");
-    }
+    let report = course.run(&["verify", "doubling"]);
+    assert!(report.starts_with("exit code 0\n"), "{report}");
+    assert!(!report.contains("whoever"), "{report}");
 }
 
 #[test]

@@ -19,7 +19,8 @@ const PACKAGE: &str = "faultline-course ";
 
 const MISSING: &str = "\
 the program `faultline`, which bundles the course, is not on your PATH
-Nothing was changed. Install it with `cargo install --git URL faultline-course`,
+Nothing was changed.
+Install it with `cargo install --locked --git URL faultline-course`,
 or name the newer course: `cargo checker update --from URL`, or `--from FOLDER`.";
 
 /// What an update says if that program has no newer course.
@@ -27,7 +28,7 @@ pub const NOTHING_NEW: &str = "\
 You already have the version bundled with the installed `faultline`.
 To get a newer version, reinstall it from git or from a newer package:
 
-  cargo install --git URL faultline-course
+  cargo install --locked --git URL faultline-course
   cargo checker update";
 
 /// Has the program write its course to where the update is prepared.

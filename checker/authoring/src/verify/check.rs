@@ -164,23 +164,19 @@ pub fn warn(warnings: impl Iterator<Item = String>, out: &mut dyn Write) -> Resu
     }
     writeln!(out, "{}", "warnings".bold())?;
     for warning in warnings {
-        let text = laid_out(&warning).join("\n      ");
+        let text = wrap(&warning, WIDTH - INDENT).join("\n      ");
         writeln!(out, "  {} {text}", "!".yellow())?;
     }
     Ok(writeln!(out)?)
 }
 
-/// Wraps a text, unless it has several lines: then its layout is already final.
-fn laid_out(text: &str) -> Vec<String> {
-    if text.contains('\n') {
-        text.trim_end().lines().map(str::to_owned).collect()
-    } else {
-        wrap(text, WIDTH - INDENT)
-    }
-}
-
+/// Wraps a reason, unless it has several lines: then its layout is already final.
 fn print_reason(reason: &str, out: &mut dyn Write) -> Result<()> {
-    for line in laid_out(reason) {
+    let lines = match reason.contains('\n') {
+        true => reason.trim_end().lines().map(str::to_owned).collect(),
+        false => wrap(reason, WIDTH - INDENT),
+    };
+    for line in lines {
         writeln!(out, "{}", format!("      {line}").trim_end())?;
     }
     Ok(())

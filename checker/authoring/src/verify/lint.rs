@@ -1,4 +1,4 @@
-//! Checks an exercise's code with clippy and rustfmt, because readers learn style from it, too.
+//! Checks the style of an exercise's code, because readers learn style from it too: it must be clean for clippy and rustfmt.
 
 use std::collections::BTreeMap;
 use std::path::Path;

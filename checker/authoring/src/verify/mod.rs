@@ -193,12 +193,8 @@ fn check_programs(
             lines.extend(hints::check(exercise, &programs, options.strict)?);
             lines.extend(hunt::check(course, exercise, &programs, options.strict)?);
         }
-        if verdicts && let Some(style) = lint::check(course, exercise, &linted)? {
-            if style.failed() && !options.strict {
-                warnings.extend_from_slice(style.reasons());
-            } else {
-                lines.push(style);
-            }
+        if verdicts {
+            lines.extend(lint::check(course, exercise, &linted)?);
         }
     }
     let mut counterexamples = Counterexamples::default();
