@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 use formats::order::OrderBy;
 
 use super::form::{Form, Value, required};
+use super::id::is_kebab_case;
 use super::table::{At, Keys, Table};
 use super::unique::check_unique;
 use crate::diagnostics::problem::{Code, Problem};
@@ -46,7 +47,7 @@ pub(super) static COSTS: Form = Form {
         required(
             "designs",
             Value::TextsByKey,
-            "The designs to compare, each with a sentence on what it trades: `solution`, and names of files in `right/`.",
+            "The designs to compare, each with a sentence on what it trades: `solution`, and names of files in `right/`. Without `solution`, the first key is your name for the solution.",
         ),
     ],
 };
@@ -197,20 +198,15 @@ fn costs(table: &Table) -> Option<At<Costs>> {
     Some((costs, span))
 }
 
-/// Removes a label like `` `quorums`: `` from the start of the solution's sentence, and returns the
-/// name in it. Other designs need no label, because their files have names.
+/// If no design is called `solution`, the first one is the solution, under a name for readers.
+/// Returns that name, and puts `solution` in its place.
 fn take_solution_alias(designs: &mut [(String, String)]) -> Option<String> {
-    let (_, sentence) = designs.iter_mut().find(|(name, _)| name == SOLUTION)?;
-    let (alias, rest) = sentence.strip_prefix('`')?.split_once("`: ")?;
-
-    let is_allowed = |letter| matches!(letter, 'a'..='z' | '0'..='9' | '-');
-    if alias.is_empty() || !alias.chars().all(is_allowed) {
+    if designs.iter().any(|(name, _)| name == SOLUTION) {
         return None;
     }
 
-    let alias = alias.to_owned();
-    *sentence = rest.to_owned();
-    Some(alias)
+    let (name, _) = designs.first_mut()?;
+    is_kebab_case(name).then(|| std::mem::replace(name, SOLUTION.to_owned()))
 }
 
 fn what_if(table: &Table) -> Option<At<WhatIf>> {
