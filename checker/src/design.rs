@@ -3,11 +3,12 @@
 use std::path::PathBuf;
 
 use course::error::{Error, Result};
+use course::inlined::Inlined;
 use course::manifest::debrief::Costs;
 use course::manifest::read_experiments;
-use course::model::{Course, Exercise};
+use course::model::Exercise;
 use course::rust_source::markers;
-use runner::stub::{read, without_api_path};
+use runner::stub::without_api_path;
 use story::text::wrap;
 
 use crate::module_files;
@@ -54,8 +55,8 @@ impl Design {
     }
 
     /// Its files for the reader's crate: `lib.rs`, and one for each module.
-    pub fn files(&self, course: &Course, milestone: &Exercise) -> Result<Files> {
-        let (root, modules) = module_files::split(&self.code(course, milestone)?);
+    pub fn files(&self, milestone: &Exercise) -> Result<Files> {
+        let (root, modules) = module_files::split(&self.code(milestone)?);
         let mut files = Files::from([(MAIN.to_owned(), root.into_bytes())]);
         for (name, text) in modules {
             files.insert(format!("src/{name}.rs"), text.into_bytes());
@@ -64,8 +65,9 @@ impl Design {
     }
 
     /// Its code as one file, with a note on its origin.
-    fn code(&self, course: &Course, milestone: &Exercise) -> Result<String> {
-        let code = without_api_path(&markers::clean(&read(course, milestone, &self.file)?));
+    fn code(&self, milestone: &Exercise) -> Result<String> {
+        let design = Inlined::read(milestone, &self.file)?;
+        let code = without_api_path(&markers::clean(&design.source));
         let code = code.replace("\n\n\npub mod api;", "\n\npub mod api;");
 
         let is_left_behind = |name: &str| {

@@ -1,4 +1,5 @@
-//! Splits a program that is stored as one file into a file for each of its top-level modules.
+//! Splits a design's text into a file for each top-level module, so that a reader gets the same
+//! layout whether its author keeps it in one file or shares files between milestones.
 
 use std::ops::Range;
 
@@ -7,8 +8,8 @@ use runner::rustfmt::formatted;
 
 /// Cargo or the course gives files with these names another meaning.
 const RESERVED_NAMES: [&str; 3] = ["api", "lib", "main"];
-/// The declarations go below this line.
-const FIRST_DECLARATION: &str = "\npub mod api;\n";
+/// The declarations go below the line with these tokens.
+const FIRST_DECLARATION: [&str; 3] = ["mod", "api", ";"];
 
 struct InlineModule<'a> {
     name: &'a str,
@@ -23,7 +24,8 @@ struct InlineModule<'a> {
 pub fn split(code: &str) -> (String, Vec<(String, String)>) {
     let modules = inline_modules(code);
     // A module sees only the macros above its declaration.
-    let can_move_up = code.contains(FIRST_DECLARATION) && !code.contains("macro_rules!");
+    let can_move_up = below_first_declaration(code).is_some()
+        && occurrences(code, &["macro_rules", "!"]).is_empty();
 
     let (mut root, mut end) = (String::new(), 0);
     let mut moved = Vec::new();
@@ -39,14 +41,12 @@ pub fn split(code: &str) -> (String, Vec<(String, String)>) {
     }
     root += &code[end..];
 
-    if !moved.is_empty() {
+    if !moved.is_empty()
+        && let Some(offset) = below_first_declaration(&root)
+    {
         moved.sort();
         let declarations = String::from_iter(moved.into_iter().map(|(_, text)| text));
-        root = root.replacen(
-            FIRST_DECLARATION,
-            &format!("{FIRST_DECLARATION}\n{declarations}"),
-            1,
-        );
+        root.insert_str(offset, &format!("\n{declarations}"));
     }
     let files = modules
         .iter()
@@ -87,8 +87,8 @@ fn inline_modules(code: &str) -> Vec<InlineModule<'_>> {
 
         // Anything unusual stays where it is. In a file, `#[path]` would start from another folder.
         if let Some(start) = start_of_item(&code[..keyword.span.start])
-            && !code[start..close.span.end].contains("#[path")
-            && code.matches(&format!("mod {} {{", text(name))).count() == 1
+            && occurrences(&code[start..close.span.end], &["#", "[", "path"]).is_empty()
+            && occurrences(code, &["mod", text(name), "{"]).len() == 1
         {
             modules.push(InlineModule {
                 name: text(name),
@@ -99,6 +99,23 @@ fn inline_modules(code: &str) -> Vec<InlineModule<'_>> {
         }
     }
     modules
+}
+
+/// Where each occurrence of these tokens ends. Comments and strings do not count.
+fn occurrences(code: &str, wanted: &[&str]) -> Vec<usize> {
+    let all = Vec::from_iter(tokens(code));
+    let found = all.windows(wanted.len()).filter(|window| {
+        let texts = window.iter().map(|token| &code[token.span.clone()]);
+        texts.eq(wanted.iter().copied())
+    });
+    found
+        .filter_map(|window| Some(window.last()?.span.end))
+        .collect()
+}
+
+fn below_first_declaration(code: &str) -> Option<usize> {
+    let end = *occurrences(code, &FIRST_DECLARATION).first()?;
+    Some(end + code[end..].find('\n')? + 1)
 }
 
 /// The tokens outside all brackets, and the outermost brackets themselves.
@@ -175,6 +192,12 @@ mod main {}
         );
         let log = "//! The log.\n\nconst TEXT: &str = \"}\n    kept\";\n\nmod inner {}\n";
         assert_eq!(modules[1..], [("log".to_owned(), log.to_owned())]);
+    }
+
+    #[test]
+    fn comments_do_not_change_the_layout() {
+        let comment = "// macro_rules! #[path] mod log {\n    mod inner";
+        assert_eq!(split(&CODE.replace("mod inner", comment)).0, split(CODE).0);
     }
 
     #[test]

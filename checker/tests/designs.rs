@@ -93,5 +93,8 @@ fn every_design_is_adopted_as_files_and_passes_its_unit_tests() {
         diff.contains("-// Mine.") && diff.lines().count() < 60,
         "{diff}"
     );
-    assert_eq!(diff.matches("lib.rs, mod ").count(), 1, "{diff}");
+    let compared = "+++ solutions/challenges/database-transactions/src/proposer.rs\n";
+    assert!(diff.contains(compared), "{diff}");
+    // The other one is `lib.rs`, which says where the code started.
+    assert_eq!(diff.matches("+++ ").count(), 2, "{diff}");
 }

@@ -8,13 +8,14 @@
 //! heuristic on unfamiliar programs.
 
 use std::collections::BTreeSet;
+use std::env;
 use std::process::ExitCode;
-use std::{env, fs};
 
 use authoring::variants::{self, Program, Variant, replay};
 use checker::color::When;
 use course::error::{Error, Result};
 use course::exit::Exit;
+use course::inlined::Inlined;
 use course::model::{Course, Exercise};
 use formats::callbacks::callbacks;
 use formats::trace::Trace;
@@ -69,7 +70,8 @@ fn score(course: &Course, exercise: &Exercise) -> Result<Vec<Hits>> {
     all.truncate(BUGS);
     let count = all.len();
     for name in BTreeSet::from_iter(all.iter().map(design)) {
-        let code = fs::read_to_string(exercise.solution.join(format!("{name}.rs")))?;
+        let file = exercise.solution.join(format!("{name}.rs"));
+        let code = Inlined::read(exercise, &file)?.source.text;
         // With the kind of a bug, it shares their build.
         all.push(Variant::new(exercise, all[0].kind.clone(), &name, &code));
     }

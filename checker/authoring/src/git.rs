@@ -5,7 +5,12 @@ use std::process::{Command, Stdio};
 
 /// The contents of a file in the last commit; `None` if it was not committed, or if the course is not in git.
 pub fn committed(root: &Path, file: &str) -> Option<String> {
-    ask(root, &["show", &format!("HEAD:./{file}")])
+    in_commit(root, "HEAD", file)
+}
+
+/// The contents of a file in a commit; `None` if that has no such file.
+pub fn in_commit(root: &Path, commit: &str, file: &str) -> Option<String> {
+    ask(root, &["show", &format!("{commit}:./{file}")])
 }
 
 /// Whether the course is in a repository with a commit.
@@ -13,21 +18,10 @@ pub fn has_commits(root: &Path) -> bool {
     ask(root, &["rev-parse", "--verify", "--quiet", "HEAD"]).is_some()
 }
 
-/// Every version of a file that was ever committed, latest first.
-pub fn versions(root: &Path, file: &str) -> Vec<String> {
-    // `-m` also lists versions that a merge created.
-    let log = ["log", "-m", "--format=", "--raw", "--no-abbrev", "--", file];
-    let log = ask(root, &log).unwrap_or_default();
-    let (mut seen, mut versions) = (Vec::new(), Vec::new());
-    for line in log.lines() {
-        // `:100644 100644 OLD NEW M\tFILE`, where OLD and NEW are the ids of the contents.
-        let contents = line.split(' ').nth(3).unwrap_or_default();
-        if !seen.contains(&contents) {
-            seen.push(contents);
-            versions.extend(ask(root, &["cat-file", "blob", contents]));
-        }
-    }
-    versions
+/// The commits that changed one of these files, latest first.
+pub fn commits(root: &Path, files: &[&str]) -> Vec<String> {
+    let log = ask(root, &[&["rev-list", "HEAD", "--"], files].concat());
+    log.unwrap_or_default().lines().map(str::to_owned).collect()
 }
 
 /// The files in these files and folders that differ from the last commit, new ones included; `None` if the course is not

@@ -401,3 +401,35 @@ fn design_folds_are_omitted_on_request_and_once_that_is_remembered() {
     course.replace("export.toml", "folds = false", "folds = yes");
     assert!(!has_design(&["--all"]));
 }
+
+#[test]
+fn a_new_milestone_shares_the_modules_of_the_previous_one() {
+    let course = project();
+    let old = |name: &str| format!("solutions/last/shards/{name}.rs");
+    let root = course.read(&old("src/lib")) + "\nmod flat;\n\nmod nested;\n";
+    course
+        .write(&old("src/lib"), root)
+        .write(&old("src/flat"), "")
+        .write(&old("src/nested"), "mod inner;\n")
+        .write(&old("src/nested/inner"), "")
+        .write(&old("right/own"), "#[path = \"own/log.rs\"]\nmod log;\n")
+        .write(&old("right/own/log"), "");
+    expect(&course, "new last/more --project store", "exit code 0");
+    expect(&course, "rename shards parts", "exit code 0");
+
+    let new = |name: &str| format!("solutions/last/more/{name}.rs");
+    let declarations = "#[path = \"../../parts/src/flat.rs\"]\nmod flat;\n\nmod nested;\n";
+    assert!(course.read(&new("src/lib")).ends_with(declarations));
+    assert_eq!(
+        course.read(&new("right/own")),
+        "#[path = \"../../parts/right/own/log.rs\"]\nmod log;\n"
+    );
+    let modules = [
+        "src/flat",
+        "right/own/log",
+        "src/nested",
+        "src/nested/inner",
+    ];
+    let is_copied = modules.map(|name| course.path(&new(name)).exists());
+    assert_eq!(is_copied, [false, false, true, true]);
+}

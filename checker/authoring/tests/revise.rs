@@ -1,5 +1,7 @@
 //! A solution changes, and its wrong implementations go with it.
 
+mod folders;
+
 use std::fs;
 
 use authoring::variants::patch::diff_of;

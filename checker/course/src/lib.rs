@@ -8,6 +8,7 @@ pub mod book;
 pub mod diagnostics;
 pub mod error;
 pub mod exit;
+pub mod inlined;
 pub mod leftovers;
 pub mod manifest;
 pub mod model;

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use course::book::{contents, debrief, site, text};
 use course::diagnostics::source::Source;
+use course::inlined::Inlined;
 use course::rust_source::{lexer::tokens, markers};
 
 fn root() -> PathBuf {
@@ -74,9 +75,7 @@ fn an_aside_is_shown_but_a_spoiler_inside_it_stays_folded() {
 fn a_clean_solution_has_all_its_code_and_no_markers() {
     let words = |code: &str| Vec::from_iter(tokens(code).map(|it| code[it.span].to_owned()));
     for exercise in course::read(&root()).unwrap().exercises() {
-        let code = fs::read_to_string(exercise.solution_file())
-            .unwrap()
-            .replace('\r', "");
+        let code = Inlined::solution(exercise).unwrap().source.text;
         let clean = markers::clean(&Source::new("lib.rs", &code));
         for marker in ["SOLUTION", "EARLIER", "STUB:", "../exercises/", "\n\n\n"] {
             assert!(!clean.contains(marker), "{}: {marker}", exercise.id);

@@ -62,6 +62,10 @@ impl Exercise {
             .flatten()
         {
             let file = file.unwrap().path();
+            // A folder has the modules of a design.
+            if file.is_dir() {
+                continue;
+            }
             let name = file
                 .file_stem()
                 .unwrap()

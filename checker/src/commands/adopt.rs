@@ -56,7 +56,7 @@ pub fn adopt(
         if !args.reveal && !progress.record(id).passed() {
             return Err(not_passed(milestone, &design.origin, &progress));
         }
-        (design.files(course, milestone)?, design.origin.to_string())
+        (design.files(milestone)?, design.origin.to_string())
     };
 
     let question = format!("This replaces your whole program with {description}.");

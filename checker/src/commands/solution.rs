@@ -8,6 +8,7 @@ use crate::module_files;
 use crate::{diff, own_files, progress};
 use course::error::{Error, Result};
 use course::exit::Exit;
+use course::inlined::Inlined;
 use course::manifest::read_milestone;
 use course::model::{Course, Edition, Exercise};
 use course::rust_source::markers;
@@ -19,7 +20,8 @@ use runner::stub::read;
 /// If this is the students' edition, which has no solutions; if the exercise has not passed and `--reveal` was not given; or
 /// if the solution cannot be read.
 pub fn solution(course: &Course, args: &SolutionArgs, out: &mut dyn Write) -> Result<Exit> {
-    let (exercise, name, code) = unlocked(course, args)?;
+    let (exercise, design) = unlocked(course, args)?;
+    let (name, code) = (&*design.source.name, markers::clean(&design.source));
     writeln!(out, "{name}\n\n{}", code.trim_end())?;
     name_other_designs(course, exercise, out)?;
     Ok(Exit::AllPassed)
@@ -30,7 +32,8 @@ pub fn solution(course: &Course, args: &SolutionArgs, out: &mut dyn Write) -> Re
 /// # Errors
 /// Like [`solution`], and if the reader's file cannot be read.
 pub fn solution_diff(course: &Course, args: &SolutionArgs, out: &mut dyn Write) -> Result<Exit> {
-    let (exercise, name, code) = unlocked(course, args)?;
+    let (exercise, design) = unlocked(course, args)?;
+    let (name, code) = (&*design.source.name, markers::clean(&design.source));
     let own = read(course, exercise, &exercise.learner_file())?;
     let mut added = own_files::added(course, exercise)?;
 
@@ -46,11 +49,15 @@ pub fn solution_diff(course: &Course, args: &SolutionArgs, out: &mut dyn Write) 
         (code, Vec::new())
     };
 
-    let mut lines = diff::unified([&own.name, &name], &own.text, &root);
+    let mut lines = diff::unified([&own.name, name], &own.text, &root);
     for (module, text) in parts {
         let file = file_of(&module);
         let bytes = added.remove(&file).unwrap_or_default();
-        let theirs = format!("{name}, mod {module}");
+        let mut stored = design.modules.iter();
+        let theirs = match stored.find(|file| file.name == module && file.parent == name) {
+            Some(file) => file.source.name.to_string(),
+            None => format!("{name}, mod {module}"),
+        };
         lines.extend(diff::unified(
             [&file, &theirs],
             &String::from_utf8_lossy(&bytes),
@@ -65,9 +72,14 @@ pub fn solution_diff(course: &Course, args: &SolutionArgs, out: &mut dyn Write) 
     let mut modules = Vec::from_iter(added.into_keys());
     modules.retain(|name| name.ends_with(".rs"));
     if !modules.is_empty() {
+        let reason = if design.modules.is_empty() {
+            "is one file"
+        } else {
+            "has other modules"
+        };
         writeln!(
             out,
-            "\nThe solution is one file, so these files of yours were not compared:"
+            "\nThe solution {reason}, so these files of yours were not compared:"
         )?;
         writeln!(out, "  {}", modules.join("\n  "))?;
     }
@@ -110,8 +122,8 @@ pub(super) fn require_solutions(course: &Course, id: &str) -> Result<()> {
     Ok(())
 }
 
-/// The exercise, the path of its solution, and that code without the authors' markers.
-fn unlocked<'c>(course: &'c Course, args: &SolutionArgs) -> Result<(&'c Exercise, String, String)> {
+/// The exercise and its solution, if the reader may see it.
+fn unlocked<'c>(course: &'c Course, args: &SolutionArgs) -> Result<(&'c Exercise, Inlined)> {
     let progress = progress::read(&course.root)?;
     let exercise = chosen(course, args.exercise.as_deref(), &progress)?;
     let id = &exercise.id;
@@ -128,6 +140,5 @@ fn unlocked<'c>(course: &'c Course, args: &SolutionArgs) -> Result<(&'c Exercise
              solution anyway, run `cargo checker solution {id} --reveal`.{way_back}"
         )));
     }
-    let source = read(course, exercise, &exercise.solution_file())?;
-    Ok((exercise, source.name.to_string(), markers::clean(&source)))
+    Ok((exercise, Inlined::solution(exercise)?))
 }

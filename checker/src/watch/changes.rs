@@ -74,7 +74,9 @@ impl Changes {
         Changes::in_folders(folders)
     }
 
-    fn in_folders(folders: Vec<PathBuf>) -> Changes {
+    /// Watches several folders.
+    #[doc(hidden)]
+    pub fn in_folders(folders: Vec<PathBuf>) -> Changes {
         let (sender, signals) = unbounded_channel();
         let handler = move |event: notify::Result<Event>| {
             if event.map_or(true, |event| is_a_change(event.kind)) {

@@ -213,7 +213,8 @@ function projectCourse(name = "project") {
   writeFileSync(join(root, "course.toml"), manifest);
 
   const first = join(root, "exercises/why-distribute/store");
-  const design = readFileSync(join(ROOT, "solutions/partitions/database-sharded/right/leader.rs"), "utf8");
+  const designs = join(ROOT, "solutions/partitions/database-sharded/right");
+  const design = readFileSync(join(designs, "leader.rs"), "utf8").replaceAll('#[path = "', `#[path = "${designs}/`);
   writeFileSync(join(first, "src/node.rs"), design.replace(/#\[path.*\npub mod api;/, "use crate::api;"));
   writeFileSync(join(first, "src/lib.rs"), "pub mod api;\nmod node;\npub use node::Database;\n");
   return root;

@@ -119,7 +119,7 @@ impl Patch {
     }
 
     fn code(&self) -> String {
-        patched(&self.design(), &self.file)
+        patched(self.exercise(), &self.design(), &self.file)
     }
 
     /// Grades it, and returns a line for each suite that does not catch it.

@@ -32,6 +32,7 @@ fn shown(id: &str, name: &str, design: Option<&str>) -> Shown {
     let file = |extension| root.join(format!("checker/tests/screens/{id}/{name}.{extension}"));
     let code = match design {
         Some(design) => patched(
+            exercise,
             &root.join("checker/tests/programs").join(design),
             &file("patch"),
         ),

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 use std::time::Duration;
 
+use course::inlined::Inlined;
 use course::model::{Course, Exercise};
 use formats::cost_note::CostNote;
 use runner::grading::cancellable::{build_with, run_recorded};
@@ -48,11 +49,12 @@ pub fn files_below(folder: &Path, extension: &str) -> Vec<PathBuf> {
 }
 
 /// The code of `program` with `patch` applied.
-pub fn patched(program: &Path, patch: &Path) -> String {
-    let (name, text, code) = (patch.display(), read(patch), read(program));
+pub fn patched(exercise: &Exercise, program: &Path, patch: &Path) -> String {
+    let code = Inlined::read(exercise, program).unwrap().source.text;
+    let (name, text) = (patch.display(), read(patch));
     let diff = diffy::Patch::from_str(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
     let changed = diffy::apply(&code, &diff).unwrap_or_else(|error| panic!("{name}: {error}"));
-    assert!(changed != code, "{name} changes nothing");
+    assert!(changed != *code, "{name} changes nothing");
     changed
 }
 

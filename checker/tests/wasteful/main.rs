@@ -25,7 +25,11 @@ fn grade(file: &Path, code: &str) -> Verdict {
 }
 
 fn with_bug(file: &Path) -> String {
-    patched(file, &file.with_extension("patch"))
+    patched(
+        exercise(folder_name(file)),
+        file,
+        &file.with_extension("patch"),
+    )
 }
 
 #[test]

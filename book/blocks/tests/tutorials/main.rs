@@ -18,7 +18,7 @@ fn the_tutorials_work_as_written() {
     let course = ScratchCourse::create();
     follow("why-distribute/worked-example.md", &course);
 
-    course.adopt("solutions/replication/database-replicated/src/lib.rs");
+    course.adopt("solutions/replication/database-replicated/src");
     follow("database/organizing.md", &course);
 }
 

@@ -50,9 +50,9 @@ impl ScratchCourse {
         course
     }
 
-    /// Makes one of the project's solutions the reader's program.
+    /// Makes the files in a solution's `src` the reader's program.
     pub fn adopt(&self, solution: &str) {
-        copy(&root().join(solution), &self.path("src/lib.rs"));
+        copy(&root().join(solution), &self.path("src"));
     }
 
     /// Adds code after an empty line, or creates the file.

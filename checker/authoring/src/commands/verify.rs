@@ -74,12 +74,17 @@ fn watch(
         .enable_all()
         .build()
         .map_err(start)?;
-    let mut files = Changes::in_folder(&exercise.folder);
-    // The first milestone has the project's `api.rs` and its shared modules.
-    let mut project = exercise
-        .is_later_milestone()
-        .then(|| Changes::in_folder(&exercise.code_folder()));
-    let mut solutions = Changes::in_folder(&exercise.solution);
+    // The first milestone has the project's `api.rs`, and any earlier one may store a module.
+    let mut folders = vec![exercise.folder.clone(), exercise.code_folder()];
+    folders.dedup();
+    let earlier = course.sharing_code(exercise).into_iter();
+    let earlier = earlier.take_while(|milestone| milestone.id != exercise.id);
+    folders.extend(
+        earlier
+            .chain([exercise])
+            .map(|milestone| milestone.solution.clone()),
+    );
+    let mut changes = Changes::in_folders(folders);
     loop {
         // Read the course again, because a manifest may have changed.
         let verified = course::read(&course.root).and_then(|course| {
@@ -97,18 +102,6 @@ fn watch(
             "Waiting for a change. Press Ctrl-C to stop.".dimmed()
         )?;
         out.flush()?;
-        runtime.block_on(async {
-            let project_changes = async {
-                match &mut project {
-                    Some(project) => project.next().await,
-                    None => std::future::pending().await,
-                }
-            };
-            tokio::select! {
-                () = project_changes => {}
-                () = files.next() => {}
-                () = solutions.next() => {}
-            }
-        });
+        runtime.block_on(changes.next());
     }
 }

@@ -9,6 +9,7 @@ use checker::program::meanwhile;
 use course::diagnostics::problem::{Code, Problem};
 use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
+use course::inlined::Inlined;
 use course::manifest::debrief::{Costs, Experiments, SUITE};
 use course::manifest::read_experiments;
 use course::model::{Course, Exercise};
@@ -92,7 +93,9 @@ impl Recorder<'_> {
         let Some(costs) = &self.experiments.costs else {
             return Ok(all);
         };
-        if costs.designs.iter().all(|(name, _)| name != SOLUTION) {
+        let alias = costs.solution_alias.as_ref();
+        let is_alias_taken = all.iter().any(|(name, _)| Some(name) == alias);
+        if is_alias_taken || costs.designs.iter().all(|(name, _)| name != SOLUTION) {
             return Err(self.problem(
                 "`[costs]` does not list the solution".to_owned(),
                 "add `designs.solution`",
@@ -111,7 +114,7 @@ impl Recorder<'_> {
     }
 
     fn run(&self, name: String, path: &Path) -> Result<Design> {
-        let code = without_api_path(&self.read(path)?.text);
+        let code = without_api_path(&Inlined::read(self.exercise, path)?.source.text);
         let suite = match debrief::build(
             self.course,
             self.exercise,

@@ -154,7 +154,7 @@ fn needed<'c>(
         let places = || runs.iter().filter(|(run, _)| run.exercise == exercise.id);
         let design_runs = places().flat_map(|(_, place)| &place.designs);
         for design in BTreeSet::from_iter(design_runs.map(|run| &run.design)) {
-            variants.push(Variant::right(course, exercise, design)?);
+            variants.push(Variant::right(exercise, design)?);
         }
 
         let shown = || {

@@ -10,6 +10,7 @@ mod next_milestone;
 mod package;
 mod placeholders;
 mod project;
+mod shared_modules;
 mod summary;
 mod template;
 

@@ -2,17 +2,21 @@
 //!
 //! Recorded files, the debrief and `live.rs` are left out. They are optional, and describe the previous milestone.
 
+use std::collections::BTreeMap;
+
 use toml_edit::{DocumentMut, Item, table, value};
 use walkdir::WalkDir;
 
 use super::incident::without_markers;
 use super::names::Names;
+use super::shared_modules::share;
 use super::template::File;
 use crate::rename::edits::apply;
 use crate::variants::patch::{self, diff_of};
 use course::diagnostics::problem::{Code, Problem};
 use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::Result;
+use course::inlined::Inlined;
 use course::model::{CONTRACT_FILE, Course, Exercise};
 use course::rust_source::lexer::tokens;
 use course::rust_source::modules::{declared, joined, relative};
@@ -167,16 +171,33 @@ impl Copier<'_> {
     /// The solution without its markers, the patches that fit it, and the other designs.
     fn implementations(&self) -> Result<Vec<File>> {
         let folder = format!("solutions/{}", self.from);
-        let solution = self.read(&format!("{folder}/src/lib.rs"))?;
+        let solution = Inlined::solution(self.previous)?.source;
         let plain = unmarked(&solution.text);
-        let mut files = vec![(self.copy_of(&solution.name), plain.clone())];
 
-        for kind in ["right", "zero"] {
-            let designs = self.read_folder(&format!("{folder}/{kind}"))?.into_iter();
-            files.extend(
-                designs.map(|design| (self.copy_of(&design.name), design.text.to_string())),
-            );
+        let mut designs = BTreeMap::new();
+        for kind in ["src", "right", "zero"] {
+            for file in self.read_folder(&format!("{folder}/{kind}"))? {
+                designs.insert(file.name.to_string(), file.text.to_string());
+            }
         }
+        let mut roots = self.previous.other_designs();
+        roots.push(self.previous.solution_file());
+        for root in roots {
+            let name = self.previous.relative(&self.course.root, &root);
+            // Hidden files are not copied.
+            let Some(copy) = designs.get_mut(&name) else {
+                continue;
+            };
+            let (text, shared) = share(&Inlined::read(self.previous, &root)?, &self.copy_of(&name));
+            *copy = if name == *solution.name {
+                unmarked(&text)
+            } else {
+                text
+            };
+            designs.retain(|name, _| !shared.contains(name));
+        }
+        let designs = designs.into_iter();
+        let mut files = Vec::from_iter(designs.map(|(name, text)| (self.copy_of(&name), text)));
 
         let wrong = self.read_folder(&format!("{folder}/wrong"))?;
         for source in wrong.iter().filter(|it| it.name.ends_with(".patch")) {

@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use course::diagnostics::problem::{Code, Problem};
 use course::diagnostics::source::Source;
 use course::error::Result;
+use course::inlined::Inlined;
 use course::model::{Course, Exercise};
-use runner::stub::read;
 
 use super::patch::{self, WrongPatch, diff_of};
 
@@ -33,14 +33,14 @@ pub fn patched_file(exercise: &Exercise, patch: &WrongPatch) -> Result<PathBuf, 
 ///
 /// # Errors
 /// If the patch is malformed, or does not fit its design.
-pub fn on_solution(course: &Course, exercise: &Exercise, source: Source) -> Result<Source> {
+pub fn on_solution(_course: &Course, exercise: &Exercise, source: Source) -> Result<Source> {
     let patch = patch::parse(&source)?;
     if patch.design.is_none() {
         return Ok(source);
     }
     let file = patched_file(exercise, &patch)?;
-    let wrong = patch.apply(&read(course, exercise, &file)?)?;
-    let solution = read(course, exercise, &exercise.solution_file())?;
+    let wrong = patch.apply(&Inlined::read(exercise, &file)?.source)?;
+    let solution = Inlined::solution(exercise)?.source;
     Ok(Source::new(
         &source.name,
         &format!("{}{}", patch.header(), diff_of(&solution.text, &wrong)),

@@ -6,6 +6,7 @@ use super::patch::diff_of;
 use course::diagnostics::problem::{Code, Problem};
 use course::diagnostics::source::Source;
 use course::error::Result;
+use course::inlined::Inlined;
 use course::model::{Course, Exercise};
 use runner::stub::read;
 
@@ -27,7 +28,7 @@ pub fn with_diff(course: &Course, exercise: &Exercise, patch: Source) -> Result<
         return super::design::on_solution(course, exercise, patch);
     };
     let given = read(course, exercise, &given)?;
-    let solution = read(course, exercise, &exercise.solution_file())?;
+    let solution = Inlined::solution(exercise)?.source;
     if patch.text.lines().any(|line| line.starts_with("--- ")) {
         let problem = Problem::new(Code::PatchBody, "this patch must have no diff");
         let advice = format!("keep only its header: its code is `{}`", given.name);

@@ -12,6 +12,8 @@ pub mod given;
 pub mod patch;
 mod program;
 pub mod replay;
+mod rewrapped;
+mod source_map;
 mod variant;
 mod weave;
 

@@ -175,8 +175,10 @@ impl WrongPatch {
         let patch = diffy::Patch::from_str(text).map_err(|error| {
             problem(whole.clone(), format!("this is not a valid diff: {error}")).help(REMAKE)
         })?;
+        let applied = diffy::apply(&solution.text, &patch)
+            .or_else(|error| super::rewrapped::apply(&solution.text, &patch).ok_or(error));
         // The number of the hunk is only in the text of the error.
-        let applied = diffy::apply(&solution.text, &patch).map_err(|error| {
+        let applied = applied.map_err(|error| {
             let words = error.to_string();
             let digits = words.bytes().filter(u8::is_ascii_digit);
             let number = digits.fold(0usize, |number, digit| {

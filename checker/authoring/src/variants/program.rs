@@ -304,8 +304,15 @@ impl<'c> Program<'c> {
             _ => None,
         };
         let Some(place) = place else { return };
+        let locate = |line: u32| {
+            let (file, line) = self.variant.locate(line as usize);
+            (file, line as u32)
+        };
         let Some(seat) = &self.seat else {
             place.file = self.variant.at_home(&place.file);
+            if place.file == self.variant.file() {
+                (place.file, place.line) = locate(place.line);
+            }
             return;
         };
         let Some(file) = place.file.strip_prefix(&seat.folder) else {
@@ -317,7 +324,7 @@ impl<'c> Program<'c> {
         let sources = format!("exercises/{}/{}/src/", exercise.chapter, exercise.id);
         match file.replace('\\', "/").strip_prefix(&sources) {
             Some("lib.rs") => {
-                (place.file, place.line) = (self.variant.file(), seat.lines.own(place.line));
+                (place.file, place.line) = locate(seat.lines.own(place.line));
             }
             Some(name) => place.file = format!("{}/src/{name}", self.variant.code_folder()),
             None => place.file = file.to_owned(),

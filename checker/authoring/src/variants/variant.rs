@@ -4,10 +4,11 @@ use std::path::Path;
 
 use super::given::{is_as_given, with_diff};
 use super::patch::{self, WrongPatch};
+use super::source_map::SourceMap;
 use course::book::shelf::patches;
-use course::diagnostics::problem::Problem;
 use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::Result;
+use course::inlined::Inlined;
 use course::model::{Course, Exercise, GIVEN_FILE, Scenario};
 use runner::scratch::Package;
 use runner::stub::without_api_path;
@@ -43,7 +44,7 @@ pub struct Variant<'c> {
     pub slug: String,
     /// The name of its package, unique in the scratch workspace.
     pub package: String,
-    /// Its `src/lib.rs`, with the contract beside it.
+    /// Its `src/lib.rs`, with its own modules inlined and the contract beside it.
     pub code: String,
 }
 
@@ -72,19 +73,15 @@ impl<'c> Variant<'c> {
     ///
     /// # Errors
     /// If it cannot be read.
-    pub fn solution(course: &Course, exercise: &'c Exercise) -> Result<Variant<'c>> {
-        let code = solution_source(course, exercise)?.text;
+    pub fn solution(_course: &Course, exercise: &'c Exercise) -> Result<Variant<'c>> {
+        let code = Inlined::solution(exercise)?.source.text;
         Ok(Variant::new(exercise, Kind::Solution, "solution", &code))
     }
 
     /// The design `right/NAME.rs`.
-    pub(crate) fn right(
-        course: &Course,
-        exercise: &'c Exercise,
-        name: &str,
-    ) -> Result<Variant<'c>> {
+    pub(crate) fn right(exercise: &'c Exercise, name: &str) -> Result<Variant<'c>> {
         let path = exercise.solution.join(format!("right/{name}.rs"));
-        let source = Source::read(&path, &exercise.relative(&course.root, &path), TEXT_LIMIT)?;
+        let source = Inlined::read(exercise, &path)?.source;
         Ok(Variant::new(exercise, Kind::Right, name, &source.text))
     }
 
@@ -94,7 +91,7 @@ impl<'c> Variant<'c> {
     /// If a file cannot be read, or if the patch is malformed or does not apply.
     pub fn wrong(course: &Course, exercise: &'c Exercise, slug: &str) -> Result<Variant<'c>> {
         let patch = read_patch(course, exercise, slug)?;
-        let code = patch.apply(&solution_source(course, exercise)?)?;
+        let code = patch.apply(&Inlined::solution(exercise)?.source)?;
         Ok(Variant::new(exercise, Kind::Wrong(patch), slug, &code))
     }
 
@@ -159,11 +156,29 @@ impl<'c> Variant<'c> {
         }
     }
 
+    /// The file and line in the course for a line of its code.
+    pub(crate) fn locate(&self, line: usize) -> (String, usize) {
+        let map = self.source_map();
+        match map.as_ref().and_then(|map| map.locate(line)) {
+            Some(location) => (location.file.clone(), location.line),
+            None => (self.file(), line),
+        }
+    }
+
+    fn source_map(&self) -> Option<SourceMap> {
+        SourceMap::new(self.exercise, &self.file(), &self.code)
+    }
+
     /// The text with the places of the files themselves instead of their copies in the scratch workspace.
     pub fn at_home(&self, text: &str) -> String {
         let copy = format!("packages/{}/", self.package);
         let home = format!("exercises/{}/{}/", self.exercise.chapter, self.exercise.id);
-        text.replace(&format!("{copy}src/lib.rs"), &self.file())
+        let compiled = format!("{copy}src/lib.rs");
+        let text = match self.source_map() {
+            Some(map) => &map.rewrite(text, &compiled),
+            None => text,
+        };
+        text.replace(&compiled, &self.file())
             .replace(
                 &format!("{copy}src/"),
                 &format!("{}/src/", self.code_folder()),
@@ -211,9 +226,4 @@ fn read_patch(course: &Course, exercise: &Exercise, slug: &str) -> Result<WrongP
     let path = exercise.solution.join(format!("wrong/{slug}.patch"));
     let source = Source::read(&path, &exercise.relative(&course.root, &path), TEXT_LIMIT)?;
     Ok(patch::parse(&with_diff(course, exercise, source)?)?)
-}
-
-fn solution_source(course: &Course, exercise: &Exercise) -> Result<Source, Problem> {
-    let path = exercise.solution_file();
-    Source::read(&path, &exercise.relative(&course.root, &path), TEXT_LIMIT)
 }

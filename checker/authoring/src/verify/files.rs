@@ -12,6 +12,7 @@ use course::book::links::PAGES;
 use course::diagnostics::problem::Code;
 use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::Error;
+use course::inlined::Inlined;
 use course::model::{Course, Exercise};
 use course::rust_source::markers::Earlier;
 use runner::stub::{generated, is_same_code};
@@ -42,9 +43,8 @@ pub fn check<'c>(
     ));
     check_page(course, exercise, checks);
 
-    let path = exercise.solution_file();
-    let solution = match Source::read(&path, &exercise.relative(&course.root, &path), TEXT_LIMIT) {
-        Ok(solution) => solution,
+    let solution = match Inlined::solution(exercise) {
+        Ok(solution) => solution.source,
         Err(problem) => {
             checks.lines.push(failed("solution", problem.to_string()));
             return Vec::new();
@@ -140,9 +140,8 @@ fn stub<'c>(course: &Course, exercise: &'c Exercise, checks: &mut Checks<'c>) ->
 
 /// The correct implementations of the exercise before. Learners can start with code like theirs.
 fn earlier<'c>(course: &Course, exercise: &'c Exercise, before: &Exercise) -> Vec<Variant<'c>> {
-    let path = before.solution_file();
-    let solution = Source::read(&path, &before.relative(&course.root, &path), TEXT_LIMIT);
-    let solution = solution.ok().map(|source| ("solution".to_owned(), source));
+    let solution = Inlined::solution(before).ok();
+    let solution = solution.map(|design| ("solution".to_owned(), design.source));
     // Files that cannot be used are reported with that exercise.
     let right = listed(course, before, "right", "rs", &mut Checks::of(before));
     let right = right
@@ -290,6 +289,9 @@ fn listed<'c>(
         return files;
     };
     let mut paths: Vec<_> = entries.flatten().map(|entry| entry.path()).collect();
+    let has_designs = extension == "rs";
+    // The folder `NAME` has the modules of the design `NAME.rs`.
+    paths.retain(|path| !(has_designs && path.is_dir() && path.with_extension("rs").is_file()));
     paths.sort();
     for path in paths {
         let name = exercise.relative(&course.root, &path);
@@ -322,7 +324,12 @@ fn listed<'c>(
             ));
             continue;
         }
-        match Source::read(&path, &name, TEXT_LIMIT) {
+        let source = if has_designs {
+            Inlined::read(exercise, &path).map(|design| design.source)
+        } else {
+            Source::read(&path, &name, TEXT_LIMIT)
+        };
+        match source {
             Ok(source) => files.push((slug, source)),
             Err(problem) => checks.lines.push(failed(check, problem.to_string())),
         }

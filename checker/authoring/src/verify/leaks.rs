@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 
 use super::check::{Line, line};
 use crate::export::Files;
-use course::diagnostics::source::{Source, TEXT_LIMIT};
+use course::inlined::{Inlined, Location};
 use course::manifest::read_milestone;
 use course::model::{Course, Exercise, STUB_FILE};
 use story::text::count;
@@ -25,7 +25,7 @@ const STEP: usize = 3;
 type Code<'t> = (usize, &'t str);
 
 /// Steps of the answer, each with the file and the line where it begins.
-type Steps<'t> = BTreeMap<Vec<&'t str>, (&'t str, usize)>;
+type Steps<'t> = BTreeMap<Vec<&'t str>, &'t Location>;
 
 /// Lines of the solution in another file.
 struct Leak<'f> {
@@ -40,14 +40,12 @@ struct Leak<'f> {
 ///
 /// Stubs and pages are meant to show code. A suite has to know what is right, so the line only mentions what it shows.
 pub fn check(course: &Course, exercise: &Exercise, files: &Files) -> Option<Line> {
-    let path = exercise.solution_file();
-    let name = exercise.relative(&course.root, &path);
-    let solution = Source::read(&path, &name, TEXT_LIMIT).ok()?;
+    let solution = Inlined::solution(exercise).ok()?;
     let is_milestone = read_milestone(exercise).is_some();
     let mut designs = vec![solution];
     if is_milestone {
         let others = exercise.other_designs().into_iter();
-        designs.extend(others.flat_map(|path| runner::stub::read(course, exercise, &path)));
+        designs.extend(others.flat_map(|path| Inlined::read(exercise, &path)));
     }
 
     let mut hidden = Steps::new();
@@ -55,12 +53,12 @@ pub fn check(course: &Course, exercise: &Exercise, files: &Files) -> Option<Line
     for design in designs.iter().rev() {
         let regions = if is_milestone || exercise.given_file().is_some() {
             // What the stub or the given service shows is taken out below.
-            vec![code(&design.text)]
+            vec![code(&design.source.text)]
         } else {
-            regions(&design.text)
+            regions(&design.source.text)
         };
         let steps = regions.iter().flat_map(|lines| lines.windows(STEP));
-        hidden.extend(steps.map(|step| (words(step), (&*design.name, step[0].0))));
+        hidden.extend(steps.filter_map(|step| Some((words(step), design.locate(step[0].0)?))));
     }
 
     let parts = parts(course, course.code_owner(exercise));
@@ -182,7 +180,7 @@ fn leaks<'f>(file: &'f str, code: &[Code], hidden: &Steps) -> Vec<Leak<'f>> {
     let mut leaks: Vec<Leak> = Vec::new();
     let mut next = 0;
     for (index, step) in code.windows(STEP).enumerate() {
-        let Some((design, start)) = hidden.get(&words(step)) else {
+        let Some(start) = hidden.get(&words(step)) else {
             continue;
         };
         match leaks.last_mut() {
@@ -191,7 +189,7 @@ fn leaks<'f>(file: &'f str, code: &[Code], hidden: &Steps) -> Vec<Leak<'f>> {
                 file,
                 line: step[0].0,
                 lines: STEP,
-                of: format!("{design}:{start}"),
+                of: format!("{}:{}", start.file, start.line),
             }),
         }
         next = index + 1;

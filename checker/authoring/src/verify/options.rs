@@ -60,7 +60,7 @@ mod tests {
         };
 
         for exercise in course.exercises() {
-            let design = Variant::right(&course, exercise, "repeated-addition").unwrap();
+            let design = Variant::right(exercise, "repeated-addition").unwrap();
             assert_eq!(options.builds(&design, &shown), exercise.id == "doubling");
         }
     }

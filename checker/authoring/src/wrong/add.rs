@@ -15,6 +15,7 @@ use crate::verify::runs::{self, Observed};
 use checker::program::meanwhile;
 use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
+use course::inlined::Inlined;
 use course::manifest::id::is_kebab_case;
 use course::model::{Course, Exercise};
 use runner::files;
@@ -105,11 +106,13 @@ pub(crate) fn add_with_promises(
     };
     let breaks = wanted.breaks.as_ref();
     let breaks = breaks.map_or_else(String::new, |words| format!("Breaks: {}\n", plain(words)));
+    let design = edit.design.as_ref();
+    let design = design.map_or_else(String::new, |name| format!("Design: {name}\n"));
     let (saved, failed) = save_with_promises(course, &bug, &|caught_by| {
-        header(&wanted.bug, caught_by) + &breaks
+        header(&wanted.bug, caught_by) + &breaks + &design
     })?;
     let restored = match (&saved, &edit.committed) {
-        (Saved::Written { .. }, Some(committed)) => Some(edit.restore(course, committed)?),
+        (Saved::Written { .. }, Some(committed)) => Some(restore(course, committed)?),
         _ => None,
     };
     Ok((saved, failed, restored))
@@ -138,7 +141,10 @@ fn save_with_promises(
         .iter()
         .map(|scenario| scenario.test.as_str())
         .collect();
-    let draft = parsed(&name, &(header(&slug, &every) + &diff))?;
+    let mut draft = parsed(&name, &(header(&slug, &every) + &diff))?;
+    // The compiler's errors must name the files of the design that was edited.
+    let intended = parsed(&name, &(header_for(&every) + &diff));
+    draft.design = intended.ok().and_then(|patch| patch.design);
     let tried = Variant::new(exercise, Kind::Wrong(draft), &slug, bug.code);
     let program = match variants::build(course, vec![tried], Sharing::Separately)?.remove(0) {
         Ok(program) => program,
@@ -238,7 +244,9 @@ struct Edit<'c> {
     original: String,
     edited: String,
     /// The committed version of the solution, if the solution itself was edited.
-    committed: Option<String>,
+    committed: Option<Inlined>,
+    /// The name of the design in `right/` that was edited instead of the solution.
+    design: Option<String>,
 }
 
 impl Edit<'_> {
@@ -257,24 +265,17 @@ impl Edit<'_> {
             }
             (Some(file), Some(exercise)) => Edit {
                 exercise,
-                original: solution(course, exercise)?,
-                edited: Source::read(file, &file.to_string_lossy(), TEXT_LIMIT)?
-                    .text
-                    .to_string(),
+                original: Inlined::solution(exercise)?.source.text.to_string(),
+                edited: read_copy(course, exercise, file)?,
                 committed: None,
+                design: None,
             },
             (None, named) => {
                 let exercise = match named {
                     Some(exercise) => exercise,
                     None => only_edited(course)?,
                 };
-                let original = committed(course, exercise)?;
-                Edit {
-                    exercise,
-                    edited: solution(course, exercise)?,
-                    committed: Some(original.clone()),
-                    original,
-                }
+                Edit::in_place(course, exercise)?
             }
         };
         if edit.edited == edit.original {
@@ -283,40 +284,87 @@ impl Edit<'_> {
         Ok(edit)
     }
 
-    fn restore(&self, course: &Course, committed: &str) -> Result<String> {
-        let path = self.exercise.solution_file();
-        let name = self.exercise.relative(&course.root, &path);
-        put(&path, &name, committed)?;
-        Ok(name)
+    /// The edit of the solution, or else of the first other design that has one.
+    fn in_place<'c>(course: &Course, exercise: &'c Exercise) -> Result<Edit<'c>> {
+        let solution = exercise.solution_file();
+        let other = if is_edited(course, exercise, &solution) == Some(false) {
+            edited_design(course, exercise)
+        } else {
+            None
+        };
+
+        let file = other.as_ref().unwrap_or(&solution);
+        let committed = history::committed(course, exercise, file)
+            .ok_or_else(|| never_committed(course, exercise))?;
+        Ok(Edit {
+            exercise,
+            original: committed.source.text.to_string(),
+            edited: Inlined::read(exercise, file)?.source.text.to_string(),
+            committed: Some(committed),
+            design: other.and_then(|file| Some(file.file_stem()?.display().to_string())),
+        })
     }
 }
 
-fn solution(course: &Course, exercise: &Exercise) -> Result<String> {
-    let path = exercise.solution_file();
-    Ok(
-        Source::read(&path, &exercise.relative(&course.root, &path), TEXT_LIMIT)?
-            .text
-            .to_string(),
-    )
+/// Restores the files that differ from their committed versions, and returns their names.
+fn restore(course: &Course, committed: &Inlined) -> Result<String> {
+    let mut restored = Vec::new();
+    for file in committed.files() {
+        let path = course.root.join(&*file.name);
+        if Source::read(&path, &file.name, TEXT_LIMIT).as_ref() != Ok(file) {
+            put(&path, &file.name, &file.text)?;
+            restored.push(&*file.name);
+        }
+    }
+    Ok(restored.join(", "))
 }
 
-/// The only exercise whose solution differs from its committed version. If there is none, the only one that is not committed.
+/// The solution, with `copy` in place of its root file.
+fn read_copy(course: &Course, exercise: &Exercise, copy: &Path) -> Result<String> {
+    let copy = Source::read(copy, &copy.to_string_lossy(), TEXT_LIMIT)?;
+    let root = exercise.solution_file();
+    let read = |name: &str| {
+        let path = course.root.join(name);
+        if path == root {
+            Ok(Source::new(name, &copy.text))
+        } else {
+            Source::read(&path, name, TEXT_LIMIT)
+        }
+    };
+    let edited = Inlined::read_with(exercise, &root, &read)?;
+    Ok(edited.source.text.to_string())
+}
+
+/// Whether a design differs from its committed version. `None` if it has none.
+fn is_edited(course: &Course, exercise: &Exercise, file: &Path) -> Option<bool> {
+    let committed = history::committed(course, exercise, file)?;
+    Some(Inlined::read(exercise, file).is_ok_and(|design| design.source != committed.source))
+}
+
+fn edited_design(course: &Course, exercise: &Exercise) -> Option<PathBuf> {
+    let mut files = exercise.other_designs().into_iter();
+    files.find(|file| is_edited(course, exercise, file) == Some(true))
+}
+
+/// The only exercise whose solution differs from its committed version. If there is none, the only one that is not committed,
+/// or else the only one with an edited design in `right/`.
 fn only_edited(course: &Course) -> Result<&Exercise> {
     let (mut edited, mut new) = (Vec::new(), Vec::new());
     for exercise in course
         .exercises()
         .filter(|exercise| exercise.solution_file().is_file())
     {
-        let file = exercise.relative(&course.root, &exercise.solution_file());
-        match git::committed(&course.root, &file) {
+        match is_edited(course, exercise, &exercise.solution_file()) {
             None => new.push(exercise),
-            Some(text) if solution(course, exercise).is_ok_and(|now| now != text) => {
-                edited.push(exercise);
-            }
-            Some(_) => {}
+            Some(true) => edited.push(exercise),
+            Some(false) => {}
         }
     }
-    let candidates = if edited.is_empty() { new } else { edited };
+    let mut candidates = if edited.is_empty() { new } else { edited };
+    if candidates.is_empty() {
+        let all = course.exercises();
+        candidates.extend(all.filter(|exercise| edited_design(course, exercise).is_some()));
+    }
     match candidates.as_slice() {
         [exercise] => Ok(exercise),
         [] => Err(nothing_edited()),
@@ -341,12 +389,6 @@ const NOTHING_EDITED: &str = "\
 no solution differs from its committed version
 Add the bug to the `src/lib.rs` of a solution, then run the command again. Or edit
 a copy of it, and add `--exercise EXERCISE --from FILE`.";
-
-/// The last committed version of the solution.
-fn committed(course: &Course, exercise: &Exercise) -> Result<String> {
-    let file = exercise.relative(&course.root, &exercise.solution_file());
-    git::committed(&course.root, &file).ok_or_else(|| never_committed(course, exercise))
-}
 
 fn never_committed(course: &Course, exercise: &Exercise) -> Error {
     let folder = exercise.relative(&course.root, &exercise.solution);

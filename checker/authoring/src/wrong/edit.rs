@@ -16,6 +16,7 @@ use crate::variants::given::is_as_given;
 use crate::variants::patch::{self, WrongPatch};
 use course::diagnostics::source::Source;
 use course::error::{Error, Result};
+use course::inlined::Inlined;
 use course::model::{Course, Exercise};
 
 /// What `wrong edit` did.
@@ -52,7 +53,7 @@ pub fn edit(course: &Course, slug: &str, exercise: Option<&str>) -> Result<Edite
     let patch = patch::parse(&read(course, exercise, &file)?)?;
     let solution_file = patched_file(exercise, &patch)?;
     let path = file.with_extension("rs");
-    let solution = read(course, exercise, &solution_file)?;
+    let solution = Inlined::read(exercise, &solution_file)?.source;
     let draft = Draft {
         course,
         exercise,

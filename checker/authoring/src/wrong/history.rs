@@ -1,21 +1,60 @@
 //! Earlier versions of an exercise's solution, designs and patches: in git, and in the backups.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
 use crate::git;
 use checker::progress;
 use checker::stub::back_up;
+use course::diagnostics::problem::{Code, Problem};
+use course::diagnostics::source::Source;
 use course::error::{Error, Result};
+use course::inlined::Inlined;
 use course::model::{Course, Exercise};
 use runner::files;
 
 /// The known versions of the solution or design at `path`, latest first: those that [`keep`] kept, then those in git.
 pub fn versions(course: &Course, exercise: &Exercise, path: &Path) -> Vec<String> {
     let mut versions = kept(course, exercise, path);
-    let file = exercise.relative(&course.root, path);
-    versions.extend(git::versions(&course.root, &file));
+    for design in committed_versions(course, exercise, path) {
+        let text = design.source.text.to_string();
+        if !versions.contains(&text) {
+            versions.push(text);
+        }
+    }
     versions
+}
+
+fn committed_versions(course: &Course, exercise: &Exercise, path: &Path) -> Vec<Inlined> {
+    // Only a version itself says which files it had, and their commits may add further versions.
+    let mut files = BTreeSet::from([exercise.relative(&course.root, path)]);
+    loop {
+        let names = Vec::from_iter(files.iter().map(String::as_str));
+        let commits = git::commits(&course.root, &names);
+        let version = |commit: &String| in_commit(course, exercise, path, commit);
+        let versions = Vec::from_iter(commits.iter().filter_map(version));
+
+        let known = files.len();
+        let used = versions.iter().flat_map(Inlined::files);
+        files.extend(used.map(|file| file.name.to_string()));
+        if files.len() == known {
+            return versions;
+        }
+    }
+}
+
+/// The solution or design at `path`, as the last commit has it.
+pub(super) fn committed(course: &Course, exercise: &Exercise, path: &Path) -> Option<Inlined> {
+    in_commit(course, exercise, path, "HEAD")
+}
+
+fn in_commit(course: &Course, exercise: &Exercise, path: &Path, commit: &str) -> Option<Inlined> {
+    let read = |file: &str| match git::in_commit(&course.root, commit, file) {
+        Some(text) => Ok(Source::new(file, &text)),
+        None => Err(Problem::new(Code::FileMissing, "it is not committed")),
+    };
+    Inlined::read_with(exercise, path, &read).ok()
 }
 
 /// Keeps the version of `path` from which a patch was made, unless it is committed. Then the patch
@@ -26,7 +65,7 @@ pub fn versions(course: &Course, exercise: &Exercise, path: &Path) -> Vec<String
 pub fn keep(course: &Course, exercise: &Exercise, path: &Path, text: &str) -> Result<()> {
     let file = exercise.relative(&course.root, path);
     let is_there = |version: String| version == text;
-    if git::committed(&course.root, &file).is_some_and(is_there)
+    if committed(course, exercise, path).is_some_and(|design| *design.source.text == *text)
         || kept(course, exercise, path).into_iter().any(is_there)
     {
         return Ok(());

@@ -14,6 +14,7 @@ use crate::variants::patch::{self, WrongPatch, diff_of};
 use course::diagnostics::problem::Problem;
 use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::Result;
+use course::inlined::Inlined;
 use course::model::{Course, Exercise};
 
 /// One solution of an exercise, and the patches to it.
@@ -72,11 +73,11 @@ impl Patches<'_> {
 
         let mut groups = Vec::new();
         for (solution_file, patches) in by_file {
-            match read(course, exercise, &solution_file) {
-                Ok(solution) => groups.push(Patches {
+            match Inlined::read(exercise, &solution_file) {
+                Ok(design) => groups.push(Patches {
                     exercise,
                     solution_file,
-                    solution,
+                    solution: design.source,
                     patches,
                 }),
                 Err(problem) => problems.push(problem),

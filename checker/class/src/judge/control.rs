@@ -10,9 +10,10 @@ use super::{Grader, Search, Task};
 use crate::compile::{Program, Stop};
 use crate::machine;
 use course::error::Result;
+use course::inlined::Inlined;
 use course::model::Scenario;
 use runner::grading::outcome::{Kind, Outcome};
-use runner::stub::{read, stub_of, without_api_path};
+use runner::stub::{stub_of, without_api_path};
 
 /// A program that is known to work.
 pub struct Control {
@@ -47,7 +48,7 @@ impl Grader<'_> {
                 _tree: tree,
             })
         };
-        let solution = read(self.course, exercise, &exercise.solution_file())?;
+        let solution = Inlined::solution(exercise)?.source;
         let built = match build(without_api_path(&solution.text)) {
             // An instructor's solution need not keep the rules of a class.
             Err(Stop::Refused(_) | Stop::Failed(_)) => build(stub_of(self.course, exercise)?),

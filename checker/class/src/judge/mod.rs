@@ -31,8 +31,8 @@ use super::similar;
 use super::submission::{Taken, Work};
 use super::toolchain::{Material, Toolchain};
 use crate::confine::{Confinement, Level, Limits, Purpose, runtime, starters};
-use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
+use course::inlined::Inlined;
 use course::model::{self, Course, Exercise};
 use runner::grading::grader::{run_extended, run_own};
 use runner::grading::outcome::{Kind, Outcome};
@@ -387,7 +387,7 @@ impl<'c> Grader<'c> {
         if let Some(reach) = known.get(&key) {
             return Ok(*reach);
         }
-        let source = Source::read(file, &file.to_string_lossy(), TEXT_LIMIT)?;
+        let source = Inlined::read(task.exercise, file)?.source;
         let tree = scratch(self.course)?;
         let design = self
             .build(task, &tree)

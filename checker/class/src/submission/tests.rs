@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
 use super::*;
+use course::inlined::Inlined;
 use course::model::{Course, Exercise};
 use runner::stub::{stub_of, without_api_path};
 
@@ -41,7 +42,7 @@ fn finder(ids: &[&str]) -> Finder<'static> {
 }
 
 fn solved(id: &str) -> String {
-    without_api_path(&fs::read_to_string(exercise(id).solution_file()).unwrap())
+    without_api_path(&Inlined::solution(exercise(id)).unwrap().source.text)
 }
 
 fn stub(id: &str) -> String {

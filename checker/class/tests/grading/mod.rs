@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use std::process::{Command, Stdio};
 
 use assert_cmd::cargo::cargo_bin;
+use course::inlined::Inlined;
 use runner::stub::without_api_path;
 use tempfile::TempDir;
 
@@ -14,8 +15,8 @@ pub fn root() -> PathBuf {
 
 pub fn solved(id: &str) -> String {
     let course = course::read(&root()).unwrap();
-    let file = course::select(&course, id).unwrap().solution_file();
-    without_api_path(&fs::read_to_string(file).unwrap())
+    let exercise = course::select(&course, id).unwrap();
+    without_api_path(&Inlined::solution(exercise).unwrap().source.text)
 }
 
 pub struct Office(TempDir);

@@ -7,8 +7,10 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
+use course::inlined::Inlined;
+
 use crate::support::{Run, eventually, root};
-use crate::{Tmux, connect, finish, solution, solution_file, storm, with_code};
+use crate::{Tmux, connect, finish, solution, storm, with_code};
 
 const FIRST: &str = "why-distribute/database";
 const REPLICATED: &str = "replication/database-replicated";
@@ -27,6 +29,15 @@ pub fn design(milestone: &str, file: &str) -> Command {
         milestone,
         &root().join("solutions").join(milestone).join(file),
     )
+}
+
+/// The design as a file that compiles in any folder.
+fn single_file(milestone: &str, file: &str) -> String {
+    let course = course::read(root()).unwrap();
+    let exercise = course::select(&course, milestone.rsplit('/').next().unwrap()).unwrap();
+    let design = Inlined::read(exercise, &exercise.solution.join(file)).unwrap();
+    let code = design.source.text;
+    code.replace("../../../..", root().to_str().unwrap())
 }
 
 #[test]
@@ -108,8 +119,7 @@ fn a_timeout_says_when_a_call_may_wait() {
 
 #[test]
 fn a_missing_sync_on_nine_nodes_is_caught_and_replayed() {
-    let code = fs::read_to_string(solution_file(SHARDED)).unwrap();
-    let code = code.replace("../../../..", root().to_str().unwrap());
+    let code = single_file(SHARDED, LEADERLESS);
     let (before, after) = code.rsplit_once("disk.sync();").unwrap();
     let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("shards-forget-to-sync.rs");
     fs::write(&file, [before, after].concat()).unwrap();
@@ -123,9 +133,7 @@ fn a_missing_sync_on_nine_nodes_is_caught_and_replayed() {
 
 #[test]
 fn an_update_that_is_applied_twice_is_caught_and_replayed() {
-    let original = root().join("solutions").join(CONSENSUS).join(LEADER);
-    let code = fs::read_to_string(original).unwrap();
-    let code = code.replace("../../../..", root().to_str().unwrap());
+    let code = single_file(CONSENSUS, LEADER);
     let (before, after) = code.split_once("Equal => Some(response.clone())").unwrap();
     let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("retries-are-applied-again.rs");
     fs::write(&file, [before, "Equal => None", after].concat()).unwrap();

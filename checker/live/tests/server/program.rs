@@ -1,10 +1,10 @@
 //! The program of an exported database, built in the course. The benchmark uses this, too.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use checker::linked::{Built, Program};
+use course::inlined::Inlined;
 
 use crate::support::root;
 
@@ -19,7 +19,8 @@ pub fn build(design: &str) -> PathBuf {
 pub fn build_edited(design: &str, edit: impl FnOnce(String) -> String) -> PathBuf {
     let course = course::read(root()).unwrap();
     let exercise = course::select(&course, MILESTONE).unwrap();
-    let code = fs::read_to_string(exercise.solution.join(design)).unwrap();
+    let design = Inlined::read(exercise, &exercise.solution.join(design)).unwrap();
+    let code = design.source.text.to_string();
     let code = edit(code).replace("../../../..", root().to_str().unwrap());
 
     let main = with_main(&code, &exercise.folder);

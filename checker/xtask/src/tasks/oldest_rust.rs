@@ -1,7 +1,7 @@
 //! Checks that the oldest Rust that Cargo.toml allows compiles the project. It links and runs nothing.
 
 use crate::commands::{path_with, succeeds};
-use crate::files::{self, matching, name, parent};
+use crate::files::{matching, name, parent};
 use crate::skip::Skipped;
 use anyhow::{Context, Result, ensure};
 use serde_json::Value;
@@ -121,28 +121,13 @@ fn check(shell: &Shell, edition: &str, all: bool) -> Result<usize> {
 
 /// Applies each patch to a copy of its solution, and returns the resulting files.
 fn wrong_implementations(shell: &Shell, scratch: &Path) -> Result<Vec<PathBuf>> {
-    let root = shell.current_dir();
-    // They name the contract by a relative path.
-    for pattern in ["exercises/**/*", "solutions/**/*"] {
-        for file in matching(&root, pattern)? {
-            files::copy(&file, &scratch.join(file.strip_prefix(&root)?))?;
-        }
-    }
-    let mut patches = matching(scratch, "solutions/*/*/wrong/*.patch")?;
-    // An incident's `as-given.patch` has only a header. Its code is the stub, which is in the workspace.
-    patches.retain(|patch| name(patch) != "as-given.patch");
-    let apply = |patch: &PathBuf| {
-        let (file, solution) = (patch.with_extension("rs"), parent(parent(patch)));
-        let text = shell.read_file(patch)?;
-        let design = text.lines().find_map(|line| line.strip_prefix("Design:"));
-        let base = design.map_or("src/lib.rs".to_owned(), |name| {
-            format!("right/{}.rs", name.trim())
-        });
-        let command = cmd!(shell, "patch --quiet -o {file} {solution}/{base} {patch}");
-        command.quiet().run()?;
-        Ok(file)
-    };
-    patches.iter().map(apply).collect()
+    let folder = scratch.join("wrong");
+    cmd!(
+        shell,
+        "cargo run --quiet --package authoring --example wrong_implementations {folder}"
+    )
+    .run()?;
+    matching(&folder, "*.rs")
 }
 
 /// The names and versions of the registry's packages in a folder's lock file.

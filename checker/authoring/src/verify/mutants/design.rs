@@ -6,7 +6,6 @@ use std::path::PathBuf;
 use super::operators::{Change, changes};
 use super::probe::Probe;
 use crate::variants::{Kind, Variant};
-use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 use runner::cargo::Folders;
@@ -26,7 +25,7 @@ pub struct Design<'c> {
 impl<'c> Design<'c> {
     fn new(course: &Course, variant: Variant<'c>) -> Result<Design<'c>> {
         let file: syn::File = syn::parse_str(&variant.code).map_err(|error| {
-            let (file, line) = (variant.file(), error.span().start().line);
+            let (file, line) = variant.locate(error.span().start().line);
             let id = &variant.exercise.id;
             Error::Usage(format!(
                 "{file}:{line}: {error}\nRun `cargo checker verify {id}` for the compiler's message."
@@ -40,6 +39,19 @@ impl<'c> Design<'c> {
             folder,
             variant,
         })
+    }
+
+    /// Names lines of its code as they are stored: `7-9` in the root file, or `7-9 of FILE`.
+    pub fn lines(&self, first: usize, last: usize) -> String {
+        let (file, line) = self.variant.locate(first);
+        let mut text = line.to_string();
+        if last > first {
+            text += &format!("-{}", line + last - first);
+        }
+        if file != self.variant.file() {
+            text += &format!(" of {file}");
+        }
+        text
     }
 
     /// The implementation with this code, which is woven with the others of this design.
@@ -64,9 +76,7 @@ pub fn all<'c>(course: &Course, exercise: &'c Exercise) -> Result<Vec<Design<'c>
         // `verify` reports the other files.
         let slug = name.strip_suffix(".rs");
         if let Some(slug) = slug.filter(|slug| course::manifest::id::is_kebab_case(slug)) {
-            let source = Source::read(&path, &exercise.relative(&course.root, &path), TEXT_LIMIT)?;
-            let variant = Variant::new(exercise, Kind::Right, slug, &source.text);
-            designs.push(Design::new(course, variant)?);
+            designs.push(Design::new(course, Variant::right(exercise, slug)?)?);
         }
     }
     Ok(designs)

@@ -114,7 +114,7 @@ pub fn mutants<'d>(
             return Ok((*mutant, Fate::Survives { is_cut_short }));
         }
         let (design, line) = (&designs[mutant.design], mutant.change.line);
-        let name = design.variant.name();
+        let (name, line) = (design.variant.name(), design.lines(line, line));
         meanwhile(&format!("Searching deeper for a survivor: {name}:{line}."));
         let depth = Cell::new(Depth::default());
         let found = program.search(limit, &|reached| depth.set(reached))?;

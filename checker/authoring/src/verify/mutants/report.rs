@@ -63,7 +63,8 @@ pub fn exercise(
         let (name, all) = (design.variant.name(), count(own.len() as u64, "mutant"));
         writeln!(out, "  {name}: {caught} of {all} caught")?;
         for (Mutant { change, .. }, fate) in own {
-            let told = format!("line {}, {}: {}", change.line, change.operator, change.told);
+            let line = design.lines(change.line, change.line);
+            let told = format!("line {line}, {}: {}", change.operator, change.told);
             match fate {
                 Fate::Caught => {}
                 Fate::TooSlow => item("•".yellow(), &format!("too slow to grade: {told}"), out)?,
@@ -87,10 +88,7 @@ pub fn exercise(
         let lines = probed[place]
             .unreached
             .iter()
-            .map(|it| match it.start() == it.end() {
-                true => it.start().to_string(),
-                false => format!("{}-{}", it.start(), it.end()),
-            });
+            .map(|lines| design.lines(*lines.start(), *lines.end()));
         let lines = lines.collect::<Vec<_>>().join(", ");
         if !lines.is_empty() {
             item("•".yellow(), &format!("unreached lines: {lines}"), out)?;

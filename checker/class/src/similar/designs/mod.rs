@@ -17,10 +17,11 @@ use crate::starting_point::StartingPoint;
 use crate::stored;
 use checker::origin::Origin;
 use course::error::{Error, Result};
+use course::inlined::Inlined;
 use course::manifest::{read_experiments, read_milestone};
 use course::model::{Course, Exercise};
 use course::rust_source::test_code::without_tests;
-use runner::stub::{read, stub_of, without_api_path};
+use runner::stub::{stub_of, without_api_path};
 
 /// The percentage of a design that a program must contain. Independent ones have up to a third.
 const LEAST_OF_WHOLE: usize = 50;
@@ -85,7 +86,7 @@ impl Designs {
             let mut versions = former_versions(milestone)?;
             let mut seen = Vec::new();
             for (name, file) in files(milestone) {
-                let code = essential(&read(course, milestone, &file)?.text);
+                let code = essential(&Inlined::read(milestone, &file)?.source.text);
                 seen.extend(grams(&code));
                 versions.push((name, fingerprint(&code)));
             }

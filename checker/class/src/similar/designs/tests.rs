@@ -1,6 +1,10 @@
 use std::fs;
+use std::path::Path;
 use std::process::Command;
 use std::sync::LazyLock;
+
+use course::diagnostics::problem::{Code, Problem};
+use course::diagnostics::source::Source;
 
 use super::*;
 use course::rust_source::lexer::tokens;
@@ -16,7 +20,8 @@ fn exercise(id: &str) -> &'static Exercise {
 }
 
 fn solution(id: &str) -> String {
-    fs::read_to_string(exercise(id).solution_file()).unwrap()
+    let design = Inlined::solution(exercise(id)).unwrap();
+    design.source.text.to_string()
 }
 
 fn comment(milestone: &str) -> String {
@@ -111,8 +116,8 @@ fn independent_programs_have_no_starting_point() {
     assert!(programs >= 7);
 }
 
-/// The text of a file in each release that has it.
-fn released(file: &str) -> Vec<(String, String)> {
+/// The text of a design in each release that has it.
+fn released(milestone: &Exercise, file: &Path) -> Vec<(String, String)> {
     let show = |object: &str| {
         let mut git = Command::new("git");
         let output = git
@@ -130,7 +135,12 @@ fn released(file: &str) -> Vec<(String, String)> {
     for outline in fs::read_dir(COURSE.root.join("checker/outlines")).unwrap() {
         let release = outline.unwrap().file_name().into_string().unwrap();
         show(&format!("{release}:Cargo.toml")).expect("the release is not in the git history");
-        texts.extend(show(&format!("{release}:{file}")).map(|text| (release, text)));
+        let read = |name: &str| match show(&format!("{release}:{name}")) {
+            Some(text) => Ok(Source::new(name, &text)),
+            None => Err(Problem::new(Code::FileMissing, name)),
+        };
+        let design = Inlined::read_with(milestone, file, &read);
+        texts.extend(design.map(|design| (release, design.source.text.to_string())));
     }
     texts.sort();
     texts
@@ -143,9 +153,10 @@ fn the_designs_of_every_release_are_recognized() {
     for milestone in COURSE.sharing_code(exercise(GRADED)) {
         let mut former = FormerDesigns::default();
         for (name, file) in files(milestone) {
-            let current = fingerprint(&essential(&fs::read_to_string(&file).unwrap()));
+            let design = Inlined::read(milestone, &file).unwrap();
+            let current = fingerprint(&essential(&design.source.text));
             let mut known = BTreeSet::from([current]);
-            for (release, code) in released(&milestone.relative(&COURSE.root, &file)) {
+            for (release, code) in released(milestone, &file) {
                 let hashes = fingerprint(&essential(&code));
                 let words = Vec::from_iter(hashes.iter().map(|hash| format!("{hash:08x}")));
                 if known.insert(hashes) {

@@ -1,0 +1,44 @@
+//! Lets a new milestone's design use the module files of the previous one, instead of copies.
+
+use course::inlined::{Inlined, ModuleFile};
+use course::rust_source::modules::relative;
+
+/// The text for a copy of the design's root at the path `copy`, and the files that it shares.
+pub fn share(design: &Inlined, copy: &str) -> (String, Vec<String>) {
+    let folder = copy.rsplit_once('/').unwrap_or_default().0;
+    let mut lines = Vec::from_iter(design.root.text.split_inclusive('\n').map(str::to_owned));
+    let mut shared = Vec::new();
+
+    for module in &design.modules {
+        let declaration = if module.parent == *design.root.name {
+            &mut lines[module.declaration.clone()]
+        } else {
+            if shared.contains(&module.parent) {
+                shared.push(module.source.name.to_string());
+            }
+            continue;
+        };
+        let Some((item, attributes)) = declaration.split_last_mut() else {
+            continue;
+        };
+
+        match attributes
+            .iter_mut()
+            .find(|line| line.starts_with("#[path"))
+        {
+            Some(old_path) => old_path.clear(),
+            None if would_lose_submodules(design, module) => continue,
+            None => {}
+        }
+        let path = relative(folder, &module.source.name);
+        item.insert_str(0, &format!("#[path = \"{path}\"]\n"));
+        shared.push(module.source.name.to_string());
+    }
+    (lines.concat(), shared)
+}
+
+/// With a `#[path]` to `raft.rs`, rustc would look for its modules beside it, and not in `raft/`.
+fn would_lose_submodules(design: &Inlined, module: &ModuleFile) -> bool {
+    let file = &*module.source.name;
+    !file.ends_with("/mod.rs") && design.modules.iter().any(|other| other.parent == file)
+}
