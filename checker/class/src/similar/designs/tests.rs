@@ -43,7 +43,7 @@ fn every_design_is_recognized_in_disguise_and_flagged_from_the_graded_milestone_
     for milestone in COURSE.sharing_code(exercise(GRADED)) {
         let is_earlier = ["database", "database-replicated"].contains(&&*milestone.id);
         for (name, file) in files(milestone) {
-            let code = disguised(&fs::read_to_string(file).unwrap());
+            let code = disguised(&Inlined::read(milestone, &file).unwrap().source.text);
             let start = DESIGNS.starting_point(&code).unwrap();
             assert_eq!((&start.milestone, &start.design), (&milestone.id, &name));
             assert_eq!(start.solves_graded_milestone, !is_earlier);
