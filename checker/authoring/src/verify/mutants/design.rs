@@ -41,7 +41,7 @@ impl<'c> Design<'c> {
         })
     }
 
-    /// Names lines of its code as they are stored: `7-9` in the root file, or `7-9 of FILE`.
+    /// Names lines of its code as they are stored: `7-9` in the root file, or `7-9 (FILE)`.
     pub fn lines(&self, first: usize, last: usize) -> String {
         let (file, line) = self.variant.locate(first);
         let mut text = line.to_string();
@@ -49,7 +49,7 @@ impl<'c> Design<'c> {
             text += &format!("-{}", line + last - first);
         }
         if file != self.variant.file() {
-            text += &format!(" of {file}");
+            text += &format!(" ({file})");
         }
         text
     }
