@@ -16,4 +16,6 @@ pub struct Notes {
     pub assertion: Option<AssertionNote>,
     /// Whether the nodes of a pass communicate over connections.
     pub uses_connections: bool,
+    /// Whether the specification of a pass has crashes, and says which responses are rejections.
+    pub has_crashes_and_rejections: bool,
 }

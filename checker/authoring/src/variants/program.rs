@@ -13,6 +13,7 @@ use super::batch::Seat;
 use super::variant::Variant;
 use course::error::Result;
 use course::model::{Course, Exercise, Scenario};
+use formats::notes::Notes;
 use runner::grading::deep::{self, DeepFailure, Depth};
 use runner::grading::outcome::Crash;
 use runner::grading::{Options, Outcome, ScenarioResult, ScenarioRun, Settings, grader};
@@ -247,10 +248,16 @@ impl<'c> Program<'c> {
             options.skips_extended_search = true;
             options.ignored_request = Some(variant.to_owned());
         };
-        let outcome = self.run_unshrunk(scenario, ignore)?.outcome;
-        // One useless message would get a node past this complaint.
-        let only_lacks_messages = matches!(&outcome, Outcome::Broken(story) if story.broken.starts_with("the nodes sent no messages"));
-        Ok(outcome == Outcome::Passed || only_lacks_messages)
+        Ok(self.run_unshrunk(scenario, ignore)?.result.outcome == Outcome::Passed)
+    }
+
+    /// What the suite reports about a scenario after a single run.
+    pub(crate) fn notes_on(&self, scenario: &Scenario) -> Result<Notes> {
+        let run = self.run_unshrunk(scenario, |options| {
+            options.skips_extended_search = true;
+            options.settings.seed = Some(1);
+        });
+        Ok(run?.notes())
     }
 
     /// Runs a standard scenario with only one of its kinds of runs.
@@ -259,9 +266,10 @@ impl<'c> Program<'c> {
     /// If the reader interrupts it.
     #[doc(hidden)]
     pub fn run_only(&self, scenario: &Scenario, run_kind: &str) -> Result<ScenarioResult> {
-        self.run_unshrunk(scenario, |options| {
+        let run = self.run_unshrunk(scenario, |options| {
             options.run_kind = Some(run_kind.to_owned());
-        })
+        });
+        Ok(run?.result)
     }
 
     /// Runs a scenario only to learn whether it fails.
@@ -269,13 +277,13 @@ impl<'c> Program<'c> {
         &self,
         scenario: &Scenario,
         change: impl FnOnce(&mut Options),
-    ) -> Result<ScenarioResult> {
+    ) -> Result<ScenarioRun> {
         let mut options = Options::new(self.settings.clone());
         options.settings.shrinks = false;
         change(&mut options);
         let (folder, scenarios) = (&self.variant.exercise.folder, slice::from_ref(scenario));
         let runs = grader::run_all(&self.executable, folder, scenarios, &options, &|_| {});
-        Ok(block_on(runs)?.remove(0).result)
+        Ok(block_on(runs)?.remove(0))
     }
 
     /// Searches on one processor for a failure that the usual seeds miss, for up to `limit`.

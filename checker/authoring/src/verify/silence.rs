@@ -61,15 +61,11 @@ pub fn unnoticed(course: &Course, solution: &Program) -> Result<Vec<String>> {
 /// If the reader interrupts it.
 pub fn unnoticed_refusals(solution: &Program) -> Result<Option<String>> {
     let exercise = solution.variant.exercise;
-    let mut suite = fs::read_to_string(exercise.folder.join("tests/grade.rs")).unwrap_or_default();
-    if read_milestone(exercise).is_some() {
-        // The specification of a project is in a shared module.
-        suite.insert_str(0, &sources::suite_modules(exercise));
+    let mut is_testable = false;
+    for scenario in exercise.scenarios.iter().rev() {
+        is_testable = is_testable || solution.notes_on(scenario)?.has_crashes_and_rejections;
     }
-    let words = Vec::from_iter(tokens(&suite).map(|token| &suite[token.span]));
-    let calls = |method: &str| words.windows(3).any(|it| it == [".", method, "("]);
-    // Only a specification with `success` says which responses are rejections.
-    if !calls("success") || !calls("crashes") && !calls("crashes_of") {
+    if !is_testable {
         return Ok(None);
     }
 

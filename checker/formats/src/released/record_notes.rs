@@ -11,6 +11,7 @@ const COST: &str = "cost-note";
 const SEARCH: &str = "search";
 const ASSERTION: &str = "assertion";
 const USES_CONNECTIONS: &str = "uses-connections";
+const CRASHES_AND_REJECTIONS: &str = "has-crashes-and-rejections";
 
 /// The last line of a record, without its line break.
 #[inline(never)]
@@ -32,6 +33,9 @@ pub fn write(line: &Line, notes: &Notes) -> Result<String> {
     if notes.uses_connections {
         add(USES_CONNECTIONS, "true");
     }
+    if notes.has_crashes_and_rejections {
+        add(CRASHES_AND_REJECTIONS, "true");
+    }
     Ok(object)
 }
 
@@ -45,6 +49,7 @@ pub fn of_pass(line: &str) -> Notes {
         search: field(&object, SEARCH),
         assertion: field(&object, ASSERTION),
         uses_connections: object[USES_CONNECTIONS] == true,
+        has_crashes_and_rejections: object[CRASHES_AND_REJECTIONS] == true,
     }
 }
 

@@ -57,6 +57,10 @@ pub(crate) trait Experiment {
     fn has_specification(&self) -> bool {
         false
     }
+    /// Returns whether nodes can crash, and its specification says which responses are rejections.
+    fn has_crashes_and_rejections(&self) -> bool {
+        false
+    }
     /// Returns whether the scenario has the standard runs of a specification.
     fn is_standard(&self) -> bool {
         false

@@ -55,6 +55,10 @@ impl Inquiry<'_> {
         for (kind, name, over_messages) in Kinds::NAMED {
             if declared.has(kind) && !self.kinds.has(kind) {
                 if over_messages && self.effort.messages == 0 {
+                    if crate::world::ignored::is_active() {
+                        // One useless message would get a node past this complaint.
+                        return Verdict::Passed;
+                    }
                     let text = "the nodes sent no messages, so no fault could affect one";
                     return self.tell_plain(idleness(text.to_owned()));
                 }

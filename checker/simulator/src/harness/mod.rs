@@ -247,6 +247,8 @@ fn report_with(
     notes.assertion = assertion_note;
     notes.uses_connections = passed
         && experiment.is_some_and(|experiment| experiment.settings().connection_notice.is_some());
+    notes.has_crashes_and_rejections =
+        passed && experiment.is_some_and(Experiment::has_crashes_and_rejections);
     record.finish(&last_line, &notes);
     if !passed {
         // Everything has been reported, so unwind without printing a panic message.

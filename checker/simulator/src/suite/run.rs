@@ -211,6 +211,16 @@ impl<N: Node> Experiment for Ready<N> {
         self.sizes().all()
     }
 
+    fn has_crashes_and_rejections(&self) -> bool {
+        let contract = self.contract.as_ref();
+        contract.is_some_and(|contract| contract.clients.has_rejections)
+            && self
+                .settings()
+                .faults
+                .declared()
+                .has(crate::world::Kinds::CRASH)
+    }
+
     fn has_specification(&self) -> bool {
         self.contract.is_some()
     }

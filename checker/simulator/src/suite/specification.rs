@@ -172,6 +172,7 @@ impl<N: Node> Specification<N> {
     /// if at least half of its runs have a success. Default: all responses.
     pub fn success(mut self, is_success: fn(&N::Response) -> bool) -> Self {
         self.contract.clients.is_success = Box::new(move |response| is_success(view(response)));
+        self.contract.clients.has_rejections = true;
         self
     }
 

@@ -18,6 +18,11 @@ pub(crate) fn set(variant: Option<String>) {
     REFUSAL.set(None);
 }
 
+/// Returns whether any requests are ignored.
+pub(crate) fn is_active() -> bool {
+    VARIANT.with_borrow(Option::is_some)
+}
+
 /// Returns whether the request with this `Debug` text is ignored.
 pub(crate) fn contains(debug: &dyn Fn() -> String) -> bool {
     VARIANT.with_borrow(|variant| {

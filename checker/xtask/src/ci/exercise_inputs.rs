@@ -31,6 +31,11 @@ const IN_BOTH_JOBS: &[Harmless] = &[
         user: "src/subcommand.rs",
         used: &["src/report/bar.rs"],
     },
+    // Advice for code that does not compile.
+    Harmless {
+        user: "runner/src/released/compile_errors.rs",
+        used: &["runner/src/interface/mod.rs"],
+    },
     // The other commands, and their arguments.
     Harmless {
         user: "src/cli/authoring.rs",
@@ -39,6 +44,7 @@ const IN_BOTH_JOBS: &[Harmless] = &[
     Harmless {
         user: "authoring/src/main.rs",
         used: &[
+            "src/released/flags.rs",
             "authoring/src/commands/",
             "authoring/src/rename/",
             "src/cli/",

@@ -26,6 +26,8 @@ pub(crate) struct ClientRules {
     pub(super) requests: DrawRequest,
     pub(super) reads: DrawRequest,
     pub(super) is_success: IsSuccess,
+    /// Whether the author has set `is_success`.
+    pub(super) has_rejections: bool,
     pub(super) deadlines: Vec<Rule>,
     pub(super) rates: Vec<Rate>,
     pub(super) service: Option<Service>,
@@ -38,6 +40,7 @@ impl Default for ClientRules {
             requests: Box::new(|_| None),
             reads: Box::new(|_| None),
             is_success: Box::new(|_| true),
+            has_rejections: false,
             deadlines: Vec::new(),
             rates: Vec::new(),
             service: None,
