@@ -6,8 +6,7 @@ use formats::Time;
 use formats::order::OrderBy;
 use formats::trace::{Fate, TraceMessage, TraceSpanKind};
 
-use super::changes::{Change, LONGEST, elide, fields, unchanged_inside};
-use super::data_flow::Relevance;
+use super::changes::{Change, LONGEST, changes, elide, fields, unchanged_inside};
 use super::row::{self, named};
 use super::steps::{Input, Step, words};
 use super::writes::Writes;
@@ -130,6 +129,8 @@ pub enum Notation {
 const RARE: usize = 2;
 /// A row has at most this many changes, and as many replies and messages.
 const MOST: usize = 12;
+/// A row lists this many keys of a disk.
+const KEYS: usize = 6;
 /// A number with this many digits is probably a random id.
 const ID_DIGITS: usize = 12;
 
@@ -231,9 +232,26 @@ impl Timeline<'_> {
         named(trace, &text)
     }
 
-    /// The failure's key comes first, then what a restart reads from the disk, then a value that seldom
+    /// If a step is a restart, the fields to which it gives other values than the node's first start did.
+    fn restored_fields(&self, index: usize) -> Vec<String> {
+        let step = &self.steps[index];
+        let mut restored = Vec::new();
+        if step.input == Input::Restart
+            && let Some((_, start)) = self.before(index).find(|(_, it)| it.input == Input::Start)
+            && !start.state.is_empty()
+        {
+            restored.extend(
+                changes(&start.state, &step.state)
+                    .into_iter()
+                    .map(|it| it.field),
+            );
+        }
+        restored
+    }
+
+    /// What a restart reads from the disk comes first, then a value that seldom
     /// goes back, and nested fields and removals last.
-    fn changes(&self, index: usize) -> Vec<Effect> {
+    pub(super) fn changes(&self, index: usize) -> Vec<Effect> {
         let step = &self.steps[index];
         let is_bookkeeping = |it: &Change| {
             if matches!(step.input, Input::Call(_)) {
@@ -251,7 +269,6 @@ impl Timeline<'_> {
         changes.order_by_key(|it| {
             (
                 is_bookkeeping(it),
-                self.relevance(it) != Relevance::EntryOfKey,
                 !restored.contains(&it.field),
                 it.path.contains("]."),
                 !it.goes_back || self.change_counts[&it.field][1] > RARE,
@@ -264,7 +281,6 @@ impl Timeline<'_> {
         for it in changes.iter().take(MOST) {
             let priority = match effects.len() {
                 _ if is_bookkeeping(it) && it.has_handle() => Priority::Routine,
-                0 | 1 if self.relevance(it) == Relevance::EntryOfKey => Priority::Essential,
                 0 => Priority::Leading,
                 _ => Priority::Ordinary,
             };
@@ -286,7 +302,28 @@ impl Timeline<'_> {
     /// `row` is that of the step.
     pub(super) fn output(&self, step: &Step, row: &Row, notation: Notation) -> Vec<Effect> {
         let mut output = self.disk(step);
-        for index in step.answered.iter().take(MOST) {
+        output.extend(self.responses(step));
+        output.extend(self.sends(step, notation));
+        if step.sent.len() > MOST {
+            output.push(remark(format!("({} messages in all)", step.sent.len())));
+        }
+        output.extend(row.timers.iter().cloned().map(remark));
+
+        output.extend(step.interruption());
+        for effect in &mut output {
+            effect.text = named(&self.trace, &effect.text);
+        }
+        output
+    }
+
+    pub(super) fn responses(&self, step: &Step) -> Vec<Effect> {
+        let mut output = Vec::new();
+        let cited = step
+            .answered
+            .iter()
+            .skip(MOST)
+            .filter(|call| self.blame.calls.contains(call));
+        for index in step.answered.iter().take(MOST).chain(cited) {
             let call = &self.trace.calls[*index];
             let mut reply = format!("replies {}", call.response.as_deref().unwrap_or_default());
             if step.input != Input::Call(*index) {
@@ -300,41 +337,34 @@ impl Timeline<'_> {
             };
             output.push(Effect::new(Style::Output, priority, reply));
         }
-        output.extend(self.sends(step, notation));
-        if step.answered.len().max(step.sent.len()) > MOST {
+        if step.answered.len() > MOST {
             output.push(remark(format!(
-                "({} in all)",
-                step.answered.len() + step.sent.len()
+                "({} responses in all)",
+                step.answered.len()
             )));
-        }
-        output.extend(row.timers.iter().cloned().map(remark));
-
-        if step.is_interrupted {
-            let when = if step.unsynced.is_empty() {
-                "after"
-            } else {
-                "before"
-            };
-            let text = format!("crashes here, {when} a sync");
-            output.push(Effect::new(Style::Fault, Priority::Essential, text));
-        }
-        for effect in &mut output {
-            effect.text = named(&self.trace, &effect.text);
         }
         output
     }
 
-    fn disk(&self, step: &Step) -> Vec<Effect> {
+    pub(super) fn disk(&self, step: &Step) -> Vec<Effect> {
+        // In a table, values would crowd out other effects, and matter only after a crash.
+        let mut spans = self.trace.spans.iter();
+        let shows_values =
+            !self.is_short || spans.any(|span| matches!(span.what, TraceSpanKind::Down { .. }));
         let keys = |keys: &[String], writes: &Writes| {
             let key = |key: &String| {
                 let values = writes.words(key);
-                if values.is_empty() {
+                if values.is_empty() || !shows_values {
                     key.clone()
                 } else {
                     elide(&values.join(", "), LONGEST)
                 }
             };
-            Vec::from_iter(keys.iter().take(MOST).map(key)).join(", ")
+            let mut listed = Vec::from_iter(keys.iter().take(KEYS).map(key));
+            if keys.len() > KEYS {
+                listed.push(format!("and {} more", keys.len() - KEYS));
+            }
+            listed.join(", ")
         };
         let crashes_later = self.trace.spans.iter().any(|it| {
             it.from >= step.at
@@ -421,6 +451,20 @@ impl Timeline<'_> {
     }
 }
 
+impl Step {
+    /// Says where a crash ended the callback, if one did.
+    pub(super) fn interruption(&self) -> Option<Effect> {
+        let when = if self.unsynced.is_empty() {
+            "after"
+        } else {
+            "before"
+        };
+        let text = format!("crashes here, {when} a sync");
+        self.is_interrupted
+            .then(|| Effect::new(Style::Fault, Priority::Essential, text))
+    }
+}
+
 fn remark(text: String) -> Effect {
     Effect::new(Style::Faint, Priority::Routine, text)
 }
@@ -434,7 +478,7 @@ pub fn fate(message: &TraceMessage) -> &'static str {
 }
 
 /// Keeps only the ends of random ids.
-fn short_ids(text: &str) -> String {
+pub fn short_ids(text: &str) -> String {
     let pieces = text.split_inclusive(|letter: char| !letter.is_ascii_digit());
     let piece = |piece: &str| match piece.bytes().take_while(u8::is_ascii_digit).count() {
         digits @ ID_DIGITS.. => format!("…{}", &piece[digits - 3..]),

@@ -1,5 +1,6 @@
 //! The difference between two states of a node, from their `Debug` texts.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use formats::Time;
@@ -30,12 +31,6 @@ impl Change {
     pub fn has_handle(&self) -> bool {
         let mut values = self.before.iter().chain(&self.after);
         values.any(|value| value.contains("Call(") || value.contains("call=("))
-    }
-
-    /// Whether the other change is to the same value, or to a part of it.
-    pub fn contains(&self, other: &Change) -> bool {
-        let rest = other.path.strip_prefix(&self.path);
-        rest.is_some_and(|it| it.is_empty() || it.starts_with(['.', '[']))
     }
 }
 
@@ -272,8 +267,10 @@ fn numbers(text: &str) -> Vec<u64> {
 fn by_key(path: &str, before: &Value<'_>, after: &Value<'_>, found: &mut Vec<Change>) {
     let (old, new) = differing(&before.parts, &after.parts).1;
     let (mut gone, mut added) = (Vec::new(), Vec::new());
+    let [old_values, new_values] =
+        [old, new].map(|parts| BTreeMap::from_iter(parts.iter().map(|part| (texts(part).0, part))));
     for part @ (key, value) in old {
-        match new.iter().find(|(other, _)| other == key) {
+        match new_values.get(&texts(part).0) {
             None => gone.push(part),
             Some((_, other)) if other == value => {}
             Some((_, other)) => {
@@ -288,7 +285,7 @@ fn by_key(path: &str, before: &Value<'_>, after: &Value<'_>, found: &mut Vec<Cha
     }
     added.extend(
         new.iter()
-            .filter(|(key, _)| old.iter().all(|(other, _)| other != key)),
+            .filter(|part| !old_values.contains_key(&texts(part).0)),
     );
     gone_and_added(path, &gone, &added, found);
 }
@@ -325,10 +322,21 @@ fn by_element(path: &str, before: &Value<'_>, after: &Value<'_>, found: &mut Vec
         let place = format!("{path}[{first}..{}]", first + new.len());
         gone_and_added(&place, &[], &Vec::from_iter(new), found);
     } else {
-        let gone: Vec<_> = old.iter().filter(|part| !new.contains(part)).collect();
-        let added: Vec<_> = new.iter().filter(|part| !old.contains(part)).collect();
+        let (gone, added) = (without(old, new), without(new, old));
         gone_and_added(path, &gone, &added, found);
     }
+}
+
+fn without<'p, 'a>(parts: &'p [Part<'a>], others: &[Part<'a>]) -> Vec<&'p Part<'a>> {
+    let others = BTreeSet::from_iter(others.iter().map(texts));
+    parts
+        .iter()
+        .filter(|part| !others.contains(&texts(part)))
+        .collect()
+}
+
+fn texts<'a>((key, value): &Part<'a>) -> (Option<&'a str>, &'a str) {
+    (key.as_ref().map(|key| key.text), value.text)
 }
 
 /// Leaves out what both begin and end with. Returns the index of the first difference, too.

@@ -8,7 +8,7 @@ use formats::label::Value;
 
 use super::Timeline;
 use super::cells::{Notation, change};
-use super::changes::{elide, fields, plain};
+use super::changes::{fields, plain};
 use super::row::named;
 use super::steps::{Input, Step, variant, whole_words, words};
 
@@ -177,38 +177,21 @@ impl Timeline<'_> {
             .filter(move |(_, it)| node.is_none() || it.node == node)
     }
 
-    /// What the nodes that the failure names knew in the end: their names and fields.
-    pub fn states(&self) -> Vec<(String, String)> {
-        const LONGEST: usize = 64;
-        let steps = &self.steps[..self
-            .wrong
-            .map_or(usize::MAX, |wrong| wrong + 1)
-            .min(self.recorded)];
-        let others = (0..self.trace.nodes.len()).filter(|node| !self.blame.nodes.contains(node));
-        let state = |node: usize| {
-            let last = steps
-                .iter()
-                .rposition(|step| step.node == Some(node) && !step.state.is_empty())?;
-            let fields = self
-                .fields(last)
-                .into_iter()
-                .filter(|it| !["[]", "{}"].contains(&&*it.value));
-            let fields = match steps[last].input {
-                Input::Crash(_) => "is down".to_owned(),
-                _ => Vec::from_iter(
-                    fields.map(|it| format!("{}={}", it.name, elide(&it.value, LONGEST))),
-                )
-                .join(" "),
-            };
-            steps[last].is_whole.then(|| (self.row(last).node, fields))
+    /// The step that sent the message which a step handles, if it is recorded.
+    pub(super) fn sender(&self, index: usize) -> Option<usize> {
+        let step = &self.steps[index];
+        let Input::Message(message) = step.input else {
+            return None;
         };
-        self.blame
-            .nodes
-            .iter()
-            .copied()
-            .chain(others)
-            .filter_map(state)
-            .take(3)
-            .collect()
+        let sent = self.trace.messages[message].sent;
+        step.source
+            .filter(|source| *source < index && self.steps[*source].at == sent)
+    }
+
+    /// The last earlier step that changed a step's node.
+    pub(super) fn last_change(&self, index: usize) -> Option<usize> {
+        self.before(index)
+            .find(|(_, it)| it.has_changed())
+            .map(|(index, _)| index)
     }
 }

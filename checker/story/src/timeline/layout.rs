@@ -143,7 +143,16 @@ impl Columns {
             _ => self.unchanged(row, spare(Priority::Routine).clamp(1, UNCHANGED_LINES)),
         };
         let body = [self.body(row, height - fields.len()), fields].concat();
+        self.with_margin(row, mark, body)
+    }
 
+    /// The columns that are left beside the margin.
+    pub fn body_width(&self) -> usize {
+        self.body
+    }
+
+    /// Puts the mark, the time and the node of a row before these lines.
+    pub fn with_margin(&self, row: &Cells, mark: char, body: Vec<StyledLine>) -> Vec<StyledLine> {
         let mark_style = match row.style {
             Style::Wrong | Style::Suspect => row.style,
             _ => Style::Faint,
@@ -311,7 +320,7 @@ fn by_priority(effects: &[Effect]) -> Vec<usize> {
     indices
 }
 
-fn width(line: &[(Style, String)]) -> usize {
+pub fn width(line: &[(Style, String)]) -> usize {
     line.iter().map(|(_, text)| text.width()).sum()
 }
 

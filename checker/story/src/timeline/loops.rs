@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use formats::trace::Trace;
+use formats::trace::{Fate, Trace};
 
 use super::Timeline;
 use super::cells::{fate, milliseconds};
@@ -30,15 +30,15 @@ pub struct Repetitions {
 }
 
 impl Repetitions {
-    /// `shapes` has one number for all steps that do the same kind of thing.
-    pub fn of(trace: &Trace, steps: &[Step], shapes: &[usize]) -> Repetitions {
+    pub fn of(trace: &Trace, steps: &[Step]) -> Repetitions {
         let mut all = Repetitions::default();
         // For each node, the groups that can still grow.
         let mut open: BTreeMap<_, BTreeMap<_, usize>> = BTreeMap::new();
         for (index, step) in steps.iter().enumerate() {
             let open = open.entry(step.node).or_default();
-            let fates = Vec::from_iter(step.sent.iter().map(|it| fate(&trace.messages[*it])));
-            let key = repeatable_input(trace, step).map(|input| (shapes[index], input, fates));
+            // Each call and response may be the wrong one.
+            let can_repeat = !step.involves_client() && !step.is_fault();
+            let key = can_repeat.then(|| behavior(trace, step));
 
             let known = key.as_ref().and_then(|key| open.get(key)).copied();
             let group = known.unwrap_or(all.groups.len());
@@ -69,28 +69,45 @@ impl Repetitions {
     }
 }
 
-/// The sender and the text that a repetition must share. Calls and replies are never repetitions, because each may be the wrong one.
-fn repeatable_input<'a>(trace: &'a Trace, step: &'a Step) -> Option<(Option<usize>, &'a str)> {
-    let (sender, text) = match &step.input {
-        _ if !step.answered.is_empty() => return None,
-        Input::Message(index) => {
-            let message = &trace.messages[*index];
-            (Some(message.from), &message.contents)
-        }
-        Input::Timer(text) | Input::Disconnect(text) => (None, text),
-        _ => return None,
+/// A text that two steps share only if a node gets the same input, and responds in the same way.
+pub fn behavior(trace: &Trace, step: &Step) -> String {
+    let message = |index: &usize| {
+        let message = &trace.messages[*index];
+        let fate = match message.fate {
+            Fate::Cut(_) => "cut",
+            Fate::NodeDown(_) => "down",
+            _ if message.copy_of.is_some() => "copy",
+            _ => fate(message),
+        };
+        format!(
+            "n{} n{} {fate} {}",
+            message.from, message.to, message.contents
+        )
     };
-    // Heartbeats often carry a counter that their receiver ignores.
-    Some((sender, if step.has_changed() { text } else { "" }))
+    let response = |index: &usize| {
+        let call = &trace.calls[*index];
+        format!("{} {:?}", call.request, call.response)
+    };
+
+    let mut parts = Vec::from_iter(step.node.map(|node| format!("n{node}")));
+    parts.push(match &step.input {
+        Input::Message(received) => message(received),
+        _ => step.input_text(trace).to_owned(),
+    });
+    parts.extend(step.changes.iter().map(ToString::to_string));
+    if step.has_written() {
+        parts.push(format!(
+            "{:?} {:?}",
+            step.synced_writes, step.unsynced_writes
+        ));
+    }
+    parts.extend(step.sent.iter().map(message));
+    parts.extend(step.answered.iter().map(response));
+    parts.extend(step.notes.iter().cloned());
+    parts.join("\n") + "\n\n"
 }
 
 impl Timeline<'_> {
-    /// The step that keeps a step's loop going, if that repeats, too.
-    pub(super) fn partner_in_loop(&self, step: usize) -> Option<usize> {
-        let source = self.steps[*self.repetitions.rounds(step).get(1)?].source?;
-        self.repetitions.rounds(source).first().copied()
-    }
-
     /// The loops in a table of these steps, which are in order.
     pub fn loops(&self, steps: &[usize]) -> Vec<Loop> {
         let later = |step: usize| {
@@ -103,7 +120,7 @@ impl Timeline<'_> {
                 && steps.binary_search(&later(step)[0]).is_err()
         };
         let is_linked = |one: &usize, next: &usize| {
-            repeats(*one) && repeats(*next) && later(*one).len().abs_diff(later(*next).len()) <= 1
+            repeats(*one) && repeats(*next) && later(*one).len() == later(*next).len()
         };
 
         let blocks = steps.chunk_by(is_linked).filter(|block| repeats(block[0]));
@@ -113,9 +130,21 @@ impl Timeline<'_> {
             let is_cut = self.steps[block[0]..=last].iter().any(|it| it.follows_gap);
             let least = if is_cut { "at least " } else { "" };
             let until = milliseconds(self.steps[last].at);
+            let has_other_timers = block.iter().any(|&step| {
+                let mut rounds = later(step).iter();
+                rounds.any(|round| self.steps[*round].timers != self.steps[step].timers)
+            });
+            let how = if has_other_timers {
+                " with other timers"
+            } else {
+                ""
+            };
             Loop {
                 steps: block.to_vec(),
-                words: format!("repeats {least}{} times, until {until} ms", rounds.len()),
+                words: format!(
+                    "repeats {least}{} times{how}, until {until} ms",
+                    rounds.len()
+                ),
             }
         });
         loops.collect()

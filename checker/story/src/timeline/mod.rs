@@ -1,7 +1,8 @@
 //! The timeline of a run: for each callback, what came in, which fields changed, and what went out.
 //!
 //! `steps` groups the events of a trace, with the `changes` of each callback; [`formats::selection`] ranks them, and `suspect`
-//! marks those with evidence against them. `order` puts first what the `data_flow` leads to, and the steps that are `related`.
+//! marks those with evidence against them. A short run is a `table` of its steps, and any other is
+//! told in `exchanges`.
 //!
 //! `cells` puts a step into words, `layout` sets those in lines, and `table` chooses the rows for a screen, with `loops` folded.
 //! `details` has all of one step, `why` the step that explains it, `row` its form in JSON, and `cause` looks for known patterns.
@@ -9,13 +10,13 @@
 mod cause;
 mod cells;
 mod changes;
-mod data_flow;
 mod details;
+mod exchanges;
+mod failure;
 mod faults;
 mod layout;
 mod loops;
 mod order;
-mod related;
 mod repeats;
 mod row;
 mod steps;
@@ -43,6 +44,7 @@ pub use cause::Cause;
 pub use cells::{Cells, Effect, Style};
 pub use changes::elide;
 pub use details::{Details, Field};
+pub use exchanges::Exchanges;
 pub use layout::{Density, Line, StyledLine, Tone, hanging, lines};
 pub use loops::Loop;
 pub use row::Row;
@@ -68,6 +70,8 @@ pub struct Timeline<'t> {
     blame: Blame,
     /// The step in which the promise broke.
     wrong: Option<usize>,
+    /// The last step that the failure can depend on.
+    last_relevant: Option<usize>,
     /// The step of each callback.
     callbacks: Vec<usize>,
     /// For each step, the first that does the same kind of thing.
@@ -79,10 +83,10 @@ pub struct Timeline<'t> {
     repetitions: loops::Repetitions,
     assertion: Option<BrokenAssertion>,
     suspect: Option<Suspect>,
-    /// The call that got a wrong response or none, and its keys.
+    /// The call that got a wrong response or none.
     failed_call: Option<usize>,
-    keys: Vec<String>,
     marks_suspect: bool,
+    is_short: bool,
     /// The order in which steps get a row in a table.
     shown: Vec<usize>,
     writers: details::Writers,
@@ -100,7 +104,7 @@ impl<'t> Timeline<'t> {
         Timeline::new(Cow::Borrowed(trace), &Analysis::default())
     }
 
-    /// Like [`Timeline::of`], with the rows and the lines of code that an analysis has found.
+    /// Like [`Timeline::of`], with the lines of code that an analysis has found.
     pub fn new(trace: Cow<'t, Trace>, analysis: &Analysis) -> Option<Timeline<'t>> {
         if trace.events.is_empty() || !can_be_drawn(&trace) {
             return None;
@@ -160,13 +164,14 @@ impl<'t> Timeline<'t> {
             None => repeats::shapes(&trace, &steps),
         };
         let mut timeline = Timeline {
-            repetitions: loops::Repetitions::of(&trace, &steps, &shapes),
+            repetitions: loops::Repetitions::of(&trace, &steps),
             shapes,
             assertion: BrokenAssertion::of(&trace),
             suspect: None,
             failed_call: None,
-            keys: Vec::new(),
+            last_relevant: None,
             marks_suspect: true,
+            is_short: true,
             shown: Vec::new(),
             change_counts,
             writers: details::writers(&steps),
@@ -184,21 +189,20 @@ impl<'t> Timeline<'t> {
         };
         timeline.suspect = timeline.find_suspect();
         timeline.failed_call = timeline.find_failed_call();
-        timeline.keys = timeline.find_keys();
+        timeline.last_relevant = timeline.find_last_relevant();
         timeline.rank(&items);
+        timeline.is_short = timeline.fits_into_table();
         Some(timeline)
     }
 
-    /// Takes in only the lines of code of an analysis, which change no row.
+    /// Takes in the lines of code of an analysis.
     pub fn learn_call_sites(&mut self, analysis: &Analysis) {
         self.call_sites.clone_from(&analysis.call_sites);
     }
 
-    /// Takes in an analysis that has arrived later. The steps keep their numbers.
+    #[doc(hidden)]
     pub fn learn(&mut self, analysis: &Analysis) {
         self.learn_call_sites(analysis);
-        let items = Selection::of(&self.trace, analysis).ranked;
-        self.rank(&items);
     }
 
     fn rank(&mut self, items: &[Item]) {

@@ -50,7 +50,7 @@ pub struct Step {
     pub synced: Vec<String>,
     /// The keys that it wrote and left unsynced.
     pub unsynced: Vec<String>,
-    /// What it wrote before its last sync, and after it, if a crash makes the disk matter.
+    /// What it wrote before its last sync, and after it.
     pub synced_writes: Writes,
     pub unsynced_writes: Writes,
     /// Indices into the messages, without the network's duplicates.
@@ -113,6 +113,36 @@ impl Step {
         !(self.synced.is_empty() && self.unsynced.is_empty())
     }
 
+    /// Whether it gets or answers a call.
+    pub fn involves_client(&self) -> bool {
+        matches!(self.input, Input::Call(_)) || !self.answered.is_empty()
+    }
+
+    /// Whether it is a first start without any output.
+    pub fn is_silent_start(&self) -> bool {
+        self.input == Input::Start && !self.has_spoken() && self.notes.is_empty()
+    }
+
+    /// Whether it is known to have no effect, apart from timers.
+    pub fn is_idle(&self) -> bool {
+        let has_effect = self.has_changed() || self.has_spoken() || !self.notes.is_empty();
+        self.is_whole && !has_effect
+    }
+
+    pub fn is_idle_timer(&self) -> bool {
+        matches!(self.input, Input::Timer(_)) && self.is_idle()
+    }
+
+    /// The text of its message, request or timer, as the trace has it.
+    pub fn input_text<'a>(&'a self, trace: &'a Trace) -> &'a str {
+        match &self.input {
+            Input::Call(call) => &trace.calls[*call].request,
+            Input::Message(message) => &trace.messages[*message].contents,
+            Input::Timer(text) | Input::Disconnect(text) | Input::Fault(text) => text,
+            Input::Start | Input::Restart | Input::Crash(_) => "",
+        }
+    }
+
     /// Whether it sent a message or an answer.
     pub fn has_spoken(&self) -> bool {
         !(self.sent.is_empty() && self.answered.is_empty())
@@ -132,10 +162,6 @@ struct Node {
 /// The steps of a trace that can be drawn, in order.
 pub fn steps(trace: &Trace) -> Vec<Step> {
     let mut steps: Vec<Step> = Vec::new();
-    let has_crash = trace
-        .events
-        .iter()
-        .any(|event| matches!(event.kind(), EventKind::Crash { .. }));
     let mut nodes = vec![Node::default(); trace.nodes.len()];
     for (index, event) in trace.events.iter().enumerate() {
         let Some(node) = event.node.map(|node| &mut nodes[node]) else {
@@ -183,26 +209,22 @@ pub fn steps(trace: &Trace) -> Vec<Step> {
             // What a check's unrecorded call notes or writes belongs to no step.
             EventKind::Note(note) if step.at == event.at => step.notes.push(note.to_string()),
             EventKind::Write { key, .. } if step.at != event.at => {
-                add(&mut node.unsynced, list_of(key))
+                node.unsynced.push(list_of(key).to_owned())
             }
             EventKind::Sync if step.at != event.at => node.unsynced.clear(),
             EventKind::Write { key, value } => {
-                if has_crash {
-                    step.unsynced_writes
-                        .add(key.to_owned(), value.map(str::to_owned));
-                }
+                step.unsynced_writes
+                    .add(key.to_owned(), value.map(str::to_owned));
                 // An entry of a list has a key like `log[3]`, but a crash loses `log`.
                 let key = list_of(key);
-                add(&mut step.unsynced, key);
-                add(&mut node.unsynced, key);
+                step.unsynced.push(key.to_owned());
+                node.unsynced.push(key.to_owned());
             }
             EventKind::Violation { .. } => step.is_whole = false,
             EventKind::Sync => {
                 step.unsynced.clear();
                 step.synced_writes.append(&mut step.unsynced_writes);
-                node.unsynced
-                    .drain(..)
-                    .for_each(|key| add(&mut step.synced, &key));
+                step.synced.append(&mut node.unsynced);
             }
             _ => {}
         }
@@ -219,6 +241,10 @@ pub fn steps(trace: &Trace) -> Vec<Step> {
         if let Some(sender) = sender.filter(|_| message.copy_of.is_none()) {
             steps[sender].sent.push(index);
         }
+    }
+    for step in &mut steps {
+        remove_duplicates(&mut step.synced);
+        remove_duplicates(&mut step.unsynced);
     }
     steps.extend(faults(trace));
     steps.order_by_key(|step| (step.event, !matches!(step.input, Input::Fault(_)), step.at));
@@ -253,10 +279,9 @@ pub fn at_event(steps: &[Step], event: usize) -> Option<usize> {
     (steps[index].event == event).then_some(index)
 }
 
-fn add(keys: &mut Vec<String>, key: &str) {
-    if keys.iter().all(|known| known != key) {
-        keys.push(key.to_owned());
-    }
+fn remove_duplicates(keys: &mut Vec<String>) {
+    let mut seen = BTreeSet::new();
+    keys.retain(|key| seen.insert(key.clone()));
 }
 
 fn input(what: EventKind<'_>) -> Option<Input> {

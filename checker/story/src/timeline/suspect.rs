@@ -9,7 +9,6 @@ use formats::event::EventKind;
 use super::Timeline;
 use super::changes::plain;
 use super::row::named;
-use super::steps::Input;
 
 /// A callback that panics, or breaks an assertion.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -81,6 +80,14 @@ impl Timeline<'_> {
         self.assertion.as_ref().filter(|_| self.marks_suspect)
     }
 
+    /// The steps with the statements of the broken assertion.
+    pub(super) fn assertion_steps(&self) -> Vec<usize> {
+        let statements = self.assertion.iter().flat_map(BrokenAssertion::statements);
+        statements
+            .filter_map(|statement| self.step_of(statement))
+            .collect()
+    }
+
     pub(super) fn step_of(&self, statement: &Statement) -> Option<usize> {
         self.callbacks.get(statement.callback?).copied()
     }
@@ -116,26 +123,9 @@ impl Timeline<'_> {
             })
     }
 
-    /// A kind of invariant that might locate the mistake, to follow the word "Assert". There is none
-    /// if a step is marked, or if time ran out without any data being involved.
+    #[doc(hidden)]
+    #[deprecated(note = "a run does not show which invariant would help")]
     pub fn suggested_assertion(&self) -> Option<&'static str> {
-        if !self.marks_suspect || self.suspect.is_some() || self.assertion.is_some() {
-            return None;
-        }
-
-        let earlier = &self.steps[..self.wrong?];
-        let has_restart = earlier.iter().any(|step| step.input == Input::Restart);
-        let has_broadcast = earlier.iter().any(|step| step.sent.len() > 1);
-        if self.blame.wrong.is_none() {
-            let has_data = !self.steps_that_change_key().is_empty();
-            has_data
-                .then_some("that no operation returns to an earlier phase (`ctx.assert_monotonic`)")
-        } else if has_restart {
-            Some("what a crash must not undo, such as a version (`ctx.assert_monotonic`)")
-        } else if has_broadcast && !self.faults().is_empty() {
-            Some("how many nodes must know what you acknowledge (`ctx.assert_quorum`)")
-        } else {
-            Some("what must have only one value, such as a result (`ctx.assert_agreed`)")
-        }
+        None
     }
 }

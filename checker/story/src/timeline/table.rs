@@ -1,7 +1,4 @@
 //! Chooses the rows of a table, and how many lines each gets.
-//!
-//! `replay` and class feedback show up to 16 rows, JSON and pictures 24, `run` as many as fit into
-//! 18 lines, and watch mode as many as fit on the screen.
 
 use std::collections::BTreeMap;
 
@@ -10,27 +7,13 @@ use super::layout::{Columns, Line, StyledLine, mark};
 use super::steps::Input;
 use super::{ROWS, Timeline};
 
-/// This many of the most important steps get a row before the suspect gets more than its leading effects and half of the lines.
-const NEAREST: usize = 4;
-/// This many get a row before the suspect gets more than two thirds.
-const DETAILED: usize = 6;
-/// This many get a row before the suspect gets a line for its routine effects.
-const FIRST: usize = 7;
-/// This many get a row before any but the suspect gets more than its leading effects.
-const SKETCHED: usize = 9;
-
-/// The least priority of a row's effects, and the most lines of its unchanged fields.
-type Extent = (Priority, usize);
-const BRIEF: Extent = (Priority::Leading, 0);
-const MAIN: Extent = (Priority::Ordinary, 1);
-const FULL: Extent = (Priority::Routine, 2);
+/// The callbacks of a short run fit into this many columns and lines.
+const SHORT: (usize, usize) = (80, 18);
 
 /// Some steps of a timeline, laid out in columns.
 #[derive(Clone, Debug, Default)]
 pub struct Table {
     columns: Columns,
-    /// The row that lists its unchanged fields, as the suspect does.
-    runner_up: Option<usize>,
     /// The steps that have a row, and the most lines of each.
     pub rows: BTreeMap<usize, usize>,
 }
@@ -40,11 +23,8 @@ impl Table {
     pub fn new(timeline: &Timeline<'_>, width: usize) -> Table {
         let first = timeline.shown().iter().take(ROWS / 2);
         let rows = Vec::from_iter(first.map(|step| timeline.cells(*step)));
-        let last = timeline.steps[..timeline.recorded].last();
-        let latest = last.map(|step| milliseconds(step.at)).unwrap_or_default();
         Table {
-            columns: Columns::new(width, &latest, &timeline.trace.nodes, &rows),
-            runner_up: None,
+            columns: timeline.columns(width, &rows),
             rows: BTreeMap::new(),
         }
     }
@@ -61,57 +41,34 @@ impl Table {
         }
     }
 
+    /// A table of a whole short run. It takes more than `room` lines only if its rows need them.
+    pub fn of_short_run(timeline: &Timeline<'_>, width: usize, room: usize) -> Table {
+        let mut table = Table::new(timeline, width);
+        let needed = Vec::from_iter(timeline.needed_rows());
+        let steps = timeline.shown().iter().filter(|step| needed.contains(step));
+        let all = Vec::from_iter(steps.map(|&step| (step, timeline.cells(step))));
+        table.grow(timeline, &all, Priority::Leading, usize::MAX);
+        table.share(timeline, &all, room);
+        table
+    }
+
     /// Adds the most important steps before `end` that fit into `room` more lines.
     pub fn fill(&mut self, timeline: &Timeline<'_>, end: usize, room: usize) {
-        self.runner_up = timeline.runner_up();
         let steps = timeline
             .shown()
             .iter()
             .copied()
             .filter(|step| *step < end && !self.rows.contains_key(step));
-        let all = Vec::from_iter(
-            steps
-                .take(ROWS)
-                .map(|step| (step, self.cells(timeline, step))),
-        );
-        let is_marked =
-            |(_, row): &&(usize, Cells)| matches!(row.style, Style::Wrong | Style::Suspect);
-        let marked = &all[..all.iter().take_while(is_marked).count()];
-        let detailed = &all[..all.len().min(DETAILED)];
-        let others = |count: usize| &all[marked.len()..all.len().min(count)];
-        let limit = self.height(timeline).saturating_add(room);
+        let all = Vec::from_iter(steps.take(ROWS).map(|step| (step, timeline.cells(step))));
+        self.share(timeline, &all, self.height(timeline).saturating_add(room));
+    }
 
-        self.grow(timeline, marked, Priority::Essential, limit);
-
-        if timeline.suspect().is_some() {
-            self.grow(timeline, marked, Priority::Leading, limit);
+    /// Gives these rows more and more of their effects, until the table has `limit` lines.
+    fn share(&mut self, timeline: &Timeline<'_>, all: &[(usize, Cells)], limit: usize) {
+        for least in [Priority::Leading, Priority::Ordinary, Priority::Routine] {
+            self.grow(timeline, all, least, limit);
         }
-
-        // The mistake may be earlier, so the suspect gets its last lines only after the rows around it have theirs.
-        let suspect = timeline.suspect().map(|it| it.step);
-        self.expand(timeline, suspect, BRIEF, room * 2 / 3, limit);
-        self.expand(timeline, suspect, MAIN, room / 2, limit);
-        self.grow(timeline, others(NEAREST), Priority::Essential, limit);
-        self.expand(timeline, suspect, MAIN, room * 2 / 3, limit);
-        self.grow(timeline, others(DETAILED), Priority::Essential, limit);
-        self.grow(timeline, others(NEAREST), Priority::Leading, limit);
-        self.expand(timeline, suspect, MAIN, room, limit);
-        self.grow(timeline, others(FIRST), Priority::Essential, limit);
-        self.grow(timeline, others(DETAILED), Priority::Leading, limit);
-        self.expand(timeline, self.runner_up, MAIN, room, limit);
-        self.expand(timeline, suspect, FULL, room, limit);
-
-        for (rows, least) in [
-            (others(FIRST), Priority::Leading),
-            (others(SKETCHED), Priority::Essential),
-            (detailed, Priority::Ordinary),
-            (&all, Priority::Leading),
-            (&all, Priority::Ordinary),
-            (&all, Priority::Routine),
-        ] {
-            self.grow(timeline, rows, least, limit);
-        }
-        for (step, row) in &all {
+        for (step, row) in all {
             if self.height(timeline) >= limit {
                 break;
             }
@@ -132,39 +89,6 @@ impl Table {
             .map(|step| timeline.cells(step));
         rows.map(|row| self.columns.height(&row, Priority::Essential))
             .sum()
-    }
-
-    fn cells(&self, timeline: &Timeline<'_>, step: usize) -> Cells {
-        let mut row = timeline.cells(step);
-        if self.runner_up == Some(step) {
-            row.unchanged = timeline.unchanged(step);
-        }
-        row
-    }
-
-    /// Gives a row as many lines for its effects and unchanged fields as fit, up to `most`.
-    fn expand(
-        &mut self,
-        timeline: &Timeline<'_>,
-        step: Option<usize>,
-        (least, fields): Extent,
-        most: usize,
-        limit: usize,
-    ) {
-        let spare = limit.saturating_sub(self.height(timeline));
-        if spare > 0
-            && let Some(step) = step
-            && let Some(&own) = self.rows.get(&step)
-        {
-            let row = self.cells(timeline, step);
-            let needed =
-                self.columns.height(&row, least) + self.columns.unchanged(&row, fields).len();
-            let height = needed.min(most).min(own.saturating_add(spare));
-            if height > own {
-                self.rows
-                    .insert(step, self.columns.lines(&row, ' ', height).len().max(own));
-            }
-        }
     }
 
     /// Gives each of these rows the lines for its effects up to a priority, if they fit.
@@ -225,7 +149,7 @@ impl Table {
     ) -> impl Iterator<Item = (usize, Vec<StyledLine>)> {
         let loops = timeline.loops(&self.steps());
         self.rows.range(first..).map(move |(&step, &height)| {
-            let row = self.cells(timeline, step);
+            let row = timeline.cells(step);
             let own_loop = loops.iter().find(|it| it.steps.contains(&step));
             let mark = match own_loop.filter(|_| row.style == Style::Plain) {
                 Some(it) if it.steps[0] == step => '┌',
@@ -254,9 +178,32 @@ impl Table {
 }
 
 impl Timeline<'_> {
-    /// Whether a small screen has room for all its rows.
+    /// Whether a small screen has room for all its rows. Other runs are told in [`Exchanges`](super::Exchanges).
     pub fn is_short(&self) -> bool {
-        self.ranked.len() <= DETAILED
+        self.is_short
+    }
+
+    pub(super) fn fits_into_table(&self) -> bool {
+        let (width, height) = SHORT;
+        self.needed_rows().nth(height).is_none()
+            && Table::of_short_run(self, width, 0).height(self) <= height
+    }
+
+    /// The columns that suit these rows.
+    pub(super) fn columns(&self, width: usize, rows: &[Cells]) -> Columns {
+        let last = self.steps[..self.recorded].last();
+        let latest = last.map(|step| milliseconds(step.at)).unwrap_or_default();
+        Columns::new(width, &latest, &self.trace.nodes, rows)
+    }
+
+    /// The row of one step, with all its effects.
+    pub fn row_in_full(&self, step: usize, width: usize) -> Vec<StyledLine> {
+        let row = self.cells(step);
+        let mark = match row.style {
+            Style::Wrong | Style::Suspect => mark(row.style, false),
+            _ => '·',
+        };
+        self.columns(width, &[]).lines(&row, mark, usize::MAX)
     }
 
     /// A table of the most important rows, in at most `height` lines. It has a heading if a line is left.

@@ -1,0 +1,361 @@
+//! Puts an exchange into lines: what set it off, and then each message with its replies.
+
+use std::collections::BTreeSet;
+
+use formats::Time;
+use formats::label::Value;
+use formats::trace::Fate;
+use unicode_width::UnicodeWidthStr;
+
+use super::super::Timeline;
+use super::super::cells::{Cells, Priority, Style, fate, milliseconds, short_ids};
+use super::super::changes::{elide, length};
+use super::super::layout::{Columns, StyledLine, hanging, mark, width};
+use super::super::row::named;
+use super::super::steps::{Input, variant, whole_words};
+use super::abbreviation::{without_echo, without_empty_fields};
+use super::folding::Folds;
+use super::grouping::Grouping;
+use super::similarity::Likeness;
+use crate::text::count;
+
+/// The maximum length of a message.
+const MESSAGE: usize = 250;
+/// An exchange lists this many different messages, and as many replies to each, and responses.
+const LISTED: usize = 8;
+/// It lists this many changes, unless it is a restart or evidence.
+const CHANGES: usize = 4;
+/// The maximum length of a value that a restart forgets.
+const FORGOTTEN: usize = 64;
+/// A reader finds a message that is at most this many exchanges above.
+const NEARBY: usize = 4;
+/// A message that takes more microseconds than this has its time of arrival.
+const SLOW: u64 = 2_000;
+
+/// A part of an exchange. It continues the line before it if it fits there and has a `separator`.
+struct Part {
+    style: Style,
+    text: String,
+    separator: Option<&'static str>,
+    indent: usize,
+}
+
+impl Part {
+    fn new(style: Style, text: String) -> Part {
+        Part {
+            style,
+            text,
+            separator: Some("; "),
+            indent: 1,
+        }
+    }
+}
+
+pub struct Writer<'w> {
+    timeline: &'w Timeline<'w>,
+    grouping: &'w Grouping,
+    folds: &'w Folds,
+    columns: Columns,
+}
+
+impl<'w> Writer<'w> {
+    pub fn new(
+        timeline: &'w Timeline<'w>,
+        grouping: &'w Grouping,
+        folds: &'w Folds,
+        width: usize,
+    ) -> Writer<'w> {
+        Writer {
+            timeline,
+            grouping,
+            folds,
+            columns: timeline.columns(width, &[]),
+        }
+    }
+
+    pub fn lines(&self, exchange: usize) -> Vec<StyledLine> {
+        let first = self.grouping.first(exchange);
+        let row = self.timeline.cells(first);
+        let input = self.short_input(exchange).unwrap_or(row.input.clone());
+        let mut parts = self.local_effects(first, &row);
+        parts.extend(self.messages(exchange));
+        parts.extend(self.repeats(exchange));
+        if self.grouping.last_of_call == Some(first)
+            && let Some(call) = self.timeline.failed_call
+        {
+            let request = &self.timeline.trace.calls[call].request;
+            parts.push(Part {
+                separator: None,
+                ..Part::new(
+                    Style::Wrong,
+                    format!("(the last recorded step that follows from {request})"),
+                )
+            });
+        }
+
+        let room = self.columns.body_width();
+        let input = hanging(&input, room).into_iter();
+        let mut lines = Vec::from_iter(input.map(|text| vec![(row.style, text)]));
+        for part in parts {
+            let text = short_ids(&named(&self.timeline.trace, &part.text));
+            append(&mut lines, &Part { text, ..part }, room);
+        }
+
+        let mark = mark(row.style, self.timeline.steps[first].follows_gap);
+        self.columns.with_margin(&row, mark, lines)
+    }
+
+    /// A message need not be repeated if it is nearby, and no other could be meant.
+    fn short_input(&self, exchange: usize) -> Option<String> {
+        let (trace, steps) = (&self.timeline.trace, &self.timeline.steps);
+        let first = self.grouping.first(exchange);
+        let Input::Message(index) = steps[first].input else {
+            return None;
+        };
+        let cause = self.grouping.cause(self.timeline, exchange)?;
+        let since = (cause..exchange).filter(|other| self.folds.is_shown(*other));
+        let since = Vec::from_iter(since.take(NEARBY + 1));
+        let message = &trace.messages[index];
+        if since.first() != Some(&cause) || since.len() > NEARBY || message.delayed.is_some() {
+            return None;
+        }
+
+        let senders = since
+            .iter()
+            .flat_map(|other| &self.grouping.exchanges[*other]);
+        let sent = senders.flat_map(|step| &steps[*step].sent);
+        let alike = sent.map(|sent| &trace.messages[*sent]).filter(|other| {
+            (other.from, other.to) == (message.from, message.to)
+                && variant(&other.label) == variant(&message.label)
+        });
+        if alike.count() > 1 {
+            return None;
+        }
+
+        let name = match variant(&message.label) {
+            name if name.starts_with(char::is_uppercase) => name,
+            _ => "message",
+        };
+        Some(named(
+            trace,
+            &format!("on {}'s {name}", trace.nodes[message.from]),
+        ))
+    }
+
+    /// What the first step does, apart from sending. Its state is shown only if its messages cannot
+    /// speak for it: if it has no output, meets a fault, or is evidence.
+    fn local_effects(&self, index: usize, row: &Cells) -> Vec<Part> {
+        let (timeline, grouping) = (self.timeline, self.grouping);
+        let step = &timeline.steps[index];
+        let is_in_full =
+            step.is_fault() || grouping.evidence.contains(&index) && step.answered.is_empty();
+        let shows_state = match step.input {
+            _ if is_in_full || !step.has_spoken() => true,
+            Input::Message(message) => timeline.trace.messages[message].delayed.is_some(),
+            _ => step.sent.is_empty(),
+        };
+
+        let statements = timeline.statements(index).into_iter();
+        let mut parts = Vec::from_iter(statements.map(|words| Part::new(Style::Suspect, words)));
+        let mut effects = Vec::new();
+        if shows_state {
+            effects = timeline.changes(index);
+            if step.has_spoken() {
+                effects.retain(|effect| effect.priority < Priority::Routine);
+            }
+        }
+        if step.is_fault() {
+            for effect in effects.iter_mut().skip(1) {
+                effect.text = elide(&effect.text, FORGOTTEN);
+            }
+        }
+        let omitted = if is_in_full {
+            0
+        } else {
+            effects.len().saturating_sub(CHANGES)
+        };
+        effects.truncate(effects.len() - omitted);
+        if grouping.lost_writes.contains(&index) || shows_state && effects.is_empty() {
+            effects.extend(timeline.disk(step));
+        }
+        effects.extend(timeline.responses(step));
+        effects.extend(step.interruption());
+        parts.extend(
+            effects
+                .into_iter()
+                .map(|effect| Part::new(effect.style, effect.text)),
+        );
+
+        if omitted > 0 {
+            parts.push(Part::new(
+                Style::Faint,
+                count(omitted as u64, "more change"),
+            ));
+        }
+        if step.is_idle() && !step.is_fault() {
+            parts.push(Part::new(Style::Faint, "no change, no output".to_owned()));
+        }
+        let printed = row
+            .effects
+            .iter()
+            .filter(|effect| effect.style == Style::Printed);
+        parts.extend(printed.map(|line| Part::new(line.style, line.text.clone())));
+        parts
+    }
+
+    /// Each message of the first step, followed by its replies in the order in which they arrive.
+    fn messages(&self, exchange: usize) -> Vec<Part> {
+        let (steps, messages) = (&self.timeline.steps, &self.timeline.trace.messages);
+        let is_same =
+            |one: &usize, other: &usize| messages[*one].contents == messages[*other].contents;
+        let first = &steps[self.grouping.first(exchange)];
+
+        let (mut parts, mut listed) = (Vec::new(), 0);
+        for copies in first.sent.chunk_by(is_same).take(LISTED) {
+            let request = whole_words(&messages[copies[0]]);
+            let receivers = self.nodes(copies, |sent| messages[sent].to);
+            parts.push(Part {
+                separator: parts.is_empty().then_some(" "),
+                ..self.message(format!("→ {receivers}"), &request, copies)
+            });
+            listed += copies.len();
+
+            let replies = self.replies(exchange, copies);
+            for (place, alike) in replies.chunk_by(is_same).take(LISTED).enumerate() {
+                let reply = without_echo(&whole_words(&messages[alike[0]]), &request);
+                let senders = self.nodes(alike, |sent| messages[sent].from);
+                parts.push(Part {
+                    separator: (place == 0 && alike.len() == replies.len()).then_some("  "),
+                    indent: 3,
+                    ..self.message(format!("← {senders}"), &reply, alike)
+                });
+                listed += alike.len();
+            }
+        }
+
+        let own = self.grouping.exchanges[exchange].iter();
+        let all: usize = own.map(|step| steps[*step].sent.len()).sum();
+        if all > listed {
+            parts.push(Part::new(
+                Style::Faint,
+                count((all - listed) as u64, "more message"),
+            ));
+        }
+        parts
+    }
+
+    fn replies(&self, exchange: usize, requests: &[usize]) -> Vec<usize> {
+        let Grouping {
+            handler,
+            exchange_of,
+            ..
+        } = self.grouping;
+        let handlers = requests.iter().filter_map(|request| handler[*request]);
+        let own = handlers.filter(|step| exchange_of[*step] == exchange);
+        let replies = own.flat_map(|step| &self.timeline.steps[step].sent);
+        let by_arrival = replies.map(|reply| (handler[*reply].unwrap_or(usize::MAX), *reply));
+        BTreeSet::from_iter(by_arrival)
+            .into_iter()
+            .map(|(_, reply)| reply)
+            .collect()
+    }
+
+    fn message(&self, route: String, words: &str, copies: &[usize]) -> Part {
+        let messages = &self.timeline.trace.messages;
+        let words = &without_empty_fields(words);
+        let mut text = format!("{route}: {}", elide(words, MESSAGE));
+        if words.len() > MESSAGE {
+            text += &length(&Value::of(&messages[copies[0]].contents));
+        }
+        let is_hit = copies.iter().any(|copy| !fate(&messages[*copy]).is_empty());
+        Part::new(if is_hit { Style::Fault } else { Style::Output }, text)
+    }
+
+    /// Names a node for each of these messages, with what happened to its message.
+    fn nodes(&self, copies: &[usize], node: impl Fn(usize) -> usize) -> String {
+        let names = copies
+            .iter()
+            .map(|copy| self.timeline.trace.nodes[node(*copy)].as_str());
+        let remarks = Vec::from_iter(copies.iter().map(|copy| self.remark(*copy)));
+        if let [Some(first), _, ..] = &remarks[..]
+            && remarks.iter().all(|remark| *remark == remarks[0])
+        {
+            return format!("{} (all {first})", Vec::from_iter(names).join(" "));
+        }
+
+        let names = names.zip(remarks).map(|(name, remark)| match remark {
+            Some(remark) => format!("{name}({remark})"),
+            None => name.to_owned(),
+        });
+        Vec::from_iter(names).join(" ")
+    }
+
+    fn remark(&self, index: usize) -> Option<String> {
+        let message = &self.timeline.trace.messages[index];
+        // A fault that begins while the message is in flight has its row further down.
+        let blocked = |word: &str, at: Time| {
+            let mut spans = self.timeline.trace.spans.iter();
+            if spans.any(|span| Some(span.events_before) > message.cause && span.from <= at) {
+                format!("{word} at {}", milliseconds(at))
+            } else {
+                word.to_owned()
+            }
+        };
+
+        let remark = match (message.fate, self.grouping.handler[index]) {
+            (Fate::Lost, _) => "lost",
+            (Fate::Cut(at), _) => return Some(blocked("cut", at)),
+            (Fate::NodeDown(at), _) => return Some(blocked("down", at)),
+            (Fate::InFlight, _) => "in flight",
+            (Fate::Delivered(_), None) => "unrecorded",
+            (Fate::Delivered(at), Some(step)) => {
+                let is_slow = at.as_micros().saturating_sub(message.sent.as_micros()) > SLOW;
+                let is_elsewhere = self.grouping.out_of_order.contains(&step)
+                    || self.timeline.follows_failure(step);
+                return (is_slow || is_elsewhere).then(|| format!("at {}", milliseconds(at)));
+            }
+        };
+        Some(remark.to_owned())
+    }
+
+    fn repeats(&self, exchange: usize) -> Option<Part> {
+        let repeats = &self.folds.repeats[exchange];
+        let last = self.grouping.first(*repeats.iter().max()?);
+        let classes = &self.folds.classes;
+        let likenesses = repeats
+            .iter()
+            .map(|other| classes.likeness(exchange, *other));
+        let how = match likenesses.max()? {
+            Likeness::Equal => "",
+            Likeness::OtherNumbers => " with other numbers",
+            Likeness::SameKinds => " with other values or nodes",
+        };
+
+        let steps = &self.timeline.steps[self.grouping.first(exchange)..=last];
+        let has_gap = steps[1..].iter().any(|step| step.follows_gap);
+        let least = if has_gap { "+" } else { "" };
+        let until = milliseconds(self.timeline.steps[last].at);
+        let text = format!("↻ {}{least} more{how} until {until} ms", repeats.len());
+        Some(Part {
+            separator: Some("  "),
+            ..Part::new(Style::Faint, text)
+        })
+    }
+}
+
+fn append(lines: &mut Vec<StyledLine>, part: &Part, room: usize) {
+    if let (Some(separator), Some(last)) = (part.separator, lines.last_mut())
+        && width(last) + separator.len() + part.text.width() <= room
+    {
+        last.push((Style::Plain, separator.to_owned()));
+        last.push((part.style, part.text.clone()));
+        return;
+    }
+
+    for text in hanging(&part.text, room - part.indent) {
+        lines.push(vec![
+            (Style::Plain, " ".repeat(part.indent)),
+            (part.style, text),
+        ]);
+    }
+}
