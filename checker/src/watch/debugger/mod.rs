@@ -1,22 +1,23 @@
-//! A failure as a table with a cursor. This file has what the keys do, `view` the screen, `summary` the words around
+//! A failure as a table with a cursor. This file has what the keys do, `rows` what the cursor
+//! moves through, `view` the screen, `summary` the words around
 //! the table, and `pane` the selected row.
 
 mod pane;
+mod rows;
 mod summary;
 #[cfg(test)]
 mod tests;
 mod view;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 use crossterm::event::KeyCode;
 use formats::analysis::Analysis;
 use formats::order::OrderBy;
-use story::timeline::{ROWS, Table, Timeline};
+use story::timeline::{Exchanges, ROWS, Table, Timeline};
 
 use crate::report::Sources;
-use crate::terminal::plain;
 pub use summary::Summary;
 
 /// The most lines of a row that a key reveals.
@@ -26,8 +27,9 @@ const REVEALED: usize = 3;
 pub struct Debugger {
     timeline: Timeline<'static>,
     sources: Sources,
-    /// An analysis that came while the table was in use.
-    postponed: Option<Analysis>,
+    /// The exchanges of a long run, and those that show their callbacks.
+    exchanges: Option<Exchanges>,
+    open: BTreeSet<usize>,
     table: Table,
     /// The chosen rows, while the table has all.
     chosen: Option<BTreeMap<usize, usize>>,
@@ -50,11 +52,12 @@ impl Debugger {
     /// `None` if the timeline has no rows.
     pub fn new(timeline: Timeline<'static>, sources: Sources) -> Option<Debugger> {
         Some(Debugger {
-            cursor: timeline.starting_point()?,
+            cursor: first_cursor(&timeline)?,
+            exchanges: (!timeline.is_short()).then(|| Exchanges::of(&timeline)),
             table: Table::default(),
             timeline,
             sources,
-            postponed: None,
+            open: BTreeSet::new(),
             chosen: None,
             size: (0, 0),
             top: 0,
@@ -65,23 +68,15 @@ impl Debugger {
         })
     }
 
-    /// Takes in the analysis of its trace. The rows change only until the table is in use.
+    /// Takes in the lines of code of its callbacks.
     pub fn learn(&mut self, analysis: &Analysis) {
         self.sources.learn(analysis);
-        if self.is_in_use || plain::is_on() {
-            self.timeline.learn_call_sites(analysis);
-            self.postponed = Some(analysis.clone());
-        } else {
-            self.timeline.learn(analysis);
-            self.start_over();
-        }
+        self.timeline.learn_call_sites(analysis);
     }
 
     fn start_over(&mut self) {
-        if let Some(analysis) = self.postponed.take() {
-            self.timeline.learn(&analysis);
-        }
-        self.cursor = self.timeline.starting_point().unwrap_or(self.cursor);
+        self.cursor = first_cursor(&self.timeline).unwrap_or(self.cursor);
+        self.open.clear();
         (self.top, self.size) = (0, (0, 0));
         (self.is_in_use, self.chosen) = (false, None);
         self.history.clear();
@@ -100,6 +95,7 @@ impl Debugger {
             KeyCode::End => self.step(isize::MAX),
             KeyCode::Right | KeyCode::Tab => self.pick_field(true),
             KeyCode::Left | KeyCode::BackTab => self.pick_field(false),
+            KeyCode::Char('x') => self.toggle(),
             KeyCode::Char('w') => self.why(),
             KeyCode::Char('u') | KeyCode::Backspace => match self.history.pop() {
                 Some(place) => (self.cursor, self.field) = place,
@@ -121,15 +117,14 @@ impl Debugger {
             _ => return false,
         }
         self.is_in_use = true;
-        self.table.rows.entry(self.cursor).or_insert(REVEALED);
+        self.reveal_cursor();
         true
     }
 
     fn step(&mut self, by: isize) {
-        let steps = Vec::from_iter(self.table.rows.keys().copied());
-        let place = steps
-            .partition_point(|step| *step < self.cursor)
-            .saturating_add_signed(by);
+        let steps = self.steps();
+        let place = steps.iter().position(|step| *step == self.cursor);
+        let place = place.unwrap_or(0).saturating_add_signed(by);
         self.cursor = *steps.get(place).or(steps.last()).unwrap_or(&self.cursor);
         self.field = None;
     }
@@ -163,15 +158,10 @@ impl Debugger {
     }
 
     fn reveal_next(&mut self) {
-        let rows = self.chosen.as_mut().unwrap_or(&mut self.table.rows);
-        let next = self
-            .timeline
-            .shown()
-            .iter()
-            .copied()
-            .find(|step| !rows.contains_key(step));
-        rows.extend(next.map(|step| (step, REVEALED)));
-        self.jump(next, "No other row stands out. Press a for all rows.");
+        let rows = self.steps();
+        let mut ranked = self.timeline.shown().iter().copied();
+        let next = ranked.find(|step| !rows.contains(step));
+        self.jump(next, "No hidden row stands out.");
         self.field = None;
     }
 
@@ -215,9 +205,18 @@ impl Debugger {
         if self.is_in_use {
             self.table.rows = old.rows;
         } else {
-            self.table
-                .fill(&self.timeline, usize::MAX, room.min(3 * ROWS));
-            self.table.rows.entry(self.cursor).or_insert(REVEALED);
+            if self.timeline.is_short() {
+                self.table = Table::of_short_run(&self.timeline, width, room.min(3 * ROWS));
+            }
+            self.reveal_cursor();
         }
     }
+}
+
+/// If time runs out in a long run, its end shows the loop or the state that it is stuck in.
+fn first_cursor(timeline: &Timeline<'_>) -> Option<usize> {
+    if !timeline.is_short() && timeline.has_timed_out() && timeline.suspect().is_none() {
+        return Some(timeline.step_count() - 1);
+    }
+    timeline.starting_point()
 }

@@ -116,6 +116,11 @@ impl Debugger {
             lines.extend(field("Promise", &summary.promise, width));
             lines.extend(field("Scenario", &summary.scenario, width));
         }
+        // A reader who scrolls through the exchanges needs the lines, and sees the faults there.
+        if self.is_in_use && self.has_exchanges() {
+            return lines;
+        }
+
         let faults = [self.timeline.faults(), summary.faults.clone()].concat();
         let faults = field(
             "Faults",
@@ -136,7 +141,7 @@ impl Debugger {
         lines
     }
 
-    /// The code of the marked rows or an invariant to assert, and the hint, which is never cut.
+    /// The code of the marked rows, and the hint, which is never cut.
     pub(super) fn below(&self, summary: &Summary, width: usize, space: Space) -> Vec<String> {
         let hint = field("Hint", &summary.hint, width);
         if space == Space::Cramped {
@@ -145,12 +150,8 @@ impl Debugger {
 
         let mut lines = vec![String::new()];
         lines.extend(self.sources.excerpt(&self.timeline, width));
-        for (label, text) in [
-            ("Observed", self.timeline.observation()),
-            ("Assert", self.timeline.suggested_assertion()),
-        ] {
-            lines.extend(field(label, text.unwrap_or_default(), width));
-        }
+        let observation = self.timeline.observation();
+        lines.extend(field("Observed", observation.unwrap_or_default(), width));
         [lines, hint].concat()
     }
 }

@@ -1,7 +1,5 @@
 use std::borrow::Cow;
 
-use formats::analysis::Sample;
-use formats::selection::features_of_run;
 use formats::trace::Trace;
 use story::words::uncolored;
 use unicode_width::UnicodeWidthStr;
@@ -58,23 +56,10 @@ fn cursor(lines: &[String]) -> usize {
         .unwrap_or_else(|| panic!("{lines:#?}"))
 }
 
-/// An analysis in which every `nth` feature occurs only in failing runs.
-fn analysis(nth: usize) -> Analysis {
-    let mut analysis = Analysis::default();
-    analysis.features = features_of_run(&recorded(LONG));
-    let counts =
-        (0..analysis.features.len()).map(|index| if index % nth == 0 { [0, 9] } else { [90, 1] });
-    analysis.samples.push(Sample {
-        runs: [90, 9],
-        with_feature: counts.collect(),
-    });
-    analysis
-}
-
 #[test]
 fn why_reveals_the_writer_of_the_wrong_value_then_senders_and_undo_returns() {
     let mut debugger = open(LONG);
-    let (first, rows) = (screen(&mut debugger, &[]), debugger.table.rows.len());
+    let (first, rows) = (screen(&mut debugger, &[]), debugger.steps().len());
     debugger.cursor = debugger.timeline.ranked()[0];
     let mut path = vec![debugger.cursor];
     screen(&mut debugger, &[Char('w')]);
@@ -94,7 +79,7 @@ fn why_reveals_the_writer_of_the_wrong_value_then_senders_and_undo_returns() {
             "{sender:?}"
         );
     }
-    assert!(debugger.table.rows.len() > rows);
+    assert!(debugger.steps().len() > rows);
     while let Some(step) = path.pop() {
         debugger.press(Char('u'));
         assert_eq!(debugger.cursor, step);
@@ -124,25 +109,32 @@ fn why_follows_a_field_through_all_its_changes_to_the_start() {
 }
 
 #[test]
-#[ignore = "slow: opens a long run forty times"]
-fn an_analysis_changes_the_rows_unless_the_table_is_in_use() {
-    let mut changed = 0;
-    for nth in 5..25 {
-        let mut debugger = open(LONG);
-        let before = screen(&mut debugger, &[]);
-        debugger.learn(&analysis(nth));
-        let after = screen(&mut debugger, &[]);
-        assert_eq!(debugger.cursor, debugger.timeline.ranked()[0]);
-        assert!(after.last().unwrap().ends_with("Explain."), "{after:#?}");
-        changed += usize::from(after != before);
+fn an_exchange_opens_into_its_callbacks_with_their_state_and_closes_again() {
+    let mut debugger = open(LONG);
+    let closed = screen(&mut debugger, &[Home]);
+    assert!(closed.concat().contains(": Promise"), "{closed:#?}");
+    assert!(!closed.concat().contains("Changes"), "{closed:#?}");
 
-        let mut debugger = open(LONG);
-        let before = screen(&mut debugger, &[Up]);
-        debugger.learn(&analysis(nth));
-        assert_eq!(screen(&mut debugger, &[]), before);
-        assert_eq!(screen(&mut debugger, &[Esc]), after);
-    }
-    assert!(changed > 0);
+    let opened = screen(&mut debugger, &[Char('x'), Down]);
+    assert!(opened[cursor(&opened)].contains("← n"), "{opened:#?}");
+    assert!(
+        opened.concat().contains("Changes   promised"),
+        "{opened:#?}"
+    );
+    assert_eq!(screen(&mut debugger, &[Char('x')]), closed);
+}
+
+#[test]
+fn a_folded_step_gets_a_row_when_the_cursor_is_left_on_it() {
+    let mut debugger = open("leads/timeout");
+    let rows = debugger.steps();
+    screen(&mut debugger, &[Char('a'), Home]);
+    assert!(!rows.contains(&debugger.cursor));
+
+    let lines = screen(&mut debugger, &[Char('a')]);
+    assert!(lines[cursor(&lines)].contains("starts"), "{lines:#?}");
+    screen(&mut debugger, &[Char('x')]);
+    assert_eq!(debugger.steps(), rows);
 }
 
 #[test]
@@ -165,6 +157,7 @@ fn the_cursor_stays_on_a_screen_of_any_size() {
             for key in [
                 Esc,
                 Up,
+                Char('x'),
                 Char('w'),
                 Char('a'),
                 Home,

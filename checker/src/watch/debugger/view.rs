@@ -1,6 +1,7 @@
 //! The screen of a failure: the table between the words of its summary, or above the selected row once it is in use.
 
 use colored::Colorize;
+use story::text::count;
 use story::timeline::{StyledLine, Table};
 
 use super::Debugger;
@@ -34,10 +35,26 @@ impl Debugger {
         let mut lines = above;
         if self.is_in_use {
             let left = height.saturating_sub(lines.len());
-            room = room.min(left - PANE.min(left / 2)).max(1);
+            let pane = if self.has_pane() {
+                PANE.min(left / 2)
+            } else {
+                0
+            };
+            let most = if self.has_exchanges() { left } else { room };
+            room = most.min(left - pane).max(1);
+            below.clear();
         }
-        lines.extend(self.rows(room));
-        if self.is_in_use {
+
+        let (earlier, rows) = self.rows(width, room);
+        if earlier > 0
+            && let Some(empty) = lines.last_mut().filter(|line| line.is_empty())
+        {
+            *empty = format!(" ↑ {}", count(earlier as u64, "earlier row"))
+                .dimmed()
+                .to_string();
+        }
+        lines.extend(rows);
+        if self.has_pane() {
             below = self.pane(width, height.saturating_sub(lines.len()));
         }
         lines.extend(below);
@@ -50,6 +67,13 @@ impl Debugger {
         }
         lines.truncate(height);
         lines
+    }
+
+    /// A closed exchange has no pane, and the end of a long run lists its states itself.
+    fn has_pane(&self) -> bool {
+        let is_end = self.timeline.has_timed_out() && self.cursor + 1 == self.timeline.step_count();
+        let is_complete = self.is_closed(self.cursor) || is_end && self.has_exchanges();
+        self.is_in_use && (!is_complete || self.field.is_some() || !self.remark.is_empty())
     }
 
     /// The most words above and below that leave the table the lines that it needs.
@@ -65,8 +89,17 @@ impl Debugger {
                 self.below(summary, width, space),
             )
         };
+        if self.is_in_use && self.has_exchanges() {
+            return parts(Space::Cramped);
+        }
+
         let (above, below) = parts(Space::Ample);
-        let whole_table = self.timeline.table(width, TALL_TABLE).len();
+        let whole_table = if self.timeline.is_short() {
+            let table = Table::of_short_run(&self.timeline, width, TALL_TABLE);
+            table.lines(&self.timeline).len().min(TALL_TABLE)
+        } else {
+            TALL_TABLE
+        };
         let marked_lines = Table::new(&self.timeline, width).height_of_marked(&self.timeline);
         let choices = [
             (
@@ -87,46 +120,57 @@ impl Debugger {
 
     fn plain_screen(&mut self, summary: &Summary, width: usize) -> Vec<String> {
         self.resize(width, 2 * TALL_TABLE);
-        if self.is_in_use {
+        if self.has_pane() {
             return self.pane(width, usize::MAX);
         }
-        let rows = self
-            .table
-            .rows
-            .keys()
-            .flat_map(|step| sentences(&self.timeline.details(*step), width));
+
+        let steps = if self.is_in_use {
+            vec![self.cursor]
+        } else {
+            self.steps()
+        };
+        let rows = if self.has_exchanges() {
+            let lines = self.lines_of(&steps, width).concat();
+            Vec::from_iter(lines.iter().map(|line| paint(line)))
+        } else {
+            let rows = steps.iter().map(|step| self.timeline.details(*step));
+            Vec::from_iter(rows.flat_map(|row| sentences(&row, width)))
+        };
+        if self.is_in_use {
+            return rows;
+        }
         [
             summary.header.clone(),
             self.above(summary, width, Space::Ample),
-            rows.collect(),
+            rows,
             self.below(summary, width, Space::Ample),
         ]
         .concat()
     }
 
-    /// The part of the table around the cursor. It scrolls as little as it must.
-    fn rows(&mut self, room: usize) -> Vec<String> {
-        let near = self.table.rows.range(..=self.cursor).rev().take(room);
-        let earliest = near.last().map_or(0, |(step, _)| *step);
+    /// The number of rows above the screen, and the lines around the cursor. It scrolls as little
+    /// as it must.
+    fn rows(&mut self, width: usize, room: usize) -> (usize, Vec<String>) {
+        let steps = self.steps();
+        let place_of = |wanted: usize| steps.iter().position(|step| *step == wanted).unwrap_or(0);
+        let selected = place_of(self.cursor);
+        let near = selected.saturating_sub(room)..steps.len().min(selected + room);
         let mut lines: Vec<(usize, StyledLine)> = Vec::new();
-        for (step, row) in self
-            .table
-            .rows_from(&self.timeline, earliest)
-            .take(2 * room)
-        {
-            lines.extend(row.into_iter().map(|line| (step, line)));
+        for (place, row) in near.clone().zip(self.lines_of(&steps[near], width)) {
+            lines.extend(row.into_iter().map(|line| (place, line)));
         }
 
-        let position = |wanted: usize| lines.partition_point(|(step, _)| *step < wanted);
-        let cursor = position(self.cursor)..position(self.cursor + 1);
-        let mut first = position(self.top)
+        let position = |wanted: usize| lines.partition_point(|(place, _)| *place < wanted);
+        let cursor = position(selected)..position(selected + 1);
+        let mut first = position(place_of(self.top))
             .min(lines.len().saturating_sub(room))
             .max(cursor.end.saturating_sub(room))
             .min(cursor.start);
         while (1..cursor.start).contains(&first) && lines[first].0 == lines[first - 1].0 {
             first += 1;
         }
-        self.top = lines.get(first).map_or(0, |(step, _)| *step);
+        let earlier = lines.get(first).map_or(0, |(place, _)| *place);
+        self.top = steps.get(earlier).copied().unwrap_or(0);
 
         let visible = lines.iter().enumerate().skip(first).take(room);
         let mut visible = Vec::from_iter(visible.map(|(index, (_, line))| {
@@ -137,7 +181,7 @@ impl Debugger {
             }
         }));
         visible.resize(room.min(lines.len()), String::new());
-        visible
+        (earlier, visible)
     }
 }
 

@@ -196,14 +196,14 @@ impl Timeline<'_> {
         Columns::new(width, &latest, &self.trace.nodes, rows)
     }
 
-    /// The row of one step, with all its effects.
-    pub fn row_in_full(&self, step: usize, width: usize) -> Vec<StyledLine> {
+    /// The row of a step in an open exchange, with the effects that fit into `height` lines.
+    pub fn opened_row(&self, step: usize, width: usize, height: usize) -> Vec<StyledLine> {
         let row = self.cells(step);
         let mark = match row.style {
             Style::Wrong | Style::Suspect => mark(row.style, false),
             _ => '·',
         };
-        self.columns(width, &[]).lines(&row, mark, usize::MAX)
+        self.columns(width, &[]).lines(&row, mark, height)
     }
 
     /// A table of the most important rows, in at most `height` lines. It has a heading if a line is left.

@@ -12,6 +12,8 @@ struct Generator {
     random: u64,
     /// The number of different values in messages. With few, many exchanges repeat.
     variety: usize,
+    /// One in this many spontaneous steps is a crash.
+    calm: usize,
     in_flight: BTreeMap<(Time, usize), usize>,
 }
 
@@ -30,13 +32,14 @@ pub fn random_run(seed: u64) -> Trace {
             chart: None,
         },
         random: seed,
+        calm: if seed == 0 { 2 } else { 24 },
         variety: [1, 3, 1000][seed as usize % 3],
         in_flight: BTreeMap::new(),
     };
     for node in 0..nodes {
         run.event(node, EventKind::Start).state = Some("Node { value: 0 }".to_owned());
     }
-    let length = if seed == 0 { 4_000 } else { 20 << (seed % 5) };
+    let length = if seed == 0 { 1_000 } else { 20 << (seed % 5) };
     for _ in 0..length {
         run.step();
     }
@@ -80,7 +83,7 @@ impl Generator {
         }
 
         let node = self.below(self.trace.nodes.len());
-        match self.below(24) {
+        match self.below(self.calm) {
             0 => {
                 self.event(node, EventKind::Crash { lost: &[] });
                 self.callback(node, EventKind::Restart);
