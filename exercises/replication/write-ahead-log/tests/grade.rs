@@ -55,12 +55,12 @@ fn reads_match_the_appends(sim: &Run) {
         let mut rest = list.0.iter();
         for record in parts.iter().flat_map(|&(part, durable)| &part[..durable]) {
             assert_kept!("durable records survive", rest.any(|it| it == record), blame() =>
-                "Expected {}; got {list:?}.", describe(&parts));
+                "{}", mismatch(&parts, list));
         }
         assert_kept!("no record is invented", list.0.iter().all(|it| appended.contains(&it)), blame() =>
-            "Expected {}; got {list:?}.", describe(&parts));
+            "{}", mismatch(&parts, list));
         assert_kept!("the log has no gaps or leftovers", consists_of(&list.0, &parts), blame() =>
-            "Expected {}; got {list:?}.", describe(&parts));
+            "{}", mismatch(&parts, list));
         parts = vec![(&list.0, list.0.len())];
     }
 }
@@ -71,6 +71,75 @@ fn consists_of(list: &[Record], parts: &[(&[Record], usize)]) -> bool {
     };
     let mut rests = (durable..=part.len()).filter_map(|kept| list.strip_prefix(&part[..kept]));
     rests.any(|rest| consists_of(rest, later))
+}
+
+/// Both lists if they are short. Otherwise, their lengths and their first difference.
+fn mismatch(parts: &[(&[Record], usize)], list: &Records) -> String {
+    const SHORT: usize = 200;
+    let whole = format!("Expected {}; got {list:?}.", describe(parts));
+    if whole.len() <= SHORT {
+        return whole;
+    }
+
+    let least: usize = parts.iter().map(|(_, durable)| durable).sum();
+    let most: usize = parts.iter().map(|(part, _)| part.len()).sum();
+    let count = if least == most {
+        least.to_string()
+    } else {
+        format!("{least} to {most}")
+    };
+
+    let (index, expected) = first_difference(&list.0, parts);
+    let actual = list.0.get(index);
+    let bytes = expected
+        .into_iter()
+        .flatten()
+        .zip(actual.into_iter().flatten());
+    let offset = bytes.take_while(|(one, other)| one == other).count();
+    format!(
+        "Expected a log of length {count}; got {}. The first difference is at index {index}: \
+         expected {}, got {}.",
+        list.0.len(),
+        excerpt(expected, offset),
+        excerpt(actual, offset)
+    )
+}
+
+/// How many records of the list the parts can explain, and the record that must follow those.
+fn first_difference<'p>(
+    list: &[Record],
+    parts: &[(&'p [Record], usize)],
+) -> (usize, Option<&'p Record>) {
+    let Some((&(part, durable), later)) = parts.split_first() else {
+        return (0, None);
+    };
+    let common = part
+        .iter()
+        .zip(list)
+        .take_while(|(one, other)| one == other)
+        .count();
+    let choices = (durable..=common).map(|kept| {
+        let (index, expected) = first_difference(&list[kept..], later);
+        (
+            kept + index,
+            expected.or(part.get(kept).filter(|_| index == 0)),
+        )
+    });
+    choices
+        .max_by_key(|(index, _)| *index)
+        .unwrap_or((common, part.get(common)))
+}
+
+/// The size of a record, and a few of its bytes from `offset` on.
+fn excerpt(record: Option<&Record>, offset: usize) -> String {
+    let Some(record) = record else {
+        return "the end of the log".to_owned();
+    };
+    let bytes = Vec::from_iter(record.iter().skip(offset).take(4));
+    format!(
+        "{} bytes with {bytes:02x?} at offset {offset}",
+        record.len()
+    )
 }
 
 fn describe(parts: &[(&[Record], usize)]) -> String {

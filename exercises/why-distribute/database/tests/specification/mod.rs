@@ -188,6 +188,8 @@ fn any_key(g: &mut Generator<Database>) -> String {
     if letter < 'n' {
         letter.to_string()
     } else {
+        // In a story, a key like `n1` would pass for a node.
+        let letter = if letter == 'n' { 'x' } else { letter };
         format!("{letter}{}", g.key() % SMALL_NUMBERS)
     }
 }
