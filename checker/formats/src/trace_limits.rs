@@ -4,7 +4,7 @@
 use crate::trace::{Gap, Trace, TraceEvent, TraceEventKind};
 
 /// The most events, messages and calls together.
-const ITEMS: usize = 4_000;
+const ITEMS: usize = 12_000;
 /// The most nodes, spans, nodes in a span, and timers or lost keys in an event.
 const LIST: usize = 64;
 /// The maximum size of a node's name, in bytes.
@@ -12,7 +12,7 @@ const NODE_NAME: usize = 32;
 /// The maximum size of any other text.
 const TEXT: usize = 4 * 1024;
 /// The maximum size of all those texts together.
-const ALL_TEXTS: usize = 512 * 1024;
+const ALL_TEXTS: usize = 2 * 1024 * 1024;
 
 /// Whether a class report can show this trace as a table. A chart replaces the table.
 pub fn fits(trace: &Trace) -> bool {

@@ -11,13 +11,14 @@ use crate::sanitize::LONGEST;
 use checker::report::{Report, in_full};
 use runner::grading::outcome::{Crash, Outcome, ScenarioResult};
 use story::can_be_drawn;
+use story::text::count;
 use story::words::uncolored;
 
 /// Reports show a story of this many bytes whole, even after the remarks that a finding puts above it.
 const ROOM: usize = LONGEST - 512;
 
-/// The limit on [`comparison_cost`]. It allows a thousand states of 500 bytes.
-const COMPARISONS: usize = 1 << 28;
+/// The limit on [`comparison_cost`]. It allows two thousand states of 1,000 bytes.
+const COMPARISONS: usize = 1 << 31;
 
 /// The story of a failure, with its hint.
 pub fn describe(report: &Report<'_>, result: &ScenarioResult) -> String {
@@ -25,26 +26,41 @@ pub fn describe(report: &Report<'_>, result: &ScenarioResult) -> String {
     if trace_mut(&mut result.outcome).is_some_and(|trace| is_usable(trace)) {
         // An inconsistency that we have not thought of must not end the grading of a class.
         let table = catch_unwind(AssertUnwindSafe(|| text(report, &result)));
-        if let Some(table) = table.ok().filter(|it| it.len() <= ROOM) {
-            return table;
+        if let Ok(table) = table {
+            return without_middle(table);
         }
     }
 
     if let Some(trace) = trace_mut(&mut result.outcome) {
         trace_limits::strip(trace);
     }
-    let whole = text(report, &result);
-    if whole.len() <= ROOM {
-        return whole;
+    without_middle(text(report, &result))
+}
+
+/// Reports would cut off the end of a long story, which has the failure and the hint.
+fn without_middle(story: String) -> String {
+    if story.len() <= ROOM {
+        return story;
     }
 
-    // Reports cut off the end, so the hint moves to the top.
-    result.hint.clear();
-    let story = text(report, &result);
-    match whole.strip_prefix(&story) {
-        None | Some("") => whole,
-        Some(hint) => format!("{}\n\n{story}", hint.trim_start_matches('\n')),
-    }
+    let lines = Vec::from_iter(story.lines());
+    let head = fitting(lines.iter(), ROOM / 4);
+    let tail = lines.len() - fitting(lines.iter().rev(), ROOM * 2 / 3);
+    let remark = format!("[{} left out]", count((tail - head) as u64, "line"));
+    [&lines[..head], &[&remark], &lines[tail..]]
+        .concat()
+        .join("\n")
+}
+
+/// How many of these lines fit into `room` bytes.
+fn fitting<'t>(lines: impl Iterator<Item = &'t &'t str>, room: usize) -> usize {
+    let mut used = 0;
+    lines
+        .take_while(|line| {
+            used += line.len() + 1;
+            used <= room
+        })
+        .count()
 }
 
 /// The trace of a failure, if it has one.
@@ -70,7 +86,7 @@ fn is_usable(trace: &Trace) -> bool {
         && comparison_cost(trace) <= COMPARISONS
 }
 
-/// The squares of the sizes of all states, because finding a change can compare every element of a set with every other.
+/// The squares of the sizes of all states, because finding a change reads a value again at each level of nesting.
 fn comparison_cost(trace: &Trace) -> usize {
     let after = trace.events.iter().filter_map(|it| it.state.as_ref());
     let before = trace.events.iter().filter_map(|it| match &it.gap {
@@ -150,12 +166,12 @@ mod tests {
         let damages: [fn(&mut Trace); 7] = [
             |trace| {
                 trace.events[0].state = Some("x".repeat(4_000));
-                trace.events.resize(100, trace.events[0].clone());
+                trace.events.resize(200, trace.events[0].clone());
             },
             |trace| trace.nodes.clear(),
             |trace| trace.nodes[0] = "n".repeat(100),
             |trace| trace.events[0].state = Some("x".repeat(5_000)),
-            |trace| trace.events.resize(5_000, trace.events[0].clone()),
+            |trace| trace.events.resize(13_000, trace.events[0].clone()),
             |trace| trace.events.extend(trace.events.clone()),
             |trace| trace.messages[0].cause = Some(trace.events.len() - 1),
         ];
@@ -200,7 +216,10 @@ mod tests {
             broken: "long ".repeat(4_000),
             ..recorded()
         });
-        assert!(text.contains(HINT) && text.ends_with("left out]"), "{text}");
+        assert!(
+            text.ends_with(HINT) && text.contains("lines left out]"),
+            "{text}"
+        );
     }
 
     #[test]
