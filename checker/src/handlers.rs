@@ -10,6 +10,7 @@ use course::model::{Exercise, Kind};
 use course::rust_source::functions::{functions, without_tests};
 use course::rust_source::lexer::tokens;
 use formats::order::OrderBy;
+use runner::stub::bare;
 use story::escape::visible;
 use walkdir::WalkDir;
 
@@ -40,6 +41,8 @@ struct Function {
     patterns: Vec<Pattern>,
     /// The names of the functions that it calls.
     calls: BTreeSet<String>,
+    /// Its lines, from `start` on.
+    lines: Vec<String>,
 }
 
 /// The pattern of a match arm or of a `let`.
@@ -59,6 +62,23 @@ pub fn provided_sources(exercise: &Exercise) -> Vec<PathBuf> {
         paths.push(exercise.code_folder().join("src").join("given"));
     }
     paths
+}
+
+/// Whether a path, as the compiler reports it, belongs to the exercise's provided code or suite, or
+/// to a library.
+pub fn is_provided(exercise: &Exercise, file: &str) -> bool {
+    // The folder is `exercises/CHAPTER/ID`.
+    let root = exercise.folder.ancestors().nth(3).unwrap_or(Path::new(""));
+    let mut provided = provided_sources(exercise);
+    provided.extend([
+        exercise.folder.join("tests"),
+        exercise.code_folder().join("tests"),
+        root.join("checker"),
+        PathBuf::from("/rustc"),
+    ]);
+    provided
+        .iter()
+        .any(|folder| root.join(file).starts_with(folder))
 }
 
 impl Handlers {
@@ -108,6 +128,11 @@ impl Handlers {
             let calls = words.windows(2).filter(|pair| pair[1] == "(");
             self.0.push(Function {
                 name: function.name,
+                lines: function
+                    .lines
+                    .clone()
+                    .map(|line| source_line(line).text)
+                    .collect(),
                 start: source_line(*function.lines.start()),
                 patterns: patterns(words, &|word| source_line(numbers[start + word])),
                 calls: calls.map(|pair| pair[0].to_owned()).collect(),
@@ -141,9 +166,57 @@ impl Handlers {
         }
         methods.iter().map(|it| &it.start).collect()
     }
+
+    /// Like [`Handlers::find`], but never in a function that is still as in one of the `stubs`. Such
+    /// a function passes its input on, so this has the first lines of the reader's functions that it calls.
+    pub fn find_own(&self, method: &str, input: &str, stubs: &[String]) -> Vec<&SourceLine> {
+        let stubs = Vec::from_iter(stubs.iter().map(|stub| bare(stub)));
+        let (supplied, own): (Vec<&Function>, Vec<&Function>) =
+            self.0.iter().partition(|function| {
+                let code = bare(&function.lines.join("\n"));
+                stubs.iter().any(|stub| stub.contains(&code))
+            });
+
+        let mut found = Vec::new();
+        for line in self.find(method, input) {
+            let Some(arm) = supplied.iter().find_map(|function| function.arm_at(line)) else {
+                found.push(line);
+                continue;
+            };
+            let words = Vec::from_iter(tokens(&arm).map(|token| &arm[token.span]));
+            let is_called = |name: &str| words.windows(2).any(|pair| pair == [name, "("]);
+            let called = own.iter().filter(|function| is_called(&function.name));
+            found.extend(called.map(|function| &function.start));
+        }
+        let mut seen = BTreeSet::new();
+        found.retain(|line| seen.insert((&line.file, line.line)));
+        found
+    }
 }
 
 impl Function {
+    /// If this line is in the function, the code from there to the next pattern. For its first line,
+    /// the whole body.
+    fn arm_at(&self, line: &SourceLine) -> Option<String> {
+        let first = line.line.checked_sub(self.start.line)?;
+        if line.file != self.start.file || first >= self.lines.len() {
+            return None;
+        }
+        if first == 0 {
+            return Some(self.lines[1..].join("\n"));
+        }
+
+        let starts = self
+            .patterns
+            .iter()
+            .filter_map(|pattern| pattern.variants.first());
+        let next = starts
+            .map(|(_, start)| start.line - self.start.line)
+            .filter(|start| *start > first)
+            .min();
+        Some(self.lines[first..next.unwrap_or(self.lines.len())].join("\n"))
+    }
+
     /// The patterns that fit these names best, up to the first without a guard. Outer names come first, and count more than
     /// inner ones.
     fn matching(&self, names: &[&str]) -> Vec<(&Pattern, &SourceLine)> {
@@ -298,6 +371,29 @@ fn tick(timer: Timer) {
             let found = Vec::from_iter(found.map(|it| format!("{}:{}", it.file, it.line)));
             assert_eq!(found.join(" "), expected, "{input}");
         }
+    }
+
+    #[test]
+    fn supplied_code_leads_to_the_function_that_the_reader_wrote_or_to_nothing() {
+        let stub = "fn on_message() { match message {
+                Ask => send(Answer),
+                Answer => on_answer(),
+            } }
+            fn on_request() {
+                on_call()
+            }
+            fn on_answer() { todo!() }
+            fn on_call() { todo!() }";
+        let mut handlers = Handlers::default();
+        handlers.add("node", &stub.replace("todo!()", "loop {}"));
+        let lines = |method, input| {
+            let found = handlers.find_own(method, input, &[stub.to_owned()]);
+            Vec::from_iter(found.iter().map(|found| found.line))
+        };
+
+        assert_eq!(lines("on_message", "Answer"), [8]);
+        assert_eq!(lines("on_request", "HowMuch"), [9]);
+        assert!(lines("on_message", "Ask").is_empty());
     }
 
     #[test]

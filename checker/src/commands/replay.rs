@@ -129,7 +129,7 @@ pub fn replay_or_debug(
             }
             if let Some(shown) = grading::primary_failure(exercise, &results).or(assertion.as_ref())
             {
-                bar.say("Comparing the failure with other runs".to_owned());
+                bar.say("Finding the lines of code".to_owned());
                 analysis = block_on(grader::analyze(
                     &suite,
                     exercise,

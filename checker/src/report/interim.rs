@@ -1,4 +1,5 @@
-//! What `run` shows during a long grading: its progress, and the first failure.
+//! What `run` shows during a long grading: its progress, and what the first failure is. Only the
+//! report tells its story.
 //!
 //! Both depend on the machine's speed, so they go to standard error, and the report stays the same.
 
@@ -6,7 +7,6 @@ use std::cell::{Cell, RefCell};
 use std::time::{Duration, Instant};
 
 use runner::grading::{Event, ScenarioResult};
-use story::timeline::Timeline;
 use story::words::uncolored;
 
 use super::bar::Bar;
@@ -97,18 +97,10 @@ fn in_brief(failure: &ScenarioResult) -> Vec<String> {
         return title;
     };
 
-    let timeline = story.trace.as_ref().and_then(Timeline::of);
-    let panic = story.place.as_ref().filter(|_| told == Told::Panic);
     let brief = Brief {
         title,
         broken: (told.labels(story.run).1, &story.broken),
-        place: panic.map_or_else(String::new, |place| {
-            format!("{}:{}", place.file, place.line)
-        }),
         faults: &story.faults,
-        timeline: timeline.as_ref(),
-        charted: story.trace.as_ref().filter(|trace| trace.chart.is_some()),
-        table: &story.diagram,
         ..Brief::default()
     };
     // Colors are chosen for standard output.

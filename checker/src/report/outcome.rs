@@ -12,6 +12,7 @@ use course::manifest::read_patience;
 use course::model::Exercise;
 use runner::grading::outcome::{Crash, Kind, Outcome, Stuck};
 use runner::grading::{ScenarioResult, assertions, plan_of};
+use runner::stub::stubs_of;
 
 /// The right end of the headline: the kind of outcome, unless it is a broken promise.
 pub fn headline(outcome: &Outcome) -> String {
@@ -129,14 +130,7 @@ fn commands(report: &Report<'_>, result: &ScenarioResult) -> Vec<String> {
     if report.next == Next::Elsewhere || !has_plan(&result.outcome) {
         return Vec::new();
     }
-    let Report { root, exercise, .. } = *report;
-    let command = if assertions::is_story(result) {
-        let plan = exercise.relative(root, &plan_of(root, exercise, result));
-        format!("cargo checker replay {} --plan {plan}", exercise.id)
-    } else {
-        replay_command(exercise, &result.test)
-    };
-    let mut lines = verbatim("Replay", &command);
+    let mut lines = verbatim("Replay", &command_to_replay(report, result));
     if let Some(picture) = &result.picture {
         lines.extend(verbatim(
             "Picture",
@@ -145,6 +139,17 @@ fn commands(report: &Report<'_>, result: &ScenarioResult) -> Vec<String> {
     }
     lines.push(String::new());
     lines
+}
+
+/// The command that shows a failure or a broken assertion again.
+pub(super) fn command_to_replay(report: &Report<'_>, result: &ScenarioResult) -> String {
+    let Report { root, exercise, .. } = *report;
+    if assertions::is_story(result) {
+        let plan = exercise.relative(root, &plan_of(root, exercise, result));
+        format!("cargo checker replay {} --plan {plan}", exercise.id)
+    } else {
+        replay_command(exercise, &result.test)
+    }
 }
 
 /// The hint of a failure, or nothing. A panic message already says what is wrong, and hints are not about other outcomes.
@@ -204,7 +209,7 @@ fn not_deterministic(report: &Report<'_>, difference: &Difference) -> Vec<String
         lines.extend(handler(report, method, input));
     }
 
-    lines.extend(field("Run", &difference.run));
+    lines.extend(field("Found by", &difference.run));
     lines.push(String::new());
     lines.extend(paragraph(NOT_DETERMINISTIC_ADVICE));
     lines
@@ -239,9 +244,14 @@ fn handler(report: &Report<'_>, method: &str, input: &str) -> Vec<String> {
         return Vec::new();
     }
 
+    // In an incident, the code that was handed out has the bug.
+    let course = course::read(report.root)
+        .ok()
+        .filter(|_| report.exercise.given_file().is_none());
+    let stubs = course.map_or_else(Vec::new, |course| stubs_of(&course, report.exercise));
     let handlers = Handlers::read(report.root, report.exercise);
     let mut lines = Vec::new();
-    for found in handlers.find(method, input) {
+    for found in handlers.find_own(method, input, &stubs) {
         let label = if lines.is_empty() { "Where" } else { "Or" };
         lines.extend(verbatim(label, &format!("{}:{}", found.file, found.line)));
         lines.extend(field("", &found.text));
@@ -253,7 +263,7 @@ fn circumstances(report: &Report<'_>, stuck: &Stuck) -> Vec<String> {
     let fields = [
         ("Given", &stuck.with),
         ("At", &stuck.at),
-        ("Run", &stuck.run),
+        ("Found by", &stuck.run),
     ];
     fields
         .into_iter()

@@ -3,22 +3,23 @@
 use std::borrow::Cow;
 use std::io::{self, IsTerminal};
 
+use colored::Colorize;
 use formats::analysis::Analysis;
 use formats::record::{READABLE_FAULTS, Run, Story};
 use formats::{chart, diagram};
 
 use super::layout::{LABELED, WIDTH, field, item, labeled, paragraph, verbatim};
 use super::source::Sources;
-use super::story_parts::{
-    INDENT, chart_lines, fold_similar_calls, fold_similar_faults, paint, sentences,
-};
+use super::story_parts::{INDENT, chart_lines, fold_similar_faults, paint, sentences};
 use super::{Brief, Next};
+use crate::handlers::is_provided;
 use crate::terminal::plain;
 use course::model::{Exercise, Kind};
 use runner::grading::Outcome;
 use runner::grading::outcome::Crash;
 use story::can_be_drawn;
-use story::timeline::{Table, Timeline};
+use story::operations::Operations;
+use story::timeline::{Exchanges, Table, Timeline};
 use story::words::lead_in;
 
 #[doc(hidden)]
@@ -29,7 +30,7 @@ pub use super::story_parts::{
 /// How much of a run is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Detail {
-    /// The rows that matter most.
+    /// The callbacks of a short run, or the exchanges of a long one.
     Rows,
     /// The same, after the diagram of the messages.
     Diagram,
@@ -106,7 +107,7 @@ pub(super) fn opening(story: &Story, told: Told) -> Vec<String> {
     lines
 }
 
-/// What follows the [`opening`], with the rows and the lines of code of an analysis.
+/// What follows the [`opening`], with the lines of code of an analysis.
 pub(super) fn analyzed(
     exercise: &Exercise,
     story: &Story,
@@ -121,6 +122,8 @@ pub(super) fn analyzed(
     if let Some(place) = &story.place {
         let label = if told == Told::Promise {
             "Checked"
+        } else if is_provided(exercise, &place.file) {
+            "Raised at"
         } else {
             "Where"
         };
@@ -137,22 +140,13 @@ pub(super) fn analyzed(
         Detail::All => story.faults.clone(),
         Detail::Rows | Detail::Diagram => fold_similar_faults(&story.faults),
     };
-    let (operations, most) = if is_short {
-        // A list that is too long to read only needs to show its kind.
-        let is_readable = faults.len() <= READABLE_FAULTS;
-        let most = if is_readable {
-            READABLE_FAULTS
-        } else {
-            READABLE_FAULTS / 2
-        };
-        (fold_similar_calls(&story.operations), most)
-    } else {
-        (story.operations.clone(), LISTED)
-    };
+    let operations = Operations::of(story).items;
+    // The rows below have every fault.
+    let most = if is_short { READABLE_FAULTS } else { LISTED };
     let count = faults.len() + operations.len();
     lines.extend(paragraph(&lead_in(story, exercise.kind != Kind::Function)));
     lines.extend(list(&faults, 1, count, most));
-    lines.extend(list(&operations, faults.len() + 1, count, most));
+    lines.extend(list(&operations, faults.len() + 1, count, LISTED));
     let width = width(next);
     let wide = width.map_or(WIDTH, |width| width.max(WIDTH));
     if let Some((trace, chart)) = story.trace.as_ref().zip(story.chart()) {
@@ -172,7 +166,7 @@ pub(super) fn analyzed(
         && (timeline.is_none() || detail == Detail::Diagram && !plain::is_on())
     {
         lines.push(String::new());
-        let diagram = diagram(story, width, analysis);
+        let diagram = diagram(story, width);
         lines.extend(
             diagram
                 .iter()
@@ -181,19 +175,33 @@ pub(super) fn analyzed(
     }
     if let Some(timeline) = timeline {
         let timeline = pointing(exercise, timeline);
-        if is_short {
-            let mut table = Table::new(&timeline, wide);
-            table.fill(&timeline, usize::MAX, SHORT_TABLE);
-            lines.push(String::new());
-            lines.extend(table_lines(&timeline, &table, wide));
-        } else {
-            let broken = (told.labels(story.run).1, &*story.broken);
-            lines.extend(rows(&timeline, broken, wide, detail));
+        let Rows {
+            lines: rows,
+            omissions,
+        } = rows(&timeline, wide, detail, is_short);
+        let mut below = Vec::new();
+        if !omissions.is_empty() {
+            below.extend(labeled("Not shown", &omissions.join("; "), wide));
         }
+        if timeline.has_timed_out() {
+            let states = timeline.states().into_iter();
+            let states = Vec::from_iter(states.map(|(node, state)| format!("{node}: {state}")));
+            below.extend(labeled("End state", &states.join("\n"), wide));
+        }
+        // By now, a terminal has scrolled past the beginning.
+        if rows.len() > SHORT_TABLE + 1 && next != Next::Elsewhere {
+            let brief = Brief {
+                broken: (told.labels(story.run).1, &story.broken),
+                ..Brief::default()
+            };
+            below.extend(brief.lines(WIDTH, 3));
+        }
+        lines.push(String::new());
+        lines.extend(rows);
 
-        let mut below = timeline
-            .observation()
-            .map_or_else(Vec::new, |text| field("Observed", text));
+        if let Some(text) = timeline.observation() {
+            below.extend(field("Observed", text));
+        }
         // A submission or a sabotaged copy is not the code in the exercise's folder.
         if next != Next::Elsewhere {
             let mut sources = Sources::of_story(exercise, story, told == Told::Panic);
@@ -205,20 +213,12 @@ pub(super) fn analyzed(
                     .zip(&code)
                     .flat_map(|(label, line)| verbatim(label, line)),
             );
-            if let Some(invariant) = timeline.suggested_assertion() {
-                below.extend(field(
-                    "Assert",
-                    &format!("{invariant}; see {ASSERTIONS_PAGE}"),
-                ));
-            }
         }
         lines.extend(below.first().map(|_| String::new()));
         lines.extend(below);
     }
     lines
 }
-
-const ASSERTIONS_PAGE: &str = "\"What a node can use\" in the book";
 
 /// A timeline has a suspect only if its nodes are the reader's work.
 pub(crate) fn pointing<'t>(exercise: &Exercise, timeline: Timeline<'t>) -> Timeline<'t> {
@@ -240,41 +240,54 @@ fn table_lines(timeline: &Timeline<'_>, table: &Table, width: usize) -> Vec<Stri
         .collect()
 }
 
-/// The rows of a run, and what its nodes knew in the end if the rows do not show it.
-fn rows(
-    timeline: &Timeline<'_>,
-    broken: (&str, &str),
-    width: usize,
-    detail: Detail,
-) -> Vec<String> {
-    let steps = match detail {
-        Detail::All => Vec::from_iter(0..timeline.step_count()),
-        Detail::Rows | Detail::Diagram => timeline.shown().iter().copied().take(REPORTED).collect(),
-    };
-    let table = Table::whole(timeline, width, steps.into_iter());
-    let lines = table_lines(timeline, &table, width);
-    let mut below = Vec::new();
-    if table.has_gap(timeline) {
-        let states = timeline.states().into_iter();
-        let states: Vec<String> = states
-            .map(|(node, state)| format!("{node}: {state}"))
-            .collect();
-        below.extend(labeled("End state", &states.join("\n"), width));
-    }
-    // By now, a terminal has scrolled past the beginning.
-    if lines.len() + below.len() > SCREEN {
-        let brief = Brief {
-            broken,
-            ..Brief::default()
-        };
-        below.extend(brief.lines(WIDTH, 3));
-    }
-    let parts = [lines, below];
-    let parts = parts.into_iter().filter(|part| !part.is_empty());
-    parts
-        .flat_map(|part| [String::new()].into_iter().chain(part))
-        .collect()
+/// The lines that tell a run, and what they leave out.
+struct Rows {
+    lines: Vec<String>,
+    omissions: Vec<String>,
 }
+
+fn rows(timeline: &Timeline<'_>, width: usize, detail: Detail, is_short: bool) -> Rows {
+    let table = if detail == Detail::All {
+        Table::whole(timeline, width, 0..timeline.step_count())
+    } else if timeline.is_short() {
+        Table::of_short_run(
+            timeline,
+            width,
+            if is_short { SHORT_TABLE } else { usize::MAX },
+        )
+    } else {
+        return exchanges(timeline, width);
+    };
+    Rows {
+        lines: table_lines(timeline, &table, width),
+        omissions: Vec::new(),
+    }
+}
+
+fn exchanges(timeline: &Timeline<'_>, width: usize) -> Rows {
+    let exchanges = Exchanges::of(timeline);
+    let mut lines = Vec::from_iter(
+        paragraph(LEGEND)
+            .iter()
+            .map(|line| line.dimmed().to_string()),
+    );
+    for exchange in exchanges.shown() {
+        lines.extend(
+            exchanges
+                .lines(timeline, exchange, width)
+                .iter()
+                .map(|line| paint(line)),
+        );
+    }
+    Rows {
+        lines,
+        omissions: exchanges.omissions(timeline),
+    }
+}
+
+const LEGEND: &str = "\
+Each row has its time in ms, what a node sends (→), and the replies (←) in order of arrival. \
+Fields that a reply echoes are omitted, as are empty nested ones.";
 
 /// Numbers `texts` from `first` on, in a list that ends with `last`. A flood can leave thousands, which nobody reads.
 fn list(texts: &[String], first: usize, last: usize, most: usize) -> Vec<String> {
@@ -288,21 +301,15 @@ fn list(texts: &[String], first: usize, last: usize, most: usize) -> Vec<String>
 const LISTED: usize = 30;
 /// The lines of the table in a short report.
 const SHORT_TABLE: usize = 18;
-/// The number of rows in a long report, unless it has all.
-const REPORTED: usize = 16;
-/// So many lines of rows leave the rest of a story on a small screen.
-const SCREEN: usize = 12;
 /// The maximum width of a diagram or a chart in a wide terminal, in columns.
 pub const WIDEST: usize = 120;
 
-/// The diagram as the suite drew it, or drawn again if the terminal has more room or there is an analysis.
-fn diagram(story: &Story, width: Option<usize>, analysis: &Analysis) -> Vec<String> {
+/// The diagram as the suite drew it, or drawn again if the terminal has more room.
+fn diagram(story: &Story, width: Option<usize>) -> Vec<String> {
     let room = width.map_or(0, |width| width.min(WIDEST) - INDENT.len());
     match &story.trace {
-        Some(trace)
-            if (room > diagram::WIDTH || !analysis.samples.is_empty()) && can_be_drawn(trace) =>
-        {
-            diagram::draw_analyzed(trace, room, analysis)
+        Some(trace) if room > diagram::WIDTH && can_be_drawn(trace) => {
+            diagram::draw_within(trace, room)
         }
         _ => story.diagram.clone(),
     }
@@ -330,7 +337,6 @@ mod tests {
 
     #[test]
     fn a_wide_terminal_gets_a_wide_diagram_up_to_a_point() {
-        let diagram = |story: &Story, width| diagram(story, width, &Analysis::default());
         let mut story = recorded("five-nodes");
         let widest = |lines: &[String]| lines.iter().map(|line| line.chars().count()).max();
         assert_eq!(diagram(&story, None), story.diagram);

@@ -3,7 +3,7 @@
 use colored::Colorize;
 use formats::chart;
 use formats::record::READABLE_FAULTS;
-use formats::released::record_text::{kind_of_call, kind_of_fault};
+use formats::released::record_text::kind_of_fault;
 use formats::trace::Trace;
 
 use super::layout::labeled;
@@ -87,30 +87,6 @@ pub fn sentences(row: &Details, width: usize) -> Vec<String> {
     lines
 }
 
-/// If there are more than a few calls, each stands for the later ones of its variant.
-pub fn fold_similar_calls(calls: &[String]) -> Vec<String> {
-    const FEW: usize = 4;
-    if calls.len() <= FEW {
-        return calls.to_vec();
-    }
-    fold_by_kind(calls, kind_of_call)
-}
-
-fn fold_by_kind<'t, Kind: PartialEq>(
-    texts: &'t [String],
-    kind_of: fn(&'t str) -> Kind,
-) -> Vec<String> {
-    let mut groups: Vec<(Kind, &String, usize)> = Vec::new();
-    for text in texts {
-        let kind = kind_of(text);
-        match groups.iter_mut().find(|(other, ..)| *other == kind) {
-            Some((.., more)) => *more += 1,
-            None => groups.push((kind, text, 0)),
-        }
-    }
-    groups.into_iter().map(with_count).collect()
-}
-
 fn with_count<Kind>((_, first, more): (Kind, &String, usize)) -> String {
     match more {
         0 => first.clone(),
@@ -123,5 +99,13 @@ pub fn fold_similar_faults(faults: &[String]) -> Vec<String> {
     if faults.len() <= READABLE_FAULTS {
         return faults.to_vec();
     }
-    fold_by_kind(faults, kind_of_fault)
+    let mut groups: Vec<(Vec<&str>, &String, usize)> = Vec::new();
+    for fault in faults {
+        let kind = kind_of_fault(fault);
+        match groups.iter_mut().find(|(other, ..)| *other == kind) {
+            Some((.., more)) => *more += 1,
+            None => groups.push((kind, fault, 0)),
+        }
+    }
+    groups.into_iter().map(with_count).collect()
 }

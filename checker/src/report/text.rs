@@ -5,9 +5,9 @@ use formats::analysis::Analysis;
 use formats::cost_note::CostNote;
 use formats::record::{Effort, Explored, Extent, Run};
 
-use super::layout::{WIDTH, field, hanging, paragraph, row};
+use super::layout::{WIDTH, field, hanging, paragraph, row, verbatim};
 use super::observation::Observation;
-use super::outcome::{has_plan, headline, in_detail, replay_command};
+use super::outcome::{command_to_replay, has_plan, headline, in_detail, replay_command};
 use super::story::{Told, opening};
 use super::{Activities, CompilerWarnings, Detail, FullReport, Next, Report, debrief};
 use course::book;
@@ -124,12 +124,28 @@ fn ran(
     lines
 }
 
-/// The story of a broken assertion, followed by an empty line if there is one.
+/// A broken assertion, followed by an empty line if there is one. A report tells only one story,
+/// so beside a failure, this has only the conflicting statements.
 fn broken_assertion(report: &FullReport<'_>) -> Vec<String> {
-    match &report.result.assertion {
-        Some(story) => [failure(report, story, Detail::Rows), vec![String::new()]].concat(),
-        None => Vec::new(),
-    }
+    let (Some(result), Graded::Ran(results)) = (&report.result.assertion, report.graded) else {
+        return Vec::new();
+    };
+    let has_other_story =
+        primary_failure(report.exercise, results).is_some_and(|told| has_plan(&told.outcome));
+
+    let mut lines = match runner::grading::story(&result.outcome) {
+        Some(story) if has_other_story => {
+            let headline = Observation::of(story, Told::Promise).headline;
+            let headline = hanging("! ", "  ", &headline, WIDTH).into_iter();
+            let mut lines = Vec::from_iter(headline.map(|line| line.yellow().to_string()));
+            lines.extend(story.broken.lines().flat_map(paragraph));
+            lines.extend(verbatim("Replay", &command_to_replay(report, result)));
+            lines
+        }
+        _ => failure(report, result, Detail::Rows),
+    };
+    lines.push(String::new());
+    lines
 }
 
 /// The result of `run --scenario`, which has no score, and unlocks nothing.
@@ -305,7 +321,7 @@ pub fn failure(report: &Report<'_>, result: &ScenarioResult, detail: Detail) -> 
     analyzed_failure(report, result, detail, &Analysis::default())
 }
 
-/// Like [`failure`], with the rows and the lines of code of an analysis.
+/// Like [`failure`], with the lines of code of an analysis.
 pub fn analyzed_failure(
     report: &Report<'_>,
     result: &ScenarioResult,

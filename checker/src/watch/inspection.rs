@@ -51,6 +51,10 @@ impl Inspection {
         self.debugger.is_some() && (self.wants_call || !self.has_chart())
     }
 
+    pub fn has_exchanges(&self) -> bool {
+        self.has_table() && self.debugger.as_ref().is_some_and(Debugger::has_exchanges)
+    }
+
     pub fn is_in_use(&self) -> bool {
         self.wants_call || self.debugger.as_ref().is_some_and(|it| it.is_in_use)
     }

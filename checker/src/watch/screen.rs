@@ -198,6 +198,10 @@ impl Screen<'_> {
             _ => vec!["Press any other key to return.".to_owned()],
         };
 
+        let inspection = self.verdict.inspection.as_ref();
+        if *self.view == View::Verdict && inspection.is_some_and(|shown| shown.has_exchanges()) {
+            status.insert(status.len().min(1), "x open".to_owned());
+        }
         if has_more {
             status.insert(status.len().min(1), "↓ more".to_owned());
         }

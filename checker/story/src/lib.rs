@@ -5,6 +5,7 @@
 pub mod escape;
 pub mod layout;
 pub mod observation;
+pub mod operations;
 pub mod picture;
 pub mod text;
 pub mod timeline;

@@ -3,6 +3,8 @@
 use formats::record::{Run, Story};
 use formats::released::FaultSummary;
 
+use crate::operations::Operations;
+
 const NUMBERS: [&str; 11] = [
     "no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten",
 ];
@@ -27,13 +29,7 @@ fn faults_in(line: &str) -> usize {
 /// The sentence before a story's list of faults and operations.
 pub fn lead_in(story: &Story, faults_are_possible: bool) -> String {
     let faults = story.faults.iter().map(|line| faults_in(line)).sum();
-    let operations = match &story.trace {
-        // Not all calls of a script are listed.
-        Some(trace) if story.plan.operations.is_empty() && !story.operations.is_empty() => {
-            trace.calls.len()
-        }
-        _ => story.operations.len(),
-    };
+    let operations = Operations::of(story).count;
     match story.run {
         Run::Answer => "Your answer:".to_owned(),
         Run::Written => plan(faults),

@@ -23,7 +23,6 @@ mod moments;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use crate::analysis::Analysis;
 use crate::event::EventKind;
 pub use crate::label::condense;
 use crate::label::{fit, shorten};
@@ -57,18 +56,12 @@ pub fn draw(trace: &Trace) -> Vec<String> {
 /// Draws `trace` like [`draw`], in rows of at most `width` columns, but never less than [`WIDTH`]. With many nodes, a
 /// larger width leaves more room for labels.
 pub fn draw_within(trace: &Trace, width: usize) -> Vec<String> {
-    draw_analyzed(trace, width, &Analysis::default())
-}
-
-/// Like [`draw_within`], with the suspects of an analysis.
-#[doc(hidden)]
-pub fn draw_analyzed(trace: &Trace, width: usize, analysis: &Analysis) -> Vec<String> {
     if let Some(chart) = &trace.chart {
         let is_broken = trace.violation.is_some();
         return chart::draw(chart, is_broken, width.max(WIDTH), chart::HEIGHT);
     }
     let moments = moments(trace);
-    let mut chosen = choose(trace, &moments, analysis);
+    let mut chosen = choose(trace, &moments);
     let shown = shown(trace, chosen.iter().map(|index| &moments[*index]));
     let layout = Layout::new(trace, &shown, width.max(WIDTH));
     // A row shows nothing if none of its nodes has a column.
@@ -120,7 +113,7 @@ pub fn draw_analyzed(trace: &Trace, width: usize, analysis: &Analysis) -> Vec<St
 pub fn drawn(trace: &Trace) -> (BTreeSet<usize>, BTreeSet<usize>) {
     let moments = moments(trace);
     let (mut events, mut messages) = (BTreeSet::new(), BTreeSet::new());
-    for index in choose(trace, &moments, &Analysis::default()) {
+    for index in choose(trace, &moments) {
         let Moment { event, what, .. } = &moments[index];
         if let What::Event(..) | What::Disk { .. } = what {
             events.insert(*event);

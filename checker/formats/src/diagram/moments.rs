@@ -182,12 +182,8 @@ pub(super) fn has_ended(trace: &Trace, span: &TraceSpan) -> bool {
 }
 
 /// Returns the places of the moments that get a row.
-pub(super) fn choose(
-    trace: &Trace,
-    moments: &[Moment<'_>],
-    analysis: &Analysis,
-) -> BTreeSet<usize> {
-    let chosen = most_telling(trace, moments, analysis);
+pub(super) fn choose(trace: &Trace, moments: &[Moment<'_>]) -> BTreeSet<usize> {
+    let chosen = most_telling(trace, moments);
     // Saying that three rows are missing takes almost as much room as showing them.
     if moments.len() <= MOST.min(chosen.len().max(ENOUGH) + 3) {
         return (0..moments.len()).collect();
@@ -195,8 +191,8 @@ pub(super) fn choose(
     chosen
 }
 
-fn most_telling(trace: &Trace, moments: &[Moment<'_>], analysis: &Analysis) -> BTreeSet<usize> {
-    let selection = Selection::of(trace, analysis);
+fn most_telling(trace: &Trace, moments: &[Moment<'_>]) -> BTreeSet<usize> {
+    let selection = Selection::of(trace, &Analysis::default());
     let mut calls = BTreeSet::from_iter(
         (0..trace.calls.len()).filter(|call| !is_check(trace.calls[*call].client)),
     );

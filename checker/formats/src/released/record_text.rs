@@ -25,14 +25,6 @@ pub fn is_call(step: &str) -> bool {
         .any(|start| step.starts_with(start))
 }
 
-/// What one of a story's operations shares with all others of its variant.
-#[inline]
-pub fn kind_of_call(call: &str) -> &str {
-    let request = call.split_once('`').map(|(_, request)| request);
-    let variant = request.and_then(|request| request.split(['(', ' ', '`']).next());
-    variant.unwrap_or(call)
-}
-
 /// What one of a story's faults shares with those that differ only in their numbers.
 #[inline]
 pub fn kind_of_fault(fault: &str) -> Vec<&str> {

@@ -1,11 +1,11 @@
-//! Describes callbacks without their values, so that those of different runs can be compared.
+//! Describes callbacks without their values, so that the unusual ones of a run stand out.
 //!
 //! A *feature* is the hash of a statement such as "an `Accept` that was overtaken makes `accepted` go down".
 
 use std::collections::BTreeMap;
 use std::hash::Hasher;
 
-use crate::callbacks::{Callback, callbacks};
+use crate::callbacks::Callback;
 use crate::event::EventKind;
 use crate::hash::Fnv;
 use crate::label::Value;
@@ -98,11 +98,6 @@ pub fn features(trace: &Trace, callbacks: &[Callback<'_>]) -> Vec<Vec<u64>> {
         all.push(features);
     }
     all
-}
-
-/// Returns the features of all callbacks of a run, in ascending order.
-pub fn features_of_run(trace: &Trace) -> Vec<u64> {
-    distinct(features(trace, &callbacks(trace)).concat())
 }
 
 /// Returns the numbers in order, each once.

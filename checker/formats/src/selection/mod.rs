@@ -1,4 +1,4 @@
-//! Ranks what happened in a run by how much it says about the failure. Tables and diagrams show as much as they have room for.
+//! Ranks what happened in a run by how much it says about the failure. Diagrams and figures show as much as they have room for.
 //!
 //! The callback that broke the promise comes first. Then three lists take turns, so that none crowds out the others: the
 //! evidence of the failure, the faults, and the `suspects`.
@@ -10,7 +10,6 @@ mod suspects;
 
 pub use blame::Blame;
 pub use cited::{Cited, cited, listed_calls, singled_out};
-pub use features::features_of_run;
 
 use crate::analysis::Analysis;
 use crate::callbacks::{Callback, callbacks};
@@ -40,7 +39,7 @@ pub struct Selection<'t> {
 }
 
 impl<'t> Selection<'t> {
-    /// Ranks a run. With an empty analysis, it is compared only with itself.
+    /// Ranks a run. If the analysis has a failed call, only what follows from that call counts.
     pub fn of(trace: &'t Trace, analysis: &Analysis) -> Selection<'t> {
         let callbacks = callbacks(trace);
         let blame = Blame::of(trace, &callbacks);

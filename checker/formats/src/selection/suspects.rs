@@ -1,4 +1,4 @@
-//! Scores callbacks by what distinguishes a program's failing runs from its passing ones, and by what stands out in their own run.
+//! Scores callbacks by what stands out in their run.
 
 use std::collections::BTreeMap;
 
@@ -9,8 +9,6 @@ use crate::callbacks::Callback;
 use crate::event::EventKind;
 use crate::trace::{Fate, Trace, is_check};
 
-/// The most points for the comparison with other runs. Each of the other signs gives up to one.
-const STATISTICS: f64 = 6.0;
 /// What is left of a callback's closeness to the failure after one more message, timer or change.
 const DECAY: f64 = 0.85;
 /// What a callback loses for each earlier suspect with its kind of input, and once more if that has its shape.
@@ -28,7 +26,6 @@ pub fn rank(
     analysis: &Analysis,
 ) -> Vec<usize> {
     let [toward, onward] = closeness(trace, callbacks, blame);
-    let ochiai = ochiai(analysis);
     let (mut counts, mut latest) = (BTreeMap::<u64, usize>::new(), BTreeMap::new());
     features
         .iter()
@@ -48,15 +45,9 @@ pub fn rank(
             .max()
             .unwrap_or(0);
         let is_new_since_fault = latest.get(shape).is_none_or(|event| *event < last_fault);
-        let (mut is_new, mut suspicion) = (false, 0.0_f64);
+        let mut is_new = false;
         for feature in features {
-            let is_first = latest.insert(*feature, callback.event).is_none();
-            let own = analysis
-                .features
-                .binary_search(feature)
-                .map_or(0.0, |index| ochiai[index]);
-            suspicion = suspicion.max(if is_first { own } else { own * DECAY });
-            is_new |= is_first;
+            is_new |= latest.insert(*feature, callback.event).is_none();
         }
         let changes = callback.before != callback.after && !callback.before.is_empty();
         let is_quiet = !changes && callback.sent.is_empty() && !callback.has_note;
@@ -86,8 +77,7 @@ pub fn rank(
             }
             _ => {
                 let rarity = (counts[shape] as f64).sqrt().recip();
-                STATISTICS * suspicion * suspicion
-                    + rarity
+                rarity
                     + toward[number]
                     + onward[number]
                     + signs.iter().filter(|it| **it).count() as f64
@@ -119,20 +109,6 @@ pub fn is_hit(trace: &Trace, callback: &Callback<'_>) -> bool {
             .iter()
             .any(|it| trace.messages[*it].fate == Fate::Lost)
         || callback.is_write_lost
-}
-
-/// The Ochiai coefficient of each feature, summed over the samples and scaled so that the highest is 1. It is high if most
-/// failing runs have the feature, and most runs with the feature fail. The run that is shown counts as one more failing run.
-fn ochiai(analysis: &Analysis) -> Vec<f64> {
-    let mut sums = vec![0.0; analysis.features.len()];
-    for sample in &analysis.samples {
-        for (sum, counts) in sums.iter_mut().zip(&sample.with_feature) {
-            let (passed, failed) = (f64::from(counts[0]), f64::from(counts[1]) + 1.0);
-            *sum += failed / ((f64::from(sample.runs[1]) + 1.0) * (passed + failed)).sqrt();
-        }
-    }
-    let highest = sums.iter().copied().fold(f64::MIN_POSITIVE, f64::max);
-    sums.iter().map(|sum| sum / highest).collect()
 }
 
 /// How directly each callback leads to the failure, and how directly it follows from a cited call, from 0 to 1.

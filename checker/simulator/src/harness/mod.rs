@@ -108,15 +108,9 @@ pub(crate) fn report_costs(lines: &str) {
 
 /// Replaces the features in the file with their analysis.
 fn write_analysis(experiment: &dyn Experiment, order: &Order, file: &Path) {
-    let text = std::fs::read_to_string(file).unwrap_or_default();
-    let features = text.lines().filter_map(|line| line.parse().ok());
-    analyze(experiment, order, features.collect(), &|analysis| {
-        // If this fails, the story is shown without its analysis.
-        let _ = std::fs::write(
-            file,
-            formats::json::write_analysis(analysis).unwrap_or_default(),
-        );
-    });
+    let analysis = formats::json::write_analysis(&analyze(experiment, order));
+    // If this fails, the story is shown without its analysis.
+    let _ = std::fs::write(file, analysis.unwrap_or_default());
 }
 
 /// Reports the verdict of `judge`. If the scenario passes and a trace is wanted, it comes from `passing`.

@@ -1,9 +1,6 @@
 //! The analysis that follows a failure.
 
-use std::cell::RefCell;
-
 use formats::analysis::Analysis;
-use formats::selection::{Item, Selection, features_of_run};
 
 use super::{SALT, broken};
 use crate::examine::{Experiment, Order, Which, analyze};
@@ -16,17 +13,10 @@ pub(super) fn analysis(experiment: &dyn Experiment, story: &Story) -> Analysis {
         salt: SALT,
         is_untrusted: false,
     };
-    let (features, last) = (
-        features_of_run(story.trace.as_ref().unwrap()),
-        RefCell::default(),
-    );
-    analyze(experiment, &order, features, &|it| {
-        drop(last.replace(it.clone()))
-    });
-    last.take()
+    analyze(experiment, &order)
 }
 
-/// Now and then it ignores a message, and nothing in that one run makes this callback stand out.
+/// Now and then it ignores a message.
 #[derive(Debug, Default)]
 struct Careless {
     sent: u64,
@@ -52,7 +42,7 @@ impl Node for Careless {
 }
 
 #[test]
-fn what_only_failing_runs_do_comes_first_and_has_its_lines() {
+fn a_callback_has_the_lines_that_used_its_context() {
     let pair = scenario(|_| Careless::default())
         .nodes(2)
         .faults(Faults::none().duplication(0.001));
@@ -66,18 +56,6 @@ fn what_only_failing_runs_do_comes_first_and_has_its_lines() {
     let story = broken(&experiment);
     let found = analysis(&experiment, &story);
     assert_eq!(found, analysis(&experiment, &story));
-    let is_first = |analysis| {
-        let Selection {
-            callbacks, ranked, ..
-        } = Selection::of(story.trace.as_ref().unwrap(), analysis);
-        matches!(ranked[0], Item::Callback(it) if callbacks[it].before == callbacks[it].after)
-    };
-    assert_eq!(
-        [&Analysis::default(), &found].map(is_first),
-        [false, true],
-        "{:?}",
-        found.samples
-    );
     let sites = found
         .call_sites
         .iter()
