@@ -1,7 +1,8 @@
 //! Records what happens, if a trace is wanted.
 //!
 //! The trace of a long run keeps the first 2,000 events, the callbacks of the last 1,000, and up to
-//! 12 stretches of 250 where a fault begins or ends. It also keeps every call, crash and restart,
+//! 12 stretches of 250 where a fault begins or ends, and as many where a call arrives.
+//! It also keeps every call, crash and restart,
 //! and at most 30,000 messages. The field `gap` marks where events are missing. After the first
 //! gap, states and messages are truncated to 16 KiB each, within a total of 8 MiB for the middle of
 //! the run and 8 MiB for the end.
@@ -21,7 +22,8 @@ use formats::order::OrderBy;
 /// The number of messages after which a trace takes only those that a fault hits, and those of recorded callbacks. A long
 /// run can have millions.
 const MESSAGES: usize = 10_000;
-/// After the beginning of a long run, this many events are recorded when a fault begins or ends, this many times.
+/// After the beginning of a long run, this many events are recorded when a fault begins or ends, this many times,
+/// and as often when a call arrives.
 const WINDOW: usize = 250;
 const WINDOWS: usize = 12;
 /// This many events are recorded before each statement of a broken assertion.
@@ -47,6 +49,7 @@ pub(crate) struct Recorder {
     /// How many more events to record in a row, so that a message storm does not fill the memory.
     events_left: usize,
     windows_left: usize,
+    call_windows_left: usize,
     /// `None` until something has been left out.
     bytes_left: Option<usize>,
     bytes_seen: usize,
@@ -92,6 +95,7 @@ impl Recorder {
             open: Vec::new(),
             events_left: events,
             windows_left: WINDOWS,
+            call_windows_left: WINDOWS,
             bytes_left: None,
             bytes_seen: 0,
             spare_bytes: SPARE_BYTES,
@@ -112,6 +116,7 @@ impl Recorder {
     pub fn reach(&mut self, events: u64, now: u64, limits: &Limits) {
         if let Some((start, end)) = limits.traced_period {
             self.windows_left = 0;
+            self.call_windows_left = 0;
             self.events_left = if (start..=end).contains(&now) {
                 limits.traced_events
             } else {
@@ -178,6 +183,14 @@ impl Recorder {
             matches!(what, Deliver { message } if self.trace.messages[message].delayed.is_some());
         if is_late || matches!(what, Heal) {
             self.open_window();
+        }
+        // Heartbeats can use up the beginning of a run before its calls arrive.
+        if matches!(what, Request { .. })
+            && self.events_left < WINDOW / 2
+            && self.call_windows_left > 0
+        {
+            self.call_windows_left -= 1;
+            self.events_left = WINDOW;
         }
         // Events that stories mention are always recorded, however long the run was.
         let is_outcome = matches!(what, Reply { .. } | Violation { .. });
