@@ -142,7 +142,8 @@ fn counterexample(outcome: &Outcome) -> Option<String> {
     else {
         return None;
     };
-    let mut kinds: Vec<&str> = story.plan.faults.iter().map(Fault::noun).collect();
+    let planned = story.plan.faults.iter().filter(|fault| fault.is_injected());
+    let mut kinds: Vec<&str> = planned.map(Fault::noun).collect();
     if kinds.is_empty() && !story.faults.is_empty() {
         kinds = scripted_faults(story);
     }

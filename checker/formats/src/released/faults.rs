@@ -96,6 +96,12 @@ impl plan::Fault {
         Fault::from(self).length()
     }
 
+    /// Returns whether something goes wrong. Otherwise, the entry only sets the size of the cluster.
+    #[doc(hidden)]
+    pub fn is_injected(&self) -> bool {
+        !matches!(Fault::from(self), Fault::ClusterSize { .. })
+    }
+
     /// Names the fault without its nodes, times and numbers: `a lost message`.
     #[doc(hidden)]
     pub fn noun(&self) -> &'static str {

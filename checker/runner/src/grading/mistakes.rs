@@ -348,10 +348,10 @@ pub fn text(mistakes: &[Mistake]) -> serde_json::Result<String> {
 
 /// The faults in the story: those of its plan, and those that the check makes itself, which only the trace has.
 pub(super) fn faults(story: &Story) -> BTreeSet<Family> {
-    let planned = story.plan.faults.iter().map(Fault::family);
+    let planned = story.plan.faults.iter().filter(|fault| fault.is_injected());
     let spans = story.trace.iter().flat_map(|trace| &trace.spans);
     let seen = spans.map(|span| span.what.family());
-    planned.chain(seen).collect()
+    planned.map(Fault::family).chain(seen).collect()
 }
 
 /// Each word once, in alphabetical order.
