@@ -6,6 +6,7 @@ use formats::trace::Trace;
 
 use super::layout::{LABELED, labeled};
 use super::story_parts::{chart_lines, fold_similar_faults, paint};
+use story::observation::readable;
 use story::text::wrap;
 use story::timeline::Timeline;
 
@@ -220,6 +221,7 @@ fn list(label: &str, items: &[String], width: usize, room: usize) -> Vec<String>
 /// A text without as many calls of its history as it takes to fit. The call that is marked as wrong stays. The remark on the
 /// calls that are not listed is only for a full report.
 pub fn abridged(text: &str, width: usize, room: usize) -> String {
+    let text = readable(text);
     let mut lines = Vec::from_iter(text.lines().filter(|line| !other_calls::is_remark(line)));
     let is_other_call = |line: &&str| is_listed_call(line) && !is_marked_call(line);
     while lines.len() > room || wrap(&lines.join("\n"), width).len() > room {

@@ -18,6 +18,7 @@ use course::model::{Exercise, Kind};
 use runner::grading::Outcome;
 use runner::grading::outcome::Crash;
 use story::can_be_drawn;
+use story::observation::readable;
 use story::operations::Operations;
 use story::timeline::{Exchanges, Table, Timeline};
 use story::words::lead_in;
@@ -103,7 +104,7 @@ pub fn told(
 pub(super) fn opening(story: &Story, told: Told) -> Vec<String> {
     let (promise, broken) = told.labels(story.run);
     let mut lines = promise.map_or_else(Vec::new, |label| field(label, &story.promise));
-    lines.extend(field(broken, &story.broken));
+    lines.extend(field(broken, &readable(&story.broken)));
     lines
 }
 
@@ -286,8 +287,8 @@ fn exchanges(timeline: &Timeline<'_>, width: usize) -> Rows {
 }
 
 const LEGEND: &str = "\
-Each row has its time in ms, what a node sends (→), and the replies (←) in order of arrival. \
-Fields that a reply echoes are omitted, as are empty nested ones.";
+Times are in ms. Replies (←) follow their message (→) in order of arrival, without the fields \
+that they echo. Empty nested fields are omitted.";
 
 /// Numbers `texts` from `first` on, in a list that ends with `last`. A flood can leave thousands, which nobody reads.
 fn list(texts: &[String], first: usize, last: usize, most: usize) -> Vec<String> {

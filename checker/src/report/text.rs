@@ -2,6 +2,7 @@
 
 use colored::{Color, Colorize};
 use formats::analysis::Analysis;
+use formats::assertion::BrokenAssertion;
 use formats::cost_note::CostNote;
 use formats::record::{Effort, Explored, Extent, Run};
 
@@ -138,7 +139,11 @@ fn broken_assertion(report: &FullReport<'_>) -> Vec<String> {
             let headline = Observation::of(story, Told::Promise).headline;
             let headline = hanging("! ", "  ", &headline, WIDTH).into_iter();
             let mut lines = Vec::from_iter(headline.map(|line| line.yellow().to_string()));
-            lines.extend(story.broken.lines().flat_map(paragraph));
+            if let Some(trace) = &story.trace
+                && let Some(broken) = BrokenAssertion::of(trace)
+            {
+                lines.extend(broken.account(&trace.nodes).lines().flat_map(paragraph));
+            }
             lines.extend(verbatim("Replay", &command_to_replay(report, result)));
             lines
         }

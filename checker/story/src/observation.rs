@@ -2,8 +2,15 @@
 
 use formats::assertion::BrokenAssertion;
 use formats::evidence::{Evidence, FailureKind};
-use formats::released::is_listed_call;
+use formats::released::{compared_values, is_listed_call};
 use formats::trace::Trace;
+
+use crate::timeline::elide;
+
+/// A line of a check's message with more characters than this is shortened.
+const LONGEST: usize = 600;
+/// A long value keeps this many characters at each end, and on each side of its first difference.
+const CONTEXT: usize = 40;
 
 /// What a check saw.
 #[derive(Debug, PartialEq, Eq)]
@@ -42,6 +49,7 @@ impl Observed {
             return observed;
         }
 
+        let message = readable(message);
         let lines = Vec::from_iter(message.lines());
         let is_listed = |line: &&str| is_listed_call(line);
         let (opening, rest) = lines.split_at(
@@ -78,4 +86,51 @@ fn only_wrong_answer(trace: &Trace) -> Option<String> {
         call.response.as_ref()?
     );
     (!sentence.contains('…')).then_some(sentence)
+}
+
+/// The message of a check. Of two long values that it compares, only the first difference stays.
+pub fn readable(message: &str) -> String {
+    if message.lines().all(|line| line.len() <= LONGEST) {
+        return message.to_owned();
+    }
+
+    let mut shorter = message.to_owned();
+    if let Some(values) = compared_values(message) {
+        let pairs = message[values[0].clone()]
+            .chars()
+            .zip(message[values[1].clone()].chars());
+        let common = pairs.take_while(|(one, other)| one == other).count();
+        for value in values.into_iter().rev() {
+            shorter.replace_range(value.clone(), &around(&message[value], common));
+        }
+    }
+    Vec::from_iter(shorter.lines().map(|line| elide(line, LONGEST))).join("\n")
+}
+
+/// Both ends of a value, and the part around the character at `place`.
+fn around(value: &str, place: usize) -> String {
+    let before = String::from_iter(value.chars().take(place));
+    elide(&before, 2 * CONTEXT) + &elide(&value[before.len()..], 2 * CONTEXT)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn long_values_keep_their_first_difference() {
+        let [one, other] = ["é", "x"]
+            .map(|odd| format!("{:?}", [vec!["7"; 500], vec![odd], vec!["7"; 500]].concat()));
+        for message in [
+            format!("Expected n0 to have {one}; it has {other}."),
+            format!("assertion `left == right` failed\n  left: {one}\n right: {other}"),
+        ] {
+            let short = readable(&message);
+            assert!(short.len() < LONGEST, "{short}");
+            assert!(
+                short.contains("\"é\"") && short.contains("\"x\""),
+                "{short}"
+            );
+        }
+    }
 }

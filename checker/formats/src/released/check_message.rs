@@ -5,6 +5,8 @@
 //!
 //! [`Evidence`]: crate::evidence::Evidence
 
+use std::ops::Range;
+
 use crate::event::EventKind;
 use crate::evidence::Dependency;
 use crate::trace::{Trace, TraceCall};
@@ -145,4 +147,16 @@ pub fn is_listed_call(line: &str) -> bool {
 /// Returns whether it is the wrong call of that list.
 pub fn is_marked_call(line: &str) -> bool {
     line.trim_start().starts_with(WRONG)
+}
+
+/// Returns where a message has the two lists or structs that it compares, each from its first
+/// bracket on. It knows `Expected A; got B`, and the message of `assert_eq!`.
+#[inline]
+pub fn compared_values(message: &str) -> Option<[Range<usize>; 2]> {
+    let middle = message.find("\n right: ").or_else(|| message.find("; "))?;
+    let start = |from: usize, until: usize| Some(from + message[from..until].find(['[', '{'])?);
+    Some([
+        start(0, middle)?..middle,
+        start(middle, message.len())?..message.len(),
+    ])
 }

@@ -14,7 +14,9 @@ pub mod other_calls;
 pub mod record_notes;
 pub mod record_text;
 
-pub use check_message::{CheckMessage, expected_and_actual, is_listed_call, is_marked_call};
+pub use check_message::{
+    CheckMessage, compared_values, expected_and_actual, is_listed_call, is_marked_call,
+};
 pub use difference::Side;
 pub use failure::{mark_as_unsafe, take_unsafe_mark};
 pub use fault_summary::FaultSummary;

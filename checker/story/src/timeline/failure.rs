@@ -1,21 +1,11 @@
-//! What a failure is about: its call, its nodes, and the state that they wait in.
+//! What a failure is about: its call, and the steps and nodes that it can depend on.
 
 use std::collections::BTreeSet;
 
 use formats::evidence::Evidence;
-use formats::label::Value;
 
 use super::Timeline;
-use super::cells::short_ids;
-use super::changes::{elide, fields, plain};
-use super::row::named;
-use super::steps::{Input, timers};
-
-/// The state of this many nodes is shown.
-const NODES: usize = 5;
-/// The characters of the first node's state, and of each other's.
-const FIRST_STATE: usize = 450;
-const OTHER_STATE: usize = 260;
+use super::steps::Input;
 
 impl Timeline<'_> {
     /// Whether the promise broke at the end of the run, rather than in a callback.
@@ -89,91 +79,4 @@ impl Timeline<'_> {
         }
         connected
     }
-
-    /// The names and the last states of some nodes: those that the failure names, those that an
-    /// unanswered call has reached, and otherwise any.
-    pub fn states(&self) -> Vec<(String, String)> {
-        let reached = self.steps_of_waiting_call().into_iter().rev();
-        let mut nodes = self.blame.nodes.clone();
-        nodes.extend(reached.filter_map(|step| self.steps[step].node));
-        if nodes.is_empty() {
-            nodes.extend(0..self.trace.nodes.len());
-        }
-        let mut seen = BTreeSet::new();
-        nodes.retain(|node| seen.insert(*node));
-
-        let states = nodes.iter().enumerate().filter_map(|(place, node)| {
-            let room = if place == 0 { FIRST_STATE } else { OTHER_STATE };
-            let name = named(&self.trace, &self.trace.nodes[*node]);
-            Some((name, self.last_state(*node, room)?))
-        });
-        states.take(NODES).collect()
-    }
-
-    /// The fields and running timers of a node. Long values lose their middle to fit into `room`.
-    fn last_state(&self, node: usize, room: usize) -> Option<String> {
-        let end = self.wrong.map_or(usize::MAX, |wrong| wrong + 1);
-        let steps = &self.steps[..end.min(self.recorded)];
-        let last = steps
-            .iter()
-            .rposition(|step| step.node == Some(node) && !step.state.is_empty())?;
-        if let Input::Crash(_) = steps[last].input {
-            return Some("is down".to_owned());
-        }
-        if !steps[last].is_whole {
-            return None;
-        }
-
-        let fields = leaves(&steps[last].state);
-        let within = |longest: usize| {
-            let fields = fields
-                .iter()
-                .map(|(name, value)| format!("{name}={}", elide(value, longest)));
-            Vec::from_iter(fields).join(" ")
-        };
-        let lengths = [room, room * 2 / 3, room / 2, room / 3, room / 5];
-        let fitting = lengths
-            .into_iter()
-            .map(within)
-            .find(|text| text.len() <= room);
-        let mut state = fitting.unwrap_or_else(|| elide(&within(room / 10), 2 * room));
-
-        match timers(steps, node).map(Vec::from_iter) {
-            Some(running) if running.is_empty() => state += "; no timer is running",
-            Some(running) => {
-                state += &format!("; timers: {}", elide(&running.join(", "), room / 4))
-            }
-            None => {}
-        }
-        Some(short_ids(&named(&self.trace, &state)))
-    }
-}
-
-/// The fields of a state, with those of long nested structs in place of the structs. Otherwise, a
-/// node that keeps everything in one field would lose its short values with the middle of that.
-fn leaves(state: &str) -> Vec<(String, String)> {
-    const DEEPEST: usize = 3;
-    let mut all = fields(state);
-    for _ in 0..DEEPEST {
-        let nested = all
-            .into_iter()
-            .flat_map(|(name, value)| match fields(value) {
-                inner if inner.len() > 1 && value.len() > OTHER_STATE => inner,
-                _ => vec![(name, value)],
-            });
-        all = nested.collect();
-    }
-
-    let leaves = all.into_iter().map(|(name, value)| {
-        let value = plain(&Value::of(value).detailed(&name));
-        (
-            if name.is_empty() {
-                "state".to_owned()
-            } else {
-                name
-            },
-            value,
-        )
-    });
-    leaves.collect()
 }

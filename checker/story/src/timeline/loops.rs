@@ -71,6 +71,15 @@ impl Repetitions {
 
 /// A text that two steps share only if a node gets the same input, and responds in the same way.
 pub fn behavior(trace: &Trace, step: &Step) -> String {
+    let changes = Vec::from_iter(step.changes.iter().map(ToString::to_string)).join("\n");
+    let writes = step
+        .has_written()
+        .then_some([&step.synced_writes, &step.unsynced_writes]);
+    format!("{}{changes} {writes:?}\n", input_and_output(trace, step))
+}
+
+/// Like [`behavior`], without what changes inside the node.
+pub fn input_and_output(trace: &Trace, step: &Step) -> String {
     let message = |index: &usize| {
         let message = &trace.messages[*index];
         let fate = match message.fate {
@@ -94,13 +103,6 @@ pub fn behavior(trace: &Trace, step: &Step) -> String {
         Input::Message(received) => message(received),
         _ => step.input_text(trace).to_owned(),
     });
-    parts.extend(step.changes.iter().map(ToString::to_string));
-    if step.has_written() {
-        parts.push(format!(
-            "{:?} {:?}",
-            step.synced_writes, step.unsynced_writes
-        ));
-    }
     parts.extend(step.sent.iter().map(message));
     parts.extend(step.answered.iter().map(response));
     parts.extend(step.notes.iter().cloned());

@@ -11,6 +11,7 @@ mod cause;
 mod cells;
 mod changes;
 mod details;
+mod end_state;
 mod exchanges;
 mod failure;
 mod faults;

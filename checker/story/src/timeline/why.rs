@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 use std::iter::successors;
 
+use formats::trace::Trace;
+
 use super::Timeline;
 use super::steps::{Input, Step, whole_words};
 
@@ -88,4 +90,15 @@ pub(super) fn values(text: &str) -> BTreeSet<&str> {
         .map(|it| it.trim_end_matches(is_sign))
         .filter(|it| !it.is_empty())
         .collect()
+}
+
+/// The arguments of a request, except numbers, variants and nodes, which occur everywhere.
+pub(super) fn keys_in<'t>(trace: &Trace, request: &'t str) -> BTreeSet<&'t str> {
+    let mut words = values(request);
+    words.retain(|word| {
+        word.starts_with(char::is_lowercase)
+            && !["true", "false"].contains(word)
+            && !trace.nodes.iter().any(|name| name == word)
+    });
+    words
 }

@@ -13,15 +13,16 @@ use super::similarity::{Classes, Likeness};
 
 /// Each rule applies if those before it leave more than this many lines. The later ones can hide
 /// a step that matters, so a long story is better than using them early.
-const RULES: [(usize, Rule); 8] = [
+const RULES: [(usize, Rule); 9] = [
     (0, Rule::Frequent(Likeness::OtherNumbers, 24)),
     (60, Rule::Frequent(Likeness::OtherNumbers, 8)),
     (60, Rule::OtherKeys),
     (110, Rule::Frequent(Likeness::OtherNumbers, 4)),
+    (110, Rule::Frequent(Likeness::OtherChanges, 6)),
     (240, Rule::Frequent(Likeness::SameKinds, 24)),
     (240, Rule::Frequent(Likeness::SameKinds, 10)),
-    (240, Rule::Frequent(Likeness::SameKinds, 4)),
-    (320, Rule::Last(60)),
+    (360, Rule::Frequent(Likeness::SameKinds, 4)),
+    (480, Rule::Last(100)),
 ];
 
 /// A call that the failure cites keeps this many of the exchanges that its messages lead to.

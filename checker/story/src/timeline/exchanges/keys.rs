@@ -5,11 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use formats::trace::Trace;
-
 use super::super::Timeline;
 use super::super::steps::{Input, whole_words};
-use super::super::why::values;
+use super::super::why::{keys_in, values};
 use super::grouping::Grouping;
 
 /// For each exchange, whether it is only about other keys. One that names no key is about those
@@ -39,16 +37,6 @@ pub fn about_other_keys(timeline: &Timeline<'_>, grouping: &Grouping) -> Vec<boo
         };
     }
     found
-}
-
-fn keys_in<'t>(trace: &Trace, request: &'t str) -> BTreeSet<&'t str> {
-    let mut words = values(request);
-    words.retain(|word| {
-        word.starts_with(char::is_lowercase)
-            && !["true", "false"].contains(word)
-            && !trace.nodes.iter().any(|name| name == word)
-    });
-    words
 }
 
 /// The inputs, messages and answered requests of these steps.

@@ -39,7 +39,7 @@ pub fn random_run(seed: u64) -> Trace {
     for node in 0..nodes {
         run.event(node, EventKind::Start).state = Some("Node { value: 0 }".to_owned());
     }
-    let length = if seed == 0 { 1_000 } else { 20 << (seed % 5) };
+    let length = if seed == 0 { 1_600 } else { 20 << (seed % 5) };
     for _ in 0..length {
         run.step();
     }

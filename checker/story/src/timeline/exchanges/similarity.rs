@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, HashMap};
 use formats::trace::Trace;
 
 use super::super::Timeline;
-use super::super::loops::behavior;
+use super::super::loops::{behavior, input_and_output};
 use super::super::steps::Step;
 use super::grouping::Grouping;
 
@@ -16,17 +16,19 @@ pub enum Likeness {
     Equal,
     /// The same, apart from numbers.
     OtherNumbers,
+    /// Their inputs and outputs are the same, apart from numbers.
+    OtherChanges,
     /// Their inputs and outputs are the same variants.
     SameKinds,
 }
 
 /// For each likeness and each exchange, the first exchange that is this much like it.
-pub struct Classes([Vec<usize>; 3]);
+pub struct Classes([Vec<usize>; 4]);
 
 impl Classes {
     pub fn of(timeline: &Timeline<'_>, grouping: &Grouping) -> Classes {
-        let mut known: [HashMap<String, usize>; 3] = Default::default();
-        let mut classes: [Vec<usize>; 3] = Default::default();
+        let mut known: [HashMap<String, usize>; 4] = Default::default();
+        let mut classes: [Vec<usize>; 4] = Default::default();
         for (exchange, steps) in grouping.exchanges.iter().enumerate() {
             // A callback that ignores its message may belong to another round.
             let others = steps[1..].iter().map(|step| &timeline.steps[*step]);
@@ -35,8 +37,13 @@ impl Classes {
 
             let exact = String::from_iter(steps.iter().map(|step| behavior(&timeline.trace, step)));
             let kinds = kinds(&timeline.trace, &steps);
-            let masked = without_numbers(&exact);
-            for (index, text) in [exact, masked, kinds].into_iter().enumerate() {
+            let speakers = steps[1..].iter().filter(|step| step.has_spoken());
+            let visible = steps[..1].iter().chain(speakers);
+            let traffic =
+                String::from_iter(visible.map(|step| input_and_output(&timeline.trace, step)));
+
+            let [masked, traffic] = [&exact, &traffic].map(|text| without_numbers(text));
+            for (index, text) in [exact, masked, traffic, kinds].into_iter().enumerate() {
                 classes[index].push(*known[index].entry(text).or_insert(exchange));
             }
         }
@@ -49,10 +56,14 @@ impl Classes {
 
     /// The most that two exchanges of the same kinds have in common.
     pub fn likeness(&self, one: usize, other: usize) -> Likeness {
-        [Likeness::Equal, Likeness::OtherNumbers]
-            .into_iter()
-            .find(|likeness| self.class(one, *likeness) == self.class(other, *likeness))
-            .unwrap_or(Likeness::SameKinds)
+        [
+            Likeness::Equal,
+            Likeness::OtherNumbers,
+            Likeness::OtherChanges,
+        ]
+        .into_iter()
+        .find(|likeness| self.class(one, *likeness) == self.class(other, *likeness))
+        .unwrap_or(Likeness::SameKinds)
     }
 }
 

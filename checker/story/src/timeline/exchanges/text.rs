@@ -328,6 +328,7 @@ impl<'w> Writer<'w> {
         let how = match likenesses.max()? {
             Likeness::Equal => "",
             Likeness::OtherNumbers => " with other numbers",
+            Likeness::OtherChanges => " with other numbers or state",
             Likeness::SameKinds => " with other values or nodes",
         };
 

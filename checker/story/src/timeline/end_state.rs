@@ -1,0 +1,117 @@
+//! The state that nodes are in when a run fails.
+
+use std::collections::BTreeSet;
+
+use formats::label::Value;
+
+use super::Timeline;
+use super::cells::short_ids;
+use super::changes::{elide, fields, plain};
+use super::row::named;
+use super::steps::{Input, timers};
+use super::why::{keys_in, values};
+
+/// The state of this many nodes is shown, or of fewer if it takes this many characters.
+const NODES: usize = 5;
+const ENOUGH: usize = 1_000;
+/// The maximum length of a node's fields, of one of them, and of its timers.
+const STATE: usize = 900;
+const FIELD: usize = 450;
+const TIMERS: usize = 120;
+/// A collection keeps as many entries as have this much `Debug` text, and at least one.
+const COLLECTION: usize = 200;
+
+impl Timeline<'_> {
+    /// The names and the last states of some nodes: those that the failure names, those that an
+    /// unanswered call has reached, and otherwise any.
+    pub fn states(&self) -> Vec<(String, String)> {
+        let reached = self.steps_of_waiting_call().into_iter().rev();
+        let (idle, active): (Vec<_>, Vec<_>) = reached
+            .map(|step| &self.steps[step])
+            .partition(|step| step.is_idle());
+        let mut nodes = self.blame.nodes.clone();
+        nodes.extend(active.iter().chain(&idle).filter_map(|step| step.node));
+        if nodes.is_empty() {
+            nodes.extend(0..self.trace.nodes.len());
+        }
+        let mut seen = BTreeSet::new();
+        nodes.retain(|node| seen.insert(*node));
+
+        let (mut states, mut length) = (Vec::new(), 0);
+        for node in nodes.into_iter().take(NODES) {
+            if length < ENOUGH
+                && let Some(state) = self.last_state(node)
+            {
+                length += state.len();
+                states.push((named(&self.trace, &self.trace.nodes[node]), state));
+            }
+        }
+        states
+    }
+
+    /// The fields and the running timers of a node, as far as they are recorded.
+    fn last_state(&self, node: usize) -> Option<String> {
+        let end = self.wrong.map_or(usize::MAX, |wrong| wrong + 1);
+        let steps = &self.steps[..end.min(self.recorded)];
+        let last = steps
+            .iter()
+            .rfind(|step| step.node == Some(node) && !step.state.is_empty())?;
+        if let Input::Crash(_) = last.input {
+            return Some("is down".to_owned());
+        }
+        if !last.is_whole {
+            return None;
+        }
+
+        let request = self
+            .failed_call
+            .map_or("", |call| &self.trace.calls[call].request);
+        let keys = keys_in(&self.trace, request);
+        let fields = fields(&last.state).into_iter().map(|(name, text)| {
+            let mut value = Value::of(text);
+            shorten_collections(&mut value, &keys);
+            let value = elide(&plain(&value.detailed(&name)), FIELD);
+            if name.is_empty() {
+                value
+            } else {
+                format!("{name}={value}")
+            }
+        });
+        let mut state = elide(&Vec::from_iter(fields).join(" "), STATE);
+
+        match timers(steps, node).map(Vec::from_iter) {
+            Some(running) if running.is_empty() => state += "; no timer is running",
+            Some(running) => state += &format!("; timers: {}", elide(&running.join(", "), TIMERS)),
+            None => {}
+        }
+        Some(short_ids(&named(&self.trace, &state)))
+    }
+}
+
+/// Replaces entries of long lists, sets and maps with `…`. Those that name one of the keys are
+/// kept first, and then the last ones.
+fn shorten_collections(value: &mut Value<'_>, keys: &BTreeSet<&str>) {
+    if value.name.is_empty() && value.bracket != Some('(') && value.text.len() > COLLECTION {
+        let texts = Vec::from_iter(value.parts.iter().map(|(key, entry)| {
+            format!("{} {}", key.as_ref().map_or("", |key| key.text), entry.text)
+        }));
+        let (others, named): (Vec<_>, Vec<_>) = (0..texts.len())
+            .rev()
+            .partition(|index| values(&texts[*index]).is_disjoint(keys));
+
+        let mut length = 0;
+        for (place, index) in named.into_iter().chain(others).enumerate() {
+            length += texts[index].len();
+            if place > 0 && length > COLLECTION {
+                value.parts[index] = (None, Value::of("…"));
+            }
+        }
+        value
+            .parts
+            .dedup_by(|one, other| one.1.text == "…" && one == other);
+    }
+
+    for (_, part) in &mut value.parts {
+        shorten_collections(part, keys);
+    }
+}
