@@ -1,6 +1,7 @@
 //! The stories of model-written designs with bugs. Each has the plan of its failure beside it, so that
 //! a change to the search does not change the run.
 
+mod decisive_steps;
 #[path = "../verdict/mod.rs"]
 #[expect(dead_code, reason = "these tests replay, and do not grade")]
 mod verdict;
@@ -15,25 +16,25 @@ use story::words::uncolored;
 use testkit::root;
 use verdict::{exercise, patched, read, with_suite};
 
-const RAFT: Option<&str> = Some("database-replicated/raft-groups.rs");
-const RAFT_WITH_TRANSACTIONS: Option<&str> = Some("database-transactions/raft-groups-2pc.rs");
+const RAFT: Option<&str> = Some("programs/database-replicated/raft-groups.rs");
+const RAFT_WITH_TRANSACTIONS: Option<&str> =
+    Some("programs/database-transactions/raft-groups-2pc.rs");
 
 struct Shown {
-    /// The table at 80×24.
-    screen: String,
     report: String,
     /// Every input, output and field.
     details: String,
 }
 
-/// Replays a case, and checks what holds for all: no row is blamed, and the report is short.
+/// Replays a case, and checks what holds for all: no row is blamed, no assertion is suggested,
+/// and the report has a readable length.
 fn shown(id: &str, name: &str, design: Option<&str>) -> Shown {
     let (root, exercise) = (root(), exercise(id));
     let file = |extension| root.join(format!("checker/tests/screens/{id}/{name}.{extension}"));
     let code = match design {
         Some(design) => patched(
             exercise,
-            &root.join("checker/tests/programs").join(design),
+            &root.join("checker/tests").join(design),
             &file("patch"),
         ),
         None => read(&file("rs")),
@@ -56,18 +57,13 @@ fn shown(id: &str, name: &str, design: Option<&str>) -> Shown {
         edition: Edition::Students,
         next: Next::Done,
     }));
-    assert!(report.lines().count() <= 60, "{report}");
+    assert!(report.lines().count() <= 550, "{report}");
+    assert!(!report.contains("ctx.assert"), "{report}");
 
     let steps = (0..timeline.step_count()).take(1_000);
     let details =
         steps.map(|step| format!("{:?} {:?}\n", timeline.details(step), timeline.fields(step)));
     Shown {
-        screen: String::from_iter(
-            timeline
-                .within(80, 13)
-                .into_iter()
-                .map(|line| line.text + "\n"),
-        ),
         report,
         details: details.collect(),
     }
@@ -75,14 +71,15 @@ fn shown(id: &str, name: &str, design: Option<&str>) -> Shown {
 
 #[track_caller]
 fn assert_has(text: &str, wanted: &str) {
-    assert!(text.contains(wanted), "no `{wanted}` in:\n{text}");
+    let unwrapped = Vec::from_iter(text.split_whitespace()).join(" ");
+    assert!(unwrapped.contains(wanted), "no `{wanted}` in:\n{text}");
 }
 
 #[test]
 #[ignore = "slow: builds a design"]
 fn a_lost_value_is_not_called_synced() {
     let shown = shown("database-stale-reads", "commit-index-not-synced", RAFT);
-    assert_has(&shown.screen, "writes raft/commit=2 (no sync)");
+    assert_has(&shown.report, "writes raft/commit=2 (no sync)");
     assert!(!shown.details.contains("syncs raft/commit=2"));
 }
 
@@ -90,15 +87,19 @@ fn a_lost_value_is_not_called_synced() {
 #[ignore = "slow: builds a design"]
 fn the_step_that_read_a_stale_value_has_a_row() {
     let shown = shown("database-replicated", "read-index-before-own-commit", RAFT);
-    assert_has(&shown.screen, "← n2  Confirmed term=5");
-    assert_has(&shown.screen, "→ n0  Reply(OpId(n0, 1, 1), Value(None))");
+    assert_has(&shown.report, "on n2's Confirmed");
+    assert_has(&shown.report, "→ n0: Reply(OpId(n0, 1, 1), Value(None))");
 }
 
 #[test]
 #[ignore = "slow: builds a design"]
 fn the_step_that_stored_a_wrong_value_has_a_row() {
     let shown = shown("database-replicated", "commits-past-the-batch", RAFT);
-    assert_has(&shown.screen, "store.data[c] 15 → 8");
+    assert_has(
+        &shown.report,
+        "commit=19) (16 in all) ← n2: Raft rpc=Appended(matched=16)",
+    );
+    assert_has(&shown.details, "store.data[c] 15 → 8");
 }
 
 #[test]
@@ -109,7 +110,7 @@ fn a_stuck_call_shows_the_lock_on_its_key() {
         "late-prepare-locks-again",
         RAFT_WITH_TRANSACTIONS,
     );
-    assert_has(&shown.screen, "store.locks +k74b=(1, 2)");
+    assert_has(&shown.report, "locks={k74b=(1, 2)");
 }
 
 #[test]
@@ -120,14 +121,14 @@ fn nested_names_stay_and_a_follower_is_not_blamed() {
         "new-leader-resumes-nothing",
         RAFT_WITH_TRANSACTIONS,
     );
-    assert_has(&shown.screen, "store.locks +k69");
+    assert_has(&shown.report, "locks={k69");
     assert!(shown.details.contains("Submit Prepare txn=") && shown.details.contains("locks={k69="));
     assert!(!shown.report.contains("neither changed nor answered"));
 }
 
 #[test]
 #[ignore = "slow: builds a design"]
-fn many_similar_calls_take_one_line() {
+fn many_similar_calls_take_one_item() {
     let shown = shown("causal-broadcast", "drops-what-comes-early", None);
-    assert_has(&shown.report, "(and 51 more like it)");
+    assert_has(&shown.report, "`Say(2)` ×6, `Say(4)` ×11");
 }
