@@ -201,7 +201,7 @@ struct EvidenceWithEvent {
     evidence: Evidence,
 }
 
-/// The rows of a story, as the text report shows them, and the sentence on its cause.
+/// The most important callbacks and faults of a story, and the sentence on its cause.
 #[derive(Serialize)]
 struct Rows {
     #[serde(skip_serializing_if = "Option::is_none")]

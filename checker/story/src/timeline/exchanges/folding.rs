@@ -13,12 +13,13 @@ use super::similarity::{Classes, Likeness};
 
 /// Each rule applies if those before it leave more than this many lines. The later ones can hide
 /// a step that matters, so a long story is better than using them early.
-const RULES: [(usize, Rule); 9] = [
+const RULES: [(usize, Rule); 10] = [
     (0, Rule::Frequent(Likeness::OtherNumbers, 24)),
     (60, Rule::Frequent(Likeness::OtherNumbers, 8)),
     (60, Rule::OtherKeys),
     (110, Rule::Frequent(Likeness::OtherNumbers, 4)),
     (110, Rule::Frequent(Likeness::OtherChanges, 6)),
+    (110, Rule::Frequent(Likeness::SameKinds, 48)),
     (240, Rule::Frequent(Likeness::SameKinds, 24)),
     (240, Rule::Frequent(Likeness::SameKinds, 10)),
     (360, Rule::Frequent(Likeness::SameKinds, 4)),

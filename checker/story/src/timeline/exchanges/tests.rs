@@ -177,7 +177,7 @@ fn a_fold_says_if_its_exchanges_differ() {
 }
 
 #[test]
-fn a_run_of_paxos_reads_in_rounds_at_any_width() {
+fn the_run_in_the_book_fits_any_width() {
     let trace = recorded("leads/second-round");
     let timeline = Timeline::of(&trace).unwrap();
     let exchanges = Exchanges::of(&timeline);
@@ -185,10 +185,11 @@ fn a_run_of_paxos_reads_in_rounds_at_any_width() {
         let all = exchanges
             .shown()
             .map(|exchange| words(&timeline, &exchanges, exchange, width));
-        Vec::from_iter(all).join("\n")
+        String::from_iter(all)
     };
     for width in [40, 80, 120] {
         assert!(told(width).lines().all(|line| line.width() <= width));
     }
-    insta::assert_snapshot!(told(80));
+    let page = include_str!("../../../../../book/src/how-the-grader-works.md");
+    assert!(page.replace('\r', "").contains(&told(80)), "{}", told(80));
 }
