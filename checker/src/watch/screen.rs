@@ -200,7 +200,7 @@ impl Screen<'_> {
 
         let inspection = self.verdict.inspection.as_ref();
         if *self.view == View::Verdict && inspection.is_some_and(|shown| shown.has_exchanges()) {
-            status.insert(status.len().min(1), "x open".to_owned());
+            status.insert(status.len().min(1), table_footer::OPEN.to_owned());
         }
         if has_more {
             status.insert(status.len().min(1), "↓ more".to_owned());

@@ -10,6 +10,8 @@ use story::words::uncolored;
 
 const GAP: &str = "  ";
 const HINT: &str = "h hint";
+/// Opens an exchange.
+pub const OPEN: &str = "x open";
 const WHY: &str = "w why?";
 const EXTRAS: [&str; 4] = ["e edit", "d diagram", "a all rows", "o picture"];
 const LAST: &str = "  ? help  q quit";
@@ -30,7 +32,13 @@ pub fn line(status: &[String], width: usize) -> String {
     } else {
         "↑↓ row"
     };
-    let by_importance = [&[HINT][..], &own, &[WHY, row], &EXTRAS].concat();
+    // Most of a long run is off the screen, so scrolling comes first there.
+    let moves = if own.contains(&OPEN) {
+        [row, WHY]
+    } else {
+        [WHY, row]
+    };
+    let by_importance = [&[HINT][..], &own, &moves, &EXTRAS].concat();
     let mut keys = [&[row, WHY][..], &own, &[HINT], &EXTRAS].concat();
 
     let mut room = width.saturating_sub(uncolored(&score).width() + LAST.len());

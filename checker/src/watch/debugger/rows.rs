@@ -119,7 +119,7 @@ impl Debugger {
         let mut lines = Vec::from_iter(states.into_iter().map(|line| vec![(Style::Plain, line)]));
 
         let omissions = exchanges.omissions(&self.timeline);
-        if !omissions.is_empty() {
+        if self.is_in_use && !omissions.is_empty() {
             let text = wrapped(format!("Not shown: {}", omissions.join("; ")));
             lines.extend(text.into_iter().map(|line| vec![(Style::Faint, line)]));
         }

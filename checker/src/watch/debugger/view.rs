@@ -166,7 +166,11 @@ impl Debugger {
             .min(lines.len().saturating_sub(room))
             .max(cursor.end.saturating_sub(room))
             .min(cursor.start);
-        while (1..cursor.start).contains(&first) && lines[first].0 == lines[first - 1].0 {
+        // An exchange is so tall that its last lines are better than empty ones.
+        while !self.has_exchanges()
+            && (1..cursor.start).contains(&first)
+            && lines[first].0 == lines[first - 1].0
+        {
             first += 1;
         }
         let earlier = lines.get(first).map_or(0, |(place, _)| *place);
