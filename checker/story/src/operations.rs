@@ -1,6 +1,6 @@
 //! The list of calls that a failure takes.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use formats::event::ClientKind;
 use formats::record::{Run, Story};
@@ -39,7 +39,7 @@ impl Operations {
         };
 
         let items = if trace.calls.len() <= FEW {
-            one_by_one(trace)
+            one_by_one(story, trace)
         } else {
             by_node(trace)
         };
@@ -50,16 +50,22 @@ impl Operations {
     }
 }
 
-fn one_by_one(trace: &Trace) -> Vec<String> {
-    let is_planned = |client: &usize| ClientKind::of(*client) == ClientKind::Planned;
-    let clients = trace.calls.iter().map(|call| call.client);
-    let has_several = BTreeSet::from_iter(clients.filter(is_planned)).len() > 1;
+fn one_by_one(story: &Story, trace: &Trace) -> Vec<String> {
+    // The story's own sentences have longer requests than its trace, but only for planned calls.
+    let mut planned = Vec::from_iter(story.plan.operations.iter().zip(&story.operations));
+    planned.retain(|(operation, _)| ClientKind::of(operation.client) == ClientKind::Planned);
 
     let sentences = trace.calls.iter().map(|call| {
-        let client = if has_several {
-            caller(call.client)
-        } else {
+        if let Some(next) = planned
+            .iter()
+            .position(|(operation, _)| operation.client == call.client)
+        {
+            return planned.remove(next).1.clone();
+        }
+        let client = if story.plan.operations.is_empty() {
             "a client".to_owned()
+        } else {
+            caller(call.client)
         };
         let node = &trace.nodes[call.node];
         format!(

@@ -170,7 +170,7 @@ impl Timeline<'_> {
         }
         cells.effects.extend(printed);
 
-        if self.is_suspect(index) {
+        if self.is_suspect(index) || self.marks_suspect && self.last_ignored == Some(index) {
             cells.unchanged = self.unchanged(index);
         }
         if self.is_marked(index) && !row.is_wrong {

@@ -24,6 +24,14 @@ impl Timeline<'_> {
         Some(others.fold(self.wrong?, usize::max))
     }
 
+    pub(super) fn find_last_ignored(&self) -> Option<usize> {
+        let ignores = |index: &usize| {
+            let step = &self.steps[*index];
+            matches!(step.input, Input::Message(_) | Input::Call(_)) && step.is_idle()
+        };
+        self.needed_rows().filter(ignores).last()
+    }
+
     pub(super) fn follows_failure(&self, step: usize) -> bool {
         self.last_relevant.is_some_and(|last| step > last)
     }

@@ -73,6 +73,8 @@ pub struct Timeline<'t> {
     wrong: Option<usize>,
     /// The last step that the failure can depend on.
     last_relevant: Option<usize>,
+    /// The last step before that which ignores a message or a call. Only its state can say why.
+    last_ignored: Option<usize>,
     /// The step of each callback.
     callbacks: Vec<usize>,
     /// For each step, the first that does the same kind of thing.
@@ -171,6 +173,7 @@ impl<'t> Timeline<'t> {
             suspect: None,
             failed_call: None,
             last_relevant: None,
+            last_ignored: None,
             marks_suspect: true,
             is_short: true,
             shown: Vec::new(),
@@ -191,6 +194,7 @@ impl<'t> Timeline<'t> {
         timeline.suspect = timeline.find_suspect();
         timeline.failed_call = timeline.find_failed_call();
         timeline.last_relevant = timeline.find_last_relevant();
+        timeline.last_ignored = timeline.find_last_ignored();
         timeline.rank(&items);
         timeline.is_short = timeline.fits_into_table();
         Some(timeline)

@@ -203,6 +203,34 @@ fn unchanged_fields_include_those_of_a_changed_struct_and_end_with_empty_ones() 
 }
 
 #[test]
+fn a_node_that_ignores_a_message_shows_its_state() {
+    let mut run = Run::new("fence: 7");
+    run.receives(1, "Save", "");
+    let has_state = |timeline: Timeline<'_>| text(timeline.within(80, 9)).contains("fence=7");
+    assert!(has_state(run.timeline()));
+    assert!(!has_state(run.timeline().without_suspect()));
+}
+
+#[test]
+fn a_crash_among_exchanges_says_what_was_synced_last() {
+    let mut run = Run::new("vote: 0");
+    run.restarts("").receives(0, "Ask", "vote: 1").syncs();
+    run.receives(0, "Ask", "vote: 2").restarts("vote: 1");
+
+    let timeline = run.timeline();
+    let exchanges = Exchanges::of(&timeline);
+    let lines = exchanges
+        .shown()
+        .flat_map(|exchange| exchanges.lines(&timeline, exchange, 80));
+    let told = text(lines.map(Line::from).collect());
+    assert!(told.contains("3 n0  crashes\n"), "{told}");
+    assert!(
+        told.contains("crashes; last sync at 5 ms: `state`"),
+        "{told}"
+    );
+}
+
+#[test]
 fn a_removal_and_a_reply_share_a_line_rather_than_hide() {
     let mut run = Run::new("items: {1: 2}");
     run.answers("Remove(1)", "items: {}");

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use formats::Time;
 use formats::label::Value;
+use formats::order::OrderBy;
 use formats::trace::Fate;
 use unicode_width::UnicodeWidthStr;
 
@@ -11,7 +12,7 @@ use super::super::Timeline;
 use super::super::cells::{Cells, Priority, Style, fate, milliseconds, short_ids};
 use super::super::changes::{elide, length};
 use super::super::layout::{Columns, StyledLine, hanging, mark, width};
-use super::super::row::named;
+use super::super::row::{keys, named};
 use super::super::steps::{Input, variant, whole_words};
 use super::abbreviation::{without_echo, without_empty_fields};
 use super::folding::Folds;
@@ -78,6 +79,7 @@ impl<'w> Writer<'w> {
         let row = self.timeline.cells(first);
         let input = self.short_input(exchange).unwrap_or(row.input.clone());
         let mut parts = self.local_effects(first, &row);
+        parts.extend(self.last_sync(first));
         parts.extend(self.messages(exchange));
         parts.extend(self.repeats(exchange));
         if self.grouping.last_of_call == Some(first)
@@ -203,6 +205,34 @@ impl<'w> Writer<'w> {
         parts
     }
 
+    /// For a crash, this tells a value that was never saved from one that is not read back.
+    fn last_sync(&self, index: usize) -> Option<Part> {
+        let steps = &self.timeline.steps;
+        if !matches!(steps[index].input, Input::Crash(_)) {
+            return None;
+        }
+
+        // Any gap may hide a later sync, and the node's next callback tells of one before the crash.
+        let next = steps[index + 1..]
+            .iter()
+            .find(|step| step.node == steps[index].node);
+        if next.is_none_or(|next| next.follows_gap) {
+            return None;
+        }
+        let mut recorded = self
+            .timeline
+            .before(index)
+            .take_while(|(_, step)| !step.follows_gap);
+        let (_, last) = recorded.find(|(_, step)| !step.synced.is_empty())?;
+
+        let text = format!(
+            "last sync at {} ms: {}",
+            milliseconds(last.at),
+            keys(&last.synced)
+        );
+        Some(Part::new(Style::Faint, text))
+    }
+
     /// Each message of the first step, followed by its replies in the order in which they arrive.
     fn messages(&self, exchange: usize) -> Vec<Part> {
         let (steps, messages) = (&self.timeline.steps, &self.timeline.trace.messages);
@@ -211,7 +241,10 @@ impl<'w> Writer<'w> {
         let first = &steps[self.grouping.first(exchange)];
 
         let (mut parts, mut listed) = (Vec::new(), 0);
-        for copies in first.sent.chunk_by(is_same).take(LISTED) {
+        // Below a reply, a message would seem to have waited for it.
+        let mut sends = Vec::from_iter(first.sent.chunk_by(is_same).take(LISTED));
+        sends.order_by_key(|copies| !self.replies(exchange, copies).is_empty());
+        for copies in sends {
             let request = whole_words(&messages[copies[0]]);
             let receivers = self.nodes(copies, |sent| messages[sent].to);
             parts.push(Part {
