@@ -346,26 +346,29 @@ impl Timeline<'_> {
         output
     }
 
-    pub(super) fn disk(&self, step: &Step) -> Vec<Effect> {
+    /// Some keys of a disk, with what was written to them.
+    pub(super) fn written(&self, keys: &[String], writes: &Writes) -> String {
         // In a table, values would crowd out other effects, and matter only after a crash.
         let mut spans = self.trace.spans.iter();
         let shows_values =
             !self.is_short || spans.any(|span| matches!(span.what, TraceSpanKind::Down { .. }));
-        let keys = |keys: &[String], writes: &Writes| {
-            let key = |key: &String| {
-                let values = writes.words(key);
-                if values.is_empty() || !shows_values {
-                    key.clone()
-                } else {
-                    elide(&values.join(", "), LONGEST)
-                }
-            };
-            let mut listed = Vec::from_iter(keys.iter().take(KEYS).map(key));
-            if keys.len() > KEYS {
-                listed.push(format!("and {} more", keys.len() - KEYS));
+
+        let key = |key: &String| {
+            let values = writes.words(key);
+            if values.is_empty() || !shows_values {
+                key.clone()
+            } else {
+                elide(&values.join(", "), LONGEST)
             }
-            listed.join(", ")
         };
+        let mut listed = Vec::from_iter(keys.iter().take(KEYS).map(key));
+        if keys.len() > KEYS {
+            listed.push(format!("and {} more", keys.len() - KEYS));
+        }
+        listed.join(", ")
+    }
+
+    pub(super) fn disk(&self, step: &Step) -> Vec<Effect> {
         let crashes_later = self.trace.spans.iter().any(|it| {
             it.from >= step.at
                 && matches!(it.what, TraceSpanKind::Down { node } if Some(node) == step.node)
@@ -381,7 +384,7 @@ impl Timeline<'_> {
             effects.push(Effect::new(
                 Style::Faint,
                 synced,
-                format!("syncs {}", keys(&step.synced, &step.synced_writes)),
+                format!("syncs {}", self.written(&step.synced, &step.synced_writes)),
             ));
         }
         if !step.unsynced.is_empty() {
@@ -390,7 +393,7 @@ impl Timeline<'_> {
                 unsynced,
                 format!(
                     "writes {} (no sync)",
-                    keys(&step.unsynced, &step.unsynced_writes)
+                    self.written(&step.unsynced, &step.unsynced_writes)
                 ),
             ));
         }

@@ -23,7 +23,7 @@ const COLLECTION: usize = 200;
 
 impl Timeline<'_> {
     /// The names and the last states of some nodes: those that the failure names, those that an
-    /// unanswered call has reached, and otherwise any.
+    /// unanswered call has reached, and then their peers.
     pub fn states(&self) -> Vec<(String, String)> {
         let reached = self.steps_of_waiting_call().into_iter().rev();
         let (idle, active): (Vec<_>, Vec<_>) = reached
@@ -31,9 +31,7 @@ impl Timeline<'_> {
             .partition(|step| step.is_idle());
         let mut nodes = self.blame.nodes.clone();
         nodes.extend(active.iter().chain(&idle).filter_map(|step| step.node));
-        if nodes.is_empty() {
-            nodes.extend(0..self.trace.nodes.len());
-        }
+        nodes.extend(self.connected_nodes());
         let mut seen = BTreeSet::new();
         nodes.retain(|node| seen.insert(*node));
 

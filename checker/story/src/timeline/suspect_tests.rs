@@ -224,10 +224,7 @@ fn a_crash_among_exchanges_says_what_was_synced_last() {
         .flat_map(|exchange| exchanges.lines(&timeline, exchange, 80));
     let told = text(lines.map(Line::from).collect());
     assert!(told.contains("3 n0  crashes\n"), "{told}");
-    assert!(
-        told.contains("crashes; last sync at 5 ms: `state`"),
-        "{told}"
-    );
+    assert!(told.contains("crashes; last sync at 5 ms: state"), "{told}");
 }
 
 #[test]

@@ -5,6 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use formats::event::ClientKind;
+
 use super::super::Timeline;
 use super::super::steps::Input;
 use super::grouping::Grouping;
@@ -13,13 +15,14 @@ use super::similarity::{Classes, Likeness};
 
 /// Each rule applies if those before it leave more than this many lines. The later ones can hide
 /// a step that matters, so a long story is better than using them early.
-const RULES: [(usize, Rule); 10] = [
+const RULES: [(usize, Rule); 11] = [
     (0, Rule::Frequent(Likeness::OtherNumbers, 24)),
     (60, Rule::Frequent(Likeness::OtherNumbers, 8)),
-    (60, Rule::OtherKeys),
+    (60, Rule::KeysOfCheck),
     (110, Rule::Frequent(Likeness::OtherNumbers, 4)),
     (110, Rule::Frequent(Likeness::OtherChanges, 6)),
     (110, Rule::Frequent(Likeness::SameKinds, 48)),
+    (240, Rule::OtherKeys),
     (240, Rule::Frequent(Likeness::SameKinds, 24)),
     (240, Rule::Frequent(Likeness::SameKinds, 10)),
     (360, Rule::Frequent(Likeness::SameKinds, 4)),
@@ -33,6 +36,9 @@ const FOLLOWED: usize = 6;
 enum Rule {
     /// If at least this many exchanges are alike, only the first and the last are shown.
     Frequent(Likeness, usize),
+    /// Folds the keys that neither the failure nor a planned call names.
+    KeysOfCheck,
+    /// Also folds those of planned calls, although shrinking could not do without these.
     OtherKeys,
     /// Only this many exchanges are shown, apart from the evidence.
     Last(usize),
@@ -84,8 +90,15 @@ impl Folds {
             let mut shown = Vec::from_iter(folds.shown());
             match rule {
                 Rule::Frequent(likeness, least) => folds.fold_frequent(likeness, least, &kept),
-                Rule::OtherKeys => {
-                    let is_other = about_other_keys(timeline, grouping);
+                Rule::KeysOfCheck | Rule::OtherKeys => {
+                    let mut calls = timeline.blame.calls.clone();
+                    if matches!(rule, Rule::KeysOfCheck) && !calls.is_empty() {
+                        let all = &timeline.trace.calls;
+                        let is_planned =
+                            |call: &usize| ClientKind::of(all[*call].client) == ClientKind::Planned;
+                        calls.extend((0..all.len()).filter(is_planned));
+                    }
+                    let is_other = about_other_keys(timeline, grouping, &calls);
                     shown.retain(|exchange| is_other[*exchange] && !kept.contains(exchange));
                     folds.fold_all(&shown, Fold::OtherKeys);
                 }

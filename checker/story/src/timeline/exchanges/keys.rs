@@ -10,13 +10,17 @@ use super::super::steps::{Input, whole_words};
 use super::super::why::{keys_in, values};
 use super::grouping::Grouping;
 
-/// For each exchange, whether it is only about other keys. One that names no key is about those
-/// of its cause.
-pub fn about_other_keys(timeline: &Timeline<'_>, grouping: &Grouping) -> Vec<bool> {
+/// For each exchange, whether it is only about other keys than those of these calls. One that names
+/// no key is about those of its cause.
+pub fn about_other_keys(
+    timeline: &Timeline<'_>,
+    grouping: &Grouping,
+    calls: &BTreeSet<usize>,
+) -> Vec<bool> {
     let trace = &timeline.trace;
     let keys = Vec::from_iter(trace.calls.iter().map(|call| keys_in(trace, &call.request)));
-    let cited = timeline.blame.calls.iter();
-    let cited = BTreeSet::from_iter(cited.flat_map(|call| &keys[*call]).copied());
+
+    let cited = BTreeSet::from_iter(calls.iter().flat_map(|call| &keys[*call]).copied());
     let mut found = vec![false; grouping.exchanges.len()];
     if cited.is_empty() {
         return found;

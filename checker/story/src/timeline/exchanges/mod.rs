@@ -1,12 +1,14 @@
 //! A whole run in *exchanges*: a callback, the messages that it sends, and the replies to them.
 //!
 //! `grouping` puts every step into one exchange, `folding` decides which exchanges are only
-//! counted, and `text` puts the others into words. Nothing here knows the names of a design.
+//! counted, and `text` puts the others into words, with their `effects` on nodes.
+//! Nothing here knows the names of a design.
 //!
 //! Two invariants hold. Every message, call and fault is either displayed or counted. And no step
 //! is displayed before the one that sent its message, or before an earlier change of its node.
 
 mod abbreviation;
+mod effects;
 mod folding;
 mod grouping;
 mod keys;
@@ -20,6 +22,7 @@ mod text;
 
 use super::Timeline;
 use super::layout::StyledLine;
+use effects::State;
 use folding::Folds;
 use grouping::Grouping;
 use text::Writer;
@@ -28,22 +31,34 @@ use text::Writer;
 pub struct Exchanges {
     grouping: Grouping,
     folds: Folds,
+    state: State,
 }
 
 impl Exchanges {
     /// Groups and folds a run. The result is the same for every size of screen.
     pub fn of(timeline: &Timeline<'_>) -> Exchanges {
         let grouping = Grouping::of(timeline);
-        let fits = |folds: &Folds, most: usize| {
-            let writer = Writer::new(timeline, &grouping, folds, USUAL_WIDTH);
+        let fits = |folds: &Folds, state: State, most: usize| {
+            let writer = Writer::new(timeline, &grouping, folds, state, USUAL_WIDTH);
             let mut height = 0;
             folds.shown().all(|exchange| {
                 height += writer.lines(exchange).len();
                 height <= most
             })
         };
-        let folds = Folds::choose(timeline, &grouping, &fits);
-        Exchanges { grouping, folds }
+        let folds = Folds::choose(timeline, &grouping, &|folds, most| {
+            fits(folds, State::WhereNeeded, most)
+        });
+        let state = if fits(&folds, State::AtReceivers, WITH_RECEIVERS) {
+            State::AtReceivers
+        } else {
+            State::WhereNeeded
+        };
+        Exchanges {
+            grouping,
+            folds,
+            state,
+        }
     }
 
     /// The exchanges that are not folded.
@@ -63,7 +78,7 @@ impl Exchanges {
 
     /// The lines of an exchange. Like those of a table, they begin with a space for a cursor.
     pub fn lines(&self, timeline: &Timeline<'_>, exchange: usize, width: usize) -> Vec<StyledLine> {
-        Writer::new(timeline, &self.grouping, &self.folds, width).lines(exchange)
+        Writer::new(timeline, &self.grouping, &self.folds, self.state, width).lines(exchange)
     }
 
     /// What the shown exchanges neither display nor count, with a phrase for each reason.
@@ -74,3 +89,5 @@ impl Exchanges {
 
 /// The width at which the length of a story is judged.
 const USUAL_WIDTH: usize = 80;
+/// A story shows the changes of receivers if it then has at most this many lines.
+const WITH_RECEIVERS: usize = 60;

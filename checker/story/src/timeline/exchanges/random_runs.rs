@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use formats::Time;
-use formats::event::EventKind;
+use formats::event::{ClientKind, EventKind};
 use formats::evidence::{Evidence, FailureKind};
 use formats::trace::{Fate, TRACE_FORMAT, Trace, TraceCall, TraceEvent, TraceMessage};
 
@@ -91,7 +91,7 @@ impl Generator {
             choice @ 1..7 => {
                 let call = self.trace.calls.len();
                 self.trace.calls.push(TraceCall {
-                    client: call,
+                    client: ClientKind::Check.number(call),
                     node,
                     called: self.trace.end,
                     answered: None,

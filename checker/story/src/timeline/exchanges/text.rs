@@ -9,12 +9,13 @@ use formats::trace::Fate;
 use unicode_width::UnicodeWidthStr;
 
 use super::super::Timeline;
-use super::super::cells::{Cells, Priority, Style, fate, milliseconds, short_ids};
+use super::super::cells::{Style, fate, milliseconds, short_ids};
 use super::super::changes::{elide, length};
 use super::super::layout::{Columns, StyledLine, hanging, mark, width};
-use super::super::row::{keys, named};
+use super::super::row::named;
 use super::super::steps::{Input, variant, whole_words};
 use super::abbreviation::{without_echo, without_empty_fields};
+use super::effects::{self, State};
 use super::folding::Folds;
 use super::grouping::Grouping;
 use super::similarity::Likeness;
@@ -22,12 +23,8 @@ use crate::text::count;
 
 /// The maximum length of a message.
 const MESSAGE: usize = 250;
-/// An exchange lists this many different messages, and as many replies to each, and responses.
+/// An exchange lists this many different messages, and as many replies to each.
 const LISTED: usize = 8;
-/// It lists this many changes, unless it is a restart or evidence.
-const CHANGES: usize = 4;
-/// The maximum length of a value that a restart forgets.
-const FORGOTTEN: usize = 64;
 /// A reader finds a message that is at most this many exchanges above.
 const NEARBY: usize = 4;
 /// A message that takes more microseconds than this has its time of arrival.
@@ -56,6 +53,7 @@ pub struct Writer<'w> {
     timeline: &'w Timeline<'w>,
     grouping: &'w Grouping,
     folds: &'w Folds,
+    state: State,
     columns: Columns,
 }
 
@@ -64,12 +62,14 @@ impl<'w> Writer<'w> {
         timeline: &'w Timeline<'w>,
         grouping: &'w Grouping,
         folds: &'w Folds,
+        state: State,
         width: usize,
     ) -> Writer<'w> {
         Writer {
             timeline,
             grouping,
             folds,
+            state,
             columns: timeline.columns(width, &[]),
         }
     }
@@ -78,9 +78,28 @@ impl<'w> Writer<'w> {
         let first = self.grouping.first(exchange);
         let row = self.timeline.cells(first);
         let input = self.short_input(exchange).unwrap_or(row.input.clone());
-        let mut parts = self.local_effects(first, &row);
-        parts.extend(self.last_sync(first));
-        parts.extend(self.messages(exchange));
+        let effects = effects::of_first_step(self.timeline, self.grouping, first, self.state);
+        let mut parts = Vec::from_iter(
+            effects
+                .into_iter()
+                .map(|(style, text)| Part::new(style, text)),
+        );
+        let printed = row
+            .effects
+            .iter()
+            .filter(|effect| effect.style == Style::Printed);
+        parts.extend(printed.map(|line| Part::new(line.style, line.text.clone())));
+        // After a change, the arrow of a message would read as another change.
+        let separator = if parts.is_empty() { " " } else { "; " };
+        parts.extend(self.messages(exchange, separator));
+        if self.state == State::AtReceivers {
+            let later = effects::of_later_steps(self.timeline, self.grouping, exchange);
+            parts.extend(later.into_iter().map(|text| Part {
+                separator: None,
+                indent: 3,
+                ..Part::new(Style::Change, text)
+            }));
+        }
         parts.extend(self.repeats(exchange));
         if self.grouping.last_of_call == Some(first)
             && let Some(call) = self.timeline.failed_call
@@ -134,107 +153,15 @@ impl<'w> Writer<'w> {
             return None;
         }
 
-        let name = match variant(&message.label) {
-            name if name.starts_with(char::is_uppercase) => name,
-            _ => "message",
-        };
+        let name = effects::name_of(message);
         Some(named(
             trace,
             &format!("on {}'s {name}", trace.nodes[message.from]),
         ))
     }
 
-    /// What the first step does, apart from sending. Its state is shown only if its messages cannot
-    /// speak for it: if it has no output, meets a fault, or is evidence.
-    fn local_effects(&self, index: usize, row: &Cells) -> Vec<Part> {
-        let (timeline, grouping) = (self.timeline, self.grouping);
-        let step = &timeline.steps[index];
-        let is_in_full =
-            step.is_fault() || grouping.evidence.contains(&index) && step.answered.is_empty();
-        let shows_state = match step.input {
-            _ if is_in_full || !step.has_spoken() => true,
-            Input::Message(message) => timeline.trace.messages[message].delayed.is_some(),
-            _ => step.sent.is_empty(),
-        };
-
-        let statements = timeline.statements(index).into_iter();
-        let mut parts = Vec::from_iter(statements.map(|words| Part::new(Style::Suspect, words)));
-        let mut effects = Vec::new();
-        if shows_state {
-            effects = timeline.changes(index);
-            if step.has_spoken() {
-                effects.retain(|effect| effect.priority < Priority::Routine);
-            }
-        }
-        if step.is_fault() {
-            for effect in effects.iter_mut().skip(1) {
-                effect.text = elide(&effect.text, FORGOTTEN);
-            }
-        }
-        let omitted = if is_in_full {
-            0
-        } else {
-            effects.len().saturating_sub(CHANGES)
-        };
-        effects.truncate(effects.len() - omitted);
-        if grouping.lost_writes.contains(&index) || shows_state && effects.is_empty() {
-            effects.extend(timeline.disk(step));
-        }
-        effects.extend(timeline.responses(step));
-        effects.extend(step.interruption());
-        parts.extend(
-            effects
-                .into_iter()
-                .map(|effect| Part::new(effect.style, effect.text)),
-        );
-
-        if omitted > 0 {
-            parts.push(Part::new(
-                Style::Faint,
-                count(omitted as u64, "more change"),
-            ));
-        }
-        if step.is_idle() && !step.is_fault() {
-            parts.push(Part::new(Style::Faint, "no change, no output".to_owned()));
-        }
-        let printed = row
-            .effects
-            .iter()
-            .filter(|effect| effect.style == Style::Printed);
-        parts.extend(printed.map(|line| Part::new(line.style, line.text.clone())));
-        parts
-    }
-
-    /// For a crash, this tells a value that was never saved from one that is not read back.
-    fn last_sync(&self, index: usize) -> Option<Part> {
-        let steps = &self.timeline.steps;
-        if !matches!(steps[index].input, Input::Crash(_)) {
-            return None;
-        }
-
-        // Any gap may hide a later sync, and the node's next callback tells of one before the crash.
-        let next = steps[index + 1..]
-            .iter()
-            .find(|step| step.node == steps[index].node);
-        if next.is_none_or(|next| next.follows_gap) {
-            return None;
-        }
-        let mut recorded = self
-            .timeline
-            .before(index)
-            .take_while(|(_, step)| !step.follows_gap);
-        let (_, last) = recorded.find(|(_, step)| !step.synced.is_empty())?;
-
-        let text = format!(
-            "last sync at {} ms: {}",
-            milliseconds(last.at),
-            keys(&last.synced)
-        );
-        Some(Part::new(Style::Faint, text))
-    }
-
     /// Each message of the first step, followed by its replies in the order in which they arrive.
-    fn messages(&self, exchange: usize) -> Vec<Part> {
+    fn messages(&self, exchange: usize, separator: &'static str) -> Vec<Part> {
         let (steps, messages) = (&self.timeline.steps, &self.timeline.trace.messages);
         let is_same =
             |one: &usize, other: &usize| messages[*one].contents == messages[*other].contents;
@@ -248,7 +175,7 @@ impl<'w> Writer<'w> {
             let request = whole_words(&messages[copies[0]]);
             let receivers = self.nodes(copies, |sent| messages[sent].to);
             parts.push(Part {
-                separator: parts.is_empty().then_some(" "),
+                separator: parts.is_empty().then_some(separator),
                 ..self.message(format!("→ {receivers}"), &request, copies)
             });
             listed += copies.len();
