@@ -175,3 +175,23 @@ fn a_missing_record_is_named_by_its_index() {
     let shown = shown("write-ahead-log", "block-trailer-off-by-one", None);
     assert_has(&shown.report, "The first difference is at index");
 }
+
+#[test]
+#[ignore = "slow: builds a design"]
+fn a_wrong_price_gets_a_hint_about_the_price() {
+    let stub = Some("../../exercises/why-distribute/ask-again/src/lib.rs");
+    let shown = shown("ask-again", "fixed-price", stub);
+    assert_has(&shown.report, "Only the server knows the price.");
+}
+
+#[test]
+#[ignore = "slow: builds a design"]
+fn both_results_for_the_same_lines_are_shown() {
+    let stub = Some("../../exercises/why-distribute/scatter-gather/src/lib.rs");
+    let shown = shown("scatter-gather", "counts-twice", stub);
+    assert_has(
+        &shown.report,
+        "→ worker-5: Count job=1 lines=10..12 ← worker-5: Counted",
+    );
+    assert_has(&shown.report, "→ coordinator: Counted job=1 lines=10..12");
+}

@@ -10,7 +10,7 @@ use std::slice;
 
 use checker::report::{self, Next, Report};
 use course::model::Edition;
-use runner::grading::{self, Graded};
+use runner::grading::{self, Graded, Scan};
 use story::timeline::Timeline;
 use story::words::uncolored;
 use testkit::root;
@@ -41,10 +41,11 @@ fn shown(id: &str, name: &str, design: Option<&str>) -> Shown {
     };
     let plan = formats::json::read_plan(&read(&file("plan.json"))).unwrap();
     let scenarios = slice::from_ref(exercise.scenario(&plan.scenario).unwrap());
-    let results = with_suite(exercise, &code, |suite, mut settings| {
+    let mut results = with_suite(exercise, &code, |suite, mut settings| {
         settings.plan = Some(file("plan.json"));
         grading::run_suite(suite, &exercise.folder, scenarios, &settings, &|_| {}).unwrap()
     });
+    grading::give_hints(exercise, &Scan::default(), &mut results);
 
     let story = grading::story(&results[0].outcome).unwrap();
     let timeline = Timeline::of(story.trace.as_ref().unwrap()).unwrap();
