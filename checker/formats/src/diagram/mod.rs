@@ -359,7 +359,7 @@ fn row(trace: &Trace, layout: &Layout, moment: &Moment<'_>) -> Row {
                 // These appear in the rows of the disk.
                 EventKind::Write { .. } | EventKind::Sync => {}
                 EventKind::Note(note) => row.put_within(column, &format!("● {note}")),
-                EventKind::Crash { lost } if lost.is_empty() => row.put_within(column, "✖ crash"),
+                EventKind::Crash { lost: [] } => row.put_within(column, "✖ crash"),
                 EventKind::Crash { lost } => {
                     row.put_within(column, &format!("✖ crash, losing {}", lost.join(", ")));
                 }

@@ -110,7 +110,7 @@ pub fn draw(root: &Path, exercise: &Exercise, result: &mut ScenarioResult) -> io
     }
 }
 
-/// Draws a failure again, with the rows of an analysis and its lines of code. Returns the path of the picture, if it has one.
+/// Draws a failure again, with the lines of code of an analysis. Returns the path of the picture, if it has one.
 pub fn draw_analyzed(
     root: &Path,
     exercise: &Exercise,

@@ -111,7 +111,7 @@ fn event(trace: &Trace, index: usize) -> String {
         EventKind::Timer { timer } => format!("{node}: timer {}", quoted(timer)),
         EventKind::Write { .. } | EventKind::Sync => format!("{node}: disk"),
         EventKind::Note(note) => format!("{node}: {}", cut(&one_line(&note.to_string()), QUOTED)),
-        EventKind::Crash { lost } if lost.is_empty() => {
+        EventKind::Crash { lost: [] } => {
             format!("{node} crashes and loses its memory")
         }
         EventKind::Crash { lost } => {

@@ -46,7 +46,7 @@ pub fn phrase(trace: &Trace, what: MomentKind) -> Phrase {
             }
             EventKind::Timer { timer } => said(&compact(timer), LabelStyle::Timer),
             EventKind::Note(note) => said(&note.to_string(), LabelStyle::Note),
-            EventKind::Crash { lost } if lost.is_empty() => said("crash", LabelStyle::Fault),
+            EventKind::Crash { lost: [] } => said("crash", LabelStyle::Fault),
             EventKind::Crash { lost } => said(
                 &format!("crash, loses {}", lost.join(", ")),
                 LabelStyle::Fault,
