@@ -26,7 +26,13 @@ fn collect_traces(value: &Value, traces: &mut Vec<Trace>) {
 fn every_committed_trace_survives_a_round_trip() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let mut traces = Vec::new();
-    for folder in ["book/src", "checker", "exercises", "solutions"] {
+    for folder in [
+        "book/src",
+        "book/traces",
+        "checker",
+        "exercises",
+        "solutions",
+    ] {
         let entries = WalkDir::new(root.join(folder)).into_iter();
         for entry in entries.filter_entry(|entry| entry.file_name() != "target") {
             let bytes = fs::read(entry.unwrap().path()).unwrap_or_default();
