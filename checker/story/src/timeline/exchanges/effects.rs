@@ -1,12 +1,12 @@
 //! What an exchange says about the memory, disks and clients of its nodes.
 
 use formats::label::label;
-use formats::trace::{TraceMessage, TraceSpanKind};
+use formats::trace::TraceSpanKind;
 
 use super::super::Timeline;
 use super::super::cells::{Effect, Priority, Style, milliseconds};
 use super::super::changes::{LONGEST, elide};
-use super::super::steps::{Input, Step, variant};
+use super::super::steps::{Input, Step};
 use super::grouping::Grouping;
 use crate::text::count;
 
@@ -16,12 +16,14 @@ const CHANGES: usize = 4;
 const FORGOTTEN: usize = 64;
 
 /// Which steps show how they change their node.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum State {
     /// Those whose messages cannot speak for them: they send nothing, meet a fault, or are evidence.
     WhereNeeded,
     /// Also those that receive a request. What the asker does with the replies shows in its next row.
     AtReceivers,
+    /// Also those that receive a reply, if no reply to their exchange leads to another row.
+    AtAskers,
 }
 
 /// What the step that begins an exchange does, apart from sending and printing.
@@ -38,7 +40,7 @@ pub fn of_first_step(
         _ if is_in_full || !step.has_spoken() => true,
         Input::Message(message) => {
             timeline.trace.messages[message].delayed.is_some()
-                || state == State::AtReceivers && !grouping.is_reply[message]
+                || state >= State::AtReceivers && !grouping.is_reply[message]
         }
         _ => step.sent.is_empty(),
     };
@@ -73,6 +75,7 @@ pub fn of_later_steps(
     timeline: &Timeline<'_>,
     grouping: &Grouping,
     exchange: usize,
+    state: State,
 ) -> Vec<String> {
     let trace = &timeline.trace;
     let mut all = Vec::new();
@@ -81,21 +84,24 @@ pub fn of_later_steps(
         let Input::Message(received) = step.input else {
             continue;
         };
-        if grouping.is_reply[received] && cancellations(timeline, step).next().is_none() {
-            continue;
+        if grouping.is_reply[received] {
+            let is_wanted =
+                state == State::AtAskers && ends_with_replies(timeline, grouping, index);
+            if !is_wanted && cancellations(timeline, step).next().is_none() {
+                continue;
+            }
         }
 
         let mut effects = changes(timeline, index, CHANGES);
-        if disk_matters(timeline, step, State::AtReceivers) {
+        if disk_matters(timeline, step, state) {
             effects.extend(timeline.disk(step).into_iter().map(styled));
         }
         let effects = effects.into_iter().map(|(_, words)| words);
         let effects = Vec::from_iter(effects.chain(cancellations(timeline, step)));
 
         if !effects.is_empty() {
-            let message = &trace.messages[received];
-            let words = format!("on {}: {}", name_of(message), effects.join("; "));
-            all.push((trace.nodes[message.to].as_str(), words));
+            let words = format!("on {}: {}", grouping.names[received], effects.join("; "));
+            all.push((trace.nodes[trace.messages[received].to].as_str(), words));
         }
     }
 
@@ -106,11 +112,17 @@ pub fn of_later_steps(
     sentences.collect()
 }
 
-pub fn name_of(message: &TraceMessage) -> &str {
-    match variant(&message.label) {
-        name if name.starts_with(char::is_uppercase) => name,
-        _ => "message",
-    }
+/// Whether the asker is silent after this reply, and after all others to the same exchange.
+fn ends_with_replies(timeline: &Timeline<'_>, grouping: &Grouping, reply_step: usize) -> bool {
+    let Some(replier) = timeline.sender(reply_step) else {
+        return true;
+    };
+
+    let repliers = &grouping.exchanges[grouping.exchange_of[replier]];
+    let sent = repliers.iter().flat_map(|step| &timeline.steps[*step].sent);
+    let replies = sent.filter(|message| grouping.is_reply[**message]);
+    let mut handlers = replies.filter_map(|reply| grouping.handler[*reply]);
+    !handlers.any(|step| timeline.steps[step].has_spoken())
 }
 
 fn styled(effect: Effect) -> (Style, String) {
@@ -145,7 +157,7 @@ fn disk_matters(timeline: &Timeline<'_>, step: &Step, state: State) -> bool {
             matches!(span.what, TraceSpanKind::Down { node } if Some(node) == step.node);
         is_own_crash && span.from >= step.at
     });
-    step.changes.is_empty() || crashes_later && state == State::AtReceivers
+    step.changes.is_empty() || crashes_later && state >= State::AtReceivers
 }
 
 /// If time runs out, a canceled timer may be the reason.

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 
 use super::super::Timeline;
 use super::super::steps::{Input, Step};
+use super::names::names;
 
 /// The steps of a run, by exchange.
 pub struct Grouping {
@@ -18,6 +19,8 @@ pub struct Grouping {
     pub handler: Vec<Option<usize>>,
     /// For each message, whether it goes back to the sender of one that is not itself a reply.
     pub is_reply: Vec<bool>,
+    /// For each message, the word by which a row refers to it.
+    pub names: Vec<String>,
     /// The steps whose messages are late, duplicated, or overtaken by a later exchange.
     pub out_of_order: BTreeSet<usize>,
     /// The steps whose effects are shown in full: the failure, the statements of a broken
@@ -49,6 +52,7 @@ impl Grouping {
             exchange_of: Vec::new(),
             handler: vec![None; trace.messages.len()],
             is_reply: vec![false; trace.messages.len()],
+            names: Vec::new(),
             out_of_order: BTreeSet::new(),
             evidence,
             last_of_call,
@@ -79,6 +83,8 @@ impl Grouping {
                 }
             }
         }
+
+        grouping.names = names(&trace.messages, &grouping.is_reply);
         grouping
     }
 

@@ -12,6 +12,7 @@ mod effects;
 mod folding;
 mod grouping;
 mod keys;
+mod names;
 mod omissions;
 #[cfg(test)]
 mod random_runs;
@@ -49,11 +50,10 @@ impl Exchanges {
         let folds = Folds::choose(timeline, &grouping, &|folds, most| {
             fits(folds, State::WhereNeeded, most)
         });
-        let state = if fits(&folds, State::AtReceivers, WITH_RECEIVERS) {
-            State::AtReceivers
-        } else {
-            State::WhereNeeded
-        };
+        let state = [State::AtAskers, State::AtReceivers]
+            .into_iter()
+            .find(|state| fits(&folds, *state, WITH_RECEIVERS))
+            .unwrap_or(State::WhereNeeded);
         Exchanges {
             grouping,
             folds,

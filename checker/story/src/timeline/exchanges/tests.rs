@@ -3,6 +3,7 @@
 use std::collections::HashSet;
 use std::mem::discriminant;
 
+use formats::event::EventKind;
 use formats::trace::{Fate, Trace};
 use unicode_width::UnicodeWidthStr;
 
@@ -20,6 +21,13 @@ fn runs() -> impl Iterator<Item = Trace> {
 fn words(timeline: &Timeline<'_>, exchanges: &Exchanges, exchange: usize, width: usize) -> String {
     let lines = exchanges.lines(timeline, exchange, width);
     text(lines.into_iter().map(Line::from).collect())
+}
+
+fn told(trace: &Trace, width: usize) -> String {
+    let timeline = Timeline::of(trace).unwrap();
+    let exchanges = Exchanges::of(&timeline);
+    let shown = exchanges.shown();
+    String::from_iter(shown.map(|exchange| words(&timeline, &exchanges, exchange, width)))
 }
 
 /// The sum of the numbers that stand before this noun.
@@ -179,17 +187,43 @@ fn a_fold_says_if_its_exchanges_differ() {
 #[test]
 fn the_run_in_the_book_fits_any_width() {
     let trace = recorded("leads/second-round");
-    let timeline = Timeline::of(&trace).unwrap();
-    let exchanges = Exchanges::of(&timeline);
-    let told = |width| {
-        let all = exchanges
-            .shown()
-            .map(|exchange| words(&timeline, &exchanges, exchange, width));
-        String::from_iter(all)
-    };
+    let told = |width| told(&trace, width);
     for width in [40, 80, 120] {
         assert!(told(width).lines().all(|line| line.width() <= width));
     }
     let page = include_str!("../../../../../book/src/how-the-grader-works.md");
     assert!(page.replace('\r', "").contains(&told(80)), "{}", told(80));
+}
+
+#[test]
+fn a_message_in_a_wrapper_is_called_by_its_own_variant() {
+    let mut trace = recorded("leads/second-round");
+    for message in &mut trace.messages {
+        message.contents = format!("Paxos {{ shard: None, inner: {} }}", message.contents);
+        message.label = formats::label::label(&message.contents);
+    }
+
+    let told = told(&trace, 200);
+    assert!(told.contains("on n2's Promise"), "{told}");
+    assert!(!told.contains("'s Paxos"), "{told}");
+}
+
+#[test]
+fn a_reply_that_leads_to_nothing_shows_what_it_changes() {
+    let mut trace = recorded("leads/second-round");
+    let rejection = trace.events.iter().position(|event| {
+        let EventKind::Deliver { message } = event.kind() else {
+            return false;
+        };
+        let message = &trace.messages[message];
+        (message.from, variant(&message.label)) == (2, "Outbid")
+    });
+    let rejection = rejection.unwrap();
+    let mut earlier = trace.events[..rejection].iter().rev();
+    let state = earlier.find_map(|event| event.node_state().filter(|_| event.node == Some(0)));
+    trace.events[rejection].state = state.map(|state| state.replacen("{ ", "{ gave_up: true, ", 1));
+
+    let told = told(&trace, 200);
+    assert!(told.contains("n0 on Outbid: "), "{told}");
+    assert!(!told.contains("n0 on Promise: "), "{told}");
 }

@@ -13,7 +13,7 @@ use super::super::cells::{Style, fate, milliseconds, short_ids};
 use super::super::changes::{elide, length};
 use super::super::layout::{Columns, StyledLine, hanging, mark, width};
 use super::super::row::named;
-use super::super::steps::{Input, variant, whole_words};
+use super::super::steps::{Input, whole_words};
 use super::abbreviation::{without_echo, without_empty_fields};
 use super::effects::{self, State};
 use super::folding::Folds;
@@ -92,8 +92,8 @@ impl<'w> Writer<'w> {
         // After a change, the arrow of a message would read as another change.
         let separator = if parts.is_empty() { " " } else { "; " };
         parts.extend(self.messages(exchange, separator));
-        if self.state == State::AtReceivers {
-            let later = effects::of_later_steps(self.timeline, self.grouping, exchange);
+        if self.state >= State::AtReceivers {
+            let later = effects::of_later_steps(self.timeline, self.grouping, exchange, self.state);
             parts.extend(later.into_iter().map(|text| Part {
                 separator: None,
                 indent: 3,
@@ -145,15 +145,16 @@ impl<'w> Writer<'w> {
             .iter()
             .flat_map(|other| &self.grouping.exchanges[*other]);
         let sent = senders.flat_map(|step| &steps[*step].sent);
-        let alike = sent.map(|sent| &trace.messages[*sent]).filter(|other| {
+        let name = &self.grouping.names[index];
+        let alike = sent.filter(|sent| {
+            let other = &trace.messages[**sent];
             (other.from, other.to) == (message.from, message.to)
-                && variant(&other.label) == variant(&message.label)
+                && self.grouping.names[**sent] == *name
         });
         if alike.count() > 1 {
             return None;
         }
 
-        let name = effects::name_of(message);
         Some(named(
             trace,
             &format!("on {}'s {name}", trace.nodes[message.from]),
