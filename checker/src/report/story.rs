@@ -5,7 +5,7 @@ use std::io::{self, IsTerminal};
 
 use colored::Colorize;
 use formats::analysis::Analysis;
-use formats::record::{READABLE_FAULTS, Run, Story};
+use formats::record::{Run, Story};
 use formats::{chart, diagram};
 
 use super::layout::{LABELED, WIDTH, field, item, labeled, paragraph, verbatim};
@@ -142,12 +142,10 @@ pub(super) fn analyzed(
         Detail::Rows | Detail::Diagram => fold_similar_faults(&story.faults),
     };
     let operations = Operations::of(story).items;
-    // The rows below have every fault.
-    let most = if is_short { READABLE_FAULTS } else { LISTED };
     let count = faults.len() + operations.len();
     lines.extend(paragraph(&lead_in(story, exercise.kind != Kind::Function)));
-    lines.extend(list(&faults, 1, count, most));
-    lines.extend(list(&operations, faults.len() + 1, count, LISTED));
+    lines.extend(list(&faults, 1, count));
+    lines.extend(list(&operations, faults.len() + 1, count));
     let width = width(next);
     let wide = width.map_or(WIDTH, |width| width.max(WIDTH));
     if let Some((trace, chart)) = story.trace.as_ref().zip(story.chart()) {
@@ -195,7 +193,7 @@ pub(super) fn analyzed(
                 broken: (told.labels(story.run).1, &story.broken),
                 ..Brief::default()
             };
-            below.extend(brief.lines(WIDTH, 3));
+            below.extend(brief.lines(WIDTH, RECAP));
         }
         lines.push(String::new());
         lines.extend(rows);
@@ -291,14 +289,16 @@ Times are in ms. Replies (←) follow their message (→) in order of arrival, w
 that they echo. Empty nested fields are omitted.";
 
 /// Numbers `texts` from `first` on, in a list that ends with `last`. A flood can leave thousands, which nobody reads.
-fn list(texts: &[String], first: usize, last: usize, most: usize) -> Vec<String> {
-    let shown = texts.iter().take(most).zip(first..);
+fn list(texts: &[String], first: usize, last: usize) -> Vec<String> {
+    let shown = texts.iter().take(LISTED).zip(first..);
     let items = shown.flat_map(|(text, number)| item(number, last, text));
-    let more = (texts.len() > most).then(|| format!("    … and {} more", texts.len() - most));
+    let more = (texts.len() > LISTED).then(|| format!("    … and {} more", texts.len() - LISTED));
     items.chain(more).collect()
 }
 
-/// The most faults, and the most calls, in a long report.
+/// The lines that repeat the failure below a long story.
+const RECAP: usize = 6;
+/// The most faults, and the most calls, in a report.
 const LISTED: usize = 30;
 /// The lines of the table in a short report.
 const SHORT_TABLE: usize = 18;
@@ -332,7 +332,7 @@ mod tests {
 
     #[test]
     fn a_long_list_is_cut_short() {
-        let lines = list(&vec!["a fault".to_owned(); 100], 1, 102, LISTED);
+        let lines = list(&vec!["a fault".to_owned(); 100], 1, 102);
         assert_eq!(lines[29..], ["     30. a fault", "    … and 70 more"]);
     }
 
