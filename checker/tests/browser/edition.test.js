@@ -82,8 +82,10 @@ async function screenWith(text, rows = 24) {
 
 // Waits for the analysis, which brings the lines of code, and returns to the first screen.
 async function analyzed() {
-  await screenWith("w why?");
+  const hasExchanges = (await screenWith("w why?")).includes("x open");
   tmux("send-keys", "w", "u");
+  // A closed exchange shows no code.
+  if (hasExchanges) tmux("send-keys", "x");
   await screenWith("  Code ");
   tmux("send-keys", "Escape");
   await screenWith("Hint: ");
@@ -269,11 +271,13 @@ for (const { name: chapter } of folders(`${EDITION}/exercises`))
       const rows = timeline?.rows.filter((row, _, all) => row["is-wrong"] || !all.some((other) => other["is-wrong"]));
       const series = detail.story.trace?.chart?.series.map(({ name }) => `${name} ┤`);
       const deciding = series ?? rows?.map((row) => `${row.node} ${row.input.match(/^\w*/)}`) ?? diagram.slice(-1);
-      for (const screen of [small, large].map((screen) => screen.replace(/← \S+/g, "").replace(/\s+/g, " "))) {
+      for (const screen of [small, large].map((screen) => screen.replace(/← \S+|\bon \S+'s/g, "").replace(/\s+/g, " "))) {
         // The headline of a single wrong answer replaces all but the last line.
         assert.ok([broken, broken.split("\n").at(-1)].some((text) => screen.includes(start(text))), small);
         assert.ok(timeline || faults.length === 0 || screen.includes(start(faults[0])), small);
-        assert.ok(deciding.length === 0 || deciding.some((row) => screen.includes(start(row.trim()))), small);
+        // A story starts at a broken assertion, which can be far above the failure.
+        const startsEarlier = /> ?! .* ↓ \d+ later rows? /.test(screen);
+        assert.ok(startsEarlier || deciding.length === 0 || deciding.some((row) => screen.includes(start(row.trim()))), small);
         assert.match(screen, / Hint:? /);
       }
     });

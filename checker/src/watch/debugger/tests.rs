@@ -125,6 +125,19 @@ fn an_exchange_opens_into_its_callbacks_with_their_state_and_closes_again() {
 }
 
 #[test]
+fn the_first_screen_counts_the_rows_above_and_below_it() {
+    let mut debugger = open(LONG);
+    let at_the_end = sized(&mut debugger, 80, 14).concat();
+    assert!(at_the_end.contains(" earlier rows"), "{at_the_end}");
+    assert!(!at_the_end.contains('↓'), "{at_the_end}");
+
+    debugger.cursor = debugger.steps()[0];
+    let at_the_start = sized(&mut debugger, 80, 14).concat();
+    assert!(at_the_start.contains(" later rows"), "{at_the_start}");
+    assert!(!at_the_start.contains('↑'), "{at_the_start}");
+}
+
+#[test]
 fn a_folded_step_gets_a_row_when_the_cursor_is_left_on_it() {
     let mut debugger = open("leads/timeout");
     let rows = debugger.steps();

@@ -45,15 +45,10 @@ impl Debugger {
             below.clear();
         }
 
-        let (earlier, rows) = self.rows(width, room);
-        if earlier > 0
-            && let Some(empty) = lines.last_mut().filter(|line| line.is_empty())
-        {
-            *empty = format!(" ↑ {}", count(earlier as u64, "earlier row"))
-                .dimmed()
-                .to_string();
-        }
-        lines.extend(rows);
+        let visible = self.rows(width, room);
+        mention(lines.last_mut(), '↑', visible.earlier, "earlier row");
+        mention(below.first_mut(), '↓', visible.later, "later row");
+        lines.extend(visible.lines);
         if self.has_pane() {
             below = self.pane(width, height.saturating_sub(lines.len()));
         }
@@ -148,9 +143,8 @@ impl Debugger {
         .concat()
     }
 
-    /// The number of rows above the screen, and the lines around the cursor. It scrolls as little
-    /// as it must.
-    fn rows(&mut self, width: usize, room: usize) -> (usize, Vec<String>) {
+    /// The part of the rows around the cursor. It scrolls as little as it must.
+    fn rows(&mut self, width: usize, room: usize) -> Visible {
         let steps = self.steps();
         let place_of = |wanted: usize| steps.iter().position(|step| *step == wanted).unwrap_or(0);
         let selected = place_of(self.cursor);
@@ -175,6 +169,8 @@ impl Debugger {
         }
         let earlier = lines.get(first).map_or(0, |(place, _)| *place);
         self.top = steps.get(earlier).copied().unwrap_or(0);
+        let last = lines.iter().skip(first).take(room).next_back();
+        let later = last.map_or(0, |(place, _)| steps.len() - place - 1);
 
         let visible = lines.iter().enumerate().skip(first).take(room);
         let mut visible = Vec::from_iter(visible.map(|(index, (_, line))| {
@@ -185,7 +181,26 @@ impl Debugger {
             }
         }));
         visible.resize(room.min(lines.len()), String::new());
-        (earlier, visible)
+        Visible {
+            lines: visible,
+            earlier,
+            later,
+        }
+    }
+}
+
+/// The lines on the screen, and the numbers of rows above and below them.
+struct Visible {
+    lines: Vec<String>,
+    earlier: usize,
+    later: usize,
+}
+
+/// Counts the rows that are off the screen, if there is an empty line for that.
+fn mention(line: Option<&mut String>, arrow: char, rows: usize, noun: &str) {
+    if let Some(empty) = line.filter(|line| line.is_empty() && rows > 0) {
+        let text = format!(" {arrow} {}", count(rows as u64, noun));
+        *empty = text.dimmed().to_string();
     }
 }
 
