@@ -213,7 +213,7 @@ mod tests {
     #[test]
     fn a_story_that_is_cut_keeps_its_hint() {
         let text = shown(Story {
-            broken: "long ".repeat(4_000),
+            promise: "long ".repeat(4_000),
             ..recorded()
         });
         assert!(
