@@ -214,7 +214,9 @@ function projectCourse(name = "project") {
 
   const first = join(root, "exercises/why-distribute/store");
   const designs = join(ROOT, "solutions/partitions/database-sharded/right");
-  const design = readFileSync(join(designs, "leader.rs"), "utf8").replaceAll('#[path = "', `#[path = "${designs}/`);
+  const source = (file) => readFileSync(join(designs, file), "utf8");
+  // Tests edit the design, so its modules go into the same file.
+  const design = source("leader.rs").replace(/#\[path = "(.*)"\]\n(mod \w+);/g, (_, file, head) => `${head} {\n${source(file)}}`);
   writeFileSync(join(first, "src/node.rs"), design.replace(/#\[path.*\npub mod api;/, "use crate::api;"));
   writeFileSync(join(first, "src/lib.rs"), "pub mod api;\nmod node;\npub use node::Database;\n");
   return root;

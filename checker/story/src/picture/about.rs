@@ -5,6 +5,7 @@ use std::ops::Deref;
 use formats::assertion::BrokenAssertion;
 use formats::record::Story;
 
+use crate::operations::Operations;
 use crate::words::lead_in;
 
 /// The text above the picture on a page: the same story as in the terminal.
@@ -70,7 +71,7 @@ impl About {
             items: story
                 .faults
                 .iter()
-                .chain(&story.operations)
+                .chain(&Operations::of(story).items)
                 .cloned()
                 .collect(),
             commands: commands(exercise, test),
