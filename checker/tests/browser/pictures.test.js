@@ -290,7 +290,7 @@ test("the table and the diagram select each other, and a hidden row is revealed"
 
 test("without JavaScript everything is there to read, and no dead button", async () => {
   const { page, complaints, close } = await opened("crash", { viewport: { width: 1280, height: 900 }, javaScriptEnabled: false });
-  for (const words of ["Expected n1 to have a value under x at 6.001 ms, because x", "Two faults and two operations are enough:", "the check sends", "cargo checker replay primary-backup"])
+  for (const words of ["Expected n1 to have a value under x at 6.001 ms, because x", "Two faults and two operations are enough:", "the check sends Get key=x to n1 at 6.001 ms", "cargo checker replay primary-backup"])
     assert.ok(await page.getByText(words).first().isVisible(), words);
   assert.equal(await page.locator("button").count(), 0);
   assert.equal(await page.locator(".fl-calls tbody tr").count(), 2);
