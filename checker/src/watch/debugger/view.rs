@@ -45,10 +45,10 @@ impl Debugger {
             below.clear();
         }
 
-        let visible = self.rows(width, room);
-        mention(lines.last_mut(), '↑', visible.earlier, "earlier row");
-        mention(below.first_mut(), '↓', visible.later, "later row");
-        lines.extend(visible.lines);
+        let viewport = self.rows(width, room);
+        count_hidden(lines.last_mut(), '↑', viewport.earlier, "earlier row");
+        count_hidden(below.first_mut(), '↓', viewport.later, "later row");
+        lines.extend(viewport.lines);
         if self.has_pane() {
             below = self.pane(width, height.saturating_sub(lines.len()));
         }
@@ -144,7 +144,7 @@ impl Debugger {
     }
 
     /// The part of the rows around the cursor. It scrolls as little as it must.
-    fn rows(&mut self, width: usize, room: usize) -> Visible {
+    fn rows(&mut self, width: usize, room: usize) -> Viewport {
         let steps = self.steps();
         let place_of = |wanted: usize| steps.iter().position(|step| *step == wanted).unwrap_or(0);
         let selected = place_of(self.cursor);
@@ -181,7 +181,7 @@ impl Debugger {
             }
         }));
         visible.resize(room.min(lines.len()), String::new());
-        Visible {
+        Viewport {
             lines: visible,
             earlier,
             later,
@@ -190,14 +190,14 @@ impl Debugger {
 }
 
 /// The lines on the screen, and the numbers of rows above and below them.
-struct Visible {
+struct Viewport {
     lines: Vec<String>,
     earlier: usize,
     later: usize,
 }
 
 /// Counts the rows that are off the screen, if there is an empty line for that.
-fn mention(line: Option<&mut String>, arrow: char, rows: usize, noun: &str) {
+fn count_hidden(line: Option<&mut String>, arrow: char, rows: usize, noun: &str) {
     if let Some(empty) = line.filter(|line| line.is_empty() && rows > 0) {
         let text = format!(" {arrow} {}", count(rows as u64, noun));
         *empty = text.dimmed().to_string();

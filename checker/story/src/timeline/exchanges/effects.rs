@@ -20,10 +20,11 @@ const FORGOTTEN: usize = 64;
 pub enum State {
     /// Those whose messages cannot speak for them: they send nothing, meet a fault, or are evidence.
     WhereNeeded,
-    /// Also those that receive a request. What the asker does with the replies shows in its next row.
+    /// Also those that receive a request. What its sender does with the replies shows in the
+    /// sender's next row.
     AtReceivers,
     /// Also those that receive a reply, if no reply to their exchange leads to another row.
-    AtAskers,
+    AtRequesters,
 }
 
 /// What the step that begins an exchange does, apart from sending and printing.
@@ -86,7 +87,7 @@ pub fn of_later_steps(
         };
         if grouping.is_reply[received] {
             let is_wanted =
-                state == State::AtAskers && ends_with_replies(timeline, grouping, index);
+                state == State::AtRequesters && ends_with_replies(timeline, grouping, index);
             if !is_wanted && cancellations(timeline, step).next().is_none() {
                 continue;
             }
@@ -112,7 +113,7 @@ pub fn of_later_steps(
     sentences.collect()
 }
 
-/// Whether the asker is silent after this reply, and after all others to the same exchange.
+/// Whether the requester sends nothing after this reply, or after any other to the same exchange.
 fn ends_with_replies(timeline: &Timeline<'_>, grouping: &Grouping, reply_step: usize) -> bool {
     let Some(replier) = timeline.sender(reply_step) else {
         return true;

@@ -50,7 +50,7 @@ impl Exchanges {
         let folds = Folds::choose(timeline, &grouping, &|folds, most| {
             fits(folds, State::WhereNeeded, most)
         });
-        let state = [State::AtAskers, State::AtReceivers]
+        let state = [State::AtRequesters, State::AtReceivers]
             .into_iter()
             .find(|state| fits(&folds, *state, WITH_RECEIVERS))
             .unwrap_or(State::WhereNeeded);
