@@ -77,6 +77,8 @@ pub enum Form {
     Monotonic,
     /// This many nodes have recorded a fact.
     Quorum(usize),
+    /// A condition holds in one callback.
+    True,
 }
 
 /// One call of an assertion method, or of `record`.
@@ -106,7 +108,8 @@ pub struct BrokenAssertion {
     pub name: String,
     /// The `Debug` text of its key.
     pub key: String,
-    /// The statement that [`BrokenAssertion::last`] contradicts, or the records of a quorum.
+    /// The statement that [`BrokenAssertion::last`] contradicts, or the records of a quorum. A false
+    /// condition has none.
     pub earlier: Vec<Statement>,
     /// The statement that broke it.
     pub last: Statement,
@@ -135,6 +138,7 @@ impl BrokenAssertion {
         match self.form {
             Form::Agreed => format!("{subject} has only one value"),
             Form::Monotonic => format!("{subject} never decreases"),
+            Form::True => format!("{subject} holds"),
             Form::Quorum(1) => format!("a node has recorded {subject}"),
             Form::Quorum(size) => format!("{size} nodes have recorded {subject}"),
         }
@@ -142,6 +146,9 @@ impl BrokenAssertion {
 
     /// Returns each statement with its words, such as `states n1`, in time order.
     pub fn in_words(&self) -> Vec<(&Statement, String)> {
+        if self.form == Form::True {
+            return vec![(&self.last, "finds it false".to_owned())];
+        }
         if let Form::Quorum(size) = self.form {
             let count = self.earlier.len();
             let last = format!("relies on {size}, but {count} recorded it");

@@ -17,6 +17,16 @@ use crate::{Context, Node};
 const LONGEST: usize = 1_000;
 
 impl<N: Node> Context<'_, N> {
+    /// Asserts that `condition` is true here and now. The key only tells a report what it is about.
+    ///
+    /// Unlike `assert!`, this neither panics nor changes a verdict.
+    #[track_caller]
+    pub fn assert_true(&mut self, name: &'static str, key: impl Debug, condition: bool) {
+        if !condition && self.own.takes_statements() {
+            self.own.state(Claim::False, name, 0, &key, &condition);
+        }
+    }
+
     /// Asserts that no node ever states another value for this name and key, even across crashes.
     ///
     /// A broken assertion is reported, but neither panics nor changes a verdict.

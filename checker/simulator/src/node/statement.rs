@@ -40,6 +40,8 @@ pub(crate) enum Claim {
     Monotonic(Box<dyn Ordered>),
     Fact,
     Quorum(usize),
+    /// A condition that did not hold. One that holds is not stated.
+    False,
 }
 
 /// `PartialOrd` without the type.

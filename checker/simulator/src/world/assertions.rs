@@ -71,6 +71,7 @@ impl Assertions {
     fn add(&mut self, new: Made, liars: usize) -> Checked<()> {
         let subject = new.statement.subject;
         match new.statement.claim {
+            Claim::False => return Err(conflict(Form::True, &[], &new)),
             Claim::Fact => {
                 let records = self.facts.entry(subject).or_default();
                 if records.iter().all(|record| record.node != new.node) {

@@ -46,7 +46,7 @@ fn is_built(attributes: &[Attribute]) -> bool {
 pub fn is_note(code: &Expr) -> bool {
     match code {
         Expr::MethodCall(call) => match call.method.to_string().as_str() {
-            "note" | "assert_agreed" | "assert_monotonic" | "assert_quorum" => true,
+            "note" | "assert_agreed" | "assert_monotonic" | "assert_quorum" | "assert_true" => true,
             // Other types have a `record`, too.
             "record" => matches!(&*call.receiver, Expr::Path(name) if name.path.is_ident("ctx")),
             _ => false,

@@ -25,6 +25,7 @@ enum Do {
     Count,
     Record,
     Rely(usize),
+    Hold(bool),
     Tell,
     Reply,
     Save,
@@ -57,6 +58,7 @@ impl Node for Puppet {
                 }
                 Record => ctx.record("stored", 1),
                 Rely(size) => ctx.assert_quorum("stored", 1, size),
+                Hold(condition) => ctx.assert_true("holds", (), condition),
                 Tell => ctx.broadcast(()),
                 Reply => ctx.reply(call, ()),
                 Save => ctx.disk().sync(),
@@ -106,6 +108,15 @@ fn account(script: Script) -> String {
         }
         other => panic!("{other}"),
     }
+}
+
+#[test]
+fn a_condition_must_be_true_even_if_nothing_is_sent() {
+    assert_eq!(account(&[(0, &[Hold(true), Tell])]), "");
+    assert_eq!(
+        account(&[(0, &[Hold(true)]), (1, &[Hold(false), Reboot])]),
+        "n1 at 5 ms finds it false"
+    );
 }
 
 #[test]
