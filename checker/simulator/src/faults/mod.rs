@@ -10,7 +10,7 @@ mod nemesis;
 mod placed;
 
 pub(crate) use episode::{Episode, Turn};
-pub(crate) use nemesis::{DenseOutline, LoadLimits, Nemesis, Pattern, Target};
+pub(crate) use nemesis::{DenseOutline, LoadLimits, Nemesis, Pattern, RequestSort, Target};
 
 use std::ops::Range;
 use std::time::Duration;

@@ -13,7 +13,7 @@ use super::clients::rate::Rate;
 use super::clients::service::Service;
 use super::simulation::{Contract, remembering};
 use crate::basics::promise::break_promise_at;
-use crate::faults::Target;
+use crate::faults::{RequestSort, Target};
 use crate::node::payload::{Payload, view};
 use crate::trace::SCRIPT;
 use crate::world::{LATENCY, Status, World};
@@ -168,6 +168,14 @@ impl<N: Node> Specification<N> {
         self
     }
 
+    /// Sets how a request is drawn that is as large as the contract allows, such as a full batch.
+    /// The extended search interrupts such requests with faults. Default: none.
+    pub fn largest_requests(mut self, draw: Requests<N>) -> Self {
+        self.contract.clients.largest = erase(draw);
+        self.contract.clients.limits.has_largest_requests = true;
+        self
+    }
+
     /// Sets which responses mean that the work was done. After any other, a client tries another node. A scenario passes only
     /// if at least half of its runs have a success. Default: all responses.
     pub fn success(mut self, is_success: fn(&N::Response) -> bool) -> Self {
@@ -257,6 +265,38 @@ impl<N: Node> Specification<N> {
             "`max_requests` takes 1 to 40000, not {most}"
         );
         self.contract.clients.limits.requests = most;
+        self
+    }
+
+    /// Lets steady traffic have this many requests while all nodes take part. It goes on for so
+    /// long only if it keeps a call waiting, so this costs a correct design little. Default:
+    /// [`max_requests`](Self::max_requests).
+    ///
+    /// # Panics
+    /// If the number is above 40,000.
+    #[track_caller]
+    pub fn max_steady_requests(mut self, most: usize) -> Self {
+        assert!(
+            most <= 40_000,
+            "`max_steady_requests` takes at most 40000, not {most}"
+        );
+        self.contract.clients.limits.steady_requests = most;
+        self
+    }
+
+    /// Lets the runs in which work piles up around long faults have this many requests. Use it if
+    /// the contract allows more than the other runs can afford. Default:
+    /// [`max_requests`](Self::max_requests).
+    ///
+    /// # Panics
+    /// If the number is above 40,000.
+    #[track_caller]
+    pub fn max_backlog(mut self, most: usize) -> Self {
+        assert!(
+            most <= 40_000,
+            "`max_backlog` takes at most 40000, not {most}"
+        );
+        self.contract.clients.limits.backlog_requests = most;
         self
     }
 
@@ -399,7 +439,14 @@ impl<N: Node> Specification<N> {
     ///
     /// Then comes one *generated* run for every four seeds: steady trains of requests at any pace, faults of any length that
     /// overlap them, simultaneous calls, and slow links. After a pass, the checker adds the
-    /// [extended search](Scenario::extended_search).
+    /// [extended search](Scenario::extended_search), whose runs include these:
+    ///
+    /// | run | finds, for example |
+    /// |---|---|
+    /// | a call, message or restart just before or after a timer fires | a cleanup that races with an expiry |
+    /// | steady traffic while a call waits, at the pace of a timer or of round trips | a call that later ones always overtake |
+    /// | the most requests and the longest gaps, with overlapping faults | a backlog that drains too slowly |
+    /// | the [`largest_requests`](Self::largest_requests), interrupted by faults | a recovery that handles only small batches |
     ///
     /// You can change any setting, such as [`Scenario::seeds`] (default: 640). End it with `.check(Simulation::recover)`.
     pub fn standard(mut self) -> Scenario<N> {
@@ -439,10 +486,9 @@ impl<N: Node> Target for (&mut Simulation<N>, &ClientRules) {
         random: &mut Random,
         node: NodeId,
         size: usize,
-        is_read: bool,
+        sort: RequestSort,
     ) -> Option<Rc<dyn Payload>> {
-        self.1
-            .next_request(&self.0.world, random, node, size, is_read)
+        self.1.next_request(&self.0.world, random, node, size, sort)
     }
 
     fn is_success(&self, response: &dyn Payload) -> bool {

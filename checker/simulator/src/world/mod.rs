@@ -32,6 +32,7 @@ mod slow_links;
 pub(crate) mod snapshot;
 #[cfg(test)]
 mod tests;
+mod timers;
 mod torn;
 mod traffic;
 mod unplanned;
@@ -58,6 +59,7 @@ pub(crate) use meter::{Overrun, shorten_outages};
 pub(crate) use network::{Network, Odds, Treatments, Weather};
 pub(crate) use queue::{LATEST, MOST_EVENTS, Place};
 pub(crate) use sightings::{Sent, Sighting, Sightings};
+pub(crate) use timers::PendingTimer;
 pub use what_if::WhatIf;
 
 use crate::Blame;

@@ -30,6 +30,7 @@ fn contract() -> Specification<Replica> {
         .reads(|_| Some(Request::Read))
         .clients(12)
         .max_requests(300)
+        .max_steady_requests(2_000)
         .faults(bad_network().partitions(2).partition_for(ms(100)..ms(800)))
         .safety(together_they_are_one_register)
         .safety(only_a_minority_refuses)

@@ -40,6 +40,7 @@ fn lenient_contract() -> Specification<Replica> {
         .requests(|g| Some(Request::Write(g.unique(), *g.random().pick(&LEVELS))))
         .reads(|g| Some(Request::Read(*g.random().pick(&LEVELS))))
         .max_requests(80)
+        .max_steady_requests(2_000)
         .faults(bad_network().partition_for(ms(50)..ms(500)))
         .safety(levels_keep_their_promises)
         .deadline(at_one.despite_faults().expecting(is_success))

@@ -51,6 +51,7 @@ fn contract() -> Specification<Machine<Site>> {
         // A design may take turns, so only a handful of transactions compete.
         .clients(6)
         .max_requests(120)
+        .max_steady_requests(2_000)
         .faults(all_faults().lose_unsynced().skew(SKEW))
         .safety(commits_without_a_gateway)
         .deadline(deadline.when(|faults, node| lost_gateway(faults).is_some_and(|it| it != node)))

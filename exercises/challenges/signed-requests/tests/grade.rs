@@ -191,6 +191,7 @@ fn only_genuine_refunds_are_paid_once() {
 #[test]
 fn crashes_allow_no_replays() {
     contract()
+        .max_backlog(2_000)
         .standard()
         .extended_search(5_000_000)
         .check(Simulation::recover);

@@ -249,7 +249,7 @@ fn the_election_survives_every_fault() {
             empty_and_refill_the_queue(sim);
         })
         .standard()
-        .extended_search(1_500_000)
+        .extended_search(3_000_000)
         .check(linger_and_recover);
 }
 

@@ -37,6 +37,7 @@ fn contract() -> Specification<Site> {
         // A coordinator may handle one trip at a time, and a participant may save all trips in every write.
         .clients(16)
         .max_requests(120)
+        .max_steady_requests(2_000)
         .faults(bad_network().crashes(3).lose_unsynced())
         .safety(answers_are_right)
         .safety(no_message_is_wasted)

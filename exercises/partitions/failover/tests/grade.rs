@@ -57,6 +57,7 @@ fn contract() -> Specification<Machine<Server>> {
         .reads(|g| (g.node() != REGISTER).then_some(Request::Read))
         .success(is_success)
         .max_requests(200)
+        .max_steady_requests(2_000)
         .faults(all_faults().skew(secs(5)).drift(10_000))
         .safety(answers::are_those_of_one_log)
         .safety(is_up_whenever_promised)

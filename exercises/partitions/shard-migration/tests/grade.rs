@@ -50,6 +50,7 @@ fn contract() -> Specification<Server> {
         // A design may execute one move at a time, and write a whole shard for every `Add`.
         .clients(24)
         .max_requests(200)
+        .max_steady_requests(2_000)
         .faults(all_faults().skew(secs(1)).drift(200))
         .safety(answers_are_true)
         .safety(owners_answer)

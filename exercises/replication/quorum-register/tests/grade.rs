@@ -32,6 +32,7 @@ fn contract() -> Specification<Replica> {
         // Each waiting call may retry throughout a long partition, which must not count as a message storm.
         .clients(8)
         .max_requests(60)
+        .max_steady_requests(2_000)
         .max_latency(ms(50))
         .faults(faults.lose_unsynced().skew(ms(30)))
         .safety(together_they_are_one_register)

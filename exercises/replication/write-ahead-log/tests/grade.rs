@@ -1,6 +1,6 @@
 //! How write-ahead-log is graded. The suite judges responses and counts syncs. It assumes nothing about the format.
 
-use simulator::{Blame, Disk, Faults, NodeId, Random, Simulation, Specification};
+use simulator::{Blame, Disk, Faults, Generator, NodeId, Random, Simulation, Specification};
 use simulator::{assert_kept, ms, specification};
 use write_ahead_log::api::Request::{Append, Read};
 use write_ahead_log::{Log, api::*};
@@ -12,6 +12,7 @@ fn contract() -> Specification<Server<Log>> {
     specification(|_| Server::default())
         .names(&["server"])
         .requests(|g| Some(Append(Records(any_batch(g.random())))))
+        .largest_requests(|g| Some(Append(Records(large_batch(g)))))
         .reads(|_| Some(Read))
         .max_requests(24)
         .faults(Faults::none().crashes(1).torn_writes())
@@ -34,6 +35,21 @@ fn any_batch(random: &mut Random) -> Vec<Record> {
         (_, length) => vec![0x11 * random.within(1..10) as u8; length],
     };
     (0..count).map(record).collect()
+}
+
+/// The records of a run mostly have one length, so that a batch can end where an old record begins.
+fn large_batch(g: &mut Generator<Server<Log>>) -> Vec<Record> {
+    let first = g.earlier().find_map(|request| match request {
+        Append(Records(batch)) => batch.first().map(Vec::len),
+        Read => None,
+    });
+    let medium = g.random().within(100..300) as usize;
+    let any = *g.random().pick(&[medium, medium, medium, 1_000]);
+    let length = first.filter(|_| g.random().chance(0.9)).unwrap_or(any);
+
+    let some = g.random().within(1..100) as usize;
+    let count = *g.random().pick(&[some, some, 100]);
+    vec![vec![0xa0 + g.number() as u8; length]; count]
 }
 
 fn reads_match_the_appends(sim: &Run) {

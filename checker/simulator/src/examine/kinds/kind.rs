@@ -20,6 +20,8 @@ pub(super) struct Kind {
     /// order. Places may be left empty, and kinds with the same place follow the order of the
     /// table.
     pub places: fn(&dyn Experiment) -> &'static [u8],
+    /// The work that it gets at the end of every part, so that even a search with one part has it.
+    pub work_in_each_part: u64,
     /// Whether `FAULTLINE_ONLY` makes its runs of the extended search instead of its last runs.
     pub is_measured_extended: bool,
 }

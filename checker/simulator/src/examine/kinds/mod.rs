@@ -13,6 +13,7 @@ mod systematic;
 use self::kind::{Generator, Kind};
 use super::experiment::Experiment;
 use super::inquiry::{NODE_STREAM, WORKLOAD_STREAM};
+use crate::faults::Nemesis;
 use crate::faults::Pattern::{self, Script};
 use crate::world::Kinds;
 
@@ -35,7 +36,7 @@ static KINDS: &[Kind] = &[
     },
     Kind {
         applies: |_| true,
-        places: |experiment| by_contract(experiment, &[3, 10], &[12]),
+        places: |experiment| by_contract(experiment, &[3], &[12]),
         ..standard("random", &[11, 12], Generator::Random)
     },
     // Short runs get the first seeds, because they have the best stories.
@@ -138,6 +139,26 @@ static KINDS: &[Kind] = &[
             Generator::Trials(rare_work::try_survey),
         )
     },
+    Kind {
+        places: |experiment| by_contract(experiment, &[10], &[]),
+        ..in_each_part("near-timers", &[50, 51], 25_000, |nemesis| {
+            nemesis.events_near_timers()
+        })
+    },
+    Kind {
+        applies: |experiment| {
+            experiment
+                .load_limits()
+                .is_some_and(|limits| limits.has_largest_requests)
+        },
+        ..in_each_part("largest-requests", &[52, 53], 30_000, |nemesis| {
+            nemesis.largest_requests()
+        })
+    },
+    in_each_part("steady-traffic", &[54, 55], 15_000, |nemesis| {
+        nemesis.steady_traffic()
+    }),
+    in_each_part("backlog", &[56, 57], 10_000, |nemesis| nemesis.backlog()),
 ];
 
 /// Returns the names of all kinds of runs.
@@ -154,7 +175,21 @@ const fn standard(name: &'static str, streams: &'static [u64], generator: Genera
         generator,
         last_runs: |_, _| 0,
         places: |_| &[],
+        work_in_each_part: 0,
         is_measured_extended: false,
+    }
+}
+
+const fn in_each_part(
+    name: &'static str,
+    streams: &'static [u64],
+    work: u64,
+    script: fn(&mut Nemesis<'_>),
+) -> Kind {
+    Kind {
+        work_in_each_part: work,
+        is_measured_extended: true,
+        ..standard(name, streams, Generator::Nemesis(Script(script)))
     }
 }
 

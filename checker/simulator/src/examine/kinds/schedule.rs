@@ -137,8 +137,8 @@ fn last_runs_of(inquiry: &mut Inquiry<'_>, kind: &'static Kind, seeds: u64) -> E
     Ok(())
 }
 
-/// Makes one part of the extended search. A part has one kind of run, and its seeds depend only on
-/// the secret and its number.
+/// Makes one part of the extended search: the runs of the kind whose place it is, and then those
+/// that every part has. Its seeds depend only on the secret and its number.
 pub(crate) fn part(inquiry: &mut Inquiry<'_>, number: u64) -> Ending {
     let mut cycle = Vec::new();
     for kind in applicable(inquiry.experiment) {
@@ -149,16 +149,19 @@ pub(crate) fn part(inquiry: &mut Inquiry<'_>, number: u64) -> Ending {
     let (_, kind) = cycle[((number - 1) % cycle.len() as u64) as usize];
 
     inquiry.salt = inquiry.salt.derived(number);
-    extended_runs_of(inquiry, kind, PART_WORK)
+    extended_runs_of(inquiry, kind, PART_WORK)?;
+    applicable(inquiry.experiment)
+        .try_for_each(|kind| extended_runs_of(inquiry, kind, kind.work_in_each_part))
 }
 
 /// Makes runs of one kind until they have done this much work.
 fn extended_runs_of(inquiry: &mut Inquiry<'_>, kind: &'static Kind, work: u64) -> Ending {
-    if !inquiry.experiment.is_standard() || (kind.places)(inquiry.experiment).is_empty() {
+    let takes_part = kind.work_in_each_part > 0 || !(kind.places)(inquiry.experiment).is_empty();
+    if !inquiry.experiment.is_standard() || !takes_part {
         return Ok(());
     }
 
-    inquiry.work.cost_limit = Some(work);
+    inquiry.work.cost_limit = Some(inquiry.work.cost() + work);
     let mut trial = kind.trial(0);
     while !inquiry.work.is_used_up() {
         trial.number += 1;

@@ -5,6 +5,7 @@ mod any_design;
 mod assertions;
 mod budgets;
 mod charts;
+mod combined;
 mod connections;
 mod deadlines;
 mod dense;

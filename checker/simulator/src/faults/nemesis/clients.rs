@@ -1,9 +1,9 @@
 //! Makes calls, and lets time pass.
 
-use super::{MS, Nemesis};
-use crate::NodeId;
+use super::{MS, Nemesis, RequestSort};
 use crate::basics::random::combine;
 use crate::world::Status;
+use crate::{NodeId, Random};
 
 /// Calls that keep coming.
 #[derive(Clone, Copy)]
@@ -24,6 +24,9 @@ pub(super) enum Wanted {
     Read,
     /// If possible, a request of this shape.
     Like(u64),
+    /// What this seed draws, so that a client repeats one operation on the same keys.
+    Drawn(u64),
+    Largest,
 }
 
 impl Nemesis<'_> {
@@ -61,10 +64,16 @@ impl Nemesis<'_> {
         self.collect_answers();
         let client = self.idle_client(node)?;
         let index = self.target.world().calls().len();
-        let mut draw = || {
-            self.target
-                .request(&mut self.random, node, self.size, wanted == Wanted::Read)
+        let sort = match wanted {
+            Wanted::Read => RequestSort::Read,
+            Wanted::Largest => RequestSort::Largest,
+            Wanted::Any | Wanted::Like(_) | Wanted::Drawn(_) => RequestSort::Any,
         };
+        let random = match wanted {
+            Wanted::Drawn(seed) => &mut Random::from_seed(seed),
+            _ => &mut self.random,
+        };
+        let mut draw = || self.target.request(random, node, self.size, sort);
         let mut request = draw()?;
         for _ in 0..16 {
             match wanted {

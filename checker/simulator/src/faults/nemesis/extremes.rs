@@ -77,7 +77,7 @@ impl Nemesis<'_> {
     }
 
     /// Waits this many seconds, or until about this many events have happened.
-    fn wait_within_budget(&mut self, seconds: u64, events: u64) {
+    pub(super) fn wait_within_budget(&mut self, seconds: u64, events: u64) {
         let last_event = self.target.world().events + events;
         for _ in 0..seconds {
             if self.target.world().events < last_event {

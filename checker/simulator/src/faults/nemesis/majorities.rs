@@ -69,6 +69,12 @@ impl Nemesis<'_> {
         self.target.step(now);
     }
 
+    pub(super) fn release_all(&mut self) {
+        for message in self.target.world().held_messages() {
+            self.release(message);
+        }
+    }
+
     /// Calls these nodes until one responds with a success, which may take a failover. Returns
     /// whether one did.
     pub(super) fn complete_call(&mut self, nodes: &[NodeId], wanted: Wanted) -> bool {

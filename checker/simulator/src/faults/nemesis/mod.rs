@@ -12,16 +12,19 @@
 //! and may have four times the usual event rate. A run that still ends in a storm counts as
 //! skipped, and fails only if it also does with as few calls as a random run has.
 
+mod at_limits;
 mod broken_link;
 mod clients;
 mod dense;
 mod extremes;
 mod generated;
 mod majorities;
+mod near_timers;
 mod outages;
 mod pattern;
 mod rare_work;
 mod rounds;
+mod steady;
 mod trains;
 
 pub(crate) use pattern::{DenseOutline, Pattern};
@@ -53,11 +56,19 @@ pub(crate) trait Target {
         random: &mut Random,
         node: NodeId,
         size: usize,
-        is_read: bool,
+        sort: RequestSort,
     ) -> Option<Rc<dyn Payload>>;
     fn is_success(&self, response: &dyn Payload) -> bool;
     /// Returns whether the contract's limits on rates allow this request now.
     fn is_within_rate(&self, request: &dyn Payload) -> bool;
+}
+
+/// Which of a specification's generators draws a request.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum RequestSort {
+    Any,
+    Read,
+    Largest,
 }
 
 /// What a contract allows clients to do.
@@ -67,6 +78,12 @@ pub(crate) struct LoadLimits {
     pub clients: Option<usize>,
     /// The most calls in a run.
     pub requests: usize,
+    /// The most calls in a run with steady traffic, if that is more.
+    pub steady_requests: usize,
+    /// The most calls in a run with a backlog, if that is more.
+    pub backlog_requests: usize,
+    /// Whether the contract says how its largest requests are drawn.
+    pub has_largest_requests: bool,
     /// The longest time that the contract gives the nodes for anything.
     pub longest_deadline: u64,
     /// The time between requests at the highest rate, if the contract limits one.

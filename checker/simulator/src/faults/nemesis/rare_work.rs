@@ -287,12 +287,6 @@ impl Nemesis<'_> {
         }
     }
 
-    fn release_all(&mut self) {
-        for message in self.target.world().held_messages() {
-            self.release(message);
-        }
-    }
-
     fn has_reached_horizon(&mut self) -> bool {
         self.now() >= self.horizon
     }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use super::Nemesis;
+use super::{Nemesis, RequestSort};
 use crate::NodeId;
 use crate::node::payload::Payload;
 
@@ -72,7 +72,7 @@ impl Nemesis<'_> {
         for _ in 0..DRAWS {
             match self
                 .target
-                .request(&mut self.random, node, self.size, false)
+                .request(&mut self.random, node, self.size, RequestSort::Any)
             {
                 Some(request) if shape.is_none_or(|it| it == request.shape()) => {
                     return Some(request);

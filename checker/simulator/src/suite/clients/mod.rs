@@ -13,7 +13,7 @@ use self::rate::Rate;
 use self::service::Service;
 use crate::basics::safety::{Property, checking};
 use crate::examine::{Operation, Settings};
-use crate::faults::LoadLimits;
+use crate::faults::{LoadLimits, RequestSort};
 use crate::node::payload::Payload;
 use crate::world::{Status, World};
 use crate::{NodeId, Random, Time};
@@ -25,6 +25,7 @@ type IsSuccess = Box<dyn Fn(&dyn Payload) -> bool>;
 pub(crate) struct ClientRules {
     pub(super) requests: DrawRequest,
     pub(super) reads: DrawRequest,
+    pub(super) largest: DrawRequest,
     pub(super) is_success: IsSuccess,
     /// Whether the author has set `is_success`.
     pub(super) has_rejections: bool,
@@ -39,6 +40,7 @@ impl Default for ClientRules {
         ClientRules {
             requests: Box::new(|_| None),
             reads: Box::new(|_| None),
+            largest: Box::new(|_| None),
             is_success: Box::new(|_| true),
             has_rejections: false,
             deadlines: Vec::new(),
@@ -47,6 +49,9 @@ impl Default for ClientRules {
             limits: LoadLimits {
                 clients: Some(32),
                 requests: 1_000,
+                steady_requests: 0,
+                backlog_requests: 0,
+                has_largest_requests: false,
                 longest_deadline: 1_000_000,
                 shortest_period: None,
             },
@@ -55,10 +60,12 @@ impl Default for ClientRules {
 }
 
 impl ClientRules {
-    /// Draws a read, or any request. That can be a read, too.
-    fn request(&self, context: RequestContext, is_read: bool) -> Option<Rc<dyn Payload>> {
-        if is_read {
-            return (self.reads)(context);
+    /// Draws a request of this sort. Any request can be a read, too.
+    fn request(&self, context: RequestContext, sort: RequestSort) -> Option<Rc<dyn Payload>> {
+        match sort {
+            RequestSort::Read => return (self.reads)(context),
+            RequestSort::Largest => return (self.largest)(context),
+            RequestSort::Any => {}
         }
         let RequestContext {
             random,
@@ -90,7 +97,7 @@ impl ClientRules {
         random: &mut Random,
         node: NodeId,
         size: usize,
-        is_read: bool,
+        sort: RequestSort,
     ) -> Option<Rc<dyn Payload>> {
         let earlier = Earlier::Sent(world.calls());
         self.request(
@@ -101,7 +108,7 @@ impl ClientRules {
                 run_seed: world.random,
                 earlier,
             },
-            is_read,
+            sort,
         )
     }
 
@@ -123,7 +130,7 @@ impl ClientRules {
                 run_seed,
                 earlier,
             },
-            false,
+            RequestSort::Any,
         )
     }
 

@@ -8,6 +8,7 @@ use formats::micros::micros;
 use super::{Check, Remembering};
 use crate::basics::panics::suite_is_at_fault;
 use crate::basics::safety::{Property, checking};
+use crate::faults::RequestSort;
 use crate::suite::clients::ClientRules;
 use crate::world::{Caller, FaultLog, FaultState, LATENCY, UNSEEN, World};
 use crate::{Node, Simulation, Time};
@@ -71,7 +72,7 @@ impl<N: Node> Simulation<N> {
             if let Some(read) =
                 contract
                     .clients
-                    .next_request(&self.world, &mut random, node, 1, true)
+                    .next_request(&self.world, &mut random, node, 1, RequestSort::Read)
             {
                 // Calls at the same moment count as concurrent, which would excuse an old answer.
                 self.pass_until(self.world.now + LATENCY);

@@ -10,6 +10,7 @@ use super::specification::{SMALL_NUMBERS, key_of, likely_key, read, write};
 use super::staleness::token_in;
 
 pub const CLIENTS: u64 = 6;
+const MOST_STEPS: usize = 8;
 
 type Earlier<'a> = [(&'a Request, Option<&'a Response>)];
 
@@ -142,6 +143,18 @@ pub fn transaction(g: &mut Generator<Database>) -> Option<Request> {
         [Step::Expect(key, old)] => Request::Swap(id, key.clone(), old.clone(), new_value(g)),
         _ => Request::Transaction(id, steps),
     })
+}
+
+/// Draws a transaction with all the steps that the contract allows, mostly on different keys.
+pub fn longest_transaction(g: &mut Generator<Database>) -> Option<Request> {
+    let letter = likely_key(g, 1.0).chars().next().unwrap_or('a');
+    let count = *g.random().pick(&[4, MOST_STEPS, MOST_STEPS]);
+    let numbers = (1..=count).cycle().take(MOST_STEPS);
+    let mut keys = Vec::from_iter(numbers.map(|number| format!("{letter}{number}")));
+    g.random().shuffle(&mut keys);
+
+    let steps = Vec::from_iter(keys.into_iter().map(|key| step(g, key)));
+    Some(Request::Transaction(new_id(g), steps))
 }
 
 pub fn read_of_accounts(g: &mut Generator<Database>) -> Option<Request> {

@@ -57,6 +57,7 @@ pub const TRANSACTIONS: Cluster = Cluster {
             despite_one_failure(DEADLINE_WITH_TRANSACTIONS).allow_starvation(),
         )
         .requests(clients::transaction)
+        .largest_requests(clients::longest_transaction)
         .reads(clients::read_of_accounts)
         .max_requests(80)
     },

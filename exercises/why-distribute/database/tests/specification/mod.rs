@@ -66,6 +66,7 @@ impl Cluster {
             .nodes(self.nodes)
             .clients(6)
             .max_requests(300)
+            .max_steady_requests(3_000)
             .max_latency(ms(20))
             .max_events_per_second(EVENTS_PER_NODE * self.nodes as u32)
             .faults(faults);
