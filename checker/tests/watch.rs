@@ -646,7 +646,9 @@ fn steps_are_graded_in_order() {
     terminal.wait_for(&["it is 23", "step 2 of 2: 2/5 points"]);
     let report = scratch.run(&["run"]).stdout;
     assert!(
-        report.contains("You are on step 2 of 2.\nanswer: 2/5 points"),
+        report.contains(
+            "This scenario tests step 2 of 2; the mistake can be in any step.\nanswer: 2/5 points"
+        ),
         "{report}"
     );
 }

@@ -35,7 +35,16 @@ const FOLDER: &str = "target/book/served";
 /// # Errors
 /// If the book cannot be built or served.
 pub fn show(course: &Course, exercise: &Exercise) -> Result<String> {
-    Ok(Book::serve(course, None)?.visit(Page::Exercise(exercise), true))
+    show_at(course, exercise, None)
+}
+
+/// Like [`show`], at the top of the page or at an anchor.
+pub(crate) fn show_at(
+    course: &Course,
+    exercise: &Exercise,
+    anchor: Option<&str>,
+) -> Result<String> {
+    Ok(Book::serve(course, None)?.visit_at(Page::Exercise(exercise), anchor, true))
 }
 
 /// A page to open.
@@ -85,6 +94,10 @@ impl Book {
 
     /// Opens `page` in a browser if `opens` is set. Returns what to tell the reader; the last line is the address.
     pub fn visit(&self, page: Page, opens: bool) -> String {
+        self.visit_at(page, None, opens)
+    }
+
+    fn visit_at(&self, page: Page, anchor: Option<&str>, opens: bool) -> String {
         let (file, remark) = match self.file(page) {
             Ok(file) => (file, String::new()),
             Err(id) => {
@@ -93,7 +106,10 @@ impl Book {
             }
         };
         let port = self.port;
-        let url = format!("http://127.0.0.1:{port}/{}", site::encode(&file));
+        let mut url = format!("http://127.0.0.1:{port}/{}", site::encode(&file));
+        if let Some(anchor) = anchor {
+            url += &format!("#{}", site::encode(anchor));
+        }
         let lead = match opens.then(|| opener::open(Path::new(&url))) {
             None => "Open this page in a browser:".to_owned(),
             Some(Opened::Yes) => "Opened this page in your browser:".to_owned(),

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use course::book::text;
 use course::error::Result;
 use course::model::{Course, Route};
+use story::words::uncolored;
 
 use super::neighbors::Neighbors;
 use crate::report::layout::WIDTH;
@@ -97,6 +98,17 @@ impl LoadedPage {
             ));
         }
         lines
+    }
+
+    /// The index of the line on which the heading with this title begins.
+    pub(crate) fn line_of_heading(&self, title: &str, width: usize) -> Option<usize> {
+        // A long heading is wrapped, and a terminal has plain quotes.
+        let letters =
+            |text: &str| String::from_iter(text.chars().filter(|it| it.is_alphanumeric()));
+        self.lines(width).iter().position(|line| {
+            let line = uncolored(line);
+            line.starts_with("## ") && letters(title).starts_with(&letters(&line))
+        })
     }
 
     /// Takes a digit of a fold's number. Returns whether that has opened or closed the fold.

@@ -7,6 +7,7 @@ use formats::record::{Difference, Effort, Place, Story};
 use serde::Serialize;
 
 use super::FullReport;
+use super::rule::broken_rule;
 use super::story::pointing;
 use crate::origin::Origin;
 use course::exit::Exit;
@@ -87,6 +88,12 @@ fn broken_assertion(report: &FullReport<'_>) -> Option<Assertion> {
     Some(Assertion {
         test: result.test.clone(),
         assertion: assertions::broken_in(result)?,
+        rule: broken_rule(report.root, report.exercise, result).map(|rule| GuideRule {
+            place: rule.place(),
+            page: rule.page.path,
+            is_invariant: rule.is_invariant,
+            text: rule.text,
+        }),
     })
 }
 
@@ -96,6 +103,18 @@ struct Assertion {
     test: String,
     #[serde(flatten)]
     assertion: BrokenAssertion,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    rule: Option<GuideRule>,
+}
+
+/// What that assertion checks in a guide.
+#[derive(Serialize)]
+#[serde(rename_all = "kebab-case")]
+struct GuideRule {
+    text: String,
+    is_invariant: bool,
+    page: String,
+    place: String,
 }
 
 fn pretty(document: &impl Serialize) -> String {

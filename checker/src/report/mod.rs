@@ -17,6 +17,7 @@ mod observation;
 mod outcome;
 mod reading;
 mod route_lessons;
+pub(crate) mod rule;
 mod sabotage;
 mod source;
 pub mod story;

@@ -6,7 +6,7 @@ use formats::released::Side;
 
 use super::layout::{field, paragraph, verbatim};
 use super::story::{Detail, Told, analyzed, opening};
-use super::{Next, Report};
+use super::{Next, Report, rule};
 use crate::handlers::Handlers;
 use course::manifest::read_patience;
 use course::model::Exercise;
@@ -165,10 +165,10 @@ fn way_on(report: &Report<'_>, result: &ScenarioResult) -> Vec<String> {
     if matches!(kind, Kind::Passed | Kind::NoVerdict | Kind::CourseFault) {
         return Vec::new();
     }
-    let mut lines = match hint(result) {
-        "" => Vec::new(),
-        hint => field("Hint", hint),
-    };
+    let mut lines = rule::lines(report, result);
+    if !hint(result).is_empty() {
+        lines.extend(field("Hint", hint(result)));
+    }
     lines.extend(match report.next {
         _ if report.exercise.hints.is_empty() => Vec::new(),
         Next::Done => verbatim(

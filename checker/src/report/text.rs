@@ -10,7 +10,7 @@ use super::layout::{WIDTH, field, hanging, paragraph, row, verbatim};
 use super::observation::Observation;
 use super::outcome::{command_to_replay, has_plan, headline, in_detail, replay_command};
 use super::story::{Told, opening};
-use super::{Activities, CompilerWarnings, Detail, FullReport, Next, Report, debrief};
+use super::{Activities, CompilerWarnings, Detail, FullReport, Next, Report, debrief, rule};
 use course::book;
 use runner::grading::outcome::Kind;
 use runner::grading::outcome::{Graded, Outcome, ScenarioResult};
@@ -104,7 +104,9 @@ fn ran(
         lines.extend(wrap(&format!("This code started from {origin}."), WIDTH));
     }
     let step = told.and_then(|told| Steps::read(report.exercise).of(&told.test));
-    lines.extend(step.map(|step| format!("You are on {step}.")));
+    lines.extend(
+        step.map(|step| format!("This scenario tests {step}; the mistake can be in any step.")),
+    );
     lines.push(score(report, results));
     match told {
         // The debrief would push the assertion off the screen.
@@ -144,6 +146,7 @@ fn broken_assertion(report: &FullReport<'_>) -> Vec<String> {
             {
                 lines.extend(broken.account(&trace.nodes).lines().flat_map(paragraph));
             }
+            lines.extend(rule::lines(report, result));
             lines.extend(verbatim("Replay", &command_to_replay(report, result)));
             lines
         }

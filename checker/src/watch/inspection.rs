@@ -9,7 +9,9 @@ use story::timeline::Timeline;
 
 use super::debugger::Debugger;
 use crate::report::Sources;
+use crate::report::rule::broken_rule;
 use crate::report::story::{Told, pointing};
+use course::book::rules::Rule;
 use course::model::{Course, Exercise};
 use runner::grading::{self, Build, Options, ScenarioResult, cancellable, grader};
 
@@ -17,6 +19,8 @@ use runner::grading::{self, Build, Options, ScenarioResult, cancellable, grader}
 pub struct Inspection {
     pub failure: ScenarioResult,
     pub analysis: Option<Analysis>,
+    /// The rule of a guide whose assertion the run broke.
+    pub rule: Option<Rule>,
     /// For a chart, this has the rows of one call, once they are known.
     debugger: Option<Debugger>,
     /// Whether the reader has left the chart for those rows.
@@ -25,12 +29,17 @@ pub struct Inspection {
 
 impl Inspection {
     /// `None` if the failure has no run with nodes.
-    pub fn new(exercise: &Exercise, failure: &ScenarioResult) -> Option<Inspection> {
+    pub fn new(
+        course: &Course,
+        exercise: &Exercise,
+        failure: &ScenarioResult,
+    ) -> Option<Inspection> {
         let trace = grading::story(&failure.outcome)?.trace.clone()?;
         Some(Inspection {
             debugger: debugger(exercise, failure, trace, &Analysis::default()),
             failure: failure.clone(),
             analysis: None,
+            rule: broken_rule(&course.root, exercise, failure),
             wants_call: false,
         })
     }

@@ -65,12 +65,12 @@ pub fn watch(course: &Course, color: Color) -> Result<Exit> {
     ))? {
         match pause {
             Pause::Game(game) => game.play(course, exercise, color)?,
-            Pause::Book(page) => {
+            Pause::Book { page, anchor } => {
                 let exercise = Exercise {
                     page,
                     ..exercise.clone()
                 };
-                message = Some(match book::show(course, &exercise) {
+                message = Some(match book::show_at(course, &exercise, anchor.as_deref()) {
                     Ok(message) => message,
                     Err(Error::Interrupted) => return Err(Error::Interrupted),
                     // Such as a no to installing mdBook, which is no error.

@@ -14,6 +14,7 @@ use crate::commands;
 use crate::report::story::{Told, WIDEST};
 use crate::report::{self, Brief, CompilerWarnings, Detail, FullReport, Next};
 use crate::terminal::plain;
+use course::book::rules::Rule;
 use course::manifest::{Stages, read_stages};
 use course::model::{Course, Exercise};
 use runner::grading::outcome::Kind;
@@ -182,7 +183,8 @@ impl<'c> Verdict<'c> {
         self.text.take();
         let failure = self.failures().get(self.shown).copied();
         if failure.map(|it| &it.outcome) != self.inspection.as_ref().map(|it| &it.failure.outcome) {
-            self.inspection = failure.and_then(|it| Inspection::new(self.exercise, it));
+            self.inspection =
+                failure.and_then(|it| Inspection::new(self.course, self.exercise, it));
         }
     }
 
@@ -280,6 +282,11 @@ impl<'c> Verdict<'c> {
             .unwrap_or_default()
     }
 
+    /// The rule of a guide whose assertion the failure that is shown has broken.
+    pub fn rule(&self) -> Option<&Rule> {
+        self.inspection.as_ref()?.rule.as_ref()
+    }
+
     /// Whether the failure is shown as a table with a cursor.
     pub fn has_table(&self) -> bool {
         self.inspection.as_ref().is_some_and(Inspection::has_table)
@@ -313,6 +320,7 @@ impl<'c> Verdict<'c> {
                 Vec::new()
             },
             warnings: self.warnings(failure).join("\n"),
+            rule: self.rule().cloned(),
             ..Summary::of(
                 failure,
                 &self

@@ -1,6 +1,6 @@
 //! Splits the message of a failed check into a headline and the rest.
 
-use formats::assertion::BrokenAssertion;
+use formats::assertion::{BrokenAssertion, Form};
 use formats::evidence::{Evidence, FailureKind};
 use formats::released::{compared_values, is_listed_call};
 use formats::trace::Trace;
@@ -30,7 +30,10 @@ impl Observed {
             .statements()
             .all(|statement| statement.callback.is_some());
         Some(Observed {
-            headline: format!("Your assertion that {} is broken.", assertion.demand()),
+            headline: match assertion.form {
+                Form::True => format!("Your assertion {} is false.", assertion.subject()),
+                _ => format!("Your assertion that {} is broken.", assertion.demand()),
+            },
             rest: if has_rows {
                 String::new()
             } else {

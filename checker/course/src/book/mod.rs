@@ -32,6 +32,7 @@ pub mod play;
 mod preprocess;
 mod program;
 mod route_links;
+pub mod rules;
 mod runs;
 mod search;
 pub mod shelf;

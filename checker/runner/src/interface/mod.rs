@@ -93,6 +93,19 @@ fn single_file(code: &str) -> Outline {
 
 /// The reader's files, by their paths in `src`.
 fn own_code(exercise: &Exercise) -> Outline {
+    let (root, modules) = own_files(exercise);
+    let modules = modules.iter().map(|(name, text)| File::new(name, text));
+    Outline::new(File::new("lib.rs", &root), modules.collect())
+}
+
+/// All of the reader's code, without its tests.
+pub fn own_text(exercise: &Exercise) -> String {
+    let (root, modules) = own_files(exercise);
+    root + &String::from_iter(modules.into_iter().map(|(_, text)| text))
+}
+
+/// The text of the reader's `lib.rs`, and the name and text of each other file.
+fn own_files(exercise: &Exercise) -> (String, Vec<(String, String)>) {
     let folder = exercise.code_folder().join("src");
     let entries = WalkDir::new(&folder).follow_links(true).sort_by_file_name();
 
@@ -101,10 +114,10 @@ fn own_code(exercise: &Exercise) -> Outline {
         let name = exercise.relative(&folder, entry.path());
         let is_hidden = entry.file_name().to_string_lossy().starts_with('.');
         if name.ends_with(".rs") && !is_hidden && name != "lib.rs" && name != "api.rs" {
-            modules.push(File::new(&name, &read(entry.path())));
+            modules.push((name, read(entry.path())));
         }
     }
-    Outline::new(File::new("lib.rs", &read(&folder.join("lib.rs"))), modules)
+    (read(&folder.join("lib.rs")), modules)
 }
 
 /// A file that cannot be read is the compiler's to report.

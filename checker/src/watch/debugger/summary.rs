@@ -1,6 +1,7 @@
 //! The words above and below the table.
 
 use colored::Colorize;
+use course::book::rules::Rule;
 use formats::micros::micros_in_words;
 use formats::plan::Fault;
 use formats::record::{Run, Story};
@@ -9,6 +10,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::Debugger;
 use crate::report::layout::hanging;
+use crate::report::rule;
 use crate::report::story::Told;
 use crate::report::{self, Observation, abridged, clipped};
 
@@ -25,6 +27,7 @@ pub struct Summary {
     /// The faults that a trace does not record.
     pub faults: Vec<String>,
     pub warnings: String,
+    pub rule: Option<Rule>,
     pub hint: String,
 }
 
@@ -141,9 +144,13 @@ impl Debugger {
         lines
     }
 
-    /// The code of the marked rows, and the hint, which is never cut.
+    /// The code of the marked rows, and the rule and the hint, which are never cut.
     pub(super) fn below(&self, summary: &Summary, width: usize, space: Space) -> Vec<String> {
-        let hint = field("Hint", &summary.hint, width);
+        let mut hint = summary.rule.as_ref().map_or_else(Vec::new, |broken| {
+            let text = format!("{} ({}; press p.)", broken.text, rule::origin(broken));
+            field(rule::label(broken), &text, width)
+        });
+        hint.extend(field("Hint", &summary.hint, width));
         if space == Space::Cramped {
             return hint;
         }

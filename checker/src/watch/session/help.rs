@@ -52,7 +52,8 @@ and save the file to check it again.
 
 const STEPS: &str = "\
 The exercise's page divides the work into steps. The checker shows failures
-from the earliest step first, and names that step beside your points.";
+from the earliest step first, and names that step beside your points. It is the
+step that the scenario tests, and the mistake can be in another one.";
 
 const LIST: &str = "\
 The list shows every exercise, with your points and an estimate of its time.

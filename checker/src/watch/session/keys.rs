@@ -14,6 +14,7 @@ use crate::watch::game::Game;
 use crate::watch::page::Page;
 use crate::watch::screen::View;
 use crate::{commands, debug, opener, progress};
+use course::book::rules::Rule;
 use course::error::Result;
 use runner::grading;
 
@@ -173,7 +174,7 @@ impl Session<'_> {
         }
     }
 
-    /// Opens the exercise's page, or from the last screen the closing page.
+    /// Opens the exercise's page, or the closing page from the last screen, or the guide from a broken rule.
     fn open_page(&mut self, as_text: bool) -> Result<Step> {
         // This one is always text, because a browser does not know what the reader has passed.
         if let (View::Finish(_), Some(closing)) = (&self.view, self.context.closing_page) {
@@ -188,12 +189,30 @@ impl Session<'_> {
 
         // Opening a browser pauses watch mode, which would start the extended search over.
         let as_text = as_text || self.verdict.is_passing_so_far();
-        match self.exercise.page.clone() {
-            Some(page) if as_text || !opener::has_browser() || mdbook::find().is_err() => {
-                self.show_page(TextPage::new(&page))
-            }
-            page => Ok(Step::Start(Pause::Book(page))),
+        let as_text = as_text || !opener::has_browser() || mdbook::find().is_err();
+        if let (View::Verdict | View::Aside(_), Some(rule)) = (&self.view, self.verdict.rule()) {
+            return self.open_rule(&rule.clone(), as_text);
         }
+        match self.exercise.page.clone() {
+            Some(page) if as_text => self.show_page(TextPage::new(&page)),
+            page => Ok(Step::Start(Pause::Book { page, anchor: None })),
+        }
+    }
+
+    fn open_rule(&mut self, rule: &Rule, as_text: bool) -> Result<Step> {
+        let path = Path::new(&rule.page.path);
+        if !as_text {
+            return Ok(Step::Start(Pause::Book {
+                page: Some(path.to_owned()),
+                anchor: Some(rule.section.anchor.clone()),
+            }));
+        }
+
+        let mut page = TextPage::new(path);
+        page.open.push(rule.fold);
+        let page = page.load(self.course, self.context.progress.route(self.course));
+        let top = page.line_of_heading(&rule.section.title, self.screen().width);
+        self.show_from(View::Book(Box::new(page)), top.unwrap_or_default())
     }
 
     fn show_page(&mut self, page: TextPage) -> Result<Step> {
@@ -217,7 +236,10 @@ impl Session<'_> {
         loaded.forget_digits();
 
         Some(match key {
-            KeyCode::Char('b') => Ok(Step::Start(Pause::Book(Some(loaded.page.path.clone())))),
+            KeyCode::Char('b') => Ok(Step::Start(Pause::Book {
+                page: Some(loaded.page.path.clone()),
+                anchor: None,
+            })),
             // These work as in a pager.
             KeyCode::Char(' ') => self.scroll(height),
             KeyCode::Enter => self.scroll(1),

@@ -110,8 +110,11 @@ pub async fn run<'c>(
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Pause {
     Game(Game),
-    /// Opens this page of the book.
-    Book(Option<PathBuf>),
+    /// Opens this page of the book, at its top or at an anchor.
+    Book {
+        page: Option<PathBuf>,
+        anchor: Option<String>,
+    },
 }
 
 /// Whether to continue.
