@@ -135,7 +135,7 @@ impl Node for Database {
             start: self.starts,
             number: self.number,
         };
-        ctx.assert_agreed("call id", id, &request);
+        ctx.assert_agreed("unique id", id, &request);
 
         let group = group_for(&request, self.groups);
         ctx.assert_agreed("group", key_of(&request), group);
@@ -297,7 +297,7 @@ impl Database {
         response: &Response,
     ) {
         ctx.assert_true(
-            "own key",
+            "right log",
             request,
             group_for(request, self.groups) == self.own_group,
         );

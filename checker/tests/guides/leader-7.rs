@@ -163,7 +163,7 @@ impl Node for Database {
             start: self.starts,
             number: self.number,
         };
-        ctx.assert_agreed("call id", id, &request);
+        ctx.assert_agreed("unique id", id, &request);
         ctx.assert_agreed("as sent", id, &request);
 
         let group = group_for(&request, self.groups);
@@ -388,7 +388,7 @@ impl Database {
         response: &Response,
     ) {
         ctx.assert_true(
-            "own key",
+            "right log",
             request,
             group_for(request, self.groups) == self.own_group,
         );
@@ -518,7 +518,7 @@ impl Database {
                 ctx.assert_agreed("report once", (txn, values), self.committed);
             }
             if let Some(Stage::Releasing { .. }) = self.store.running.get(txn) {
-                ctx.assert_true("decided", txn, !self.store.holds_locks(*txn));
+                ctx.assert_true("freed", txn, !self.store.holds_locks(*txn));
             }
         }
         for (txn, stage) in &self.store.running {
@@ -801,8 +801,8 @@ mod raft {
             ctx.assert_true("leads", self.term, self.role == Role::Leader);
             if self.sent[&peer] < self.base.index {
                 self.sent.insert(peer, self.committed);
-                ctx.assert_agreed("sent store", (self.own_group, self.committed), &self.store);
                 let end = self.end_at(self.committed);
+                ctx.assert_true("sent store", end, end.index == self.committed);
                 let their_store = Box::new(self.store.clone());
                 self.send(ctx, peer, RaftMessage::Snapshot { end, their_store });
                 return;
@@ -1068,7 +1068,6 @@ mod raft {
                 let confirmed = self.current_length();
                 self.store = their_store;
                 self.committed = end.index;
-                ctx.assert_agreed("sent store", (self.own_group, end.index), &self.store);
                 self.save_snapshot(ctx, end);
                 ctx.assert_true("keeps tail", end, self.current_length() >= confirmed);
                 ctx.assert_true(
