@@ -191,10 +191,10 @@ fn only_genuine_refunds_are_paid_once() {
 #[test]
 fn crashes_allow_no_replays() {
     contract()
-        .max_backlog(2_000)
+        .max_backlog(3_000)
         .standard()
         .extended_search(5_000_000)
-        .check(Simulation::recover);
+        .check(reboot_and_replay);
 }
 
 #[test]
