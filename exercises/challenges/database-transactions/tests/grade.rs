@@ -3,6 +3,7 @@
 // No milestone uses all of the shared code.
 #![allow(dead_code)]
 
+mod contention;
 #[path = "../../../why-distribute/database/tests/later_milestones/mod.rs"]
 mod later_milestones;
 #[path = "../../../why-distribute/database/tests/sharding/mod.rs"]
@@ -11,7 +12,7 @@ mod sharding;
 mod specification;
 
 use database_transactions::{Database, api};
-use simulator::{Faults, NodeId, Pending, Random, Simulation, Workload, ms, secs};
+use simulator::{Faults, NodeId, Random, Simulation, Workload, ms, secs};
 
 use api::{Request, RequestId, Step};
 use later_milestones::{TRANSACTIONS, growth, scripts};
@@ -38,7 +39,7 @@ fn a_transaction_takes_effect_whole_or_not_at_all() {
 fn concurrent_transactions_take_effect_in_one_order() {
     NINE_NODES.random_script(100).check(|sim| {
         scripts::compete(sim, transfer);
-        call_during_steady_transfers(sim);
+        contention::call_during_steady_transfers(sim);
     });
 }
 
@@ -57,16 +58,18 @@ fn other_requests_and_retries_respect_transactions() {
 
 #[test]
 fn no_key_stays_locked_when_a_node_fails() {
-    NINE_NODES
-        .random_script(400)
-        .check(|sim| scripts::interrupt_a_call(sim, transfer));
+    NINE_NODES.random_script(400).check(|sim| {
+        scripts::interrupt_a_call(sim, transfer);
+        sim.check_promises();
+        contention::overtake_a_transaction(sim);
+    });
 }
 
 #[test]
 fn state_does_not_grow_with_the_number_of_transactions() {
     NINE_NODES.script().check(|sim| {
         sim.crash(*sim.random().pick(&sim.nodes()));
-        growth::state_is_bounded(sim, any_request);
+        growth::state_is_bounded_after_losses(sim, any_request, 200);
     });
 }
 
@@ -162,55 +165,6 @@ fn read_during_a_transaction(sim: &mut Simulation<Database>) {
         }
     }
     sim.heal();
-    sim.await_answers();
-}
-
-/// Only one node is called, so the contract does not extend the time of a call that keeps losing.
-fn call_during_steady_transfers(sim: &mut Simulation<Database>) {
-    const TRANSFERS: u64 = 16;
-    let mut random = sim.random();
-    let node = *random.pick(&sim.nodes());
-    let keys = ["a", "b"].map(String::from);
-    let period = random.within(4..21);
-
-    // The last client makes the other calls.
-    let clients = random.within(3..CLIENTS as u64);
-    let mut latest: [Option<Pending>; CLIENTS] = [None; CLIENTS];
-    let is_waiting = |sim: &Simulation<Database>, call: Option<Pending>| {
-        call.is_some_and(|call| sim.response(call).is_none())
-    };
-
-    // The transfers go on for as long as a call from the beginning still waits.
-    let mut watched = latest;
-    for number in 0.. {
-        if number <= TRANSFERS {
-            watched = latest;
-        } else if !watched.iter().any(|call| is_waiting(sim, *call)) {
-            break;
-        }
-
-        let client = number % clients;
-        if !is_waiting(sim, latest[client as usize]) {
-            let steps = keys.clone().map(|key| Step::Increment(key, 1));
-            // The client may have used the number 1 already.
-            let request = Request::Transaction((client, number + 2), steps.to_vec());
-            latest[client as usize] = Some(sim.request(node, request));
-        }
-
-        let offset = random.below(period);
-        sim.run_for(ms(offset));
-        if number < TRANSFERS && !is_waiting(sim, latest[CLIENTS - 1]) {
-            let key = random.pick(&keys).clone();
-            let requests = [Request::Get(key.clone()), Request::Put(key, "0".to_owned())];
-            latest[CLIENTS - 1] = Some(sim.request(node, random.pick(&requests).clone()));
-        }
-        sim.run_for(ms(period - offset));
-
-        // This fails once a call has missed its deadline.
-        if number * period % 1_000 < period {
-            sim.check_promises();
-        }
-    }
     sim.await_answers();
 }
 

@@ -5,6 +5,7 @@
 use simulator::{Chart, NodeId, Random, Simulation, broken, ms};
 
 use super::clients::CLIENTS;
+use super::scripts::lose_one_step;
 use crate::Database;
 use crate::api::{Request, RequestId};
 use crate::specification::call;
@@ -12,6 +13,8 @@ use crate::specification::call;
 const EARLY_CALLS: u64 = 500;
 const ALL_CALLS: u64 = 2_000;
 const KEYS: u64 = 5;
+
+type Draw = fn(&mut Random, RequestId) -> Request;
 
 pub fn any_key(random: &mut Random) -> String {
     format!("k{}", random.below(KEYS))
@@ -27,10 +30,13 @@ fn size_of_node(sim: &Simulation<Database>, node: NodeId) -> (usize, usize) {
 }
 
 /// Makes many calls, and measures the nodes that are up.
-pub fn state_is_bounded(
-    sim: &mut Simulation<Database>,
-    draw: fn(&mut Random, RequestId) -> Request,
-) {
+pub fn state_is_bounded(sim: &mut Simulation<Database>, draw: Draw) {
+    state_is_bounded_after_losses(sim, draw, 0);
+}
+
+/// The same, but this many first calls lose some messages. A cleanup that such a loss blocks can
+/// hold up all later ones.
+pub fn state_is_bounded_after_losses(sim: &mut Simulation<Database>, draw: Draw, losses: u64) {
     let mut random = sim.random();
     let nodes = Vec::from_iter(sim.nodes().into_iter().filter(|node| sim.is_up(*node)));
     let (mut samples, mut early_peak) = (Vec::new(), 0);
@@ -38,7 +44,14 @@ pub fn state_is_bounded(
     for number in 1..=ALL_CALLS {
         let request = draw(&mut random, (number % CLIENTS, number));
         // Spread over many nodes, a leak at the called one would stay small.
-        call(sim, *random.pick(&nodes[..2]), request);
+        let node = *random.pick(&nodes[..2]);
+        if number <= losses {
+            sim.request(node, request);
+            lose_one_step(sim, &mut random, 24);
+            sim.await_answers();
+        } else {
+            call(sim, node, request);
+        }
 
         // Missing an early peak could fail a correct design, but missing a late one cannot.
         let is_early = number <= EARLY_CALLS;

@@ -131,6 +131,34 @@ pub fn a_node_catches_up(sim: &mut Simulation<Database>) {
             sim.check_promises();
         }
     }
+
+    if random.chance(0.25) {
+        catch_up_during_steady_writes(sim, absent, &mut random);
+    }
+}
+
+/// Writes to another key must not put off repairing or saving one that the node has missed.
+fn catch_up_during_steady_writes(
+    sim: &mut Simulation<Database>,
+    absent: NodeId,
+    random: &mut Random,
+) {
+    let writer = *random.pick(&sim.others(absent));
+    sim.isolate(absent);
+    put(sim, writer, "missed", "new");
+    sim.heal();
+
+    let period = *random.pick(&[ms(45), ms(95), ms(450), ms(450), ms(950)]);
+    let settled = sim.now() + TIME_TO_SETTLE + ms(100);
+    while sim.now() < settled {
+        put(sim, writer, "busy", "new");
+        sim.run_for(period);
+    }
+    if random.chance(0.5) {
+        sim.isolate(absent);
+        sim.reboot(absent);
+    }
+    call_in_isolation(sim, absent, Request::GetStale("missed".to_owned()));
 }
 
 /// Reads with a token, in a situation in which that read must not wait.
@@ -280,6 +308,17 @@ fn reach_only_some_nodes(sim: &mut Simulation<Database>, random: &mut Random, no
     random.shuffle(&mut others);
     sim.partition(&[node], &others[..others.len() / 2]);
     sim.run_for(between_steps(random, 12));
+    sim.mend();
+}
+
+/// Within this many milliseconds, loses the messages of one step between two halves of the cluster.
+pub fn lose_one_step(sim: &mut Simulation<Database>, random: &mut Random, millis: u64) {
+    sim.run_for(between_steps(random, millis));
+    let mut nodes = sim.nodes();
+    random.shuffle(&mut nodes);
+    let (one, other) = nodes.split_at(nodes.len() / 2);
+    sim.partition(one, other);
+    sim.run_for(ms(2));
     sim.mend();
 }
 
