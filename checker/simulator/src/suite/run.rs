@@ -326,6 +326,9 @@ impl<N: Node> Experiment for Ready<N> {
                 .fold(0, |bits, (index, _)| bits | 1 << index);
             (witnessed, Vec::new())
         });
+        if !cfg!(target_family = "wasm") && result.is_err() {
+            sim.world.check_interrupted_callback();
+        }
         if let Some(contract) = &self.contract {
             ignored::learn_refusal(&|| contract.clients.first_refusal(&sim.world));
         }

@@ -205,6 +205,17 @@ impl World {
         }
     }
 
+    /// Checks what a callback stated before it panicked, which often explains the panic. In the
+    /// other modes, a broken assertion would have to end a run that has already ended.
+    pub fn check_interrupted_callback(&mut self) {
+        if let Some((node, _)) = self.inside
+            && MODE.get() == Mode::Check
+            && !self.slots[node.index()].own.statements.list.is_empty()
+        {
+            self.check_statements(node, &[]);
+        }
+    }
+
     fn add_statements(
         &mut self,
         known: &mut Assertions,

@@ -7,7 +7,7 @@ use formats::callbacks::callbacks;
 use serde::{Deserialize, Serialize};
 
 use self::Do::*;
-use super::{SALT, broken, verdict};
+use super::{SALT, broken, panicked, verdict};
 use crate::examine::{
     Experiment, FaultChoice, Input, Order, Watch, Which, examine, examine_with_note,
 };
@@ -26,6 +26,7 @@ enum Do {
     Record,
     Rely(usize),
     Hold(bool),
+    Panic,
     Tell,
     Reply,
     Save,
@@ -59,6 +60,7 @@ impl Node for Puppet {
                 Record => ctx.record("stored", 1),
                 Rely(size) => ctx.assert_quorum("stored", 1, size),
                 Hold(condition) => ctx.assert_true("holds", (), condition),
+                Panic => panic!("it gives up"),
                 Tell => ctx.broadcast(()),
                 Reply => ctx.reply(call, ()),
                 Save => ctx.disk().sync(),
@@ -117,6 +119,16 @@ fn a_condition_must_be_true_even_if_nothing_is_sent() {
         account(&[(0, &[Hold(true)]), (1, &[Hold(false), Reboot])]),
         "n1 at 5 ms finds it false"
     );
+}
+
+#[test]
+fn a_panic_keeps_the_assertion_that_its_callback_broke() {
+    let experiment = scenario(|_| Puppet::default())
+        .nodes(3)
+        .ready(|sim| play(sim, &[(1, &[Hold(false), Panic])]));
+    let story = with_mode(Mode::Check, || panicked(&experiment));
+    let assertion = BrokenAssertion::of(&story.trace.unwrap()).unwrap();
+    assert_eq!((assertion.form, assertion.last.node), (Form::True, 1));
 }
 
 #[test]
