@@ -18,7 +18,7 @@ use testkit::{root, with_lf};
 use tokio::sync::mpsc::unbounded_channel;
 use walkdir::WalkDir;
 
-static COURSE: LazyLock<Course> = LazyLock::new(|| course::read(&root()).unwrap());
+pub static COURSE: LazyLock<Course> = LazyLock::new(|| course::read(&root()).unwrap());
 
 /// The note on a pass, or else the first failure.
 pub type Verdict = Result<Option<CostNote>, Box<ScenarioResult>>;
