@@ -302,7 +302,7 @@ impl<N: Node> Experiment for Ready<N> {
             sim.world.enable_assertions();
         }
         let mut contents = None;
-        let result = catch(|| {
+        let mut result = catch(|| {
             if let Some((detours, detour)) = detour {
                 detours.take(&mut sim, detour, &input.operations, &|sim| {
                     self.play(sim, input)
@@ -327,7 +327,7 @@ impl<N: Node> Experiment for Ready<N> {
             (witnessed, Vec::new())
         });
         if !cfg!(target_family = "wasm") && result.is_err() {
-            sim.world.check_interrupted_callback();
+            result = catch(|| sim.world.check_interrupted_callback()).and(result);
         }
         if let Some(contract) = &self.contract {
             ignored::learn_refusal(&|| contract.clients.first_refusal(&sim.world));

@@ -205,15 +205,16 @@ impl World {
         }
     }
 
-    /// Checks what a callback stated before it panicked, which often explains the panic. In the
-    /// other modes, a broken assertion would have to end a run that has already ended.
+    /// Checks what a callback stated before it panicked, which often explains the panic. If that
+    /// ends the run, the failure is no longer inside the callback.
     pub fn check_interrupted_callback(&mut self) {
-        if let Some((node, _)) = self.inside
-            && MODE.get() == Mode::Check
-            && !self.slots[node.index()].own.statements.list.is_empty()
-        {
+        let Some((node, callback)) = self.inside.take() else {
+            return;
+        };
+        if !self.slots[node.index()].own.statements.list.is_empty() {
             self.check_statements(node, &[]);
         }
+        self.inside = Some((node, callback));
     }
 
     fn add_statements(

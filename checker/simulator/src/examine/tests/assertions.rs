@@ -123,12 +123,14 @@ fn a_condition_must_be_true_even_if_nothing_is_sent() {
 
 #[test]
 fn a_panic_keeps_the_assertion_that_its_callback_broke() {
+    const SCRIPT: Script = &[(1, &[Hold(false), Panic])];
+    assert_eq!(account(SCRIPT), "n1 at 0 ms finds it false");
+
     let experiment = scenario(|_| Puppet::default())
         .nodes(3)
-        .ready(|sim| play(sim, &[(1, &[Hold(false), Panic])]));
+        .ready(|sim| play(sim, SCRIPT));
     let story = with_mode(Mode::Check, || panicked(&experiment));
-    let assertion = BrokenAssertion::of(&story.trace.unwrap()).unwrap();
-    assert_eq!((assertion.form, assertion.last.node), (Form::True, 1));
+    assert_eq!(story.broken, "it gives up");
 }
 
 #[test]
