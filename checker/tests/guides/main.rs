@@ -9,6 +9,7 @@
 //! | `Bug:` | what is wrong |
 //! | `Rule:` | the page, and the first words of the rule |
 //! | `Caught-by:` | a scenario of that page's milestone that fails |
+//! | `Asserted-in:` | another one, if only that breaks the rule's assertion |
 
 mod pages;
 #[path = "../verdict/mod.rs"]
@@ -83,12 +84,25 @@ struct Patch {
 }
 
 impl Patch {
-    fn header(&self, key: &str) -> String {
+    fn optional_header(&self, key: &str) -> Option<String> {
         let text = read(&self.file);
         let mut lines = text.lines().take_while(|line| !line.starts_with("--- "));
         let value = lines.find_map(|line| line.strip_prefix(key)?.strip_prefix(": "));
-        let value = value.unwrap_or_else(|| panic!("{} needs `{key}:`", self.file.display()));
-        value.to_owned()
+        value.map(str::to_owned)
+    }
+
+    fn header(&self, key: &str) -> String {
+        let value = self.optional_header(key);
+        value.unwrap_or_else(|| panic!("{} needs `{key}:`", self.file.display()))
+    }
+
+    fn scenarios(&self, exercise: &Exercise) -> Vec<Scenario> {
+        let tests = [
+            Some(self.header("Caught-by")),
+            self.optional_header("Asserted-in"),
+        ];
+        let scenario = |test: String| exercise.scenario(&test).unwrap().clone();
+        tests.into_iter().flatten().map(scenario).collect()
     }
 
     /// The page and the rule that it breaks.
@@ -117,7 +131,7 @@ fn every_rule_has_a_planted_bug_or_is_only_advice() {
         for patch in program.patches() {
             let (page, rule) = patch.target(&pages);
             patch.header("Bug");
-            assert!(page.exercise.scenario(&patch.header("Caught-by")).is_some());
+            patch.scenarios(page.exercise);
             patched(page.exercise, &program.file(), &patch.file);
             planted.insert(&rule.words);
         }
@@ -237,9 +251,8 @@ fn check(program: Program) {
     let mut problems = Vec::new();
     for patch in program.patches() {
         let (page, rule) = patch.target(&pages);
-        let scenario = page.exercise.scenario(&patch.header("Caught-by")).unwrap();
         let code = patched(page.exercise, &program.file(), &patch.file);
-        let (passes, broken) = outcome(page.exercise, &code, std::slice::from_ref(scenario));
+        let (passes, broken) = outcome(page.exercise, &code, &patch.scenarios(page.exercise));
 
         let line = format!(
             "{}: passes: {passes}, breaks {broken:?}",

@@ -81,7 +81,7 @@ pub fn call_during_steady_transfers(sim: &mut Simulation<Database>) {
 pub fn overtake_a_transaction(sim: &mut Simulation<Database>) {
     let mut random = sim.random();
     let nodes = sim.nodes();
-    let keys: [String; 6] = new_keys(&mut random);
+    let keys: [String; 9] = new_keys(&mut random);
     let (own, others) = keys.split_at(3);
     sim.run_for(ms(500));
 
@@ -93,8 +93,10 @@ pub fn overtake_a_transaction(sim: &mut Simulation<Database>) {
     sim.request(*random.pick(&nodes), request);
     lose_one_step(sim, &mut random, 10);
 
-    let unrelated = add_one(3, 0, &Vec::from_iter(others));
-    sim.request(*random.pick(&nodes), unrelated);
+    for (client, keys) in [3, 5].into_iter().zip(others.chunks(3)) {
+        let unrelated = add_one(client, 0, &Vec::from_iter(keys));
+        sim.request(*random.pick(&nodes), unrelated);
+    }
     let mut written = own.to_vec();
     random.shuffle(&mut written);
     for key in written {
