@@ -17,6 +17,7 @@ mod pages;
 mod verdict;
 
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 use std::path::PathBuf;
 
 use course::book::rules::{self, Rule};
@@ -238,19 +239,25 @@ fn run_unit_tests(exercise: &Exercise, code: &str) {
     assert!(output.succeeded, "{output:#?}");
 }
 
-fn check(program: Program) {
-    let (pages, code) = (program.pages(), read(&program.file()));
-    let tests = String::from_iter(pages.iter().flat_map(Page::tests));
+/// Checks the pages of these milestones.
+fn check(program: Program, milestones: RangeInclusive<usize>) {
+    let (all_pages, code) = (program.pages(), read(&program.file()));
+    let is_wanted = |page: &Page| milestones.contains(&page.milestone);
+    let pages = Vec::from_iter(all_pages.iter().filter(|page| is_wanted(page)));
+    let tests = String::from_iter(pages.iter().flat_map(|page| page.tests()));
     assert!(tests.contains("#[test]"));
     run_unit_tests(exercise("database"), &format!("{code}\n{tests}"));
-    for Page { name, exercise, .. } in &pages {
+    for Page { name, exercise, .. } in pages {
         let seen = outcome(exercise, &code, &exercise.scenarios);
         assert_eq!(seen, (true, None), "{} on {name}", program.name());
     }
 
     let mut problems = Vec::new();
     for patch in program.patches() {
-        let (page, rule) = patch.target(&pages);
+        let (page, rule) = patch.target(&all_pages);
+        if !is_wanted(page) {
+            continue;
+        }
         let code = patched(page.exercise, &program.file(), &patch.file);
         let (passes, broken) = outcome(page.exercise, &code, &patch.scenarios(page.exercise));
 
@@ -269,24 +276,36 @@ fn check(program: Program) {
 
 #[test]
 #[ignore = "slow: grades a program and its bugs"]
-fn quorums_up_to_milestone_5() {
-    check(PROGRAMS[0]);
+fn quorums_2_to_5() {
+    check(PROGRAMS[0], 2..=5);
 }
 
 #[test]
 #[ignore = "slow: grades a program and its bugs"]
-fn quorums_up_to_milestone_7() {
-    check(PROGRAMS[1]);
+fn quorums_6() {
+    check(PROGRAMS[1], 6..=6);
 }
 
 #[test]
 #[ignore = "slow: grades a program and its bugs"]
-fn leader_up_to_milestone_5() {
-    check(PROGRAMS[2]);
+fn quorums_7() {
+    check(PROGRAMS[1], 7..=7);
 }
 
 #[test]
 #[ignore = "slow: grades a program and its bugs"]
-fn leader_up_to_milestone_7() {
-    check(PROGRAMS[3]);
+fn leader_2_to_5() {
+    check(PROGRAMS[2], 2..=5);
+}
+
+#[test]
+#[ignore = "slow: grades a program and its bugs"]
+fn leader_6() {
+    check(PROGRAMS[3], 6..=6);
+}
+
+#[test]
+#[ignore = "slow: grades a program and its bugs"]
+fn leader_7() {
+    check(PROGRAMS[3], 7..=7);
 }

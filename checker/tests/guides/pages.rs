@@ -14,7 +14,8 @@ pub struct Page {
     /// Its file name.
     pub name: String,
     pub text: String,
-    /// Its milestone.
+    /// The number of its milestone, and that milestone.
+    pub milestone: usize,
     pub exercise: &'static Exercise,
     pub rules: Vec<BoldText>,
 }
@@ -35,6 +36,7 @@ impl Page {
         Page {
             rules: paragraphs.flat_map(rules_in).collect(),
             exercise: COURSE.sharing_code(exercise("database"))[milestone - 1],
+            milestone,
             name,
             text,
         }
