@@ -83,6 +83,22 @@ impl Reader {
         );
     }
 
+    /// Makes the exercise a project, with a guide whose second step is far from both of its ends.
+    fn add_guide(&self) {
+        let filler = "Text.\n\n".repeat(30);
+        let guide = format!(
+            "# Path 1: asking\n\n## Step 1: Begin\n\n{filler}## Step 2: Ask\n\n<details class=\"spoiler\">\n\n\
+             So **ask only once**<!-- asserted: asked at -->.\n\n</details>\n\n{filler}"
+        );
+        let contents = "# Summary\n\n- [Ask again](why-distribute/ask-again.md)\n- [Path 1: asking](paths/path-1.md)\n";
+        let page = "# Ask again\n\nFollow [the guide](../paths/path-1.md).\n";
+        self.write("contract.md", "Ask again.\n");
+        self.course
+            .write("book/src/SUMMARY.md", contents)
+            .write("book/src/why-distribute/ask-again.md", page)
+            .write("book/src/paths/path-1.md", guide);
+    }
+
     /// Returns what a command prints, which must end with this exit code.
     #[track_caller]
     fn run(&self, line: &str, code: i32) -> String {
@@ -145,6 +161,32 @@ fn a_false_invariant_is_shown_first_and_changes_no_result() {
 
     reader.write("src/lib.rs", &reader.solution);
     assert!(!reader.run("run", 0).contains("assertion"));
+}
+
+#[test]
+#[ignore = "needs tmux"]
+fn a_broken_assertion_leads_to_its_rule_in_a_guide() {
+    let reader = Reader::new("guided");
+    reader.add_guide();
+    reader.add_assertion();
+
+    let printed = reader.run("run", 0);
+    assert_has(
+        &printed,
+        &[
+            "Rule      Ask only once.",
+            "Guide     Path 1, step 2 states it.",
+            "book/src/paths/path-1.md:69",
+        ],
+    );
+    let rule = &reader.json()["broken-assertion"]["rule"];
+    assert_eq!(rule["place"], "Path 1, step 2");
+
+    let variable = format!("CARGO_TARGET_DIR={}", target().display());
+    let tmux = Tmux::watch(&reader.course.path(""), &[&variable]);
+    tmux.shows(&[], &["Rule: Ask only once.", "press p", "3/3 points"]);
+    let page = tmux.shows(&["t"], &["So ask only once"]);
+    assert!(page.starts_with("## Step 2: Ask"), "{page}");
 }
 
 #[test]

@@ -229,7 +229,7 @@ fn every_part_of_the_extended_search_has_these_runs() {
         .largest_requests(|g| (g.node() == FRONT).then_some(LARGEST_BATCH))
         .safety(|sim| {
             let history = sim.history();
-            let mut calls = history.calls().into_iter();
+            let mut calls = history.calls();
             assert!(calls.all(|call| call.request == 1), "a large batch");
         })
         .standard()

@@ -12,6 +12,7 @@ use crate::specification::call;
 
 const EARLY_CALLS: u64 = 500;
 const ALL_CALLS: u64 = 2_000;
+const LOSSY_CALLS: u64 = 200;
 const KEYS: u64 = 5;
 
 type Draw = fn(&mut Random, RequestId) -> Request;
@@ -31,21 +32,25 @@ fn size_of_node(sim: &Simulation<Database>, node: NodeId) -> (usize, usize) {
 
 /// Makes many calls, and measures the nodes that are up.
 pub fn state_is_bounded(sim: &mut Simulation<Database>, draw: Draw) {
-    state_is_bounded_after_losses(sim, draw, 0);
+    measure(sim, draw, 0, 0);
 }
 
-/// The same, but this many first calls lose some messages. A cleanup that such a loss blocks can
-/// hold up all later ones.
-pub fn state_is_bounded_after_losses(sim: &mut Simulation<Database>, draw: Draw, losses: u64) {
+/// Measures again after [`state_is_bounded`], whose story has no faults. Now the first calls lose
+/// some messages, because one cleanup that never ends can hold up all later ones.
+pub fn state_is_bounded_after_losses(sim: &mut Simulation<Database>, draw: Draw) {
+    measure(sim, draw, ALL_CALLS, LOSSY_CALLS);
+}
+
+fn measure(sim: &mut Simulation<Database>, draw: Draw, earlier_calls: u64, lossy_calls: u64) {
     let mut random = sim.random();
     let nodes = Vec::from_iter(sim.nodes().into_iter().filter(|node| sim.is_up(*node)));
     let (mut samples, mut early_peak) = (Vec::new(), 0);
 
     for number in 1..=ALL_CALLS {
-        let request = draw(&mut random, (number % CLIENTS, number));
+        let request = draw(&mut random, (number % CLIENTS, earlier_calls + number));
         // Spread over many nodes, a leak at the called one would stay small.
         let node = *random.pick(&nodes[..2]);
-        if number <= losses {
+        if number <= lossy_calls {
             sim.request(node, request);
             lose_one_step(sim, &mut random, 24);
             sim.await_answers();

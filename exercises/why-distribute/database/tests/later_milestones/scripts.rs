@@ -132,7 +132,7 @@ pub fn a_node_catches_up(sim: &mut Simulation<Database>) {
         }
     }
 
-    if random.chance(0.25) {
+    if random.below(4) == 3 {
         catch_up_during_steady_writes(sim, absent, &mut random);
     }
 }
