@@ -43,6 +43,7 @@ enum Timer {
     Retry,
     Idle,
     CaughtUp,
+    Never,
 }
 
 #[derive(Debug, Default)]
@@ -95,6 +96,7 @@ impl Node for Copier {
     fn on_start(&mut self, ctx: &mut Context<Self>) {
         let [total, checksum] = ["total", "checksum"].map(|key| ctx.disk().read::<u64>(key));
         assert_eq!(total, checksum);
+        ctx.set_timer(secs(365 * 86_400), Timer::Never);
     }
 
     fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, size: u64) {
@@ -139,6 +141,7 @@ impl Node for Copier {
                 ctx.reply(call, ());
                 self.copy_next(ctx);
             }
+            (Timer::Never, _) => panic!("a year has passed"),
             (_, None) => {}
         }
     }

@@ -93,7 +93,7 @@ impl Nemesis<'_> {
         let Some(request) = self.draw_request(node, None) else {
             return;
         };
-        while !self.target.is_within_rate(&*request) {
+        while !self.target.is_within_rate(&*request) && self.target.world().events < CALL_EVENTS {
             self.idle(period);
         }
     }

@@ -4,7 +4,7 @@
 //! timer can be that of any node, including one that the exercise supplies.
 
 use super::clients::Wanted;
-use super::{MS, Nemesis};
+use super::{MS, Nemesis, SECOND};
 use crate::NodeId;
 use crate::world::{LATENCY, MessageFilter, PendingTimer};
 
@@ -12,6 +12,8 @@ use crate::world::{LATENCY, MessageFilter, PendingTimer};
 const WAITING_EVENTS: u64 = 600;
 /// What an event causes can take this many messages to reach the node with the timer.
 const HOPS: u64 = 10;
+/// A timer that is meant never to fire would take the run to the end of simulated time.
+const LONGEST_TIMER: u64 = 5_000 * SECOND;
 
 /// What is moved to the timer.
 #[derive(Clone, Copy)]
@@ -144,7 +146,8 @@ impl Nemesis<'_> {
     /// nodes. It prefers the longest, because other runs seldom get near those.
     fn draw_timer_scale(&mut self) -> Option<u32> {
         let timers = self.target.world().pending_timers();
-        let mut scales = Vec::from_iter(timers.map(scale_of));
+        let reachable = timers.filter(|timer| timer.length <= LONGEST_TIMER);
+        let mut scales = Vec::from_iter(reachable.map(scale_of));
         scales.sort_unstable();
         scales.dedup();
         let longest = *scales.last()?;
