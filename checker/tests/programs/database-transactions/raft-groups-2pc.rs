@@ -542,6 +542,9 @@ mod store {
         locks: BTreeMap<String, RequestId>,
         /// Each client's last transaction that has released its locks here.
         released: BTreeMap<u64, u64>,
+        /// The commands that wait for locks, oldest first. If they only retried, they could lose every time.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        queue: Vec<Command>,
     }
 
     impl Store {
@@ -605,6 +608,45 @@ mod store {
                     self.txns.remove(&txn);
                     vec![]
                 }
+            }
+        }
+
+        /// Applies a command when its turn comes, and then every other whose turn has come.
+        pub fn apply_in_turn(&mut self, index: u64, command: Command) -> Vec<Effect> {
+            let is_same = |other: &Command| match (other, &command) {
+                (Command::Client(one), Command::Client(other)) => one.id == other.id,
+                (Command::Prepare { txn: one, .. }, Command::Prepare { txn: other, .. }) => one == other,
+                _ => false,
+            };
+            if !self.queue.iter().any(is_same) {
+                self.queue.push(command);
+            }
+
+            let mut effects = Vec::new();
+            while let Some(position) = self.first_ready() {
+                let command = self.queue.remove(position);
+                effects.extend(self.apply(index, command));
+            }
+            effects
+        }
+
+        fn first_ready(&self) -> Option<usize> {
+            let mut taken = BTreeSet::from_iter(self.locks.keys().map(String::as_str));
+            self.queue.iter().position(|command| {
+                let keys = self.needed_keys(command);
+                let is_ready = keys.iter().all(|key| !taken.contains(key));
+                taken.extend(keys);
+                is_ready
+            })
+        }
+
+        fn needed_keys<'c>(&self, command: &'c Command) -> Vec<&'c str> {
+            match command {
+                Command::Client(op) if !matches!(op.request, Request::Transaction(..)) => vec![key_of(&op.request)],
+                Command::Prepare { txn, keys, .. } => {
+                    keys.iter().filter(|key| self.locks.get(*key) != Some(txn)).map(String::as_str).collect()
+                }
+                _ => Vec::new(),
             }
         }
 
@@ -740,7 +782,7 @@ impl Database {
             self.store = store;
         }
         while let Some(command) = self.raft.next_committed() {
-            for effect in self.store.apply(self.raft.applied, command) {
+            for effect in self.store.apply_in_turn(self.raft.applied, command) {
                 match effect {
                     _ if !self.raft.is_leader() => {}
                     Effect::Send(to, message) => ctx.send(to, message),
