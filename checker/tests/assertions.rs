@@ -88,7 +88,7 @@ impl Reader {
         let filler = "Text.\n\n".repeat(30);
         let guide = format!(
             "# Path 1: asking\n\n## Step 1: Begin\n\n{filler}## Step 2: Ask\n\n<details class=\"spoiler\">\n\n\
-             So **ask only once**<!-- asserted: asked at -->.\n\n</details>\n\n{filler}"
+             So **ask only once**<!-- asserted: asked at -->.\n\n</details>\n\n{filler}{filler}"
         );
         let contents = "# Summary\n\n- [Ask again](why-distribute/ask-again.md)\n- [Path 1: asking](paths/path-1.md)\n";
         let page = "# Ask again\n\nFollow [the guide](../paths/path-1.md).\n";
