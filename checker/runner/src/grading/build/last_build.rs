@@ -247,7 +247,8 @@ fn cargos_lock_is_respected_under_either_name() {
         let cargos = fs::File::create(folder.path().join(name)).unwrap();
         cargos.lock().unwrap();
         assert!(lock_build_folder(&suite).is_none());
-        cargos.unlock().unwrap();
+        // Wine releases the lock, but returns an error.
+        let _ = cargos.unlock();
         assert!(lock_build_folder(&suite).is_some());
     }
 }
