@@ -8,8 +8,8 @@ use std::path::Path;
 use tokio::io::AsyncRead;
 use tokio::process::Command;
 
-use super::manifest_errors;
 use super::messages::{FullOutput, Output};
+use super::{compiler_crash, manifest_errors};
 use crate::processes::{Group, drain, failed};
 use course::error::Result;
 
@@ -53,6 +53,14 @@ pub(crate) async fn call_in_full(
     call: Call<'_>,
     on_progress: &dyn Fn(String),
 ) -> Result<FullOutput> {
+    let first = call_once(&call, on_progress).await?;
+    if compiler_crash::discard_caches(&first.output) {
+        return call_once(&call, on_progress).await;
+    }
+    Ok(first)
+}
+
+async fn call_once(call: &Call<'_>, on_progress: &dyn Fn(String)) -> Result<FullOutput> {
     let mut command = Command::new(tool("cargo"));
     let format = if call.color {
         "json-diagnostic-rendered-ansi"

@@ -1,6 +1,7 @@
 //! Runs cargo and reads the messages of cargo and the compiler.
 
 mod call;
+mod compiler_crash;
 mod folders;
 mod manifest_errors;
 mod messages;
@@ -9,6 +10,7 @@ mod resolve;
 
 pub(crate) use call::call_in_full;
 pub use call::{Call, call, tool};
+pub(crate) use folders::CARGO_LOCKS;
 pub use folders::Folders;
 pub use messages::{Artifact, Diagnostic, Output, Package, Severity, Warning};
 pub(crate) use messages::{FullOutput, compiler_errors};

@@ -12,11 +12,8 @@ use serde::{Deserialize, Serialize};
 use super::inputs::{DepInfo, configuration, dep_info_file, manifests};
 use super::{Build, command, warnings};
 use crate::cache::{Entry, Key};
-use crate::cargo::{Output, Warning, compiler_errors};
+use crate::cargo::{CARGO_LOCKS, Output, Warning, compiler_errors};
 use crate::grading::event::Event;
-
-/// The files that cargo locks in a build folder. Which of them exist depends on its version.
-const CARGO_LOCKS: [&str; 2] = [".cargo-lock", ".cargo-build-lock"];
 
 /// The last build of a package, locked against other checkers.
 pub struct LastBuild<'a> {

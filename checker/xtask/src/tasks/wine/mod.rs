@@ -40,6 +40,13 @@ pub fn run(checkout: &Shell, command: &[String]) -> Result<()> {
     expect(1, "0/3 points", prefix.checker("run ask-again"))?;
     expect(1, "`Ask` is lost", prefix.checker("replay ask-again"))?;
 
+    // The first such save damages the compiler's incremental cache, and the second one crashes the compiler.
+    println!("-- saving an unchanged file gives the same verdict");
+    for _ in 0..3 {
+        shell.write_file(STUB, shell.read_file(STUB)?)?;
+        expect(1, "0/3 points", prefix.checker("run ask-again"))?;
+    }
+
     println!("-- stories are the same as on Linux");
     stories::compare(checkout, shell, prefix)?;
 
