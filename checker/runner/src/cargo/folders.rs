@@ -10,9 +10,6 @@ use serde::Deserialize;
 
 use super::tool;
 
-/// The files that cargo locks in a build folder. Which of them exist depends on its version.
-pub(crate) const CARGO_LOCKS: [&str; 2] = [".cargo-lock", ".cargo-build-lock"];
-
 /// The folders in which cargo builds a workspace.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Folders {

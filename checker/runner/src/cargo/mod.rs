@@ -10,9 +10,11 @@ mod resolve;
 
 pub(crate) use call::call_in_full;
 pub use call::{Call, call, tool};
-pub(crate) use folders::CARGO_LOCKS;
 pub use folders::Folders;
 pub use messages::{Artifact, Diagnostic, Output, Package, Severity, Warning};
 pub(crate) use messages::{FullOutput, compiler_errors};
 #[doc(hidden)]
 pub use resolve::resolve;
+
+/// The files that cargo locks in a build folder. Which of them exist depends on its version.
+pub(crate) const CARGO_LOCKS: [&str; 2] = [".cargo-lock", ".cargo-build-lock"];
