@@ -18,13 +18,14 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 /// The released commits, oldest first. `add-release` extends the list.
-pub const RELEASES: [&str; 6] = [
+pub const RELEASES: [&str; 7] = [
     "4a2e31e", // 0.1.0
     "ede3515", // 0.1.1
     "b1a9991", // 0.1.2
     "9b7d623", // 0.1.3
     "4ebeeb5", // 0.1.4
     "88bfe04", // 0.1.5
+    "db54e46", // 0.1.6
 ];
 
 /// The first release whose points and hidden seeds must stay.

@@ -9,7 +9,7 @@ mod log;
 use std::fs;
 use std::path::Path;
 
-use releases::fixture;
+use releases::{fixture, since};
 use serde_json::{Value, json};
 use simulator::driver::Changes;
 
@@ -31,7 +31,7 @@ fn every_sync_of_a_released_node_is_recovered() {
 
 #[test]
 fn the_log_of_every_release_keeps_its_values_when_a_node_takes_it_over() {
-    for release in ["ede3515", "b1a9991", "9b7d623", "4ebeeb5", "88bfe04"] {
+    for release in since("ede3515") {
         let released = fixture(release, "node.disk");
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("disk");
