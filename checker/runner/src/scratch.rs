@@ -385,8 +385,12 @@ fn write_package(home: &Workspace, course: &Course, package: &Package) -> Result
         (&exercise.code_folder(), "src"),
         (&exercise.folder, "tests"),
     ] {
-        for entry in WalkDir::new(origin.join(part)) {
-            let entry = entry.map_err(|error| failed(part, error.into()))?;
+        for entry in WalkDir::new(origin.join(part)).follow_links(true) {
+            let entry = match entry {
+                // Emacs marks a file that has unsaved changes with a link that leads nowhere.
+                Err(error) if error.path().is_some_and(Path::is_symlink) => continue,
+                entry => entry.map_err(|error| failed(part, error.into()))?,
+            };
             let path = entry.path();
             let inside = path.strip_prefix(origin).unwrap_or(path);
             // The package has its own code instead of the reader's file.

@@ -63,7 +63,7 @@ pub fn is_untouched(course: &Course, exercise: &Exercise) -> bool {
 pub fn stamp(course: &Course, exercise: &Exercise) -> String {
     let name = |path: &Path| exercise.relative(&course.root, path);
     let in_folder = |folder: &Path| -> BTreeSet<String> {
-        let entries = WalkDir::new(folder).into_iter();
+        let entries = WalkDir::new(folder).follow_links(true).into_iter();
         let is_code = |file: &str| file.ends_with(".rs") && !file.starts_with('.');
         entries
             .flatten()

@@ -35,6 +35,7 @@ impl Contents {
     /// that cannot be read now counts as absent; the next check will find it.
     pub fn of(folder: &Path) -> Contents {
         let files = WalkDir::new(folder)
+            .follow_links(true)
             .into_iter()
             .filter_map(Result::ok)
             .filter(|entry| entry.file_type().is_file());
@@ -100,11 +101,17 @@ impl Changes {
                 let _ = sender.send(());
             }
         };
+        let seen = contents(&folders);
         // Watch the folder, not the file: some editors save by replacing the file with another.
         let watcher = notify::recommended_watcher(handler)
             .and_then(|mut watcher| {
                 for folder in &folders {
                     watcher.watch(folder, RecursiveMode::Recursive)?;
+                }
+                // A folder gets no notification when the target of one of its links changes.
+                let files = seen.iter().flat_map(|contents| contents.0.keys());
+                for link in files.filter(|file| file.is_symlink()) {
+                    let _ = watcher.watch(link, RecursiveMode::NonRecursive);
                 }
                 Ok(watcher)
             })
@@ -115,7 +122,7 @@ impl Changes {
             LOOKING_ALONE
         };
         Changes {
-            seen: contents(&folders),
+            seen,
             before: Vec::new(),
             folders,
             signals,
@@ -251,6 +258,21 @@ mod tests {
             fs::create_dir(&src).unwrap();
             fs::write(src.join("lib.rs"), "two").unwrap();
         });
+    }
+
+    #[cfg(unix)]
+    #[test]
+    fn linked_files_and_folders_count_with_their_contents() {
+        for (link, target) in [("lib.rs", "src/lib.rs"), ("src", "src")] {
+            let [folder, elsewhere] = [(); 2].map(|()| tempfile::tempdir().unwrap());
+            let (folder, file) = (folder.path(), elsewhere.path().join("src/lib.rs"));
+            fs::create_dir(elsewhere.path().join("src")).unwrap();
+            fs::write(&file, "one").unwrap();
+            std::os::unix::fs::symlink(elsewhere.path().join(target), folder.join(link)).unwrap();
+
+            assert_eq!(Vec::from_iter(Contents::of(folder).0.values()), [b"one"]);
+            change_after(folder, || fs::write(&file, "two").unwrap());
+        }
     }
 
     #[test]

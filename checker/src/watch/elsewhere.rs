@@ -48,8 +48,8 @@ impl<'c> Elsewhere<'c> {
 
 /// When its code was saved last. Editors' temporary files do not count.
 fn saved(exercise: &Exercise) -> Option<SystemTime> {
-    let files = WalkDir::new(exercise.folder.join("src")).into_iter();
-    let code = files.flatten().filter(|file| {
+    let files = WalkDir::new(exercise.folder.join("src")).follow_links(true);
+    let code = files.into_iter().flatten().filter(|file| {
         let name = file.file_name().to_string_lossy();
         name.ends_with(".rs") && !name.starts_with('.')
     });

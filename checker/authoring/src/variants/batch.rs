@@ -229,7 +229,8 @@ fn as_module(exercise: &Exercise, source: &str, member: &str) -> String {
 pub fn suite_files(course: &Course, exercise: &Exercise) -> Result<Files> {
     let name = |path: &Path| exercise.relative(&course.root, path);
     let sources = exercise.code_folder().join("src");
-    let folders = [&sources, &exercise.folder.join("tests")].map(WalkDir::new);
+    let folders = [&sources, &exercise.folder.join("tests")]
+        .map(|folder| WalkDir::new(folder).follow_links(true));
     // Editors and archives leave hidden files behind.
     let is_shown = |it: &DirEntry| !it.file_name().to_string_lossy().starts_with('.');
     let entries = folders.into_iter().flatten().flatten().filter(is_shown);
