@@ -15,13 +15,13 @@ use testkit::{Scratch, Tmux};
 
 /// Holds back the optimized build until the course has a file `go`. Notes its process id before,
 /// and adds a line to `optimized` afterward.
-const COMPILER_WRAPPER: &str = r#"#!/bin/sh
+const COMPILER: &str = r#"#!/bin/sh
 case "$*" in
 *opt-level=2*)
   echo $$ > compiler
   while [ ! -e go ] && [ -e Cargo.toml ]; do sleep 0.05; done
-  "$@" --cfg optimized && echo once >> optimized ;;
-*) exec "$@" ;;
+  rustc "$@" --cfg optimized && echo once >> optimized ;;
+*) exec rustc "$@" ;;
 esac
 "#;
 
@@ -42,24 +42,21 @@ fn course_with_patience(seconds: u64) -> Scratch {
     );
     append(
         "exercises/basics/answer/Cargo.toml",
-        "[dependencies]\nsimulator.path = '../../../simulator'\n",
+        "[dependencies]\nsimulator.path = '../../../checker/simulator'\n",
     );
     course.write(
-        "simulator/Cargo.toml",
+        "checker/simulator/Cargo.toml",
         "[package]\nname = 'simulator'\nversion = '0.1.0'\nedition = '2024'\n",
     );
     course.write(
-        "simulator/src/lib.rs",
+        "checker/simulator/src/lib.rs",
         "#[allow(unexpected_cfgs)]\npub const LEVEL: u32 = if cfg!(optimized) { 2 } else { 0 };",
     );
 
-    course.write(
-        ".cargo/config.toml",
-        "build.rustc-workspace-wrapper = './wrapper'\n",
-    );
-    course.write("wrapper", COMPILER_WRAPPER);
+    course.write(".cargo/config.toml", "build.rustc = './slow-rustc'\n");
+    course.write("slow-rustc", COMPILER);
     fs::set_permissions(
-        course.root().join("wrapper"),
+        course.root().join("slow-rustc"),
         fs::Permissions::from_mode(0o755),
     )
     .unwrap();

@@ -56,6 +56,14 @@ impl Key {
         self
     }
 
+    /// Adds a file's contents, or that it cannot be read.
+    pub(crate) fn contents(&mut self, path: &Path) -> &mut Key {
+        let contents = fs::read(path).ok();
+        let hash = contents.map(|contents| hash::unstable(&contents));
+        hash.hash(&mut self.hasher);
+        self
+    }
+
     /// Adds a folder, and what is in it, down to this depth.
     pub fn folder(&mut self, path: &Path, depth: usize) -> &mut Key {
         for entry in WalkDir::new(path)
@@ -97,14 +105,14 @@ impl Key {
 
 /// When a file last changed. Unlike the time of modification, this is not preserved by `mv` or `cp -p`.
 #[cfg(unix)]
-fn changed(metadata: &fs::Metadata) -> SystemTime {
+pub(crate) fn changed(metadata: &fs::Metadata) -> SystemTime {
     use std::os::unix::fs::MetadataExt;
     SystemTime::UNIX_EPOCH
         + std::time::Duration::new(metadata.ctime().max(0) as u64, metadata.ctime_nsec() as u32)
 }
 
 #[cfg(not(unix))]
-fn changed(metadata: &fs::Metadata) -> SystemTime {
+pub(crate) fn changed(metadata: &fs::Metadata) -> SystemTime {
     metadata.modified().unwrap_or_else(|_| SystemTime::now())
 }
 
@@ -131,6 +139,11 @@ impl Entry {
         if let Some(checksum) = self.checksum(key, text) {
             let _ = files::swap(&self.0, &format!("{checksum}\n{text}"));
         }
+    }
+
+    /// Removes its text.
+    pub(crate) fn remove(&self) {
+        let _ = fs::remove_file(&self.0);
     }
 
     /// Its text for this key, which is computed and written if necessary.

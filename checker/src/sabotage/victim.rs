@@ -115,7 +115,8 @@ impl<'c> Victim<'c> {
     /// # Errors
     /// If the course does not build, or if the reader interrupts it.
     pub fn grade(&self, settings: &Settings, on_event: &dyn Fn(Event)) -> Result<Graded> {
-        let (options, package) = (self.workspace()?.options(), self.package());
+        let (workspace, lock) = self.workspace()?;
+        let (options, package) = (workspace.options(), self.package());
         let options: Vec<&str> = options.iter().map(String::as_str).collect();
         let build = build_with(
             &self.course.root,
@@ -124,7 +125,9 @@ impl<'c> Victim<'c> {
             settings.color,
             on_event,
         );
-        let suite = match block_on(build)?? {
+        let build = block_on(build)??;
+        drop(lock);
+        let suite = match build {
             Build::Ready { suite } => suite,
             Build::DoesNotCompile { messages } => {
                 // `reset` would replace the reader's solution, not the copy.
@@ -192,8 +195,8 @@ impl<'c> Victim<'c> {
         format!("{}--sabotage", self.exercise.id)
     }
 
-    /// Writes the scratch workspace.
-    fn workspace(&self) -> Result<Workspace> {
+    /// Locks and writes the scratch workspace, which copies of the course may share.
+    fn workspace(&self) -> Result<(Workspace, fs::File)> {
         let package = Package {
             exercise: self.exercise,
             name: &self.package(),
@@ -201,6 +204,7 @@ impl<'c> Victim<'c> {
             is_optimized: true,
         };
         let workspace = Workspace::shared(self.course, &self.package());
+        let lock = workspace.lock()?;
         workspace.write(self.course, &[package])?;
         for name in self.added.keys() {
             write_if_changed(
@@ -212,7 +216,7 @@ impl<'c> Victim<'c> {
                 &self.read_added(name)?,
             )?;
         }
-        Ok(workspace)
+        Ok((workspace, lock))
     }
 }
 

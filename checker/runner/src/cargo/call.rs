@@ -1,17 +1,26 @@
 //! Runs cargo. The process is killed with all its descendants if the call is dropped.
 
+use std::collections::BTreeSet;
 use std::env;
 use std::ffi::{OsStr, OsString};
 use std::io::BufRead;
 use std::path::Path;
+use std::process::Command;
 
 use tokio::io::AsyncRead;
-use tokio::process::Command;
 
+use super::clock::BuildStart;
+use super::config::remove_wrappers;
+use super::freshness::{self, Freshness};
+use super::lock::BuildLock;
 use super::messages::{FullOutput, Output};
 use super::{compiler_crash, manifest_errors};
 use crate::processes::{Group, drain, failed};
-use course::error::Result;
+use course::error::{Error, Result};
+
+/// How often one build may call cargo. A second call replaces outdated artifacts. More are needed
+/// only if a source changes in the meantime, and then the reader's next save is already waiting.
+const MOST_CALLS: u32 = 4;
 
 /// A call of cargo.
 pub struct Call<'a> {
@@ -38,30 +47,88 @@ impl<'a> Call<'a> {
         self.arguments.extend(options.iter().map(OsStr::new));
         self
     }
+
+    /// The folder of the workspace that is built. For a scratch workspace, cargo still runs in the course.
+    fn workspace(&self) -> &Path {
+        let mut words = self.arguments.iter().filter_map(|word| word.to_str());
+        let manifest = words.find_map(|word| word.strip_prefix("--manifest-path="));
+        let folder = manifest.and_then(|manifest| Path::new(manifest).parent());
+        folder.unwrap_or(self.root)
+    }
 }
 
-/// Runs cargo and collects its output. Calls `on_progress` with what cargo is doing, such as `Compiling serde v1.0.229`.
+/// The result of a build. No other checker touches its files until it is dropped.
+pub(crate) struct LockedBuild {
+    pub full: FullOutput,
+    /// When the last call of cargo began.
+    pub began: BuildStart,
+    pub lock: BuildLock,
+}
+
+/// Runs cargo and collects its output. Every artifact in it was made from the current contents of its sources.
+///
+/// Calls `on_progress` with what cargo is doing, such as `Compiling serde v1.0.229`.
 ///
 /// # Errors
-/// If cargo cannot be started. A failed build is not an error.
+/// If cargo cannot be started, or an outdated file cannot be removed. A failed build is not an error.
 pub async fn call(call: Call<'_>, on_progress: &dyn Fn(String)) -> Result<Output> {
-    Ok(call_in_full(call, on_progress).await?.output)
+    Ok(call_in_full(call, on_progress).await?.full.output)
 }
 
 /// Like [`call`], with all that cargo has reported.
 pub(crate) async fn call_in_full(
     call: Call<'_>,
     on_progress: &dyn Fn(String),
+) -> Result<LockedBuild> {
+    let lock = BuildLock::take(BuildLock::path_for(call.root), on_progress).await;
+    let freshness = Freshness::new(call.root, call.workspace());
+
+    let mut calls = 0;
+    let mut compiled = BTreeSet::new();
+    loop {
+        calls += 1;
+        let began = BuildStart::at_next_tick(call.root).await;
+        let mut full = call_and_recover(&call, &lock, on_progress).await?;
+        compiled.append(&mut full.compiled);
+
+        let doubtful = freshness.doubtful_files(&full, began);
+        if doubtful.is_empty() || calls == MOST_CALLS {
+            full.compiled = compiled;
+            return Ok(LockedBuild { full, began, lock });
+        }
+
+        for file in doubtful {
+            freshness::discard(&file).map_err(|error| {
+                let action = format!("remove the outdated `{}`", file.display());
+                Error::system(
+                    action,
+                    error,
+                    "End any program that uses it, and try again.",
+                )
+            })?;
+        }
+    }
+}
+
+async fn call_and_recover(
+    call: &Call<'_>,
+    lock: &BuildLock,
+    on_progress: &dyn Fn(String),
 ) -> Result<FullOutput> {
-    let first = call_once(&call, on_progress).await?;
+    let first = call_once(call, lock, on_progress).await?;
     if compiler_crash::discard_caches(&first.output) {
-        return call_once(&call, on_progress).await;
+        return call_once(call, lock, on_progress).await;
     }
     Ok(first)
 }
 
-async fn call_once(call: &Call<'_>, on_progress: &dyn Fn(String)) -> Result<FullOutput> {
+async fn call_once(
+    call: &Call<'_>,
+    lock: &BuildLock,
+    on_progress: &dyn Fn(String),
+) -> Result<FullOutput> {
     let mut command = Command::new(tool("cargo"));
+    remove_wrappers(&mut command, call.root);
     let format = if call.color {
         "json-diagnostic-rendered-ansi"
     } else {
@@ -78,7 +145,8 @@ async fn call_once(call: &Call<'_>, on_progress: &dyn Fn(String)) -> Result<Full
         .env("CARGO_TERM_PROGRESS_WHEN", "never")
         .env("CARGO_TERM_QUIET", "false");
     let cannot_start = |error| failed("start cargo", error);
-    let mut group = Group::spawn(command, None).await.map_err(cannot_start)?;
+    let mut group =
+        Group::spawn_with_stdin(command.into(), lock.as_stdin()).map_err(cannot_start)?;
     let (stdout, stderr) = group.outputs();
     let mut full = FullOutput::default();
     let mut said = String::new();

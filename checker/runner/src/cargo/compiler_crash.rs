@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::{CARGO_LOCKS, Output};
+use super::{Output, build_folder_of};
 
 /// The compiler prints this after every panic.
 const SIGN_OF_A_CRASH: &str = "query stack during panic";
@@ -30,12 +30,7 @@ pub fn discard_caches(output: &Output) -> bool {
 }
 
 fn cache_beside(artifact: &Path) -> Option<PathBuf> {
-    let is_build_folder =
-        |folder: &&Path| CARGO_LOCKS.iter().any(|lock| folder.join(lock).exists());
-    let cache = artifact
-        .ancestors()
-        .find(is_build_folder)?
-        .join("incremental");
+    let cache = build_folder_of(artifact)?.join("incremental");
     cache.is_dir().then_some(cache)
 }
 
@@ -55,7 +50,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let root = folder.path();
         let compiler = format!(
-            "#!/bin/sh\nif [ \"$3\" = exercise ]; then echo >> calls; {before}; fi\nexec \"$@\"\n"
+            "#!/bin/sh\nif [ \"$2\" = exercise ]; then echo >> calls; {before}; fi\nexec rustc \"$@\"\n"
         );
         let files = [
             (
@@ -67,7 +62,7 @@ mod tests {
             ("library/src/lib.rs", ""),
             (
                 ".cargo/config.toml",
-                "build = { rustc-workspace-wrapper = './compiler', build-dir = 'target' }",
+                "build = { rustc = './compiler', build-dir = 'target' }",
             ),
             ("compiler", &compiler),
             (DAMAGE, ""),

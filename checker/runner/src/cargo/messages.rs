@@ -29,6 +29,8 @@ pub(crate) struct FullOutput {
     pub warnings: Vec<Warning>,
     /// The packages with an artifact that was not up to date.
     pub compiled: BTreeSet<String>,
+    /// The files of those artifacts.
+    pub compiled_files: BTreeSet<PathBuf>,
 }
 
 impl FullOutput {
@@ -38,6 +40,7 @@ impl FullOutput {
         if let Ok(line) = serde_json::from_str::<Line>(text) {
             if line.fresh == Some(false) {
                 self.compiled.insert(name(&line.package_id).to_owned());
+                self.compiled_files.extend(line.filenames.iter().cloned());
             }
             self.output.add(line);
         }

@@ -71,6 +71,8 @@ pub use options::Options;
 pub use outcome::{Graded, Outcome, ScenarioResult, story};
 pub use own_test::OwnTest;
 pub use ranking::{failures, primary_failure, rank_failures, story_size};
+#[doc(hidden)]
+pub use reuse::forget_results;
 pub use sample::sample;
 pub use scan::Scan;
 pub use scenario::ScenarioRun;

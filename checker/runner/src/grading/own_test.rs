@@ -10,6 +10,7 @@ use course::rust_source::lexer::tokens;
 use walkdir::WalkDir;
 
 use super::artifact::{artifact_folder, modified, saved_plan};
+use super::build::suite_copy;
 use super::{Build, Event, Graded, Outcome};
 use crate::cargo::{self, Call, Severity};
 
@@ -33,8 +34,8 @@ impl OwnTest {
         let mut tests = Vec::new();
         for folder in folders {
             let package = folder.file_name().unwrap_or_default().to_string_lossy();
-            let entries =
-                ["src", "tests"].map(|part| WalkDir::new(folder.join(part)).sort_by_file_name());
+            let walk = |part| WalkDir::new(folder.join(part)).follow_links(true);
+            let entries = ["src", "tests"].map(|part| walk(part).sort_by_file_name());
             for entry in entries.into_iter().flatten().flatten() {
                 let Some((target, modules)) = target_and_modules(&folder, entry.path()) else {
                     continue;
@@ -194,7 +195,8 @@ impl OwnTest {
             color,
             ..Call::new(root, &arguments)
         };
-        let output = cargo::call(call, &|doing| on_event(Event::Cargo(doing))).await?;
+        let locked = cargo::call_in_full(call, &|doing| on_event(Event::Cargo(doing))).await?;
+        let output = &locked.full.output;
 
         let built = output
             .packages
@@ -210,7 +212,9 @@ impl OwnTest {
         };
         let messages: String = built.texts(Severity::Error).collect();
         Ok(match program {
-            Some(suite) if output.succeeded => Build::Ready { suite },
+            Some(suite) if output.succeeded => Build::Ready {
+                suite: suite_copy::copy(root, &suite),
+            },
             _ if messages.is_empty() => Build::Broken {
                 messages: output.complaints(),
             },

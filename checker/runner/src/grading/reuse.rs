@@ -9,11 +9,11 @@ use std::path::Path;
 use course::model::{Exercise, Scenario};
 use formats::record::{Line, Story, Verdict};
 
-use super::assertions;
 use super::options::Options;
 use super::outcome::{Crash, Outcome, ScenarioResult, story};
 use super::scenario::ScenarioRun;
 use super::settings::Launch;
+use super::{assertions, build};
 use crate::cache::{Entry, Key};
 
 /// What a suite has reported. It is stored in one piece, so that no pass is reused without its notes.
@@ -46,7 +46,9 @@ impl VerdictCache {
             return None;
         }
         let mut key = Key::default();
-        key.file(suite).text(&format!("{options:?}")).environment();
+        key.contents(suite)
+            .text(&format!("{options:?}"))
+            .environment();
         // The suite runs in this folder, and may read data from it.
         key.folder(&exercise.folder, usize::MAX);
 
@@ -55,7 +57,7 @@ impl VerdictCache {
             key.text(&scenario.test);
         }
 
-        let entry = Entry::new(root, &format!("{}.verdicts", exercise.id));
+        let entry = entry(root, exercise);
         Some(VerdictCache { entry, key })
     }
 
@@ -101,6 +103,16 @@ impl VerdictCache {
             self.entry.write(&self.key, &text);
         }
     }
+}
+
+/// Makes the next grading compile the exercise and run its scenarios, even if nothing has changed.
+pub fn forget_results(root: &Path, exercise: &Exercise) {
+    entry(root, exercise).remove();
+    build::forget(root, &exercise.id);
+}
+
+fn entry(root: &Path, exercise: &Exercise) -> Entry {
+    Entry::new(root, &format!("{}.verdicts", exercise.id))
 }
 
 /// One line per run, and then one for the assertion.

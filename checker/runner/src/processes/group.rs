@@ -28,20 +28,12 @@ struct Pipes {
 
 impl Group {
     /// Starts `command` with `input` on its standard input, which must fit into a pipe, and with pipes for both outputs.
-    pub async fn spawn(mut command: Command, input: Option<&[u8]>) -> io::Result<Group> {
-        command
-            .stdin(match input {
-                Some(_) => Stdio::piped(),
-                None => Stdio::null(),
-            })
-            .stdout(Stdio::piped())
-            .stderr(Stdio::piped());
-        let (child, pipes) = Child::spawn(command)?;
-        let mut group = Group {
-            child,
-            pipes,
-            ended: false,
+    pub async fn spawn(command: Command, input: Option<&[u8]>) -> io::Result<Group> {
+        let stdin = match input {
+            Some(_) => Stdio::piped(),
+            None => Stdio::null(),
         };
+        let mut group = Group::spawn_with_stdin(command, stdin)?;
         if let (Some(mut input), Some(mut pipe)) = (input, group.pipes.stdin.take()) {
             // If the child does not read its input, it has failed, and its output says why.
             while !input.is_empty()
@@ -52,6 +44,20 @@ impl Group {
             }
         }
         Ok(group)
+    }
+
+    /// Starts `command` with this standard input, and with pipes for both outputs.
+    pub(crate) fn spawn_with_stdin(mut command: Command, stdin: Stdio) -> io::Result<Group> {
+        command
+            .stdin(stdin)
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped());
+        let (child, pipes) = Child::spawn(command)?;
+        Ok(Group {
+            child,
+            pipes,
+            ended: false,
+        })
     }
 
     /// The child's process id, while it runs.

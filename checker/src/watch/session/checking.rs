@@ -11,13 +11,19 @@ use crate::watch::verdict::Verdict;
 use crate::watch::{inspection, search};
 use course::error::Result;
 use course::model::Scenario;
-use runner::grading::{ExerciseResult, Graded, ScenarioResult};
+use runner::grading::{ExerciseResult, Graded, ScenarioResult, forget_results};
 
 impl<'c> Session<'c> {
     /// Grades the saved code from the beginning, and shows that.
     pub(super) fn check(&mut self) -> Result<Step> {
         self.start_grading();
         self.show_latest()
+    }
+
+    /// Like [`Session::check`], but reuses neither the last build nor its verdict.
+    pub(super) fn check_again(&mut self) -> Result<Step> {
+        forget_results(&self.course.root, self.exercise);
+        self.check()
     }
 
     /// Reacts to a save.

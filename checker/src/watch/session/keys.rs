@@ -152,7 +152,7 @@ impl Session<'_> {
             KeyCode::Char('o') => self.open(),
             KeyCode::Enter => match &self.view {
                 View::List(chooser) => self.switch(course::select(self.course, chooser.chosen())?),
-                _ => self.check(),
+                _ => self.check_again(),
             },
             KeyCode::Down | KeyCode::Char('j') => self.scroll(1),
             KeyCode::Up | KeyCode::Char('k') => self.scroll(-1),

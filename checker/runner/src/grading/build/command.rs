@@ -1,8 +1,9 @@
 //! A call of the compiler that cargo has printed, and that can be repeated without cargo.
 
 use std::path::Path;
-use std::process::Command;
+use std::process::{Command, Stdio};
 
+use crate::cargo::BuildLock;
 use crate::processes::{Group, drain};
 
 /// The words of the command with which `cargo --verbose` compiled the crate that has this dep-info file. `None` if that
@@ -35,9 +36,21 @@ fn split(line: &str) -> Vec<String> {
 }
 
 /// Runs the command in `root`. Returns whether it succeeded, and its messages.
-pub async fn run(words: &[String], root: &Path, color: bool) -> Option<(bool, String)> {
+pub async fn run(
+    words: &[String],
+    root: &Path,
+    color: bool,
+    lock: &BuildLock,
+) -> Option<(bool, String)> {
     let mut command = Command::new(words.first()?);
     command.current_dir(root);
+    // This tells the compiler that it may give advice such as `cargo add`.
+    let name = words
+        .iter()
+        .skip_while(|word| *word != "--crate-name")
+        .nth(1)?;
+    command.env("CARGO_CRATE_NAME", name);
+
     for word in &words[1..] {
         // Almost any other change, even of the output folder, would discard the incremental cache that cargo's builds share.
         match word.strip_prefix("--json=diagnostic-rendered-ansi,") {
@@ -47,7 +60,7 @@ pub async fn run(words: &[String], root: &Path, color: bool) -> Option<(bool, St
             _ => command.arg(word),
         };
     }
-    let printed = output_of(command).await?;
+    let printed = output_of(command, lock.as_stdin()).await?;
     Some((printed.succeeded, printed.stderr))
 }
 
@@ -59,8 +72,8 @@ pub struct Printed {
 }
 
 /// Runs a command to its end. `None` if it cannot be started, or prints something other than text.
-pub async fn output_of(command: Command) -> Option<Printed> {
-    let mut group = Group::spawn(command.into(), None).await.ok()?;
+pub async fn output_of(command: Command, stdin: Stdio) -> Option<Printed> {
+    let mut group = Group::spawn_with_stdin(command.into(), stdin).ok()?;
     let (mut stdout, mut stderr) = group.outputs();
     let (mut output, mut messages) = (Vec::new(), Vec::new());
     let (status, (), ()) = tokio::join!(

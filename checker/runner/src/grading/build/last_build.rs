@@ -5,121 +5,124 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::time::SystemTime;
 
 use serde::{Deserialize, Serialize};
 
-use super::inputs::{DepInfo, configuration, dep_info_file, manifests};
-use super::{Build, command, warnings};
+use super::inputs::{compilers, configuration, dep_info_file, manifests};
+use super::{Build, command, suite_copy, warnings};
 use crate::cache::{Entry, Key};
-use crate::cargo::{CARGO_LOCKS, Output, Warning, compiler_errors};
+use crate::cargo::{BuildLock, CARGO_LOCKS, DepInfo, LockedBuild, Snapshot, Warning};
+use crate::cargo::{BuildStart, build_folder_of, compiler_errors, forget_fingerprint};
 use crate::grading::event::Event;
 
-/// The last build of a package, locked against other checkers.
+/// The last build of a package.
 pub struct LastBuild<'a> {
     root: &'a Path,
     package: &'a str,
     entry: Entry,
     key: Key,
-    /// The compiler may or may not have seen a change after this time, so such a build is not recorded.
-    began: SystemTime,
-    /// Only the holder of `_lock` makes a quick build, so it does not need cargo's lock.
+    /// Only checkers make quick builds, so these do not need cargo's lock.
     is_quick: bool,
-    _lock: fs::File,
 }
 
 #[derive(Serialize, Deserialize)]
 struct BuildRecord {
-    /// Manifests, configuration, and the sources and libraries of other packages.
-    dependencies: Snapshot,
+    /// Manifests, configuration, compilers, and the sources and libraries of other packages.
+    dependencies: Option<Snapshot>,
     /// The package's own sources, and the suite.
-    own: Snapshot,
+    own: Option<Snapshot>,
+    /// The suite, where it runs.
     suite: PathBuf,
+    /// The suite, where the compiler writes it.
+    output: PathBuf,
     /// The files of the package's library.
     library: Vec<PathBuf>,
+    /// The file of the [`BuildLock`]. Only cargo can say where it is.
+    lock: PathBuf,
     /// The dep-info file and the command of the library, then of the suite, as far as cargo has shown them.
     commands: Vec<(PathBuf, Vec<String>)>,
 }
 
-impl BuildRecord {
-    fn remove_library(&self) {
-        for file in &self.library {
-            let _ = fs::remove_file(file);
+fn is_current(snapshot: Option<&Snapshot>) -> bool {
+    snapshot.is_some_and(Snapshot::is_current)
+}
+
+/// Makes the next build of `package` compile it, with or without cargo.
+pub fn forget(root: &Path, package: &str) {
+    for last in [
+        LastBuild::optimized(root, package),
+        LastBuild::quick(root, package),
+    ] {
+        let Some(mut record) = last.read() else {
+            continue;
+        };
+        record.own = None;
+        last.write(&record);
+        for file in &record.library {
+            forget_fingerprint(file);
         }
     }
 }
 
-/// Files, and their state at the end of a build.
-#[derive(Default, Serialize, Deserialize)]
-pub struct Snapshot(Vec<PathBuf>, u64);
-
-impl Snapshot {
-    /// `None` if one of the `inputs` has changed since the build `began`.
-    pub fn take(
-        inputs: Vec<PathBuf>,
-        outputs: Vec<PathBuf>,
-        began: SystemTime,
-    ) -> Option<Snapshot> {
-        let key = Some(with_files(Key::default(), &inputs)).filter(|key| key.predates(began))?;
-        let value = with_files(key, &outputs).value();
-        Some(Snapshot([inputs, outputs].concat(), value))
-    }
-
-    pub fn is_current(&self) -> bool {
-        with_files(Key::default(), &self.0).value() == self.1
-    }
-}
-
-fn with_files(mut key: Key, files: &[PathBuf]) -> Key {
-    for file in files {
-        key.file(file);
-    }
-    key
-}
-
 impl<'a> LastBuild<'a> {
-    /// `None` if another checker is building the package.
-    pub fn lock(root: &'a Path, package: &'a str) -> Option<LastBuild<'a>> {
-        LastBuild::lock_entry(root, package, "build")
-    }
-
-    /// The same for the package's quick build.
-    pub fn lock_quick(root: &'a Path, package: &'a str) -> Option<LastBuild<'a>> {
-        Some(LastBuild {
-            is_quick: true,
-            ..LastBuild::lock_entry(root, package, "quick-build")?
-        })
-    }
-
-    fn lock_entry(root: &'a Path, package: &'a str, kind: &str) -> Option<LastBuild<'a>> {
-        let entry = Entry::new(root, &format!("{package}.{kind}"));
-        let (_lock, began) = entry.try_lock()?;
+    pub fn optimized(root: &'a Path, package: &'a str) -> LastBuild<'a> {
         let mut key = Key::default();
         // In a copy of the course, the record would still describe the original.
-        key.environment().text(root.canonicalize().ok()?.to_str()?);
-        Some(LastBuild {
+        let course = root.canonicalize().unwrap_or_else(|_| root.to_owned());
+        key.environment().text(&course.to_string_lossy());
+        LastBuild {
             root,
             package,
-            entry,
+            entry: Entry::new(root, &format!("{package}.build")),
             key,
-            began,
             is_quick: false,
-            _lock,
-        })
+        }
     }
 
-    /// Records a successful build by `cargo --verbose`, if all its inputs are known.
-    pub fn record(&self, output: &Output, suite: &Path) -> Option<()> {
-        let (mut inputs, mut libraries) = (configuration(self.root)?, Vec::new());
-        let (mut sources, mut commands, mut library) = (Vec::new(), Vec::new(), Vec::new());
+    pub fn quick(root: &'a Path, package: &'a str) -> LastBuild<'a> {
+        LastBuild {
+            entry: Entry::new(root, &format!("{package}.quick-build")),
+            is_quick: true,
+            ..LastBuild::optimized(root, package)
+        }
+    }
+
+    /// Records a build by `cargo --verbose`, if it has succeeded.
+    pub fn record(&self, locked: &LockedBuild, build: &Build) {
+        let package = locked.full.output.packages.get(self.package);
+        let output = package.and_then(|package| package.program("test", "grade"));
+        let (Build::Ready { suite }, Some(package), Some(output)) = (build, package, output) else {
+            return;
+        };
+
+        let libraries = package
+            .artifacts
+            .iter()
+            .filter(|made| made.kinds == ["lib"]);
+        let mut record = BuildRecord {
+            dependencies: None,
+            own: None,
+            suite: suite.clone(),
+            output,
+            library: libraries.flat_map(|made| made.files.clone()).collect(),
+            lock: locked.lock.path.clone(),
+            commands: Vec::new(),
+        };
+        self.add_inputs(&mut record, locked);
+        self.write(&record);
+    }
+
+    /// Adds the snapshots and the commands, unless some input of the build is unknown.
+    fn add_inputs(&self, record: &mut BuildRecord, locked: &LockedBuild) -> Option<()> {
+        let output = &locked.full.output;
+        let (mut inputs, mut libraries) = (configuration(self.root)?, compilers(self.root)?);
+        let (mut sources, mut commands) = (Vec::new(), Vec::new());
         let mut has_other_macros = false;
         for (name, package) in &output.packages {
             for artifact in &package.artifacts {
                 has_other_macros |= artifact.kinds == ["proc-macro"] && name != "serde_derive";
                 if name != self.package {
                     libraries.extend_from_slice(&artifact.files);
-                } else if artifact.program.is_none() {
-                    library.extend_from_slice(&artifact.files);
                 }
                 if !package.is_local {
                     continue;
@@ -143,51 +146,53 @@ impl<'a> LastBuild<'a> {
         if has_other_macros {
             commands.clear();
         }
-        let dependencies = Snapshot::take(inputs, libraries, self.began)?;
-        let mut record = BuildRecord {
-            library,
-            suite: suite.to_owned(),
-            dependencies,
-            commands,
-            own: Snapshot::default(),
-        };
-        self.write(&mut record, sources);
+
+        let suite = vec![record.suite.clone()];
+        record.dependencies = Snapshot::take(self.root, inputs, libraries, locked.began);
+        record.own = Snapshot::take(self.root, sources, suite, locked.began);
+        record.commands = commands;
         Some(())
     }
 
     /// Brings the suite up to date, or returns `None` if that needs cargo.
     pub async fn update(&self, color: bool, on_event: &dyn Fn(Event)) -> Option<Build> {
-        let mut record: BuildRecord = serde_json::from_str(&self.entry.read(&self.key)?).ok()?;
-        let has_same_dependencies = record.dependencies.is_current();
-        if record.own.is_current() {
-            return has_same_dependencies.then_some(Build::Ready {
-                suite: record.suite,
-            });
+        let mut record = self.read()?;
+        if is_current(record.own.as_ref()) {
+            let suite = record.suite;
+            return is_current(record.dependencies.as_ref()).then_some(Build::Ready { suite });
         }
+
+        // The next build replaces the warnings, so undoing the edit must not bring this one back.
+        record.own = None;
+        self.write(&record);
+
+        let on_progress = |doing| on_event(Event::Cargo(doing));
+        let lock = BuildLock::take(record.lock.clone(), &on_progress).await;
         let _cargo_lock = if self.is_quick {
             None
         } else {
-            Some(lock_build_folder(&record.suite)?)
+            Some(lock_build_folder(&record.output)?)
         };
-        // Without the library, cargo builds the package again: after a canceled build, and for a changed file with an old date.
-        record.remove_library();
-        if !has_same_dependencies || record.commands.len() != 2 {
+        if record.commands.len() != 2 || !is_current(record.dependencies.as_ref()) {
             return None;
         }
-        on_event(Event::Cargo(format!("Compiling {}", self.package)));
-        let build = self.compile(&mut record, color).await;
-        if build.is_none() {
-            record.remove_library();
-        }
-        build
+
+        on_progress(format!("Compiling {}", self.package));
+        self.compile(record, color, &lock).await
     }
 
-    async fn compile(&self, record: &mut BuildRecord, color: bool) -> Option<Build> {
+    async fn compile(
+        &self,
+        mut record: BuildRecord,
+        color: bool,
+        lock: &BuildLock,
+    ) -> Option<Build> {
+        let began = BuildStart::now(self.root);
         let mut sources = Vec::new();
         for (index, (dep_info, words)) in record.commands.iter().enumerate() {
             // An old one must not pass for that of this build.
             fs::write(dep_info, "").ok()?;
-            let (succeeded, stderr) = command::run(words, self.root, color).await?;
+            let (succeeded, stderr) = command::run(words, self.root, color, lock).await?;
             // Cargo gives the compiler variables that it does not print.
             let mut info =
                 DepInfo::read(self.root, dep_info).filter(|info| !info.reads_environment)?;
@@ -205,16 +210,24 @@ impl<'a> LastBuild<'a> {
             }
             sources.append(&mut info.files);
         }
-        self.write(record, sources);
-        Some(Build::Ready {
-            suite: record.suite.clone(),
-        })
+
+        let suite = suite_copy::take(self.root, &record.output);
+        record.own = Some(Snapshot::take(
+            self.root,
+            sources,
+            vec![suite.clone()],
+            began,
+        )?);
+        record.suite.clone_from(&suite);
+        self.write(&record);
+        Some(Build::Ready { suite })
     }
 
-    fn write(&self, record: &mut BuildRecord, sources: Vec<PathBuf>) {
-        // An empty snapshot is never current, so the next build repeats the commands.
-        record.own =
-            Snapshot::take(sources, vec![record.suite.clone()], self.began).unwrap_or_default();
+    fn read(&self) -> Option<BuildRecord> {
+        serde_json::from_str(&self.entry.read(&self.key)?).ok()
+    }
+
+    fn write(&self, record: &BuildRecord) {
         if let Ok(text) = serde_json::to_string(record) {
             self.entry.write(&self.key, &text);
         }
@@ -223,13 +236,9 @@ impl<'a> LastBuild<'a> {
 
 /// Takes the locks that cargo holds while it builds. `None` if cargo has one, or uses none, as on NFS.
 fn lock_build_folder(suite: &Path) -> Option<Vec<fs::File>> {
-    let locks_in = |folder: &Path| {
-        let files = CARGO_LOCKS
-            .iter()
-            .map(|name| fs::File::open(folder.join(name)));
-        Some(Vec::from_iter(files.flatten())).filter(|files| !files.is_empty())
-    };
-    let files = suite.ancestors().find_map(locks_in)?;
+    let folder = build_folder_of(suite)?;
+    let locks = CARGO_LOCKS.map(|name| fs::File::open(folder.join(name)));
+    let files = Vec::from_iter(locks.into_iter().flatten());
     let are_free = files.iter().all(|file| file.try_lock().is_ok());
     are_free.then_some(files)
 }

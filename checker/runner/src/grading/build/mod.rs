@@ -1,14 +1,15 @@
 //! Builds a suite, normally with at most one call of cargo.
 
 mod command;
-mod copied;
 mod inputs;
 mod last_build;
 mod optimizer;
 mod quick;
+pub mod suite_copy;
 mod warnings;
 mod wrapper;
 
+pub use last_build::forget;
 pub use optimizer::Optimizer;
 pub use quick::{FirstBuild, UNOPTIMIZED_SIMULATOR, builds, first_build};
 pub use warnings::compiler_warnings;
@@ -20,7 +21,7 @@ use tokio::sync::Notify;
 
 use self::last_build::LastBuild;
 use super::event::Event;
-use crate::cargo::{Call, FullOutput, Output, Severity, call_in_full};
+use crate::cargo::{Call, LockedBuild, Severity, call_in_full};
 use crate::interface::{Advice, CompileErrors};
 use course::error::Result;
 
@@ -101,17 +102,14 @@ async fn build_now(
     color: bool,
     on_event: &dyn Fn(Event),
 ) -> Result<Build> {
-    let Some(last) = LastBuild::lock(root, package) else {
-        return build_with(root, package, &[], color, on_event).await;
-    };
+    let last = LastBuild::optimized(root, package);
     if let Some(build) = last.update(color, on_event).await {
         return Ok(build);
     }
-    let FullOutput { output, .. } = cargo(root, package, &["--verbose"], color, on_event).await?;
-    let build = result(&output, package);
-    if let Build::Ready { suite } = &build {
-        last.record(&output, suite);
-    }
+
+    let locked = cargo(root, package, &["--verbose"], color, on_event).await?;
+    let build = result(root, &locked, package);
+    last.record(&locked, &build);
     Ok(build)
 }
 
@@ -130,8 +128,8 @@ pub async fn build_with(
     if !options.contains(&UNOPTIMIZED_SIMULATOR[0]) {
         optimizer::wait(root, on_event).await;
     }
-    let FullOutput { output, .. } = cargo(root, package, options, color, on_event).await?;
-    Ok(result(&output, package))
+    let locked = cargo(root, package, options, color, on_event).await?;
+    Ok(result(root, &locked, package))
 }
 
 async fn cargo(
@@ -140,23 +138,7 @@ async fn cargo(
     options: &[&str],
     color: bool,
     on_event: &dyn Fn(Event),
-) -> Result<FullOutput> {
-    let first = cargo_once(root, package, options, color, on_event).await?;
-    match first.output.packages.get(package) {
-        Some(built) if copied::discard(root, built) => {
-            cargo_once(root, package, options, color, on_event).await
-        }
-        _ => Ok(first),
-    }
-}
-
-async fn cargo_once(
-    root: &Path,
-    package: &str,
-    options: &[&str],
-    color: bool,
-    on_event: &dyn Fn(Event),
-) -> Result<FullOutput> {
+) -> Result<LockedBuild> {
     let arguments = [
         &["test", "--no-run", "-p", package, "--test", "grade"],
         options,
@@ -166,16 +148,18 @@ async fn cargo_once(
         color,
         ..Call::new(root, &arguments)
     };
-    let full = call_in_full(wanted, &|doing| on_event(Event::Cargo(doing))).await?;
-    warnings::store(root, package, &full.warnings);
-    Ok(full)
+    let locked = call_in_full(wanted, &|doing| on_event(Event::Cargo(doing))).await?;
+    warnings::store(root, package, &locked.full.warnings);
+    Ok(locked)
 }
 
-fn result(output: &Output, package: &str) -> Build {
+fn result(root: &Path, locked: &LockedBuild, package: &str) -> Build {
+    let output = &locked.full.output;
     let built = output.packages.get(package).cloned().unwrap_or_default();
     if let Some(suite) = built.program("test", "grade")
         && output.succeeded
     {
+        let suite = suite_copy::copy(root, &suite);
         return Build::Ready { suite };
     }
     // If there are errors, leave out the warnings.

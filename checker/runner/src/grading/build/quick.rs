@@ -65,21 +65,17 @@ async fn quick_build(
     color: bool,
     on_event: &dyn Fn(Event),
 ) -> Result<Option<Build>> {
-    let Some(last) = LastBuild::lock_quick(root, package) else {
-        return Ok(None);
-    };
+    let last = LastBuild::quick(root, package);
     let is_interactive = io::stderr().is_terminal();
     if is_interactive && let Some(built) = last.update(color, on_event).await {
         return Ok(Some(built));
     }
 
     let options = [&["--verbose"], &UNOPTIMIZED_SIMULATOR[..]].concat();
-    let full = cargo(root, package, &options, color, on_event).await?;
-    let built = result(&full.output, package);
-    if let Build::Ready { suite } = &built {
-        last.record(&full.output, suite);
-    }
+    let locked = cargo(root, package, &options, color, on_event).await?;
+    let built = result(root, &locked, package);
+    last.record(&locked, &built);
 
-    let is_wanted = is_interactive || full.compiled.contains("simulator");
+    let is_wanted = is_interactive || locked.full.compiled.contains("simulator");
     Ok(Some(built).filter(|built| is_wanted && !matches!(built, Build::Broken { .. })))
 }

@@ -6,7 +6,7 @@
 //! second time, the wrapper delivers those files, and cargo records them as a build of its own.
 
 use std::path::{Path, PathBuf};
-use std::process::{Command, ExitCode};
+use std::process::{Command, ExitCode, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use std::{env, fs};
@@ -15,9 +15,7 @@ use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
 
 use super::command::output_of;
-use super::inputs::DepInfo;
-use super::last_build::Snapshot;
-use crate::cargo::tool;
+use crate::cargo::{BuildStart, DepInfo, Snapshot, remove_wrappers, tool};
 
 /// Makes this program a wrapper, and names the temporary folder.
 const FOLDER_VARIABLE: &str = "FAULTLINE_PRECOMPILED";
@@ -75,17 +73,20 @@ pub fn is_available() -> bool {
 /// to the simulator within `start_limit`.
 pub async fn compile_simulator(root: &Path, start_limit: Duration) -> Option<()> {
     let folder = tempfile::tempdir().ok()?;
-    let starting = output_of(cargo(root, folder.path())?);
+    let starting = output_of(cargo(root, folder.path())?, Stdio::null());
     let printed = timeout(start_limit, starting).await.ok()??.stdout;
     let mut lines = printed.lines();
     let call = lines.find_map(|line| serde_json::from_str(line).ok())?;
 
     compile(call, folder.path()).await?;
-    output_of(cargo(root, folder.path())?).await.map(drop)
+    output_of(cargo(root, folder.path())?, Stdio::null())
+        .await
+        .map(drop)
 }
 
 fn cargo(root: &Path, folder: &Path) -> Option<Command> {
     let mut command = Command::new(tool("cargo"));
+    remove_wrappers(&mut command, root);
     command
         .current_dir(root)
         .args(["build", "--profile=test", "--package=simulator"])
@@ -99,7 +100,7 @@ fn cargo(root: &Path, folder: &Path) -> Option<Command> {
 async fn compile(call: CompilerCall, folder: &Path) -> Option<()> {
     let output = folder.join(OUTPUT);
     fs::create_dir(&output).ok()?;
-    let began = fs::metadata(&output).ok()?.modified().ok()?;
+    let began = BuildStart::now(&call.folder);
 
     let mut words = call.words.clone();
     let option = words.iter().position(|word| word == "--out-dir")?;
@@ -107,7 +108,7 @@ async fn compile(call: CompilerCall, folder: &Path) -> Option<()> {
     let mut command = Command::new(words.first()?);
     command.args(&words[1..]).current_dir(&call.folder);
     command.envs(call.variables.iter().cloned());
-    if !output_of(command).await?.succeeded {
+    if !output_of(command, Stdio::null()).await?.succeeded {
         return None;
     }
 
@@ -116,14 +117,14 @@ async fn compile(call: CompilerCall, folder: &Path) -> Option<()> {
         .flatten()
         .map(|file| file.path());
     let dep_info = files.find(|file| is_dep_info(file))?;
-    let mut inputs = DepInfo::read(&call.folder, &dep_info)?.files;
+    let sources = DepInfo::read(&call.folder, &dep_info)?.files;
     let libraries = call
         .values_of("--extern")
         .filter_map(|it| it.split_once('='));
-    inputs.extend(libraries.map(|(_, file)| PathBuf::from(file)));
+    let libraries = libraries.map(|(_, file)| PathBuf::from(file)).collect();
 
     let receipt = Receipt {
-        inputs: Snapshot::take(inputs, Vec::new(), began)?,
+        inputs: Snapshot::take(&call.folder, sources, libraries, began)?,
         words: call.words,
     };
     fs::write(folder.join(RECEIPT), serde_json::to_string(&receipt).ok()?).ok()
