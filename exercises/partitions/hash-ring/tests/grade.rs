@@ -1,8 +1,12 @@
 //! How hash-ring is graded. The suite asks which machines hold which keys, and compares the answers. It knows nothing
 //! about places on a circle, so any code that keeps the promises passes, with a ring or without.
 
+mod uneven;
+
+use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::fmt;
+use std::panic::catch_unwind;
 
 use hash_ring::Ring;
 use hash_ring::api::{MachineId, hash};
@@ -535,13 +539,52 @@ fn check_changes(steps: &[Step], keys: &[String]) {
     fleet.assert_not_all_in_one_place();
 }
 
+/// A name that is easily confused with this one: it differs in one bit, or has one more digit.
+fn similar_name(random: &mut Random, MachineId(name): MachineId) -> MachineId {
+    MachineId(match random.below(5) {
+        0 => name ^ 1,
+        1 | 2 => name ^ (1 << 63),
+        3 => name ^ (1 << random.below(64)),
+        _ => name.wrapping_mul(10).wrapping_add(random.below(10)),
+    })
+}
+
+/// This many machines join, mostly under new names. In a full ring, each replaces the oldest.
+fn turnover(random: &mut Random, machines: usize) -> Vec<Step> {
+    let mut joined: Vec<MachineId> = Vec::new();
+    let mut steps = Vec::new();
+    while joined.len() < machines {
+        let members = &joined[joined.len().saturating_sub(MOST)..];
+        let machine = match members.last() {
+            Some(&newest) if random.chance(0.7) => similar_name(random, newest),
+            _ => MachineId(random.below(u64::MAX)),
+        };
+        if members.contains(&machine) {
+            continue;
+        }
+
+        if members.len() == MOST {
+            steps.push(Step::Leave(members[0]));
+        }
+        steps.push(Step::Join(machine, 1));
+        joined.push(machine);
+    }
+    steps
+}
+
 #[test]
 fn holders_depend_only_on_the_current_members() {
     let keys = keys();
-    cases(|random, size| steps(random, size, 35))
+    let generate = |random: &mut Random, size| match size {
+        ..=40 => steps(random, size, 35),
+        41..48 => turnover(random, MOST),
+        // More machines than a byte can number.
+        _ => turnover(random, 300),
+    };
+    cases(generate)
         .promise("the holders of a key depend only on the current members and their capacities, not on the past")
-        .steps(2, 40)
-        .seeds(100)
+        .steps(2, 48)
+        .seeds(120)
         .check(move |steps| {
             let mut fleet = Fleet::new();
             for step in steps {
@@ -582,7 +625,14 @@ fn lopsided(random: &mut Random) -> Vec<Step> {
 
 #[test]
 fn shares_are_fair() {
-    let generate = |random: &mut Random, size| {
+    // A generator must not panic. The usual steps report a ring that does.
+    let is_uneven = LazyCell::new(|| catch_unwind(uneven::is_uneven).unwrap_or(false));
+    let generate = move |random: &mut Random, size| {
+        if size == 12 && *is_uneven {
+            let fleet = uneven::unluckiest_fleet(random);
+            return fleet.map(|machine| Step::Join(machine, 1)).to_vec();
+        }
+
         let steps = steps(random, size, 20);
         match size >= 8 && random.chance(0.25) {
             true => lopsided(random),
