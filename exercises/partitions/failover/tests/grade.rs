@@ -120,6 +120,21 @@ fn script(runs: u64) -> Scenario<Machine<Server>> {
     service().workload(|_| ()).seeds(runs)
 }
 
+/// Like [`script`], but a third of the runs are *marked*, by a call in the workload. Those come
+/// last, so that a story has their longer script only if it has to.
+fn script_with_marked_runs(runs: u64) -> Scenario<Machine<Server>> {
+    let mark = |w: &mut Workload<Request>| {
+        if w.size() == 3 {
+            w.ask(0, EAST, Request::Read);
+        }
+    };
+    script(runs).workload(mark).operations(1, 3)
+}
+
+fn is_marked(sim: &Sim) -> bool {
+    !sim.history().is_empty()
+}
+
 /// Appends and reads at both servers, with gaps of up to this length between some of them. Each has its own client, so that a
 /// server that waits holds up no other call.
 fn appends_and_reads(w: &mut Workload<Request>, gap: Duration) {
@@ -398,17 +413,64 @@ fn no_entry_vanishes_when_the_backup_was_away() {
         });
 }
 
+/// Slows a link down, too gradually for a timeout, until its messages take as long as a failover.
+fn slow_down(sim: &mut Sim, from: NodeId, to: NodeId) {
+    for tenths in 1..=10 {
+        sim.delay(from, to, FAILOVER * tenths / 10);
+        sim.run_for(ms(150));
+    }
+    sim.delay(from, to, Duration::ZERO);
+}
+
+/// One server asks to go on without the other, but the register is paused. The servers work
+/// together again, and renew any lease, until the swap finally lands.
+fn a_takeover_lands_late(sim: &mut Sim, random: &mut Random, dropped: NodeId) {
+    let survivor = other(dropped);
+    sim.pause(REGISTER);
+    if random.chance(0.4) {
+        // Late replies keep arriving during the cut, so only the survivor notices it.
+        sim.partition(&[dropped], &[REGISTER]);
+        slow_down(sim, survivor, dropped);
+        sim.cut(&[dropped], &[survivor]);
+    } else {
+        sim.isolate(dropped);
+    }
+    sim.run_for(FAILOVER);
+
+    sim.mend();
+    sim.partition(&[dropped], &[REGISTER]);
+    if random.chance(0.3) {
+        sim.reboot(survivor);
+    }
+    let longest = *random.pick(&[ms(300), secs(1), secs(3), secs(30)]);
+    wait_up_to(sim, random, longest);
+
+    sim.partition(&[dropped], &[survivor]);
+    sim.resume(REGISTER);
+    // The shortest takeover is one round trip away.
+    sim.run_for(ms(3));
+    await_takeover(sim, random, survivor);
+    look(sim, &[dropped, survivor]);
+}
+
 #[test]
 fn no_read_shows_an_old_or_doomed_log() {
-    script(120)
+    script_with_marked_runs(180)
         .promise("a read shows every confirmed entry, and no entry that later vanishes")
         .check(|sim| {
             let mut random = sim.random();
+            let has_late_swap = is_marked(sim);
             // The worst clocks for a lease. With time, they also move the servers' timers apart.
             sim.drift(EAST, -10_000);
             sim.drift(WEST, 10_000);
             sim.run_for(secs(*random.pick(&[0, 0, 2, 3])));
             let (primary, backup) = roles(sim, &mut random);
+            if has_late_swap {
+                // A design may let its backup answer reads, too.
+                let dropped = *random.pick(&[primary, primary, primary, backup]);
+                return a_takeover_lands_late(sim, &mut random, dropped);
+            }
+
             let is_paused = random.chance(0.3);
             if is_paused {
                 // Its confirmations wait with it, and look fresh when it resumes.
@@ -475,46 +537,79 @@ fn calls_during_a_failover_get_true_answers() {
         });
 }
 
+/// Loses this server, and checks that the other one carries on.
+fn fail_over(sim: &mut Sim, random: &mut Random, lost: NodeId) {
+    if random.chance(0.5) {
+        sim.isolate(lost);
+        keep_busy(sim, random, &[lost]);
+    } else {
+        lose(sim, random, lost);
+    }
+    carries_on(sim, other(lost));
+}
+
+fn bring_back(sim: &mut Sim, lost: NodeId) {
+    sim.mend();
+    sim.resume(lost);
+    sim.restart(lost);
+}
+
+/// Loses a random server this many times, each as soon as the system is healthy again.
+fn idle_failovers(sim: &mut Sim, random: &mut Random, count: usize) {
+    for _ in 0..count {
+        let lost = *random.pick(&BOTH);
+        fail_over(sim, random, lost);
+        bring_back(sim, lost);
+        sim.run_for(CALM);
+    }
+}
+
+fn append_steadily(sim: &mut Sim, server: NodeId, count: u64, pace: Duration) {
+    for _ in 0..count {
+        append(sim, server);
+        sim.run_for(pace);
+    }
+}
+
+/// A server misses up to 300 entries, and has to carry on alone as soon as the system is healthy.
+fn busy_failovers(sim: &mut Sim, random: &mut Random) {
+    let lost = *random.pick(&BOTH);
+    let survivor = other(lost);
+    if random.chance(0.5) {
+        // An old primary collects entries that it must discard when it returns.
+        sim.isolate(lost);
+        append_steadily(sim, lost, random.within(1..100), ms(1));
+        carries_on(sim, survivor);
+    } else {
+        fail_over(sim, random, lost);
+    }
+    let any = random.within(20..300);
+    append_steadily(sim, survivor, *random.pick(&[any, 300]), ms(2));
+
+    // Clients do not stop so that a server can catch up.
+    bring_back(sim, lost);
+    append_steadily(sim, survivor, 40, CALM / 40);
+    fail_over(sim, random, survivor);
+    bring_back(sim, survivor);
+    append_steadily(sim, lost, 40, CALM / 40);
+    idle_failovers(sim, random, 1);
+}
+
 #[test]
 fn one_failover_follows_another() {
-    script(50)
+    script_with_marked_runs(70)
         .promise("once the system is healthy again, either server can be lost again")
-        // A call in the workload marks a busy run. So such runs come last, and a story is busy only if it has to be.
-        .workload(|w| {
-            if w.size() == 10 {
-                w.ask(0, EAST, Request::Read);
-            }
-        })
-        .operations(1, 10)
         .check(|sim| {
             let mut random = sim.random();
-            let is_busy = !sim.history().is_empty();
+            let is_long = is_marked(sim);
             is_up_while_calm(sim);
-            for round in 0..3 {
-                let lost = *random.pick(&BOTH);
-                if random.chance(0.5) {
-                    sim.isolate(lost);
-                    keep_busy(sim, &mut random, &[lost]);
-                } else {
-                    lose(sim, &mut random, lost);
-                }
-                carries_on(sim, other(lost));
-                if is_busy && round == 0 {
-                    for _ in 0..100 {
-                        append(sim, other(lost));
-                        sim.run_for(ms(2));
-                    }
-                }
-                sim.mend();
-                sim.resume(lost);
-                sim.restart(lost);
-                // Clients do not stop so that a server can catch up.
-                for _ in 0..40 {
-                    if is_busy {
-                        append(sim, other(lost));
-                    }
-                    sim.run_for(CALM / 40);
-                }
+            if !is_long {
+                idle_failovers(sim, &mut random, 3);
+            } else if random.chance(0.6) {
+                busy_failovers(sim, &mut random);
+            } else {
+                // Whatever grows with each failover, such as a timeout, must stay within bounds.
+                idle_failovers(sim, &mut random, 40);
             }
             is_up_while_calm(sim);
         });
