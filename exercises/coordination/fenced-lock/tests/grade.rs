@@ -26,10 +26,12 @@ const PROMPT: &str = "the lock is passed on promptly";
 /// A lock, a store, and this many workers.
 fn contract(workers: usize) -> Specification<Process> {
     assert_eq!((LOCK, STORE), (NodeId::new(0), NodeId::new(1)));
-    let names = ["lock", "store", "w1", "w2", "w3", "w4", "w5", "w6", "w7"];
+    let workers = Vec::from_iter((1..=workers).map(|number| format!("w{number}")));
+    let mut names = vec!["lock", "store"];
+    names.extend(workers.iter().map(String::as_str));
     let deadline = || Deadline::new(ANSWERED, SOON);
     specification(Process::new)
-        .names(&names[..2 + workers])
+        .names(&names)
         .requests(|g| match g.size() {
             ..100 => any_line(g, &[0, 5, 50, 100, 150, 300]),
             _ => any_line(g, &[0, 0, 0, 5, 20]),
@@ -385,16 +387,22 @@ fn workers_take_turns() {
 fn duplicate_messages_neither_take_nor_free_the_lock() {
     // Mostly quick work, so that duplicates often arrive after the lock has been released.
     const TIMES: &[u64] = &[0, 0, 5, 20, 100];
-    // With so few requests, no client gives up, even if the lock is unfair.
+    // A duplicate can arrive hundreds of lines after its original. Those lines take no work, so
+    // that even a slow lock serves sixteen workers in time.
     let quick = contract(2)
-        .requests(|g| any_line(g, TIMES))
-        .max_requests(16);
-    processes(quick.max_nodes(9).other_sizes(&[3]).standard())
+        .requests(|g| match g.size().max(g.number()) {
+            ..=16 => any_line(g, TIMES),
+            _ => any_line(g, &[0]),
+        })
+        .max_requests(300);
+    processes(quick.max_nodes(18).other_sizes(&[3]).standard())
         .promise("a duplicate message neither takes the lock from a worker nor gives it to one")
         .workload(lines(2, TIMES))
         .faults(Faults::none().duplication(0.4).skew(secs(1)))
         .operations(2, 8)
+        .client_patience(LONG_PATIENCE)
         .seeds(1_000)
+        .extended_search(2_000_000)
         .detours(Detours::new(all_faults(), Simulation::recover).runs(0))
         .check(turns_were_prompt);
 }
