@@ -11,8 +11,8 @@ use heartbeat_detector::api::{
     self, DETECTED, DETECTED_AT_THE_LATEST, FORGIVEN, MISTAKES, PAUSE, Request, Response, TRUSTED,
 };
 use simulator::{
-    Blame, Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, assert_kept,
-    broken, ms, secs, specification,
+    Blame, Deadline, Detours, Faults, NodeId, Random, Scenario, Simulation, Specification,
+    assert_kept, broken, ms, secs, specification,
 };
 
 type Sim = Simulation<Detector>;
@@ -328,7 +328,20 @@ fn restarts_cause_no_extra_suspicions_and_delay_none() {
             sim.run_for(TRUSTED);
             sim.crash(N1);
             suspected(sim, &[N1], &[N0], DETECTED);
+            keeps_restarting(sim);
         });
+}
+
+/// Restarts n1 more often than a byte can count. Its heartbeats must look new every time.
+fn keeps_restarting(sim: &mut Sim) {
+    let mut random = sim.random();
+    sim.restart(N1);
+    sim.run_for(TRUSTED);
+    for _ in 0..300 {
+        sim.reboot(N1);
+        sim.run_for(TRUSTED + ms(random.below(200)));
+        all_are_trusted(sim, Duration::ZERO);
+    }
 }
 
 #[test]
@@ -391,7 +404,44 @@ fn an_old_message_is_not_a_sign_of_life() {
                 assert_suspects(sim, N0, &[N1], &why);
                 sim.run_for(ms(100));
             }
+
+            let random = &mut sim.random();
+            if random.chance(0.2) {
+                very_old_messages_arrive(sim, random);
+            }
         });
+}
+
+/// Starts n1, which is down, once or many times, and finally crashes it. A few messages from each
+/// start arrive up to minutes after newer ones, and up to minutes after that crash.
+fn very_old_messages_arrive(sim: &mut Sim, random: &mut Random) {
+    const HELD: Duration = ms(300);
+    let starts = *random.pick(&[1, 1, 2, 4, 20]);
+    let [uptime, downtime] = [(); 2].map(|()| secs(*random.pick(&[0, 5, 40, 300])));
+    let crash_at = sim.now() + starts * (HELD + 2 * TRUSTED) + uptime;
+    let arrival = crash_at + DETECTED_AT_THE_LATEST + downtime;
+
+    // In some runs, a node's first messages are the late ones.
+    let before = TRUSTED * random.below(2) as u32;
+    for _ in 0..starts {
+        sim.crash(N1);
+        sim.restart(N1);
+        sim.run_for(before);
+        sim.delay(N1, N0, arrival.since(sim.now()));
+        sim.run_for(HELD);
+        sim.delay(N1, N0, Duration::ZERO);
+        sim.run_for(2 * TRUSTED - before);
+    }
+    sim.run_for(uptime);
+    all_are_trusted(sim, Duration::ZERO);
+
+    sim.crash(N1);
+    let why = format!("has been down since {crash_at}, and only old messages from it still arrive");
+    sim.run_for(arrival.since(sim.now()));
+    while sim.now() < arrival + HELD + TRUSTED {
+        assert_suspects(sim, N0, &[N1], &why);
+        sim.run_for(LOOK);
+    }
 }
 
 #[test]
@@ -417,8 +467,26 @@ fn repeated_silences_raise_at_most_two_suspicions() {
                 sim.resume(N1);
                 few_mistakes(sim, &mut mistakes, ms(1_000));
             }
+            silences_keep_coming(sim, &mut mistakes);
             a_crash_is_noticed(sim, DETECTED_AT_THE_LATEST);
         });
+}
+
+/// A few silences are up to ten minutes apart, and then dozens follow each other closely. A
+/// node must not forget what it has learned.
+fn silences_keep_coming(sim: &mut Sim, mistakes: &mut usize) {
+    let mut random = sim.random();
+    for calm in [30, 30, 600, 600].into_iter().chain([0; 30]) {
+        sim.run_for(secs(calm) + ms(random.below(200)));
+        match random.below(3) {
+            0 => sim.partition(&[N0], &[N1]),
+            1 => sim.pause(N1),
+            _ => sim.crash_losing_unsynced(N1),
+        }
+        few_mistakes(sim, mistakes, PAUSE);
+        sim.heal();
+        few_mistakes(sim, mistakes, ms(1_000));
+    }
 }
 
 #[test]
