@@ -197,7 +197,20 @@ fn a_frequently_suspected_node_rejoins_after_a_crash() {
             sim.restart(N1);
             sim.run_for(JOINED);
             watch(sim, secs(1));
+            keeps_restarting(sim, N1);
         });
+}
+
+/// Restarts a node more often than a byte can count. Its last start must still look newest.
+fn keeps_restarting(sim: &mut Sim, node: NodeId) {
+    let mut random = sim.random();
+    for _ in 0..300 {
+        crash(sim, &[node]);
+        sim.run_for(moment(&mut random) / 2);
+        sim.restart(node);
+        sim.run_for(ms(300) + moment(&mut random) / 2);
+    }
+    watch(sim, DETECTED);
 }
 
 #[test]
