@@ -471,11 +471,13 @@ fn a_message_from_many_moves_ago_changes_nothing() {
         .standard()
         .promise("a duplicate changes nothing, however often the shard has moved since")
         .workload(|w| {
-            let moves = w.random().within(20..90);
+            // The later runs have more moves than a byte can count.
+            let moves = if w.size() < 4 { 20..90 } else { 270..400 };
+            let moves = w.random().within(moves);
             let owner = fill_and_move(w, 0, moves);
             w.ask(0, owner, add(KEYS[0], 1, 1));
         })
-        .seeds(24)
+        .seeds(32)
         .schedules(0)
         .detours(detours(faults, Sim::recover).runs(0))
         .check(Sim::recover);

@@ -102,8 +102,20 @@ pub fn gets_stuck_after_other_moves(sim: &mut Sim) {
     }
     if random.chance(0.3) {
         heals_while_busy(sim, random, owners[0]);
+    } else if random.chance(0.05) {
+        let server = *random.pick(&[owners[0], owners[0], to]);
+        calls_pile_up(sim, random, server);
     }
     sim.recover();
+}
+
+/// Up to 300 reads reach a server that may have to hold them until a stuck move ends.
+fn calls_pile_up(sim: &mut Sim, random: &mut Random, server: NodeId) {
+    let any = random.within(20..300);
+    for _ in 0..*random.pick(&[any, 300]) {
+        sim.request(server, get(KEYS[0]));
+    }
+    sim.run_for(ms(5));
 }
 
 /// Moves of another shard keep a server busy from the moment when the fault ends. They must not put off the calls that were waiting.
