@@ -217,7 +217,7 @@ fn waiting_candidates_stay_idle() {
         .check(|sim| {
             linger_and_recover(sim);
             let mut random = sim.random();
-            check_nobody_polls(sim, secs(if random.chance(0.1) { 130 } else { 2 }));
+            check_nobody_polls(sim, secs(if random.chance(0.07) { 620 } else { 2 }));
 
             while let Some(first) = leader(sim) {
                 let anyone = random.pick(znodes(sim)).creator;

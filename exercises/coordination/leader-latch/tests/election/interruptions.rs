@@ -60,7 +60,8 @@ pub fn interrupt(sim: &mut Sim, node: NodeId, random: &mut Random) {
             // The session survives, but the same operation fails until any retry limit is used up.
             Flapping => {
                 let per_connection = 1 + random.below(3);
-                for _ in 0..12 {
+                let connections = if random.chance(0.03) { 300 } else { 12 };
+                for _ in 0..connections {
                     sim.partition(&[node], &[ZOOKEEPER]);
                     sim.run_for(ms(2));
                     sim.mend();
