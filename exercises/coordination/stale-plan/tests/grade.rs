@@ -357,19 +357,45 @@ fn one_worker_does_it_all(sim: &mut Sim, random: &mut Random) {
     sim.await_answers();
 }
 
+/// A worker's messages, or the store's answers, stall for up to ten minutes. They arrive after up
+/// to 300 newer plans, when the workers may have long been idle.
+fn a_message_stalls(sim: &mut Sim, random: &mut Random) {
+    let worker = *random.pick(&WORKERS);
+    let (from, to) = *random.pick(&[(worker, STORE), (worker, STORE), (STORE, worker)]);
+    let lateness = secs(*random.pick(&[3, 40, 600]));
+    let apply = |sim: &mut Sim, plan| sim.ask(worker, Request::Apply(plan), ANSWER_WITHIN);
+
+    // Each round trip of a design begins in another of these milliseconds.
+    sim.request(worker, Request::Apply(1));
+    sim.run_for(Duration::from_micros(random.below(5_000)));
+    sim.delay(from, to, lateness);
+    sim.run_for(ms(2));
+    sim.delay(from, to, Duration::ZERO);
+    let arrival = sim.now() + lateness;
+
+    for plan in (2..).take(*random.pick(&[1, 1, 1, 10, 300])) {
+        // The contract promises no answer until the late message has arrived.
+        if apply(sim, plan).is_err() {
+            break;
+        }
+    }
+    sim.run_for(arrival.since(sim.now().min(arrival)) + ms(1));
+}
+
 #[test]
 fn a_stalled_worker_does_no_harm() {
     service()
         .promise("a stalled worker blocks no other worker, and catches up when it returns")
         .workload(|_| {})
-        .seeds(840)
+        .seeds(930)
         .check(|sim| {
             let mut random = sim.random();
-            match random.below(28) {
+            match random.below(31) {
                 0 => overtaken_again_and_again(sim, &mut random),
                 1..7 => nobody_takes_over(sim, &mut random),
                 20..27 => overtaken_by_a_newer_plan_at_last(sim, &mut random),
                 27 => one_worker_does_it_all(sim, &mut random),
+                28.. => a_message_stalls(sim, &mut random),
                 _ => others_take_over(sim, &mut random),
             }
             sim.recover();
