@@ -1,6 +1,8 @@
 //! How tunable-register is graded. The suite sees only requests and responses, never the messages between nodes, so any
 //! design that keeps the promises passes.
 
+mod loads;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -36,7 +38,7 @@ fn lenient_contract() -> Specification<Replica> {
         .only(|request| level_of(request) == Level::One);
     specification(Replica::new)
         .max_nodes(7)
-        .other_sizes(&[2])
+        .other_sizes(&[2, loads::LARGE_CLUSTER])
         .requests(|g| Some(Request::Write(g.unique(), *g.random().pick(&LEVELS))))
         .reads(|g| Some(Request::Read(*g.random().pick(&LEVELS))))
         .max_requests(80)
@@ -417,6 +419,9 @@ fn a_quorum_does_not_shrink_when_nodes_are_unreachable() {
                 "Expected n2 to show 1, because nothing newer has reached it; {}.",
                 told(&answer)
             );
+
+            loads::wait_as_long_as_affordable(sim);
+            let _ = sim.ask(N0, Request::Write(22, Level::Quorum), DEADLINE);
         });
 }
 
@@ -435,7 +440,15 @@ fn calls_at_one_and_quorum_succeed_while_a_node_is_down() {
                 .down_for(ms(20_000)..ms(30_000)),
         )
         .operations(2, 6)
-        .check(Simulation::await_answers);
+        .check(|sim| {
+            sim.await_answers();
+            // No node restarts, so this needs a run in which n2 is still up.
+            let random = &mut sim.random();
+            if sim.is_up(N2) && random.chance(0.15) {
+                sim.heal();
+                loads::a_quorum_does_not_wait_for_all(sim, random);
+            }
+        });
 }
 
 #[test]
@@ -451,7 +464,7 @@ fn calls_at_all_succeed_while_every_node_is_reachable() {
 
 #[test]
 fn a_later_write_is_newer() {
-    replicas(without_failed_calls())
+    replicas(without_failed_calls().max_events_per_second(loads::BUSY_EVENTS))
         .promise("a write is newer than every value that its node has acknowledged or shown")
         .check(|sim| {
             let ask = |sim: &mut Simulation<Replica>, node, request| {
@@ -474,6 +487,7 @@ fn a_later_write_is_newer() {
             ask(sim, N0, Request::Write(4, Level::One));
             ask(sim, N1, Request::Read(Level::All));
             a_repeated_value_is_a_new_write(sim);
+            loads::a_node_returns_after_a_long_absence(sim);
         });
 }
 
@@ -550,6 +564,9 @@ fn last_check(sim: &mut Simulation<Replica>) {
     sim.isolate(nodes[0]);
     must_succeed(sim, nodes[2], Request::Read(Level::Quorum), count);
     sim.await_answers();
+    if random.chance(0.03) {
+        loads::a_burst_meets_a_missing_node(sim, random);
+    }
 }
 
 /// Makes `count` equal calls at once, at a node that can reach enough nodes, and checks that they all succeed.
