@@ -2,6 +2,8 @@
 //! show what a line comes after: the lines before it in its speaker's list, because the speaker had heard those when it was
 //! said.
 
+mod loads;
+
 use std::time::Duration;
 
 use causal_broadcast::Member;
@@ -450,7 +452,13 @@ fn a_line_reaches_every_node_despite_lost_messages() {
                 .partition_for(ms(50)..secs(2)),
         )
         .operations(1, 6)
-        .check(Sim::recover);
+        .check(|sim| {
+            sim.recover();
+            let random = &mut sim.random();
+            if random.chance(0.1) {
+                loads::silence_lasts(sim, random);
+            }
+        });
 }
 
 #[test]
@@ -497,7 +505,7 @@ fn a_paused_node_does_not_delay_the_other_two() {
 
 #[test]
 fn causal_order_survives_a_long_partition() {
-    members(contract())
+    members(contract().max_events_per_second(loads::BUSY_EVENTS))
         .promise("even after a ten-minute partition, an answer waits for its question, and no other line waits")
         .check(|sim| {
             let [asker, answerer, other] = EVERYONE;
@@ -527,6 +535,10 @@ fn causal_order_survives_a_long_partition() {
                 sim.run_for(ms(50));
             }
             everything_is_heard(sim);
+
+            let random = &mut sim.random();
+            loads::a_monologue_passes_a_silent_node(sim, random);
+            loads::a_monologue_waits_for_one_line(sim, random);
         });
 }
 
