@@ -1,6 +1,8 @@
 //! How or-set is graded. The type is compared with the simplest model of the contract: which adds a copy knows of, and which
 //! of them were canceled. Of the nodes, the suite sees only requests and responses.
 
+mod loads;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::time::Duration;
@@ -31,6 +33,8 @@ enum Step {
     Remove { at: NodeId, what: Goods },
     /// The node adds it and removes it again, [`OFTEN`] times.
     Often { at: NodeId, what: Goods },
+    /// The node adds this many other elements, and removes each again.
+    Many { at: NodeId, count: usize },
     /// One node merges the current copy of another.
     Merge { from: NodeId, into: NodeId },
     /// A node merges an old copy, from this many changes ago.
@@ -48,6 +52,7 @@ impl fmt::Debug for Step {
             Step::Add { at, what } => write!(f, "{at} adds {what}"),
             Step::Remove { at, what } => write!(f, "{at} removes {what}"),
             Step::Often { at, what } => write!(f, "{at} adds and removes {what}, {OFTEN} times"),
+            Step::Many { at, count } => write!(f, "{at} adds and removes {count} other elements"),
             Step::Merge { from, into } => write!(f, "{into} merges the copy of {from}"),
             Step::MergeOld {
                 from,
@@ -68,6 +73,7 @@ impl Step {
             Step::Add { at, what } => format!("{at} adds {}", short(what.name())),
             Step::Remove { at, what } => format!("{at} removes {}", short(what.name())),
             Step::Often { at, what } => format!("{at} adds, removes {}", short(what.name())),
+            Step::Many { at, count } => format!("{at} adds, removes {count}"),
             Step::Merge { from, into } => format!("{into} merges {from}"),
             Step::MergeOld { from, into, .. } => format!("{into} merges old {from}"),
         }
@@ -185,6 +191,7 @@ impl Copies {
     fn take(&mut self, number: usize, step: Step) -> NodeId {
         let node = match step {
             Step::Add { at, .. } | Step::Remove { at, .. } | Step::Often { at, .. } => at,
+            Step::Many { at, .. } => at,
             Step::Merge { into, .. } | Step::MergeOld { into, .. } => into,
         };
         let mut copy = self.latest(node).clone();
@@ -203,6 +210,12 @@ impl Copies {
                     copy.set.remove(what.name());
                 }
                 copy.cancel_known_adds(what.name());
+            }
+            Step::Many { count, .. } => {
+                for item in (0..count).map(|item| format!("item {item}")) {
+                    copy.set.add(&item);
+                    copy.set.remove(&item);
+                }
             }
             Step::Merge { from, .. } => copy.merge(self.latest(from)),
             Step::MergeOld {
@@ -379,7 +392,15 @@ fn a_remove_cancels_only_the_adds_it_has_seen() {
 
 #[test]
 fn canceled_adds_stay_canceled() {
-    cases(|random, size| steps(random, size, &EVERYONE))
+    let draw = |random: &mut Random, size| {
+        let usual = steps(random, size, &EVERYONE);
+        if random.chance(0.008) {
+            loads::steps_around_many_removes(random, size)
+        } else {
+            usual
+        }
+    };
+    cases(draw)
         .promise(
             "an add that a remove has seen does not come back, even if another copy still has it",
         )
@@ -824,30 +845,21 @@ fn changes_spread_under_load(sim: &mut Simulation<Member>) {
     changes_have_spread(sim);
 }
 
-/// A node misses more changes than a byte can count.
-fn many_changes_outlast_a_partition(sim: &mut Simulation<Member>) {
-    let [n0, n1, n2] = EVERYONE;
-    sim.partition(&[n0], &[n1, n2]);
-    for number in 0..520 {
-        ask(sim, n0, Request::Add(number.to_string()));
-    }
-    sim.run_for(ms(200));
-    sim.mend();
-    sim.run_for(secs(1));
-    changes_have_spread(sim);
-}
-
 #[test]
 fn nodes_stay_within_the_message_limit_under_load() {
     members()
         .promise("however many requests clients send, nodes stay within the message limit, and changes reach every node in time")
         .check(|sim| {
-            sim.run_for(secs(1));
+            let random = &mut sim.random();
+            loads::a_partition_causes_no_flood(sim, random);
+            // Thousands of requests are cheap only while the copies are small.
+            loads::idle_requests_cause_no_flood(sim, random);
+
             load_causes_no_flood(sim);
             all_hold_the_same(sim);
             the_list_can_be_cleared(sim, WITH_CRASHES);
             changes_spread_under_load(sim);
-            many_changes_outlast_a_partition(sim);
+            loads::many_changes_outlast_a_partition(sim, random);
         });
 }
 
