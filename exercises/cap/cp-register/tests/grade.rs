@@ -1,6 +1,8 @@
 //! How cp-register is graded. The suite sees clients' requests and their answers, never a message between nodes, so any
 //! design that keeps the promises passes.
 
+mod loads;
+
 use std::time::Duration;
 
 use cp_register::Replica;
@@ -23,7 +25,7 @@ const NO_NEEDLESS_FAILURE: &str = "a call succeeds if its node can reach a major
 
 fn contract() -> Specification<Replica> {
     specification(Replica::new)
-        .other_sizes(&[2])
+        .other_sizes(&[2, loads::LARGE_CLUSTER])
         .max_nodes(7)
         // Few calls are writes: they hide what earlier writes have left.
         .requests(|g| g.random().chance(0.6).then(|| Request::Write(g.value())))
@@ -56,9 +58,9 @@ fn replicas() -> Scenario<Replica> {
 }
 
 /// For scenarios whose faults are too mild to excuse a failed call.
-fn available_replicas() -> Scenario<Replica> {
+fn available_replicas(contract: Specification<Replica>) -> Scenario<Replica> {
     let deadline = Deadline::new(NO_NEEDLESS_FAILURE, DEADLINE).despite_faults();
-    contract()
+    contract
         .deadline(deadline.expecting(is_success))
         .scenario()
         .witness("a write was acknowledged", has_written)
@@ -234,19 +236,22 @@ fn must_be_refused(sim: &mut Simulation<Replica>, node: NodeId, request: Request
 
 #[test]
 fn no_call_is_refused_on_a_healthy_network() {
-    available_replicas()
+    available_replicas(contract())
         .promise("on a healthy network, every call succeeds at every node")
         .workload(writes_and_reads(2, &THREE))
         .operations(1, 24)
         .seeds(100)
         .many_operations(300)
         .state_is_bounded_at(THREE)
-        .check(Simulation::recover);
+        .check(|sim| {
+            sim.recover();
+            loads::a_call_meets_steady_writes(sim, &mut sim.random());
+        });
 }
 
 #[test]
 fn a_majority_serves_every_call() {
-    available_replicas()
+    available_replicas(contract())
         .promise("while one of three nodes is down, every call to the other two succeeds, even if messages are lost")
         .workload(writes_and_reads(2, &[N0, N1]))
         .faults(
@@ -288,7 +293,10 @@ fn a_partitioned_minority_refuses_every_call() {
 
 #[test]
 fn a_later_read_never_returns_an_older_value() {
-    replicas()
+    contract()
+        .max_events_per_second(loads::BUSY_EVENTS)
+        .scenario()
+        .witness("a write was acknowledged", has_written)
         .nodes(5)
         .promise("once a read has returned a value, no later read returns an older one")
         .check(|sim| {
@@ -304,6 +312,9 @@ fn a_later_read_never_returns_an_older_value() {
             sim.run_for(DEADLINE);
             must_succeed(sim, N3, Request::Read);
             sim.await_answers();
+            sim.check_promises();
+
+            loads::a_minority_returns_after_a_long_absence(sim);
         });
 }
 
@@ -465,7 +476,7 @@ fn a_nodes_state_does_not_grow_with_refused_calls() {
 
 #[test]
 fn a_call_succeeds_if_a_partition_heals_in_time() {
-    available_replicas()
+    available_replicas(contract().max_events_per_second(loads::BUSY_EVENTS))
         .promise(
             "a call succeeds if the partition heals at least 100 ms before the call's deadline",
         )
@@ -488,6 +499,11 @@ fn a_call_succeeds_if_a_partition_heals_in_time() {
             sim.run_for(DEADLINE - ms(101));
             sim.mend();
             sim.await_answers();
+
+            let random = &mut sim.random();
+            if random.chance(0.025) {
+                loads::a_burst_outlasts_a_partition(sim, random);
+            }
         });
 }
 
@@ -522,7 +538,13 @@ fn every_call_is_answered_by_its_deadline() {
         .many_operations(200)
         .state_is_bounded_at(FIVE)
         .detours(detours())
-        .check(Simulation::recover);
+        .check(|sim| {
+            sim.recover();
+            let random = &mut sim.random();
+            if sim.nodes().len() == loads::LARGE_CLUSTER && random.chance(0.2) {
+                loads::distant_nodes_write_concurrently(sim, random);
+            }
+        });
 }
 
 /// Detours with every fault that the contract allows.
