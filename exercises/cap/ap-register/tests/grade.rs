@@ -1,6 +1,8 @@
 //! How ap-register is graded. The suite sees only requests and responses, never the messages between nodes, so any
 //! design that keeps the promises passes.
 
+mod loads;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use ap_register::Replica;
@@ -23,14 +25,15 @@ const NEVER_BACK: &str = "a node never goes back, even after a crash";
 
 fn contract() -> Specification<Replica> {
     specification(Replica::new)
-        .other_sizes(&[2])
+        .other_sizes(&[2, loads::LARGE_CLUSTER])
         .max_nodes(12)
         .requests(|g| Some(Request::Write(value(g))))
         .reads(|_| Some(Request::Read))
         // If calls overlapped at a node, it could handle them in any order.
         .one_client_per_node()
         .max_requests(200)
-        .faults(all_faults().skew(secs(24 * 60 * 60)))
+        // A clock that was reset to 1970 is decades behind.
+        .faults(all_faults().skew(secs(60 * 365 * 24 * 60 * 60)))
         .safety(answers_fit_their_requests)
         .safety(|sim| _ = each_node_goes_on(sim))
         .deadline(Deadline::new("a node that is up answers at once", AT_ONCE).despite_faults())
@@ -471,7 +474,13 @@ fn every_promise_holds_whatever_goes_wrong() {
         .standard()
         .extended_search(4_000_000)
         .promise("whatever goes wrong, no node goes back, and all nodes agree in the end")
-        .check(Simulation::recover);
+        .check(|sim| {
+            sim.recover();
+            let random = &mut sim.random();
+            if sim.nodes().len() == loads::LARGE_CLUSTER && random.chance(0.3) {
+                loads::distant_nodes_write_concurrently(sim, random);
+            }
+        });
 }
 
 /// Detours with every fault that the contract allows.
@@ -507,6 +516,10 @@ fn last_check(sim: &mut Simulation<Replica>) {
         }
         sim.run_for(ms(random.below(3_000)));
         all_agree_in_the_end(sim);
+    } else if random.chance(0.025) {
+        loads::reads_keep_coming_after_a_partition(sim, random);
+    } else if random.chance(0.025) {
+        loads::many_writes_outlast_a_partition(sim, random);
     }
 }
 
