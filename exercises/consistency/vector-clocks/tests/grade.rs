@@ -1,6 +1,8 @@
 //! How vector-clocks is graded. The suite never looks into a clock. It generates an execution, records which events
 //! happened before each event, and checks that `compare` says the same. So any correct representation passes.
 
+mod limits;
+
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt;
 
@@ -8,6 +10,8 @@ use serde::{Deserialize, Serialize};
 use simulator::{Random, cases, row, table};
 use vector_clocks::VectorClock;
 use vector_clocks::api::{Causality, ProcessId};
+
+use limits::{Crowd, Dialogue};
 
 /// What happens next in an execution. Receiving does nothing if no message is in flight, so an execution makes sense
 /// whichever of its steps are left out.
@@ -23,6 +27,10 @@ enum Step {
     Receive { from: ProcessId, to: ProcessId },
     /// The newest message in flight arrives, and overtakes the older ones.
     ReceiveLatest { from: ProcessId, to: ProcessId },
+    /// A whole execution with many processes, which has its own clocks and checks.
+    Crowd(Crowd),
+    /// The same with many messages.
+    Dialogue(Dialogue),
 }
 
 /// The number of an event in its execution, counted from one.
@@ -191,6 +199,8 @@ impl Execution {
                     clock.receive(to, &message.clock)
                 });
             }
+            Step::Crowd(crowd) => crowd.assert_all_are_heard_of(),
+            Step::Dialogue(dialogue) => dialogue.assert_ends_in_order(),
         }
     }
 
@@ -442,7 +452,11 @@ fn indirect_causes_come_before_their_effects() {
             send: 4,
             receive: 4,
         };
-        execution(random, size, &processes, &links, &weights)
+        let steps = execution(random, size, &processes, &links, &weights);
+        if size >= 16 && random.chance(0.12) {
+            return vec![Step::Crowd(Crowd::draw(random))];
+        }
+        steps
     })
     .promise(
         "an event comes after everything that its process has heard of, even through many other processes",
@@ -469,6 +483,8 @@ fn compare_agrees_with_happened_before() {
             // Messages carry counts that are about to outgrow 8 or 16 bits, or are close to the contract's limit.
             let (at, times) = (processes[0], *random.pick(&[254, 65_534, 99_950]));
             steps.insert(random.below(6) as usize, Step::Busy { at, times });
+        } else if size >= 20 && random.chance(0.11) {
+            return vec![Step::Dialogue(Dialogue::draw(random))];
         }
         steps
     })
