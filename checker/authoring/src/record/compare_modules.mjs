@@ -24,6 +24,8 @@ class Difference extends Error {}
 function visible(answer) {
   const { decode, encode } = rules();
   const { failure, ...rest } = decode(answer);
+  // A module that knows no machine losses allows none.
+  if (rest.faults?.machineLosses === 0) delete rest.faults.machineLosses;
   return encode({ ...rest, workloads: undefined, failure: failure && { ...failure, place: undefined } });
 }
 
