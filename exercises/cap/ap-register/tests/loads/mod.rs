@@ -1,10 +1,11 @@
 //! Runs with more nodes, writes or reads than the random workloads have.
 
-use ap_register::Replica;
-use ap_register::api::{AT_ONCE, CONVERGENCE, Request};
 use simulator::{Blame, NodeId, Random, Simulation, assert_kept, in_words, ms};
 
-use crate::{all_agree_in_the_end, all_agree_while_clients_read, read};
+use crate::{
+    AT_ONCE, CONVERGENCE, Replica, Request, all_agree_in_the_end, all_agree_while_clients_read,
+    read,
+};
 
 type Sim = Simulation<Replica>;
 

@@ -2,11 +2,9 @@
 
 use std::time::Duration;
 
-use cp_register::Replica;
-use cp_register::api::{DEADLINE, Request};
 use simulator::{NodeId, Random, Simulation, ms, secs};
 
-use crate::{must_be_refused, must_succeed};
+use crate::{DEADLINE, Replica, Request, must_be_refused, must_succeed};
 
 type Sim = Simulation<Replica>;
 

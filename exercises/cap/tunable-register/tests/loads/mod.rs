@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use simulator::{Blame, NodeId, Random, Simulation, assert_kept, broken, in_words, secs};
-use tunable_register::Replica;
-use tunable_register::api::{AT_ONCE, DEADLINE, Level, Request, Response};
 
-use crate::{ENOUGH_NODES, must_succeed, told};
+use crate::{
+    AT_ONCE, DEADLINE, ENOUGH_NODES, Level, Replica, Request, Response, must_succeed, told,
+};
 
 type Sim = Simulation<Replica>;
 

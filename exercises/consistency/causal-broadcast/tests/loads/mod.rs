@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
-use causal_broadcast::api::{Request, Response};
 use simulator::{NodeId, Random, assert_kept, in_words, ms, secs};
 
-use crate::{EVERYONE, Sim, assert_all_heard, everything_is_heard, listen_at, say};
+use crate::{
+    EVERYONE, Request, Response, Sim, assert_all_heard, everything_is_heard, listen_at, say,
+};
 
 /// The events per second that a scenario with a backlog allows. Each line may have its own timer,
 /// and a load that the suite has chosen must not count as a message storm.

@@ -1,12 +1,10 @@
 //! Runs with more changes and more requests than the random workloads have.
 
-use or_set::Member;
-use or_set::api::{MESSAGES_PER_SECOND, NODES, Request};
 use simulator::{Blame, NodeId, Random, Simulation, assert_kept, broken, ms, secs};
 
 use crate::{
-    CONVERGENCE, EVERYONE, GOODS, Goods, LIMIT, Step, all_hold_the_same, ask, changes_have_spread,
-    crash, look, steps,
+    CONVERGENCE, EVERYONE, GOODS, Goods, LIMIT, MESSAGES_PER_SECOND, Member, NODES, Request, Step,
+    all_hold_the_same, ask, changes_have_spread, crash, look, steps,
 };
 
 type Sim = Simulation<Member>;
