@@ -1,16 +1,17 @@
 //! How milestone 2 of the database is graded.
 
 use database_replicated::{Database, api};
-use simulator::Faults;
+use simulator::{Blame, Faults, Simulation, broken};
 
 // No milestone uses all of it.
 #[allow(dead_code)]
 #[path = "../../../why-distribute/database/tests/specification/mod.rs"]
 mod specification;
 
+use api::{Request, Response};
 use specification::{
-    Cluster, SINGLE_NODE, bad_network, crashes, lose_two_nodes_in_turn, partitions,
-    unusual_keys_survive_a_power_failure,
+    Cluster, ONE_STORE, SINGLE_NODE, bad_network, call, crashes, lose_two_nodes_in_turn,
+    old_messages_arrive_much_later, partitions, put, unusual_keys_survive_a_power_failure,
 };
 
 const THREE_NODES: Cluster = Cluster {
@@ -41,9 +42,11 @@ fn partitions_and_pauses_cause_no_stale_reads() {
 
 #[test]
 fn any_key_survives_a_power_failure() {
-    THREE_NODES
-        .script()
-        .check(unusual_keys_survive_a_power_failure);
+    THREE_NODES.script().check(|sim| {
+        unusual_keys_survive_a_power_failure(sim);
+        old_messages_arrive_much_later(sim);
+        long_values_survive_a_power_failure(sim);
+    });
 }
 
 #[test]
@@ -54,4 +57,29 @@ fn a_single_node_still_works() {
 #[test]
 fn three_nodes_act_as_one_store_despite_all_faults() {
     THREE_NODES.search_all_faults(1_000, 1_500);
+}
+
+/// A design may limit the size of a message, but one value can be larger than that.
+fn long_values_survive_a_power_failure(sim: &mut Simulation<Database>) {
+    let (mut random, nodes) = (sim.random(), sim.nodes());
+    for round_number in [1 << 12, 1 << 16, 1 << 20] {
+        let bytes = round_number + random.within(1..1_000) as usize;
+        let (key, value) = (format!("k{bytes}"), "v".repeat(bytes));
+        put(sim, *random.pick(&nodes), &key, &value);
+        nodes.iter().for_each(|node| sim.reboot(*node));
+
+        // The specification checks this, too, but would print the whole value.
+        if let Some(Response::Value(found)) = call(sim, *random.pick(&nodes), Request::Get(key))
+            && found.as_ref() != Some(&value)
+            && let Some(read) = sim.history().calls().next_back()
+        {
+            let found = found.map_or("None".to_owned(), |text| {
+                format!("another of {} bytes", text.len())
+            });
+            broken!(
+                ONE_STORE,
+                Blame::wrong_answer(read) => "Expected the value of {bytes} bytes; got {found}."
+            );
+        }
+    }
 }

@@ -8,7 +8,8 @@ use simulator::Faults;
 mod specification;
 
 use specification::{
-    Cluster, SINGLE_NODE, bad_network, crashes, unusual_keys_survive_a_power_failure,
+    Cluster, SINGLE_NODE, bad_network, crashes, old_messages_arrive_much_later,
+    unusual_keys_survive_a_power_failure,
 };
 
 const THREE_NODES: Cluster = SINGLE_NODE.with_nodes(3);
@@ -40,9 +41,10 @@ fn late_and_repeated_messages_do_no_harm() {
 
 #[test]
 fn any_key_survives_a_power_failure() {
-    THREE_NODES
-        .script()
-        .check(unusual_keys_survive_a_power_failure);
+    THREE_NODES.script().check(|sim| {
+        unusual_keys_survive_a_power_failure(sim);
+        old_messages_arrive_much_later(sim);
+    });
 }
 
 #[test]
