@@ -37,7 +37,7 @@ fn any_two_of_nine_nodes_may_be_out_of_reach() {
 #[test]
 fn a_node_catches_up_without_being_read() {
     STALE_READS
-        .random_script(60)
+        .random_script(80)
         .check(scripts::a_node_catches_up);
 }
 

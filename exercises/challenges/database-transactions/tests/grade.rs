@@ -15,7 +15,7 @@ use database_transactions::{Database, api};
 use simulator::{Faults, NodeId, Random, Simulation, Workload, ms, secs};
 
 use api::{Request, RequestId, Step};
-use later_milestones::{TRANSACTIONS, growth, scripts};
+use later_milestones::{TRANSACTIONS, growth, large_store, locked_keys, scripts};
 use specification::{Cluster, crashes, read_written_keys, unusual_keys_survive_a_power_failure};
 
 const NINE_NODES: Cluster = TRANSACTIONS.with_nodes(9);
@@ -58,11 +58,18 @@ fn other_requests_and_retries_respect_transactions() {
 
 #[test]
 fn no_key_stays_locked_when_a_node_fails() {
-    NINE_NODES.random_script(400).check(|sim| {
-        scripts::interrupt_a_call(sim, transfer);
-        sim.check_promises();
-        contention::overtake_a_transaction(sim);
-    });
+    NINE_NODES
+        .random_script(720)
+        .check(|sim| match scripts::share_of(sim, 720) {
+            0..400 => {
+                scripts::interrupt_a_call(sim, transfer);
+                sim.check_promises();
+                contention::overtake_a_transaction(sim);
+            }
+            400..500 => locked_keys::write_behind_a_lock(sim),
+            500..600 => locked_keys::read_behind_a_lock(sim),
+            _ => locked_keys::line_up_behind_a_lock(sim),
+        });
 }
 
 #[test]
@@ -84,8 +91,17 @@ fn a_retry_is_recognized_after_many_other_calls() {
 #[test]
 fn stale_reads_and_tokens_still_work() {
     TRANSACTIONS
-        .random_script(150)
-        .check(scripts::stale_reads_and_tokens);
+        .random_script(210)
+        .faults(large_store::duplicates())
+        .check(|sim| {
+            if scripts::share_of(sim, 210) < 150 {
+                // Nothing would settle while duplicates keep coming.
+                sim.heal();
+                scripts::stale_reads_and_tokens(sim);
+            } else {
+                large_store::a_node_returns(sim);
+            }
+        });
 }
 
 #[test]

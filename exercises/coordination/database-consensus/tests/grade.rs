@@ -11,10 +11,10 @@ mod sharding;
 mod specification;
 
 use database_consensus::{Database, api};
-use simulator::{Faults, Random, Simulation};
+use simulator::{Faults, Random, Simulation, secs};
 
 use api::{Request, RequestId};
-use later_milestones::{UPDATES, growth, scripts};
+use later_milestones::{UPDATES, growth, large_store, late_retries, scripts};
 use specification::{Cluster, call, crashes, get, put, unusual_keys_survive_a_power_failure};
 
 const NINE_NODES: Cluster = UPDATES.with_nodes(9);
@@ -45,9 +45,12 @@ fn an_interrupted_call_takes_effect_once() {
 
 #[test]
 fn state_does_not_grow_with_the_number_of_calls() {
-    UPDATES
-        .script()
-        .check(|sim| growth::state_is_bounded(sim, any_request));
+    UPDATES.script().check(|sim| {
+        growth::state_is_bounded(sim, any_request);
+        growth::state_is_bounded_during_reads(sim, |random, _| {
+            Request::Get(growth::any_key(random))
+        });
+    });
 }
 
 #[test]
@@ -55,25 +58,44 @@ fn state_does_not_grow_while_a_node_is_down() {
     UPDATES.script().check(|sim| {
         sim.crash(*sim.random().pick(&sim.nodes()));
         growth::state_is_bounded(sim, any_request);
+        growth::state_is_bounded_during_reads(sim, |random, _| {
+            Request::SessionRead(growth::any_key(random), Vec::new())
+        });
     });
 }
 
 #[test]
 fn a_retry_is_recognized_after_many_other_calls() {
-    UPDATES.random_script(24).check(|sim| {
-        if sim.random().below(1_000).is_multiple_of(3) {
-            scripts::resume_much_later(sim);
-        } else {
-            scripts::retry_much_later(sim, update);
-        }
-    });
+    UPDATES
+        .random_script(32)
+        .many_operations(late_retries::ALL_CLIENTS)
+        .workload(late_retries::first_request)
+        .client_patience(secs(20))
+        .check(|sim| {
+            if sim.calls().next().is_some() {
+                late_retries::retry_after_many_clients(sim);
+            } else if sim.random().below(1_000).is_multiple_of(3) {
+                scripts::resume_much_later(sim);
+            } else {
+                scripts::retry_much_later(sim, update);
+            }
+        });
 }
 
 #[test]
 fn stale_reads_and_tokens_still_work() {
     UPDATES
-        .random_script(150)
-        .check(scripts::stale_reads_and_tokens);
+        .random_script(225)
+        .faults(large_store::duplicates())
+        .check(|sim| {
+            if scripts::share_of(sim, 225) < 150 {
+                // Nothing would settle while duplicates keep coming.
+                sim.heal();
+                scripts::stale_reads_and_tokens(sim);
+            } else {
+                large_store::a_node_returns(sim);
+            }
+        });
 }
 
 #[test]

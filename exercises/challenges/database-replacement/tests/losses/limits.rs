@@ -2,11 +2,13 @@
 
 use simulator::{NodeId, Random, assert_kept, secs};
 
-use super::{Sim, disk_bytes, replace_and_rebuild, slow_all_links};
+use super::rebuilds::await_rebuild_during_calls;
+use super::{MAX_KEYS, Sim, await_rebuild, disk_bytes, replace_and_rebuild, slow_all_links};
 use crate::api::{Request, RequestId};
 use crate::later_milestones::growth;
+use crate::later_milestones::large_store::Outage;
 use crate::sharding::{self, KEYS, MAX_COPIES, VALUE_BYTES};
-use crate::specification::call;
+use crate::specification::{call, put};
 
 /// Replaces every machine while the cluster has as many keys, and links as slow, as the contract allows.
 pub fn many_keys_stay_sharded(sim: &mut Sim) {
@@ -31,6 +33,41 @@ pub fn many_keys_stay_sharded(sim: &mut Sim) {
     for number in 1..=KEYS {
         call(sim, NodeId::new(0), Request::Get(format!("user:{number}")));
     }
+}
+
+/// Among three nodes, each has all keys. They must outlive every machine, even on slow links.
+pub fn one_node_rebuilds_all_keys(sim: &mut Sim) {
+    let (mut random, mut nodes) = (sim.random(), sim.nodes());
+    random.shuffle(&mut nodes);
+    let keys = Vec::from_iter((0..MAX_KEYS).map(|number| format!("k{number}")));
+    for key in &keys {
+        put(sim, *random.pick(&nodes), key, "0");
+    }
+
+    slow_all_links(sim);
+    for &node in &nodes {
+        sim.replace(node);
+        if random.chance(0.5) {
+            await_rebuild_during_calls(sim, &mut random, &sim.others(node), &keys);
+        } else {
+            await_rebuild(sim);
+        }
+    }
+
+    sim.heal();
+    for key in keys {
+        call(sim, nodes[0], Request::Get(key));
+    }
+}
+
+/// The node that has missed a large store is replaced.
+pub fn a_large_store_is_rebuilt(sim: &mut Sim) {
+    let mut outage = Outage::begin(sim);
+    sim.replace(outage.absent);
+    outage.disturb_the_transfer(sim);
+    sim.heal();
+    await_rebuild(sim);
+    outage.read_the_copy(sim);
 }
 
 /// The others must not wait for the lost machine before they clean up.

@@ -8,19 +8,17 @@ pub mod survival;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use simulator::{Blame, NodeId, Random, Simulation, broken, ms, secs};
+use simulator::{Blame, NodeId, Simulation, broken, ms, secs};
 
 use crate::Database;
 use crate::api::Request;
-use crate::later_milestones::scripts::random_key;
-use crate::specification::{get, keys_of, put};
+use crate::later_milestones::scripts::{TOLERATED_DELAY, disk_bytes, key_and_holders};
+use crate::specification::{get, keys_of};
 
 type Sim = Simulation<Database>;
 
 const TIME_TO_REBUILD: Duration = secs(30);
 const MAX_KEYS: usize = 300;
-/// Makes a message take the 20 ms that the contract allows.
-const TOLERATED_DELAY: Duration = ms(19);
 
 fn has_rebuilt(sim: &mut Sim, within: Duration) -> bool {
     let is_done = |sim: &Sim| sim.rebuilding().is_none();
@@ -64,23 +62,6 @@ fn slow_all_links(sim: &mut Sim) {
             sim.delay(from, to, TOLERATED_DELAY);
         }
     }
-}
-
-fn disk_bytes(sim: &Sim, node: NodeId) -> usize {
-    sim.disk_usage(node).iter().map(|(_, bytes)| bytes).sum()
-}
-
-/// Writes a key, and returns the three nodes that most likely store it, in any order. A wrong guess only makes a script harmless.
-fn key_and_holders(sim: &mut Sim, random: &mut Random) -> (String, [NodeId; 3]) {
-    let (key, mut nodes) = (random_key(random), sim.nodes());
-    // Among more nodes, a long value shows on the disks of its holders.
-    let value = "o".repeat(if nodes.len() > 3 { 500 } else { 1 });
-    put(sim, *random.pick(&nodes), &key, &value);
-    sim.run_for(ms(300));
-
-    nodes.sort_by_key(|node| usize::MAX - disk_bytes(sim, *node));
-    random.shuffle(&mut nodes[..3]);
-    (key, [nodes[0], nodes[1], nodes[2]])
 }
 
 /// Reads a key during the current faults, which may keep the call waiting, and again after them.

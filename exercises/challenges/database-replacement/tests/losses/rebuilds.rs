@@ -1,8 +1,9 @@
 //! Faults and calls during a rebuild.
 
+use std::slice;
 use std::time::Duration;
 
-use simulator::{ms, secs};
+use simulator::{NodeId, Random, ms, secs};
 
 use super::survival::write_without;
 use super::{
@@ -78,13 +79,69 @@ pub fn answer_the_predecessor_late(sim: &mut Sim) {
     read_and_recover(sim, behind, key);
 }
 
+/// The messages of one step of a rebuild are held back. They arrive at the same step of a later
+/// rebuild, before its own messages, and nothing else goes wrong.
+pub fn repeat_an_earlier_rebuild(sim: &mut Sim) {
+    const LATENESS: Duration = secs(10);
+    let mut random = sim.random();
+    let (key, [lost, keeper, other]) = key_and_holders(sim, &mut random);
+    let mut links = [(keeper, lost), (other, lost)];
+    if random.chance(0.2) {
+        links = links.map(|(from, to)| (to, from));
+    }
+    let delay_links = |sim: &mut Sim, extra| {
+        for (from, to) in links {
+            sim.delay(from, to, extra);
+        }
+    };
+
+    // The first step is the most likely one to ask for something that goes out of date.
+    let millis = *random.pick(&[1, 1, 8, 600]);
+    let step = between_steps(&mut random, millis);
+    let second_loss = sim.now() + (LATENESS - ms(1));
+    sim.replace(lost);
+    sim.run_for(step);
+    delay_links(sim, LATENESS);
+    sim.run_for(ms(*random.pick(&[2, 50, 600])));
+    delay_links(sim, ms(0));
+    has_rebuilt(sim, secs(5));
+
+    if random.chance(0.3) {
+        sim.reboot(*random.pick(&[keeper, other]));
+    }
+    let _ = sim.ask(keeper, Request::Put(key.clone(), "new".to_owned()), secs(3));
+    sim.run_for(second_loss.since(sim.now()));
+
+    sim.replace(lost);
+    sim.run_for(step);
+    delay_links(sim, ms(random.within(5..80)));
+    sim.run_for(ms(100));
+    sim.heal();
+    await_rebuild(sim);
+
+    sim.isolate(keeper);
+    read_and_recover(sim, lost, &key);
+}
+
 /// Clients keep writing one key, on slow links.
 pub fn rebuild_during_calls(sim: &mut Sim) {
     let mut random = sim.random();
     let (key, [lost, one, other]) = key_and_holders(sim, &mut random);
     slow_all_links(sim);
     sim.replace(lost);
+    await_rebuild_during_calls(sim, &mut random, &[one, other], slice::from_ref(&key));
 
+    sim.isolate(one);
+    get(sim, lost, &key);
+}
+
+/// Writes these keys in turn until the rebuild has ended.
+pub(super) fn await_rebuild_during_calls(
+    sim: &mut Sim,
+    random: &mut Random,
+    nodes: &[NodeId],
+    keys: &[String],
+) {
     let (deadline, mut number) = (sim.now() + TIME_TO_REBUILD, 0);
     while !has_rebuilt(sim, ms(50)) {
         if sim.now() > deadline {
@@ -92,14 +149,11 @@ pub fn rebuild_during_calls(sim: &mut Sim) {
         }
         if sim.waiting().len() < 3 {
             number += 1;
-            let write = Request::Put(key.clone(), number.to_string());
-            sim.request(*random.pick(&[one, other]), write);
+            let write = Request::Put(keys[number % keys.len()].clone(), number.to_string());
+            sim.request(*random.pick(nodes), write);
         }
     }
-
     sim.await_answers();
-    sim.isolate(one);
-    get(sim, lost, &key);
 }
 
 /// No client calls, so the replacement must make up for the lost messages by itself.

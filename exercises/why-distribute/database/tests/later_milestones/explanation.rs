@@ -8,6 +8,7 @@ use super::executions::{Call, may_be_stale};
 use super::specification::{ONE_STORE, keys_of};
 
 const MAX_OTHER_CALLS: usize = 5;
+const MAX_VALUE_BYTES: usize = 100;
 const MAX_ANSWERS: usize = 3;
 
 pub fn fail(calls: &[Call], violation: &Violation) -> ! {
@@ -92,6 +93,9 @@ fn request(call: &Call) -> String {
                 "{id:?} [{}]",
                 Vec::from_iter(steps.iter().map(step)).join(", ")
             )
+        }
+        Request::Put(key, value) if value.len() > MAX_VALUE_BYTES => {
+            format!("Put({key:?}, {} bytes)", value.len())
         }
         other => without_some(&format!("{other:?}")),
     }

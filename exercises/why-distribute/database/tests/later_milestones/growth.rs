@@ -41,6 +41,12 @@ pub fn state_is_bounded_after_losses(sim: &mut Simulation<Database>, draw: Draw)
     measure(sim, draw, ALL_CALLS, LOSSY_CALLS);
 }
 
+/// Measures again after [`state_is_bounded`], with one kind of read. A node may clean up only when
+/// a write arrives.
+pub fn state_is_bounded_during_reads(sim: &mut Simulation<Database>, draw: Draw) {
+    measure(sim, draw, ALL_CALLS, 0);
+}
+
 fn measure(sim: &mut Simulation<Database>, draw: Draw, earlier_calls: u64, lossy_calls: u64) {
     let mut random = sim.random();
     let nodes = Vec::from_iter(sim.nodes().into_iter().filter(|node| sim.is_up(*node)));

@@ -11,15 +11,46 @@ use crate::Database;
 use crate::api::{Request, RequestId, Response};
 use crate::specification::{DEADLINE, call, get, put, read_written_keys, written_keys};
 
-const DESPITE_ONE_FAILURE: &str = "a write's token is served while one node is unavailable";
+pub const DESPITE_ONE_FAILURE: &str = "a write's token is served while one node is unavailable";
+/// Makes a message take the 20 ms that the contract allows.
+pub const TOLERATED_DELAY: Duration = ms(19);
+/// A node that has missed this many writes must still catch up in time.
+const MAX_MISSED_WRITES: u64 = 300;
 
 /// Returns a time below this many milliseconds at which messages are in flight.
 pub fn between_steps(random: &mut Random, millis: u64) -> Duration {
     ms(random.below(millis)) + Duration::from_micros(500)
 }
 
+/// Returns a number below `runs`, by which a scenario shares its runs among several scripts.
+pub fn share_of(sim: &Simulation<Database>, runs: u64) -> u64 {
+    // The scripts start the same sequence again, so this choice needs another one.
+    Random::from_seed(sim.random().below(u64::MAX)).below(runs)
+}
+
 pub fn random_key(random: &mut Random) -> String {
     format!("k{}", random.below(100))
+}
+
+pub fn disk_bytes(sim: &Simulation<Database>, node: NodeId) -> usize {
+    sim.disk_usage(node).iter().map(|(_, bytes)| bytes).sum()
+}
+
+/// Writes a key, and returns the three nodes that most likely store it, in any order. A wrong guess
+/// only makes a script harmless.
+pub fn key_and_holders(
+    sim: &mut Simulation<Database>,
+    random: &mut Random,
+) -> (String, [NodeId; 3]) {
+    let (key, mut nodes) = (random_key(random), sim.nodes());
+    // Among more nodes, a long value shows on the disks of its holders.
+    let value = "o".repeat(if nodes.len() > 3 { 500 } else { 1 });
+    put(sim, *random.pick(&nodes), &key, &value);
+    sim.run_for(ms(300));
+
+    nodes.sort_by_key(|node| usize::MAX - disk_bytes(sim, *node));
+    random.shuffle(&mut nodes[..3]);
+    (key, [nodes[0], nodes[1], nodes[2]])
 }
 
 /// Calls a node while it is cut off, so that it can use only its own copy. If it waits, the partition heals.
@@ -93,7 +124,7 @@ pub fn a_node_catches_up(sim: &mut Simulation<Database>) {
     let absent = *random.pick(&sim.nodes());
     let others = sim.others(absent);
     let first = random.below(100);
-    let count = *random.pick(&[1, 1, 2, 2, 3, 3, 6, 6, 20, 150]);
+    let count = *random.pick(&[1, 1, 2, 2, 3, 3, 6, 6, 20, MAX_MISSED_WRITES]);
     let keys = Vec::from_iter((first..first + count).map(|number| format!("k{number}")));
 
     for key in keys.iter().take(random.below(4) as usize) {
@@ -106,12 +137,15 @@ pub fn a_node_catches_up(sim: &mut Simulation<Database>) {
     } else {
         sim.isolate(absent);
     }
+    // A limit on what one node owes another shows only if all writes go through it.
+    let is_far_behind = count == MAX_MISSED_WRITES;
+    let writers = if is_far_behind { &others[..1] } else { &others };
     for key in &keys {
         let choices = [
             Request::Put(key.clone(), "new".to_owned()),
             Request::Delete(key.clone()),
         ];
-        call(sim, *random.pick(&others), random.pick(&choices).clone());
+        call(sim, *random.pick(writers), random.pick(&choices).clone());
     }
     sim.run_for(*random.pick(&[ms(1), ms(1), secs(1), secs(30)]));
     if random.chance(0.4) {
@@ -162,7 +196,7 @@ fn catch_up_during_steady_writes(
 }
 
 /// Reads with a token, in a situation in which that read must not wait.
-fn token_is_served(
+pub fn token_is_served(
     sim: &mut Simulation<Database>,
     node: NodeId,
     read: Request,
