@@ -7,8 +7,8 @@ use std::time::Duration;
 use raft_election::Server;
 use raft_election::api::{Request, Response, Role, Status};
 use simulator::{
-    Blame, Deadline, Detours, Faults, NodeId, Scenario, Scope, Simulation, Specification, Time,
-    Workload, assert_kept, broken, ms, scenario, secs, specification,
+    Blame, Deadline, Detours, Faults, NodeId, Random, Scenario, Scope, Simulation, Specification,
+    Time, Workload, assert_kept, broken, ms, scenario, secs, specification,
 };
 
 type Sim = Simulation<Server>;
@@ -543,8 +543,27 @@ fn the_first_leader_stays() {
             if !everybody_follows_one_leader(sim) {
                 fail(sim, SETTLES, &format!("all nodes to follow {leader}, which has led for 1 s"));
             }
+
+            let random = &mut sim.random();
+            if random.chance(0.04) {
+                let follower = *random.pick(&sim.others(leader));
+                send_a_crowd(sim, random, follower, term);
+                let wait = secs(*random.pick(&[0, 12, 130]));
+                record.never(sim, wait, LEADER_STAYS, &expected, |sim| !leads_in(sim, leader, term));
+            }
             record.elects_another(sim);
         });
+}
+
+/// Many clients ask a node for the leader after this term, and a few for later ones.
+fn send_a_crowd(sim: &mut Sim, random: &mut Random, node: NodeId, term: u64) {
+    for after in [term + 1, 1 << 32] {
+        sim.request(node, Request::Leader { after });
+    }
+    let most = *random.pick(&[30, 300, 1_200, 1_200]);
+    for _ in 0..random.within(most - most / 8..most) {
+        sim.request(node, Request::Leader { after: term });
+    }
 }
 
 #[test]
@@ -816,7 +835,58 @@ fn a_stale_vote_request_gets_no_vote() {
                 record.watch(sim, ms(400));
             }
             sim.drift(N4, 0);
+
+            let random = &mut sim.random();
+            if random.chance(0.04) {
+                record.settles(sim);
+                delay_vote_requests(sim, record, ms(random.within(100..1_100)));
+            }
         }));
+}
+
+/// The vote requests of n4 arrive long after n0, n1 and n2 have elected a leader in the same term,
+/// and have lost contact. By then, n0 may have stepped down or timed out without a new term. n3 has
+/// not voted, so with the vote of n0, this term would have two leaders.
+fn delay_vote_requests(sim: &mut Sim, record: &mut Record, delay: Duration) {
+    // n4 runs first, and then waits long. n1 and n2 only answer, in case it polls before it runs.
+    for node in [N0, N3] {
+        sim.crash(node);
+        sim.delay(N4, node, delay);
+    }
+    set_clocks(sim, &[N1, N2], -999_000);
+    set_clocks(sim, &[N4], -950_000);
+    let role = |sim: &Sim| sim.node(N4).map(|server| server.status().role);
+    record.watch_until(sim, 20 * CANDIDACY, |sim| {
+        role(sim) == Some(Role::Candidate)
+    });
+    let arrival = sim.now() + delay;
+
+    // Only the messages that are already in flight are late.
+    for node in [N0, N3] {
+        sim.delay(N4, node, Duration::ZERO);
+    }
+    sim.partition(&[N1, N2], &[N4]);
+    sim.cut(&[N0], &[N4]);
+    sim.restart(N0);
+    set_clocks(sim, &[N1, N2], 0);
+    record.watch_until(sim, delay, somebody_leads);
+    record.watch(sim, ms(5).min(arrival - sim.now()));
+
+    sim.partition(&[N0], &[N1, N2]);
+    record.watch(sim, arrival - sim.now());
+    sim.mend();
+    sim.partition(&[N0, N3, N4], &[N1, N2]);
+    sim.restart(N3);
+    record.watch(sim, ms(10));
+    set_clocks(sim, &[N4], 0);
+}
+
+/// Changes the speed of these nodes' clocks. A restart replaces the timers that are already set.
+fn set_clocks(sim: &mut Sim, nodes: &[NodeId], parts_per_million: i32) {
+    for node in nodes {
+        sim.drift(*node, parts_per_million);
+        sim.reboot(*node);
+    }
 }
 
 #[test]
