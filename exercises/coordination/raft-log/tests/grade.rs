@@ -9,6 +9,7 @@ use simulator::{Faults, NodeId, Scenario, Scope, Simulation, ms, secs};
 #[allow(dead_code)]
 mod cluster;
 
+use cluster::load::{BURST, any_size, new_keys, other_random, send_all};
 use cluster::{
     Record, SOON, any_command, contract, cut_off, detours, divide, in_full, put, script, send_many,
     then_settles, with_clients, without,
@@ -133,26 +134,64 @@ fn a_node_that_was_away_catches_up() {
     script()
         .promise("a node that missed 300 commands has carried them out one second later")
         .schedules(0)
-        .seeds(3)
-        .check(then_settles(|record, sim, nodes| {
-            let old = record.await_leader(sim, nodes);
-            let others = cut_off(sim, old);
-            // These commands will all be replaced.
-            send_many(sim, old, "old");
-            let leader = record.await_leader(sim, &others);
-            let calls = send_many(sim, leader, "new");
-            let answered = record.watch_until(sim, SOON, |sim| {
-                calls.iter().all(|call| sim.response(*call).is_some())
-            });
-            assert!(
-                answered,
-                "Expected {leader} to answer 300 commands within 500 ms; it did not."
-            );
-            // The next leader does not know what `old` has missed.
-            sim.crash(leader);
-            sim.restart(leader);
-            record.await_leader(sim, &others);
-        }));
+        .seeds(28)
+        .check(|sim| {
+            if other_random(sim).chance(0.25) {
+                then_settles(replace_300_commands)(sim);
+            } else {
+                return_to_a_busy_cluster(sim);
+            }
+        });
+}
+
+/// A leader that was cut off has 300 commands, and the others have 300 different ones.
+fn replace_300_commands(record: &mut Record, sim: &mut Simulation<Server>, nodes: &[NodeId]) {
+    let old = record.await_leader(sim, nodes);
+    let others = cut_off(sim, old);
+    // These commands will all be replaced.
+    send_many(sim, old, "old");
+    let leader = record.await_leader(sim, &others);
+    let calls = send_many(sim, leader, "new");
+    let answered = record.watch_until(sim, SOON, |sim| {
+        calls.iter().all(|call| sim.response(*call).is_some())
+    });
+    assert!(
+        answered,
+        "Expected {leader} to answer 300 commands within 500 ms; it did not."
+    );
+    // The next leader does not know what `old` has missed.
+    sim.crash(leader);
+    sim.restart(leader);
+    record.await_leader(sim, &others);
+}
+
+/// A follower that was down, or a leader that was cut off, has missed up to 300 commands.
+fn return_to_a_busy_cluster(sim: &mut Simulation<Server>) {
+    let (record, random) = (&mut Record::default(), &mut sim.random());
+    let mut away = record.await_leader(sim, &sim.nodes());
+    if random.chance(0.5) {
+        away = sim.others(away)[0];
+        sim.crash(away);
+    } else {
+        cut_off(sim, away);
+        // These commands will all be replaced.
+        for _ in 0..any_size(random, 100) {
+            sim.request(away, Request::Command(put("old")));
+        }
+    }
+
+    let (others, missed) = (sim.others(away), any_size(random, 300));
+    send_all(sim, &others, &new_keys(random, 0..missed), BURST);
+    if random.chance(0.7) {
+        // The next leader does not know what the node has missed.
+        let leader = record.await_leader(sim, &others);
+        sim.crash(leader);
+        sim.restart(leader);
+        record.await_leader(sim, &others);
+    }
+
+    record.catches_up_under_load(sim, random, away);
+    record.converges(sim, [].into());
 }
 
 #[test]

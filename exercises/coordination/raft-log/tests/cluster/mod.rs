@@ -10,6 +10,7 @@ use simulator::{
 };
 
 mod contract;
+pub mod load;
 
 #[allow(unused_imports)]
 pub use self::contract::*;
@@ -281,12 +282,15 @@ impl Record {
             };
             let entry = self.revisions.entry(revision);
             let (first, since, known) = entry.or_insert_with(|| (node, sim.now(), values.clone()));
-            assert_kept!(
+            if *known == values {
+                continue;
+            }
+            let [known, values] = load::contrast(known, &values);
+            broken!(
                 "all stores go through the same states",
-                *known == values,
                 Blame::wrong_answer_at(node, sim.now()).and_answer_at(*first, *since) =>
-                "Expected all stores to go through the same states; revision {revision} was {known:?} in the store of {first}, \
-                 and is {values:?} in the store of {node}."
+                "Expected all stores to go through the same states; revision {revision} was {known} in the store of {first}, \
+                 and is {values} in the store of {node}."
             );
         }
     }
