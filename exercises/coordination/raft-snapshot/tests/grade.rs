@@ -8,11 +8,16 @@ use simulator::{Faults, NodeId, Pending, Simulation, ms};
 #[allow(dead_code)]
 #[path = "../../raft-log/tests/cluster/mod.rs"]
 mod cluster;
+mod compaction;
+mod transfer;
 
+use cluster::load::other_random;
 use cluster::{
     Record, SOON, any_command, await_message, contract, cut_off, detours, divide, in_full, put,
     script, store, then_settles, with_clients, without,
 };
+use compaction::check_most_kept;
+use transfer::Transfer;
 
 /// Carries out so many commands that all of these nodes take a snapshot. If a node carried them out again, its store would change.
 fn carry_out_many(
@@ -47,7 +52,10 @@ fn old_commands_are_removed() {
         .many_operations(1_000)
         .state_is_bounded_at([0, 1, 2].map(NodeId::new))
         .also_for_each_kind_of_request()
-        .check(|sim| Record::default().settles(sim));
+        .check(|sim| {
+            Record::default().settles(sim);
+            check_most_kept(sim, &sim.nodes(), 0.2);
+        });
 }
 
 #[test]
@@ -57,36 +65,44 @@ fn a_node_that_missed_a_thousand_commands_catches_up() {
             "a node that missed 1,000 commands has the same store as the others one second later",
         )
         .schedules(0)
-        .seeds(3)
-        .check(then_settles(|record, sim, nodes| {
-            let old = carry_out_many(record, sim, nodes, "a");
-            let others = cut_off(sim, old);
-            // This command will be replaced.
-            sim.request(old, Request::Command(put("old")));
-            for burst in 0..20 {
-                let leader = record.await_leader(sim, &others);
-                let command =
-                    |number: u64| Command::Put((burst % 4).to_string(), number.to_string());
-                let requests = (0..50).map(|number| Request::Command(command(number)));
-                let calls: Vec<Pending> = requests
-                    .map(|request| sim.request(leader, request))
-                    .collect();
-                let answered = record.watch_until(sim, SOON, |sim| {
-                    calls.iter().all(|call| sim.response(*call).is_some())
-                });
-                assert!(
-                    answered,
-                    "Expected {leader} to answer 50 commands within 500 ms; it did not."
-                );
-            }
-            record.settles(sim);
-            // The node must be as good as any other now.
-            let leader = record.await_leader(sim, nodes);
-            let last = without(&without(nodes, old), leader);
-            let rest = without(nodes, last[0]);
-            divide(sim, &[&rest, &last]);
-            carry_out_many(record, sim, &rest, "e");
-        }));
+        .seeds(48)
+        .check(|sim| match other_random(sim).below(8) {
+            0 => then_settles(miss_a_thousand_commands)(sim),
+            1 => Transfer::begin(sim, 1_050..1_100).finish_under_load(),
+            2 => Transfer::begin(sim, 20..300).finish_under_load(),
+            3 | 4 => Transfer::begin(sim, 2..20).finish_under_load(),
+            _ => Transfer::begin(sim, 2..20).finish(),
+        });
+}
+
+/// A leader is cut off while the others write to a few keys again and again.
+fn miss_a_thousand_commands(record: &mut Record, sim: &mut Simulation<Server>, nodes: &[NodeId]) {
+    let old = carry_out_many(record, sim, nodes, "a");
+    let others = cut_off(sim, old);
+    // This command will be replaced.
+    sim.request(old, Request::Command(put("old")));
+    for burst in 0..20 {
+        let leader = record.await_leader(sim, &others);
+        let command = |number: u64| Command::Put((burst % 4).to_string(), number.to_string());
+        let requests = (0..50).map(|number| Request::Command(command(number)));
+        let calls: Vec<Pending> = requests
+            .map(|request| sim.request(leader, request))
+            .collect();
+        let answered = record.watch_until(sim, SOON, |sim| {
+            calls.iter().all(|call| sim.response(*call).is_some())
+        });
+        assert!(
+            answered,
+            "Expected {leader} to answer 50 commands within 500 ms; it did not."
+        );
+    }
+    record.settles(sim);
+    // The node must be as good as any other now.
+    let leader = record.await_leader(sim, nodes);
+    let last = without(&without(nodes, old), leader);
+    let rest = without(nodes, last[0]);
+    divide(sim, &[&rest, &last]);
+    carry_out_many(record, sim, &rest, "e");
 }
 
 #[test]
@@ -245,22 +261,42 @@ fn a_crash_interrupts_a_snapshot() {
 fn an_installed_snapshot_survives_a_crash() {
     script()
         .promise("a node that crashes right after it has installed a snapshot still catches up")
+        .faults(Faults::none().duplication(0.1).delay(ms(1)..ms(5)))
+        .schedules(0)
+        .seeds(48)
         .check(|sim| {
-            let mut record = Record::default();
-            let nodes = sim.nodes();
-            let away = without(&nodes, record.await_leader(sim, &nodes))[0];
-            sim.crash(away);
-            let leader = carry_out_many(&mut record, sim, &without(&nodes, away), "a");
-            sim.restart(away);
-            let end = sim.now() + SOON;
-            while sim.now() < end && store(sim, away) != store(sim, leader) {
-                sim.run_for(ms(1));
-            }
-            sim.crash_losing_unsynced(away);
-            record.watch(sim, ms(10));
-            // More commands would bring another snapshot.
-            record.converges(sim, [].into());
+            let mut transfer = match other_random(sim).below(8) {
+                0..4 => return crash_after_the_installation(sim),
+                4 => {
+                    sim.heal();
+                    Transfer::begin(sim, 520..560)
+                }
+                _ => Transfer::begin_gently(sim, 4..300),
+            };
+            transfer.interrupt();
+            transfer.interrupt_with_a_crash();
+            transfer.finish();
+            transfer.reboot_all();
         });
+}
+
+/// A node crashes as soon as its store is up to date. There are no other faults.
+fn crash_after_the_installation(sim: &mut Simulation<Server>) {
+    sim.heal();
+    let mut record = Record::default();
+    let nodes = sim.nodes();
+    let away = without(&nodes, record.await_leader(sim, &nodes))[0];
+    sim.crash(away);
+    let leader = carry_out_many(&mut record, sim, &without(&nodes, away), "a");
+    sim.restart(away);
+    let end = sim.now() + SOON;
+    while sim.now() < end && store(sim, away) != store(sim, leader) {
+        sim.run_for(ms(1));
+    }
+    sim.crash_losing_unsynced(away);
+    record.watch(sim, ms(10));
+    // More commands would bring another snapshot.
+    record.converges(sim, [].into());
 }
 
 #[test]
