@@ -109,8 +109,15 @@ fn competing_proposals_are_all_answered() {
 
 #[test]
 fn a_busy_node_answers_every_call() {
-    cluster(3, 30).check(play(|s| {
+    cluster(3, 40).check(play(|s| {
         let [node, _, _] = s.roles();
+        if s.random.chance(0.2) {
+            // The contract does not limit how many calls wait.
+            for _ in 0..s.random.within(1_050..1_200) {
+                s.propose(node);
+            }
+            return;
+        }
         if s.random.chance(0.3) {
             s.values[0] = u64::MAX;
         }
