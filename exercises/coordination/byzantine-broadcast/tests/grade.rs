@@ -7,7 +7,7 @@ mod judge;
 use std::time::Duration;
 
 use byzantine_broadcast::Member;
-use byzantine_broadcast::api::{DEADLINE, Request, most_liars};
+use byzantine_broadcast::api::{DEADLINE, MOST_MESSAGES, Request, most_liars};
 use simulator::{
     Deadline, Detours, Faults, NodeId, Random, Scenario, Simulation, Specification, Time, Workload,
     ms, secs, specification,
@@ -217,9 +217,12 @@ fn unusual_and_equal_values_do_not_help_a_liar() {
 /// All seven nodes broadcast, the liars first, so that their broadcasts can be in the way.
 #[test]
 fn a_stuck_broadcast_holds_up_no_other() {
-    cluster(7).workload(|_| ()).seeds(40).check(|sim| {
+    cluster(7).workload(|_| ()).seeds(64).check(|sim| {
         let mut random = sim.random();
         let nodes = shuffled(&mut random, 7);
+        if random.chance(0.35) {
+            return keep_asking(sim, &mut random, &nodes);
+        }
         let gap = *random.pick(&[ms(0), ms(5), secs(80)]);
         let (liars, honest) = nodes.split_at(2);
         let mut judge = Judge::new(sim);
@@ -235,6 +238,25 @@ fn a_stuck_broadcast_holds_up_no_other() {
         }
         judge.expect_deliveries();
     });
+}
+
+/// Clients ask about one broadcast for almost ten minutes. If its sender lies, it may never finish.
+/// A single broadcast has the smallest message budget, and seven nodes use it up soonest.
+fn keep_asking(sim: &mut Simulation<Member>, random: &mut Random, nodes: &[NodeId]) {
+    let (sender, others) = (nodes[0], &nodes[1..]);
+    let mut judge = Judge::new(sim);
+    if random.chance(0.6) {
+        judge.lie(sender, &others[..random.within(1..5) as usize], &[]);
+    }
+    judge.broadcast(sender, 10);
+    judge.expect_deliveries();
+
+    let questions = *random.pick(&[1, 10, MOST_MESSAGES as u32 + 100]);
+    for _ in 0..questions {
+        judge.sim.run_for(secs(590) / questions);
+        judge.ask(*random.pick(others), sender);
+    }
+    judge.expect_deliveries();
 }
 
 #[test]

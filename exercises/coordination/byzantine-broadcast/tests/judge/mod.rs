@@ -76,6 +76,13 @@ impl<'a> Judge<'a> {
         self.take(node, request, response, self.sim.now());
     }
 
+    /// Asks a node what it has delivered for a sender.
+    pub fn ask(&mut self, node: NodeId, sender: NodeId) {
+        let request = Request::Delivered(sender);
+        let response = self.sim.ask(node, request, Duration::ZERO).ok();
+        self.take(node, request, response, self.sim.now());
+    }
+
     /// Makes a node lie. Stories list its listeners in order.
     pub fn lie(&mut self, node: NodeId, first: &[NodeId], second: &[NodeId]) {
         let mut lists = [first.to_vec(), second.to_vec()];
