@@ -12,15 +12,21 @@ use simulator::{
 #[allow(dead_code)]
 #[path = "../../raft-log/tests/cluster/mod.rs"]
 mod cluster;
+#[path = "../../raft-snapshot/tests/compaction/mod.rs"]
+mod compaction;
 mod operator;
 mod promises;
 
+use cluster::load::{any_size, new_keys, send_all};
 use cluster::{SOON, WARM_UP, assert_one_store, await_message, list, put, statuses, without};
+use compaction::check_most_kept;
 use operator::{ALL, N0, N3, N4, Operator, after, except, reign};
 use promises::{any_promises, last_check, majorities_decide};
 
 /// Checks of other promises name them.
 const LIKE_ONE_MACHINE: &str = "the nodes answer like one store with one list of members";
+/// How many seconds the longest waits last, so that they outlast the timeouts of the nodes.
+const LONGEST_WAIT: u64 = 130;
 
 #[track_caller]
 fn contract() -> Specification<Server> {
@@ -139,12 +145,10 @@ fn a_change_finishes_in_a_busy_cluster() {
         let follower = op.others(leader)[0];
         let change = op.pick(&[Add(N3), Add(N3), Remove(follower)]);
         op.change_under_load(change);
-        for key in 0..20 {
-            let leader = op.leader();
-            let _ = op
-                .sim
-                .ask(leader, Request::Command(put(&key.to_string())), SOON);
-        }
+
+        // The next newcomer needs a store that may not fit into one message.
+        let keys = 20 + any_size(&mut op.random, 280);
+        send_all(op.sim, &op.members, &new_keys(&mut op.random, 0..keys), 1);
         op.change(Add(N4));
         op.a_majority_is_enough();
         op.recovers(N4);
@@ -163,7 +167,12 @@ fn an_unreachable_newcomer_stops_nothing() {
         let away = &[N3, follower][..op.random.within(1..3) as usize];
         op.keep(&except(&ALL, away));
         op.sim.run_for(secs(1));
-        let leader = op.newcomer_stops_nothing(N3);
+        let absence = if op.random.chance(0.5) {
+            secs(any_size(&mut op.random, LONGEST_WAIT))
+        } else {
+            ms(50)
+        };
+        let leader = op.newcomer_stays_away(N3, absence);
         if op.random.chance(0.7) {
             let change = op.pick(&[Add(N4), Remove(follower)]);
             op.change(change);
@@ -194,6 +203,10 @@ fn removed_nodes_disturb_nobody() {
             // By now, its term may be far ahead.
             op.change(Add(node));
             op.settles();
+        } else if node != leader {
+            // It may never learn of its removal, and then runs for election forever.
+            let watch = secs(any_size(&mut op.random, LONGEST_WAIT));
+            op.settles_for(watch);
         }
     });
 }
@@ -225,6 +238,14 @@ fn a_leader_removes_itself() {
         op.write();
         op.change(Remove(leader));
         op.a_majority_is_enough();
+
+        if op.random.chance(0.15) {
+            // The next leader removes itself, too, while commands keep coming.
+            op.rest();
+            let next = op.write();
+            op.change_under_load(Remove(next));
+            op.a_majority_is_enough();
+        }
     });
 }
 
@@ -718,7 +739,10 @@ fn old_entries_are_removed() {
         .spacing(ms(2))
         .state_is_bounded_at(FIRST_MEMBERS)
         .also_for_each_kind_of_request();
-    operate(scenario, |op| op.recovers(N0));
+    operate(scenario, |op| {
+        op.recovers(N0);
+        check_most_kept(op.sim, &op.members, 1.0);
+    });
 }
 
 /// A command or a change. n0 and n1 stay, so there are two members whichever changes take effect.

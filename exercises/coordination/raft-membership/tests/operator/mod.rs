@@ -8,6 +8,7 @@ use simulator::{Blame, NodeId, Pending, Random, Simulation, Time, assert_kept, b
 
 use crate::Server;
 use crate::api::{Command, FIRST_MEMBERS, Request, Response, Role, Store};
+use crate::cluster::load::contrast;
 use crate::cluster::{SOON, assert_one_store, list, statuses, store, without};
 
 pub const N0: NodeId = NodeId::new(0);
@@ -120,9 +121,10 @@ impl Revisions {
             return;
         }
 
+        let [expected, actual] = contrast(&known.values, &own.values);
         let mut text = format!(
-            "Expected {node} to have {:?} at revision {}, like {first}; it has {:?}.",
-            known.values, own.revision, own.values
+            "Expected {node} to have {expected} at revision {}, like {first}; it has {actual}.",
+            own.revision
         );
         if let Some((at, since)) = peeked.zip(*since) {
             text = Blame::wrong_answer_at(node, at)
@@ -477,11 +479,17 @@ impl Operator<'_> {
 
     /// Asks the leader to add a node that has been unreachable for a second. Returns that leader.
     pub fn newcomer_stops_nothing(&mut self, node: NodeId) -> NodeId {
+        let absence = ms(*self.random.pick(&[50, 50, 3_000]));
+        self.newcomer_stays_away(node, absence)
+    }
+
+    /// The same, if the node remains unreachable for this long.
+    pub fn newcomer_stays_away(&mut self, node: NodeId, absence: Duration) -> NodeId {
         const PROMISE: &str = "an unreachable newcomer stops nothing";
         let leader = self.leader();
         let add = self.sim.request(leader, Request::Add(node));
-        for pause in [5, *self.random.pick(&[50, 50, 3_000])] {
-            let is_added = self.wait(ms(pause), &|sim| {
+        for pause in [ms(5), absence] {
+            let is_added = self.wait(pause, &|sim| {
                 matches!(sim.response(add), Some(Response::Members(_)))
             });
             assert_kept!(
@@ -560,6 +568,11 @@ impl Operator<'_> {
 
     /// Ends all faults. One of the members, which must be known, then leads all of them for good.
     pub fn settles(&mut self) {
+        self.settles_for(secs(1));
+    }
+
+    /// The same, and watches that leader for this long, which must be at least a second.
+    pub fn settles_for(&mut self, watch: Duration) {
         self.rest();
         let members = self.members.clone();
         let Some((term, leader)) = reign(self.sim, &members) else {
@@ -570,7 +583,7 @@ impl Operator<'_> {
             );
         };
         self.write();
-        let is_deposed = self.wait(secs(1), &|sim| reign(sim, &members) != Some((term, leader)));
+        let is_deposed = self.wait(watch, &|sim| reign(sim, &members) != Some((term, leader)));
         assert_kept!(
             SETTLES,
             !is_deposed,
