@@ -6,20 +6,24 @@ use std::cmp::Reverse;
 use replicated_kv::Server;
 use replicated_kv::api::{self, Command, CommandId, MOST_KEPT, Request, Response};
 use simulator::{
-    Detours, Faults, Generator, NodeId, Pending, Random, Scenario, Simulation, Specification, Time,
-    Workload, assert_kept, ms, secs, specification,
+    Blame, Detours, Faults, Generator, NodeId, Pending, Random, Scenario, Simulation,
+    Specification, Time, Workload, assert_kept, ms, secs, specification,
 };
 
 mod answers;
 #[allow(dead_code)]
 #[path = "../../raft-log/tests/cluster/mod.rs"]
 mod cluster;
+#[path = "../../raft-snapshot/tests/compaction/mod.rs"]
+mod compaction;
 
 use answers::{judge, settles};
+use cluster::load::{BURST, any_size, are_answered, other_random, send_all};
 use cluster::{
     CAUGHT_UP, Record, SOON, Steps, WARM_UP, await_message, cut_off, detours, divide, in_full,
     last_check, store, with_defaults, without,
 };
+use compaction::check_most_kept;
 
 /// How much too fast or too slow a clock can run, in parts per million.
 const DRIFT: i32 = 100_000;
@@ -27,6 +31,8 @@ const DRIFT: i32 = 100_000;
 const SINGLE_USE: u64 = 10_000;
 /// The number of requests in the largest runs. Most of them open a session.
 const LARGE: usize = 1_500;
+
+const LEADER_RESPONDS: &str = "the leader responds";
 
 #[track_caller]
 fn contract() -> Specification<Server> {
@@ -95,13 +101,18 @@ fn assert_reads_write_nothing(record: &mut Record, sim: &mut Simulation<Server>)
     for _ in 0..3 {
         record.ask(sim, &sim.nodes(), read());
         sim.run_for(ms(20));
-        let written = sim.disk_writes() - before;
-        assert_kept!(
-            "a read makes no node write to its disk",
-            written == 0,
-            "Expected no writes to any disk, because there have been only reads, and no command for a second; the number of writes is {written}."
-        );
+        assert_nothing_written(sim, before);
     }
+}
+
+/// Fails if a node has written to its disk since the number of writes was `before`.
+fn assert_nothing_written(sim: &Simulation<Server>, before: u64) {
+    let written = sim.disk_writes() - before;
+    assert_kept!(
+        "a read makes no node write to its disk",
+        written == 0,
+        "Expected no writes to any disk, because there have been only reads, and no command for a second; the number of writes is {written}."
+    );
 }
 
 /// Fails unless the leader answers reads while more requests keep coming. Returns the leader.
@@ -278,7 +289,27 @@ fn a_repeated_command_gets_the_same_answer() {
                     judge(sim);
                 }
             }
+
+            if sim.random().chance(0.3) {
+                retry_days_later(record, sim, nodes);
+            }
         }));
+}
+
+/// A command is sent again after nine days, in which other sessions were seldom active. The
+/// simulator's time ends after twelve.
+fn retry_days_later(record: &mut Record, sim: &mut Simulation<Server>, nodes: &[NodeId]) {
+    record.ask(sim, nodes, once(2, 1, put("c")));
+
+    // Clocks keep running during a pause, which costs no heartbeats.
+    for session in 3..6 {
+        nodes.iter().for_each(|node| sim.pause(*node));
+        sim.run_for(secs(3 * 24 * 3_600));
+        nodes.iter().for_each(|node| sim.resume(*node));
+        record.ask(sim, nodes, once(session, 1, put("d")));
+    }
+    fill_snapshot(record, sim, nodes);
+    record.ask(sim, nodes, once(2, 1, put("c")));
 }
 
 #[test]
@@ -413,13 +444,51 @@ fn sessions_reach_a_node_that_was_away() {
             }
             let majority = elect(record, sim, away);
             record.ask(sim, &majority, once(1, 2, put("b")));
+
+            let random = &mut other_random(sim);
+            if random.chance(0.3) {
+                let count = any_size(random, 300);
+                retry_many_sessions(record, sim, count);
+            }
         }));
+}
+
+/// A node misses the commands of this many new sessions. Some of them are sent again when that node
+/// leads, and once more after all nodes have restarted.
+fn retry_many_sessions(record: &mut Record, sim: &mut Simulation<Server>, count: u64) {
+    let (random, nodes) = (&mut sim.random(), sim.nodes());
+    let mut sessions = Vec::from_iter(SINGLE_USE..SINGLE_USE + count);
+    let mut retried = vec![SINGLE_USE, SINGLE_USE + count - 1];
+    random.shuffle(&mut sessions);
+    // A table with a limit loses the sessions at one end of its order, or the oldest or newest.
+    retried.extend([sessions[0], sessions[sessions.len() - 1]]);
+    retried.extend((0..count.min(12)).map(|_| *random.pick(&sessions)));
+    let request = |session: &u64| once(*session, 1, put(&session.to_string()));
+
+    record.converges(sim, [].into());
+    let away = without(&nodes, record.await_leader(sim, &nodes))[0];
+    let rest = cut_off(sim, away);
+    let commands: Vec<Request> = sessions.iter().map(request).collect();
+    send_all(sim, &rest, &commands, BURST);
+    fill_snapshot(record, sim, &rest);
+    record.converges(sim, [].into());
+
+    let majority = elect(record, sim, away);
+    let mut retry = |sim: &mut Simulation<Server>| {
+        for session in &retried {
+            record.ask(sim, &majority, request(session));
+        }
+        judge(sim);
+    };
+    retry(sim);
+    nodes.iter().for_each(|node| sim.reboot(*node));
+    retry(sim);
 }
 
 #[test]
 fn a_session_never_ends() {
     script()
-        .promise("a command takes effect once, even if it is sent again after ten minutes and 300 other sessions")
+        .promise("a command takes effect once, even if it is sent again after ten minutes, or after thousands of other sessions")
         .seeds(1)
         .check(then_settles(|record, sim, nodes| {
             record.ask(sim, nodes, once(0, 1, put("a")));
@@ -428,6 +497,9 @@ fn a_session_never_ends() {
                 record.ask(sim, nodes, once(session, 1, put("b")));
             }
             record.ask(sim, nodes, once(0, 1, put("a")));
+            judge(sim);
+
+            retry_many_sessions(record, sim, 2_100);
         }));
 }
 
@@ -439,7 +511,34 @@ fn reads_write_nothing() {
             record.carry_out(sim, nodes, put("a"));
             assert_reads_write_nothing(record, sim);
             record.ask(sim, nodes, Request::Read(String::new()));
+
+            let random = &mut other_random(sim);
+            if random.chance(0.5) {
+                keep_reading(record, sim, random);
+            }
         }));
+}
+
+/// Clients go on reading for a minute or more, mostly from the leader.
+fn keep_reading(record: &mut Record, sim: &mut Simulation<Server>, random: &mut Random) {
+    let (nodes, before) = (sim.nodes(), sim.disk_writes());
+    let leader = record.await_leader(sim, &nodes);
+    let reads = any_size(random, 10_500) as u32;
+    for _ in 0..reads {
+        if random.chance(0.1) {
+            let _ = sim.ask(*random.pick(&nodes), read(), SOON);
+        }
+        let response = sim.ask(leader, read(), SOON);
+        assert_kept!(
+            LEADER_RESPONDS,
+            matches!(response, Ok(Response::Value(_))),
+            Blame::no_progress(&[leader]) =>
+            "Expected {leader} to answer every read with a value within 500 ms; it did not."
+        );
+
+        sim.run_for(secs(65) / reads);
+        assert_nothing_written(sim, before);
+    }
 }
 
 #[test]
@@ -612,7 +711,7 @@ fn every_read_is_answered() {
         .promise(
             "the leader answers a read, even if messages are lost or more requests keep coming",
         )
-        .seeds(5)
+        .seeds(24)
         .check(|sim| {
             let (record, nodes) = (&mut Record::default(), sim.nodes());
             let leader = record.carry_out(sim, &nodes, put("a"));
@@ -635,7 +734,61 @@ fn every_read_is_answered() {
                     "each of 80 requests that arrive together",
                 );
             }
+
+            let random = &mut sim.random();
+            lose_a_few_messages(record, sim, random);
+            if random.chance(0.5) {
+                send_a_crowd(record, sim, random);
+            }
         });
+}
+
+/// The leader's messages, or the replies, are lost for a few heartbeats while a request waits.
+fn lose_a_few_messages(record: &mut Record, sim: &mut Simulation<Server>, random: &mut Random) {
+    let nodes = sim.nodes();
+    let leader = record.carry_out(sim, &nodes, put("a"));
+    sim.run_for(ms(random.within(5..35)));
+
+    let others = without(&nodes, leader);
+    if random.chance(0.5) {
+        sim.cut(&[leader], &others);
+    } else {
+        sim.cut(&others, &[leader]);
+    }
+    let request = random.pick(&[read(), read(), once(1, 1, put("b"))]).clone();
+    let reign = sim.node(leader).map(Server::status);
+    let call = sim.request(leader, request);
+    sim.run_for(ms(random.within(2..50)));
+    sim.mend();
+
+    if sim.node(leader).map(Server::status) == reign {
+        await_value(sim, leader, call, "the request");
+    }
+}
+
+/// The leader gets many reads and up to 300 commands at the same moment.
+fn send_a_crowd(record: &mut Record, sim: &mut Simulation<Server>, random: &mut Random) {
+    record.converges(sim, [].into());
+    let leader = record.await_leader(sim, &sim.nodes());
+    let mut crowd = vec![read(); any_size(random, 1_100) as usize];
+    let sessions = SINGLE_USE..SINGLE_USE + any_size(random, 300);
+    crowd.extend(sessions.map(|session| once(session, 1, cluster::put("z"))));
+    random.shuffle(&mut crowd);
+
+    let send = |request: &Request| sim.request(leader, request.clone());
+    let calls: Vec<Pending> = crowd.iter().map(send).collect();
+    let _ = sim.run_until(|sim| are_answered(sim, &calls), SOON);
+
+    let has_value = |call: &&Pending| matches!(sim.response(**call), Some(Response::Value(_)));
+    let served = calls.iter().filter(has_value).count();
+    assert_kept!(
+        LEADER_RESPONDS,
+        served == calls.len(),
+        Blame::no_progress(&[leader]) =>
+        "Expected {leader} to answer all {} requests with a value within 500 ms, because it leads \
+         a majority; it did so for {served}.",
+        calls.len()
+    );
 }
 
 #[test]
@@ -686,7 +839,10 @@ fn old_answers_are_removed() {
         .many_operations(1_000)
         .state_is_bounded_at([0, 1, 2].map(NodeId::new))
         .also_for_each_kind_of_request()
-        .check(|sim| settles(&mut Record::default(), sim));
+        .check(|sim| {
+            settles(&mut Record::default(), sim);
+            check_most_kept(sim, &sim.nodes(), 0.2);
+        });
 }
 
 #[test]
