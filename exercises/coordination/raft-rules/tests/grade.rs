@@ -29,10 +29,22 @@ fn later(log: &[Term], by: Term) -> Vec<Term> {
 
 /// The longest logs are also tried with each entry this many times, which makes more entries than a byte can count.
 const STRETCH: usize = 50;
+/// A few calls get each entry this many times, which makes more entries than a batch would hold.
+const LONG_STRETCH: usize = 700;
 
 /// The same log, with each entry so many times.
 fn stretched(log: &[Term], times: usize) -> Vec<Term> {
     Vec::from_iter((0..log.len() * times).map(|place| log[place / times]))
+}
+
+/// A log as reports show it. A long one has the length of each term: `[1; 300] + [2; 50]`.
+fn in_words(log: &[Term]) -> String {
+    if log.len() <= 20 {
+        return format!("{log:?}");
+    }
+    let terms = log.chunk_by(|one, next| one == next);
+    let parts = Vec::from_iter(terms.map(|term| format!("[{}; {}]", term[0], term.len())));
+    parts.join(" + ")
 }
 
 /// The entry at this index of a log. Index 0 is what comes before the first entry.
@@ -169,7 +181,8 @@ impl fmt::Display for Message {
             entries,
             ..
         } = self;
-        write!(f, "`append(&mut {log:?}, {previous:?}, &{entries:?})`")
+        let (log, entries) = (in_words(log), in_words(entries));
+        write!(f, "`append(&mut {log}, {previous:?}, &{entries})`")
     }
 }
 
@@ -188,11 +201,18 @@ fn messages(stored: &[Stored]) -> Vec<Message> {
     }
     let shared = shared(&leader, &log);
     let mut messages = Vec::new();
-    let long = (stored.len() >= 8).then_some((0, STRETCH));
+    let long = [(0, STRETCH), (0, LONG_STRETCH)];
+    let long = long.into_iter().filter(|_| stored.len() >= 8);
     for (by, times) in LATER.map(|by| (by, 1)).into_iter().chain(long) {
         let [leader, log] = [&leader, &log].map(|log| stretched(&later(log, by), times));
         for first in (0..=leader.len()).step_by(times) {
-            for end in (first..=leader.len()).step_by(times) {
+            // The longest logs get only the messages that reach the end of the leader's log.
+            let shortest = if times == LONG_STRETCH {
+                leader.len()
+            } else {
+                first
+            };
+            for end in (shortest..=leader.len()).step_by(times) {
                 messages.push(Message {
                     log: log.clone(),
                     previous: entry(&leader, first),
@@ -227,7 +247,8 @@ fn a_follower_refuses_entries_after_a_gap() {
                 }
                 assert!(
                     message.fits || log == message.log,
-                    "Expected {message} to refuse the entries and leave the log as it was; it is now {log:?}."
+                    "Expected {message} to refuse the entries and leave the log as it was; it is now {}.",
+                    in_words(&log)
                 );
             }
         });
@@ -251,12 +272,13 @@ fn a_followers_log_changes_only_where_it_differs() {
                 let (_, actual) = message.arrive();
                 let what = || match expected == *log {
                     true => "leave the log as it is".to_owned(),
-                    false => format!("make the log {expected:?}"),
+                    false => format!("make the log {}", in_words(&expected)),
                 };
                 assert!(
                     actual == expected,
-                    "Expected {message} to {}; it made it {actual:?}.",
-                    what()
+                    "Expected {message} to {}; it made it {}.",
+                    what(),
+                    in_words(&actual)
                 );
             }
         });
@@ -331,8 +353,10 @@ fn an_old_entry_is_committed_only_with_a_new_one() {
             assert_committed(&log, newest.max(1), &stored);
         }
         if log.len() >= 6 {
-            let stored = Vec::from_iter(stored.iter().map(|has| has * STRETCH));
-            assert_committed(&stretched(&log, STRETCH), last(&log).term, &stored);
+            for times in [STRETCH, LONG_STRETCH] {
+                let stored = Vec::from_iter(stored.iter().map(|has| has * times));
+                assert_committed(&stretched(&log, times), last(&log).term, &stored);
+            }
         }
     });
 }
@@ -362,7 +386,13 @@ fn assert_committed(log: &[Term], term: Term, stored: &[usize]) {
     let now = (1..=log.len()).rev().find(counts).unwrap_or(0);
     // The leader can have learned from others that old entries are committed. For its own, it has counted the copies.
     let possible = |before: &usize| *before <= now || log[before - 1] < term;
-    for before in (0..=log.len()).filter(possible) {
+    // A call may take as many steps as the log has entries, so the longest logs get few calls.
+    let step = if log.len() < LONG_STRETCH {
+        1
+    } else {
+        LONG_STRETCH
+    };
+    for before in (0..=log.len()).step_by(step).filter(possible) {
         let expected = now.max(before);
         let actual = committed(log, term, before, stored);
         if actual == expected {
@@ -383,8 +413,9 @@ fn assert_committed(log: &[Term], term: Term, stored: &[usize]) {
             )
         };
         panic!(
-            "Expected `committed(&{log:?}, {term}, {before}, &{stored:?})` to return {expected}, because {reason}; it \
-             returned {actual}."
+            "Expected `committed(&{}, {term}, {before}, &{stored:?})` to return {expected}, because {reason}; it \
+             returned {actual}.",
+            in_words(log)
         );
     }
 }
