@@ -7,7 +7,7 @@ use rolling_upgrade::api::Response::{Done, Enabled, Price, Rejected, Restarted};
 use rolling_upgrade::api::{ANSWER_WITHIN, BACKUPS, Machine, PRIMARY, Request, Response};
 use simulator::history::{CallRecord, History};
 use simulator::{Blame, Deadline, Faults, Generator, NodeId, Simulation, Specification, Time};
-use simulator::{assert_kept, ms, specification};
+use simulator::{Pending, Random, assert_kept, ms, specification};
 
 type Server = Machine<Version2>;
 type Call = CallRecord<Request, Response>;
@@ -142,6 +142,67 @@ fn recover_and_reboot(sim: &mut Simulation<Server>) {
     sim.recover();
 }
 
+/// Calls wait until a backup is upgraded or reachable. Either there are many of them, or other
+/// requests keep coming afterward.
+fn calls_wait_for_a_backup(sim: &mut Simulation<Server>, random: &mut Random) {
+    let is_old =
+        |sim: &Simulation<Server>, node| sim.node(node).is_some_and(|server| server.version == 1);
+    let mut backups = BACKUPS;
+    random.shuffle(&mut backups);
+    backups.sort_by_key(|backup| is_old(sim, *backup));
+    let [ready, late] = backups;
+    for node in [PRIMARY, ready] {
+        if is_old(sim, node) {
+            sim.request(node, Install(2));
+            sim.run_for(ms(5));
+        }
+    }
+
+    // A backup that runs version 1 holds up only `Enable`.
+    let waiting = *random.pick(&[Enable, Enable, Set(7, Usd)]);
+    if waiting != Enable || !is_old(sim, late) {
+        match random.below(3) {
+            0 => sim.crash_losing_unsynced(late),
+            1 => sim.cut(&[late], &[PRIMARY]),
+            _ => sim.isolate(late),
+        }
+    }
+    let is_crowd = random.chance(0.2);
+    let earlier = if is_crowd { [40, 130] } else { [0, 1] };
+    for _ in 0..*random.pick(&earlier) {
+        sim.request(PRIMARY, waiting);
+    }
+    let last = sim.request(PRIMARY, waiting);
+
+    sim.run_for(ms(5 + random.below(100)));
+    sim.heal();
+    if is_old(sim, late) {
+        sim.request(late, Install(2));
+    }
+    if !is_crowd {
+        keep_calling_until_answered(sim, random, last);
+    }
+    sim.recover();
+}
+
+/// Repeats one request at a steady pace, until `call` is answered or overdue.
+fn keep_calling_until_answered(sim: &mut Simulation<Server>, random: &mut Random, call: Pending) {
+    let gap = ms(*random.pick(&[3, 3, 9, 45, 90, 400]));
+    let (node, request) = *random.pick(&[
+        (PRIMARY, Set(8, Usd)),
+        (PRIMARY, Set(8, Usd)),
+        (PRIMARY, Set(8, Eur)),
+        (PRIMARY, Enable),
+        (PRIMARY, Get),
+        (BACKUPS[0], Get),
+    ]);
+    let due = sim.now() + ANSWER_WITHIN;
+    while sim.response(call).is_none() && sim.now() <= due {
+        sim.request(node, request);
+        sim.run_for(gap);
+    }
+}
+
 #[test]
 fn an_upgrade_with_downtime_works() {
     contract().scenario().check(|sim| {
@@ -182,5 +243,11 @@ fn currencies_are_enabled_safely() {
 #[test]
 fn the_upgrade_is_safe_whatever_goes_wrong() {
     let scenario = contract().standard().operations(4, 30);
-    scenario.seeds(1_600).check(recover_and_reboot);
+    scenario.seeds(1_600).check(|sim| {
+        recover_and_reboot(sim);
+        let mut random = sim.random();
+        if random.chance(0.07) {
+            calls_wait_for_a_backup(sim, &mut random);
+        }
+    });
 }
