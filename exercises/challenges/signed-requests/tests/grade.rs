@@ -10,12 +10,14 @@ use signed_requests::api::*;
 use signed_requests::{Bank, Shop};
 use simulator::history::CallRecord;
 use simulator::{AnyNode, Blame, Deadline, Faults, Generator, NodeId, Simulation, Specification};
-use simulator::{Workload, broken, ms, secs, specification};
+use simulator::{Random, Workload, broken, ms, secs, specification};
 
 type Machine = AnyNode<Message, Request, Response>;
 type Call = CallRecord<Request, Response>;
 
 const KEYS: [Key; 4] = [FIRST_KEY, 0, 2, 3];
+/// The most refunds that the shop seals in one second.
+const MAX_RATE: u64 = 200;
 
 fn contract() -> Specification<Machine> {
     let deadline = Deadline::new("requests are answered immediately", ms(0)).despite_faults();
@@ -28,7 +30,7 @@ fn contract() -> Specification<Machine> {
         .names(&["shop", "attacker", "bank"])
         .requests(|g| request(g, 0.0))
         .max_requests(200)
-        .max_rate(200, secs(1), |it| matches!(it, Seal { .. }))
+        .max_rate(MAX_RATE as usize, secs(1), |it| matches!(it, Seal { .. }))
         .faults(crashes().skew(MAX_SKEW))
         .safety(responses_are_right)
         .deadline(deadline.only(|it| !matches!(it, Deliver(..))))
@@ -94,6 +96,95 @@ fn steady_refunds(w: &mut Workload<Request>, gaps: &[Duration]) {
     }
 }
 
+/// The attacker delivers some envelopes, and withholds many in a row. Then it delivers the newest
+/// one, followed by the other fresh ones and a few older ones, in any order.
+///
+/// The ids count up from `first`. Returns the next unused one.
+fn withheld_refunds(w: &mut Workload<Request>, first: u64) -> u64 {
+    let delivered = *w.random().pick(&[10, 70, MAX_RATE]);
+    // A window of recent envelopes is most likely to fail if it jumps by about its own size.
+    let window = 32 << w.random().below(7);
+    let excess = [0, 1, 2, w.random().below(40), w.random().below(MAX_RATE)];
+    let end = first + delivered + window - 1 + *w.random().pick(&excess);
+    let deliver = |w: &mut Workload<Request>, id: u64| {
+        w.ask(1 + id as usize % 16, ATTACKER, Deliver(id, Intact));
+    };
+
+    for id in first..end {
+        // The last burst is a full one, so that as many envelopes as possible are fresh.
+        if id == first || (end - id).is_multiple_of(MAX_RATE) {
+            w.wait(secs(1));
+        }
+        w.ask(0, SHOP, Seal { id, amount: 5 });
+        if id < first + delivered {
+            w.wait(ms(2));
+            deliver(w, id);
+        }
+    }
+
+    let mut late = Vec::from_iter(end.saturating_sub(MAX_RATE)..end);
+    late.extend((0..30).map(|_| w.random().below(first + delivered)));
+    late.extend((0..30).map(|_| w.random().below(end)));
+    w.random().shuffle(&mut late);
+    w.wait(ms(2));
+    for id in [end - 1].into_iter().chain(late) {
+        deliver(w, id);
+    }
+    end
+}
+
+/// One side collects more and more keys, while the other holds one at a time.
+fn many_keys(sim: &mut Simulation<Machine>, random: &mut Random) {
+    let [collector, other] = *random.pick(&[[SHOP, BANK], [BANK, SHOP]]);
+    // With the last two, keys differ only in their high bits, or count down past zero.
+    let stride = *random.pick(&[1, 1 << 32, u64::MAX]);
+    let key = |index: u64| stride.wrapping_mul(index).wrapping_add(4);
+    let send = |sim: &mut Simulation<Machine>, node, request| {
+        sim.request(node, request);
+        sim.run_for(ms(3));
+    };
+
+    // Earlier refunds must not count toward the rate.
+    sim.run_for(secs(1));
+    for key in KEYS {
+        send(sim, other, Retire(key));
+    }
+
+    let (mut added, mut id) = (0, 100_000);
+    for count in [2, 5, 9, 17, 33, 130] {
+        for index in added..count {
+            send(sim, collector, AddKey(key(index)));
+        }
+        added = count;
+
+        // The oldest key, the newest, any other, and one that the collector has yet to get.
+        for index in [0, count - 1, random.below(count), count] {
+            id += 1;
+            send(sim, other, AddKey(key(index)));
+            send(sim, SHOP, Seal { id, amount: 5 });
+            send(sim, ATTACKER, Deliver(id, Intact));
+            send(sim, other, Retire(key(index)));
+        }
+        sim.check_promises();
+        if random.chance(0.3) {
+            sim.reboot(collector);
+        }
+    }
+}
+
+/// The operator's calls, for every key that either side may have held.
+type KeyChanges<'a> = BTreeMap<Key, Vec<&'a Call>>;
+
+fn key_changes<'a>(calls: impl Iterator<Item = &'a Call>) -> KeyChanges<'a> {
+    let mut changes = KeyChanges::from([(FIRST_KEY, Vec::new())]);
+    for call in calls {
+        if let AddKey(key) | Retire(key) = call.request {
+            changes.entry(key).or_default().push(call);
+        }
+    }
+    changes
+}
+
 /// Returns whether a node held a key throughout a call, or `None` if a race or a crash hides that.
 fn holds(changes: &[&Call], node: NodeId, key: Key, call: &Call) -> Option<bool> {
     let is_relevant =
@@ -109,8 +200,7 @@ fn holds(changes: &[&Call], node: NodeId, key: Key, call: &Call) -> Option<bool>
 
 fn responses_are_right(sim: &Simulation<Machine>) {
     let history = sim.history_by_arrival();
-    let is_change = |it: &&Call| matches!(it.request, AddKey(_) | Retire(_));
-    let changes = Vec::from_iter(history.calls().filter(is_change));
+    let changes = key_changes(history.calls());
     let attacker = sim.node(ATTACKER).and_then(AnyNode::get::<Attacker>);
     // For each id, the `Seal` and then the deliveries that the bank could accept.
     let mut refunds = BTreeMap::<u64, Vec<&Call>>::new();
@@ -134,13 +224,20 @@ fn responses_are_right(sim: &Simulation<Machine>) {
     }
 }
 
-fn judge(sim: &Simulation<Machine>, changes: &[&Call], earlier: &[&Call], call: &Call, edit: Edit) {
+fn judge(
+    sim: &Simulation<Machine>,
+    changes: &KeyChanges,
+    earlier: &[&Call],
+    call: &Call,
+    edit: Edit,
+) {
     let Some((&response, at)) = call.outcome.response().zip(call.outcome.answered_at()) else {
         return;
     };
     let (seal, age) = (earlier[0], call.called.since(earlier[0].called) + ms(1));
     let sides = [(SHOP, seal), (BANK, call)];
-    let keys = KEYS.map(|key| sides.map(|(node, call)| holds(changes, node, key, call)));
+    let held = |key: Key, changes| sides.map(|(node, call)| holds(changes, node, key, call));
+    let keys = Vec::from_iter(changes.iter().map(|(key, changes)| held(*key, changes)));
     let lacks_key = keys.iter().all(|it| it.contains(&Some(false)));
     let first = |response| earlier.iter().find(|it| it.outcome.response() == response);
     let paid = first(Some(&Accepted));
@@ -203,7 +300,13 @@ fn keys_rotate_without_downtime() {
         .requests(|g| request(g, 0.5))
         .standard()
         .extended_search(6_000_000);
-    scenario.operations(1, 40).check(Simulation::recover);
+    scenario.operations(1, 40).check(|sim| {
+        sim.recover();
+        let mut random = sim.random();
+        if random.chance(0.015) {
+            many_keys(sim, &mut random);
+        }
+    });
 }
 
 #[test]
@@ -211,13 +314,21 @@ fn envelopes_of_any_age_are_handled() {
     let gaps = [3, 30, 110, 330, 990, 1_100, 5_000, 20_000].map(ms);
     contract()
         .scenario()
-        .workload(move |w| steady_refunds(w, &gaps))
+        .workload(move |w| {
+            if w.size() != 40 {
+                return steady_refunds(w, &gaps);
+            }
+            let sealed = withheld_refunds(w, 0);
+            if w.random().chance(0.3) {
+                withheld_refunds(w, sealed);
+            }
+        })
         .faults(crashes().skew(MAX_SKEW).never_longer())
         .operations(1, 40)
         .many_operations(700)
         .spacing(ms(2))
         .schedules(100)
-        .seeds(1_000)
+        .seeds(1_025)
         .check(reboot_and_replay);
 }
 
