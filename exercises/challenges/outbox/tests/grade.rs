@@ -6,9 +6,12 @@ use outbox::api::Request::{Order, Orders, Shipped};
 use outbox::api::*;
 use outbox::{Shop, Warehouse};
 use simulator::{AnyNode, Blame, Deadline, Faults, NodeId, Simulation, Specification};
-use simulator::{assert_kept, broken, ms, specification};
+use simulator::{Random, assert_kept, broken, ms, specification};
 
 type Machine = AnyNode<Message, Request, Response>;
+
+/// The most orders in a run.
+const MAX_ORDERS: usize = 100;
 
 fn machine(id: NodeId) -> Machine {
     match id {
@@ -26,7 +29,8 @@ fn shop_contract() -> Specification<Machine> {
         .names(&["shop", "broker", "warehouse"])
         .requests(|g| (g.node() == SHOP).then(|| Order(g.unique())))
         .reads(|g| (g.node() == SHOP).then_some(Orders))
-        .max_requests(100)
+        .max_requests(MAX_ORDERS)
+        .assuming(|sim| orders_placed(sim) <= MAX_ORDERS)
         .faults(with_crashes(unreliable_network()))
         .deadline(orders.only(|it| matches!(it, Order(_))).despite_faults())
         .deadline(lists.only(|it| !matches!(it, Order(_))).despite_faults())
@@ -39,6 +43,13 @@ fn contract() -> Specification<Machine> {
     shop_contract()
         .reads(|g| [Some(Orders), None, Some(Shipped)][g.node().index()])
         .eventually(DELIVER_WITHIN, everything_has_shipped)
+}
+
+fn orders_placed(sim: &Simulation<Machine>) -> usize {
+    let requests = sim.calls().map(|(_, request, _)| request);
+    requests
+        .filter(|request| matches!(request, Order(_)))
+        .count()
 }
 
 fn unreliable_network() -> Faults {
@@ -148,6 +159,46 @@ fn recover_and_stay_idle(sim: &mut Simulation<Machine>) {
         "Expected no more events; the broker received one at {}.", sim.now());
 }
 
+/// An order meets a brief fault. From the end of that fault, other requests keep coming.
+fn an_order_ships_amid_steady_traffic(sim: &mut Simulation<Machine>, random: &mut Random) {
+    const ID: u64 = 100_000;
+    let spare = MAX_ORDERS.saturating_sub(orders_placed(sim) + 1) as u32;
+    if spare < 2 {
+        return;
+    }
+
+    let node = *random.pick(&[SHOP, SHOP, WAREHOUSE]);
+    sim.isolate(node);
+    sim.request(SHOP, Order(ID));
+    sim.run_for(ACCEPT_WITHIN + ms(1 + random.below(100)));
+    if random.chance(0.2) {
+        sim.reboot(node);
+    }
+    sim.mend();
+
+    let kind = *random.pick(&[Order(ID), Orders, Shipped]);
+    let mut gap = ms(*random.pick(&[2, 2, 9, 45, 200]));
+    if kind == Order(ID) {
+        // The remaining orders must last until the deadline.
+        gap = gap.max(DELIVER_WITHIN / (spare - 1));
+    }
+    let is_consumed = |broker: &Broker| {
+        broker.received.contains(&ID) && broker.log.iter().all(|event| event.order != ID)
+    };
+    let (due, mut id) = (sim.now() + DELIVER_WITHIN, ID);
+    while !is_consumed(broker(sim)) && sim.now() <= due {
+        id += 1;
+        match kind {
+            Order(_) => sim.request(SHOP, Order(id)),
+            Orders => sim.request(SHOP, Orders),
+            Shipped => sim.request(WAREHOUSE, Shipped),
+        };
+        sim.run_for(gap);
+    }
+    list(sim, WAREHOUSE, Shipped);
+    sim.recover();
+}
+
 #[test]
 fn orders_ship_on_a_quiet_day() {
     let scenario = contract().faults(Faults::none()).standard();
@@ -185,5 +236,8 @@ fn orders_ship_once_whatever_goes_wrong() {
         sim.run_for(ms(random.below(latest)));
         sim.reboot(WAREHOUSE);
         recover_and_stay_idle(sim);
+        if random.chance(0.1) {
+            an_order_ships_amid_steady_traffic(sim, &mut random);
+        }
     });
 }
