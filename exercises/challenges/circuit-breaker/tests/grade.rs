@@ -39,6 +39,12 @@ enum Step {
     Timed { window: u64, wait: u64, probes: u32 },
     /// This many microseconds pass.
     PassMicros(u64),
+    /// This many calls come in, and a microsecond passes after each. Those that are let through
+    /// succeed at once.
+    Crowd(u32),
+    /// This many times, enough calls fail to open a new breaker, the wait passes, and the probes
+    /// succeed.
+    Recoveries(u32),
 }
 
 /// The noun that goes with this number.
@@ -103,6 +109,10 @@ impl fmt::Debug for Step {
                 "nothing happens for {}",
                 in_words(Duration::from_micros(time))
             ),
+            Step::Crowd(count) => {
+                write!(f, "{count} calls that would succeed, one per microsecond")
+            }
+            Step::Recoveries(count) => write!(f, "the server fails and recovers {count} times"),
         }
     }
 }
@@ -110,9 +120,35 @@ impl fmt::Debug for Step {
 /// The state that the breaker must be in, by the contract.
 #[derive(Debug)]
 enum State {
-    Closed(Vec<(Time, Outcome)>),
+    Closed(Window),
     Open { since: Time },
     HalfOpen { tried: u32, succeeded: u32 },
+}
+
+/// The calls that a closed breaker counts.
+#[derive(Debug, Default)]
+struct Window {
+    ended: VecDeque<(Time, Outcome)>,
+    failed: u32,
+}
+
+impl Window {
+    /// Adds a result, and drops those that are `length` old.
+    fn add(&mut self, now: Time, outcome: Outcome, length: Duration) {
+        self.ended.push_back((now, outcome));
+        self.failed += u32::from(outcome == Outcome::Failed);
+        while let Some(&(at, oldest)) = self.ended.front()
+            && now - at >= length
+        {
+            self.ended.pop_front();
+            self.failed -= u32::from(oldest == Outcome::Failed);
+        }
+    }
+
+    /// How many calls there are, and how many of them failed.
+    fn count(&self) -> (u32, u32) {
+        (self.ended.len() as u32, self.failed)
+    }
 }
 
 /// A breaker, and the suite's own record of it.
@@ -132,7 +168,7 @@ impl Client {
         Client {
             policy,
             breaker: Breaker::new(policy),
-            state: State::Closed(Vec::new()),
+            state: State::Closed(Window::default()),
             changes: 0,
             now: Time::ZERO,
             in_flight: VecDeque::new(),
@@ -193,6 +229,19 @@ impl Client {
                 });
             }
             Step::PassMicros(time) => self.now = self.now + Duration::from_micros(time),
+            Step::Crowd(count) => {
+                for _ in 0..count {
+                    self.call(Outcome::Succeeded);
+                    self.take(Step::PassMicros(1));
+                }
+            }
+            Step::Recoveries(count) => {
+                for _ in 0..count {
+                    self.take(Step::Fail(self.policy.fewest));
+                    self.now = self.now + self.policy.wait;
+                    self.take(Step::Succeed(self.policy.probes));
+                }
+            }
         }
     }
 
@@ -276,9 +325,8 @@ impl Client {
         }
         match (&mut self.state, outcome) {
             (State::Closed(ended), _) => {
-                ended.push((now, outcome));
-                ended.retain(|(at, _)| now - *at < policy.window);
-                let (calls, failed) = count(ended);
+                ended.add(now, outcome, policy.window);
+                let (calls, failed) = ended.count();
                 if outcome == Outcome::Failed
                     && calls >= policy.fewest
                     && failed * 100 >= calls * policy.percent
@@ -290,7 +338,7 @@ impl Client {
             (State::HalfOpen { succeeded, .. }, Outcome::Succeeded) => {
                 *succeeded += 1;
                 if *succeeded == policy.probes {
-                    self.change(State::Closed(Vec::new()));
+                    self.change(State::Closed(Window::default()));
                 }
             }
             (State::Open { .. }, _) => {}
@@ -301,7 +349,7 @@ impl Client {
     fn in_short(&self) -> String {
         match &self.state {
             State::Closed(ended) => {
-                let (calls, failed) = count(ended);
+                let (calls, failed) = ended.count();
                 format!("closed, {failed} of {calls} failed")
             }
             State::Open { since } => format!("open since {since}"),
@@ -315,7 +363,7 @@ impl Client {
     fn told(&self) -> String {
         match &self.state {
             State::Closed(ended) => {
-                let (count, failed) = count(ended);
+                let (count, failed) = ended.count();
                 format!(
                     "is closed (it last counted {count} {}, {failed} failed)",
                     calls(count)
@@ -347,14 +395,6 @@ fn in_full(policy: Policy) -> String {
     format!(
         "Policy: window {window}, fewest {fewest}, percent {percent}, wait {wait}, probes {probes}"
     )
-}
-
-/// How many calls there are, and how many of them failed.
-fn count(ended: &[(Time, Outcome)]) -> (u32, u32) {
-    let failed = ended
-        .iter()
-        .filter(|(_, outcome)| *outcome == Outcome::Failed);
-    (ended.len() as u32, failed.count() as u32)
 }
 
 fn policies() -> [Policy; 4] {
@@ -467,6 +507,54 @@ fn any_policy(random: &mut Random, steps: &mut Vec<Step>) {
     );
 }
 
+/// Like [`any_window`]. Some lists go on with thousands of calls in one window, of which none, some
+/// or all are too old when the failures begin.
+fn any_window_or_a_crowd(random: &mut Random, steps: &mut Vec<Step>) {
+    any_window(random, steps);
+    if !random.chance(0.12) {
+        return;
+    }
+
+    let calls = *random.pick(&[300, 1_100, 2_100, 4_200]);
+    let (window, wait, probes) = (100_000, 3_600_000_000, 1);
+    let pause = *random.pick(&[0, 0, window - u64::from(calls / 2), window]);
+    let (fewest, percent) = (*random.pick(&[1, calls]), 1 + random.below(3) as u32);
+    steps.extend([
+        Step::Timed {
+            window,
+            wait,
+            probes,
+        },
+        Step::New { fewest, percent },
+        Step::Crowd(calls),
+        Step::PassMicros(pause),
+        Step::Fail(calls / 25),
+    ]);
+}
+
+/// Like [`any_policy`]. Some lists go on with a call that outlasts many outages. A small counter of
+/// state changes is then back at the value that it had when the call began.
+fn any_policy_or_many_outages(random: &mut Random, steps: &mut Vec<Step>) {
+    any_policy(random, steps);
+    if !random.chance(0.05) {
+        return;
+    }
+
+    let (window, wait, probes) = (100_000, 50_000, 1);
+    let (fewest, percent) = (1, 100);
+    steps.extend([
+        Step::Timed {
+            window,
+            wait,
+            probes,
+        },
+        Step::New { fewest, percent },
+        Step::Begin(1),
+        Step::Recoveries(*random.pick(&[4, 16, 100, 255, 256, 256, 1_024])),
+        Step::OldestEnds(Outcome::Failed),
+    ]);
+}
+
 fn outcome(random: &mut Random) -> Outcome {
     *random.pick(&[Outcome::Succeeded, Outcome::Failed])
 }
@@ -525,7 +613,7 @@ fn old_results_do_not_count() {
         wait: ms(3_600_000),
         ..policy
     };
-    let (cases, run) = clients(step, any_window, for_good);
+    let (cases, run) = clients(step, any_window_or_a_crowd, for_good);
     cases
         .promise("the result of a call counts until it is as old as the window, and no longer")
         .check(run);
@@ -569,7 +657,7 @@ fn calls_in_flight_during_a_state_change_do_not_count() {
         5 | 6 => Step::OldestEnds(outcome(random)),
         _ => Step::NewestEnds(outcome(random)),
     };
-    let (cases, run) = clients(step, any_policy, |policy| policy);
+    let (cases, run) = clients(step, any_policy_or_many_outages, |policy| policy);
     cases
         .promise("a result counts only if the breaker has not changed state since it let the call through")
         .steps(1, 30)
