@@ -111,6 +111,15 @@ fn impatient_travelers(w: &mut Workload<Request>) {
     }
 }
 
+/// Only the number of trips is limited. Many more calls than that can wait for them.
+fn many_calls_wait_at_once(sim: &mut Sim, random: &mut Random) {
+    let trips = *random.pick(&[1, MAX_TRIPS as u64]);
+    for call in 0..*random.pick(&[150, 1_100]) {
+        sim.request(AGENCY, Request::Book(1_000 + call % trips));
+    }
+    sim.await_answers();
+}
+
 /// Books a trip that a service may refuse.
 fn book(sim: &mut Sim, random: &mut Random, trip: u64) {
     if random.chance(0.4) {
@@ -186,7 +195,13 @@ fn a_trip_is_booked() {
         .operations(1, 5)
         .spacing(ms(4))
         .seeds(120)
-        .check(Sim::recover);
+        .check(|sim| {
+            sim.recover();
+            let random = &mut sim.random();
+            if random.chance(0.1) {
+                many_calls_wait_at_once(sim, random);
+            }
+        });
 }
 
 #[test]
@@ -421,9 +436,21 @@ fn a_result_never_expires() {
             sim.run_for(secs(70));
             if random.chance(0.3) {
                 sim.crash_losing_unsynced(AGENCY);
+            } else if random.chance(0.2) {
+                many_trips_are_booked(sim);
             }
             ask_without_the_airline_and_the_hotel(sim, 1..3);
         }));
+}
+
+/// Books more than a thousand trips, as many at a time as the contract allows.
+fn many_trips_are_booked(sim: &mut Sim) {
+    for first in (100..1_200).step_by(MAX_TRIPS) {
+        for trip in (first..).take(MAX_TRIPS) {
+            sim.request(AGENCY, Request::Book(trip));
+        }
+        sim.run_for(LIMIT);
+    }
 }
 
 /// Neither earlier outages nor other trips may use up a trip's patience.
