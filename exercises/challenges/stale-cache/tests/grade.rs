@@ -423,6 +423,21 @@ fn a_get_is_overtaken(sim: &mut Sim, meanwhile: impl Fn(&mut Sim, &mut Random, N
     sim.recover();
 }
 
+/// More than a thousand other items get a new price, a few hundred at a time.
+fn many_prices_change(sim: &mut Sim, web: NodeId) {
+    const BATCH: usize = 275;
+    for first in (100..1_200).step_by(BATCH) {
+        for item in (first..).take(BATCH) {
+            sim.request(web, put(item, 50));
+        }
+        sim.run_for(FAST);
+        // A design may make `Put`s wait for the paused web server, and their retries would pile up.
+        if sim.waiting().len() >= BATCH {
+            return;
+        }
+    }
+}
+
 #[test]
 fn prices_are_right_on_a_quiet_day() {
     // Hundreds of calls can be in progress at once, but only two for each item.
@@ -483,7 +498,7 @@ fn a_slow_network_brings_no_old_price_back() {
 fn a_paused_web_server_brings_no_old_price_back() {
     shop("once a Put is answered, no Get returns an older price, however long a web server is paused")
         .workload(|_| {})
-        .seeds(400)
+        .seeds(520)
         .check(|sim| {
             a_get_is_overtaken(sim, |sim, random, other| {
                 let is_idle = sim.waiting().len() <= 1;
@@ -493,12 +508,7 @@ fn a_paused_web_server_brings_no_old_price_back() {
                     16..24 => sim.run_for(ms(random.below(1_000))),
                     24..34 => sim.run_for(ms(random.below(4_000))),
                     34 if is_idle => sim.run_for(secs(4_000)),
-                    35 if is_idle => {
-                        for item in 100..400 {
-                            sim.request(other, put(item, 50));
-                        }
-                        sim.run_for(FAST);
-                    }
+                    35 | 36 if is_idle => many_prices_change(sim, other),
                     _ => sim.run_for(secs(20)),
                 }
             });
