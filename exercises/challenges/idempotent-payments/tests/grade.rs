@@ -377,10 +377,16 @@ fn every_payment_is_answered() {
     payments("on a working network, every payment is answered, and Find returns its outcome")
         .workload(few_keys(2, 3, 0.1))
         .operations(1, 16)
-        .many_operations(300)
+        .many_operations(MAX_REQUESTS)
         .seeds(150)
         .witness("a payment was made", was_paid)
-        .check(Sim::recover);
+        .check(|sim| {
+            sim.recover();
+            let random = &mut sim.random();
+            if random.chance(0.08) {
+                many_calls_wait_for_few_payments(sim, random);
+            }
+        });
 }
 
 #[test]
@@ -486,11 +492,17 @@ fn known_outcomes_are_returned_even_if_the_bank_is_unreachable() {
             sim.heal();
             // The service must never forget a key. But if a service is never idle, simulating a long time is slow. So a few
             // runs wait for more than a day, some for more than a minute, and the rest not at all.
-            sim.run_for(secs(match sim.history().answered().count() {
-                1 => 100,
-                0..=6 => 0,
-                _ => 100_000,
-            }));
+            match sim.history().answered().count() {
+                1 => sim.run_for(secs(100)),
+                0..=6 => sim.run_for(Duration::ZERO),
+                _ => {
+                    sim.run_for(secs(100_000));
+                    // A paused service is idle, so another week costs nothing.
+                    sim.pause(SERVICE);
+                    sim.run_for(secs(700_000));
+                    sim.resume(SERVICE);
+                }
+            }
             ask_without_the_bank(sim);
             sim.reboot(SERVICE);
             ask_without_the_bank(sim);
@@ -537,6 +549,20 @@ fn waiting_clients_are_answered_soon_after_a_bank_outage() {
         }
         the_books_agree(sim);
     });
+}
+
+/// Clients repeat a few payments, or ask about them, hundreds of times at the same moment.
+fn many_calls_wait_for_few_payments(sim: &mut Sim, random: &mut Random) {
+    let (calls, keys) = (*random.pick(&[70, 300, 1_100]), *random.pick(&[1, 3]));
+    let requests = (0..calls).map(|number| {
+        let key = 5_000 + number % keys;
+        if number >= keys && random.chance(0.3) {
+            find(key)
+        } else {
+            pay(key, payment(key, LITTLE))
+        }
+    });
+    all_are_answered_after(sim, requests, Duration::ZERO);
 }
 
 #[test]
