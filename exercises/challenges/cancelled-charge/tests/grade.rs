@@ -1,14 +1,20 @@
 //! How cancelled-charge is graded. The suite sees requests, responses and the bank's records.
 
+use std::ops::Range;
+use std::time::Duration;
+
 use cancelled_charge::Wallet;
 use cancelled_charge::api::Request::{Balance, Pay, TopUp};
 use cancelled_charge::api::bank::{Bank, Message};
 use cancelled_charge::api::{executor::Executor, *};
 use simulator::{AnyNode, Blame, Deadline, Faults, NodeId, Simulation, Specification, Time};
-use simulator::{assert_kept, ms, secs, specification};
+use simulator::{Random, assert_kept, ms, secs, specification};
 
 type Machine = AnyNode<Message, Request, Response>;
 type Call = simulator::history::CallRecord<Request, Response>;
+
+/// The most payments in a run.
+const MAX_PAYMENTS: u64 = 40;
 
 fn machine(node: NodeId) -> Machine {
     let decide = |id| [Decision::Paid, Decision::Declined][usize::from(id % 3 == 0)];
@@ -161,6 +167,43 @@ fn recover_and_spend_the_rest(sim: &mut Simulation<Machine>) {
     }
 }
 
+/// Makes payments of 2 while the bank is unreachable, up to `at_once` at a time.
+fn pay_in_vain(sim: &mut Simulation<Machine>, ids: Range<u64>, at_once: usize, silence: Duration) {
+    for batch in Vec::from_iter(ids).chunks(at_once) {
+        for &id in batch {
+            sim.request(WALLET, Pay { id, amount: 2 });
+        }
+        sim.await_answers();
+    }
+    sim.run_for(silence);
+}
+
+/// All or most of a run's payments are pending at once. While the wallet settles them, other
+/// requests may keep coming.
+fn a_backlog_is_settled(sim: &mut Simulation<Machine>, random: &mut Random, most: u64) {
+    // The first id decides which of the payments the bank declines.
+    let first = 4 + random.below(3);
+    let count = *random.pick(&[3, most, most]);
+    let [from, to] = *random.pick(&[[BANK, WALLET], [WALLET, BANK]]);
+    sim.cut(&[from], &[to]);
+    let at_once = *random.pick(&[1, 6]);
+    pay_in_vain(sim, first..first + count, at_once, ms(random.below(2_000)));
+
+    if random.chance(0.6) {
+        sim.mend();
+        let request = *random.pick(&[Balance, TopUp(1)]);
+        let gap = ms(*random.pick(&[9, 24, 90, 450]));
+        let settled = sim.now() + SETTLE_WITHIN;
+        while sim.now() <= settled {
+            sim.request(WALLET, request);
+            sim.run_for(gap);
+        }
+        sim.request(WALLET, Balance);
+        sim.await_answers();
+    }
+    sim.recover();
+}
+
 #[test]
 fn payments_work_one_at_a_time() {
     let scenario = contract().clients(1).standard();
@@ -183,16 +226,21 @@ fn the_network_is_unreliable() {
 
 #[test]
 fn the_bank_is_silent_for_a_long_time() {
-    contract().scenario().check(|sim| {
-        for (ids, seconds) in [(1..=1, 1), (2..=3, 300), (4..=36, 2)] {
+    let scenario = contract().scenario().workload(|_| ()).without_witnesses();
+    let scenario = scenario.schedules(0).seeds(48).simplest_failure();
+    scenario.check(|sim| {
+        let mut random = sim.random();
+        if random.chance(0.7) {
+            return a_backlog_is_settled(sim, &mut random, MAX_PAYMENTS);
+        }
+
+        for (ids, seconds) in [(1..2, 1), (2..4, 300)] {
             sim.cut(&[BANK], &[WALLET]);
-            for id in ids {
-                sim.request(WALLET, Pay { id, amount: 2 });
-                sim.await_answers();
-            }
-            sim.run_for(secs(seconds));
+            pay_in_vain(sim, ids, 1, secs(seconds));
             sim.recover();
         }
+        // Three payments are made, and spending the rest takes two more.
+        a_backlog_is_settled(sim, &mut random, MAX_PAYMENTS - 5);
         recover_and_spend_the_rest(sim);
     });
 }
