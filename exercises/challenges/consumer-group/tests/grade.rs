@@ -227,6 +227,39 @@ fn interrupt_the_owner(
     }
 }
 
+/// One of the owner's links fails while it works on a record. From the end of that fault, records
+/// keep coming for the same key, another key, or the owner's other partition.
+fn an_outage_ends_amid_steady_traffic(sim: &mut Sim, random: &mut Random) {
+    // These two partitions have the same owner.
+    let [key, sibling] = *random.pick(&[[0, STRIDE - 1], [STRIDE - 1, 0]]);
+    let partition = partition_of(key);
+    let owner = broker(sim).owner(partition).unwrap_or(CONSUMERS[0]);
+    let peer = *random.pick(&[BROKER, STORE]);
+    let [from, to] = *random.pick(&[[owner, peer], [peer, owner]]);
+
+    sim.run_for(ms(10 + random.below(100)));
+    sim.request(BROKER, payment(key));
+    sim.run_for(ms(random.below(2)));
+    sim.cut(&[from], &[to]);
+    sim.run_for(ms(2));
+    sim.request(BROKER, payment(key));
+    // A rebalance would give the owner a fresh start.
+    let longest = if to == BROKER { 140 } else { 1_000 };
+    sim.run_for(ms(5 + random.below(longest)));
+    sim.mend();
+
+    let other = *random.pick(&[key, key + STRIDE, sibling, sibling]);
+    let count = *random.pick(&[10, 45, 190, 190]);
+    for _ in 0..count {
+        if broker(sim).logs[partition].committed >= 2 {
+            break;
+        }
+        sim.request(BROKER, payment(other));
+        sim.run_for((PROGRESS_WITHIN + ms(50)) / count);
+    }
+    sim.recover();
+}
+
 #[test]
 fn records_are_applied_and_committed() {
     let scenario = at_least_once().faults(Faults::none()).standard();
@@ -288,8 +321,12 @@ fn no_record_is_lost() {
 
 #[test]
 fn work_continues_after_a_long_outage() {
-    script(at_least_once(), 24).check(|sim| {
+    script(at_least_once(), 120).check(|sim| {
         let mut random = sim.random();
+        if random.chance(0.8) {
+            return an_outage_ends_amid_steady_traffic(sim, &mut random);
+        }
+
         sim.run_for(ms(10));
         let key = random.below(STRIDE);
         sim.request(BROKER, payment(key));
