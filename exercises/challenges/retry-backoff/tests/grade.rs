@@ -420,6 +420,30 @@ fn retries_stay_within_the_budget() {
             Step::Refusals(2),
         ]
     }
+    /// A budget is used up. Twice, up to 70,000 answers refill it, and it is used up again.
+    fn long_lived(random: &mut Random) -> Vec<Step> {
+        let answers_for_one = *random.pick(&[3, 10, 49, 1_000]);
+        let answers = *random.pick(&[300, 5_000, 70_000]);
+        let full = *random.pick(&[answers / 2, 2 * answers]) / answers_for_one;
+        let mut steps = vec![
+            Step::Client {
+                full,
+                answers_for_one,
+            },
+            Step::Refusals(full + 1),
+        ];
+        for _ in 0..2 {
+            // One answer is missing for the last retry, so even a small error shows.
+            let retries = answers / answers_for_one + 1;
+            steps.extend([
+                Step::Answers(retries * answers_for_one - 1),
+                Step::Refusals(retries),
+                Step::Answers(1),
+                Step::Refusals(2),
+            ]);
+        }
+        steps
+    }
     cases(|random, size| {
         if random.chance(0.07) {
             return large(random);
@@ -469,6 +493,9 @@ fn retries_stay_within_the_budget() {
         }
         if size >= 6 && random.chance(0.2) {
             steps.extend(refilled(random));
+        }
+        if size >= 20 && random.chance(0.25) {
+            steps.extend(long_lived(random));
         }
         steps
     })
