@@ -92,6 +92,17 @@ fn rush(traffic: &mut Traffic) {
     traffic.disturb(Disturbance::Rush { load }, secs(seconds.into()));
 }
 
+/// Many brief outages, after which a gateway must be as good as new.
+fn flapping(traffic: &mut Traffic) {
+    for _ in 0..24 {
+        let slowdown = Disturbance::Slowdown { times: 10 };
+        let disturbance = *traffic.random.pick(&[slowdown, Disturbance::Partition]);
+        let tenths = traffic.random.within(10..31);
+        traffic.warm_up(secs(2));
+        traffic.disturb(disturbance, ms(100 * tenths));
+    }
+}
+
 /// Ordinary traffic, then each of these disturbances, with ordinary traffic after it.
 fn survives(mut traffic: Traffic, disturbances: &[fn(&mut Traffic)]) {
     let calm = traffic.random.within(2..7);
@@ -199,6 +210,10 @@ fn service_returns_after_each_of_several_disturbances() {
             let mut disturbances = vec![slowdown as fn(&mut Traffic), partition, rush];
             disturbances.push(*traffic.random.pick(&disturbances));
             traffic.random.shuffle(&mut disturbances);
+            // A slow backend gets few calls, which keeps a run of several minutes cheap.
+            if traffic.job_time == 20 && traffic.random.chance(0.6) {
+                disturbances.push(flapping);
+            }
             survives(traffic, &disturbances);
         });
 }
