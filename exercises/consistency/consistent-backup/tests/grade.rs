@@ -1,5 +1,7 @@
 //! How consistent-backup is graded. The suite sees only requests and responses.
 
+mod traffic;
+
 use consistent_backup::Branch;
 use consistent_backup::api::Request::{Backup, Transfer};
 use consistent_backup::api::{COORDINATOR, FINISH_WITHIN, OPENING_BALANCE, Request, Response};
@@ -116,6 +118,18 @@ fn is_reachable(mut balances: [i64; 3], goal: [i64; 3], calls: &[Call], branch: 
     true
 }
 
+/// Recovers, and in this share of the runs goes on with steady traffic.
+fn sometimes_stay_busy(sim: &mut Simulation<Branch>, share: f64, has_a_slow_link: bool) {
+    sim.recover();
+    let mut random = Random::from_seed(sim.random().below(u64::MAX));
+    if random.chance(share) {
+        let history = sim.history();
+        let balances = history.calls().fold([OPENING_BALANCE; 3], apply);
+        traffic::stay_busy(sim, &mut random, balances, has_a_slow_link);
+        sim.recover();
+    }
+}
+
 #[test]
 fn an_idle_bank_is_backed_up() {
     contract()
@@ -138,7 +152,9 @@ fn an_idle_bank_is_backed_up() {
 #[test]
 fn transfers_continue_during_a_backup() {
     let scenario = contract().faults(Faults::none()).standard();
-    scenario.spacing(ms(1)).check(Simulation::recover);
+    scenario
+        .spacing(ms(1))
+        .check(|sim| sometimes_stay_busy(sim, 0.06, false));
 }
 
 #[test]
@@ -161,7 +177,7 @@ fn money_is_passed_on_during_a_backup() {
         .operations(1, 5)
         .spacing(ms(5))
         .seeds(1_500)
-        .check(Simulation::recover);
+        .check(|sim| sometimes_stay_busy(sim, 0.02, true));
 }
 
 #[test]
