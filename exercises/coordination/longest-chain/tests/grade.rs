@@ -4,6 +4,8 @@
 mod double_spend;
 #[path = "chain/knowledge.rs"]
 mod knowledge;
+#[path = "chain/limits.rs"]
+mod limits;
 #[path = "chain/promises.rs"]
 mod promises;
 #[path = "chain/requests.rs"]
@@ -18,6 +20,7 @@ use longest_chain::api::*;
 use simulator::{Deadline, Faults, NodeId, Scenario, Specification};
 use simulator::{ms, secs, specification};
 
+use limits::{Fork, full_mempool, goes_to_the_limits, invalid_rival, is_variant, reorganization};
 use promises::Sim;
 use requests::{Planner, Step};
 use workloads::{Order, branches, mining, mixture, second_chance, submissions};
@@ -151,6 +154,78 @@ fn one_node(contract: Specification<Miner>, runs: u64) -> Scenario<Miner> {
     scenario.operations(1, 10).schedules(0).seeds(runs)
 }
 
+/// Lets two hours pass, or less if the nodes are so busy that this would take too long.
+fn wait_for_hours(sim: &mut Sim) {
+    let mut events = 0..50_000;
+    let _ = sim.run_until(|_| events.next().is_none(), secs(2 * 60 * 60));
+}
+
+/// A block waits for its parent for hours.
+fn keep_an_orphan_waiting(sim: &mut Sim) {
+    let BlockId(id) = planner(sim).next_id();
+    let publish = |id, parent| {
+        Request::Publish(Block {
+            id: BlockId(id),
+            parent,
+            work: MAX_WORK,
+            transfers: Vec::new(),
+        })
+    };
+    ask(sim, N0, publish(id + 1, BlockId(id)));
+    wait_for_hours(sim);
+    ask(sim, N0, publish(id, GENESIS));
+    read(sim, N0);
+}
+
+/// A transfer waits for the sender's previous one for hours.
+fn keep_a_transfer_waiting(sim: &mut Sim) {
+    let Some(Response::Status { ledger, .. }) = ask(sim, N0, Request::Status) else {
+        return;
+    };
+    let submit = |later| {
+        Request::Submit(Transfer {
+            from: Account::Ana,
+            nonce: ledger.nonces[Account::Ana as usize] + later,
+            to: Account::Ben,
+            amount: 0,
+        })
+    };
+    ask(sim, N0, submit(1));
+    wait_for_hours(sim);
+    ask(sim, N0, submit(0));
+    mine(sim, N0, 1);
+    sim.check_promises();
+}
+
+/// A node that was cut off gets the rival of its chain from a peer, which may keep mining.
+fn lose_a_long_fork(sim: &mut Sim) {
+    let random = &mut sim.random();
+    let mut nodes = sim.nodes();
+    random.shuffle(&mut nodes);
+    let (behind, ahead) = (nodes[0], nodes[1]);
+    let fork = Fork::new(random, Step::Blocks);
+    let room = MAX_BLOCKS.saturating_sub(fork.original.len() + fork.rival.len()) as u32;
+
+    sim.isolate(behind);
+    for (node, chain) in [(behind, fork.original), (ahead, fork.rival)] {
+        for block in chain {
+            ask(sim, node, Request::Publish(block));
+        }
+        read(sim, node);
+    }
+    sim.run_for(ms(random.below(2_000)));
+
+    sim.mend();
+    let end = sim.now() + SPREAD_WITHIN;
+    let blocks = *random.pick(&[0, room]);
+    for _ in 0..blocks {
+        mine(sim, ahead, 1);
+        sim.run_for(SPREAD_WITHIN / blocks);
+    }
+    sim.run_for(end.since(sim.now()));
+    read(sim, behind);
+}
+
 #[test]
 fn a_node_follows_the_most_work() {
     one_node(blocks(), 300)
@@ -164,10 +239,20 @@ fn a_node_follows_the_most_work() {
 
 #[test]
 fn blocks_can_arrive_before_their_parents() {
-    one_node(blocks(), 300)
-        .workload(|w| branches(w, Step::Blocks, Order::Any, 0.0))
+    one_node(blocks(), 330)
+        .workload(|w| {
+            if goes_to_the_limits(w, 0.4) {
+                return reorganization(w, Step::Blocks);
+            }
+            branches(w, Step::Blocks, Order::Any, 0.0);
+        })
         .many_operations(MAX_BLOCKS)
-        .check(|sim| sim.check_promises());
+        .check(|sim| {
+            sim.check_promises();
+            if is_variant(&sim.random(), 0.025) && sim.calls().count() < MAX_BLOCKS {
+                keep_an_orphan_waiting(sim);
+            }
+        });
 }
 
 #[test]
@@ -186,7 +271,11 @@ fn forks_end_once_the_network_heals() {
 
 #[test]
 fn a_node_catches_up_from_far_behind() {
-    script(blocks(), 40).check(|sim| {
+    script(blocks(), 64).check(|sim| {
+        if is_variant(&sim.random(), 0.35) {
+            return lose_a_long_fork(sim);
+        }
+
         let mut random = sim.random();
         let mut nodes = sim.nodes();
         random.shuffle(&mut nodes);
@@ -222,8 +311,13 @@ fn a_node_catches_up_from_far_behind() {
 
 #[test]
 fn balances_and_confirmations_follow_the_chain() {
-    one_node(ledgers(), 600)
-        .workload(|w| branches(w, Step::Ledger, Order::ParentsFirst, 0.0))
+    one_node(ledgers(), 640)
+        .workload(|w| {
+            if goes_to_the_limits(w, 0.3) {
+                return reorganization(w, Step::Ledger);
+            }
+            branches(w, Step::Ledger, Order::ParentsFirst, 0.0);
+        })
         .many_operations(MAX_BLOCKS / 2)
         .check(|sim| {
             read(sim, N0);
@@ -232,8 +326,11 @@ fn balances_and_confirmations_follow_the_chain() {
 
 #[test]
 fn an_invalid_branch_never_wins() {
-    one_node(ledgers(), 800)
+    one_node(ledgers(), 820)
         .workload(|w| {
+            if goes_to_the_limits(w, 0.12) {
+                return invalid_rival(w);
+            }
             let order = *w.random().pick(&[Order::ParentsFirst, Order::Any]);
             branches(w, Step::Ledger, order, 0.3);
         })
@@ -252,12 +349,20 @@ fn every_node_validates_for_itself() {
 
 #[test]
 fn submitted_transfers_are_mined() {
-    one_node(contract(), 400)
-        .workload(submissions)
+    one_node(contract(), 430)
+        .workload(|w| {
+            if goes_to_the_limits(w, 0.35) {
+                return full_mempool(w);
+            }
+            submissions(w);
+        })
         .many_operations(MAX_TRANSFERS - 100)
         .check(|sim| {
             mine(sim, N0, 1);
             sim.check_promises();
+            if is_variant(&sim.random(), 0.015) {
+                keep_a_transfer_waiting(sim);
+            }
         });
 }
 
@@ -281,8 +386,9 @@ fn a_secret_branch_undoes_six_confirmations() {
 
 #[test]
 fn abandoned_transfers_are_mined_again() {
-    one_node(contract(), 1_200)
+    one_node(contract(), 1_260)
         .workload(|w| match w.random().below(10) {
+            _ if goes_to_the_limits(w, 0.25) => reorganization(w, Step::Mempool),
             0 if w.size() > 5 => second_chance(w),
             0..5 => branches(w, Step::Mempool, Order::ParentsFirst, 0.0),
             _ => mixture(w, 1),
@@ -300,6 +406,8 @@ fn a_restarted_node_forgets_nothing() {
     contract()
         .scenario()
         .workload(|w| match w.random().below(10) {
+            0..5 if goes_to_the_limits(w, 0.14) => full_mempool(w),
+            5.. if goes_to_the_limits(w, 0.12) => reorganization(w, Step::Mempool),
             0 if w.size() > 5 => second_chance(w),
             0..3 => branches(w, Step::Mempool, Order::Any, 0.1),
             3..7 => mixture(w, 1),

@@ -183,7 +183,7 @@ fn any_work(random: &mut Random) -> u64 {
     }
 }
 
-fn valid_transfer(random: &mut Random, ledger: &Ledger) -> Transfer {
+pub fn valid_transfer(random: &mut Random, ledger: &Ledger) -> Transfer {
     let mut accounts = ACCOUNTS;
     random.shuffle(&mut accounts);
     let [from, mut to, _] = accounts;
