@@ -1,5 +1,6 @@
 //! How mvcc is graded. The suite sees only what reaches the gateway, and the size of the disks.
 
+mod long_runs;
 mod promises;
 mod workloads;
 
@@ -12,6 +13,7 @@ use mvcc::api::*;
 use simulator::{Chart, Deadline, Faults, Random, Scenario, Specification, Time, Workload};
 use simulator::{broken, ms, secs, specification};
 
+use long_runs::*;
 use promises::*;
 use workloads::*;
 
@@ -101,6 +103,28 @@ fn script(runs: u64) -> Scenario<Machine> {
     scenario.seeds(runs).simplest_failure()
 }
 
+/// Runs the `short` script several times, and then each of the `long` ones once.
+///
+/// Those are too expensive to leave to chance. The first 40 runs have the sizes 1 to 40, so the
+/// workload can tell the check which script is due, by skipping as many timestamps as its number.
+fn short_then_long(runs: usize, short: fn(&mut Sim), long: &'static [fn(&mut Sim)]) {
+    assert!(runs + long.len() <= 40);
+    let scenario = script((runs + long.len()) as u64).operations(1, 40);
+    let scenario = scenario.workload(move |w| {
+        if w.size() > runs {
+            let number = w.size() - runs - 1;
+            w.ask(0, GATEWAY, Request::SkipTo(number as Timestamp));
+        }
+    });
+    scenario.check(move |sim| {
+        let first = sim.calls().next().map(|(_, request, _)| request.clone());
+        match first {
+            Some(Request::SkipTo(number)) => long[number as usize % long.len()](sim),
+            _ => short(sim),
+        }
+    });
+}
+
 #[test]
 fn a_read_sees_its_snapshot() {
     with_workload(|w| one_writer_at_a_time(w, &[Ending::Commit]))
@@ -117,25 +141,23 @@ fn aborted_writes_stay_invisible() {
 
 #[test]
 fn a_long_audit_blocks_nobody() {
-    script(30).check(|sim| {
-        let transfers = *sim.random().pick(&[1, 1, 1, 140, 140]);
-        let duration = 2 * RESPOND_WITHIN * transfers;
-        complete(sim, run([Put(0, 500), Put(1, 500)]));
-
-        let wait = Wait(duration.as_millis() as u64);
-        sim.request(GATEWAY, run([Get(0), wait, Get(1), Get(0)]));
-        sim.run_for(ms(20));
-        for amount in 1..=Value::from(transfers) {
-            sim.request(GATEWAY, run([Put(0, 500 - amount), Put(1, 500 + amount)]));
-            sim.run_for(2 * RESPOND_WITHIN - ms(1));
-        }
-        sim.recover();
-    });
+    short_then_long(
+        8,
+        |sim| audit_during_transfers(sim, sim.random().within(1..4)),
+        &[
+            audit_during_a_silence,
+            |sim| audit_during_transfers(sim, short_series(sim)),
+            |sim| audit_during_transfers(sim, LONG_SERIES),
+        ],
+    );
 }
 
 #[test]
 fn the_first_committer_wins() {
     let writers = |w: &mut Workload<Request>| {
+        if w.size() == LONG_SERIES as usize {
+            return a_conflict_with_an_old_commit(w);
+        }
         let mut mix = Mix::new(w.random(), 30);
         for _ in 0..w.size() {
             let writer = mix.writer(w.random());
@@ -143,6 +165,7 @@ fn the_first_committer_wins() {
         }
     };
     let scenario = with_workload(writers).spacing(ms(15));
+    let scenario = scenario.many_operations(LONG_SERIES as usize);
     scenario.seeds(1_000).check(Sim::recover);
 }
 
@@ -193,19 +216,29 @@ fn slow_writers_delay_only_later_readers() {
     with_workload(transactions).seeds(500).check(Sim::recover);
 }
 
+fn stay_prepared_for_minutes(sim: &mut Sim) {
+    let mut random = sim.random();
+    let millis = *random.pick(&[2_000, 15_000, 150_000]);
+    let ending = *random.pick(&[SlowDecision(millis), SlowCommit(millis)]);
+    sim.request(GATEWAY, Request::Run(vec![Put(0, 101)], ending));
+
+    sim.run_for(ms(millis - 300));
+    sim.request(GATEWAY, run([Get(0)]));
+    sim.request(GATEWAY, run([Put(0, 102)]));
+    sim.recover();
+}
+
 #[test]
 fn a_prepared_transaction_can_wait_for_minutes() {
-    script(30).check(|sim| {
-        let mut random = sim.random();
-        let millis = *random.pick(&[2_000, 15_000, 150_000]);
-        let ending = *random.pick(&[SlowDecision(millis), SlowCommit(millis)]);
-        sim.request(GATEWAY, Request::Run(vec![Put(0, 101)], ending));
-
-        sim.run_for(ms(millis - 300));
-        sim.request(GATEWAY, run([Get(0)]));
-        sim.request(GATEWAY, run([Put(0, 102)]));
-        sim.recover();
-    });
+    short_then_long(
+        30,
+        stay_prepared_for_minutes,
+        &[
+            stay_prepared_for_hours,
+            |sim| prepare_many(sim, short_series(sim)),
+            |sim| prepare_many(sim, LONG_SERIES),
+        ],
+    );
 }
 
 #[test]
@@ -215,28 +248,38 @@ fn lost_and_late_messages_do_no_harm() {
     scenario.seeds(600).schedules(200).check(finish);
 }
 
+fn prepare_late(sim: &mut Sim) {
+    let mut random = sim.random();
+    let (others, lateness) = *random.pick(&[(0, secs(2)), (2, secs(5)), (130, secs(150))]);
+    let ending = *random.pick(&[Ending::Commit, Rollback(1), Rollback(1)]);
+
+    // Only the first copy is delayed, so the transaction finishes without it.
+    sim.delay(GATEWAY, SHARDS[0], lateness);
+    sim.request(GATEWAY, Request::Run(vec![Put(0, 101)], ending));
+    sim.run_for(ms(1));
+    sim.delay(GATEWAY, SHARDS[0], ms(0));
+    let arrival = sim.now() + lateness;
+
+    let key = *random.pick(&[0, 2]);
+    for value in 0..others {
+        sim.run_for(2 * RESPOND_WITHIN);
+        sim.request(GATEWAY, Request::Run(vec![Put(key, value)], ending));
+    }
+    sim.run_for(arrival.since(sim.now()));
+    finish(sim);
+}
+
 #[test]
 fn a_very_late_prepare_does_no_harm() {
-    script(60).check(|sim| {
-        let mut random = sim.random();
-        let (others, lateness) = *random.pick(&[(0, secs(2)), (2, secs(5)), (130, secs(150))]);
-        let ending = *random.pick(&[Ending::Commit, Rollback(1), Rollback(1)]);
-
-        // Only the first copy is delayed, so the transaction finishes without it.
-        sim.delay(GATEWAY, SHARDS[0], lateness);
-        sim.request(GATEWAY, Request::Run(vec![Put(0, 101)], ending));
-        sim.run_for(ms(1));
-        sim.delay(GATEWAY, SHARDS[0], ms(0));
-        let arrival = sim.now() + lateness;
-
-        let key = *random.pick(&[0, 2]);
-        for value in 0..others {
-            sim.run_for(2 * RESPOND_WITHIN);
-            sim.request(GATEWAY, Request::Run(vec![Put(key, value)], ending));
-        }
-        sim.run_for(arrival.since(sim.now()));
-        finish(sim);
-    });
+    short_then_long(
+        36,
+        prepare_late,
+        &[
+            |sim| restart_after_a_series(sim, short_series(sim)),
+            |sim| prepare_after_many_aborts(sim, LONGEST_SERIES),
+            |sim| restart_after_a_series(sim, LONGEST_SERIES),
+        ],
+    );
 }
 
 #[test]
@@ -348,42 +391,95 @@ fn garbage(random: &mut Random) -> (Vec<Request>, &'static str) {
     (transactions, descriptions[kind as usize])
 }
 
+fn collect_after_150_transactions(sim: &mut Sim) {
+    let mut random = sim.random();
+    let mut samples = Vec::new();
+    complete(sim, Request::SkipTo(1 << 62));
+
+    for _ in 0..*random.pick(&[1, 1, 2]) {
+        let (transactions, description) = garbage(&mut random);
+        let are_overtaken = random.chance(0.2);
+        for request in transactions {
+            if are_overtaken {
+                overtake(sim, request);
+            } else {
+                complete(sim, request);
+            }
+            samples.push((sim.now(), SHARDS.map(|shard| disk_bytes(sim, shard))));
+        }
+        if random.chance(0.3) {
+            SHARDS.into_iter().for_each(|shard| sim.reboot(shard));
+        }
+        // An open audit keeps the safe point below the newest version.
+        if random.chance(0.5) {
+            sim.request(GATEWAY, run([Wait(5_000), Get(0)]));
+            sim.request(GATEWAY, run([Put(0, 101)]));
+            sim.run_for(2 * RESPOND_WITHIN);
+        }
+
+        collect(sim, &mut random, 0);
+        samples.push((sim.now(), SHARDS.map(|shard| disk_bytes(sim, shard))));
+        check_disks(sim, &samples, &format!("150 transactions {description}"));
+        settle(sim);
+    }
+    complete(sim, run([Put(0, 102)]));
+    complete(sim, run([Get(0)]));
+}
+
 #[test]
 fn collection_frees_the_disk() {
-    script(40).check(|sim| {
-        let mut random = sim.random();
-        let mut samples = Vec::new();
-        complete(sim, Request::SkipTo(1 << 62));
+    short_then_long(
+        32,
+        collect_after_150_transactions,
+        &[
+            |sim| collect_past_some_audits(sim, Garbage::OldVersions),
+            |sim| collect_past_some_audits(sim, Garbage::DeletedKeys),
+            |sim| collect_past_some_audits(sim, Garbage::Tombstones),
+            |sim| collect_past_some_audits(sim, Garbage::Aborts),
+            |sim| collect_a_lot_at_once(sim, Garbage::OldVersions),
+            |sim| collect_a_lot_at_once(sim, Garbage::DeletedKeys),
+            |sim| collect_a_lot_at_once(sim, Garbage::Tombstones),
+            |sim| collect_a_lot_at_once(sim, Garbage::Aborts),
+        ],
+    );
+}
 
-        for _ in 0..*random.pick(&[1, 1, 2]) {
-            let (transactions, description) = garbage(&mut random);
-            let are_overtaken = random.chance(0.2);
-            for request in transactions {
-                if are_overtaken {
-                    overtake(sim, request);
-                } else {
-                    complete(sim, request);
-                }
-                samples.push((sim.now(), SHARDS.map(|shard| disk_bytes(sim, shard))));
-            }
-            if random.chance(0.3) {
-                SHARDS.into_iter().for_each(|shard| sim.reboot(shard));
-            }
-            // An open audit keeps the safe point below the newest version.
-            if random.chance(0.5) {
-                sim.request(GATEWAY, run([Wait(5_000), Get(0)]));
-                sim.request(GATEWAY, run([Put(0, 101)]));
-                sim.run_for(2 * RESPOND_WITHIN);
-            }
-
-            collect(sim, &mut random);
-            samples.push((sim.now(), SHARDS.map(|shard| disk_bytes(sim, shard))));
-            check_disks(sim, &samples, description);
-            settle(sim);
+/// Audits begin during a series of transactions. Each `Collect` then passes one more of them, and
+/// must remove what the earlier ones had to keep.
+fn collect_in_steps(sim: &mut Sim, garbage: Garbage, (count, width): (u64, u64), audits: u64) {
+    let mut random = sim.random();
+    let mut samples = Vec::new();
+    let sample = |sim: &Sim| (sim.now(), SHARDS.map(|shard| disk_bytes(sim, shard)));
+    for number in 0..count {
+        if (0..audits).any(|audit| number == audit * count / audits) {
+            open_an_audit(sim);
         }
-        complete(sim, run([Put(0, 102)]));
-        complete(sim, run([Get(0)]));
-    });
+        execute(sim, garbage.transaction(number, width));
+        samples.push(sample(sim));
+    }
+
+    let description = format!(
+        "{count} transactions {}, while open audits held back the safe point",
+        garbage.description()
+    );
+    for overtaking in 0..=audits as usize {
+        collect(sim, &mut random, overtaking);
+        samples.push(sample(sim));
+        check_disks(sim, &samples, &description);
+    }
+    execute(sim, run([Get(0)]));
+}
+
+fn collect_past_some_audits(sim: &mut Sim, garbage: Garbage) {
+    let mut random = sim.random();
+    let (count, audits) = (random.within(100..150), *random.pick(&[1, 2, 5, 20]));
+    // Long timestamps make even a small leak exceed the limit.
+    complete(sim, Request::SkipTo(1 << 62));
+    collect_in_steps(sim, garbage, (count, 1), audits);
+}
+
+fn collect_a_lot_at_once(sim: &mut Sim, garbage: Garbage) {
+    collect_in_steps(sim, garbage, garbage.largest(), 1);
 }
 
 /// Lets the safe point pass a transaction between its `Prepare` and its outcome.
@@ -394,8 +490,8 @@ fn overtake(sim: &mut Sim, transaction: Request) {
 }
 
 /// Raises the safe point, and waits until the garbage must be gone.
-fn collect(sim: &mut Sim, random: &mut Random) {
-    sim.request(GATEWAY, Request::Collect { overtaking: 0 });
+fn collect(sim: &mut Sim, random: &mut Random, overtaking: usize) {
+    sim.request(GATEWAY, Request::Collect { overtaking });
 
     // A shard may respond first and collect later, but a restart must not cancel that work.
     if random.chance(0.4) {
@@ -420,7 +516,7 @@ fn check_disks(sim: &mut Sim, samples: &[(Time, [usize; 2])], description: &str)
         broken!(
             "collection frees the disk",
             "Expected at most {limit} bytes on the disk of {name} after Collect; it holds {used}. \
-             Before that, 150 transactions {description}."
+             Before that, {description}."
         );
     }
 }

@@ -154,6 +154,21 @@ pub fn writers_of_many_keys(w: &mut Workload<Request>) {
     }
 }
 
+/// Up to `w.size()` writers of other keys commit between a writer's rival and its own `Prepare`.
+pub fn a_conflict_with_an_old_commit(w: &mut Workload<Request>) {
+    // Requests are at most 15 ms apart.
+    let count = w.size() as u64 / *w.random().pick(&[1, 1, 3, 6, 12]);
+    let wait = count * 15 + 2 * RESPOND_WITHIN.as_millis() as u64;
+    let rival = *w.random().pick(&[Step::Put(0, 101), Step::Delete(0)]);
+    w.ask(0, GATEWAY, run([Step::Wait(wait), Step::Put(0, 102)]));
+    w.ask(0, GATEWAY, run([rival]));
+
+    for number in 0..count {
+        let key = 2 + 2 * (number % MAX_WRITES as Key);
+        w.ask(0, GATEWAY, run([Step::Put(key, number)]));
+    }
+}
+
 /// Draws a request for the standard runs.
 pub fn any_request(g: &mut Generator<Machine>) -> Option<Request> {
     if g.node() != GATEWAY {
