@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use revoked_access::Gateway;
 use revoked_access::api::Document::Plan;
-use revoked_access::api::Request::{Add, Edit, Read};
+use revoked_access::api::Request::{Add, Edit, Read, Remove};
 use revoked_access::api::User::{Ann, Bob, Dan, Kim};
 use revoked_access::api::permissions::{Leader, Replica};
 use revoked_access::api::{store::Store, *};
@@ -101,6 +101,33 @@ fn script(contract: Specification<Machine>, runs: u64) -> Scenario<Machine> {
         .simplest_failure()
 }
 
+/// Chooses a variant of a run, without using up any of the run's own random numbers.
+fn is_variant(sim: &Sim, share: f64) -> bool {
+    Random::from_seed(sim.random().below(u64::MAX)).chance(share)
+}
+
+/// Creates a revision that has the same lists as the one before it.
+fn change_nothing(sim: &mut Sim) {
+    sim.request(
+        LEADER,
+        Remove(List::Members(Group::Legal), Entry::User(Kim)),
+    );
+    sim.run_for(5 * INSTANT);
+}
+
+/// Creates hundreds of revisions. In some runs, edits fill the gateway's cache with their lists.
+fn make_history(sim: &mut Sim, random: &mut Random, gateway: NodeId) {
+    let edit_chance = *random.pick(&[0.0, 0.1]);
+    for text in 0..*random.pick(&[300, 1_100]) {
+        change_nothing(sim);
+        if random.chance(edit_chance) {
+            sim.request(gateway, Edit(Ann, Plan, 2_000 + text));
+        }
+    }
+    sim.await_answers();
+    sim.run_for(INSTANT);
+}
+
 /// Lets time pass until some moment of a call that has just begun.
 fn run_into_the_call(sim: &mut Sim, random: &mut Random) {
     let longest = *random.pick(&[4_000, 4_000, 10_000, 80_000]);
@@ -191,7 +218,8 @@ fn permissions_work_on_a_quiet_day() {
             sim.await_answers();
             sim.check_promises();
             if random.chance(0.1) {
-                for text in 100..250 {
+                let calls = *random.pick(&[150, 150, 600]);
+                for text in 100..100 + calls {
                     sim.request(GATEWAYS[0], any_call(random, text));
                 }
             }
@@ -216,11 +244,13 @@ fn reads_cause_few_permission_queries() {
     scenario
         .operations(1, 6)
         .schedules(0)
-        .seeds(50)
+        .seeds(80)
         .check(|sim| {
             let random = &mut sim.random();
             sim.run_for(ms(10));
-            if random.chance(0.5) {
+            if is_variant(sim, 0.35) {
+                edit_at_different_revisions(sim, random);
+            } else if random.chance(0.5) {
                 complete(sim, GATEWAYS[1], Edit(Ann, Plan, 42));
                 complete(sim, GATEWAYS[1], Edit(Ann, Document::Budget, 43));
             }
@@ -229,6 +259,19 @@ fn reads_cause_few_permission_queries() {
                 a_second_of_reads(sim, random, GATEWAYS[0]);
             }
         });
+}
+
+/// Edits the documents at different revisions, both newer than any that the first gateway knows.
+fn edit_at_different_revisions(sim: &mut Sim, random: &mut Random) {
+    let [reading, editing] = GATEWAYS;
+    if random.chance(0.3) {
+        make_history(sim, random, reading);
+    }
+    complete(sim, reading, Read(Bob, Plan));
+    for (document, text) in [(Plan, 42), (Document::Budget, 43)] {
+        change_nothing(sim);
+        complete(sim, editing, Edit(Ann, document, text));
+    }
 }
 
 /// The promise *Cached*.
@@ -273,6 +316,9 @@ fn a_removed_user_sees_no_new_text() {
             let random = &mut sim.random();
             let [editing, reading] = GATEWAYS;
             let gaps = [0, 0, 3, 30, 700];
+            if is_variant(sim, 0.12) {
+                make_history(sim, random, reading);
+            }
             complete(sim, reading, Read(Bob, Plan));
             sim.run_for(ms(*random.pick(&gaps)));
 
@@ -475,6 +521,23 @@ fn late_responses_do_not_extend_access() {
     });
 }
 
+/// The permissions change faster than a gateway can look them up, for longer than a call may take.
+fn call_during_steady_changes(sim: &mut Sim) {
+    let random = &mut sim.random();
+    let gap = Duration::from_micros(random.within(400..2_000));
+    let end = sim.now() + 2 * SERVE_WITHIN;
+    let mut text = 2_000;
+    while sim.now() < end {
+        sim.request(LEADER, any_change(random));
+        if random.chance(0.05) {
+            text += 1;
+            sim.request(*random.pick(&GATEWAYS), any_call(random, text));
+        }
+        sim.run_for(gap);
+    }
+    sim.await_answers();
+}
+
 #[test]
 fn permissions_hold_in_a_busy_office() {
     let scenario = contract().scenario().workload(busy_office);
@@ -483,7 +546,12 @@ fn permissions_hold_in_a_busy_office() {
         .operations(4, 40)
         .many_operations(300)
         .spacing(ms(2));
-    scenario.schedules(0).seeds(400).check(Sim::recover);
+    scenario.schedules(0).seeds(400).check(|sim| {
+        sim.recover();
+        if is_variant(sim, 0.04) {
+            call_during_steady_changes(sim);
+        }
+    });
 }
 
 #[test]

@@ -118,6 +118,11 @@ pub fn generated_call(g: &mut Generator<Machine>) -> Option<Request> {
         .then(|| any_call(g.random(), text))
 }
 
+pub fn any_change(random: &mut Random) -> Request {
+    let (list, entry) = *random.pick(&BUSY_ENTRIES);
+    *random.pick(&[Add(list, entry), Remove(list, entry)])
+}
+
 pub fn generated_change(g: &mut Generator<Machine>) -> Option<Request> {
     let (list, entry) = *g.random().pick(&BUSY_ENTRIES);
     let changes = [Add(list, entry), Remove(list, entry)];
