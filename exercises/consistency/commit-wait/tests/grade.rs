@@ -147,7 +147,7 @@ fn simultaneous_writes_get_timestamps_of_their_own() {
 fn old_versions_stay_and_timestamps_keep_up() {
     shards()
         .promise("old versions stay readable, and timestamps stay near the true time")
-        .seeds(60)
+        .seeds(70)
         .check(script(|clients| {
             let first = clients.put('x');
             let first = clients.finish(first);
@@ -157,6 +157,15 @@ fn old_versions_stay_and_timestamps_keep_up() {
                 clients.finish(second);
             }
             clients.idle(TWO_DAYS);
+            if clients.variants.chance(0.15) {
+                clients.write_thousands();
+                clients.rest();
+                if let Some(first) = first {
+                    clients.read('x', first);
+                }
+                return clients.look_back(&['x'], 20);
+            }
+
             let writes = *clients.random.pick(&[1, 1, 12, 12, 12, 1_100]);
             for number in 0..writes {
                 let other = char::from(b'a' + clients.random.below(26) as u8);
@@ -306,9 +315,14 @@ fn every_promise_holds_during_bursts_of_calls() {
             if clients.random.chance(0.5) {
                 clients.change_the_network();
             }
-            match clients.random.chance(0.2) {
-                true => clients.stream(keys),
-                false => clients.crowd(keys),
+            if clients.variants.chance(0.02) {
+                // Up to four writes are in progress, too.
+                let reads = *clients.random.pick(&[10, 40, MOST_CALLS - 4]);
+                clients.overtake_with_reads(keys, reads);
+            } else if clients.random.chance(0.2) {
+                clients.stream(keys);
+            } else {
+                clients.crowd(keys);
             }
         }));
 }

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::time::Duration;
 
 use commit_wait::Shard;
-use commit_wait::api::{DEADLINE, Request, Response, SKEW, TOLERANCE};
+use commit_wait::api::{DEADLINE, MOST_CALLS, Request, Response, SKEW, TOLERANCE};
 use simulator::{Pending, Random, Simulation, Time, ms};
 
 use super::{KEYS, MORE_KEYS, TICK, shard_of};
@@ -118,14 +118,44 @@ impl Clients<'_> {
 
     /// Writes the first key, and then the second key several times. Reads the second key as of the first write, while the
     /// other writes may all be in progress.
-    pub fn overtake(&mut self, [first, second]: [char; 2]) {
+    pub fn overtake(&mut self, keys: [char; 2]) {
+        self.overtake_with_reads(keys, 1);
+    }
+
+    /// Like `overtake`, but with this many reads at once.
+    pub fn overtake_with_reads(&mut self, [first, second]: [char; 2], reads: u32) {
         let put = self.put(first);
         for _ in 0..self.random.within(2..5) {
             self.sim.run_for(ms(self.random.below(3)));
             self.put(second);
         }
         if let Some(at) = self.finish(put) {
-            self.read(second, at);
+            for _ in 0..reads {
+                self.read(second, at);
+            }
+        }
+    }
+
+    /// Writes thousands of versions, of `x` or of as many keys of its shard, with the most calls in
+    /// progress. It stops early if the shards are so busy that the run would get too long.
+    pub fn write_thousands(&mut self) {
+        let has_many_keys = self.random.chance(0.25);
+        let mut other_keys = ('\u{F0000}'..).filter(|key| shard_of(*key) == shard_of('x'));
+        let mut events = 0;
+        while self.puts.len() < 5_000 && events < 25_000 {
+            let mut waiting = Vec::new();
+            for _ in 0..MOST_CALLS {
+                let key = other_keys.next().filter(|_| has_many_keys);
+                waiting.push(self.put(key.unwrap_or('x')));
+            }
+
+            let all_are_answered = |sim: &Simulation<Shard>| {
+                events += 1;
+                waiting.iter().rev().all(|put| sim.response(*put).is_some())
+            };
+            if self.sim.run_until(all_are_answered, DEADLINE).is_err() {
+                return;
+            }
         }
     }
 
