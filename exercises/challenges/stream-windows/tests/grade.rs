@@ -13,7 +13,7 @@ use stream_windows::api::{Request::Append, broker::Broker, sink::Sink, *};
 
 use promises::*;
 use traffic::Clicks::{OnTime, SometimesLate};
-use traffic::{Traffic, bursts, one_row_per_record};
+use traffic::{Traffic, bursts, is_variant, one_row_per_record};
 
 /// The most records in a workload, which leaves room for those that end a run.
 const LONGEST: usize = MAX_RECORDS - 20;
@@ -180,7 +180,11 @@ fn a_window_waits_for_the_slowest_partition() {
             w.ask(0, BROKER, Append(partition, Record::Watermark(ahead)));
         }
 
-        let silence = *w.random().pick(&[ms(20), secs(1), secs(7), secs(70)]);
+        let silence = if is_variant(w.random(), 0.15) {
+            secs(700)
+        } else {
+            *w.random().pick(&[ms(20), secs(1), secs(7), secs(70)])
+        };
         w.wait(silence);
         w.ask(0, BROKER, Append(slow, click));
     });
@@ -192,6 +196,7 @@ fn the_operator_keeps_up_with_a_busy_stream() {
     let scenario = without_late_clicks().scenario().workload(|w| {
         let mut traffic = match w.random().below(4) {
             0 => Traffic::without_watermarks(),
+            _ if is_variant(w.random(), 0.5) => Traffic::with_many_counts(w.random()),
             _ => Traffic::new(w.random(), OnTime),
         };
         let count = *w.random().pick(&[100, LONGEST]);
@@ -202,7 +207,7 @@ fn the_operator_keeps_up_with_a_busy_stream() {
             w.wait(duration / count as u32);
         }
     });
-    let scenario = scenario.spacing(ms(0)).seeds(24).schedules(0);
+    let scenario = scenario.spacing(ms(0)).seeds(40).schedules(0);
     scenario.check(Sim::recover);
 }
 
@@ -239,10 +244,65 @@ fn old_responses_are_recognized() {
     scenario.seeds(600).schedules(0).check(finish);
 }
 
+/// Appends this many records at an even pace, within `duration`.
+fn append_evenly(
+    sim: &mut Sim,
+    random: &mut Random,
+    traffic: &mut Traffic,
+    (count, duration): (u32, Duration),
+) {
+    for _ in 0..count {
+        sim.request(BROKER, traffic.append(random));
+        sim.run_for(duration / count);
+    }
+}
+
+/// Rows pile up while a link is cut. Records then keep coming for longer than the deadline, perhaps
+/// in only one partition.
+fn stay_busy_during_an_outage(sim: &mut Sim, ends_with_a_crash: bool) {
+    let random = &mut sim.random();
+    let mut traffic = if random.chance(0.7) {
+        Traffic::with_many_late_clicks()
+    } else {
+        Traffic::with_many_windows()
+    };
+    append_evenly(sim, random, &mut traffic, (10, ms(10)));
+
+    let links = [
+        (OPERATOR, SINK),
+        (OPERATOR, SINK),
+        (SINK, OPERATOR),
+        (BROKER, OPERATOR),
+    ];
+    let (from, to) = *random.pick(&links);
+    sim.cut(&[from], &[to]);
+    // An operator may resend every row, so the largest backlog gets only a short outage.
+    let backlog = *random.pick(&[(10, secs(1)), (250, secs(50)), (800, secs(1))]);
+    append_evenly(sim, random, &mut traffic, backlog);
+
+    sim.heal();
+    if ends_with_a_crash {
+        sim.reboot(OPERATOR);
+    }
+    traffic.partition = *random.pick(&[None, Some(0), Some(1)]);
+    let count = *random.pick(&[0, 20, 160, 160]);
+    append_evenly(
+        sim,
+        random,
+        &mut traffic,
+        (count, PROGRESS_WITHIN + ms(200)),
+    );
+    sim.recover();
+}
+
 #[test]
 fn work_continues_after_a_long_outage() {
-    script(exactly_once(), 48).check(|sim| {
+    script(exactly_once(), 90).check(|sim| {
         let mut random = sim.random();
+        if is_variant(&random, 0.45) {
+            return stay_busy_during_an_outage(sim, false);
+        }
+
         add_a_complete_window(sim);
         if random.chance(0.5) {
             let _ = sim.run_until(|sim| !sink(sim).transactions.is_empty(), PROGRESS_WITHIN);
@@ -334,8 +394,12 @@ fn interrupt_a_transaction(sim: &mut Sim, random: &mut Random, traffic: &mut Tra
 
 #[test]
 fn a_crash_during_a_transaction_does_no_harm() {
-    script(contract(), 600).check(|sim| {
+    script(contract(), 620).check(|sim| {
         let mut random = sim.random();
+        if is_variant(&random, 0.03) {
+            return stay_busy_during_an_outage(sim, true);
+        }
+
         let mut traffic = Traffic::new(&mut random, SometimesLate);
         for _ in 0..*random.pick(&[1, 1, 2, 3, 8]) {
             interrupt_a_transaction(sim, &mut random, &mut traffic);
@@ -360,18 +424,16 @@ fn rows_survive_crashes_on_an_unreliable_network() {
 /// Appends the longest workload at an even pace, within `duration`.
 fn append_steadily(sim: &mut Sim, random: &mut Random, duration: Duration) {
     let mut traffic = match random.below(3) {
+        _ if is_variant(random, 0.4) => Traffic::heavy(random),
         0 => Traffic::without_watermarks(),
         _ => Traffic::with_many_windows(),
     };
-    for _ in 0..LONGEST {
-        sim.request(BROKER, traffic.append(random));
-        sim.run_for(duration / LONGEST as u32);
-    }
+    append_evenly(sim, random, &mut traffic, (LONGEST as u32, duration));
 }
 
 #[test]
 fn checkpoints_keep_up_with_steady_traffic() {
-    script(contract(), 16).check(|sim| {
+    script(contract(), 24).check(|sim| {
         let mut random = sim.random();
         let duration = secs(*random.pick(&[4, 4, 10, 60]));
         append_steadily(sim, &mut random, duration);
@@ -382,10 +444,11 @@ fn checkpoints_keep_up_with_steady_traffic() {
 
 #[test]
 fn checkpoints_are_small_and_infrequent() {
-    script(contract(), 12).check(|sim| {
+    script(contract(), 28).check(|sim| {
         let mut random = sim.random();
         // For work of at most 2 s, this counts the syncs in 3 s, minus those of 3 idle seconds.
-        let busy = sim.cost_of(|sim| append_steadily(sim, &mut random, secs(2)));
+        let duration = *random.pick(&[secs(2), secs(2), secs(2), ms(0)]);
+        let busy = sim.cost_of(|sim| append_steadily(sim, &mut random, duration));
         let idle = sim.idle_cost();
         let syncs = busy.syncs.max(3.0 * idle.syncs).round();
         assert_kept!("syncs are batched", syncs <= f64::from(MAX_SYNCS),

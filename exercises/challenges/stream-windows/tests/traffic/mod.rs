@@ -3,13 +3,19 @@
 use simulator::{Random, Workload, ms};
 use stream_windows::api::{Request::Append, *};
 
-/// An event time that does not fit in 32 bits.
-const FAR: EventTime = 10_000_000_000;
+/// An event time just below the limit of 2^40.
+const FAR: EventTime = 1_099_000_000_000;
+
+/// Chooses a variant of a run, without using up any of the run's own random numbers.
+pub fn is_variant(random: &Random, share: f64) -> bool {
+    Random::from_seed(random.clone().below(u64::MAX)).chance(share)
+}
 
 #[derive(Clone, Copy, PartialEq)]
 pub enum Clicks {
     OnTime,
     SometimesLate,
+    AlwaysLate,
 }
 
 /// The source of one run's records.
@@ -22,6 +28,8 @@ pub struct Traffic {
     ads: Vec<Ad>,
     /// The share of the records that are watermarks.
     watermarks: f64,
+    /// The partition of all records, unless they are spread over both.
+    pub partition: Option<Partition>,
 }
 
 impl Traffic {
@@ -37,6 +45,7 @@ impl Traffic {
             pace: *random.pick(&[2, 6, 6, 15]),
             ads,
             watermarks: *random.pick(&[0.2, 0.5, 0.5]),
+            partition: None,
         }
     }
 
@@ -48,6 +57,7 @@ impl Traffic {
             pace: WINDOW,
             ads: (1_001..=1_005).collect(),
             watermarks: 0.4,
+            partition: None,
         }
     }
 
@@ -59,12 +69,47 @@ impl Traffic {
             pace: 0,
             ads: vec![1],
             watermarks: 0.0,
+            partition: None,
+        }
+    }
+
+    /// Gives nearly every click its own count, in a few windows or in hundreds, and closes none.
+    pub fn with_many_counts(random: &mut Random) -> Traffic {
+        let (pace, ads) = *random.pick(&[(0, 5_000), (5 * WINDOW, 5_000), (5 * WINDOW, 1)]);
+        Traffic {
+            clicks: Clicks::OnTime,
+            now: *random.pick(&[0, FAR]),
+            pace,
+            ads: (0..ads).map(|number| Ad::MAX - number).collect(),
+            watermarks: 0.0,
+            partition: *random.pick(&[None, Some(0), Some(1)]),
+        }
+    }
+
+    /// Makes a row due with nearly every record, once each partition has had a watermark.
+    pub fn with_many_late_clicks() -> Traffic {
+        Traffic {
+            clicks: Clicks::AlwaysLate,
+            now: 100 * WINDOW,
+            pace: 0,
+            ads: vec![1],
+            watermarks: 0.1,
+            partition: None,
+        }
+    }
+
+    /// Chooses traffic that piles up counts or rows.
+    pub fn heavy(random: &mut Random) -> Traffic {
+        if random.chance(0.7) {
+            Traffic::with_many_counts(random)
+        } else {
+            Traffic::with_many_late_clicks()
         }
     }
 
     pub fn append(&mut self, random: &mut Random) -> Request {
-        let partition = random.below(PARTITIONS as u64) as Partition;
-        Append(partition, self.record(random))
+        let any = random.below(PARTITIONS as u64) as Partition;
+        Append(self.partition.unwrap_or(any), self.record(random))
     }
 
     pub fn record(&mut self, random: &mut Random) -> Record {
@@ -75,7 +120,12 @@ impl Traffic {
         if random.chance(self.watermarks) {
             return Record::Watermark(*random.pick(&[start, start, start, now, past[0], past[1]]));
         }
-        let time = if self.clicks == Clicks::SometimesLate && random.chance(0.35) {
+        let is_late = match self.clicks {
+            Clicks::OnTime => false,
+            Clicks::SometimesLate => random.chance(0.35),
+            Clicks::AlwaysLate => true,
+        };
+        let time = if is_late {
             *random.pick(&past)
         } else {
             *random.pick(&[
