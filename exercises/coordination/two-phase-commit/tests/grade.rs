@@ -489,7 +489,12 @@ fn a_participant_in_doubt_never_decides_alone() {
         )
         .operations(1, 5)
         // Long enough for a participant that gives up.
-        .check(|sim| look_and_recover(sim, &[500; 4]));
+        .check(|sim| {
+            look_and_recover(sim, &[500; 4]);
+            if is_variant(sim, 0.05) {
+                stay_in_doubt_for_hours(sim);
+            }
+        });
 }
 
 #[test]
@@ -531,6 +536,9 @@ fn a_restarted_participant_remembers_its_votes() {
         .explore(Scope::new().faults(1).timeouts(1).states(60_000))
         .detours(
             detours(bad_network().crashes_of(2, PARTICIPANTS), |sim| {
+                if is_variant(sim, 0.012) {
+                    book_hundreds(sim);
+                }
                 outage_and_restart(sim, &NODES)
             })
             .runs(600)
@@ -613,4 +621,45 @@ fn outage_and_restart(sim: &mut Simulation<Site>, restarted: &[NodeId]) {
     sim.await_answers();
     restarted.iter().for_each(|node| sim.reboot(*node));
     look_and_recover(sim, &[0]);
+}
+
+/// Chooses this share of the runs, independently of the check's other draws.
+fn is_variant(sim: &Simulation<Site>, share: f64) -> bool {
+    Random::from_seed(sim.random().below(u64::MAX)).chance(share)
+}
+
+/// Cuts a node off while votes or decisions are in flight. The outage lasts for a day, or less if
+/// the nodes are so busy that this would take too long.
+fn stay_in_doubt_for_hours(sim: &mut Simulation<Site>) {
+    if !both_have_room(sim) {
+        return;
+    }
+    let random = &mut sim.random();
+    sim.request(COORDINATOR, small_booking(sim));
+    sim.run_for(Duration::from_micros(random.within(500..2_500)));
+    sim.isolate(*random.pick(&NODES));
+
+    let mut events = 0..40_000;
+    let _ = sim.run_until(|_| events.next().is_none(), secs(24 * 60 * 60));
+    look_and_recover(sim, &[0]);
+}
+
+/// Books hundreds of trips that do not fit, one after the other. They push the earlier outcomes,
+/// which the nodes have reported, out of every table of recent trips.
+fn book_hundreds(sim: &mut Simulation<Site>) {
+    let random = &mut sim.random();
+    sim.recover();
+    let mut numbers = Vec::from_iter(10_000..10_600);
+    if random.chance(0.3) {
+        random.shuffle(&mut numbers);
+    }
+
+    for (index, number) in numbers.into_iter().enumerate() {
+        let places = *random.pick(&[[1, PLACES + 1], [PLACES + 1, 1]]);
+        let _ = sim.ask(COORDINATOR, book(number, places), secs(1));
+        sim.run_for(ms(5));
+        if index == 10 {
+            look(sim);
+        }
+    }
 }
