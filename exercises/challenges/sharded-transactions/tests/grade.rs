@@ -2,6 +2,7 @@
 //! design that keeps the promises passes. The scenarios form three stages, and none needs anything from a later stage.
 
 mod clients;
+mod extremes;
 mod outages;
 mod promises;
 
@@ -125,6 +126,8 @@ fn without_faults(sim: &mut Sim, reach: Reach) {
         }
         sim.run_for(PATIENCE);
         all_were_answered(sim);
+    } else if sim.history().len() > 4 && extremes::is_chosen(sim, 0.06) {
+        extremes::a_long_transaction(sim, reach);
     }
     can_be_read(sim, reach, GATEWAYS[0]);
 }
@@ -133,6 +136,13 @@ fn after_faults(sim: &mut Sim) {
     sim.check_promises();
     all_were_answered(sim);
     sim.recover();
+}
+
+fn after_a_bad_network(sim: &mut Sim, reach: Reach, slow_share: f64) {
+    after_faults(sim);
+    if extremes::is_chosen(sim, slow_share) {
+        extremes::every_message_is_late(sim, reach);
+    }
 }
 
 fn after_crashes(sim: &mut Sim, reach: Reach) {
@@ -156,7 +166,7 @@ fn one_shard_transactions_survive_a_bad_network() {
         .faults(bad_network().skew(SKEW).never_longer())
         .seeds(500)
         .schedules(400)
-        .check(after_faults);
+        .check(|sim| after_a_bad_network(sim, OneShard, 0.04));
 }
 
 #[test]
@@ -182,7 +192,13 @@ fn one_shard_outages_stay_local() {
     store(early_contract(OneShard))
         .promise("an outage holds up only the transactions that need the failed node, and only while it lasts")
         .seeds(300)
-        .check(|sim| outages::an_outage_stays_local(sim, OneShard));
+        .check(|sim| {
+            if extremes::is_chosen(sim, 0.03) {
+                extremes::a_series_passes_a_lost_gateway(sim, OneShard);
+            } else {
+                outages::an_outage_stays_local(sim, OneShard);
+            }
+        });
 }
 
 #[test]
@@ -211,7 +227,7 @@ fn many_shards_order_does_not_depend_on_timing() {
         .operations(2, 12)
         .seeds(2_500)
         .schedules(500)
-        .check(after_faults);
+        .check(|sim| after_a_bad_network(sim, ManyShards, 0.01));
 }
 
 #[test]
@@ -256,7 +272,13 @@ fn dead_gateways_do_no_harm_if_they_return() {
     store(contract())
         .promise("the store goes on without a silent gateway, and stays correct when that gateway returns")
         .seeds(800)
-        .check(outages::a_gateway_returns);
+        .check(|sim| {
+            if extremes::is_chosen(sim, 0.015) {
+                extremes::a_series_passes_a_lost_gateway(sim, ManyShards);
+            } else {
+                outages::a_gateway_returns(sim);
+            }
+        });
 }
 
 #[test]
