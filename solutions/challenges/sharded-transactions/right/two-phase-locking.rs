@@ -192,10 +192,12 @@ fn conflict(one: &Part, other: &Part) -> bool {
 }
 
 impl Site {
-    /// Grants every queued lock that conflicts with none that is held.
+    /// Grants every queued lock that conflicts with none that is held or ahead of it in the queue.
+    /// If readers could pass a waiting writer, a steady stream of them would starve it.
     fn grant(&mut self, ctx: &mut Ctx) {
         for part in std::mem::take(&mut self.queue) {
-            if self.held.values().any(|held| conflict(held, &part)) {
+            let mut ahead = self.held.values().chain(&self.queue);
+            if ahead.any(|other| conflict(other, &part)) {
                 self.queue.push(part);
             } else {
                 self.log(ctx, Entry::Granted(part.clone()));
