@@ -5,8 +5,8 @@ use request_reply::Peer;
 use request_reply::api::{Request, Response};
 use simulator::history::{Counter, Meaning, counter};
 use simulator::{
-    Deadline, Detours, Faults, NodeId, Scenario, Simulation, Specification, Workload, assert_kept,
-    ms, secs, specification,
+    Deadline, Detours, Faults, NodeId, Random, Scenario, Simulation, Specification, Workload,
+    assert_kept, ms, secs, specification,
 };
 
 const SERVER: NodeId = NodeId::new(0);
@@ -152,17 +152,26 @@ fn let_clients_finish(sim: &mut Simulation<Peer>) {
 /// A stub that gets no answer must not send too many messages.
 fn a_silent_server_is_not_flooded(sim: &mut Simulation<Peer>) {
     const MOST: u64 = 100;
-    let before = sim.messages();
+    let mut before = sim.messages();
     sim.pause(SERVER);
     sim.request(STUB_A, Request::Add(0));
     // A stub that asks every 10 ms sends at both ends of a second.
     sim.run_for(secs(1) - std::time::Duration::from_micros(1));
-    let sent = sim.messages() - before;
-    assert_kept!(
-        "nodes send no more messages than they need",
-        sent <= MOST,
-        "Expected stub-a to send at most {MOST} messages per second while it gets no answer; it sent {sent}."
-    );
+
+    // A stub may change its pace once it has waited for a while.
+    let seconds = if sim.random().chance(0.02) { 60 } else { 1 };
+    for second in 1..=seconds {
+        let sent = sim.messages() - before;
+        assert_kept!(
+            "nodes send no more messages than they need",
+            sent <= MOST,
+            "Expected stub-a to send at most {MOST} messages per second while it gets no answer; it sent {sent}."
+        );
+        if second < seconds {
+            before = sim.messages();
+            sim.run_for(secs(1));
+        }
+    }
 }
 
 #[test]
@@ -227,18 +236,16 @@ fn late_duplicates_change_nothing() {
 #[test]
 fn many_stubs_get_correct_totals() {
     let at_most_once = basics().safety(every_call_is_counted_once);
+    let names = names_of_the_most_nodes();
     peers(MANY_STUBS.len(), at_most_once.scenario())
+        .names(&Vec::from_iter(names.iter().map(String::as_str)))
         .promise("late duplicates change nothing, however many stubs there are")
         .faults(Faults::none().duplication(0.2).delay(ms(20)..ms(400)))
         .operations(10, 30)
         .check(|sim| {
-            if sim.random().chance(0.05) {
-                // Random workloads seldom use every stub.
-                for stub in 1..MANY_STUBS.len() {
-                    sim.request(NodeId::new(stub), Request::Add(1 << (10 + stub)));
-                    sim.run_for(ms(1));
-                }
-                every_call_is_answered(sim);
+            let random = &mut sim.random();
+            if random.chance(0.05) {
+                many_stubs_call(sim, random);
             }
             sim.run_for(secs(1));
             ask_for_the_total(sim);
@@ -293,6 +300,9 @@ fn a_retry_arrives_very_late(sim: &mut Simulation<Peer>) {
     let_clients_finish(sim);
     ask_for_the_total(sim);
     sim.check_promises();
+    if random.chance(0.1) {
+        many_calls_overtake_a_retry(sim, random);
+    }
     the_total_can_be_the_largest_number(sim);
 }
 
@@ -307,4 +317,60 @@ fn the_total_can_be_the_largest_number(sim: &mut Simulation<Peer>) {
             u64::MAX
         );
     }
+}
+
+/// The server, and as many stubs as the simulator allows.
+fn names_of_the_most_nodes() -> Vec<String> {
+    let named = MANY_STUBS.iter().map(|name| name.to_string());
+    let numbered = (MANY_STUBS.len()..64).map(|number| format!("stub-{number}"));
+    named.chain(numbered).collect()
+}
+
+/// Some or all stubs call, one after the other. Random workloads use only a few of them.
+fn many_stubs_call(sim: &mut Simulation<Peer>, random: &mut Random) {
+    let all = sim.others(SERVER);
+    let some = random.within(MANY_STUBS.len() as u64..all.len() as u64) as usize;
+    let callers = *random.pick(&[some, all.len()]);
+
+    // A server that has forgotten a stub shows it only if that stub asks again.
+    sim.cut(&[SERVER], &all);
+    for &stub in &all[..callers] {
+        sim.request(stub, Request::Add(1_000 * stub.index() as u64));
+        sim.run_for(ms(1));
+    }
+    sim.run_for(ms(5));
+    every_call_is_answered(sim);
+}
+
+/// A retry stays in the network long after its call has ended, while its own stub or another one
+/// makes more calls than a server might remember.
+fn many_calls_overtake_a_retry(sim: &mut Simulation<Peer>, random: &mut Random) {
+    let some = random.within(300..2_200);
+    let calls = *random.pick(&[some, 2_200]);
+    let caller = *random.pick(&[STUB_A, STUB_B]);
+    // No call takes more than four messages of 1 ms each.
+    let extra = secs(*random.pick(&[5, 5, 5, 900]));
+    let delay = ms(4 * calls) + extra;
+
+    // The answer is lost, and the next message is the late one.
+    let call = sim.request(STUB_A, Request::Add(7));
+    sim.run_for(ms(*random.pick(&[1, 1, 3])));
+    sim.cut(&[SERVER], &[STUB_A]);
+    sim.delay(STUB_A, SERVER, delay);
+    let sent = sim.messages();
+    let _ = sim.run_until(|sim| sim.messages() > sent, secs(1));
+    sim.run_for(ms(1));
+    let arrival = sim.now() + delay;
+    sim.delay(STUB_A, SERVER, ms(0));
+    sim.mend();
+
+    let mut outcome = sim.run_until(|sim| sim.response(call).is_some(), secs(1));
+    for _ in 0..calls {
+        outcome = outcome.and_then(|()| sim.ask(caller, Request::Add(1), secs(1)).map(drop));
+    }
+
+    sim.run_for(arrival.since(sim.now()));
+    let_clients_finish(sim);
+    ask_for_the_total(sim);
+    sim.check_promises();
 }
