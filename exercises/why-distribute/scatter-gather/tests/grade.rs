@@ -18,14 +18,32 @@ const FIRST_WORDS: [&str; 14] = [
     "jetty", "keel", "lagoon",
 ];
 
+/// As many nodes as the simulator allows.
+const MOST_NODES: usize = 64;
+/// How many lines clients may ask for within `LIMIT`.
+const MOST_LINES: u64 = 260;
+/// The length of the text. Most counts stay within the lines of `FIRST_WORDS`.
+const ALL_LINES: u64 = 600;
+
+/// The word that only this line has.
+fn first_word(line: usize) -> String {
+    let named = FIRST_WORDS.get(line);
+    named.map_or_else(|| format!("knot{line}"), |word| word.to_string())
+}
+
 /// A text in which each line also has words that other lines have.
 fn text() -> Text {
-    let common = ["and sea", "and", "sea and and"].into_iter().cycle();
-    let lines = FIRST_WORDS.iter().zip(common);
-    Text::new(lines.map(|(first, others)| match *first {
-        "" => String::new(),
-        first => format!("{first} {others}"),
-    }))
+    fn line(number: usize) -> String {
+        let others = ["and sea", "and", "sea and and"][number % 3];
+        match first_word(number).as_str() {
+            "" => String::new(),
+            first => format!("{first} {others}"),
+        }
+    }
+    thread_local! {
+        static TEXT: Text = Text::new((0..ALL_LINES as usize).map(line));
+    }
+    TEXT.with(Text::clone)
 }
 
 type Sim = Simulation<Machine>;
@@ -113,6 +131,26 @@ fn any_count(random: &mut Random) -> Request {
     Request::Count(Lines { start, end })
 }
 
+/// A count of this many lines, none of which the short counts ask for.
+fn far_count(random: &mut Random, length: u64) -> Lines {
+    let start = random.within(FIRST_WORDS.len() as u64..ALL_LINES - length + 1);
+    let end = start + length;
+    Lines { start, end }
+}
+
+/// The larger runs end with a long count.
+fn counts_of_any_length(w: &mut Workload<Request>) {
+    counts(w);
+    // Still larger runs measure memory.
+    if (6..100).contains(&w.size()) {
+        let some = w.random().within(15..MOST_LINES);
+        let length = *w.random().pick(&[some, MOST_LINES]);
+        let lines = far_count(w.random(), length);
+        w.wait(2 * LIMIT);
+        w.ask(0, COORDINATOR, Request::Count(lines));
+    }
+}
+
 /// Every answer counts each of the lines once, and nothing else.
 fn every_answer_is_right(sim: &Sim) {
     let text = text();
@@ -133,11 +171,11 @@ fn difference(words: &Words, right: &Words) -> Option<String> {
     let counts = |word: &str| [words, right].map(|it| it.get(word).copied().unwrap_or(0));
     let differs = |word: &str| counts(word)[0] != counts(word)[1];
     let word = words.keys().chain(right.keys()).find(|it| differs(it))?;
-    let Some(line) = FIRST_WORDS.into_iter().position(differs) else {
+    let Some(line) = (0..ALL_LINES as usize).find(|line| differs(&first_word(*line))) else {
         let [said, occurs] = counts(word);
         return Some(format!("say {occurs} for `{word}`; it says {said}"));
     };
-    Some(match counts(FIRST_WORDS[line]) {
+    Some(match counts(&first_word(line)) {
         [_, 0] => format!("leave out line {line}; it includes that line"),
         [0, _] => format!("include line {line}; that line is missing"),
         [times, _] => format!("include line {line} once; it includes that line {times} times"),
@@ -231,14 +269,25 @@ fn every_worker_had_its_share(sim: &Sim) {
     let [(_, Request::Count(lines), Some(_))] = Vec::from_iter(sim.calls())[..] else {
         return;
     };
+    let is_calm = matches!(&while_the_network_worked(sim)[..], [(_, end, missing)] if *end == sim.now() && missing.is_empty());
+    if is_calm {
+        the_lines_were_spread(sim, *lines, 0);
+    }
+}
+
+/// Each worker counted its share of these lines. Parts that begin before line `first` belong to
+/// other counts.
+fn the_lines_were_spread(sim: &Sim, lines: Lines, first: u64) {
     let workers = sim.others(COORDINATOR);
     let share = lines.count() as f64 / workers.len() as f64;
-    let is_calm = matches!(&while_the_network_worked(sim)[..], [(_, end, missing)] if *end == sim.now() && missing.is_empty());
-    if share < 1.0 || !is_calm {
+    if share < 1.0 {
         return;
     }
     for worker in workers {
-        let counted: u64 = counted(sim, worker).iter().map(|part| part.count()).sum();
+        let parts = counted(sim, worker)
+            .iter()
+            .filter(|part| part.start >= first);
+        let counted: u64 = parts.map(|part| part.count()).sum();
         let name = sim.name(worker);
         assert_kept!(
             SPREAD,
@@ -254,9 +303,28 @@ fn every_worker_had_its_share(sim: &Sim) {
     }
 }
 
+/// Long after the last fault, a count is spread over all workers, however many there are, and
+/// whatever they did before.
+fn a_later_count_is_spread(sim: &mut Sim, random: &mut Random) {
+    sim.run_for(secs(10));
+    let workers = sim.others(COORDINATOR).len() as u64;
+    // A detour can add counts, which must not exceed the contract's limit on lines.
+    let length = random.within(workers..(18 * workers).min(90));
+    let lines = far_count(random, length);
+
+    let called = sim.now();
+    sim.request(COORDINATOR, Request::Count(lines));
+    sim.await_answers();
+    sim.check_promises();
+    if sim.healthy_time(called, sim.now()) == sim.now() - called {
+        the_lines_were_spread(sim, lines, lines.start);
+    }
+}
+
 #[test]
 fn every_line_is_counted_once() {
     machines(basics(5))
+        .workload(counts_of_any_length)
         .promise("on a network that works, every count is answered, and the answer includes every line once")
         .operations(1, 8)
         .spacing(ms(2))
@@ -355,6 +423,7 @@ fn only_missing_parts_are_counted_again() {
 #[test]
 fn every_promise_holds_whatever_goes_wrong() {
     contract(5)
+        .other_sizes(&[3, 4, 5, MOST_NODES])
         .standard()
         .extended_search(4_000_000)
         .workload(counts)
@@ -364,7 +433,19 @@ fn every_promise_holds_whatever_goes_wrong() {
         .operations(1, 3)
         .seeds(256)
         .schedules(0)
-        .check(Sim::recover);
+        .check(|sim| {
+            sim.recover();
+            let random = &mut sim.random();
+            let tests_the_spread = if sim.nodes().len() == MOST_NODES {
+                // A story would keep a harmless fault, only because it names one of the workers.
+                sim.healthy_time(Time::ZERO, sim.now()) == sim.now() - Time::ZERO
+            } else {
+                random.chance(0.1)
+            };
+            if tests_the_spread {
+                a_later_count_is_spread(sim, random);
+            }
+        });
 }
 
 fn detours() -> Detours<Machine> {
@@ -383,10 +464,8 @@ fn faults_leave_no_trace(sim: &mut Sim) {
         true => sim.crash(worker),
         false => sim.pause(worker),
     }
-    if random.chance(0.03) {
-        for number in 0..130 {
-            sim.request(COORDINATOR, one_line(number));
-        }
+    if random.chance(0.06) {
+        ask_for_the_most_lines(sim, random);
     } else {
         for _ in 0..*random.pick(&[1, 1, 1, 3, 18]) {
             sim.request(COORDINATOR, any_count(random));
@@ -394,4 +473,15 @@ fn faults_leave_no_trace(sim: &mut Sim) {
     }
     sim.run_for(LIMIT);
     counts_are_on_time(sim, |called| called >= since);
+}
+
+/// Asks for as many lines as `LIMIT` covers, in counts of one line, of a few, or of all.
+fn ask_for_the_most_lines(sim: &mut Sim, random: &mut Random) {
+    let some = random.within(2..40);
+    let length = *random.pick(&[1, 1, some, MOST_LINES]);
+    let all = far_count(random, MOST_LINES);
+    for start in (all.start..all.end).step_by(length as usize) {
+        let end = all.end.min(start + length);
+        sim.request(COORDINATOR, Request::Count(Lines { start, end }));
+    }
 }
