@@ -25,6 +25,8 @@ const SAME_STATES: &str =
     "a follower shows only what the leader had at the same position, and never goes back";
 const CATCH_UP: &str = "without faults, followers catch up within a second";
 const READS_WAIT: &str = "a read for a position is answered as soon as the follower has applied that position, and no earlier";
+const FEW_MESSAGES: &str =
+    "each follower costs at most 200 messages per second, plus four per write";
 
 type Sim = Simulation<Replica>;
 
@@ -261,6 +263,8 @@ fn a_waiting_read_is_answered_promptly(sim: &mut Sim) {
     let mut random = sim.random();
     let follower = *random.pick(&FOLLOWERS);
     let _ = sim.ask(LEADER, Request::Write(Change::Add(1)), Duration::ZERO);
+    // A client can ask only for a position that was written before, not at the same moment.
+    sim.run_for(Duration::from_micros(1));
     let at_least = log(sim).len() as u64;
     let read = sim.request(follower, Request::Read { at_least });
     // A request could be what makes a follower answer its waiting reads, so some runs send none.
@@ -450,6 +454,68 @@ fn sometimes_a_follower_falls_far_behind(sim: &mut Sim) {
     }
 }
 
+/// In a few runs, hundreds of reads wait at once, for one position or for many.
+fn sometimes_many_reads_wait(sim: &mut Sim) {
+    let (mut random, follower) = (sim.random(), FOLLOWERS[0]);
+    // Not the runs in which a follower has fallen far behind, which draw the lowest numbers.
+    if random.chance(0.97) {
+        return;
+    }
+    let some = random.within(30..1_100);
+    let (reads, writes) = (*random.pick(&[some, 1_100]), *random.pick(&[1, 1, 300]));
+
+    sim.isolate(follower);
+    for _ in 0..writes {
+        sim.request(LEADER, Request::Write(Change::Add(1)));
+    }
+    sim.run_for(ms(1));
+    let last = log(sim).len() as u64;
+    for read in 0..reads {
+        let at_least = last - read % writes;
+        sim.request(follower, Request::Read { at_least });
+    }
+    sim.run_for(ms(1));
+    sim.mend();
+    sim.await_answers();
+}
+
+/// The followers that are cut off from the leader lack the whole log, and the leader says so.
+fn the_lag_is_the_whole_log(sim: &mut Sim, followers: &[NodeId], length: u64) {
+    for &follower in followers {
+        let lacks = lag(sim, follower);
+        assert!(
+            lacks == length,
+            "Expected {LEADER} to report a lag of {length} for {follower}, which missed {length} changes; it reports {lacks}."
+        );
+    }
+}
+
+/// Writes these changes while no follower answers. However many they lack, each follower costs no
+/// more messages than the contract allows.
+fn a_backlog_costs_little(sim: &mut Sim, positions: Range<u64>) {
+    let followers = sim.others(LEADER).len() as u64;
+    let (writes, before) = (positions.end - positions.start, sim.messages());
+    write_unseen(sim, positions);
+
+    // Too high a rate takes a while to use up what the writes allow.
+    for seconds in 1..=120 {
+        let earlier = sim.messages();
+        sim.run_for(secs(1));
+        let (enough, sent) = (
+            followers * (4 * writes + 200 * seconds),
+            sim.messages() - before,
+        );
+        assert_kept!(
+            FEW_MESSAGES,
+            sent <= enough,
+            "Expected at most {enough} messages for {followers} followers, {writes} writes and {seconds} s; nodes sent {sent}."
+        );
+        if sim.messages() - earlier <= followers * 200 {
+            return;
+        }
+    }
+}
+
 /// Nodes send no more messages than the contract allows for each follower.
 fn no_message_is_wasted(sim: &mut Sim) {
     let followers = sim.nodes().len() as f64 - 1.0;
@@ -543,6 +609,8 @@ fn a_read_waits_for_its_position() {
             sim.await_answers();
             a_waiting_read_is_answered_promptly(sim);
             no_read_waits_behind_another(sim);
+            sim.check_promises();
+            sometimes_many_reads_wait(sim);
         });
 }
 
@@ -583,15 +651,9 @@ fn followers_catch_up_after_a_long_partition() {
             let followers = [FOLLOWERS[0], NodeId::new(MOST_NODES - 1)];
             write_unseen(sim, 1..3);
             sim.run_for(secs(600));
-            for follower in followers {
-                let lacks = lag(sim, follower);
-                assert!(
-                    lacks == 2,
-                    "Expected {LEADER} to report a lag of 2 for {follower}, which missed 2 changes; it reports {lacks}."
-                );
-            }
-            write_unseen(sim, 3..MOST_CHANGES + 1);
-            sim.run_for(ms(100));
+            the_lag_is_the_whole_log(sim, &followers, 2);
+            a_backlog_costs_little(sim, 3..MOST_CHANGES + 1);
+            the_lag_is_the_whole_log(sim, &followers[..1], MOST_CHANGES);
             sim.mend();
             sim.run_for(secs(1));
             have_reached(sim, &followers, MOST_CHANGES);
