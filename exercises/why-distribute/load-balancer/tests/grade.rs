@@ -34,6 +34,12 @@ enum Step {
     Restarts(ServerId),
     /// All servers are reported down except this one, which is reported up.
     OnlyOneIsUp(ServerId),
+    /// This many of the server's requests fail, one after the other.
+    FailsOften(ServerId, usize),
+    /// The health checker reports this about the server, this many times in a row.
+    CheckedOften(ServerId, Health, usize),
+    /// The server flaps this many times in a row.
+    FlapsOften(ServerId, usize),
     /// The list is tried only with this many servers.
     Servers(usize),
 }
@@ -145,8 +151,17 @@ impl Fleet {
                     self.check(other, if is_up { Health::Up } else { Health::Down });
                 }
             }
+            Step::FailsOften(server, times) => self.repeat(Step::Fails(server), times),
+            Step::CheckedOften(server, health, times) => {
+                self.repeat(Step::Checked(server, health), times);
+            }
+            Step::FlapsOften(server, times) => self.repeat(Step::Flaps(server), times),
             Step::OnlyOneIsUp(_) | Step::Servers(_) => {}
         }
+    }
+
+    fn repeat(&mut self, step: Step, times: usize) {
+        (0..times).for_each(|_| self.take(step));
     }
 
     fn request(&mut self) {
@@ -412,9 +427,58 @@ fn on_many_servers(random: &mut Random, steps: Vec<Step>) -> Vec<Step> {
         Step::Flaps(server) => Step::Flaps(moved(server)),
         Step::Restarts(server) => Step::Restarts(moved(server)),
         Step::OnlyOneIsUp(server) => Step::OnlyOneIsUp(moved(server)),
-        Step::Servers(_) => step,
+        _ => step,
     });
     [Step::Servers(servers)].into_iter().chain(spread).collect()
+}
+
+/// Makes some of the longer lists exceed any limit that a balancer may have set for itself.
+fn with_extremes(random: &mut Random, mut steps: Vec<Step>) -> Vec<Step> {
+    if steps.len() < 8 || matches!(steps[0], Step::Servers(_)) {
+        return steps;
+    }
+    if random.chance(0.05) {
+        return few_of_hundreds_are_up(random);
+    }
+    if random.chance(0.25) {
+        steps.extend(lasting_trouble(random));
+    }
+    steps
+}
+
+/// The same thing happens to one server again and again.
+fn lasting_trouble(random: &mut Random) -> Vec<Step> {
+    let server = ServerId(random.below(2) as usize);
+    let some = random.within(3..40) as usize;
+    let (failures, checks) = *random.pick(&[(some, some), (130, 1_100)]);
+    let [up, down] = [Health::Up, Health::Down].map(|health| Step::Checked(server, health));
+
+    match random.below(6) {
+        0 | 1 => vec![
+            Step::OnlyOneIsUp(server),
+            Step::Requests(failures),
+            Step::FailsOften(server, failures),
+        ],
+        2 | 3 => vec![Step::CheckedOften(server, Health::Down, checks), up],
+        4 => vec![Step::CheckedOften(server, Health::Up, checks), down],
+        _ => vec![Step::FlapsOften(server, checks)],
+    }
+}
+
+/// There are more servers than a byte can number, and only a few of them are up, far apart.
+fn few_of_hundreds_are_up(random: &mut Random) -> Vec<Step> {
+    let servers = random.within(260..330) as usize;
+    let mut steps = vec![
+        Step::Servers(servers),
+        Step::OnlyOneIsUp(ServerId(servers - 1)),
+        Step::Requests(2),
+    ];
+    for _ in 0..random.within(1..4) {
+        let server = ServerId(random.below(servers as u64) as usize);
+        steps.push(Step::Checked(server, Health::Up));
+        steps.push(Step::Requests(random.within(1..4) as usize));
+    }
+    steps
 }
 
 /// The numbers of servers with which these steps are tried.
@@ -459,7 +523,7 @@ fn a_server_that_is_down_is_skipped() {
                 }
             }
         }
-        steps
+        with_extremes(random, steps)
     };
     cases(generate)
         .promise("a server that is down gets no requests, and all servers that are up take turns")
@@ -533,7 +597,11 @@ fn the_less_busy_server_is_picked_whatever_fails() {
         answers: 3,
         troubles: 3,
     };
-    cases(move |random, size| steps(random, size, &weights))
+    let generate = move |random: &mut Random, size| {
+        let steps = steps(random, size, &weights);
+        with_extremes(random, steps)
+    };
+    cases(generate)
         .promise(
             "whatever fails, only servers that are up are compared, by their outstanding requests",
         )
