@@ -85,6 +85,18 @@ fn each_its_own_key(w: &mut Workload<Request>) {
     reads_and_writes(w, ms(10), |client, _| ["x", "y"][client].to_owned());
 }
 
+/// The same, but the larger runs end with a burst of writes, each from a client of its own.
+fn then_a_burst(w: &mut Workload<Request>) {
+    each_its_own_key(w);
+    if w.size() > 4 {
+        let apart = Duration::from_micros(*w.random().pick(&[0, 100]));
+        for client in 2..w.random().within(5..100) {
+            w.ask(client as usize, PRIMARY, put(format!("k{client}"), client));
+            w.wait(apart);
+        }
+    }
+}
+
 /// Two clients that write to the primary, mostly under the same key, and read from any node.
 fn all_the_same_keys(w: &mut Workload<Request>) {
     reads_and_writes(w, ms(60), |_, random| {
@@ -306,6 +318,31 @@ fn waiting_costs_little(sim: &mut Sim) {
     );
 }
 
+/// Continues `waiting_costs_little`: the limit also holds for several writes, later in the outage,
+/// and if both backups are down.
+fn a_longer_wait_costs_little(sim: &mut Sim) {
+    let random = &mut sim.random();
+    if random.chance(0.5) {
+        sim.crash(BACKUPS[1]);
+    }
+    let (writes, seconds) = *random.pick(&[(2, 1), (2, 20), (12, 1)]);
+    for value in 1..writes {
+        sim.request(PRIMARY, put("x", value));
+    }
+
+    // The first attempts are not part of the wait.
+    sim.run_for(ms(5));
+    for _ in 0..seconds {
+        let (before, enough) = (sim.messages(), 200 * writes);
+        sim.run_for(secs(1));
+        let messages = sim.messages() - before;
+        assert!(
+            messages <= enough,
+            "Expected at most {enough} messages in one second while {writes} writes wait; nodes sent {messages}."
+        );
+    }
+}
+
 /// For this long, looks at a backup whenever it has just restarted, before the primary can have resent what the backup
 /// lost in the crash.
 fn every_copy_is_fresh_after_a_restart(sim: &mut Sim, within: Duration) {
@@ -340,7 +377,7 @@ fn a_write_reaches_every_copy() {
         .promise(
             "on a network that works, every write is acknowledged, and can be read from every node",
         )
-        .workload(each_its_own_key)
+        .workload(then_a_burst)
         .operations(1, 6)
         .seeds(100)
         .check(|sim| {
@@ -350,6 +387,7 @@ fn a_write_reaches_every_copy() {
             every_write_is_acknowledged(sim);
             every_copy_is_fresh(sim);
             waiting_costs_little(sim);
+            a_longer_wait_costs_little(sim);
         });
 }
 
@@ -445,16 +483,67 @@ fn similar_keys_stay_apart() {
             let pairs = NAMES.iter().flat_map(|name| MARKS.map(|mark| (name, mark)));
             let similar =
                 pairs.flat_map(|(name, mark)| [format!("x{mark}{name}"), format!("{name}{mark}x")]);
-            for (key, value) in similar.chain(["x".to_owned()]).zip(1_000..) {
+            let keys = similar.chain(long_keys(w.random())).chain(["x".to_owned()]);
+            for (key, value) in keys.zip(1_000..) {
                 w.ask(0, PRIMARY, Request::Put { key, value });
             }
         })
         .schedules(0)
         .seeds(1)
         .check(|sim| {
-            sim.reboot(BACKUPS[0]);
-            every_copy_is_fresh(sim);
+            for write_more in [|_: &mut Sim| (), write_the_names_on_disk, write_many_keys] {
+                write_more(sim);
+                sim.reboot(BACKUPS[0]);
+                every_copy_is_fresh(sim);
+            }
         });
+}
+
+/// Pairs of long keys that differ only in their first or last character. The simplest come last,
+/// because shrinking tends to keep those.
+fn long_keys(random: &mut Random) -> Vec<String> {
+    let mut keys = Vec::new();
+    for shortest in [1_030, 260, 70, 20] {
+        let length = random.within(shortest..shortest + 10) as usize;
+        let [plain, accented] = ["x", "é"].map(|letter| letter.repeat(length));
+        keys.extend(["a", "b"].map(|first| format!("{first}{accented}")));
+        keys.extend(["a", "b"].map(|last| format!("{plain}{last}")));
+    }
+    keys
+}
+
+/// Whatever names a backup has chosen for the entries of its disk, clients can use them as keys.
+fn write_the_names_on_disk(sim: &mut Sim) {
+    let history = sim.history();
+    let used = writes(&history);
+    let names = sim.disk_usage(BACKUPS[0]).into_iter().map(|(name, _)| name);
+    let unused = names.filter(|name| !used.contains_key(name.as_str()));
+
+    // The last write makes the backup update its own entries again.
+    for (key, value) in unused.take(200).chain(["x".to_owned()]).zip(2_000..) {
+        let _ = sim.ask(PRIMARY, put(key, value), secs(1));
+    }
+}
+
+/// Writes more keys at once than a table of waiting writes or a cache may have room for.
+fn write_many_keys(sim: &mut Sim) {
+    let count = sim.random().within(1_030..1_100);
+    for number in 0..count {
+        sim.request(PRIMARY, put(format!("k{number}"), number));
+    }
+
+    // This is no test of speed, so a primary may take the writes one at a time.
+    for _ in 0..10 {
+        sim.run_for(secs(1));
+        if sim.waiting().is_empty() {
+            return;
+        }
+    }
+    if let Some(call) = sim.waiting().calls().next() {
+        broken!("every write is answered in time", Blame::missed_deadline(call) =>
+            "Expected {PRIMARY} to acknowledge all of {count} concurrent writes; {:?} has no answer after 10 s.",
+            call.request);
+    }
 }
 
 #[test]
