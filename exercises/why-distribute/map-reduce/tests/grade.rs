@@ -1,12 +1,13 @@
 //! How map-reduce is graded. The suite sees responses, the store's files, and what the runners execute.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use map_reduce::api::Request::{Run, SlowDown};
 use map_reduce::api::{runner::Runner, store::File, store::Store, *};
 use map_reduce::{Coordinator, Protocol, Worker};
 use simulator::{AnyNode, Deadline, FaultState, Faults, NodeId, Scenario, Simulation};
-use simulator::{Specification, Time, ms, secs, specification};
+use simulator::{Specification, Time, Workload, ms, secs, specification};
 
 type Machine = AnyNode<Message<Protocol>, Request, Response>;
 type Sim = Simulation<Machine>;
@@ -124,30 +125,60 @@ fn reason_not_to_start(task: Task, attempts: &Attempts, sim: &Sim) -> Option<Str
 
 /// Runs a job, with this chance of a slow worker. A second `Run` makes the faults last through the reduce tasks.
 fn one_job(contract: Specification<Machine>, slow: f64) -> Scenario<Machine> {
-    let scenario = contract.scenario().workload(move |w| {
-        let (request, worker) = (run(w.size()), *w.random().pick(&WORKERS));
-        let [first, second] = [400, 600].map(|most| w.random().below(most));
-        w.ask(0, COORDINATOR, request);
-        w.wait(ms(first.saturating_sub(150)));
-        if w.random().chance(slow) {
-            w.ask(1, worker, SlowDown);
-        }
-        w.wait(ms(second));
-        w.ask(2, COORDINATOR, request);
-    });
+    let scenario = contract.scenario().workload(move |w| two_runs(w, slow));
     let scenario = scenario.operations(1, 18).spacing(ms(0)).schedules(300);
     scenario.client_patience(secs(6)).without_witnesses()
+}
+
+fn two_runs(w: &mut Workload<Request>, slow: f64) {
+    let (request, worker) = (run(w.size()), *w.random().pick(&WORKERS));
+    let [first, second] = [400, 600].map(|most| w.random().below(most));
+    w.ask(0, COORDINATOR, request);
+    w.wait(ms(first.saturating_sub(150)));
+    if w.random().chance(slow) {
+        w.ask(1, worker, SlowDown);
+    }
+    w.wait(ms(second));
+    w.ask(2, COORDINATOR, request);
+}
+
+/// New clients keep sending `Run`, at any steady pace, until the deadline has passed or 600 have.
+fn steady_runs(w: &mut Workload<Request>, slow: f64, deadline: Duration) {
+    let (request, worker) = (run(w.size()), *w.random().pick(&WORKERS));
+    if w.random().chance(slow) {
+        w.ask(0, worker, SlowDown);
+    }
+
+    let gap = deadline / *w.random().pick(&[12, 30, 60, 120, 300, 550, 5_000]);
+    let clients = (deadline + ms(100)).div_duration_f64(gap).ceil() as usize;
+    for client in 1..=clients.min(600) {
+        w.ask(client, COORDINATOR, request);
+        w.wait(gap);
+    }
+}
+
+/// Like `one_job`, but some of the larger jobs are requested again and again.
+fn popular_job(contract: Specification<Machine>, slow: f64, within: Duration) -> Scenario<Machine> {
+    one_job(contract, slow).workload(move |w| {
+        if w.size() > 6 && w.random().chance(0.3) {
+            steady_runs(w, slow, within);
+        } else {
+            two_runs(w, slow);
+        }
+    })
 }
 
 #[test]
 fn a_job_runs_in_parallel() {
     let contract = contract().deadline(Deadline::new("tasks run in parallel", FAST_WITHIN));
-    one_job(contract, 0.0).seeds(100).check(Sim::recover);
+    let scenario = popular_job(contract, 0.0, FAST_WITHIN);
+    scenario.seeds(150).check(Sim::recover);
 }
 
 #[test]
 fn a_slow_worker_does_not_hold_up_the_job() {
-    one_job(contract(), 1.0).seeds(200).check(|sim| {
+    let scenario = popular_job(contract(), 1.0, DONE_WITHIN);
+    scenario.seeds(260).check(|sim| {
         sim.recover();
         sim.run_for(SLOW_TASK_TIME);
     });
