@@ -19,6 +19,8 @@ const N4: NodeId = NodeId::new(4);
 const N5: NodeId = NodeId::new(5);
 const THREE: [NodeId; 3] = [N0, N1, N2];
 const FIVE: [NodeId; 5] = [N0, N1, N2, N3, N4];
+/// More nodes than four bits or one digit can number.
+const LARGE_CLUSTER: usize = 18;
 /// How long a node may take to answer a call while it can reach a majority.
 const SOON: Duration = secs(5);
 
@@ -34,7 +36,7 @@ fn contract() -> Specification<Replica> {
         .max_requests(60)
         .max_steady_requests(2_000)
         .max_latency(ms(50))
-        .faults(faults.lose_unsynced().skew(ms(30)))
+        .faults(faults.lose_unsynced().skew(secs(3_600)))
         .safety(together_they_are_one_register)
         .safety(a_minority_waits)
         .deadline(deadline.as_long_as(reaches_a_majority))
@@ -370,18 +372,43 @@ fn a_write_survives_a_restart_of_every_node() {
                 sim.reboot(node);
             }
             must_answer(sim, N1, Request::Read);
+            sim.check_promises();
+            the_last_of_many_writes_survives(sim);
         });
+}
+
+/// There are more writes than a narrow counter or a short log can hold. They come in ever longer
+/// series, so that a story ends soon after the write that was lost.
+fn the_last_of_many_writes_survives(sim: &mut Simulation<Replica>) {
+    let random = &mut sim.random();
+    let mut values = 2..;
+    for series in [20, 260, 1_030] {
+        for value in values
+            .by_ref()
+            .take(random.within(series..series + 20) as usize)
+        {
+            // Calls at the same moment count as concurrent, which would excuse an old value.
+            sim.run_for(Duration::from_micros(1));
+            must_answer(sim, *random.pick(&THREE), Request::Write(value));
+        }
+
+        for node in sim.nodes() {
+            sim.reboot(node);
+        }
+        must_answer(sim, *random.pick(&THREE), Request::Read);
+        sim.check_promises();
+    }
 }
 
 #[test]
 fn acknowledged_writes_survive_crashes() {
     let random = writes_and_reads(2, &[N0, N1]);
     contract()
-        .other_sizes(&[2])
+        .other_sizes(&[2, LARGE_CLUSTER])
         .max_nodes(7)
         .standard()
         .interleaved_runs(50)
-        .extended_search(5_000_000)
+        .extended_search(5_500_000)
         .client_patience(SOON)
         .witness("a write was acknowledged", has_written)
         .promise("no acknowledged write is lost, and no later read returns an older value, even if nodes crash and restart")
@@ -410,7 +437,29 @@ fn acknowledged_writes_survive_crashes() {
                 .runs(500)
                 .many_operations(140),
         )
-        .check(|sim| healed_nodes_can_be_read(sim, &[N0, N1]));
+        .check(|sim| {
+            healed_nodes_can_be_read(sim, &[N0, N1]);
+            if sim.nodes().len() == LARGE_CLUSTER {
+                distant_nodes_agree(sim);
+            }
+        });
+}
+
+/// Two nodes whose ids are any distance apart write at the same time, and agree on the winner.
+fn distant_nodes_agree(sim: &mut Simulation<Replica>) {
+    let (mut nodes, random) = (sim.nodes(), &mut sim.random());
+    let distance = random.within(1..nodes.len() as u64) as usize;
+    let first = random.below((nodes.len() - distance) as u64) as usize;
+    let writers = [nodes[first], nodes[first + distance]];
+
+    sim.await_answers();
+    for (node, value) in writers.into_iter().zip(100_000..) {
+        sim.request(node, Request::Write(value));
+    }
+    sim.await_answers();
+    sim.run_for(ms(1));
+    healed_nodes_can_be_read(sim, &writers);
+    bare_majorities_agree(sim, &mut nodes, random);
 }
 
 #[test]
