@@ -208,6 +208,70 @@ fn sample_file(appends: usize) -> Vec<u8> {
     file.read()
 }
 
+/// Appends without checking the whole history, which would take too long for a large log.
+fn append(sim: &mut Run, batch: &[Record]) {
+    let response = sim.ask(SERVER, Append(Records(batch.to_vec())), ms(1));
+    assert!(response.is_ok(), "Expected a response; got none.");
+}
+
+/// Appends these records in batches of any size, and then restarts the server and reads them.
+fn append_all_and_restart(sim: &mut Run, random: &mut Random, mut records: &[Record]) {
+    while !records.is_empty() {
+        let some = random.within(1..100) as usize;
+        let (batch, rest) = records.split_at(records.len().min(*random.pick(&[some, 100])));
+        append(sim, batch);
+        records = rest;
+    }
+    sim.reboot(SERVER);
+    call(sim, Read);
+}
+
+/// One record of every length that the contract allows, filled with random bytes.
+fn records_of_every_length(random: &mut Random) -> Vec<Record> {
+    let record = |length| (0..length).map(|_| random.below(256) as u8).collect();
+    (0..=1_000).map(record).collect()
+}
+
+/// Appends until an append writes more often than `usual`, and returns how many appends that took.
+fn appends_until_extra_work(sim: &mut Run, usual: u64) -> Option<usize> {
+    (1..=1_100).find(|count| writes_of_an_append(sim, *count as u8) > usual)
+}
+
+fn writes_of_an_append(sim: &mut Run, byte: u8) -> u64 {
+    let before = sim.disk_writes();
+    append(sim, &[vec![byte]]);
+    sim.disk_writes() - before
+}
+
+/// If the log does extra work every so many appends, such as compacting, a crash interrupts that.
+fn crash_during_periodic_work(sim: &mut Run, random: &mut Random) {
+    // Not every crash tears something, so each sync gets more than one chance.
+    for sync in [1, 2, 1, random.within(1..3)] {
+        // The first append after a start may be special, too.
+        writes_of_an_append(sim, 0);
+        let usual = writes_of_an_append(sim, 0);
+        let first = appends_until_extra_work(sim, usual);
+        let Some(period) = first.and_then(|_| appends_until_extra_work(sim, usual)) else {
+            return;
+        };
+
+        (1..period).for_each(|count| append(sim, &[vec![count as u8]]));
+        append_crash_read(sim, &[vec![0xcc]], sync);
+    }
+}
+
+/// The server recovers more often than a byte can count. Appends are rare, because every recovery
+/// reads the whole log.
+fn crash_hundreds_of_times(sim: &mut Run, random: &mut Random) {
+    for _ in 0..random.within(260..280) {
+        if random.chance(0.05) {
+            append_crash_read(sim, &[vec![random.below(256) as u8]], random.within(1..3));
+        }
+        crash_during(sim, Read, u64::MAX);
+    }
+    call(sim, Read);
+}
+
 #[test]
 fn records_survive_a_restart() {
     contract().scenario().check(|sim| {
@@ -220,6 +284,12 @@ fn records_survive_a_restart() {
             call(sim, Append(Records(vec![vec![byte]])));
         }
         append_crash_read(sim, &vec![vec![0xcc; 1_000]; 100], u64::MAX);
+
+        let random = &mut sim.random();
+        let records = records_of_every_length(random);
+        append_all_and_restart(sim, random, &records);
+        let records = Vec::from_iter((0..=u8::MAX).cycle().take(10_000).map(|byte| vec![byte]));
+        append_all_and_restart(sim, random, &records);
     });
 }
 
@@ -231,6 +301,12 @@ fn a_crash_tears_an_append() {
                 call(sim, Append(Records(any_batch(random))));
             }
             append_crash_read(sim, &any_batch(random), random.within(1..3));
+        }
+
+        match random.below(90) {
+            0 => crash_during_periodic_work(sim, random),
+            1 => crash_hundreds_of_times(sim, random),
+            _ => {}
         }
     });
 }
