@@ -389,6 +389,17 @@ fn a_library_of_the_course_that_cargo_has_built_is_reused() {
     );
     course.write(CODE, &code(RIGHT));
     assert_eq!(grade(&course, &[]), RIGHT);
+
+    // `cargo xtask share-build` copies libraries without their dep-info files.
+    for file in fs::read_dir(course.root().join("target/debug/deps")).unwrap() {
+        let path = file.unwrap().path();
+        if path.extension() == Some("d".as_ref()) {
+            fs::remove_file(path).unwrap();
+        }
+    }
+    for _ in 0..2 {
+        assert_eq!(grade_in_a_new_terminal(&course), RIGHT);
+    }
     assert_eq!(
         fs::read_to_string(course.root().join("builds")).unwrap(),
         "once\n"

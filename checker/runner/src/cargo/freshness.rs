@@ -113,7 +113,7 @@ impl Freshness {
         for (name, package) in packages.iter().filter(|(_, package)| package.is_local) {
             for artifact in &package.artifacts {
                 let is_tool = self.is_tool(artifact);
-                // No verdict depends on the tools' programs and build scripts alone.
+                // No reader's code is linked with the tools' programs.
                 if is_tool && artifact.kinds != ["lib"] {
                     continue;
                 }
@@ -124,6 +124,10 @@ impl Freshness {
                 // A build script can read any file, without a trace.
                 let info = DepInfo::read(&self.workspace, &dep_info_beside(&output))
                     .filter(|_| artifact.kinds != ["custom-build"]);
+                if is_tool && info.is_none() {
+                    continue;
+                }
+
                 let is_compiled = |file| built.compiled_files.contains(file);
                 units.push(Unit {
                     package: name,
