@@ -18,8 +18,8 @@ use super::{compiler_crash, manifest_errors};
 use crate::processes::{Group, drain, failed};
 use course::error::{Error, Result};
 
-/// How often one build may call cargo. A second call replaces outdated artifacts. More are needed
-/// only if a source changes in the meantime, and then the reader's next save is already waiting.
+/// How often one build may call cargo: to replace outdated artifacts, after a crash of the compiler,
+/// or because a source has changed in the meantime. If it keeps changing, no verdict can keep up.
 const MOST_CALLS: u32 = 4;
 
 /// A call of cargo.
@@ -85,14 +85,18 @@ pub(crate) async fn call_in_full(
 
     let mut calls = 0;
     let mut compiled = BTreeSet::new();
+    let mut has_crashed_before = false;
     loop {
         calls += 1;
         let began = BuildStart::at_next_tick(call.root).await;
-        let mut full = call_and_recover(&call, &lock, on_progress).await?;
+        let mut full = call_once(&call, &lock, on_progress).await?;
         compiled.append(&mut full.compiled);
 
         let doubtful = freshness.doubtful_files(&full, began);
-        if doubtful.is_empty() || calls == MOST_CALLS {
+        let may_recover = !has_crashed_before && compiler_crash::discard_caches(&full.output);
+        has_crashed_before |= may_recover;
+        let is_final = doubtful.is_empty() && !may_recover;
+        if is_final || calls == MOST_CALLS {
             full.compiled = compiled;
             return Ok(LockedBuild { full, began, lock });
         }
@@ -108,18 +112,6 @@ pub(crate) async fn call_in_full(
             })?;
         }
     }
-}
-
-async fn call_and_recover(
-    call: &Call<'_>,
-    lock: &BuildLock,
-    on_progress: &dyn Fn(String),
-) -> Result<FullOutput> {
-    let first = call_once(call, lock, on_progress).await?;
-    if compiler_crash::discard_caches(&first.output) {
-        return call_once(call, lock, on_progress).await;
-    }
-    Ok(first)
 }
 
 async fn call_once(
