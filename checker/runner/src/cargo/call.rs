@@ -1,8 +1,7 @@
 //! Runs cargo. The process is killed with all its descendants if the call is dropped.
 
 use std::collections::BTreeSet;
-use std::env;
-use std::ffi::{OsStr, OsString};
+use std::ffi::OsStr;
 use std::io::BufRead;
 use std::path::Path;
 use std::process::Command;
@@ -10,7 +9,7 @@ use std::process::Command;
 use tokio::io::AsyncRead;
 
 use super::clock::BuildStart;
-use super::config::remove_wrappers;
+use super::config::{remove_wrappers, tool};
 use super::freshness::{self, Freshness};
 use super::lock::BuildLock;
 use super::messages::{FullOutput, Output};
@@ -161,14 +160,6 @@ async fn call_once(
     }
     output.said = said;
     Ok(full)
-}
-
-/// The program `cargo`, `rustc` or `rustfmt`. When cargo runs this program, it sets variables with their paths, which avoids
-/// the detour through rustup's proxies.
-pub fn tool(name: &str) -> OsString {
-    env::var_os(name.to_uppercase())
-        .filter(|path| !path.is_empty())
-        .unwrap_or_else(|| name.into())
 }
 
 async fn each_line(mut from: Option<impl AsyncRead + Unpin>, mut take_in: impl FnMut(&str)) {

@@ -1,10 +1,19 @@
-//! Finds cargo's configuration, and overrides its wrappers of the compiler.
+//! Finds cargo and its configuration, and overrides its wrappers of the compiler.
 
+use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fs};
 
 use toml_edit::DocumentMut;
+
+/// The program `cargo`, `rustc` or `rustfmt`. When cargo runs this program, it sets variables with their paths, which avoids
+/// the detour through rustup's proxies.
+pub fn tool(name: &str) -> OsString {
+    env::var_os(name.to_uppercase())
+        .filter(|path| !path.is_empty())
+        .unwrap_or_else(|| name.into())
+}
 
 /// Makes `cargo` start the compiler itself. A wrapper such as sccache hands the work to a server,
 /// where it goes on after a cancellation, and can overwrite the files of the next build.

@@ -16,9 +16,10 @@ mod snapshot;
 
 use std::path::{Path, PathBuf};
 
-pub use call::{Call, call, tool};
+pub use call::{Call, call};
 pub(crate) use call::{LockedBuild, call_in_full};
 pub(crate) use clock::BuildStart;
+pub use config::tool;
 pub(crate) use config::{config_files, home, remove_wrappers};
 pub(crate) use dep_info::{DepInfo, dep_info_beside};
 pub use folders::Folders;
