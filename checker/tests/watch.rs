@@ -278,17 +278,17 @@ fn the_task_is_shown_and_saves_wait_while_the_simulator_compiles() {
             }}
         }}"
     );
-    scratch.write("simulator/build.rs", &script);
-    scratch.write("simulator/src/lib.rs", "");
+    scratch.write("checker/simulator/build.rs", &script);
+    scratch.write("checker/simulator/src/lib.rs", "");
     scratch.write(
-        "simulator/Cargo.toml",
+        "checker/simulator/Cargo.toml",
         "[package]\nname = \"simulator\"\nversion = \"0.1.0\"\nedition = \"2024\"\n",
     );
     let manifest = "exercises/basics/answer/Cargo.toml";
     let own = std::fs::read_to_string(scratch.root().join(manifest)).unwrap();
     scratch.write(
         manifest,
-        &format!("{own}\n[dependencies]\nsimulator.path = \"../../../simulator\"\n"),
+        &format!("{own}\n[dependencies]\nsimulator.path = \"../../../checker/simulator\"\n"),
     );
     let mut terminal = Terminal::start(&scratch);
     terminal.wait_for(&["Goal      Answer.", "Compiling the simulator.", KEYS]);
