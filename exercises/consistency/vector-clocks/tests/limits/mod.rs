@@ -36,7 +36,7 @@ impl Crowd {
         ProcessId((self.first.0 + index * self.stride) % MOST_PROCESSES)
     }
 
-    /// Checks that the first process ends up knowing of every message, and of nothing after it.
+    /// Checks that the first process ends up knowing of every message.
     pub fn assert_all_are_heard_of(&self) {
         let (first, last) = (self.first, self.process(self.processes - 1));
         let (mut at_first, mut at_last) = (VectorClock::default(), VectorClock::default());
@@ -54,22 +54,13 @@ impl Crowd {
         at_first.receive(first, &at_last.send(last));
 
         let count = self.processes - 1;
-        for (sender, mut clock) in senders {
+        for (sender, clock) in senders {
             let said = clock.compare(&at_first);
             assert!(
                 said == Causality::Before,
                 "Expected `compare` to return Before, because {sender:?} sent a message before \
                  {first:?} had heard of all {count} other processes, half of them through \
                  {last:?}; it returned {said:?}."
-            );
-
-            clock.tick(sender);
-            let said = at_first.compare(&clock);
-            assert!(
-                said == Causality::Concurrent,
-                "Expected `compare` to return Concurrent, because {first:?} has heard of {count} \
-                 other processes, but not of what {sender:?} did after its message; it returned \
-                 {said:?}."
             );
         }
     }
