@@ -18,7 +18,7 @@ fn the_tutorials_work_as_written() {
     let course = ScratchCourse::create();
     follow("why-distribute/worked-example.md", &course);
 
-    course.adopt("solutions/replication/database-replicated/src");
+    course.adopt("database-replicated");
     follow("database/organizing.md", &course);
 }
 

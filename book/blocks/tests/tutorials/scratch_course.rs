@@ -50,9 +50,11 @@ impl ScratchCourse {
         course
     }
 
-    /// Makes the files in a solution's `src` the reader's program.
-    pub fn adopt(&self, solution: &str) {
-        copy(&root().join(solution), &self.path("src"));
+    /// Makes a milestone's solution the reader's program.
+    pub fn adopt(&self, milestone: &str) {
+        let command = format!("cargo checker solution {milestone} --adopt solution --reveal --yes");
+        let output = self.run(&command);
+        assert!(output.status.success(), "{output:?}");
     }
 
     /// Adds code after an empty line, or creates the file.

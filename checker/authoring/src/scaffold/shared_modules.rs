@@ -1,7 +1,7 @@
 //! Lets a new milestone's design use the module files of the previous one, instead of copies.
 
 use course::inlined::{Inlined, ModuleFile};
-use course::rust_source::modules::relative;
+use course::rust_source::modules::{declared, relative};
 
 /// The text for a copy of the design's root at the path `copy`, and the files that it shares.
 pub fn share(design: &Inlined, copy: &str) -> (String, Vec<String>) {
@@ -27,7 +27,7 @@ pub fn share(design: &Inlined, copy: &str) -> (String, Vec<String>) {
             .find(|line| line.starts_with("#[path"))
         {
             Some(old_path) => old_path.clear(),
-            None if would_lose_submodules(design, module) => continue,
+            None if would_lose_submodules(module) => continue,
             None => {}
         }
         let path = relative(folder, &module.source.name);
@@ -38,7 +38,7 @@ pub fn share(design: &Inlined, copy: &str) -> (String, Vec<String>) {
 }
 
 /// With a `#[path]` to `raft.rs`, rustc would look for its modules beside it, and not in `raft/`.
-fn would_lose_submodules(design: &Inlined, module: &ModuleFile) -> bool {
-    let file = &*module.source.name;
-    !file.ends_with("/mod.rs") && design.modules.iter().any(|other| other.parent == file)
+fn would_lose_submodules(module: &ModuleFile) -> bool {
+    let submodules = declared(&module.source.text);
+    !module.source.name.ends_with("/mod.rs") && submodules.iter().any(|it| it.path.is_none())
 }

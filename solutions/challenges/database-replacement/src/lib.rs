@@ -445,7 +445,8 @@ mod acceptor;
 #[path = "../../../partitions/database-sharded/src/placement.rs"]
 mod placement;
 
-#[path = "../../../coordination/database-consensus/src/copies.rs"]
+// These are chosen entries, and only stale reads use them.
+#[path = "../../../replication/database-replicated/src/copies.rs"]
 mod copies;
 
 #[path = "../../../cap/database-stale-reads/src/hints.rs"]

@@ -1,154 +1,27 @@
-use simulator::{Disk, Simulation, scenario, secs};
-
 use super::*;
+use basics::put;
+use replication::call_id;
 
-const DEADLINE: Duration = secs(5);
-const N0: NodeId = NodeId::new(0);
-const N1: NodeId = NodeId::new(1);
+#[path = "../../../why-distribute/database/src/tests.rs"]
+mod basics;
 
-/// Runs a script on a simulated cluster, with no faults but those that the script causes.
-fn simulate(nodes: usize, script: fn(&mut Simulation<Database>)) {
-    let cluster = scenario(|_| Database::default()).nodes(nodes);
-    cluster.seeds(5).check(script);
-}
+#[path = "../../../replication/database-replicated/src/tests/replication.rs"]
+mod replication;
 
-fn ask(sim: &mut Simulation<Database>, node: NodeId, request: Request) -> Response {
-    sim.ask(node, request, DEADLINE).expect("no response")
-}
+#[path = "../../../partitions/database-sharded/src/tests/sharding.rs"]
+mod sharding;
 
-fn put(value: &str) -> Request {
-    Request::Put("x".into(), value.into())
-}
+#[path = "../../../cap/database-stale-reads/src/tests/stale_reads.rs"]
+mod stale_reads;
 
-fn get() -> Request {
-    Request::Get("x".into())
-}
+#[path = "../../../consistency/database-sessions/src/tests/tokens.rs"]
+mod tokens;
 
-fn value(text: &str) -> Response {
-    Response::Value(Some(text.into()))
-}
+#[path = "tests/exactly_once.rs"]
+mod exactly_once;
 
-fn call_id(number: u64) -> CallId {
-    CallId {
-        node: 0,
-        start: 1,
-        number,
-    }
-}
-
-#[test]
-fn an_acknowledged_write_survives_a_power_failure() {
-    simulate(3, |sim| {
-        ask(sim, N1, put("a"));
-        for node in sim.nodes() {
-            sim.reboot(node);
-        }
-        assert_eq!(ask(sim, N0, get()), value("a"));
-    });
-}
-
-#[test]
-fn a_write_after_a_restart_is_not_mistaken_for_an_old_one() {
-    simulate(3, |sim| {
-        ask(sim, N1, put("a"));
-        sim.reboot(N1);
-        ask(sim, N1, put("b"));
-        assert_eq!(ask(sim, N0, get()), value("b"));
-    });
-}
-
-#[test]
-fn a_write_waits_for_a_partition_to_heal() {
-    simulate(3, |sim| {
-        sim.isolate(N1);
-        let write = sim.request(N1, put("a"));
-        sim.run_for(secs(1));
-        assert_eq!(sim.response(write), None);
-
-        sim.mend();
-        sim.run_for(secs(3));
-        assert_eq!(sim.response(write), Some(Response::Done));
-    });
-}
-
-#[test]
-fn a_node_that_missed_a_write_learns_it_from_the_majority() {
-    simulate(3, |sim| {
-        sim.crash(N1);
-        ask(sim, N0, put("a"));
-
-        sim.crash(N0);
-        sim.restart(N1);
-        assert_eq!(ask(sim, N1, get()), value("a"));
-    });
-}
-
-#[test]
-fn only_three_of_nine_nodes_store_a_value() {
-    simulate(9, |sim| {
-        let size = 10_000;
-        ask(sim, N0, put(&"a".repeat(size)));
-        sim.run_for(secs(2));
-
-        let mut holders = sim.nodes();
-        holders.retain(|node| sim.disk_usage(*node).iter().any(|(_, bytes)| *bytes > size));
-        assert_eq!(holders.len(), 3);
-    });
-}
-
-#[test]
-fn a_node_catches_up_and_then_serves_stale_reads_alone() {
-    simulate(3, |sim| {
-        sim.crash(N1);
-        ask(sim, N0, put("a"));
-        sim.restart(N1);
-        sim.run_for(secs(5));
-
-        sim.isolate(N1);
-        sim.reboot(N1);
-        assert_eq!(ask(sim, N1, Request::GetStale("x".into())), value("a"));
-    });
-}
-
-#[test]
-fn a_node_that_is_behind_a_token_does_not_answer() {
-    simulate(3, |sim| {
-        sim.isolate(N1);
-        let write = Request::SessionWrite("x".into(), Some("a".into()));
-        let Response::Token(token) = ask(sim, N0, write) else {
-            panic!("expected a token");
-        };
-
-        let read = Request::SessionRead("x".into(), token);
-        assert!(sim.ask(N1, read, secs(1)).is_err());
-    });
-}
-
-#[test]
-fn a_retry_at_another_node_gets_the_saved_response() {
-    simulate(3, |sim| {
-        let increment = |number| Request::Increment((7, number), "x".into(), 1);
-        assert_eq!(ask(sim, N0, increment(1)), value("1"));
-        assert_eq!(ask(sim, N1, increment(1)), value("1"));
-
-        assert_eq!(ask(sim, N0, increment(2)), value("2"));
-        assert_eq!(ask(sim, N1, increment(1)), Response::Expired);
-    });
-}
-
-#[test]
-fn an_acceptor_keeps_its_promise() {
-    let ballot = |counter, node| Ballot {
-        counter,
-        node,
-        start: 1,
-    };
-    let mut disk = Disk::new();
-    acceptor::prepare(&mut disk, "x".into(), ballot(2, 0));
-
-    let reply = acceptor::accept(&mut disk, "x".into(), ballot(1, 2), Register::default());
-    assert!(matches!(reply, Message::Outbid { promised, .. } if promised == ballot(2, 0)));
-}
+#[path = "tests/promises.rs"]
+mod promises;
 
 #[test]
 fn a_repeated_write_does_not_undo_a_later_one() {

@@ -122,7 +122,7 @@ impl Database {
         };
 
         ctx.set_timer(RETRY_AFTER, Timer::Retry(id));
-        let Some(key) = placement::key_of(&request) else {
+        let Some(key) = key_of(&request) else {
             return;
         };
         let members = self.placement.members(self.placement.group_of(key));
@@ -164,7 +164,15 @@ impl Database {
     }
 }
 
-#[path = "leader/store.rs"]
+/// Returns `None` for the requests of later milestones.
+fn key_of(request: &Request) -> Option<&str> {
+    match request {
+        Request::Get(key) | Request::Put(key, _) | Request::Delete(key) => Some(key),
+        _ => None,
+    }
+}
+
+#[path = "../../../replication/database-replicated/right/leader/store.rs"]
 mod store;
 
 #[path = "leader/placement.rs"]

@@ -132,5 +132,5 @@ fn write_once(
 }
 
 #[cfg(test)]
-#[path = "leader/tests.rs"]
+#[path = "../src/tests.rs"]
 mod tests;

@@ -2,29 +2,29 @@ use simulator::{Simulation, scenario, secs};
 
 use super::*;
 
-const DEADLINE: Duration = secs(5);
-const N0: NodeId = NodeId::new(0);
-const N1: NodeId = NodeId::new(1);
+pub const DEADLINE: Duration = secs(5);
+pub const N0: NodeId = NodeId::new(0);
+pub const N1: NodeId = NodeId::new(1);
 
 /// Runs a script on a simulated cluster, with no faults but those that the script causes.
-fn simulate(nodes: usize, script: fn(&mut Simulation<Database>)) {
+pub fn simulate(nodes: usize, script: fn(&mut Simulation<Database>)) {
     let cluster = scenario(|_| Database::default()).nodes(nodes);
     cluster.seeds(5).check(script);
 }
 
-fn ask(sim: &mut Simulation<Database>, node: NodeId, request: Request) -> Response {
+pub fn ask(sim: &mut Simulation<Database>, node: NodeId, request: Request) -> Response {
     sim.ask(node, request, DEADLINE).expect("no response")
 }
 
-fn put(value: &str) -> Request {
+pub fn put(value: &str) -> Request {
     Request::Put("x".into(), value.into())
 }
 
-fn get() -> Request {
+pub fn get() -> Request {
     Request::Get("x".into())
 }
 
-fn value(text: &str) -> Response {
+pub fn value(text: &str) -> Response {
     Response::Value(Some(text.into()))
 }
 

@@ -123,7 +123,7 @@ pub struct Raft {
     committed: usize,
     committed_on_disk: usize,
     /// How many of the committed entries the node has applied.
-    applied: usize,
+    pub applied: usize,
 }
 
 impl Raft {

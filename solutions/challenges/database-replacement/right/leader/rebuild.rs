@@ -10,8 +10,8 @@ use std::collections::BTreeMap;
 
 use simulator::{Context, NodeId};
 
-use super::raft::{Raft, Rpc};
-use super::{Database, Message, RETRY_AFTER, Timer};
+use super::raft::{Raft, Role, Rpc};
+use super::{Command, Database, Message, RETRY_AFTER, Timer};
 
 #[derive(Debug, Default)]
 pub enum Rebuild {
@@ -59,7 +59,7 @@ impl Rebuild {
             Rebuild::Done => return,
         };
 
-        for peer in raft.peers() {
+        for peer in &raft.peers {
             ctx.send(*peer, message.clone());
         }
         ctx.set_timer(RETRY_AFTER, Timer::Rebuild);
@@ -82,8 +82,8 @@ impl Rebuild {
         }
 
         terms.insert(peer, term);
-        if terms.len() == raft.peers().len() {
-            let highest = terms.values().copied().fold(raft.term(), u64::max);
+        if terms.len() == raft.peers.len() {
+            let highest = terms.values().copied().fold(raft.term, u64::max);
             let term = highest + 1;
             raft.enter_term(ctx, term);
             *self = Rebuild::Learning { term };
@@ -99,6 +99,37 @@ impl Rebuild {
             ctx.disk().write("rebuilt", &true);
             raft.save_committed(ctx);
             *self = Rebuild::Done;
+        }
+    }
+}
+
+/// What a rebuild needs from Raft.
+impl Raft {
+    /// The term of the last entry that is known to be committed.
+    fn committed_term(&self) -> u64 {
+        self.log.end_at(self.committed).term
+    }
+
+    /// Moves on to a higher term, and so ignores the leaders of all earlier ones.
+    fn enter_term(&mut self, ctx: &mut Context<Database>, term: u64) {
+        self.role = Role::Follower;
+        self.save_term(ctx, term, None);
+    }
+
+    /// Handles `Message::Rejoin`: a replacement waits for an entry of at least this term.
+    pub fn on_rejoin(&mut self, ctx: &mut Context<Database>, term: u64) {
+        if !self.is_leader() {
+            return;
+        }
+
+        if self.term < term {
+            // This node has the best log, so it wins in one round trip. A pre-vote would have to
+            // wait for the others to time out. As a new leader, it also forgets the lost machine's
+            // progress.
+            self.enter_term(ctx, term);
+            self.campaign(ctx);
+        } else if self.log.end_at(self.log.len()).term < self.term {
+            self.propose(ctx, Command::Noop);
         }
     }
 }

@@ -98,7 +98,7 @@ pub enum Rpc {
 }
 
 #[derive(Debug, Default)]
-enum Role {
+pub enum Role {
     #[default]
     Follower,
     /// Has timed out, and waits until a majority would vote for it.
@@ -124,7 +124,7 @@ impl Role {
 
 /// What a leader knows about a follower.
 #[derive(Clone, Debug)]
-struct Progress {
+pub struct Progress {
     /// How many entries the leader has sent, and how many the follower has accepted.
     sent: usize,
     accepted: usize,
@@ -143,14 +143,14 @@ pub struct Raft {
     /// Keeps this group's assertions apart from those of other groups.
     group: usize,
     /// The other members.
-    peers: Vec<NodeId>,
-    role: Role,
-    term: u64,
+    pub peers: Vec<NodeId>,
+    pub role: Role,
+    pub term: u64,
     /// The candidate that this node has voted for in this term.
     vote: Option<NodeId>,
-    log: Log,
+    pub log: Log,
     /// How many entries are known to be committed.
-    committed: usize,
+    pub committed: usize,
     committed_on_disk: usize,
     /// How many of the committed entries the node has applied.
     applied: usize,
@@ -318,7 +318,7 @@ impl Raft {
     }
 
     /// Runs for the next term.
-    fn campaign(&mut self, ctx: &mut Context<Database>) {
+    pub fn campaign(&mut self, ctx: &mut Context<Database>) {
         let me = ctx.id();
         self.role = Role::Candidate {
             votes: BTreeSet::new(),
@@ -382,7 +382,7 @@ impl Raft {
     }
 
     /// A node that forgot its vote in a crash could help elect two leaders in one term.
-    fn save_term(&mut self, ctx: &mut Context<Database>, term: u64, vote: Option<NodeId>) {
+    pub fn save_term(&mut self, ctx: &mut Context<Database>, term: u64, vote: Option<NodeId>) {
         (self.term, self.vote) = (term, vote);
         ctx.assert_monotonic("term", (), self.term);
         ctx.disk().write("term", &(term, vote));
