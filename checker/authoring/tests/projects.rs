@@ -251,6 +251,21 @@ fn verify_checks_the_files_of_a_milestone() {
 }
 
 #[test]
+fn a_later_milestone_inherits_the_programs_that_must_earn_nothing() {
+    let course = project();
+    let verify = "verify shards --only=files";
+    course.remove("solutions/last/shards/zero");
+    expect(
+        &course,
+        verify,
+        "2 implementations that must earn no points",
+    );
+
+    course.remove("solutions/basics/store/zero/nothing.rs");
+    expect(&course, verify, "`zero/nothing.rs` is missing");
+}
+
+#[test]
 fn later_milestones_follow_a_renamed_and_moved_first_one() {
     let course = project();
     expect(
@@ -409,7 +424,8 @@ fn a_new_milestone_shares_the_modules_of_the_previous_one() {
     let root = course.read(&old("src/lib")) + "\nmod flat;\n\nmod nested;\n";
     course
         .write(&old("src/lib"), root)
-        .write(&old("src/flat"), "")
+        .write(&old("src/flat"), "#[path = \"part.rs\"]\nmod part;\n")
+        .write(&old("src/part"), "")
         .write(&old("src/nested"), "mod inner;\n")
         .write(&old("src/nested/inner"), "")
         .write(&old("right/own"), "#[path = \"own/log.rs\"]\nmod log;\n")
@@ -426,10 +442,11 @@ fn a_new_milestone_shares_the_modules_of_the_previous_one() {
     );
     let modules = [
         "src/flat",
+        "src/part",
         "right/own/log",
         "src/nested",
         "src/nested/inner",
     ];
     let is_copied = modules.map(|name| course.path(&new(name)).exists());
-    assert_eq!(is_copied, [false, false, true, true]);
+    assert_eq!(is_copied, [false, false, false, true, true]);
 }

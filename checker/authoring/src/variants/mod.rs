@@ -20,6 +20,7 @@ pub use self::batch::{Files, suite_files};
 pub use self::build::{Built, Rejected, Sharing, build, programs, variant_of, workspace};
 pub use self::changed::changed;
 pub use self::program::Program;
+pub(crate) use self::variant::zero_file;
 pub use self::variant::{Kind, Variant, all_patches};
 
 #[doc(hidden)]

@@ -151,7 +151,8 @@ impl<'c> Variant<'c> {
             Kind::Solution | Kind::Wrong(_) | Kind::Mutant(_) => {
                 format!("solutions/{folder}/src/lib.rs")
             }
-            Kind::Right | Kind::Zero => format!("solutions/{folder}/{}.rs", self.name()),
+            Kind::Right => format!("solutions/{folder}/{}.rs", self.name()),
+            Kind::Zero => zero_file(self.exercise, &self.slug),
             Kind::Earlier(file) => file.clone(),
         }
     }
@@ -188,9 +189,7 @@ impl<'c> Variant<'c> {
 
     /// The folder whose `src` has the stub and `api.rs`, relative to the course's folder.
     pub(super) fn code_folder(&self) -> String {
-        let folder = self.exercise.code_folder();
-        let root = folder.ancestors().nth(3).unwrap_or(Path::new(""));
-        self.exercise.relative(root, &folder)
+        in_course(self.exercise, &self.exercise.code_folder())
     }
 
     /// Its name in the report, such as `solution` or `wrong/forgets-sync`.
@@ -203,6 +202,23 @@ impl<'c> Variant<'c> {
             Kind::Mutant(_) => format!("mutant/{}", self.slug),
         }
     }
+}
+
+/// The file `zero/SLUG.rs`, relative to the course's folder. If a milestone lacks it, the one of
+/// its project's first milestone, because all milestones have the same `api.rs`.
+pub(crate) fn zero_file(exercise: &Exercise, slug: &str) -> String {
+    let name = format!("zero/{slug}.rs");
+    let own = exercise.solution.join(&name);
+    if own.is_file() {
+        return in_course(exercise, &own);
+    }
+    let first = in_course(exercise, &exercise.code_folder().join(name));
+    first.replacen("exercises", "solutions", 1)
+}
+
+fn in_course(exercise: &Exercise, path: &Path) -> String {
+    let root = exercise.folder.ancestors().nth(3).unwrap_or(Path::new(""));
+    exercise.relative(root, path)
 }
 
 /// The patches of an exercise, whether they apply or not.

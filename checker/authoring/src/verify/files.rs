@@ -7,7 +7,7 @@ use super::check::{Checks, failed, holds, line, reasons};
 use super::promises;
 use crate::variants::given::{AS_GIVEN, with_diff};
 use crate::variants::patch::{self, WrongPatch};
-use crate::variants::{Kind, Variant};
+use crate::variants::{Kind, Variant, zero_file};
 use course::book::links::PAGES;
 use course::diagnostics::problem::Code;
 use course::diagnostics::source::{Source, TEXT_LIMIT};
@@ -226,7 +226,7 @@ fn designs<'c>(
     kind: Kind,
     checks: &mut Checks<'c>,
 ) -> Vec<Variant<'c>> {
-    let files = listed(course, exercise, folder, "rs", checks);
+    let mut files = listed(course, exercise, folder, "rs", checks);
     if matches!(kind, Kind::Right) {
         checks.lines.push(enough(
             "right",
@@ -240,6 +240,9 @@ fn designs<'c>(
             true => &[NOTHING, REFUSAL],
             false => &[NOTHING],
         };
+        if exercise.is_later_milestone() {
+            inherit(exercise, needed, &mut files);
+        }
         let missing = needed
             .iter()
             .filter(|needed| files.iter().all(|(slug, _)| slug != *needed));
@@ -263,6 +266,18 @@ fn designs<'c>(
         Variant::new(exercise, kind.clone(), &slug, &source.text)
     };
     files.into_iter().map(variant).collect()
+}
+
+/// Adds the programs in the first milestone's `zero/` that a later milestone needs and lacks.
+fn inherit(milestone: &Exercise, needed: &[&str], files: &mut Vec<(String, Source)>) {
+    for slug in needed {
+        if files.iter().all(|(own, _)| own != slug)
+            && let Ok(design) = Inlined::read(milestone, Path::new(&zero_file(milestone, slug)))
+        {
+            files.push((slug.to_string(), design.source));
+        }
+    }
+    files.sort_by(|(one, _), (other, _)| one.cmp(other));
 }
 
 fn enough(name: &str, found: usize, needed: usize, noun: &str, advice: &str) -> super::check::Line {
