@@ -5,10 +5,14 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 use course::model::{Exercise, Kind};
-use course::rust_source::functions::{functions, without_tests};
 use course::rust_source::lexer::tokens;
+use course::rust_source::syntax::file::File;
+use course::rust_source::syntax::matches::{all_arms, let_patterns};
+use course::rust_source::syntax::outline::{Part, all_functions};
+use course::rust_source::test_code::without_tests;
 use formats::order::OrderBy;
 use runner::stub::bare;
 use story::escape::visible;
@@ -102,40 +106,24 @@ impl Handlers {
         handlers
     }
 
-    fn add(&mut self, file: &str, code: &str) {
-        let code = without_tests(code);
-        let lines = Vec::from_iter(code.lines());
+    fn add(&mut self, path: &str, code: &str) {
+        let file = Rc::new(File::new(path, &without_tests(code)));
+        let lines = Vec::from_iter(file.text.lines());
         let source_line = |line: usize| SourceLine {
-            file: file.to_owned(),
+            file: path.to_owned(),
             line,
             text: visible(lines.get(line - 1).map_or("", |it| it.trim())),
         };
 
-        let breaks = Vec::from_iter(code.match_indices('\n').map(|(at, _)| at));
-        let (numbers, words): (Vec<usize>, Vec<&str>) = tokens(&code)
-            .map(|it| {
-                (
-                    breaks.partition_point(|at| *at < it.span.start) + 1,
-                    &code[it.span],
-                )
-            })
-            .unzip();
-
-        for function in functions(&code) {
-            let start = numbers.partition_point(|line| line < function.lines.start());
-            let end = numbers.partition_point(|line| line <= function.lines.end());
-            let words = &words[start..end];
-            let calls = words.windows(2).filter(|pair| pair[1] == "(");
+        for function in all_functions(&file) {
+            let tokens = function.tokens.clone();
+            let calls = tokens.filter(|at| file.token(at + 1) == "(");
             self.0.push(Function {
+                lines: Vec::from_iter(function.lines().map(|line| source_line(line).text)),
+                start: source_line(*function.lines().start()),
+                patterns: patterns(&function, &source_line),
+                calls: calls.map(|at| file.token(at).to_owned()).collect(),
                 name: function.name,
-                lines: function
-                    .lines
-                    .clone()
-                    .map(|line| source_line(line).text)
-                    .collect(),
-                start: source_line(*function.lines.start()),
-                patterns: patterns(words, &|word| source_line(numbers[start + word])),
-                calls: calls.map(|pair| pair[0].to_owned()).collect(),
             });
         }
     }
@@ -262,59 +250,35 @@ fn is_variant(word: &str) -> bool {
     word.starts_with(char::is_uppercase) && !WRAPPERS.contains(&word)
 }
 
-/// The patterns among the words of a function: match arms, then `let`, then the arms that do nothing.
-fn patterns(words: &[&str], line_of: &dyn Fn(usize) -> SourceLine) -> Vec<Pattern> {
-    let (mut arms, mut bindings) = (Vec::new(), Vec::new());
-    for at in 0..words.len() {
-        let variant = |at: usize| {
-            let is_last_segment = words.get(at + 1) != Some(&":");
-            (is_variant(words[at]) && is_last_segment).then(|| (words[at].to_owned(), line_of(at)))
-        };
-        match &words[at..] {
-            ["=", ">", body @ ..] => {
-                let pattern = (arm_start(words, at)..at).take_while(|it| words[*it] != "if");
-                arms.push(Pattern {
-                    has_guard: words[arm_start(words, at)..at].contains(&"if"),
-                    variants: pattern.filter_map(variant).collect(),
-                    is_ignored: matches!(
-                        body,
-                        ["{", "}", ..] | ["(", ")", ..] | ["unreachable", ..]
-                    ),
-                });
-            }
-            ["let", ..] => {
-                let pattern = (at..words.len()).take_while(|it| !["=", ";"].contains(&words[*it]));
-                // A name without a path is usually a struct that wraps every message.
-                let paths = pattern.filter(|it| words[..*it].ends_with(&[":", ":"]));
-                bindings.push(Pattern {
-                    variants: paths.filter_map(variant).collect(),
-                    is_ignored: false,
-                    has_guard: false,
-                });
-            }
-            _ => {}
-        }
+/// The patterns of a function: match arms, then `let`, then the arms that do nothing.
+fn patterns(function: &Part, source_line: &dyn Fn(usize) -> SourceLine) -> Vec<Pattern> {
+    let file = &function.file;
+    let variant = |at: usize| {
+        let (name, is_last_segment) = (file.token(at), file.token(at + 1) != ":");
+        (is_variant(name) && is_last_segment).then(|| (name.to_owned(), source_line(file.line(at))))
+    };
+
+    let mut patterns = Vec::new();
+    for arm in all_arms(function) {
+        let body = [file.token(arm.body()), file.token(arm.body() + 1)];
+        patterns.push(Pattern {
+            variants: arm.pattern_without_guard().filter_map(variant).collect(),
+            is_ignored: matches!(body, ["{", "}"] | ["(", ")"] | ["unreachable", _]),
+            has_guard: arm.guard.is_some(),
+        });
+    }
+    for pattern in let_patterns(function) {
+        // A name without a path is usually a struct that wraps every message.
+        let paths = pattern.filter(|at| file.follows(*at, &[":", ":"]));
+        patterns.push(Pattern {
+            variants: paths.filter_map(variant).collect(),
+            is_ignored: false,
+            has_guard: false,
+        });
     }
 
-    arms.extend(bindings);
-    arms.order_by_key(|it| it.is_ignored);
-    arms
-}
-
-/// The index of the first word of the match arm whose arrow is at `arrow`.
-fn arm_start(words: &[&str], arrow: usize) -> usize {
-    let mut depth = 0;
-    for at in (0..arrow).rev() {
-        match words[at] {
-            "," | "{" | "(" | "[" if depth == 0 => return at + 1,
-            // The block of the previous arm needs no comma.
-            "}" if depth == 0 && !["=", "|", "if"].contains(&words[at + 1]) => return at + 1,
-            "}" | ")" | "]" => depth += 1,
-            "{" | "(" | "[" => depth -= 1,
-            _ => {}
-        }
-    }
-    0
+    patterns.order_by_key(|pattern| pattern.is_ignored);
+    patterns
 }
 
 #[cfg(test)]
@@ -405,6 +369,17 @@ fn tick(timer: Timer) {
             Forward(request) => b() } }",
         );
         assert_eq!(handlers.find("on_message", "Forward(Put(1))")[0].line, 2);
+    }
+
+    #[test]
+    fn a_comma_between_types_does_not_end_an_arm() {
+        let mut handlers = Handlers::default();
+        handlers.add(
+            "node",
+            "fn on_message() { match message { Put => read::<Key, Get>(),
+            Get => get() } }",
+        );
+        assert_eq!(handlers.find("on_message", "Get")[0].line, 2);
     }
 
     #[test]

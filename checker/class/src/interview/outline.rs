@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use course::rust_source::functions::{Function, functions, without_tests};
-use course::rust_source::lexer::tokens;
+use course::rust_source::syntax::file::File;
 
 /// Line numbers, counted from one.
 pub type Lines = RangeInclusive<usize>;
@@ -12,30 +12,19 @@ pub type Lines = RangeInclusive<usize>;
 pub const LONGEST_FUNCTION: usize = 100;
 
 /// The structure of one file.
-pub struct Outline<'t> {
+pub struct Outline {
     pub functions: Vec<Function>,
-    words: Vec<Word<'t>>,
+    file: File,
     statements: Vec<Lines>,
 }
 
-struct Word<'t> {
-    text: &'t str,
-    line: usize,
-}
-
-impl<'t> Outline<'t> {
-    pub fn of(source: &'t str) -> Outline<'t> {
-        let (mut words, mut line, mut counted) = (Vec::new(), 1, 0);
-        for token in tokens(source) {
-            line += source[counted..token.span.start].matches('\n').count();
-            counted = token.span.start;
-            let text = &source[token.span];
-            words.push(Word { text, line });
-        }
+impl Outline {
+    pub fn of(source: &str) -> Outline {
+        let file = File::new("", source);
         Outline {
             functions: functions(&without_tests(source)),
-            statements: statements(&words),
-            words,
+            statements: statements(&file),
+            file,
         }
     }
 
@@ -53,56 +42,54 @@ impl<'t> Outline<'t> {
 
     /// The match arms or statements within these lines that have this variant in their pattern.
     pub fn arms(&self, lines: &Lines, variant: &str) -> Vec<Lines> {
-        let arms = self.statements.iter().filter(|arm| {
-            arm.start() > lines.start() && arm.end() <= lines.end() && {
-                let first_line = self.words_in(&(*arm.start()..=*arm.start()));
-                let mut pattern = first_line
-                    .iter()
-                    .take_while(|word| !matches!(word.text, "=" | "."));
-                pattern.any(|word| word.text == variant)
-                    && self.words_in(arm).iter().any(|word| word.text == "=")
-            }
-        });
-        arms.cloned().collect()
+        let is_inside = |arm: &Lines| arm.start() > lines.start() && arm.end() <= lines.end();
+        let handles_variant = |arm: &Lines| {
+            let first_line = self.words_in(&(*arm.start()..=*arm.start()));
+            let mut pattern = first_line.iter().take_while(|it| !["=", "."].contains(it));
+            pattern.any(|word| *word == variant) && self.words_in(arm).contains(&"=")
+        };
+        let arms = self.statements.iter().cloned();
+        arms.filter(is_inside).filter(handles_variant).collect()
     }
 
     /// The names of the functions that these lines can call.
-    pub fn calls(&self, lines: &Lines) -> Vec<&'t str> {
-        let triples = self.words_in(lines).windows(3);
-        let calls = triples.filter(|words| words[0].text != "fn" && words[2].text == "(");
-        calls.map(|words| words[1].text).collect()
+    pub fn calls(&self, lines: &Lines) -> Vec<&str> {
+        let words = self.words_in(lines);
+        let is_call = |triple: &&[&str]| triple[0] != "fn" && triple[2] == "(";
+        let calls = words.windows(3).filter(is_call);
+        calls.map(|triple| triple[1]).collect()
     }
 
-    fn words_in(&self, lines: &Lines) -> &[Word<'t>] {
-        let start = self
-            .words
-            .partition_point(|word| word.line < *lines.start());
-        let end = self.words.partition_point(|word| word.line <= *lines.end());
-        &self.words[start..end]
+    fn words_in(&self, lines: &Lines) -> Vec<&str> {
+        let tokens = self.file.tokens_on(lines);
+        tokens.map(|at| self.file.token(at)).collect()
     }
 }
 
 /// The statements, match arms and list items at all depths, inner ones before outer ones.
-fn statements(words: &[Word<'_>]) -> Vec<Lines> {
+fn statements(file: &File) -> Vec<Lines> {
     let mut found = Vec::new();
     // The first line of the current statement, and those of the statements around it.
     let (mut start, mut outer) = (None, Vec::new());
 
-    for (index, word) in words.iter().enumerate() {
-        if matches!(word.text, "}" | ")" | "]") {
-            found.extend(start.map(|start| start..=words[index - 1].line));
+    for at in file.all() {
+        let (token, line) = (file.token(at), file.line(at));
+        if matches!(token, "}" | ")" | "]") {
+            found.extend(start.map(|start| start..=file.line(at - 1)));
             start = outer.pop();
         }
-        let first = *start.get_or_insert(word.line);
-        let continues = words.get(index + 1).is_some_and(|next| {
-            next.line == word.line || matches!(next.text, "else" | "." | "|" | "=")
-        });
+        let first = *start.get_or_insert(line);
+        let continues = match file.token(at + 1) {
+            "" => false,
+            "else" | "." | "|" | "=" => true,
+            _ => file.line(at + 1) == line,
+        };
 
-        if matches!(word.text, "{" | "(" | "[") {
+        if matches!(token, "{" | "(" | "[") {
             outer.push(first);
             start = None;
-        } else if matches!(word.text, ";" | ",") || word.text == "}" && !continues {
-            found.push(first..=word.line);
+        } else if matches!(token, ";" | ",") || token == "}" && !continues {
+            found.push(first..=line);
             start = None;
         }
     }

@@ -84,7 +84,7 @@ impl<'c> Code<'c> {
 struct File<'c> {
     name: &'c str,
     text: &'c str,
-    outline: Outline<'c>,
+    outline: Outline,
     /// The methods of the context that the callback called, by line.
     effects: BTreeMap<usize, BTreeSet<String>>,
 }

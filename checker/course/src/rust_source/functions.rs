@@ -1,8 +1,10 @@
 //! Finds the functions in a file.
 
 use std::ops::RangeInclusive;
+use std::rc::Rc;
 
-use super::lexer::{Kind, tokens};
+use super::syntax::file::File;
+use super::syntax::outline::{Part, all_functions};
 pub use super::test_code::without_tests;
 
 /// A function with a body.
@@ -19,44 +21,15 @@ pub struct Function {
 
 /// The functions of `source`, in the order in which they end.
 pub fn functions(source: &str) -> Vec<Function> {
-    let (mut open, mut found): (Vec<(usize, Function)>, _) = (Vec::new(), Vec::new());
-    let (mut depth, mut line, mut counted, mut previous) = (0_usize, 1, 0, "");
-    for token in tokens(source) {
-        line += source[counted..token.span.start]
-            .bytes()
-            .filter(|byte| *byte == b'\n')
-            .count();
-        counted = token.span.start;
-        let word = &source[token.span];
-        match (std::mem::replace(&mut previous, word), word) {
-            ("fn", name) if token.kind == Kind::Word => {
-                open.push((
-                    depth,
-                    Function {
-                        name: name.to_owned(),
-                        lines: line..=line,
-                        is_unfinished: false,
-                    },
-                ));
-            }
-            ("todo" | "unimplemented", "!") => {
-                open.iter_mut().for_each(|(_, it)| it.is_unfinished = true)
-            }
-            (_, "{" | "(" | "[") => depth += 1,
-            (_, "}" | ")" | "]") => depth = depth.saturating_sub(1),
-            _ => {}
-        }
-        if let Some((_, function)) =
-            open.pop_if(|(outer, _)| *outer == depth && matches!(word, "}" | ";"))
-            && word == "}"
-        {
-            found.push(Function {
-                lines: *function.lines.start()..=line,
-                ..function
-            });
-        }
-    }
-    found
+    let file = Rc::new(File::new("", source));
+    let is_gap =
+        |at: usize| matches!(file.token(at), "todo" | "unimplemented") && file.token(at + 1) == "!";
+    let summary = |function: Part| Function {
+        lines: function.lines(),
+        is_unfinished: function.tokens.clone().any(is_gap),
+        name: function.name,
+    };
+    all_functions(&file).into_iter().map(summary).collect()
 }
 
 #[cfg(test)]

@@ -3,8 +3,8 @@
 use super::change::{ADAPT, Change, Edit, Outcome, commented_out, indented, todo_comment};
 use super::versions::Versions;
 use super::{MAIN, derives};
-use crate::syntax::file::words;
-use crate::syntax::outline::{Kind, Outline, Part};
+use course::rust_source::syntax::file::words;
+use course::rust_source::syntax::outline::{Kind, Outline, Part};
 
 pub fn changes(versions: &Versions) -> Vec<Change> {
     let mut changes = Vec::new();

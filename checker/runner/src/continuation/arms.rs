@@ -1,11 +1,11 @@
 //! Adds the `match` arms for new requests, messages and timers.
 
 use super::change::{ADAPT, Change, Edit, Outcome, commented_out, indented};
-use super::matches::{Arm, Match};
 use super::renames;
 use super::versions::Versions;
-use crate::syntax::file::File;
-use crate::syntax::outline::{Kind, Part};
+use course::rust_source::syntax::file::File;
+use course::rust_source::syntax::matches::{Arm, Match};
+use course::rust_source::syntax::outline::{Kind, Part};
 
 pub fn changes(versions: &Versions) -> Vec<Change> {
     let own = Vec::from_iter(versions.reader.functions().flat_map(Match::all_in));

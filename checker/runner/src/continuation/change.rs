@@ -3,8 +3,8 @@
 use std::ops::Range;
 use std::rc::Rc;
 
-use crate::syntax::file::{File, words};
-use crate::syntax::outline::Part;
+use course::rust_source::syntax::file::{File, words};
+use course::rust_source::syntax::outline::Part;
 
 /// The `todo!` that stands in for code of the stub that does not compile with the reader's.
 pub const ADAPT: &str = "todo!(\"adapt the starter code above to your design\")";

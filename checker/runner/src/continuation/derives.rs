@@ -4,8 +4,8 @@ use std::ops::Range;
 
 use super::change::{Change, Edit, Outcome};
 use super::versions::Versions;
-use crate::syntax::file::words;
-use crate::syntax::outline::Part;
+use course::rust_source::syntax::file::words;
+use course::rust_source::syntax::outline::Part;
 
 /// Applies the differences between the stubs' lists to the reader's types.
 pub fn changes(versions: &Versions) -> Vec<Change> {

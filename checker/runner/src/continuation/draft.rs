@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 use super::change::{Change, Edit};
 use super::imports;
 use super::versions::Versions;
-use crate::syntax::file::words;
+use course::rust_source::syntax::file::words;
 
 /// An edit, and the index of its change. Imports belong to no single change.
 type Attributed = (Edit, Option<usize>);

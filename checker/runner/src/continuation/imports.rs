@@ -6,8 +6,8 @@ use std::rc::Rc;
 use super::MAIN;
 use super::change::{Change, Edit, Outcome};
 use super::versions::Versions;
-use crate::syntax::file::{File, words};
-use crate::syntax::outline::{Kind, Outline};
+use course::rust_source::syntax::file::{File, words};
+use course::rust_source::syntax::outline::{Kind, Outline};
 
 /// One name in a `use` declaration.
 #[derive(PartialEq)]

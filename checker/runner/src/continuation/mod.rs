@@ -1,8 +1,9 @@
 //! Adds the new parts of a stub to the code that a reader wrote for the exercise before.
 //!
-//! This is a three-way merge of items, not of lines. `syntax` finds the parts of the earlier stub, the new stub and the
-//! reader's code, and `plan` turns the differences between the stubs into changes. Nothing here knows types, so the compiler
-//! decides what fits: a change that causes an error falls back to a more modest attempt, and finally to a comment.
+//! This is a three-way merge of items, not of lines. `rust_source::syntax` finds the parts of the
+//! earlier stub, the new stub and the reader's code, and `plan` turns the differences between the
+//! stubs into changes. Nothing here knows types, so the compiler decides what fits: a change that
+//! causes an error falls back to a more modest attempt, and finally to a comment.
 
 mod additions;
 mod arms;
@@ -10,7 +11,6 @@ mod change;
 mod derives;
 mod draft;
 mod imports;
-mod matches;
 mod plan;
 mod renames;
 mod revisions;

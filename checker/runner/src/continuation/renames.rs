@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::syntax::file::File;
-use crate::syntax::outline::{Kind, Outline, Part};
+use course::rust_source::syntax::file::File;
+use course::rust_source::syntax::outline::{Kind, Outline, Part};
 
 /// The reader's names, by the stub's names. A type with several equally good candidates is left out.
 pub fn find(stub: &Outline, reader: &Outline) -> BTreeMap<String, String> {

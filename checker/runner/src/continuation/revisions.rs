@@ -2,10 +2,10 @@
 
 use super::arms::new_arms;
 use super::change::{Change, Edit, Outcome, indented, todo_comment};
-use super::matches::Match;
 use super::versions::Versions;
-use crate::syntax::file::{File, words};
-use crate::syntax::outline::{Kind, Part};
+use course::rust_source::syntax::file::{File, words};
+use course::rust_source::syntax::matches::Match;
+use course::rust_source::syntax::outline::{Kind, Part};
 
 pub fn changes(versions: &Versions) -> Vec<Change> {
     // The other parts are compared member by member.

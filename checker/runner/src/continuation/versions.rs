@@ -3,8 +3,8 @@
 use course::rust_source::modules;
 
 use super::{Files, MAIN, renames};
-use crate::syntax::file::File;
-use crate::syntax::outline::{Outline, Part};
+use course::rust_source::syntax::file::File;
+use course::rust_source::syntax::outline::{Outline, Part};
 
 /// The inputs of the merge. The stubs use the reader's names for types.
 pub struct Versions {

@@ -1,10 +1,13 @@
 //! Finds the function that contains a line of Rust, from the text alone.
 //!
-//! The name is only shown to people: a wrong guess can mislead a reader, but it never changes a verdict. The search relies
-//! on the indentation of `rustfmt`.
+//! The name is only shown to people: a wrong guess can mislead a reader, but it never changes a verdict.
 
 use std::fs;
 use std::path::Path;
+use std::rc::Rc;
+
+use course::rust_source::syntax::file::File;
+use course::rust_source::syntax::outline::{all_functions, container_of};
 
 /// The function that contains line `line` (counted from one) of `file`: `Replica::on_request` for a method, `merge` for a
 /// free function. The path `file` is relative to `folder` or to one of the folders above it.
@@ -17,115 +20,32 @@ pub fn in_file(folder: &Path, file: &str, line: u32) -> Option<String> {
 
 /// The function that contains line `line` of `text`.
 fn enclosing(text: &str, line: u32) -> Option<String> {
-    let lines: Vec<&str> = text.lines().collect();
-    let at = usize::try_from(line).ok()?.checked_sub(1)?;
-    let inner = indentation(lines.get(at)?);
-    let (row, name) = (0..=at).rev().find_map(|row| {
-        let outside = row == at || indentation(lines[row]) < inner;
-        outside
-            .then(|| function_name(lines[row]))
-            .flatten()
-            .map(|name| (row, name))
-    })?;
-    let outer = indentation(lines[row]);
-    let around = (0..row)
-        .rev()
-        .find(|row| opens_item(lines[*row]) && indentation(lines[*row]) < outer);
-    let owner = around.map(|row| owner_name(&lines[row..]));
-    Some(match owner.flatten() {
-        Some(owner) if outer > 0 => format!("{owner}::{name}"),
-        _ => name,
-    })
-}
+    let line = usize::try_from(line).ok()?;
+    // An inner function ends first.
+    let functions = all_functions(&Rc::new(File::new("", text)));
+    let function = functions.iter().find(|it| it.lines().contains(&line))?;
 
-fn indentation(line: &str) -> usize {
-    line.len() - line.trim_start().len()
-}
-
-/// Whether a line begins or ends an item that can contain functions.
-fn opens_item(line: &str) -> bool {
-    let line = line
-        .trim_start()
-        .trim_start_matches("pub ")
-        .trim_start_matches("unsafe ");
-    ["impl ", "impl<", "trait ", "mod ", "fn ", "}"]
-        .iter()
-        .any(|word| line.starts_with(word))
-}
-
-fn function_name(line: &str) -> Option<String> {
-    let code = line.split("//").next()?;
-    let after = match code.trim_start().strip_prefix("fn ") {
-        Some(after) => after,
-        None => code.split_once(" fn ")?.1,
-    };
-    Some(identifier(after)).filter(|name| !name.is_empty())
-}
-
-/// The type in `impl<T> Node for Replica<T> where … {`.
-fn owner_name(lines: &[&str]) -> Option<String> {
-    let header: String = lines
-        .iter()
-        .take(20)
-        .flat_map(|line| [line.trim(), " "])
-        .collect();
-    let header = header.split('{').next()?.split(" where ").next()?;
-    if !header.contains("impl") && !header.contains("trait ") {
-        return None;
-    }
-    let subject = match header.rsplit_once(" for ") {
-        Some((_, subject)) => subject,
-        None => after_generics(
-            header
-                .trim_start_matches("pub ")
-                .trim_start_matches("impl")
-                .trim_start_matches("trait"),
-        ),
-    };
-    // `&mut path::Type<T>` is `Type`.
-    let path = subject
-        .trim_start_matches(['&', ' '])
-        .trim_start_matches("mut ")
-        .split(['<', ' ', ':'])
-        .next()?;
-    let last = subject
-        .split(['<', ' '])
-        .next()?
-        .rsplit("::")
-        .next()
-        .unwrap_or(path);
-    let name = identifier(last.trim_start_matches('&'));
-    if name.is_empty() {
-        Some(identifier(path)).filter(|name| !name.is_empty())
-    } else {
-        Some(name)
+    let container = container_of(function);
+    match container.as_ref().and_then(|it| type_name(&it.name)) {
+        Some(owner) => Some(format!("{owner}::{}", function.name)),
+        None => Some(function.name.clone()),
     }
 }
 
-fn after_generics(text: &str) -> &str {
-    let text = text.trim_start();
-    if !text.starts_with('<') {
-        return text;
-    }
-    let mut depth = 0;
-    for (at, sign) in text.char_indices() {
-        match sign {
-            '<' => depth += 1,
-            '>' => depth -= 1,
+/// The last name outside angle brackets, such as `Replica` in `< T > Node for Replica < T >`.
+fn type_name(header: &str) -> Option<&str> {
+    let (mut name, mut generics) = (None, 0);
+    for word in header.split(' ').take_while(|word| *word != "where") {
+        match word {
+            "<" => generics += 1,
+            ">" => generics -= 1,
+            // This makes up for the `>` that follows in `Fn() -> u8`.
+            "-" => generics += 1,
+            _ if generics == 0 && word.starts_with(char::is_alphabetic) => name = Some(word),
             _ => {}
         }
-        if depth == 0 {
-            return text[at + 1..].trim_start();
-        }
     }
-    text
-}
-
-fn identifier(text: &str) -> String {
-    text.trim_start()
-        .chars()
-        .take_while(|sign| sign.is_alphanumeric() || *sign == '_')
-        .collect()
+    name
 }
 
 #[cfg(test)]
@@ -162,6 +82,15 @@ mod inner {
         };
     }
 }
+
+impl<F: Fn() -> u8> Source<F> {
+    fn all(&self) -> impl Iterator {
+        fn next() { todo!() }
+        todo!()
+    }
+}
+
+trait Store { fn load() { todo!() } }
 ";
 
     #[test]
@@ -171,6 +100,9 @@ mod inner {
             (10, "Replica::on_request"),
             (19, "Map::get"),
             (26, "merge"),
+            (33, "next"),
+            (34, "Source::all"),
+            (38, "Store::load"),
         ] {
             assert_eq!(
                 enclosing(SOURCE, line).as_deref(),

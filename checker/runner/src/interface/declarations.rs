@@ -4,8 +4,8 @@
 
 use std::rc::Rc;
 
-use crate::syntax::file::words;
-use crate::syntax::outline::{Kind, Outline, Part};
+use course::rust_source::syntax::file::words;
+use course::rust_source::syntax::outline::{Kind, Outline, Part};
 
 pub struct Comparison {
     pub stub: Outline,
@@ -273,7 +273,7 @@ fn trait_impls(outline: &Outline) -> impl Iterator<Item = (&Part, &str, &str)> {
 mod tests {
     use super::*;
     use crate::interface::single_file;
-    use crate::syntax::file::File;
+    use course::rust_source::syntax::file::File;
 
     const STUB: &str = "use simulator::{Call, Node}; pub mod api; pub enum Unused {}
         #[derive(Debug, Default)] pub struct Server {}

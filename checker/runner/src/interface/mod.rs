@@ -18,8 +18,8 @@ use walkdir::WalkDir;
 
 use crate::outdated;
 use crate::stub::stub_of;
-use crate::syntax::file::{File, words};
-use crate::syntax::outline::Outline;
+use course::rust_source::syntax::file::{File, words};
+use course::rust_source::syntax::outline::Outline;
 use declarations::Comparison;
 use restore::Failure;
 

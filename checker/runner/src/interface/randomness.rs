@@ -2,7 +2,7 @@
 
 use course::model::{Exercise, Kind};
 
-use crate::syntax::file::words;
+use course::rust_source::syntax::file::words;
 
 pub const RANDOM_HEADING: &str =
     "Every run must be repeatable, so its random numbers must be, too.\n";

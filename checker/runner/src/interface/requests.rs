@@ -1,7 +1,7 @@
 //! Finds the requests that a `_` arm hides from the compiler's check.
 
-use crate::syntax::file::words;
-use crate::syntax::outline::{Kind, Outline, Part};
+use course::rust_source::syntax::file::words;
+use course::rust_source::syntax::outline::{Kind, Outline, Part};
 
 /// A warning for each of the `wanted` variants of `Request` that the reader's `own` code never mentions.
 pub fn unmentioned(wanted: &[String], api: &Outline, own: &Outline) -> Vec<String> {

@@ -1,7 +1,9 @@
 //! The named parts of a crate: its items, and their fields, variants and functions.
 
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 use std::rc::Rc;
+
+use formats::order::OrderBy;
 
 use super::file::{File, words};
 
@@ -42,6 +44,11 @@ impl Part {
     /// Its bytes, including the comments above it.
     pub fn span(&self) -> Range<usize> {
         self.file.start_with_comments(self.tokens.start)..self.file.span(self.tokens.end - 1).end
+    }
+
+    /// Its lines, counted from one.
+    pub fn lines(&self) -> RangeInclusive<usize> {
+        self.file.line(self.tokens.start)..=self.file.line(self.tokens.end - 1)
     }
 
     pub fn text(&self) -> &str {
@@ -162,6 +169,41 @@ impl Outline {
             .iter()
             .find(|it| it.kind == part.kind && it.name == part.name && it.owner == part.owner)
     }
+}
+
+/// The functions with a body at any depth, from `fn` to the closing brace, in the order in which
+/// they end. Unlike [`Outline`], this enters modules and bodies, and leaves `owner` empty.
+pub fn all_functions(file: &Rc<File>) -> Vec<Part> {
+    // In the type `fn(u8)`, no name follows.
+    let is_name = |token: &str| token.starts_with(|it: char| it.is_alphabetic() || it == '_');
+    let starts_function = |at: usize| file.token(at) == "fn" && is_name(file.token(at + 1));
+
+    let mut functions = items_with_body(file, &starts_function);
+    functions.order_by_key(|function| function.tokens.end);
+    functions
+}
+
+/// The `impl` block or the trait that directly contains a function.
+pub fn container_of(function: &Part) -> Option<Part> {
+    let file = &function.file;
+    let encloses = |open: &usize| file.closer(*open) > function.tokens.start;
+    let brace = (0..function.tokens.start).rfind(encloses)?;
+
+    // In the type `impl Iterator`, the keyword does not follow the end of another item.
+    let starts_container = |at: usize| match file.token(at) {
+        "impl" => at == 0 || matches!(file.token(at - 1), "{" | "}" | ";" | "]" | "unsafe"),
+        keyword => keyword == "trait",
+    };
+    let mut containers = items_with_body(file, &starts_container).into_iter();
+    containers.find(|container| container.body == Some(brace))
+}
+
+fn items_with_body(file: &Rc<File>, is_start: &dyn Fn(usize) -> bool) -> Vec<Part> {
+    let starts = file.all().filter(|at| is_start(*at));
+    let items = starts.filter_map(|at| first_item(file, at..file.all().end, ""));
+    // In a half-written file, a brace may never close.
+    let is_complete = |item: &Part| item.body.is_some_and(|open| file.closer(open) > open);
+    items.filter(is_complete).collect()
 }
 
 fn items(file: &Rc<File>, mut rest: Range<usize>, owner: &str) -> Vec<Part> {

@@ -1,9 +1,11 @@
-//! Finds the `match` expressions of a function, and the variants that their arms handle.
+//! Finds the `match` expressions and other patterns of a function, and the variants in them.
 
 use std::ops::Range;
 
-use crate::syntax::file::File;
-use crate::syntax::outline::Part;
+use formats::order::OrderBy;
+
+use super::file::File;
+use super::outline::Part;
 
 pub struct Match<'p> {
     pub function: &'p Part,
@@ -19,6 +21,8 @@ pub struct Arm {
     pub pattern: Range<usize>,
     /// The enum and the variant of each alternative in its pattern.
     pub variants: Vec<(String, String)>,
+    /// The `if` that begins its guard.
+    pub guard: Option<usize>,
 }
 
 impl Match<'_> {
@@ -64,6 +68,26 @@ impl Arm {
     pub fn body(&self) -> usize {
         self.pattern.end + 2
     }
+
+    pub fn pattern_without_guard(&self) -> Range<usize> {
+        self.pattern.start..self.guard.unwrap_or(self.pattern.end)
+    }
+}
+
+/// The arms of all `match` expressions in a function, in the order of their patterns.
+pub fn all_arms(function: &Part) -> Vec<Arm> {
+    let matches = Match::all_in(function).into_iter();
+    let mut arms = Vec::from_iter(matches.flat_map(|found| found.arms));
+    arms.order_by_key(|arm| arm.body());
+    arms
+}
+
+/// The pattern of each `let` in a function, with its type if it has one.
+pub fn let_patterns(function: &Part) -> impl Iterator<Item = Range<usize>> {
+    let (file, tokens) = (&function.file, function.tokens.clone());
+    let end = tokens.end;
+    let keywords = tokens.filter(|at| file.token(*at) == "let");
+    keywords.map(move |at| at + 1..file.find(at..end, &["=", ";"]).unwrap_or(end))
 }
 
 fn arms(function: &Part, open: usize) -> Vec<Arm> {
@@ -76,10 +100,12 @@ fn arms(function: &Part, open: usize) -> Vec<Arm> {
     {
         let end = end_of_arm(file, arrow + 2..rest.end);
         let pattern = file.skip_attributes(rest.start)..arrow;
+        let guard = file.find(pattern.clone(), &["if"]);
         arms.push(Arm {
             tokens: rest.start..end,
-            variants: variants(function, pattern.clone()),
+            variants: variants(function, pattern.start..guard.unwrap_or(arrow)),
             pattern,
+            guard,
         });
         rest.start = end;
     }
@@ -92,18 +118,27 @@ fn end_of_arm(file: &File, body: Range<usize>) -> usize {
         file.token(body.start),
         "{" | "if" | "match" | "for" | "while" | "loop"
     );
-    let is_last = |at: &usize| match file.token(*at) {
-        "," => true,
-        "{" => is_block && !matches!(file.token(file.closer(*at) + 1), "else" | "," | "." | "="),
-        _ => false,
+    let is_continued = |open: usize| {
+        let next = file.token(file.closer(open) + 1);
+        matches!(next, "else" | "," | "." | "=")
     };
-    let last = file.outermost(body.clone()).find(is_last);
-    last.map_or(body.end, |at| file.closer(at) + 1)
+
+    // The comma in `collect::<BTreeMap<_, _>>()` does not end the arm.
+    let mut generics = 0;
+    for at in file.outermost(body.clone()) {
+        match file.token(at) {
+            "<" if generics > 0 || file.follows(at, &[":", ":"]) => generics += 1,
+            ">" if generics > 0 => generics -= 1,
+            "," if generics == 0 => return at + 1,
+            "{" if is_block && !is_continued(at) => return file.closer(at) + 1,
+            _ => {}
+        }
+    }
+    body.end
 }
 
 fn variants(function: &Part, pattern: Range<usize>) -> Vec<(String, String)> {
     let file = &function.file;
-    let guard = file.find(pattern.clone(), &["if"]).unwrap_or(pattern.end);
     let ends_path = |at: &usize| file.follows(*at, &[":", ":"]) && file.token(at + 1) != ":";
 
     let variant = |at: usize| {
@@ -113,7 +148,7 @@ fn variants(function: &Part, pattern: Range<usize>) -> Vec<(String, String)> {
         };
         (owner.to_owned(), file.token(at).to_owned())
     };
-    file.outermost(pattern.start..guard)
+    file.outermost(pattern)
         .filter(ends_path)
         .map(variant)
         .collect()

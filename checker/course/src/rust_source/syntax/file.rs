@@ -1,9 +1,9 @@
 //! A Rust file as numbered tokens, with matched brackets.
 
 use std::iter;
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 
-use course::rust_source::lexer;
+use crate::rust_source::lexer;
 
 pub struct File {
     /// Its path in the exercise.
@@ -14,6 +14,8 @@ pub struct File {
     spans: Vec<Range<usize>>,
     /// For an opening bracket, the token that closes it. For any other token, the token itself.
     closers: Vec<usize>,
+    /// The byte of each line break.
+    line_breaks: Vec<usize>,
 }
 
 impl File {
@@ -35,6 +37,7 @@ impl File {
 
         File {
             path: path.to_owned(),
+            line_breaks: text.match_indices('\n').map(|(byte, _)| byte).collect(),
             text,
             had_crlf: original.contains("\r\n"),
             spans,
@@ -54,6 +57,27 @@ impl File {
 
     pub fn token(&self, at: usize) -> &str {
         self.text.get(self.span(at)).unwrap_or("")
+    }
+
+    /// The line on which a token begins, counted from one.
+    pub fn line(&self, at: usize) -> usize {
+        self.line_of_byte(self.span(at).start)
+    }
+
+    /// The tokens that begin on these lines.
+    pub fn tokens_on(&self, lines: &RangeInclusive<usize>) -> Range<usize> {
+        let line = |span: &Range<usize>| self.line_of_byte(span.start);
+        let start = self
+            .spans
+            .partition_point(|span| line(span) < *lines.start());
+        let end = self
+            .spans
+            .partition_point(|span| line(span) <= *lines.end());
+        start..end
+    }
+
+    fn line_of_byte(&self, byte: usize) -> usize {
+        self.line_breaks.partition_point(|at| *at < byte) + 1
     }
 
     /// Whether these tokens come directly before `at`.
