@@ -8,6 +8,7 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::{env, fs};
 
+use course::paths::name_in;
 use toml_edit::DocumentMut;
 use walkdir::WalkDir;
 
@@ -52,8 +53,7 @@ fn add_below(root: &Path) -> Vec<String> {
             if let Some(text) = text.and_then(|text| with_table(&text))
                 && runner::files::replace(&path, &text).is_ok()
             {
-                let name = path.strip_prefix(root).unwrap_or(&path);
-                changed.push(name.to_string_lossy().replace('\\', "/"));
+                changed.push(name_in(root, &path));
             }
         }
     }

@@ -1,7 +1,8 @@
 //! Asks git about the files of a course.
 
 use std::path::Path;
-use std::process::{Command, Stdio};
+
+use runner::git::ask;
 
 /// The contents of a file in the last commit; `None` if it was not committed, or if the course is not in git.
 pub fn committed(root: &Path, file: &str) -> Option<String> {
@@ -61,15 +62,4 @@ pub fn changed(root: &Path, since: Option<&str>) -> Option<Vec<String>> {
     let new = ["ls-files", "-z", "--others", "--exclude-standard"];
     let files = ask(root, &diff)? + &ask(root, &new)?;
     Some(files.split_terminator('\0').map(str::to_owned).collect())
-}
-
-fn ask(root: &Path, arguments: &[&str]) -> Option<String> {
-    let output = Command::new("git")
-        .current_dir(root)
-        .args(arguments)
-        .stdin(Stdio::null())
-        .output()
-        .ok()?;
-    let told = String::from_utf8_lossy(&output.stdout).into_owned();
-    output.status.success().then_some(told)
 }

@@ -11,6 +11,7 @@ use checker::submission::{code_path, given_files};
 use course::error::{Error, Result};
 use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
+use course::paths::name_in;
 use course::rust_source::modules;
 use runner::stub::stub_of;
 
@@ -87,12 +88,7 @@ pub fn contract(course: &Course, exercise: &Exercise) -> Result<Vec<(String, Vec
         if !entry.file_type().is_file() || learners.iter().any(|own| own == entry.path()) {
             continue;
         }
-        let inside = entry
-            .path()
-            .strip_prefix(&exercise.folder)
-            .unwrap_or(entry.path())
-            .to_string_lossy()
-            .replace('\\', "/");
+        let inside = name_in(&exercise.folder, entry.path());
         files.push((inside, fs::read(entry.path()).map_err(failed)?));
     }
     Ok(files)

@@ -12,6 +12,8 @@ pub mod inlined;
 pub mod leftovers;
 pub mod manifest;
 pub mod model;
+#[doc(hidden)]
+pub mod paths;
 pub mod project;
 pub mod quiz;
 pub mod recordings;

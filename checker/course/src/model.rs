@@ -4,6 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use crate::paths::name_in;
 use story::picture::Titled;
 
 /// The flawed service of an incident, in the folder of its solution.
@@ -216,10 +217,7 @@ impl Exercise {
 
     /// `path` relative to `root`, with `/` on every system.
     pub fn relative(&self, root: &Path, path: &Path) -> String {
-        path.strip_prefix(root)
-            .unwrap_or(path)
-            .to_string_lossy()
-            .replace('\\', "/")
+        name_in(root, path)
     }
 }
 

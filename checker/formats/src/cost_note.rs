@@ -4,6 +4,8 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use crate::plural::count;
+
 /// What made a scenario expensive, and what its search left out for that reason.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, rename_all = "kebab-case")]
@@ -62,9 +64,9 @@ impl fmt::Display for CostNote {
 
         let shortened = format!(
             "shortened the outages of {}",
-            counted(self.shortened_runs, "run")
+            count(self.shortened_runs, "run")
         );
-        let skipped = format!("skipped {}", counted(self.skipped_runs, "run"));
+        let skipped = format!("skipped {}", count(self.skipped_runs, "run"));
         let omissions = match (self.shortened_runs, self.skipped_runs) {
             (0, 0) => return Ok(()),
             (_, 0) => shortened,
@@ -80,19 +82,15 @@ impl fmt::Display for CostNote {
 
 impl fmt::Display for Expense {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (times, size) = (counted(self.count, "time"), bytes_in_words(self.bytes));
+        let (times, size) = (count(self.count, "time"), bytes_in_words(self.bytes));
         write!(f, "`{}` {times} ({size} in all)", self.name)
     }
-}
-
-fn counted(number: u64, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }
 
 /// Returns a size with at least two significant digits, rounded down.
 pub fn bytes_in_words(bytes: u64) -> String {
     match bytes {
-        ..10_000 => counted(bytes, "byte"),
+        ..10_000 => count(bytes, "byte"),
         10_000..10_000_000 => format!("{} kB", bytes / 1_000),
         _ => format!("{} MB", bytes / 1_000_000),
     }

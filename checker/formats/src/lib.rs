@@ -43,6 +43,8 @@ pub mod order;
 pub mod panic_site;
 mod plain;
 pub mod plan;
+#[doc(hidden)]
+pub mod plural;
 pub mod record;
 #[doc(hidden)]
 pub mod released;

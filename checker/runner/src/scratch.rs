@@ -19,6 +19,7 @@ use course::diagnostics::problem::Problem;
 use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
+use course::paths::name_in;
 use course::rust_source::modules::{self, relative};
 // Unlike a symbolic link, a junction needs no privilege.
 #[cfg(windows)]
@@ -275,11 +276,7 @@ impl Workspace {
 /// # Errors
 /// If it cannot be read, or is not TOML.
 pub fn document(path: &Path, course: &Course) -> Result<DocumentMut> {
-    let name = path
-        .strip_prefix(&course.root)
-        .unwrap_or(path)
-        .to_string_lossy()
-        .replace('\\', "/");
+    let name = name_in(&course.root, path);
     let source = Source::read(path, &name, TEXT_LIMIT)?;
     source.text.parse().map_err(|error: toml_edit::TomlError| {
         Problem::toml_syntax(&source, error.message(), error.span()).into()

@@ -6,6 +6,7 @@ use course::book::contents::{self, Entry};
 use course::diagnostics::problem::did_you_mean;
 use course::error::{Error, Result};
 use course::model::Course;
+use course::paths::forward_slashes;
 
 /// The page that a name stands for, if it stands for no exercise or chapter. The name is the page's
 /// path or its file's name, with or without `.md`, or any unique prefix of either.
@@ -13,7 +14,7 @@ use course::model::Course;
 /// # Errors
 /// If no page matches, or more than one.
 pub fn select(course: &Course, name: &str) -> Result<PathBuf> {
-    let path = name.replace('\\', "/");
+    let path = forward_slashes(name);
     let path = path
         .trim_start_matches("./")
         .trim_start_matches("book/src/");

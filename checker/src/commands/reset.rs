@@ -12,6 +12,7 @@ use crate::stub::{Written, back_up_crate, write_stub};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
+use course::paths::forward_slashes;
 use runner::stub::{has_code, stub_of};
 use runner::supplied::Originals;
 use story::text::{count, wrap};
@@ -107,12 +108,7 @@ fn note_on_file(course: &Course, path: &str) -> Option<String> {
     let path = Path::new(path)
         .canonicalize()
         .or(root.join(path).canonicalize());
-    let name = path
-        .ok()?
-        .strip_prefix(&root)
-        .ok()?
-        .to_string_lossy()
-        .replace('\\', "/");
+    let name = forward_slashes(path.ok()?.strip_prefix(&root).ok()?);
 
     let file = Originals::of(&course.root)?.changed(&name)?;
     let (id, path) = file.exercise_and_path();

@@ -9,6 +9,7 @@ use crate::own_files::{self, MAIN};
 use crate::stub::{WRITABLE, back_up};
 use course::error::{Error, Result};
 use course::exit::Exit;
+use course::paths::{forward_slashes, name_in};
 use runner::stub::read_if_exists;
 use runner::supplied::{ChangedFile, Originals, exercise_folders};
 
@@ -84,7 +85,7 @@ fn supplied<'o>(
     folders: &[String],
     path: &str,
 ) -> Result<(&'o Originals, String)> {
-    let path = path.replace('\\', "/");
+    let path = forward_slashes(path);
     let path = path.trim_start_matches("./");
     if path == "lib.rs" || path.ends_with(MAIN) {
         return Err(Error::Usage(format!(
@@ -121,6 +122,5 @@ fn back_up_file(root: &Path, file: &ChangedFile) -> Result<Option<String>> {
     let backup = back_up(root, &name, extension, &bytes)
         .map_err(|error| Error::system(format!("back up `{}`", file.name), error, WRITABLE))?;
 
-    let backup = backup.strip_prefix(root).unwrap_or(&backup);
-    Ok(Some(backup.to_string_lossy().replace('\\', "/")))
+    Ok(Some(name_in(root, &backup)))
 }

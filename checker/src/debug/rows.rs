@@ -5,6 +5,7 @@ use std::fs;
 use std::io::Write;
 
 use course::error::{Error, Result};
+use course::paths::forward_slashes;
 use course::rust_source::functions::functions;
 use formats::breakpoint::callback_key;
 use formats::evidence::Evidence;
@@ -69,7 +70,7 @@ pub fn choose(
     let provided = crate::handlers::provided_sources(replay.exercise);
     let is_own = |file: &str| {
         let path = replay.course.root.join(file);
-        file.replace('\\', "/").starts_with(&own) && !provided.iter().any(|it| path.starts_with(it))
+        forward_slashes(file).starts_with(&own) && !provided.iter().any(|it| path.starts_with(it))
     };
     // Some rows belong to nodes that the exercise provides.
     let usual = offered

@@ -4,6 +4,7 @@
 
 use std::path::{Path, PathBuf};
 
+use course::paths::forward_slashes;
 use formats::breakpoint::FUNCTION;
 
 /// What to run, and where to stop.
@@ -78,5 +79,5 @@ impl Script<'_> {
 
 /// In quotes, both debuggers take a backslash for an escape.
 pub fn path(path: &Path) -> String {
-    path.to_string_lossy().replace('\\', "/")
+    forward_slashes(path)
 }

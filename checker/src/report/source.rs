@@ -5,6 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use course::model::Exercise;
+use course::paths::forward_slashes;
 use formats::analysis::Analysis;
 use formats::assertion::BrokenAssertion;
 use formats::record::{Place, Story};
@@ -84,7 +85,7 @@ impl Sources {
         let line = line as usize;
         let text = self.texts.get(file)?.lines().nth(line.checked_sub(1)?)?;
         Some(SourceLine {
-            file: file.replace('\\', "/"),
+            file: forward_slashes(file),
             line,
             text: visible(text.trim()),
         })

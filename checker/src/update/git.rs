@@ -3,7 +3,6 @@
 use std::fs;
 use std::io::{self, Seek, Write};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
 
 /// A repository.
 #[derive(Clone)]
@@ -98,25 +97,17 @@ impl Git {
 
     /// Like [`Git::run`], with this standard input.
     pub fn feed(&self, arguments: &[&str], input: &str) -> io::Result<String> {
-        let mut git = Command::new("git");
-        git.current_dir(&self.folder)
-            .args(["-c", "core.safecrlf=false", "-c", "core.longpaths=true"])
+        let mut git = runner::git::command(&self.folder);
+        git.args(["-c", "core.safecrlf=false", "-c", "core.longpaths=true"])
             // Nothing may go on in the background in a folder that is about to be removed.
             .args(["-c", "gc.auto=0", "-c", "maintenance.auto=false"])
-            .args(["-c", "core.fsmonitor=false"])
-            .args(arguments)
-            // A question must not leave a lock behind if it is killed.
-            .env("GIT_OPTIONAL_LOCKS", "0")
-            .stdin(Stdio::null());
+            .args(arguments);
         if !input.is_empty() {
             // Through a pipe, git would get half of it if this process were killed.
             let mut file = tempfile::tempfile()?;
             file.write_all(input.as_bytes())?;
             file.rewind()?;
             git.stdin(file);
-        }
-        for variable in ["GIT_DIR", "GIT_INDEX_FILE", "GIT_WORK_TREE"] {
-            git.env_remove(variable);
         }
         if let Some((index, folder)) = &self.scratch {
             git.env("GIT_INDEX_FILE", index)

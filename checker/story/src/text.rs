@@ -2,6 +2,8 @@
 
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
+pub use formats::plural::count;
+
 /// Wraps `text` at spaces into lines of at most `width` columns. Keeps existing line breaks, and does not break longer
 /// words.
 pub fn wrap(text: &str, width: usize) -> Vec<String> {
@@ -64,16 +66,6 @@ pub fn reflow(text: &str, width: usize) -> Vec<String> {
         }
     }
     lines
-}
-
-/// `1 point`, `2 points`: the number and the noun, with an `s` in the plural.
-pub fn count(number: impl Into<u64>, noun: &str) -> String {
-    let number = number.into();
-    if number == 1 {
-        format!("1 {noun}")
-    } else {
-        format!("{number} {noun}s")
-    }
 }
 
 /// `text` in exactly `width` columns: padded with spaces, or cut off with an ellipsis.

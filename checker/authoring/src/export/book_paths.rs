@@ -3,6 +3,7 @@
 use super::Files;
 use course::book::links::PAGES;
 use course::model::Exercise;
+use course::paths::forward_slashes;
 use course::rust_source::modules::joined;
 
 pub fn name(path: &str) -> String {
@@ -19,6 +20,6 @@ pub fn paths(files: &Files) -> impl Iterator<Item = &str> {
 
 /// The path of an exercise's page in the book.
 pub fn page_of(exercise: &Exercise) -> Option<String> {
-    let page = exercise.page.as_ref()?.to_string_lossy().replace('\\', "/");
+    let page = forward_slashes(exercise.page.as_ref()?);
     joined("", &page)
 }

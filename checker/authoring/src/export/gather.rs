@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use super::Files;
 use course::diagnostics::problem::{Code, Problem};
+use course::paths::name_in;
 
 /// The packages that learners need. Their manifests and sources are exported. `class` has `submit`.
 pub const PACKAGES: [&str; 13] = [
@@ -164,8 +165,7 @@ impl<'c> Gatherer<'c> {
             path.push(part);
             let link = fs::symlink_metadata(&path).is_ok_and(|metadata| metadata.is_symlink());
             if link {
-                let link = path.strip_prefix(self.root).unwrap_or(&path);
-                let link = link.to_string_lossy().replace('\\', "/");
+                let link = name_in(self.root, &path);
                 let message =
                     format!("`{link}` is a symbolic link, and exports do not follow links");
                 let problem = Problem::new(Code::NotAFile, message).in_file(name);

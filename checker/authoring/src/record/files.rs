@@ -8,6 +8,7 @@ use std::path::Path;
 use walkdir::WalkDir;
 
 use course::error::{Error, Result};
+use course::paths::name_in;
 
 /// The texts that files should have, by their names in the course.
 pub type Texts = BTreeMap<String, String>;
@@ -102,10 +103,7 @@ pub fn recordings(root: &Path, folder: &str) -> Vec<String> {
         .flatten()
         .filter(|file| file.file_type().is_file());
     files
-        .map(|file| {
-            let name = file.path().strip_prefix(root).unwrap_or(file.path());
-            name.to_string_lossy().replace('\\', "/")
-        })
+        .map(|file| name_in(root, file.path()))
         .filter(|name| name.ends_with(".json") || name.ends_with(".plan"))
         .collect()
 }

@@ -13,6 +13,7 @@ use super::batch::Seat;
 use super::variant::Variant;
 use course::error::Result;
 use course::model::{Course, Exercise, Scenario};
+use course::paths::forward_slashes;
 use formats::notes::Notes;
 use formats::panic_site::PanicSite;
 use runner::grading::deep::{self, DeepFailure, Depth};
@@ -332,7 +333,7 @@ impl<'c> Program<'c> {
         // In a batch, even a later milestone has a `src` of its own.
         let exercise = self.variant.exercise;
         let sources = format!("exercises/{}/{}/src/", exercise.chapter, exercise.id);
-        match file.replace('\\', "/").strip_prefix(&sources) {
+        match forward_slashes(file).strip_prefix(&sources) {
             Some("lib.rs") => {
                 (place.file, place.line) = locate(seat.lines.own(place.line));
             }

@@ -14,6 +14,7 @@ use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::Error;
 use course::inlined::Inlined;
 use course::model::{Course, Exercise};
+use course::paths::forward_slashes;
 use course::rust_source::markers::Earlier;
 use runner::stub::{generated, is_same_code};
 use story::text::count;
@@ -79,7 +80,7 @@ fn check_page<'c>(course: &Course, exercise: &'c Exercise, checks: &mut Checks<'
         checks.lines.push(failed("page", missing));
         return;
     };
-    let name = format!("{PAGES}/{}", page.display()).replace('\\', "/");
+    let name = format!("{PAGES}/{}", forward_slashes(page));
     checks.lines.push(if course.root.join(&name).is_file() {
         holds("page", format!("`{name}` exists"))
     } else {

@@ -5,6 +5,7 @@ use std::cmp::Ordering;
 use crate::decisions::Decisions;
 use crate::line::{Finding, Level, Line};
 use course::model::{Course, Exercise};
+use course::paths::forward_slashes;
 
 /// What was graded.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -140,10 +141,7 @@ impl From<&Exercise> for Asked {
         Asked {
             id: exercise.id.clone(),
             title: exercise.title.clone(),
-            page: exercise
-                .page
-                .as_ref()
-                .map(|page| page.to_string_lossy().replace('\\', "/")),
+            page: exercise.page.as_ref().map(forward_slashes),
             checks: checks.collect(),
         }
     }

@@ -62,12 +62,7 @@ impl Destination {
         self.lock_versions(course, &draft)?;
 
         // The folder is just as useful without git.
-        let mut git = Command::new("git");
-        let _ = git
-            .arg("init")
-            .current_dir(&draft)
-            .env_remove("GIT_DIR")
-            .output();
+        runner::git::ask(&draft, &["init"]);
 
         // This fails if anything has appeared there in the meantime.
         if self.folder.symlink_metadata().is_ok() {

@@ -7,6 +7,7 @@ use std::path::Path;
 use checker::commands::LIVE_FILE;
 use checker::submission::Files;
 use course::error::{Error, Result};
+use course::paths::name_in;
 use course::rust_source::declarations::{Place, declarations};
 use course::rust_source::modules::{joined, named};
 use walkdir::{DirEntry, WalkDir};
@@ -144,8 +145,7 @@ pub fn below(root: &Path, part: &str) -> Result<Files> {
             Err(error) => return Err(unreadable(&root.join(part), error.into())),
         };
         if path.is_file() {
-            let name = path.strip_prefix(root).unwrap_or(&path).to_string_lossy();
-            files.insert(name.replace('\\', "/"), read(&path)?);
+            files.insert(name_in(root, &path), read(&path)?);
         }
     }
     Ok(files)

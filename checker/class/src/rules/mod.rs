@@ -13,6 +13,7 @@ mod types;
 use std::collections::{BTreeSet, HashSet};
 
 pub use code::Code;
+use course::paths::forward_slashes;
 use course::rust_source::modules::joined;
 use types::Types;
 
@@ -119,7 +120,7 @@ pub fn files(read: &str, given: &[String], own: &[String]) -> Ruling {
         !file.starts_with('/') && path.is_some_and(|path| own.contains(&path))
     };
     let mut files = read.lines().filter_map(|line| line.strip_suffix(':'));
-    match files.all(|file| given.contains(&file.replace('\\', "/")) || is_own(file)) {
+    match files.all(|file| given.contains(&forward_slashes(file)) || is_own(file)) {
         true => Ok(()),
         false => Err("it includes a file that is not the student's own: write everything you need in `src/lib.rs` and its modules".to_owned()),
     }

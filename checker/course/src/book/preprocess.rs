@@ -19,6 +19,7 @@ use super::{ASSETS, bundle, figure, guides};
 use crate::COURSE_FILE;
 use crate::diagnostics::source::Source;
 use crate::error::{Error, Result};
+use crate::paths::{forward_slashes, name_in};
 
 /// Expands every page of a book. The input and the output are in mdBook's format. Also adds the sidebar's marks, and writes
 /// the [generated](super::is_generated) files.
@@ -43,8 +44,7 @@ pub(super) fn with_warnings(input: &str) -> Result<(String, Vec<String>)> {
         return Err(Error::Usage(NO_COURSE.to_owned()));
     };
     let pages = folder.join(text("/config/book/src").unwrap_or("src"));
-    let pages = pages.strip_prefix(&root).unwrap_or(&pages);
-    let pages = pages.to_string_lossy().replace('\\', "/");
+    let pages = name_in(&root, &pages);
 
     let site = Site::read(&context, &book);
     let cache = Cache::new(&root);
@@ -124,8 +124,10 @@ fn each_page(parent: &mut Value, visit: &mut dyn FnMut(&str, &mut String)) {
             .flatten()
             .filter_map(|item| item.get_mut("Chapter"))
         {
-            let path = page.get("path").and_then(Value::as_str);
-            let path = path.map(|path| path.replace('\\', "/"));
+            let path = page
+                .get("path")
+                .and_then(Value::as_str)
+                .map(forward_slashes);
             if let (Some(path), Some(Value::String(content))) = (path, page.get_mut("content")) {
                 visit(&path, content);
             }

@@ -20,6 +20,7 @@ use super::shelf::Shelf;
 use super::{api, folds, includes};
 use crate::diagnostics::problem::Problem;
 use crate::diagnostics::source::{Source, TEXT_LIMIT};
+use crate::paths::forward_slashes;
 use crate::quiz::width::CODE;
 use crate::recordings::read_trace;
 
@@ -150,7 +151,7 @@ fn reduce(
 
 /// The sections of lessons that a paragraph asks for. A terminal cannot follow its links.
 fn requested_sections(root: &Path, page: &Path, paragraph: &str) -> String {
-    let path = page.to_string_lossy().replace('\\', "/");
+    let path = forward_slashes(page);
     let mut all = String::new();
     for link in sections::requested(&path, &Source::new(&path, paragraph)) {
         let lesson = Path::new(&link.path);

@@ -8,6 +8,7 @@ use crate::diagnostics::problem::closest;
 use crate::error::{Error, Result};
 use crate::manifest::releases::{self, Release};
 use crate::model::{Chapter, Course, Exercise, Scenario};
+use crate::paths::forward_slashes;
 
 /// An exercise or a chapter.
 #[derive(Clone, Copy, Debug)]
@@ -89,7 +90,7 @@ fn as_path(course: &Course, name: &str) -> Option<PathBuf> {
     if !name.contains(['/', '\\', '.']) {
         return None;
     }
-    let name = name.replace('\\', "/");
+    let name = forward_slashes(name);
     real(Path::new(&name)).or_else(|| real(&course.root.join(&name)))
 }
 

@@ -5,6 +5,7 @@ use std::time::Duration;
 use runtime::recording::micros;
 use simulator::{NodeId, Time};
 use story::layout::field;
+use story::text::count;
 
 use super::nemesis::{Kind, Outage};
 use crate::dashboard::{bars, percentile};
@@ -112,10 +113,8 @@ impl Timeline {
         if self.count('R') > 0 {
             kinds.push(('R', "replacement"));
         }
-        let faults = Vec::from_iter(kinds.into_iter().map(|(wanted, noun)| {
-            let count = self.count(wanted);
-            format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
-        }));
+        let fault = |(wanted, noun)| count(self.count(wanted) as u64, noun);
+        let faults = Vec::from_iter(kinds.into_iter().map(fault));
         let [p50, p99] = [50, 99].map(|percent| percentile(&self.latencies, percent));
         let (served, gap) = (self.answers.len(), self.longest_gap.as_millis());
         let mut lines = field("Faults", &faults.join(", "));

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use course::error::MANIFEST_HEADING;
+use course::paths::forward_slashes;
 
 const ADVICE: &str = "\
 Check the syntax there, and each crate's name, version, features and path.
@@ -17,7 +18,7 @@ pub fn with_advice(root: &Path, said: String) -> String {
 
     let mut list = String::new();
     for line in said.lines().skip_while(|line| !line.starts_with("error")) {
-        for path in line.replace('\\', "/").split("exercises/").skip(1) {
+        for path in forward_slashes(line).split("exercises/").skip(1) {
             if let Some(manifest) = manifest_of(path)
                 && root.join(&manifest).is_file()
                 && !list.contains(&manifest)

@@ -6,6 +6,7 @@ use std::ops::RangeInclusive;
 use super::change::{Change, Edit};
 use super::imports;
 use super::versions::Versions;
+use course::paths::forward_slashes;
 use course::rust_source::syntax::file::words;
 
 /// An edit, and the index of its change. Imports belong to no single change.
@@ -142,7 +143,7 @@ fn location(error: &str) -> Option<(String, usize)> {
         .lines()
         .find_map(|line| line.trim().strip_prefix("--> "))?;
     let (path, line) = place.rsplit_once(':')?.0.rsplit_once(':')?;
-    Some((path.replace('\\', "/"), line.parse().ok()?))
+    Some((forward_slashes(path), line.parse().ok()?))
 }
 
 /// The names between backticks.

@@ -5,6 +5,7 @@ use std::env;
 use std::path::Path;
 
 use course::model::{CONTRACT_FILE, Exercise, STUB_FILE};
+use course::paths::forward_slashes;
 use story::layout::WIDTH;
 use story::text::wrap;
 use story::words::uncolored;
@@ -57,7 +58,7 @@ pub fn for_compiler(
     let roots = Vec::from_iter(roots.iter().map(|path| exercise.relative(root, path)));
 
     let originals = Originals::of(root)?;
-    let errors = uncolored(errors).replace('\\', "/");
+    let errors = forward_slashes(uncolored(errors));
     let mut files = originals.changed_below(&roots);
     files.retain(|file| can_explain(file, &errors, failure));
     advice(&originals, &files, CHECKER)
@@ -66,7 +67,7 @@ pub fn for_compiler(
 /// The advice for an `error` in loading or building the course in `root`, if it is about a supplied
 /// file that has changed.
 pub fn restore_advice(root: &Path, error: &str) -> Option<String> {
-    let error = uncolored(error).replace('\\', "/");
+    let error = forward_slashes(uncolored(error));
     let folders = mentioned_folders(root, &error);
     if folders.is_empty() {
         return None;

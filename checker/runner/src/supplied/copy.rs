@@ -9,8 +9,9 @@ use serde::{Deserialize, Serialize};
 use walkdir::WalkDir;
 
 use super::record::{self, Record};
-use super::{is_supplied, name_of, normalized};
+use super::{is_supplied, normalized};
 use crate::files;
+use course::paths::name_in;
 
 /// The copy in a students' edition.
 pub const EXPORTED_COPY: &str = ".faultline-originals.json";
@@ -70,7 +71,7 @@ fn recorded_texts(root: &Path, record: &Record) -> Texts {
 fn present_texts(root: &Path) -> Texts {
     let mut texts = Texts::new();
     for entry in WalkDir::new(root.join("exercises")).into_iter().flatten() {
-        let name = name_of(root, entry.path());
+        let name = name_in(root, entry.path());
         if is_supplied(&name)
             && let Some(text) = super::read(root, &name)
         {

@@ -2,10 +2,10 @@
 
 use std::cell::OnceCell;
 use std::path::Path;
-use std::process::{Command, Stdio};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use super::normalized;
+use crate::git::ask;
 
 /// Readers have no reason to change these, and almost every commit of the course does.
 const AUTHORS_FOLDERS: [&str; 3] = ["book", "checker", "solutions"];
@@ -26,7 +26,7 @@ pub fn last_of_course(root: &Path) -> Option<Commit> {
     // A commit that changes only exercises is the course's if the reader has fetched it.
     let fetched = last_fetched(root).filter(|id| {
         let is_later = ["merge-base", "--is-ancestor", &by_authors.id, id];
-        *id != by_authors.id && git(root, &is_later).is_some()
+        *id != by_authors.id && ask(root, &is_later).is_some()
     });
     match fetched {
         Some(id) => last_commit(root, &[&id, "--"]),
@@ -36,7 +36,7 @@ pub fn last_of_course(root: &Path) -> Option<Commit> {
 
 /// The latest commit in common with the upstream branch, unless the reader has pushed to that.
 fn last_fetched(root: &Path) -> Option<String> {
-    let common = git(root, &["merge-base", "HEAD", "@{upstream}"])?;
+    let common = ask(root, &["merge-base", "HEAD", "@{upstream}"])?;
     let reflog = log(root, &["-g", "--format=%gs", "@{upstream}", "--"]).unwrap_or_default();
     (!reflog.contains("update by push")).then(|| common.trim().to_owned())
 }
@@ -68,7 +68,7 @@ impl Commit {
         // A suite has dozens of modules, and most of them are ruled out by this one call of git.
         let changed = self.changed.get_or_init(|| {
             let diff = ["diff-index", "--name-only", "--relative", &self.id];
-            git(root, &[&diff[..], &["--", "exercises"]].concat()).unwrap_or_default()
+            ask(root, &[&diff[..], &["--", "exercises"]].concat()).unwrap_or_default()
         });
         changed.lines().any(|it| it == name)
             && self
@@ -91,24 +91,10 @@ pub fn versions(root: &Path, name: &str) -> impl Iterator<Item = String> {
 }
 
 fn text_in(root: &Path, commit: &str, name: &str) -> Option<String> {
-    git(root, &["cat-file", "blob", &format!("{commit}:./{name}")])
+    let text = ask(root, &["cat-file", "blob", &format!("{commit}:./{name}")])?;
+    Some(normalized(text.as_bytes()))
 }
 
 fn log(root: &Path, arguments: &[&str]) -> Option<String> {
-    git(root, &[&["log", "--no-show-signature"], arguments].concat())
-}
-
-/// The output of git; `None` if it fails or is not installed.
-fn git(root: &Path, arguments: &[&str]) -> Option<String> {
-    let mut git = Command::new("git");
-    git.current_dir(root)
-        .args(["--no-optional-locks", "-c", "core.fsmonitor=false"])
-        .args(arguments)
-        .stdin(Stdio::null());
-    for variable in ["GIT_DIR", "GIT_INDEX_FILE", "GIT_WORK_TREE"] {
-        git.env_remove(variable);
-    }
-
-    let output = git.output().ok()?;
-    output.status.success().then(|| normalized(&output.stdout))
+    ask(root, &[&["log", "--no-show-signature"], arguments].concat())
 }

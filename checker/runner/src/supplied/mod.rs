@@ -13,6 +13,7 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::Path;
 
+use course::paths::name_in;
 use course::rust_source::modules;
 use walkdir::WalkDir;
 
@@ -113,12 +114,7 @@ pub fn exercise_folders(root: &Path) -> Vec<String> {
         .into_iter()
         .flatten()
         .filter(|it| it.path().is_dir());
-    folders.map(|it| name_of(root, it.path())).collect()
-}
-
-fn name_of(root: &Path, path: &Path) -> String {
-    let path = path.strip_prefix(root).unwrap_or(path);
-    path.to_string_lossy().replace('\\', "/")
+    folders.map(|it| name_in(root, it.path())).collect()
 }
 
 /// The id of an exercise and a path in its folder, for `exercises/CHAPTER/ID/PATH`.

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use maud::{Markup, html};
 
 use super::class::{Class, Grade, Work};
-use super::numbers::counted;
 use super::{commas, head, name, percent};
 use crate::report::about::{Asked, Check};
 use crate::report::verdict::Verdict;
@@ -37,7 +36,7 @@ fn exercise(asked: &Asked, works: &[&Work<'_>], gaps: usize) -> Markup {
             }
             @if works.is_empty() { p { "No work was graded." } } @else { (outcomes(works, gaps)) }
             @if ran > 0 { .cl-scroll { table.cl-checks {
-                caption { "Failures in " (counted(ran, "submission")) " that ran" }
+                caption { "Failures in " (count(ran as u64, "submission")) " that ran" }
                 (head(&["Scenario", "Failed", "How", "Most common counterexamples"]))
                 tbody { @for check in &asked.checks { (scenario(check, works)) } }
             } } }

@@ -7,13 +7,13 @@ use maud::{Markup, html};
 use super::class::{Class, Grade, Work};
 use super::groups::Group;
 use super::list::{MOST, items, list, more};
-use super::numbers::counted;
 use super::{commas, head, name, paths, unassigned};
 use crate::line::{Finding, Level, Line};
 use crate::report::Asked;
 use crate::report::verdict::{Row, Verdict};
 use crate::sanitize::shown;
 use crate::similar::is_too_short;
+use story::text::count;
 
 const ADOPTED: &str = "Each of these designs of the course already solves the graded milestone. \
     “Declared” means that a comment in the code names the design. “Inferred” means that the code \
@@ -98,11 +98,11 @@ fn gaps(class: &Class<'_>) -> Markup {
     let gaps = class.gaps();
     html! {
         @if missing > 0 { p.cl-note {
-            "This is not the whole class: there are no results for " (counted(missing, "student"))
+            "This is not the whole class: there are no results for " (count(missing as u64, "student"))
             ". Merge all shards, or let the run finish."
         } }
         @if gaps > 0 { p.cl-note {
-            "There is no result in " (counted(gaps, "cell")) ": the work was not handed in, or has not been graded yet. "
+            "There is no result in " (count(gaps as u64, "cell")) ": the work was not handed in, or has not been graded yet. "
             "Totals on this page are the points so far."
         } }
     }
@@ -118,7 +118,7 @@ fn levels(class: &Class<'_>) -> Markup {
     }
     html! {
         @for (weak, works) in weaker { p.cl-note {
-            (counted(works, "result")) @if works == 1 { " comes" } @else { " come" }
+            (count(works as u64, "result")) @if works == 1 { " comes" } @else { " come" }
             " from the isolation level “" (weak.words()) "”, which is weaker than the current level, “" (current.words()) "”."
         } }
     }

@@ -16,9 +16,12 @@ pub fn header(class: &Class<'_>, groups: usize) -> Markup {
     let students = class.students.len();
     let possible = about.possible();
     let submissions = if students == about.submissions {
-        counted(students, "student")
+        count(students as u64, "student")
     } else {
-        format!("{students} of {}", counted(about.submissions, "student"))
+        format!(
+            "{students} of {}",
+            count(about.submissions as u64, "student")
+        )
     };
     // Work without a verdict is not a zero.
     let judged = class.students.iter().filter(|student| student.is_judged());
@@ -46,7 +49,7 @@ pub fn header(class: &Class<'_>, groups: usize) -> Markup {
         header {
             p.fl-kicker { (name(&about.course)) }
             h1 { "Class report" }
-            p { (submissions) ", " (counted(about.exercises.len(), "exercise")) ", " (count(possible, "point")) "." }
+            p { (submissions) ", " (count(about.exercises.len() as u64, "exercise")) ", " (count(possible, "point")) "." }
             dl.cl-tiles {
                 (tile("median points", html! { (median(&totals)) " " small { "of " (possible) } }, false))
                 (tile("solved everything", html! { (full) " " small { "of " (students) } }, false))
@@ -92,11 +95,6 @@ fn median(sorted: &[f64]) -> String {
         [Some(lower), Some(upper)] => (((lower + upper) * 50.0).round() / 100.0).to_string(),
         _ => "–".to_owned(),
     }
-}
-
-/// A number and a noun, such as `2 submissions`.
-pub fn counted(number: usize, noun: &str) -> String {
-    count(u64::try_from(number).unwrap_or(u64::MAX), noun)
 }
 
 #[cfg(test)]

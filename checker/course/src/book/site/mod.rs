@@ -14,6 +14,7 @@ use head::{Elements, Heads};
 pub use partial::is_generated_head;
 
 use crate::error::Result;
+use crate::paths::forward_slashes;
 
 /// Where a page wants the commands that clone the repository, if its address is configured.
 const CLONE_COMMANDS: &str = "<!-- clone commands -->";
@@ -96,7 +97,7 @@ fn collect_pages<'b>(parent: &'b Value, pages: &mut Vec<Page<'b>>) {
         let page = &item["Chapter"];
         if let (Some(path), Some(text)) = (page["path"].as_str(), page["content"].as_str()) {
             pages.push(Page {
-                path: path.replace('\\', "/"),
+                path: forward_slashes(path),
                 native_path: path,
                 name: page["name"].as_str().unwrap_or_default(),
                 parent: parent["name"].as_str(),
